@@ -39,6 +39,26 @@ it("a quota holds on every node and across a restart of all of them, and gives w
   await cluster.waitForAgreement();
 });
 
+it("a queue that has used up its quota can be emptied, by several receivers and with a retry", async () => {
+  await using cluster = await LocalCluster.start();
+  await using client = await cluster.connect({ requestTimeoutMs: 15_000 });
+  await client.quota.set("/jobs", { keysMax: 5 });
+  const queue = client.queue("/jobs");
+  const sent = ["a", "b", "c", "d", "e"];
+  for (const text of sent) await queue.send(text);
+  await expect(queue.send("f")).rejects.toThrow(QuotaExceeded);
+  const done: string[] = [];
+  await queue.consume(
+    (_, message) => {
+      if (message.text() === "a" && message.attempt === 1) throw new Error("not now");
+      done.push(message.text());
+    },
+    { concurrency: 3, countMax: sent.length, retryDelayMs: 1 },
+  );
+  expect(done.sort()).toEqual(sent);
+  expect(await client.stat("/jobs")).toMatchObject({ keys: 0 });
+});
+
 it("a full store refuses puts on all nodes alike, and takes them again once enough was deleted", async () => {
   await using cluster = await LocalCluster.start({ flags: ["--space-bytes-max", "1048576"] });
   await using client = await cluster.connect({ requestTimeoutMs: 15_000 });

@@ -3,7 +3,7 @@ import type { QuorateError } from "../errors/quorate-error.js";
 import { KvClient } from "../kv/kv-client.js";
 import type { ListOptions, MutationOptions, PutOptions } from "../kv/options.js";
 import type { Listing, PutOutcome, TxnOutcome } from "../kv/outcome.js";
-import type { TxnSpec } from "../kv/txn.js";
+import type { RecipeTxn } from "../kv/txn.js";
 import type { ConnectionState } from "../options/options.js";
 import type { SessionClient, SessionSource } from "../ownership/queue-client.js";
 import type { Departures } from "../process/departures.js";
@@ -39,7 +39,7 @@ export class BoundClient implements SessionClient {
     return this.kv.put(path, value, options);
   }
 
-  txn(spec: TxnSpec, options: MutationOptions = {}): Promise<TxnOutcome> {
+  txn(spec: RecipeTxn, options: MutationOptions = {}): Promise<TxnOutcome> {
     return this.kv.txn(spec, options);
   }
 

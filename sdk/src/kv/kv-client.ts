@@ -18,7 +18,7 @@ import {
   txnOutcome,
 } from "./outcome.js";
 import { deleteRequest, getRequest, listRequest, putRequest, txnRequest } from "./request.js";
-import type { TxnOp, TxnSpec } from "./txn.js";
+import type { RecipeTxn, TxnOp } from "./txn.js";
 
 /**
  * Reads and changes keys: passes one operation per call to its runner. The arguments are already validated.
@@ -100,7 +100,7 @@ export class KvClient {
     );
   }
 
-  txn(spec: TxnSpec, options: MutationOptions): Promise<TxnOutcome> {
+  txn(spec: RecipeTxn, options: MutationOptions): Promise<TxnOutcome> {
     const request = txnRequest(spec, options.fence, this.#runner.sessionId);
     return this.#runner.run({ case: "txn", value: request }, toTxnOutcome, options);
   }

@@ -12,7 +12,7 @@ import {
 } from "@quorate/proto";
 import { InvalidArgument } from "../errors/quorate-error.js";
 import type { DeleteFields, LeaseChoice, ListOptions, Ownership, PutFields, ReadOptions } from "./options.js";
-import type { Relation as RelationName, TxnCompare, TxnOp, TxnSpec } from "./txn.js";
+import type { RecipeTxn, Relation as RelationName, TxnCompare, TxnOp } from "./txn.js";
 
 // Messages are written as literals rather than with create(): several times cheaper, and as complete, since
 // the compiler asks for every field.
@@ -132,13 +132,14 @@ export function deleteRequest(
   };
 }
 
-export function txnRequest(spec: TxnSpec, fence: Ownership | undefined, sessionId: number): TxnRequest {
+export function txnRequest(spec: RecipeTxn, fence: Ownership | undefined, sessionId: number): TxnRequest {
   return {
     $typeName: "quorate.v1.TxnRequest",
     compares: (spec.compares ?? []).map(compareOf),
     then: (spec.then ?? []).map((operation) => operationOf(operation, sessionId)),
     otherwise: (spec.otherwise ?? []).map((operation) => operationOf(operation, sessionId)),
     fence: fenceOf(fence),
+    usesReserve: spec.usesReserve ?? false,
   };
 }
 

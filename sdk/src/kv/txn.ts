@@ -48,6 +48,15 @@ export interface TxnBranches {
  */
 export interface TxnSpec extends TxnBranches, MutationOptions {}
 
+/** A transaction of a recipe. */
+export interface RecipeTxn extends TxnSpec {
+  /**
+   * Whether its puts of empty values may exceed quotas and the space limit by a small reserve: for keys
+   * without which nothing could be deleted.
+   */
+  readonly usesReserve?: true;
+}
+
 /** Whether a compare covers the key alone or, with `recursive`, the key and every key below it. */
 export interface CompareOptions {
   readonly recursive?: boolean | undefined;

@@ -1,7 +1,7 @@
 import type { QuorateError } from "../errors/quorate-error.js";
 import type { ListOptions, MutationOptions, PutOptions } from "../kv/options.js";
 import type { Listing, PutOutcome, TxnOutcome } from "../kv/outcome.js";
-import type { TxnSpec } from "../kv/txn.js";
+import type { RecipeTxn } from "../kv/txn.js";
 import type { ConnectionState } from "../options/options.js";
 import type { CallOptions } from "../process/call-options.js";
 import type { Departures } from "../process/departures.js";
@@ -13,7 +13,7 @@ import type { Watch, WatchOptions } from "../watch/watch-event.js";
 export interface QueueClient {
   list(path: string, options?: ListOptions): Promise<Listing>;
   put(path: string, value: string | Uint8Array, options?: PutOptions): Promise<PutOutcome>;
-  txn(spec: TxnSpec, options?: MutationOptions): Promise<TxnOutcome>;
+  txn(spec: RecipeTxn, options?: MutationOptions): Promise<TxnOutcome>;
   watch(path: string, options?: WatchOptions): Watch;
   readonly state: ConnectionState;
   /** Default deadline of one operation, in milliseconds. */

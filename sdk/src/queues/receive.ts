@@ -227,6 +227,8 @@ async function claimPlace(client: QueueClient, place: Place): Promise<Claim | un
         op.put(claimOf(path), "", { sequential: true, lease: "session" }),
         op.put(deliveriesOf(path), "", { returnPrevious: true }),
       ],
+      // Or a queue that has used up its quota could never be emptied.
+      usesReserve: true,
     },
     { timeoutMs: Number.POSITIVE_INFINITY },
   );

@@ -167,6 +167,16 @@ describe("command codec", () => {
     expect(asUnderstood({ ...command, user: "" }, (format) => format <= 10)).toBeDefined();
   });
 
+  it("asks for the reserve only once every member knows it", () => {
+    const plain = txn([], [put("/claim", "")], []);
+    const body = { ...plain, usesReserve: true } as const;
+    const command = { sessionId: 0, sequence: 0, lowestPending: 0, fence: undefined, body };
+    expect(asUnderstood(command, (format) => format <= 11)).toEqual({ ...command, body: plain });
+    const bytes = encodeBatch({ origin: 1n, batchId: 1, commands: [command] });
+    expect(() => decodeBatch(bytes, 11)).toThrow(UnknownFormat);
+    expect(decodeBatch(bytes).commands).toMatchObject([{ body }]);
+  });
+
   it("copies values, so that a kept one does not pin the entry it came in", () => {
     const long = Uint8Array.from({ length: 1_025 }, (_, at) => at);
     const commands = [put("/a", "value"), put("/b", long)].map((body) => ({

@@ -5,7 +5,7 @@ import type { Command, CommandBody } from "../state-machine/command.js";
  * The newest format of a CommandBatch that this version understands. It writes a batch in the oldest format
  * that has all its commands.
  */
-export const COMMAND_FORMAT = 11;
+export const COMMAND_FORMAT = 12;
 
 /**
  * From this format on, a member can read configurations with changed addresses. The format adds no command.
@@ -48,6 +48,9 @@ export const SESSION_SECRET_FORMAT = 10;
  */
 export const RANGE_RIGHTS_FORMAT = 11;
 
+/** From this format on, a transaction can use the reserve beyond quotas and the space limit. */
+export const RESERVE_FORMAT = 12;
+
 /**
  * The oldest format that has such a command. One of a later format than 1 must not be proposed before every
  * member understands it: a member that does not would stop.
@@ -66,6 +69,8 @@ export function formatOf(body: CommandBody): number {
       return body.placement === undefined ? 1 : PLACEMENT_FORMAT;
     case "grant":
       return body.secretHash === undefined ? 1 : SESSION_SECRET_FORMAT;
+    case "txn":
+      return body.usesReserve === true ? RESERVE_FORMAT : 1;
     default:
       return 1;
   }
@@ -85,9 +90,10 @@ export function formatOfCommand({ body, fence, user, attributed, byOperator }: C
 /**
  * The command in a form that every member understands, including those of an older version. If one of them
  * does not store user names with changes, the command does not ask for it; if one does not check users, the
- * command does not name its user; if one does not know session secrets, the session begins without one; and a
- * fence is checked in the way that all of them know. Undefined when that is impossible, because the ownership
- * is shared, or because a user's rights to a part of a directory are asked for.
+ * command does not name its user; if one does not know session secrets, the session begins without one; if
+ * one does not know the reserve, a transaction does without; and a fence is checked in the way that all of
+ * them know. Undefined when that is impossible, because the ownership is shared, or because a user's rights
+ * to a part of a directory are asked for.
  */
 export function asUnderstood(
   command: Command,
@@ -97,6 +103,9 @@ export function asUnderstood(
   if (body.kind === "grant" && body.secretHash !== undefined && !understands(SESSION_SECRET_FORMAT)) {
     const { secretHash: _, ...grant } = body;
     return asUnderstood({ ...command, body: grant }, understands);
+  }
+  if (body.kind === "txn" && body.usesReserve === true && !understands(RESERVE_FORMAT)) {
+    return asUnderstood({ ...command, body: { ...body, usesReserve: undefined } }, understands);
   }
   if (user !== undefined && user !== "") {
     if (!understands(RANGE_RIGHTS_FORMAT) && hasPartialRange(body)) return undefined;

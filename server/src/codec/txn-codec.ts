@@ -22,6 +22,7 @@ export function txnToMessage(txn: Txn): TxnCommand {
     compares: txn.compares.map(compareToMessage),
     then: txn.then.map(operationToMessage),
     otherwise: txn.otherwise.map(operationToMessage),
+    usesReserve: txn.usesReserve === true,
   };
 }
 
@@ -31,6 +32,7 @@ export function txnFromMessage(message: TxnCommand): Txn {
     compares: message.compares.map(compareFromMessage),
     then: message.then.map(operationFromMessage),
     otherwise: message.otherwise.map(operationFromMessage),
+    usesReserve: message.usesReserve || undefined,
   };
 }
 

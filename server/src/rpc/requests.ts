@@ -76,7 +76,8 @@ export function toList(request: ListRequest): Range {
 }
 
 export function toTxn(request: TxnRequest): Txn {
-  return toNestedTxn(request, 0);
+  const txn = toNestedTxn(request, 0);
+  return request.usesReserve ? { ...txn, usesReserve: true } : txn;
 }
 
 /** Deeper nesting than the operation limit cannot be valid, and must not exhaust the stack. */

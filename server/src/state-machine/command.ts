@@ -123,6 +123,11 @@ export interface Txn {
   readonly compares: readonly Compare[];
   readonly then: readonly TxnOperation[];
   readonly otherwise: readonly TxnOperation[];
+  /**
+   * Whether it may exceed quotas and the space limit by their reserve, if it puts only empty values. Counts
+   * only for the outermost transaction.
+   */
+  readonly usesReserve?: true | undefined;
 }
 
 export type TxnOperation = Range | Put | DeleteRange | Txn;

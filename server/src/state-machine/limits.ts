@@ -35,6 +35,12 @@ export const QUOTAS_MAX = 1_024;
 export const QUOTA_COUNTED_KEYS_MAX = 1_000_000;
 
 /**
+ * Keys and bytes by which a transaction that asks for it may exceed a quota, and bytes by which it may exceed
+ * the space limit: enough for the claims of some hundred receivers, who empty a full queue. Replicated.
+ */
+export const RESERVE = { keys: 1_024, bytes: 262_144 } as const;
+
+/**
  * Bytes that a retained version counts towards the store's space besides its key and value: about what its
  * row and objects take. Replicated: the same on every node, for ever.
  */

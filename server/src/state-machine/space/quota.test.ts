@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import type { TxnOperation } from "../command.js";
 import { StateHash } from "../hash.js";
-import { QUOTAS_MAX } from "../limits.js";
+import { GROWTH_STOPPED_BYTES, QUOTAS_MAX, RESERVE } from "../limits.js";
 import { compare, del, put, range, seeded, TestMachine, txn } from "../machine.test-support.js";
 import { finish, type Steps } from "../steps.js";
 import { QuotaTable, type Usage } from "./quota.js";
@@ -236,5 +236,43 @@ describe("measuring a subtree", () => {
     t.run({ kind: "compact", revision: t.machine.revision });
     expect(t.machine.measure("/a", revision, "/a/2", 9)).toMatchObject({ code: "COMPACTED" });
     expect(t.machine.read(range("/a/4"))).toMatchObject({ count: 1 });
+  });
+});
+
+describe("the reserve beyond a quota", () => {
+  const reserving = (...then: TxnOperation[]) => ({ ...txn([], then, []), usesReserve: true }) as const;
+
+  it("takes empty keys of transactions that ask for it, until it is used up", () => {
+    const t = withQuota("/app", 1);
+    t.run(put("/app/a", "message"));
+    expect(t.run(txn([], [put("/app/claim", "")], []))).toMatchObject(exceeded);
+    for (let at = 0; at < RESERVE.keys; at += 1) {
+      expect(t.run(reserving(put(`/app/claim/${at}`, "")))).toMatchObject({ kind: "txn" });
+    }
+    expect(t.run(reserving(put("/app/one-more", "")))).toMatchObject(exceeded);
+  });
+
+  it("has so many bytes, and no more", () => {
+    const t = withQuota("/app", 0, 10);
+    const keyOf = (bytes: number): string => "/app/".padEnd(bytes, "k");
+    expect(t.run(reserving(put(keyOf(RESERVE.bytes + 11), "")))).toMatchObject(exceeded);
+    expect(t.run(reserving(put(keyOf(RESERVE.bytes + 10), "")))).toMatchObject({ kind: "txn" });
+  });
+
+  it("takes no values, and is not for a nested transaction to ask for", () => {
+    const t = withQuota("/app", 1);
+    t.run(put("/app/a", "message"));
+    expect(t.run(reserving(put("/app/claim", ""), put("/app/b", "v")))).toMatchObject(exceeded);
+    expect(t.run(txn([], [reserving(put("/app/claim", ""))], []))).toMatchObject(exceeded);
+  });
+
+  it("is there for a full store, too, but not while growth is stopped", () => {
+    const t = new TestMachine();
+    t.run(put("/a", "x".repeat(1_000)));
+    t.run({ kind: "limits", spaceBytesMax: 1_000, sessionResultBytesMax: 0 });
+    expect(t.run(put("/claim", ""))).toMatchObject({ code: "SPACE_EXCEEDED" });
+    expect(t.run(reserving(put("/claim", "")))).toMatchObject({ kind: "txn" });
+    t.run({ kind: "limits", spaceBytesMax: GROWTH_STOPPED_BYTES, sessionResultBytesMax: 0 });
+    expect(t.run(reserving(put("/other", "")))).toMatchObject({ code: "SPACE_EXCEEDED" });
   });
 });

@@ -2,7 +2,7 @@ import type { DeleteRange, Put } from "../command.js";
 import { type Key, sequentialKey, shownKey } from "../keys/key.js";
 import { KeyTable } from "../keys/key-table.js";
 import { type Mvcc, versionBytes } from "../keys/mvcc.js";
-import { GROWTH_STOPPED_BYTES } from "../limits.js";
+import { GROWTH_STOPPED_BYTES, RESERVE } from "../limits.js";
 import { walkKeys } from "../reads/range-read.js";
 import { refuse } from "../results/refusal.js";
 import type { ErrorResult } from "../results/result.js";
@@ -10,16 +10,18 @@ import type { StepBudget } from "../step-budget.js";
 import type { Steps } from "../steps.js";
 import { rangesOf } from "../writer.js";
 import type { AgreedLimits } from "./agreed-limits.js";
-import type { QuotaRecord, QuotaTable } from "./quota.js";
+import type { QuotaRecord, QuotaTable, Usage } from "./quota.js";
 import { growthStopped } from "./stopped-growth.js";
+
+const NO_RESERVE: Usage = { keys: 0, bytes: 0 };
 
 /**
  * Decides whether there is room for what a command writes, before anything of it is applied: in every subtree
  * with a quota that it writes to, and in the whole store.
  *
  * Invariant: no subtree grows beyond its quota, or at all while it exceeds it; no put makes the store exceed
- * its space limit. Commands that only shrink always pass. A pure function of the state, so all nodes decide
- * alike.
+ * its space limit. Only puts of empty values that ask for the reserve go further, and never beyond that.
+ * Commands that only shrink always pass. A pure function of the state, so all nodes decide alike.
  */
 export class SpaceGuard {
   readonly #mvcc: Mvcc;
@@ -51,25 +53,34 @@ export class SpaceGuard {
     if (!this.#quotas.isEmpty) {
       const { key, keys, bytes } = this.#effectOf(put);
       for (const quota of this.#quotas.enclosing(key)) {
-        const refusal = exceeded(quota, keys, bytes);
+        const refusal = exceeded(quota, keys, bytes, NO_RESERVE);
         if (refusal !== undefined) return refusal;
       }
     }
-    return this.#checkSpace(this.#versionOf(put));
+    return this.#checkSpace(this.#versionOf(put), NO_RESERVE);
   }
 
   /**
    * Why there is no room for these writes together. No two of them change the same key, except that deletes
    * may overlap.
    */
-  *checkingAll(writes: readonly (Put | DeleteRange)[], budget: StepBudget): Steps<ErrorResult | undefined> {
+  *checkingAll(
+    writes: readonly (Put | DeleteRange)[],
+    usesReserve: boolean,
+    budget: StepBudget,
+  ): Steps<ErrorResult | undefined> {
     // Without a put nothing grows.
     if (!writes.some(({ kind }) => kind === "put")) return undefined;
-    return (yield* this.#checkingQuotas(writes, budget)) ?? this.#checkSpace(this.#versionsOf(writes));
+    const reserve = usesReserve && !writes.some(putsValue) ? RESERVE : NO_RESERVE;
+    return (
+      (yield* this.#checkingQuotas(writes, reserve, budget)) ??
+      this.#checkSpace(this.#versionsOf(writes), reserve)
+    );
   }
 
   *#checkingQuotas(
     writes: readonly (Put | DeleteRange)[],
+    reserve: Usage,
     budget: StepBudget,
   ): Steps<ErrorResult | undefined> {
     if (this.#quotas.isEmpty) return undefined;
@@ -96,7 +107,7 @@ export class SpaceGuard {
       }
     }
     for (const [quota, { keys, bytes }] of net) {
-      const refusal = exceeded(quota, keys, bytes);
+      const refusal = exceeded(quota, keys, bytes, reserve);
       if (refusal !== undefined) return refusal;
     }
     return undefined;
@@ -107,11 +118,11 @@ export class SpaceGuard {
     return writes.reduce((sum, write) => sum + (write.kind === "put" ? this.#versionOf(write) : 0), 0);
   }
 
-  #checkSpace(bytes: number): ErrorResult | undefined {
+  #checkSpace(bytes: number, reserve: Usage): ErrorResult | undefined {
     const { spaceBytesMax } = this.#limits.current;
     const { heldBytes, spaceBytes, historyBytes, revision } = this.#mvcc;
-    if (spaceBytesMax === 0 || heldBytes + bytes <= spaceBytesMax) return undefined;
     if (spaceBytesMax === GROWTH_STOPPED_BYTES) return growthStopped();
+    if (spaceBytesMax === 0 || heldBytes + bytes <= spaceBytesMax + reserve.bytes) return undefined;
     if (spaceBytes - historyBytes + bytes <= spaceBytesMax) this.#curableRefusalRevision = revision;
     return refuse(
       "SPACE_EXCEEDED",
@@ -147,12 +158,16 @@ function* keysOf(mvcc: Mvcc, command: DeleteRange): Generator<Key> {
   for (const range of rangesOf(command)) yield* walkKeys(mvcc, range);
 }
 
-function exceeded(quota: QuotaRecord, keys: number, bytes: number): ErrorResult | undefined {
+function putsValue(write: Put | DeleteRange): boolean {
+  return write.kind === "put" && (write.value.length > 0 || write.ignoreValue);
+}
+
+function exceeded(quota: QuotaRecord, keys: number, bytes: number, reserve: Usage): ErrorResult | undefined {
   const { keysMax, bytesMax } = quota;
-  if (keys > 0 && keysMax !== 0 && quota.keys + keys > keysMax) {
+  if (keys > 0 && keysMax !== 0 && quota.keys + keys > keysMax + reserve.keys) {
     return beyond(quota, `${keysMax} keys`, quota.keys, keys);
   }
-  if (bytes > 0 && bytesMax !== 0 && quota.bytes + bytes > bytesMax) {
+  if (bytes > 0 && bytesMax !== 0 && quota.bytes + bytes > bytesMax + reserve.bytes) {
     return beyond(quota, `${bytesMax} bytes`, quota.bytes, bytes);
   }
   return undefined;

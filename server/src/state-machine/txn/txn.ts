@@ -30,7 +30,9 @@ export function* applyingTxn(
   const run = new TxnRun(mvcc, writer, path, budget);
   const refusal =
     run.check(txn) ??
-    (spaceGuard.isLimited ? yield* spaceGuard.checkingAll(run.rewound().writes(txn), budget) : undefined);
+    (spaceGuard.isLimited
+      ? yield* spaceGuard.checkingAll(run.rewound().writes(txn), txn.usesReserve === true, budget)
+      : undefined);
   return refusal ?? (yield* run.rewound().applying(txn));
 }
 

@@ -472,6 +472,9 @@ export function readRangeCommand(r: WireReader, end: number): RangeCommand {
 
 export function writeTxnCommand(w: WireWriter, m: Written<TxnCommand>): void {
   if (m.$unknown !== undefined) w.unknown(m.$unknown);
+  if (m.usesReserve !== false) {
+    w.bool(m.usesReserve, 32);
+  }
   for (let i = m.otherwise.length - 1; i >= 0; i--) {
     const end = w.length;
     writeTxnOperationCommand(w, m.otherwise[i]!);
@@ -495,6 +498,7 @@ export function readTxnCommand(r: WireReader, end: number): TxnCommand {
     compares: [],
     then: [],
     otherwise: [],
+    usesReserve: false,
   };
   while (r.at < end) {
     switch (r.tag()) {
@@ -506,6 +510,9 @@ export function readTxnCommand(r: WireReader, end: number): TxnCommand {
         break;
       case 26:
         m.otherwise.push(readTxnOperationCommand(r, r.end(end)));
+        break;
+      case 32:
+        m.usesReserve = r.bool();
         break;
       default:
         r.leave();

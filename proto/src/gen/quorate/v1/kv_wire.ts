@@ -456,6 +456,9 @@ export function readDeleteResponse(r: WireReader, end: number): DeleteResponse {
 
 export function writeTxnRequest(w: WireWriter, m: Written<TxnRequest>): void {
   if (m.$unknown !== undefined) w.unknown(m.$unknown);
+  if (m.usesReserve !== false) {
+    w.bool(m.usesReserve, 48);
+  }
   if (m.exactlyOnce !== undefined) {
     const end = w.length;
     writeExactlyOnce(w, m.exactlyOnce);
@@ -489,6 +492,7 @@ export function readTxnRequest(r: WireReader, end: number): TxnRequest {
     compares: [],
     then: [],
     otherwise: [],
+    usesReserve: false,
   };
   while (r.at < end) {
     switch (r.tag()) {
@@ -508,6 +512,9 @@ export function readTxnRequest(r: WireReader, end: number): TxnRequest {
       case 42:
         if (m.exactlyOnce !== undefined) r.leave();
         m.exactlyOnce = readExactlyOnce(r, r.end(end));
+        break;
+      case 48:
+        m.usesReserve = r.bool();
         break;
       default:
         r.leave();
