@@ -1,3 +1,4 @@
+import { setImmediate } from "node:timers/promises";
 import { afterEach, beforeEach, expect, it, vi } from "vitest";
 import { bounds } from "../bounds.js";
 import { Unavailable } from "../errors/quorate-error.js";
@@ -7,7 +8,8 @@ let asked: { resolve: (given: GivenToken) => void; reject: (error: Error) => voi
 let login: PasswordLogin;
 
 beforeEach(() => {
-  vi.useFakeTimers();
+  // Only the clock: files share a process, and timers of what ran in it earlier must not come here.
+  vi.useFakeTimers({ toFake: ["Date"] });
   asked = [];
   login = new PasswordLogin(
     () =>
@@ -36,7 +38,7 @@ it("the next token is asked for in time, while calls go on with the last one", a
   expect([login.token(), login.token()]).toEqual(["a", "a"]);
   expect(asked).toHaveLength(2);
   asked[1]?.resolve(given("b"));
-  await vi.advanceTimersByTimeAsync(1);
+  await setImmediate();
   expect(login.token()).toBe("b");
 });
 
@@ -45,7 +47,8 @@ it("what fails is tried again after a pause, and calls wait only where the last 
   vi.advanceTimersByTime(900_000);
   expect(login.token()).toBe("a");
   asked[1]?.reject(new Unavailable("nobody there"));
-  await vi.advanceTimersByTimeAsync(bounds.loginRetryMs - 1);
+  await setImmediate();
+  vi.advanceTimersByTime(bounds.loginRetryMs - 1);
   expect(login.token()).toBe("a");
   expect(asked).toHaveLength(2);
   vi.advanceTimersByTime(900_000);
