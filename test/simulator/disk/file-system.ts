@@ -78,6 +78,12 @@ export function closeSync(descriptor: number): void {
   currentDisk().descriptors.delete(descriptor);
 }
 
+/** At once: a simulated file takes no time to be freed. */
+export function close(descriptor: number, closed: () => void): void {
+  closeSync(descriptor);
+  closed();
+}
+
 export function fsyncSync(descriptor: number): void {
   opened(descriptor).sync();
 }

@@ -10,6 +10,7 @@ import {
   type StateStorage,
   type Steps,
 } from "../../state-machine/index.js";
+import { freeingInBackground } from "../../storage/background-freeing.js";
 import type { DataDirectory } from "../../storage/data-directory.js";
 import { checkRoom } from "../../storage/disk-room.js";
 import { syncDirectory } from "../../storage/durable-file.js";
@@ -262,13 +263,16 @@ export class StateKeeper implements HistoryReader {
   /** Replaces the copy on disk with a received one, and the state machine with the one read from it. */
   install(file: string, verified: StateMachine): void {
     this.#write = undefined;
-    this.#store.close();
-    // The old file, once closed, is complete without these; left behind, they would be taken for the new
-    // file's. The rename replaces the file itself atomically, so there is always a state.
-    for (const suffix of ["-wal", "-shm"]) rmSync(this.#directory.stateFile + suffix, { force: true });
-    renameSync(file, this.#directory.stateFile);
-    syncDirectory(this.#directory.path);
-    this.#store = this.#storage.openState(this.#directory.stateFile);
+    const { stateFile, path } = this.#directory;
+    freeingInBackground([stateFile, `${stateFile}-wal`], () => {
+      this.#store.close();
+      // The old file, once closed, is complete without these; left behind, they would be taken for the new
+      // file's. The rename replaces the file itself atomically, so there is always a state.
+      for (const suffix of ["-wal", "-shm"]) rmSync(stateFile + suffix, { force: true });
+      renameSync(file, stateFile);
+    });
+    syncDirectory(path);
+    this.#store = this.#storage.openState(stateFile);
     this.#current = verified;
     this.#written = this.#current.appliedIndex;
     this.#durable = this.#written;
@@ -288,5 +292,7 @@ export class StateKeeper implements HistoryReader {
 
 /** Removes a SQLite file and SQLite's files beside it. */
 export function removeDatabase(file: string): void {
-  for (const suffix of ["", "-wal", "-shm", "-journal"]) rmSync(file + suffix, { force: true });
+  freeingInBackground([file], () => {
+    for (const suffix of ["", "-wal", "-shm", "-journal"]) rmSync(file + suffix, { force: true });
+  });
 }

@@ -12,6 +12,7 @@ import {
 } from "node:fs";
 import { open } from "node:fs/promises";
 import { join } from "node:path";
+import { freeingInBackground } from "../background-freeing.js";
 import { syncDirectory } from "../durable-file.js";
 import type { Segments } from "./log-scan.js";
 
@@ -65,7 +66,8 @@ export class SegmentFolder {
    * Removes a segment that is not needed any more. Should it come back after a crash, it is still not needed.
    */
   remove(number: number): void {
-    rmSync(this.file(number), { force: true });
+    const file = this.file(number);
+    freeingInBackground([file], () => rmSync(file, { force: true }));
   }
 
   /** Durably makes a segment of `bytes` bytes, whole sectors: `begin`, and then zeros. */

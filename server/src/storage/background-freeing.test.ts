@@ -1,0 +1,53 @@
+import {
+  existsSync,
+  mkdtempSync,
+  readdirSync,
+  readlinkSync,
+  realpathSync,
+  rmSync,
+  writeFileSync,
+} from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { afterAll, expect, it } from "vitest";
+import { freeingInBackground } from "./background-freeing.js";
+
+const folder = realpathSync(mkdtempSync(join(tmpdir(), "quorate-freeing-")));
+afterAll(() => rmSync(folder, { recursive: true }));
+
+const DESCRIPTORS = "/proc/self/fd";
+
+/** The files of the folder that this process has open, as Linux names them. */
+function openFiles(): string[] {
+  return readdirSync(DESCRIPTORS)
+    .map((descriptor) => join(DESCRIPTORS, descriptor))
+    .flatMap((link) => {
+      try {
+        return [readlinkSync(link)];
+      } catch {
+        return [];
+      }
+    })
+    .filter((file) => file.startsWith(folder));
+}
+
+it.runIf(existsSync(DESCRIPTORS))("a file outlives its name, and is closed afterwards", async () => {
+  const file = join(folder, "large");
+  writeFileSync(file, "x");
+  freeingInBackground([file, join(folder, "missing")], () => {
+    rmSync(file);
+    expect(openFiles()).toEqual([`${file} (deleted)`]);
+  });
+  expect(existsSync(file)).toBe(false);
+  await expect.poll(openFiles, { timeout: 10_000 }).toEqual([]);
+});
+
+it.runIf(existsSync(DESCRIPTORS))("a file that cannot be removed is closed, too", async () => {
+  const file = join(folder, "kept");
+  writeFileSync(file, "x");
+  const refuse = (): void => {
+    throw new Error("read-only");
+  };
+  expect(() => freeingInBackground([file], refuse)).toThrow("read-only");
+  await expect.poll(openFiles, { timeout: 10_000 }).toEqual([]);
+});
