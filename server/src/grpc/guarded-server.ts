@@ -29,23 +29,34 @@ type Unary = handleUnaryCall<object, unknown>;
 type Method = Pick<MethodDefinition<unknown, unknown>, "responseSerialize">;
 type Stream = handleBidiStreamingCall<unknown, unknown>;
 
-const callers = new WeakMap<Metadata, Caller>();
+const CALLER = Symbol("caller");
+const CLIENT = Symbol("client");
 
-/** The caller of a call that a guarded server passed on. */
-export function callerOf({ metadata }: { readonly metadata: Metadata }): Caller {
-  return callers.get(metadata) ?? nobody;
+/**
+ * The metadata of a call, with who was admitted. Not in a WeakMap: a client refers to its call, so that the
+ * collector would move every call to the old generation.
+ */
+interface Admitted extends Metadata {
+  [CALLER]?: Caller;
+  [CLIENT]?: Client;
 }
 
-const clients = new WeakMap<Metadata, Client>();
+/** The caller of a call that a guarded server passed on. */
+export function callerOf({ metadata }: { readonly metadata: Admitted }): Caller {
+  return metadata[CALLER] ?? nobody;
+}
 
 /**
  * The client of a unary call that a guarded server passed on. It also counts as gone when the call's deadline
  * has passed.
  */
-export function clientOf(call: Pick<UnaryCall, "metadata" | "cancelled">): Client {
-  return (
-    clients.get(call.metadata) ?? new RequestClient(callerOf(call).user, "", unlimited, () => call.cancelled)
-  );
+export function clientOf(call: { readonly metadata: Admitted; readonly cancelled: boolean }): Client {
+  return call.metadata[CLIENT] ?? new RequestClient(callerOf(call).user, "", unlimited, () => call.cancelled);
+}
+
+function admitted(metadata: Admitted, caller: Caller, client?: Client): void {
+  metadata[CALLER] = caller;
+  if (client !== undefined) metadata[CLIENT] = client;
 }
 
 /** What guarding the calls of a protocol takes. */
@@ -127,7 +138,11 @@ class GuardedCalls {
     };
     if (row.policy === "open") {
       return (call, callback) => {
-        clients.set(call.metadata, new RequestClient("", call.getPeer(), unlimited, () => call.cancelled));
+        admitted(
+          call.metadata,
+          nobody,
+          new RequestClient("", call.getPeer(), unlimited, () => call.cancelled),
+        );
         serve(call, callback);
       };
     }
@@ -141,8 +156,7 @@ class GuardedCalls {
         }
         const { user } = caller;
         const limiter = row.isLimited ? this.#guard.callers.limiters.of(user, address) : unlimited;
-        if (caller !== nobody) callers.set(call.metadata, caller);
-        clients.set(call.metadata, new RequestClient(user, address, limiter, () => call.cancelled));
+        admitted(call.metadata, caller, new RequestClient(user, address, limiter, () => call.cancelled));
         const told: typeof callback = (error, ...answer) => callback(this.#told(call, error), ...answer);
         if (row.isLimited) this.#inShare(call, row, method, limiter, told, serve);
         else serve(call, told);
@@ -251,7 +265,7 @@ class GuardedCalls {
           call.emit("error", this.#toError(caller));
           return;
         }
-        if (caller !== nobody) callers.set(call.metadata, caller);
+        admitted(call.metadata, caller);
         // If the client is already gone, the handler would never learn of it.
         if (!call.cancelled) serve(call);
       };
