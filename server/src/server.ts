@@ -1,5 +1,4 @@
 import { existsSync, readdirSync, rmdirSync } from "node:fs";
-import type { Server as HttpServer } from "node:http";
 import { Server as GrpcServer, setLogger } from "@grpc/grpc-js";
 import type { Logger } from "pino";
 import { bounds } from "./bounds.js";
@@ -8,6 +7,7 @@ import { COMMAND_FORMAT } from "./codec/command-format.js";
 import { hostOf, isLoopback } from "./console/guard.js";
 import { InProcessCalls } from "./console/in-process-calls.js";
 import { ConsoleOpening } from "./console/opening.js";
+import type { EtcdApi } from "./etcd/etcd-services.js";
 import type { NodeSetting } from "./node/assembly.js";
 import type { BackupReport } from "./node/backup-report.js";
 import { establishIdentity, knownIdentity, noteStart, started } from "./node/bootstrap/identity.js";
@@ -126,8 +126,7 @@ export async function startServer(
   ports.guardHttp(httpServer);
   const peerServer = new GrpcServer(peerChannelOptions);
   const clientServer = new GrpcServer(clientServerOptions);
-  const etcdServer = new GrpcServer(etcdServerOptions);
-  let etcdGateway: HttpServer | undefined;
+  let etcd: EtcdApi | undefined;
   let membership: NodeStartup | undefined;
   let sessions: OpenSessions | undefined;
   let backups: Backups | undefined;
@@ -142,9 +141,9 @@ export async function startServer(
     httpServer.close();
     httpServer.closeAllConnections();
     ports.close();
-    etcdGateway?.closeAllConnections();
+    etcd?.gateway.closeAllConnections();
     await console?.close();
-    await Promise.all([shutdown(clientServer), shutdown(peerServer), shutdown(etcdServer)]);
+    await Promise.all([shutdown(clientServer), shutdown(peerServer), etcd && shutdown(etcd.grpc)]);
   };
   /**
    * Stops what runs, then tidies up. If this fails as well, on a full disk for example, that must not hide
@@ -227,9 +226,9 @@ export async function startServer(
     await listenGrpc(clientServer, ports.clients, options.clientListen, "--client-listen");
     if (options.etcdListen !== undefined) {
       const { clusterId } = identity;
-      const { addEtcdApi } = await import("./etcd/etcd-services.js");
-      etcdGateway = addEtcdApi(etcdServer, { ...served, clusterId, options });
-      await listenGrpc(etcdServer, ports.clients, options.etcdListen, "--etcd-listen", etcdGateway);
+      const { createEtcdApi } = await import("./etcd/etcd-services.js");
+      etcd = createEtcdApi(clientServerOptions, { ...served, clusterId, options });
+      await listenGrpc(etcd.grpc, ports.clients, options.etcdListen, "--etcd-listen", etcd.gateway);
     }
     warnOfOpenPorts(options, logger, node.machine.auth.isOn);
     membership = new NodeStartup(node, identity, directory, logger, ports.peers.dialling);
@@ -333,9 +332,6 @@ const clientServerOptions = {
   "grpc.keepalive_time_ms": 30_000,
   "grpc.keepalive_timeout_ms": 10_000,
 } as const;
-
-/** Answers to etcd's clients come whole, however large: the bound on a read is another. */
-const etcdServerOptions = { ...clientServerOptions, "grpc.max_send_message_length": -1 } as const;
 
 /**
  * Warns at each start of what anybody who reaches this machine can do, and of an address that clients cannot

@@ -1,5 +1,5 @@
 import type { Server as HttpServer } from "node:http";
-import type { Server } from "@grpc/grpc-js";
+import { type ServerOptions as GrpcOptions, Server } from "@grpc/grpc-js";
 import { Watch } from "@quorate/proto/etcd";
 import type { Node } from "../node/node.js";
 import type { Accounts } from "../operations/auth/accounts.js";
@@ -7,6 +7,7 @@ import type { Guard } from "../operations/auth/guard.js";
 import type { Operations } from "../operations/operations.js";
 import { WatchAccess } from "../operations/watches/watch-access.js";
 import type { ServerOptions } from "../options/server-options.js";
+import { sendingBatches } from "./answers/answer-batches.js";
 import { roleMethods } from "./auth/role-methods.js";
 import { userMethods } from "./auth/user-methods.js";
 import { maintenanceMethods } from "./cluster/maintenance-methods.js";
@@ -41,8 +42,14 @@ export interface EtcdParts {
 
 const watchCall = callFor(Watch.method.watch, "user");
 
-/** Adds etcd's API to a gRPC server, and returns the server of its JSON gateway. */
-export function addEtcdApi(server: Pick<Server, "addService">, parts: EtcdParts): HttpServer {
+/** The servers of etcd's API, which share a port. */
+export interface EtcdApi {
+  readonly grpc: Server;
+  readonly gateway: HttpServer;
+}
+
+/** `settings` are those of gRPC for clients. */
+export function createEtcdApi(settings: GrpcOptions, parts: EtcdParts): EtcdApi {
   const { node, operations, guard, accounts, clusterId, options } = parts;
   const scheme = options.clientTlsCert === "" ? "http" : "https";
   const endpoints = new MemberEndpoints(node, `${scheme}://${options.etcdAdvertise}`);
@@ -67,6 +74,12 @@ export function addEtcdApi(server: Pick<Server, "addService">, parts: EtcdParts)
     ...lockMethods(operations, headers, queue),
     ...electionMethods(headers, queue),
   ];
-  addEtcdServices(server, methods, serving, guard);
-  return createGateway(methods, serving, guard, new Reports(node));
+  // Answers come whole, however large: the bound on a read is another.
+  const grpc = new Server({
+    ...settings,
+    "grpc.max_send_message_length": -1,
+    interceptors: [sendingBatches],
+  });
+  addEtcdServices(grpc, methods, serving, guard);
+  return { grpc, gateway: createGateway(methods, serving, guard, new Reports(node)) };
 }

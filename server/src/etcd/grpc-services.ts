@@ -17,6 +17,7 @@ import { bearerToken, type Credentials } from "../operations/auth/credentials.js
 import type { Guard } from "../operations/auth/guard.js";
 import type { Problem } from "../operations/errors.js";
 import { RequestClient } from "../operations/origin.js";
+import { type AnswerBatch, AnswerBatches } from "./answers/answer-batches.js";
 import { LongAnswer } from "./answers/long-answer.js";
 import { inProtobuf } from "./answers/long-writing.js";
 import { OrderedAnswers, type Ready } from "./answers/ordered-answers.js";
@@ -24,9 +25,9 @@ import { type EtcdError, etcdErrorOf } from "./errors.js";
 import type { StreamMethod, UnaryMethod } from "./method.js";
 import { type Serving, toEtcdError } from "./serving.js";
 
-type Duplex = ServerDuplexStream<Message, Ready>;
+type Duplex = ServerDuplexStream<Message, AnswerBatch<Ready>>;
 
-/** Adds the calls of etcd's services to a gRPC server. */
+/** Adds the calls of etcd's services to a gRPC server whose streams take batches of answers. */
 export function addEtcdServices(
   server: Pick<Server, "addService">,
   methods: readonly (UnaryMethod | StreamMethod)[],
@@ -80,7 +81,7 @@ function streamingCall(
   method: StreamMethod,
   serving: Serving,
   guard: Guard,
-): handleBidiStreamingCall<Message, Ready> {
+): handleBidiStreamingCall<Message, AnswerBatch<Ready>> {
   return (call) => {
     // What arrives before the store has begun waits, since nobody listens for it yet.
     serving
@@ -102,10 +103,11 @@ function open(call: Duplex, { open: begin, desc }: StreamMethod, serving: Servin
     (answer) => serving.written(answer, inProtobuf, client),
     (thrown) => fail(toEtcdError(thrown)),
   );
+  const batches = new AnswerBatches<Ready>(call);
   const handler = begin({
     client,
     caller,
-    write: (answer, sent) => answers.add(answer, (ready) => void call.write(ready, sent)),
+    write: (answer, sent) => answers.add(answer, (ready) => batches.write(ready, sent)),
     pause: () => void (isTwoWay && call.pause()),
     resume: () => void (isTwoWay && call.resume()),
     end: (error) =>

@@ -7,6 +7,6 @@ export class Console {
   }
 }
 
-export function addEtcdApi(): never {
+export function createEtcdApi(): never {
   throw new Error("a simulated node does not serve clients of etcd");
 }

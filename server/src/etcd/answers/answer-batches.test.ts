@@ -1,0 +1,42 @@
+import { Client, credentials, Server, ServerCredentials, type ServerWritableStream } from "@grpc/grpc-js";
+import { expect, it, onTestFinished, vi } from "vitest";
+import { type AnswerBatch, AnswerBatches, sendingBatches } from "./answer-batches.js";
+
+const textOf = (bytes: Buffer): string => bytes.toString();
+const bytesOf = (text: string): Buffer => Buffer.from(text);
+const method = {
+  ...{ path: "/test/Answers", requestStream: false, responseStream: true },
+  ...{ requestSerialize: bytesOf, requestDeserialize: textOf },
+  ...{ responseSerialize: bytesOf, responseDeserialize: textOf },
+};
+
+it("a thousand answers reach the client one by one and in order, by a few writes", async () => {
+  const answers = Array.from({ length: 1_000 }, (_, at) => String(at));
+  const sent: string[] = [];
+  let writes = 0;
+  const serve = (call: ServerWritableStream<string, AnswerBatch<string>>): void => {
+    const write = vi.spyOn(call, "write");
+    const batches = new AnswerBatches<string>(call);
+    for (const answer of answers) batches.write(answer, () => sent.push(answer));
+    // Flow control relies on it: nothing counts as sent before it is.
+    expect(sent).toEqual([]);
+    writes = write.mock.calls.length;
+    call.end();
+  };
+  const server = new Server({ interceptors: [sendingBatches] });
+  server.addService({ serve: method }, { serve });
+  const port = await new Promise<number>((resolve, reject) => {
+    server.bindAsync("127.0.0.1:0", ServerCredentials.createInsecure(), (error, bound) =>
+      error === null ? resolve(bound) : reject(error),
+    );
+  });
+  const client = new Client(`127.0.0.1:${port}`, credentials.createInsecure());
+  onTestFinished(() => {
+    client.close();
+    server.forceShutdown();
+  });
+  expect(await client.makeServerStreamRequest(method.path, bytesOf, textOf, "all").toArray()).toEqual(answers);
+  expect(sent).toEqual(answers);
+  // The first one at once, then 256 at a time.
+  expect(writes).toBe(5);
+});
