@@ -77,7 +77,7 @@ class StubNode {
       },
       isWhole: true,
       compactedRevision: 0,
-      changesFrom: (revision, limit) => machine.changeLog.from(revision, limit),
+      changesFrom: (revision, limit, seq) => machine.changeLog.from(revision, limit, seq),
       previousOf: () => undefined,
     });
     const read = machine.read.bind(machine);

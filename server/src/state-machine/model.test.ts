@@ -191,7 +191,7 @@ describe("the store against a naive model", () => {
     t.run({ kind: "compact", revision: model.revision });
     t.flush();
     // What is live, and what ended or was deleted at the compacted revision itself.
-    const changedLast = t.machine.changeLog.from(model.revision, 1).length;
+    const changedLast = t.machine.changeLog.from(model.revision, Number.POSITIVE_INFINITY).length;
     expect(t.disk.changeCount).toBeLessThanOrEqual(model.current.size + 2 * changedLast);
   });
 });

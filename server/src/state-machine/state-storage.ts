@@ -38,10 +38,10 @@ export interface StateStorage extends HistoryReader {
   sync(): Promise<boolean>;
 
   /**
-   * The changes from `revision` on, in order and without `previous`: `limit` of them, plus the rest of the
-   * last revision.
+   * Up to `limit` changes from `revision` on, in order and without `previous`, and none before `seq`. The last
+   * revision may have more, also if they are fewer: it may be that of a write under way.
    */
-  changesFrom(revision: number, limit: number): Change[];
+  changesFrom(revision: number, limit: number, seq?: number): Change[];
 
   /** Copies the state into `file`, in the background; the copy includes all that is written meanwhile. */
   backup(file: string): Promise<void>;

@@ -172,6 +172,7 @@ export const questions: readonly Question[] = [
     of: ["keys"],
     ask: ({ cluster }) => asRoot(cluster, (root) => root.delete("/stored/deep", { recursive: true })),
   },
+  { title: "a watch from before that delete", of: ["keys"], ask: watchLastRevision },
 ];
 
 /** Tokens of the clusters on which authentication was turned on. */
@@ -204,6 +205,13 @@ async function watchFromAfar({ client }: Asked): Promise<void> {
     client.watch("/stored", { recursive: true, fromRevision: Math.max(1, revision - 90_000) }),
     80_000,
   );
+}
+
+async function watchLastRevision({ cluster }: Asked): Promise<void> {
+  await asRoot(cluster, async (root) => {
+    const { revision: fromRevision } = await root.list("/new", { limit: 1 });
+    await take(root.watch("/stored/deep", { recursive: true, fromRevision }), 500_000);
+  });
 }
 
 async function backup({ cluster }: Asked): Promise<void> {

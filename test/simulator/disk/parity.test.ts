@@ -148,7 +148,7 @@ describe.each(SEEDS)("the simulated state and the one on SQLite, seed %i", (seed
     for (let at = 0; at < 5; at += 1) {
       const seq = below(lastSeq + 3);
       expect(simulated.change(seq)).toEqual(real.change(seq));
-      const question = [below(revision + 3), below(12)] as const;
+      const question = [below(revision + 3), below(12), below(2) * seq] as const;
       expect(simulated.changesFrom(...question)).toEqual(real.changesFrom(...question));
     }
   }

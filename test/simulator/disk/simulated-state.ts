@@ -109,12 +109,12 @@ export class SimulatedState implements StateStorage {
     return this.#database.changes.get(seq);
   }
 
-  changesFrom(revision: number, limit: number): Change[] {
+  changesFrom(revision: number, limit: number, seq = 0): Change[] {
     this.#enter();
     const changes: Change[] = [];
     for (const row of this.#database.changes.from(revision)) {
-      if (changes.length >= limit && row.revision !== changes[changes.length - 1]?.revision) break;
-      changes.push(row);
+      if (changes.length >= limit) break;
+      if (row.seq >= seq) changes.push(row);
     }
     return changes;
   }

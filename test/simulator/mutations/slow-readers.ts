@@ -75,10 +75,18 @@ export const slowReaderMutations: readonly Mutation[] = [
     edits: [
       {
         file: watchHub,
-        find: "bytes >= bounds.watchCatchUpBytesMax) return false;",
-        replace: "bytes >= bounds.watchCatchUpBytesMax) return true;",
+        find: "watch.seenTo(last.revision);\n          return false;",
+        replace: "watch.seenTo(last.revision);\n          return true;",
       },
     ],
+  },
+  {
+    name: "part-of-revision-taken-for-all",
+    wrong: "a watch that catches up is sent what it has of a revision, and goes on with the next one",
+    trips: ["WATCH"],
+    court: "unit tests",
+    tests: ["server/src/node/watches/catching-up.test.ts"],
+    edits: [{ file: watchHub, find: "        watch.within = last;\n", replace: "" }],
   },
   {
     name: "drained-client-not-heard",

@@ -109,13 +109,13 @@ export class StateKeeper implements HistoryReader {
     }
   }
 
-  changesFrom(revision: number, limit: number): readonly Change[] {
+  changesFrom(revision: number, limit: number, seq: number): readonly Change[] {
     const { changeLog } = this.#current;
     if (revision < changeLog.firstRevision) {
-      const stored = this.#stored(() => this.#store.changesFrom(revision, limit));
+      const stored = this.#stored(() => this.#store.changesFrom(revision, limit, seq));
       if (stored.length > 0) return stored;
     }
-    return changeLog.from(Math.max(revision, changeLog.firstRevision), limit);
+    return changeLog.from(Math.max(revision, changeLog.firstRevision), limit, seq);
   }
 
   previousOf(key: Key, revision: number): Change["previous"] {

@@ -41,12 +41,13 @@ class History implements WatchHistory {
     return Math.max(this.raised, this.changes.at(-1)?.revision ?? 0);
   }
 
-  changesFrom(revision: number, limit: number): readonly Change[] {
-    const from = this.changes.filter((made) => made.revision >= revision);
-    const last = from[limit - 1]?.revision ?? Number.POSITIVE_INFINITY;
-    const whole = from.filter((made) => made.revision <= last);
-    this.fetched.push(whole.length);
-    return whole;
+  changesFrom(revision: number, limit: number, seq: number): readonly Change[] {
+    const found = this.changes
+      .map((made, at) => ({ ...made, seq: at + 1 }))
+      .filter((made) => made.revision >= revision && made.seq >= seq)
+      .slice(0, limit);
+    this.fetched.push(found.length);
+    return found;
   }
 
   previousOf(): undefined {
@@ -329,4 +330,16 @@ describe("a watch of large revisions", () => {
     expect(sink.keys).toEqual(history.changes.map(({ key }) => key));
     expectBounded(sink);
   });
+});
+
+it("a watch that catches up is sent its changes on the way, also if each turn ends with a fetch", async () => {
+  const { history, hub } = hubOf();
+  // The first fetch has as many bytes as a turn may look at.
+  const large = "v".repeat(bounds.watchCatchUpBytesMax / 16);
+  for (let revision = 1; revision <= 160; revision++) history.changes.push(change(revision, "/k", large));
+  const sink = new Sink();
+  sink.room = 1;
+  hub.add(everything, 1, sink);
+  await until(() => sink.blocked);
+  expect(history.fetched).toEqual([16, 16]);
 });

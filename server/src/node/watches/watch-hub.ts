@@ -17,8 +17,11 @@ export interface WatchHistory {
   readonly isWhole: boolean;
   readonly revision: number;
   readonly compactedRevision: number;
-  /** About `limit` changes from a revision on, in whole revisions; empty when there are none. */
-  changesFrom(revision: number, limit: number): readonly Change[];
+  /**
+   * Up to `limit` changes from a revision on, and none before `seq`; empty only when there are none. The last
+   * revision among them may have more.
+   */
+  changesFrom(revision: number, limit: number, seq: number): readonly Change[];
   /** The entry of `key` before its change at `revision`, if history still holds it. */
   previousOf(key: Key, revision: number): Change["previous"];
 }
@@ -164,33 +167,44 @@ export class WatchHub implements Part {
       return;
     }
     const caughtUp = this.#offerHistory(watch);
-    if (watch.flush() && caughtUp) this.#goLive(watch);
+    if (watch.within === undefined && watch.flush() && caughtUp) this.#goLive(watch);
   }
 
   /**
-   * Offers whole revisions, up to the limits for one turn. Returns whether the watch has now seen all of
-   * them.
+   * Offers changes, up to the limits for one turn. Returns whether the watch has now seen all of them. A
+   * revision has ended only when a later one, or nothing, follows: the next turn goes on within one that has
+   * not.
    */
   #offerHistory(watch: Watch): boolean {
     const history = this.#history;
-    let from = watch.nextRevision;
+    const { within } = watch;
+    let last = within;
+    watch.within = undefined;
     let count = 0;
     let bytes = 0;
+    const isEnough = (): boolean =>
+      count >= bounds.watchCatchUpChangesMax || bytes >= bounds.watchCatchUpBytesMax;
     for (let limit = CATCH_UP_FETCH_FIRST; ; limit = Math.min(limit * 4, bounds.watchCatchUpFetchMax)) {
-      const changes = history.changesFrom(from, limit);
-      for (const change of changes) {
-        bytes += change.key.length + (change.entry?.value.length ?? 0);
-        watch.take(change);
-      }
-      const last = changes[changes.length - 1];
-      if (last === undefined || last.revision >= history.revision) {
+      const changes = history.changesFrom(last?.revision ?? watch.nextRevision, limit, (last?.seq ?? 0) + 1);
+      if (changes.length === 0) {
         watch.seenTo(history.revision);
         return true;
       }
-      watch.seenTo(last.revision);
-      from = last.revision + 1;
-      count += changes.length;
-      if (count >= bounds.watchCatchUpChangesMax || bytes >= bounds.watchCatchUpBytesMax) return false;
+      for (const change of changes) {
+        // What was taken in an earlier turn is delivered as soon as it can be.
+        if (last !== undefined && change.revision > last.revision && (isEnough() || within !== undefined)) {
+          watch.seenTo(last.revision);
+          return false;
+        }
+        count += 1;
+        bytes += change.key.length + (change.entry?.value.length ?? 0);
+        watch.take(change);
+        last = change;
+      }
+      if (isEnough()) {
+        watch.within = last;
+        return false;
+      }
     }
   }
 

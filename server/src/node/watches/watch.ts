@@ -67,6 +67,11 @@ export class Watch {
   #seenRevision = 0;
   #lastSentMs = 0;
   removed = false;
+  /**
+   * The last change that it was offered from history, while that revision may have more: nothing that it has
+   * taken may be delivered meanwhile.
+   */
+  within: Pick<Change, "revision" | "seq"> | undefined;
 
   constructor(spec: WatchSpec, nextRevision: number, sink: WatchSink, previousOf: PreviousOf) {
     this.spec = spec;
@@ -224,9 +229,8 @@ interface Part {
 
 function restOfRevision(batch: readonly Change[], start: number): readonly Change[] {
   const revision = batch[start]?.revision;
-  let end = start;
-  while (batch[end]?.revision === revision && end < batch.length) end++;
-  return batch.slice(start, end);
+  // From the end: this is asked again for each part of a revision that may have a million changes.
+  return batch.slice(start, batch.findLastIndex((change) => change.revision === revision) + 1);
 }
 
 /** The size of a change as an event, in bytes. */

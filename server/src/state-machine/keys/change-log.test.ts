@@ -28,11 +28,12 @@ describe("change log", () => {
     expect(log.bySeq(5)).toBeUndefined();
   });
 
-  it("never splits a revision, whatever the limit", () => {
+  it("gives as many changes as are asked for, and goes on within a revision", () => {
     const log = logOf([1, 2, 2, 2, 3], 10);
     expect(seqs(log.from(1, 1))).toEqual([1]);
-    expect(seqs(log.from(1, 2))).toEqual([1, 2, 3, 4]);
-    expect(seqs(log.from(2, 1))).toEqual([2, 3, 4]);
+    expect(seqs(log.from(1, 2))).toEqual([1, 2]);
+    expect(seqs(log.from(2, 1))).toEqual([2]);
+    expect(seqs(log.from(2, 10, 3))).toEqual([3, 4, 5]);
     expect(seqs(log.from(3, 100))).toEqual([5]);
     expect(log.from(4, 100)).toEqual([]);
   });

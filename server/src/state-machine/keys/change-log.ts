@@ -14,6 +14,8 @@ export class ChangeLog {
   readonly #bytesMax: number;
   // Changes of consecutive seqs; those before #head are dropped and wait for the array to be cut.
   #changes: Change[] = [];
+  /** The bytes of each: to drop a million of them then looks at none. */
+  #sizes: number[] = [];
   #head = 0;
   #bytes = 0;
   #flushedSeq = 0;
@@ -42,13 +44,16 @@ export class ChangeLog {
       invariant(change.revision >= last.revision, `revision ${change.revision} follows ${last.revision}`);
     }
     this.#changes.push(change);
-    this.#bytes += bytesOf(change);
+    const bytes = bytesOf(change);
+    this.#sizes.push(bytes);
+    this.#bytes += bytes;
     this.#enforce();
   }
 
   /** Empties the window, which will begin at `firstRevision`. */
   restart(firstRevision: number): void {
     this.#changes = [];
+    this.#sizes = [];
     this.#head = 0;
     this.#bytes = 0;
     this.#firstRevision = firstRevision;
@@ -75,11 +80,11 @@ export class ChangeLog {
   }
 
   /**
-   * The changes from `revision` on, in order: up to `limit`, plus the rest of the last revision.
+   * Up to `limit` changes from `revision` on, in order, and none before `seq`.
    * @throws Error when the window begins later: check `firstRevision` first, and read older changes from
    * disk.
    */
-  from(revision: number, limit: number): Change[] {
+  from(revision: number, limit: number, seq = 0): Change[] {
     invariant(
       revision >= this.#firstRevision,
       `revision ${revision} is before the window at ${this.#firstRevision}`,
@@ -89,27 +94,28 @@ export class ChangeLog {
     while (low < high) {
       const middle = (low + high) >>> 1;
       const change = this.#changes[middle];
-      if (change !== undefined && change.revision < revision) low = middle + 1;
+      if (change !== undefined && (change.revision < revision || change.seq < seq)) low = middle + 1;
       else high = middle;
     }
-    let end = Math.min(low + Math.max(1, limit), this.#changes.length);
-    while (end < this.#changes.length && this.#changes[end]?.revision === this.#changes[end - 1]?.revision)
-      end += 1;
-    return this.#changes.slice(low, end);
+    return this.#changes.slice(low, low + limit);
   }
 
   #enforce(): void {
-    while (this.length > this.#countMax || this.#bytes > this.#bytesMax) {
-      const oldest = this.#changes[this.#head];
-      if (oldest === undefined || oldest.seq > this.#flushedSeq) break;
-      this.#bytes -= bytesOf(oldest);
-      this.#firstRevision = oldest.revision + 1;
+    const oldest = this.#changes[this.#head];
+    if (oldest === undefined) return;
+    const from = this.#head;
+    const flushedEnd = Math.min(this.#changes.length, from + this.#flushedSeq - oldest.seq + 1);
+    while (this.#head < flushedEnd && (this.length > this.#countMax || this.#bytes > this.#bytesMax)) {
+      this.#bytes -= this.#sizes[this.#head] ?? 0;
       this.#head += 1;
     }
+    if (this.#head === from) return;
+    this.#firstRevision = (this.#changes[this.#head - 1] ?? oldest).revision + 1;
     // Cut the array when half of it is dropped: each change is moved at most once on average. Until then the
     // dropped ones stay referenced, which is at most another window's worth.
     if (this.#head > 64 && this.#head > this.#changes.length / 2) {
       this.#changes = this.#changes.slice(this.#head);
+      this.#sizes = this.#sizes.slice(this.#head);
       this.#head = 0;
     }
   }

@@ -66,18 +66,18 @@ export class ChangeTable {
   }
 
   /**
-   * The changes from `revision` on, in order and without `previous`: `limit` of them, plus the rest of the
-   * last revision. `lastSeq` is the number of the last change.
+   * Up to `limit` changes from `revision` on, in order and without `previous`, and none before `seq`.
+   * `lastSeq` is the number of the last change.
    * @throws CorruptData when one is not what was written.
    */
-  from(revision: number, limit: number, lastSeq: number): Change[] {
+  from(revision: number, limit: number, seq: number, lastSeq: number): Change[] {
     const first = this.#firstSeqOf(revision, lastSeq);
     // The search trusts what it reads. That this row is sound shows that it ended in the right place.
     const before = this.#selectBefore.get(first);
     if (before !== undefined) this.#changeOf(before);
     const changes: Change[] = [];
-    for (const row of this.#selectFrom.iterate(first)) {
-      if (changes.length >= limit && row.revision !== changes[changes.length - 1]?.revision) break;
+    for (const row of this.#selectFrom.iterate(Math.max(first, seq))) {
+      if (changes.length >= limit) break;
       changes.push(this.#changeOf(row));
     }
     return changes;

@@ -41,6 +41,7 @@ it("tells what the store on disk tells, after each delta", () => {
     for (let revision = 0; revision < 9; revision += 1) {
       for (const limit of [1, 2, 100]) {
         expect(inMemory.changesFrom(revision, limit)).toEqual(onDisk.changesFrom(revision, limit));
+        expect(inMemory.changesFrom(revision, limit, 4)).toEqual(onDisk.changesFrom(revision, limit, 4));
       }
       expect(inMemory.change(revision)).toEqual(onDisk.change(revision));
     }

@@ -70,11 +70,11 @@ export class MemoryState implements StateStorage {
     return this.#changes.get(seq);
   }
 
-  changesFrom(revision: number, limit: number): Change[] {
+  changesFrom(revision: number, limit: number, seq = 0): Change[] {
     const found: Change[] = [];
     for (const change of this.#changes.values()) {
-      if (change.revision < revision) continue;
-      if (found.length >= limit && change.revision !== found.at(-1)?.revision) break;
+      if (change.revision < revision || change.seq < seq) continue;
+      if (found.length >= limit) break;
       found.push(change);
     }
     return found;

@@ -385,7 +385,8 @@ describe("state store", () => {
       [41, "/y"],
       [41, "/z"],
     ];
-    expect(found(41, 1)).toEqual(atomic);
+    expect(found(41, 2)).toEqual(atomic.slice(0, 2));
+    expect(store.changesFrom(41, 2, 43).map(({ key }) => key)).toEqual(["/z", "/a"]);
     expect(found(41, 4)).toEqual([...atomic, [42, "/a"]]);
     expect(found(43, 10)).toEqual([]);
     expect(store.changesFrom(30, 1_000)).toEqual(

@@ -32,6 +32,9 @@ const BACKUP_PAGES = 128;
 
 /** Rows of the history that are written together. */
 const PART_ROWS = 256;
+/** Changes that are looked at in one step, before any is written: some milliseconds. */
+const LOOKED_AT_CHANGES = 32_768;
+
 /** Rows that are deleted in the time that one takes to be written. */
 const FORGOTTEN_PER_ROW = 8;
 /**
@@ -176,7 +179,7 @@ export class StateFile implements StateStorage {
    * before the last step, nothing is written.
    */
   *writing(delta: StateDelta): Steps<void> {
-    if (!this.#changes.hasUsers && delta.changes.some(tellsUser)) {
+    if (!this.#changes.hasUsers && (yield* findingUser(delta.changes))) {
       addUsers(this.#db);
       this.#changes = new ChangeTable(this.#db, this.#file);
     }
@@ -239,12 +242,11 @@ export class StateFile implements StateStorage {
   }
 
   /**
-   * The changes on disk from `revision` on, in order and without `previous`: `limit` of them, plus the rest
-   * of the last revision.
+   * Up to `limit` changes on disk from `revision` on, in order and without `previous`, and none before `seq`.
    * @throws CorruptData when one is not what was written.
    */
-  changesFrom(revision: number, limit: number): Change[] {
-    return this.#reading(() => this.#changes.from(revision, limit, this.meta()?.lastSeq ?? 0));
+  changesFrom(revision: number, limit: number, seq = 0): Change[] {
+    return this.#reading(() => this.#changes.from(revision, limit, seq, this.meta()?.lastSeq ?? 0));
   }
 
   /** Copies the state into `file`, some pages at a time; the copy includes all that is written meanwhile. */
@@ -383,6 +385,14 @@ function* partsOf<Item>(items: readonly Item[], rows: (item: Item) => number): G
     sum = 0;
   }
   if (start < items.length) yield start === 0 ? items : items.slice(start);
+}
+
+function* findingUser(changes: readonly Change[]): Steps<boolean> {
+  for (let at = 0; at < changes.length; at += LOOKED_AT_CHANGES) {
+    if (at > 0) yield;
+    if (changes.slice(at, at + LOOKED_AT_CHANGES).some(tellsUser)) return true;
+  }
+  return false;
 }
 
 function tellsUser({ entry, deletedBy }: Change): boolean {

@@ -1,0 +1,89 @@
+import { mkdtempSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { afterEach, beforeEach, expect, it, vi } from "vitest";
+import { bounds } from "../../bounds.js";
+import type { CommandBody } from "../../state-machine/index.js";
+import { CHANGE_LOG_COUNT_MAX } from "../../state-machine/limits.js";
+import { del, put } from "../../state-machine/machine.test-support.js";
+import { openDataDirectory } from "../../storage/data-directory.js";
+import { diskStorage } from "../../storage/disk-storage.js";
+import { nextTurn } from "../next-turn.js";
+import { sessionless } from "../requests/proposals.js";
+import { StateKeeper } from "../state/state-keeper.js";
+import { WatchHub } from "./watch-hub.js";
+
+/** So many that their delete leaves nothing before it in memory. */
+const KEYS = CHANGE_LOG_COUNT_MAX + 1_000;
+const keys = Array.from({ length: KEYS }, (_, at) => `/large/${String(at).padStart(6, "0")}`);
+
+let dir: string;
+let state: StateKeeper;
+
+function apply(bodies: readonly CommandBody[]): void {
+  const commands = bodies.map((body) => sessionless(body));
+  state.machine.apply(state.machine.appliedIndex + 1, 1, commands);
+}
+
+async function written(): Promise<void> {
+  const writes = (): number => state.writes.counts.reduce((sum, count) => sum + count);
+  const before = writes();
+  state.flush();
+  while (writes() === before) await nextTurn();
+}
+
+/** Watches from the revision before the delete, and resolves with the keys of each delivery once it is live. */
+function watched(): Promise<string[][]> {
+  const deliveries: string[][] = [];
+  const spec = { key: "", recursive: true, previous: false, puts: true, deletes: true, progress: true };
+  return new Promise((resolve, reject) => {
+    new WatchHub(state).add({ kind: "path", ...spec }, KEYS + 1, {
+      blocked: false,
+      events: (changes) => deliveries.push(changes.map(({ key }) => key)),
+      progress: () => resolve(deliveries),
+      end: (code) => reject(new Error(code)),
+    });
+  });
+}
+
+beforeEach(async () => {
+  dir = mkdtempSync(join(tmpdir(), "quorate-catching-up-"));
+  state = new StateKeeper({
+    directory: openDataDirectory(dir),
+    storage: diskStorage,
+    onDamage: () => undefined,
+  });
+  apply([...keys.map((key) => put(key)), put("/before")]);
+  await written();
+  apply([del("/large", { subtree: true }), put("/after")]);
+});
+
+afterEach(() => {
+  state.close();
+  rmSync(dir, { recursive: true, force: true });
+});
+
+it("a watch gets all of a revision of which only a part is written yet", async () => {
+  state.flush();
+  const told = (await watched()).flat();
+  expect(told.length).toBe(KEYS + 2);
+  expect(told).toEqual(["/before", ...keys, "/after"]);
+});
+
+it("a large revision is read from disk in many turns, and delivered whole", async () => {
+  await written();
+  const changesFrom = vi.spyOn(state, "changesFrom");
+  let isLive = false;
+  const deliveries = watched().finally(() => {
+    isLive = true;
+  });
+  let readMax = 0;
+  while (!isLive) {
+    await nextTurn();
+    const read = changesFrom.mock.results.reduce((sum, { value }) => sum + value.length, 0);
+    readMax = Math.max(readMax, read);
+    changesFrom.mockClear();
+  }
+  expect(readMax).toBeLessThanOrEqual(bounds.watchCatchUpChangesMax + bounds.watchCatchUpFetchMax);
+  expect((await deliveries).flat()).toEqual(["/before", ...keys, "/after"]);
+});
