@@ -16,6 +16,8 @@ it("a damaged data directory: the node is replaced by a member that gets everyth
   const page = new Page("damaged-data-directory");
   await machines.expectSymptoms(page);
   await machines.follow(page, "Check");
+  await machines.expectStop(page, "Fix", { "quorate member remove": "false" });
+  await machines.type("n3", "test -e /var/lib/quorate/identity.json");
   await machines.follow(page, "Fix");
   await machines.expectWell();
 });

@@ -11,9 +11,12 @@ it("a deleted subtree comes back from the history, and nothing else changes", as
   const { revision } = await client.delete("/tenants", { recursive: true });
   await client.put("/app/new", "written since");
   await machines.expectSymptoms(page, "quorate history /tenants");
+  await machines.follow(page, "Save", { "1041": String(revision - 1) });
+  // An export that fails leaves what was saved.
+  await machines.expectStop(page, "Save", { "1041": "never" });
   const [deletions] = await machines.follow(page, "Check");
   expect(deletions).toMatch(new RegExp(`^${revision}\tDELETE\t/tenants/a$`, "m"));
-  await machines.follow(page, "Fix", { "1041": String(revision - 1) });
+  await machines.follow(page, "Fix");
   const expectBack = async (): Promise<void> => {
     for (const key of ["a", "b", "c"]) expect((await client.get(`/tenants/${key}`))?.text()).toBe(key);
     expect((await client.get("/app/new"))?.text()).toBe("written since");
@@ -22,7 +25,7 @@ it("a deleted subtree comes back from the history, and nothing else changes", as
 
   await client.delete("/tenants", { recursive: true });
   await machines.follow(page, "From a backup");
-  await machines.type("n1", "quorate import tenants.jsonl --changed");
+  await machines.follow(page, "Fix");
   await expectBack();
   await machines.expectWell();
 });

@@ -1,11 +1,10 @@
-import { mkdirSync, symlinkSync } from "node:fs";
+import { readdirSync } from "node:fs";
 import { join } from "node:path";
 import { expect, it } from "vitest";
 import { Machines } from "./machines.js";
 import { Page } from "./page.js";
 
 const names = ["n1", "n2", "n3"];
-const issued = "/mnt/ca/NAME.crt /mnt/ca/NAME.key /mnt/ca/NAME-peer.crt /mnt/ca/NAME-peer.key";
 /** Has a command of Node.js believe that it runs two years ago, when certificates for one year were made. */
 const twoYearsAgo =
   "NODE_OPTIONS='--import=data:text/javascript,const{now}=Date;Date.now=()=>now()-730*864e5;'";
@@ -13,31 +12,27 @@ const twoYearsAgo =
 const options = {
   "client-tls-cert": "/etc/quorate/NAME.crt",
   "client-tls-key": "/etc/quorate/NAME.key",
+  "client-tls-ca": "/etc/quorate/ca.crt",
   "peer-tls-cert": "/etc/quorate/NAME-peer.crt",
   "peer-tls-key": "/etc/quorate/NAME-peer.key",
   "peer-tls-ca": "/etc/quorate/peer-ca.crt",
 };
 
-/** The CAs are in one folder for all machines; each gets its own certificates. */
-async function issueAll(machines: Machines): Promise<void> {
-  const shared = join(machines.machine("n1").root, "mnt/ca");
-  mkdirSync(shared);
-  for (const name of ["n2", "n3"]) symlinkSync(shared, join(machines.machine(name).root, "mnt/ca"));
-  await issue(machines, names, "");
-  machines.ca = join(shared, "ca.crt");
-}
-
-/** Makes new CAs, and installs new certificates at some nodes. */
-async function issue(machines: Machines, nodes: readonly string[], when: string): Promise<void> {
-  await machines.type("n1", `${when} quorate cert init --force --days 365 --dir /mnt/ca`);
-  for (const name of nodes) await certify(machines, name, when);
+/** The CAs are on a machine of their own; each node gets its certificates, and clients share one. */
+async function issueAll(machines: Machines, when = ""): Promise<void> {
+  await machines.type("ca", `${when} quorate cert init --force --days 365`);
+  await machines.type("ca", `${when} quorate cert client root --force`);
+  for (const name of names) await certify(machines, name, when);
+  const certs = join(machines.machine("ca").root, "certs");
+  machines.ca = join(certs, "ca.crt");
+  machines.certificate = { cert: join(certs, "client-root.crt"), key: join(certs, "client-root.key") };
 }
 
 async function certify(machines: Machines, name: string, when: string): Promise<void> {
-  await machines.type(name, `${when} quorate cert node ${name} --force --dir /mnt/ca`);
+  await machines.type("ca", `${when} quorate cert node ${name} --force`);
   await machines.type(
-    name,
-    `cp /mnt/ca/ca.crt /mnt/ca/peer-ca.crt ${issued.replaceAll("NAME", name)} /etc/quorate`,
+    "ca",
+    `scp certs/{ca,peer-ca}.crt certs/${name}{,-peer}.{crt,key} root@${name}:/etc/quorate/`,
   );
 }
 
@@ -61,7 +56,7 @@ it("expired CAs: nobody connects until there are new ones, and no node is restar
   await using machines = await Machines.start(options, issueAll);
   const all = names.map((name) => machines.machine(name));
   await Promise.all(all.map((machine) => machine.end("SIGTERM")));
-  await issue(machines, names, twoYearsAgo);
+  await issueAll(machines, twoYearsAgo);
   for (const machine of all) machine.start();
   const page = new Page("expired-certificate");
   await machines.expectSymptoms(page);
@@ -72,4 +67,8 @@ it("expired CAs: nobody connects until there are new ones, and no node is restar
   await machines.follow(page, "Fix");
   await machines.expectWell();
   expect(all.map(({ pid }) => pid)).toEqual(pids);
+  for (const { name, root } of all) {
+    const keys = readdirSync(join(root, "etc/quorate")).filter((file) => file.endsWith(".key"));
+    expect(keys.sort()).toEqual([`${name}-peer.key`, `${name}.key`]);
+  }
 }, 240_000);

@@ -19,6 +19,11 @@ import type { Page } from "./page.js";
 const PORTS = [7400, 7401, 7402];
 const COUNT = 3;
 
+/** A command with the placeholders of its page replaced. */
+function filledIn(line: string, instead: Readonly<Record<string, string>>): string {
+  return Object.entries(instead).reduce((text, [printed, here]) => text.replaceAll(printed, here), line);
+}
+
 /** One of the machines in the runbooks: a folder for its files, and a service `quorate`. */
 export class Machine {
   readonly name: string;
@@ -58,6 +63,7 @@ export class Machine {
   async serve(command: string): Promise<string | undefined> {
     switch (command) {
       case "systemctl start quorate":
+      case "systemctl enable --now quorate":
         this.start();
         return "";
       case "systemctl stop quorate":
@@ -119,6 +125,8 @@ export class Machines implements AsyncDisposable {
   readonly #dir = mkdtempSync(join(tmpdir(), "quorate-runbook-"));
   readonly #ports: readonly number[];
   readonly #machines: readonly Machine[];
+  /** Has the keys of the CAs, and runs no node. */
+  readonly #ca = new Machine("ca", this.#dir);
   /** Answers the commands `systemctl` and `journalctl` of all machines. */
   readonly #services = createServer((request, response) => {
     void this.#serve(request).then(([status, output]) => response.writeHead(status).end(output));
@@ -127,6 +135,8 @@ export class Machines implements AsyncDisposable {
   token: string | undefined;
   /** The CA certificates of the clients, where the cluster has TLS. */
   ca: string | undefined;
+  /** The files of the clients' certificate, where the cluster requires one. */
+  certificate: { readonly cert: string; readonly key: string } | undefined;
 
   private constructor(ports: readonly number[]) {
     this.#ports = ports;
@@ -195,6 +205,9 @@ export class Machines implements AsyncDisposable {
       const script = `#!/bin/sh\nexec curl -s --fail-with-body --data-binary "${name} $*" "http://127.0.0.1:${port}/$MACHINE"\n`;
       writeFileSync(join(this.#dir, "bin", name), script, { mode: 0o755 });
     }
+    // `root@n1:/etc/quorate/` is a folder below that of the machine n1.
+    const scp = `#!/bin/bash\nto=\${!#}\nto=\${to#root@}\nexec cp "\${@:1:$#-1}" "${this.#dir}/\${to/:/}"\n`;
+    writeFileSync(join(this.#dir, "bin", "scp"), scp, { mode: 0o755 });
   }
 
   /** Replaces the addresses and folders of the runbooks by the actual ones. */
@@ -208,7 +221,7 @@ export class Machines implements AsyncDisposable {
   }
 
   machine(name: string): Machine {
-    const found = this.#machines.find((machine) => machine.name === name);
+    const found = [...this.#machines, this.#ca].find((machine) => machine.name === name);
     if (found === undefined) throw new Error(`there is no machine ${name}`);
     return found;
   }
@@ -232,7 +245,10 @@ export class Machines implements AsyncDisposable {
   }
 
   #identity(): Pick<ConnectOptions, "token" | "tls"> {
-    return { token: this.token, ...(this.ca === undefined ? {} : { tls: { ca: readFileSync(this.ca) } }) };
+    const { token, ca, certificate } = this;
+    if (ca === undefined) return { token };
+    const own = certificate && { cert: readFileSync(certificate.cert), key: readFileSync(certificate.key) };
+    return { token, tls: { ca: readFileSync(ca), ...own } };
   }
 
   /**
@@ -250,10 +266,7 @@ export class Machines implements AsyncDisposable {
     expect(commands).not.toEqual([]);
     const outputs: string[] = [];
     for (const { machine: name, line, code } of commands) {
-      const command = Object.entries(instead).reduce(
-        (text, [printed, here]) => text.replaceAll(printed, here),
-        line,
-      );
+      const command = filledIn(line, instead);
       const machine = this.machine(name);
       const end = await this.#run(machine, command);
       expect(end.code, `${command}\n${end.output}`).toBe(code);
@@ -261,6 +274,18 @@ export class Machines implements AsyncDisposable {
       told(end.output);
     }
     return outputs;
+  }
+
+  /** Runs the last command under a heading where it must not go through, and expects it to fail. */
+  async expectStop(
+    page: Page,
+    heading: string,
+    instead: Readonly<Record<string, string>> = {},
+  ): Promise<void> {
+    const last = page.commands(heading).at(-1);
+    if (last === undefined) throw new Error(`there is no command under "${heading}"`);
+    const { code, output } = await this.#run(this.machine(last.machine), filledIn(last.line, instead));
+    expect(code, `${last.line}\n${output}`).not.toBe(0);
   }
 
   /** Runs a command on a machine, and expects it to succeed. */
@@ -280,6 +305,10 @@ export class Machines implements AsyncDisposable {
       QUORATE_ENDPOINTS: this.#here("10.0.0.1:7400,10.0.0.2:7400,10.0.0.3:7400", ""),
       ...(this.token === undefined ? {} : { QUORATE_TOKEN: this.token }),
       ...(this.ca === undefined ? {} : { QUORATE_TLS_CA: this.ca }),
+      ...(this.certificate && {
+        QUORATE_TLS_CERT: this.certificate.cert,
+        QUORATE_TLS_KEY: this.certificate.key,
+      }),
       QUORATE_CONTEXTS: join(this.#dir, "no-contexts.json"),
       ...machine.env,
     };

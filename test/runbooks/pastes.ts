@@ -10,11 +10,11 @@ export interface Paste {
 
 /**
  * What a block of shell commands has its reader paste. A line `# on n1, n2` names the machines for the lines
- * below it.
+ * below it; `# on ca` is the machine that has the keys of the CAs.
  */
 export function pastes(code: string): Paste[] {
-  return code.split(/^(?=# on n\d)/m).map((part) => {
-    const machines = /^# on (n\d(?:, n\d)*)/.exec(part)?.[1]?.split(", ");
+  return code.split(/^(?=# on (?:n\d|ca$))/m).map((part) => {
+    const machines = /^# on (ca$|n\d(?:, n\d)*)/m.exec(part)?.[1]?.split(", ");
     return { machines, commands: commandsOf(part) };
   });
 }

@@ -1,5 +1,6 @@
 import { spawn, spawnSync } from "node:child_process";
 import { once } from "node:events";
+import { readdirSync } from "node:fs";
 import { expect, it } from "vitest";
 import { eventually } from "../cluster/local-cluster.js";
 import { Machines } from "./machines.js";
@@ -55,6 +56,23 @@ it("a slow disk: it is found by its writes, and the node moves to another one", 
   await writing;
   expect(Math.max(writes.get("n1") ?? 0, writes.get("n2") ?? 0)).toBeLessThan(writes.get("n3") ?? 0);
   await machines.follow(page, "Fix");
+  await machines.follow(page, "Move to another disk");
   await traced;
+  await machines.follow(page, "Afterwards");
+  expect(readdirSync(machines.machine("n3").dataDir)).toEqual([]);
   await machines.expectWell();
+}, 240_000);
+
+it("a node is not stopped for a move that is unsafe, and a directory in use is not emptied", async () => {
+  await using machines = await Machines.start();
+  const page = new Page("slow-disk");
+  const { pid } = machines.machine("n3");
+  await machines.type("n3", "mkdir /mnt/fast/quorate");
+  await machines.expectStop(page, "Move to another disk");
+  await machines.expectStop(page, "Afterwards");
+  await machines.type("n3", "rmdir /mnt/fast/quorate");
+  await machines.machine("n2").end("SIGTERM");
+  await machines.expectStop(page, "Move to another disk");
+  expect(machines.machine("n3").pid).toBe(pid);
+  await machines.type("n3", "test -e /var/lib/quorate/identity.json");
 });
