@@ -45,7 +45,7 @@ export const etcdMetricDefinitions: Readonly<Record<string, MetricDefinition>> =
   },
   grpc_server_handling_seconds: {
     type: "histogram",
-    help: "Seconds from an operation's arrival to its answer, by kind: of one in sixteen",
+    help: "Seconds from an operation's arrival to its answer, by kind; one operation in 16 is sampled",
     read: ({ operations }: Measured) =>
       [...operations.durations].map(([grpc_method, taken]) => [{ ...calls, grpc_method }, taken]),
   },

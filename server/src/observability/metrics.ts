@@ -218,7 +218,7 @@ export const metricDefinitions = {
   },
   operation_duration_seconds: {
     type: "histogram",
-    help: "Seconds from an operation's arrival to its answer, by kind: of one in sixteen",
+    help: "Seconds from an operation's arrival to its answer, by kind; one operation in 16 is sampled",
     read: ({ operations }) => [...operations.durations].map(([operation, taken]) => [{ operation }, taken]),
   },
   operation_stage_duration_seconds: {

@@ -200,7 +200,7 @@ export const optionDefinitions = {
   }),
   userRequestsPerSecondMax: wholeNumber({
     help: "Requests per second that the node accepts from one user; without authentication, from one address",
-    advice: "See [Fair shares](security.md#fair-shares)",
+    advice: "See [Rate limits](security.md#rate-limits)",
     unit: "requests",
     default: 0,
     min: 1,
