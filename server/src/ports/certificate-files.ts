@@ -72,6 +72,7 @@ export class CertificateFiles {
     this.#logger = logger;
     this.#texts = texts;
     this.#read = this.#certificatesOf(texts);
+    this.#warnOfForeignLists();
   }
 
   /** @throws ConfigurationError when a file is missing, cannot be read, or does not fit the others. */
@@ -146,6 +147,16 @@ export class CertificateFiles {
       );
   }
 
+  /** No refusal: the lists may be those of intermediate authorities, which only callers know. */
+  #warnOfForeignLists(): void {
+    if (!this.#read.revocations.areForeign) return;
+    const { crl, ca } = this.#paths;
+    this.#logger.warn(
+      { file: crl, authorities: ca },
+      `${this.flags}-crl has no list of an authority in ${this.flags}-ca: no certificate that these signed is revoked`,
+    );
+  }
+
   async #refresh(): Promise<void> {
     const changes = await changesOf(this.#paths);
     if (changes !== undefined && changes === this.#seen) return;
@@ -155,6 +166,7 @@ export class CertificateFiles {
       this.#texts = texts;
       this.#warnedMs = 0;
       this.#logger.info({ files: this.flags }, "certificates were replaced");
+      this.#warnOfForeignLists();
       for (const changed of [...this.#listeners]) changed();
     }
     this.#seen = changes;

@@ -2,7 +2,7 @@ import { X509Certificate } from "node:crypto";
 import { expect, it } from "vitest";
 import { bounds } from "../bounds.js";
 import { RevocationLists } from "./revocation-lists.js";
-import { between, one, two } from "./revoked.test-support.js";
+import { between, namesakes, one, two } from "./revoked.test-support.js";
 
 const certificate = (pem: string): X509Certificate => new X509Certificate(pem);
 
@@ -48,4 +48,21 @@ it("refuses what is no list, rather than to let everybody in", () => {
     expect(() => new RevocationLists(text, []), text).toThrow();
   }
   expect(() => new RevocationLists(" ".repeat(bounds.revocationListsBytesMax + 1), [])).toThrow(/larger/);
+});
+
+it("tells lists of other authorities from those of the trusted ones", () => {
+  const trusted = [certificate(between.authority)];
+  const files = [between.list, one.list + between.list, "", one.list];
+  expect(files.map((pem) => new RevocationLists(pem, trusted).areForeign)).toEqual([
+    false,
+    false,
+    false,
+    true,
+  ]);
+});
+
+it("tells the list of another cluster, whose authority has the same name", () => {
+  const trusted = [certificate(namesakes.authority)];
+  expect(new RevocationLists(namesakes.list, trusted).areForeign).toBe(false);
+  expect(new RevocationLists(namesakes.otherList, trusted).areForeign).toBe(true);
 });

@@ -5,6 +5,11 @@ import { type DerValue, derTag, derValues } from "./der.js";
 
 const noValue: DerValue = { tag: 0, content: new Uint8Array() };
 
+/** The tag of a list's extensions, and the one that names its signer's key (RFC 5280, section 5.2.1). */
+const EXTENSIONS_TAG = 0xa0;
+const KEY_ID_EXTENSION = "551d23";
+const KEY_ID_TAG = 0x80;
+
 /**
  * The certificates that their authorities have revoked. A list stays in force even after the date of its next
  * update: a forgotten list must not stop a cluster.
@@ -13,6 +18,8 @@ export class RevocationLists {
   /** By issuer and serial number. */
   readonly #revoked = new Set<string>();
   readonly #authorities: readonly X509Certificate[];
+  /** For each list, whether one of the authorities made it. */
+  readonly #areOwn: boolean[] = [];
 
   /**
    * Reads any number of lists in PEM; "" for none. `authorities` are the trusted ones, and any intermediate
@@ -34,6 +41,14 @@ export class RevocationLists {
     for (const list of lists) this.#add(Buffer.from(list.replace(/-----[^-]+-----/g, ""), "base64"));
   }
 
+  /**
+   * Whether there are lists, and none of them is by one of the authorities. Unless they are by intermediate
+   * ones that callers send along, it is the wrong file, and revokes nobody.
+   */
+  get areForeign(): boolean {
+    return this.#areOwn.length > 0 && !this.#areOwn.includes(true);
+  }
+
   #add(der: Uint8Array): void {
     const [list = noValue] = derValues(der);
     const [signed = noValue] = derValues(list.content);
@@ -41,6 +56,9 @@ export class RevocationLists {
     const [, issuer = noValue, ...rest] = fields;
     const entries = rest.find(({ tag }) => tag === derTag.sequence);
     const name = nameText(issuer.content);
+    // The authorities of two clusters may have the same name.
+    const keyId = keyIdOf(rest.find(({ tag }) => tag === EXTENSIONS_TAG) ?? noValue);
+    this.#areOwn.push(this.#authorities.some(({ raw }) => subjectOf(raw) === name && raw.includes(keyId)));
     for (const entry of derValues(entries?.content ?? noValue.content)) {
       const [serial = noValue] = derValues(entry.content);
       this.#revoked.add(`${name}${serialText(serial.content)}`);
@@ -80,12 +98,34 @@ export class RevocationLists {
 
 /** Identifies a certificate by its issuer and serial number. */
 function identityOf(der: Uint8Array): string {
+  const [serial = noValue, , issuer = noValue] = fieldsOf(der);
+  return `${nameText(issuer.content)}${serialText(serial.content)}`;
+}
+
+function subjectOf(der: Uint8Array): string {
+  const [, , , , subject = noValue] = fieldsOf(der);
+  return nameText(subject.content);
+}
+
+/** The signed fields of a certificate, from its serial number on. */
+function fieldsOf(der: Uint8Array): DerValue[] {
   const [certificate = noValue] = derValues(der);
   const [signed = noValue] = derValues(certificate.content);
   // The version has its own tag, and the oldest certificates omit it.
-  const fields = [...derValues(signed.content)].filter(({ tag }) => tag !== 0xa0);
-  const [serial = noValue, , issuer = noValue] = fields;
-  return `${nameText(issuer.content)}${serialText(serial.content)}`;
+  return [...derValues(signed.content)].filter(({ tag }) => tag !== 0xa0);
+}
+
+/** The id of the key that signed a list, which the certificate of that key holds, too; empty if not told. */
+function keyIdOf(extensions: DerValue): Buffer {
+  const [all = noValue] = derValues(extensions.content);
+  for (const extension of derValues(all.content)) {
+    const [kind = noValue, ...rest] = derValues(extension.content);
+    if (Buffer.from(kind.content).toString("hex") !== KEY_ID_EXTENSION) continue;
+    const [signer = noValue] = derValues((rest.at(-1) ?? noValue).content);
+    const id = [...derValues(signer.content)].find(({ tag }) => tag === KEY_ID_TAG) ?? noValue;
+    return Buffer.from(id.content);
+  }
+  return Buffer.of();
 }
 
 /** A name as text, however its parts are encoded: an authority may encode it differently in a list. */
