@@ -50,3 +50,26 @@ it("a file without what it is for is refused, rather than taken for no restricti
   }
   expect(() => pemOf(Buffer.of(0x30, 0x03, 1, 2, 3), "ca")).toThrow("it holds no certificate in PEM");
 });
+
+it("every certificate of a file counts, however they were put together", () => {
+  const both = `${one.ann}${two.ann}`;
+  for (const text of [
+    `${one.ann.trimEnd()}${two.ann}`,
+    `\ufeff${one.ann}\ufeff${two.ann}`,
+    `${one.ann}${two.ann.replace(/^/gm, "    ")}`,
+    both.replaceAll("\n", "\u00a0\n\n"),
+  ]) {
+    expect(pemOf(Buffer.from(text), "ca")).toBe(both);
+  }
+});
+
+it.each(["pkcs8", "sec1"] as const)("a key with a passphrase is called that, in %s", (type) => {
+  const key = generateKeyPairSync("ec", { namedCurve: "P-256" }).privateKey;
+  const locked = key.export({ type, format: "pem", cipher: "aes-128-cbc", passphrase: "secret" });
+  expect(() => pemOf(Buffer.from(locked), "key")).toThrow("the key has a passphrase");
+});
+
+it("a certificate that is commented out stays so", () => {
+  const text = `${one.ann}# ${two.ann}`;
+  expect(pemOf(Buffer.from(text), "ca")).toBe(text);
+});

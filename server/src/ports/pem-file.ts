@@ -29,8 +29,10 @@ const DER_SEQUENCE = 0x30;
  */
 export function pemOf(bytes: Buffer, kind: PemFile): string {
   const { name, label } = contents[kind];
-  // OpenSSL knows no line ends of carriage returns alone.
-  const text = (bytes[0] === DER_SEQUENCE ? fromDer(bytes, kind) : pemText(bytes)).replace(/\r\n?/g, "\n");
+  const text = tidied(bytes[0] === DER_SEQUENCE ? fromDer(bytes, kind) : pemText(bytes));
+  if (kind === "key" && /BEGIN ENCRYPTED PRIVATE KEY|^Proc-Type: 4,ENCRYPTED/m.test(text)) {
+    throw new Error("the key has a passphrase: `openssl pkey -in FILE -out NEW` writes it without");
+  }
   const begun = text.match(new RegExp(`-----BEGIN ${label.source}-----`, "g")) ?? [];
   const whole = text.match(new RegExp(`-----BEGIN (${label.source})-----[^-]+-----END \\1-----`, "g")) ?? [];
   if (begun.length === 0) {
@@ -38,6 +40,19 @@ export function pemOf(bytes: Buffer, kind: PemFile): string {
   }
   if (whole.length < begun.length) throw new Error(`a ${name} in it is cut off`);
   return text;
+}
+
+/**
+ * The text as OpenSSL needs it. It passes over, without a word, what does not begin a line: a certificate
+ * that is indented, or that `cat` has put behind a byte-order mark or a file without a final line end.
+ */
+function tidied(text: string): string {
+  return text
+    .replace(/(-----END [A-Z\d ]+-----)\s*(?=-----BEGIN )/g, "$1\n")
+    .split(/[\r\n]/)
+    .map((line) => line.trim())
+    .flatMap((line) => (line === "" ? [] : `${line}\n`))
+    .join("");
 }
 
 /** Between the parts that count there may be remarks in any encoding. */
