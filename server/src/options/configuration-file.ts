@@ -2,6 +2,7 @@ import { readFileSync } from "node:fs";
 import { closestMatch } from "leven";
 import { parse } from "yaml";
 import { ConfigurationError } from "./configuration-error.js";
+import { foreignOptions } from "./foreign-options.js";
 import { textOf } from "./text-file.js";
 
 /** Edit distance between two names up to which one counts as a typo. */
@@ -14,7 +15,11 @@ export function unknownOption(given: string, known: readonly string[]): string {
     .replace(/([a-z])([A-Z])/g, "$1-$2")
     .replaceAll("_", "-")
     .toLowerCase();
-  const near = closestMatch(spelled, known, { maxDistance: SLIP_EDITS_MAX });
+  if (spelled === "initial-cluster-state") {
+    return `there is no option "${given}": the first nodes have "initial-cluster", those added later "join"`;
+  }
+  const ours = known.find((name) => name === foreignOptions.get(spelled));
+  const near = ours ?? closestMatch(spelled, known, { maxDistance: SLIP_EDITS_MAX });
   return `there is no option "${given}"${near === undefined ? "" : `; did you mean "${near}"?`}`;
 }
 
@@ -28,7 +33,8 @@ export function readConfigurationFile(path: string, known: readonly string[]): R
   const given = parsed(path, known);
   if (given === null || given === "") return new Map();
   if (typeof given !== "object" || Array.isArray(given)) {
-    throw new ConfigurationError(`${path} must name options and their values, for example "name: n1"`);
+    const slip = typeof given === "string" ? slips(given, known) : "";
+    throw new ConfigurationError(`${path} must name options and their values, for example "name: n1"${slip}`);
   }
   return new Map(
     Object.entries(given).map(([name, value]) => {
@@ -60,6 +66,12 @@ function parsed(path: string, known: readonly string[]): unknown {
 
 /** The usual slips of those who do not write YAML every day, as a further sentence; "" for none. */
 function slips(text: string, known: readonly string[]): string {
+  if (/\r[^\n]/.test(text)) return ". Its lines end in carriage returns alone: save it with line feeds";
+  if (/^\s*```/.test(text)) return ". It begins with a code fence of Markdown: delete the lines with ```";
+  if (/^\s*\/[/*]\s/m.test(text)) return ". It has a comment with a slash: begin it with #";
+  if (/^(?:export )?QUORATE_\w+=/m.test(text)) {
+    return ". It is a file of variables: those are for the environment, as by EnvironmentFile= of systemd";
+  }
   const glued = [...text.matchAll(/^([a-z-]+):(?=\S)(.*)$/gm)].find(([, name = ""]) => known.includes(name));
   if (glued !== undefined) return `. After a colon comes a blank: "${glued[1]}: ${glued[2]}"`;
   if (text.includes("\u00a0"))

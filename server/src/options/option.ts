@@ -1,3 +1,5 @@
+import { existsSync } from "node:fs";
+import { homedir } from "node:os";
 import { ConfigurationError } from "./configuration-error.js";
 import { quantityOf } from "./quantity.js";
 
@@ -51,6 +53,24 @@ export function environmentVariable(name: string): string {
 /** An option that takes any text. */
 export function text(description: Description): Option<string> {
   return { ...description, allowed: undefined, read: (given) => given };
+}
+
+/**
+ * An option that names a file or a folder. `~/` is the home folder, also where no shell has seen it.
+ * `wordsForNone` mean that there is none. Whatever exists under the very name is meant, though.
+ */
+export function path(description: Description, wordsForNone: readonly string[] = []): Option<string> {
+  const read = (given: string): string => {
+    if (existsSync(given)) return given;
+    if (wordsForNone.includes(given)) return "";
+    return given.startsWith("~/") ? `${homedir()}${given.slice(1)}` : given;
+  };
+  return { ...description, allowed: undefined, read };
+}
+
+/** A {@link path} that the node makes, if one is given: not under a name that is "none" in YAML and JSON. */
+export function optionalOutput(description: Description): Option<string> {
+  return path(description, ["~", "null", "false"]);
 }
 
 /** An option whose text `read` parses. `allowed` describes its form. */

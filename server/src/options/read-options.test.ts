@@ -1,7 +1,8 @@
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { homedir, tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, describe, expect, it } from "vitest";
+import { foreignOptions } from "./foreign-options.js";
 import { misspeltVariables, readOptions } from "./read-options.js";
 
 const folder = mkdtempSync(join(tmpdir(), "quorate-options-"));
@@ -168,4 +169,45 @@ describe("the options of a server", () => {
   ])("refuse the arguments %j", async (args, says) => {
     await expect(readOptions(args, {})).rejects.toThrow(says);
   });
+});
+
+describe("files and folders in a configuration", () => {
+  it("are in the home folder where they begin with a tilde", async () => {
+    const path = fileOf("name: n1\ndata-dir: ~/quorate-none/n1\ncluster-token: ~/a\n");
+    expect(await readOptions(["--config", path], { QUORATE_BACKUP_DIR: "~/quorate-none/b" })).toMatchObject({
+      dataDir: `${homedir()}/quorate-none/n1`,
+      backupDir: `${homedir()}/quorate-none/b`,
+      clusterToken: "~/a",
+    });
+  });
+
+  it("are none where YAML or JSON says so", async () => {
+    const path = fileOf(
+      "name: n1\naudit-log: false\nbackup-dir: ~\nclient-tls-ca: null\ncluster-token: null\n",
+    );
+    expect(await readOptions(["--config", path], {})).toMatchObject({
+      auditLog: "",
+      backupDir: "",
+      // Refused as a missing file: a gap in a template must not let everybody in.
+      clientTlsCa: "null",
+      clusterToken: "null",
+    });
+  });
+});
+
+it("options of other services are answered with those that take their place", async () => {
+  for (const [theirs, ours] of foreignOptions) {
+    await expect(readOptions([`--${theirs}=x`], {})).rejects.toThrow(`did you mean "${ours}"?`);
+  }
+  const path = fileOf("initial-cluster-state: existing\n");
+  await expect(readOptions(["--config", path], {})).rejects.toThrow('those added later "join"');
+});
+
+it.each([
+  ["name: n1\rzone: a\r", "carriage returns alone"],
+  ["```yaml\nname: n1\n```\n", "code fence of Markdown"],
+  ['// n1\n{"name":"n1"}\n', "a comment with a slash"],
+  ["# n1\nQUORATE_NAME=n1\nQUORATE_ZONE=a\n", "a file of variables"],
+])("a configuration of %j is refused for its cause: %s", async (text, cause) => {
+  await expect(readOptions(["--config", fileOf(text)], {})).rejects.toThrow(cause);
 });

@@ -7,7 +7,7 @@ import {
   parseListenAddress,
 } from "./addresses.js";
 import { ConfigurationError } from "./configuration-error.js";
-import { choice, type Option, structured, text, wholeNumber } from "./option.js";
+import { choice, type Option, optionalOutput, path, structured, text, wholeNumber } from "./option.js";
 
 export const logLevels = ["trace", "debug", "info", "warn", "error", "fatal", "silent"] as const;
 export type LogLevel = (typeof logLevels)[number];
@@ -59,7 +59,7 @@ export const optionDefinitions = {
     allowed: "host:port,…",
     read: (given) => (given === "" ? [] : parseJoin(given)),
   }),
-  dataDir: text({
+  dataDir: path({
     help: "Where log and state are kept",
     advice: "See [Data directory](backup.md#data-directory)",
     default: { description: "./<name>.quorate", derive: (textOf) => `./${textOf("name")}.quorate` },
@@ -132,40 +132,40 @@ export const optionDefinitions = {
     allowed: "host:port",
     read: parseListenAddress,
   }),
-  clientTlsCert: text({
+  clientTlsCert: path({
     help: "Certificate (PEM) of the client port",
     advice:
       "Include intermediate certificates. Its SANs must include the hosts by which clients reach the node. Like all certificate files, it is read again when it changes",
     default: "",
   }),
-  clientTlsKey: text({ help: "Its private key, in PEM", default: "" }),
-  clientTlsCa: text({
+  clientTlsKey: path({ help: "Its private key, in PEM", default: "" }),
+  clientTlsCa: path({
     help: "CA certificates (PEM) that client certificates are verified against",
     advice:
       "If set, clients must present a certificate. A node that joins presents its own, and expects one signed by these CAs",
     default: "",
   }),
-  clientTlsCrl: text({
+  clientTlsCrl: path({
     help: "Revocation lists (CRL, PEM) for client certificates, one after the other",
     advice: "Signed by the same CAs. Connections with a revoked certificate end within a second",
     default: "",
   }),
-  peerTlsCert: text({
+  peerTlsCert: path({
     help: "Certificate (PEM) of the peer port",
     advice: "Its SANs must include the host of the peer address or the node's name, preferably both",
     default: "",
   }),
-  peerTlsKey: text({ help: "Its private key, in PEM", default: "" }),
-  peerTlsCa: text({
+  peerTlsKey: path({ help: "Its private key, in PEM", default: "" }),
+  peerTlsCa: path({
     help: "CA certificates (PEM) that peer certificates are verified against",
     advice: "Use a CA that signs nothing else, least of all client certificates",
     default: "",
   }),
-  peerTlsCrl: text({
+  peerTlsCrl: path({
     help: "Revocation lists (CRL, PEM) for peer certificates, one after the other",
     default: "",
   }),
-  auditLog: text({
+  auditLog: optionalOutput({
     help: "A file for a record of every change that clients make, and of every refusal; - for stdout",
     advice: "JSON lines, see [Security](security.md#audit-log). None by default",
     default: "",
@@ -175,7 +175,7 @@ export const optionDefinitions = {
     advice: "See [Security](security.md#tokens-of-an-issuer). Needs `--jwt-keys` and `--jwt-audience`",
     default: "",
   }),
-  jwtKeys: text({
+  jwtKeys: path({
     help: "The issuer's public keys (JWKS): a file, or an https URL",
     advice: "Read again when the file changes; from a URL every five minutes, and for a key that is new",
     default: "",
@@ -228,18 +228,18 @@ export const optionDefinitions = {
     allowed: "host,…",
     read: (given, flag) => (given === "" ? [] : given.split(",").map((host) => parseHost(host, flag))),
   }),
-  httpTlsCert: text({
+  httpTlsCert: path({
     help: "Certificate (PEM) of the HTTP port",
     advice: "If set, the port speaks HTTPS only",
     default: "",
   }),
-  httpTlsKey: text({ help: "Its private key, in PEM", default: "" }),
-  httpTlsCa: text({
+  httpTlsKey: path({ help: "Its private key, in PEM", default: "" }),
+  httpTlsCa: path({
     help: "CA certificates (PEM): only clients with a certificate from these CAs may read metrics",
     advice: "/livez and /readyz still answer without a client certificate, as probes have none",
     default: "",
   }),
-  httpTlsCrl: text({
+  httpTlsCrl: path({
     help: "Revocation lists (CRL, PEM) for these client certificates, one after the other",
     default: "",
   }),
@@ -318,7 +318,7 @@ export const optionDefinitions = {
     default: 268_435_456,
     min: 1_048_576,
   }),
-  backupDir: text({
+  backupDir: optionalOutput({
     help: "Folder for the backups that this node makes while it leads",
     advice:
       "Best on another machine's disk, and the same for all nodes: see [Backup](backup.md#backup). One folder may serve several clusters. None by default",
