@@ -85,6 +85,24 @@ describe("global options", () => {
     });
   });
 
+  it("are what was meant, where a file of variables was passed on with quotes and Windows line ends", () => {
+    const env = {
+      QUORATE_ENDPOINTS: '"a:1"\r',
+      QUORATE_TOKEN: "'secret' ",
+      QUORATE_OUTPUT: "json\r",
+      QUORATE_TLS_CA: "system\r",
+      QUORATE_CONTEXT: "\r",
+      QUORATE_HISTORY: '""',
+    };
+    expect(readGlobalOptions({}, env)).toMatchObject({
+      endpoints: ["a:1"],
+      token: "secret",
+      output: "json",
+      tls: {},
+      history: undefined,
+    });
+  });
+
   it("turn TLS on where an endpoint asks for it", () => {
     expect(readGlobalOptions({ endpoints: "https://a:1,b:2" }, {}).tls).toEqual({});
     expect(readGlobalOptions({ endpoints: "http://a:1" }, {}).tls).toBeUndefined();

@@ -1,7 +1,8 @@
-import { readFileSync } from "node:fs";
+import { existsSync } from "node:fs";
 import type { TlsOptions } from "@quorate/sdk";
 import { CommandFailure } from "../errors/command-failure.js";
 import { exitCode } from "../errors/exit-code.js";
+import { readPem } from "../files/pem.js";
 import { type ColorChoice, colorChoices } from "../output/colors.js";
 import { type OutputFormat, outputFormats } from "../output/output.js";
 import type { Terminal } from "../terminal.js";
@@ -159,8 +160,7 @@ export function readGlobalOptions(
   const context = contextInUse(named, env);
   const inEnvironment = (name: string): Given[] => {
     const variable = environmentVariable(name);
-    // An empty variable counts as unset, as in most programs.
-    const text = env[variable] || undefined;
+    const text = meant(env[variable]);
     return text === undefined ? [] : [{ text, from: ` (from ${variable})` }];
   };
   const inContext = (name: string): Given[] => {
@@ -189,9 +189,13 @@ export function readGlobalOptions(
   const identity = (heeded: typeof inContext): Pick<GlobalOptions, "token" | "tls"> => ({
     token: read("token", tokenOf, heeded),
     tls: tlsOf({
-      ca: read("tlsCa", (text) => (text === "system" ? text : fileOf("tls-ca", text)), heeded),
-      cert: read("tlsCert", (text) => fileOf("tls-cert", text), heeded),
-      key: read("tlsKey", (text) => fileOf("tls-key", text), heeded),
+      ca: read(
+        "tlsCa",
+        (text) => (text === "system" ? text : readPem(text, "certificate", "--tls-ca: ")),
+        heeded,
+      ),
+      cert: read("tlsCert", (text) => readPem(text, "certificate", "--tls-cert: "), heeded),
+      key: read("tlsKey", (text) => readPem(text, "private key", "--tls-key: "), heeded),
       serverName: read("tlsServerName", (text) => text, heeded),
     }),
   });
@@ -239,6 +243,9 @@ function tlsOf({
 }: { readonly [Name in keyof TlsOptions]: string | undefined }): TlsOptions | undefined {
   if (ca === undefined && cert === undefined && key === undefined && serverName === undefined)
     return undefined;
+  if (cert !== undefined && key !== undefined && isOtherKey(cert, key)) {
+    throw new CommandFailure(exitCode.usage, "--tls-key is not the key of the certificate in --tls-cert");
+  }
   return { ca: ca === "system" ? undefined : ca, cert, key, serverName };
 }
 
@@ -250,13 +257,27 @@ function tokenOf(text: string): string {
   );
 }
 
-function fileOf(option: string, path: string): string {
+/** Whether a key is that of another certificate. What cannot be read at all is for the SDK to refuse. */
+function isOtherKey(cert: string, key: string): boolean {
+  // Not imported: every command would wait for it to load.
+  const { createPrivateKey, X509Certificate } = process.getBuiltinModule("node:crypto");
   try {
-    return readFileSync(path, "utf8");
-  } catch (cause) {
-    const reason = cause instanceof Error ? cause.message : String(cause);
-    throw new CommandFailure(exitCode.usage, `--${option}: ${reason}`, { cause });
+    return !new X509Certificate(cert).checkPrivateKey(createPrivateKey(key));
+  } catch {
+    return false;
   }
+}
+
+/**
+ * The value of a variable as it was meant; undefined for an empty one, as in most programs. Files of
+ * variables are often passed on as they are, with quotes, blanks and Windows line ends as parts of the
+ * values. A file that exists under that very name is meant, though.
+ */
+function meant(text: string | undefined): string | undefined {
+  if (text === undefined) return undefined;
+  const trimmed = text.trim();
+  const plain = /^(["'])(.*)\1$/s.exec(trimmed)?.[2] ?? trimmed;
+  return (plain !== text && existsSync(text) ? text : plain) || undefined;
 }
 
 function contextInUse(
@@ -264,7 +285,7 @@ function contextInUse(
   env: Terminal["env"],
 ): { readonly name: string; readonly settings: Settings } | undefined {
   const { current, contexts } = readContexts(env);
-  const name = named ?? (env.QUORATE_CONTEXT || current);
+  const name = named ?? meant(env.QUORATE_CONTEXT) ?? current;
   if (name === undefined) return undefined;
   const settings = Object.hasOwn(contexts, name) ? contexts[name] : undefined;
   if (settings !== undefined) return { name, settings };

@@ -1,10 +1,10 @@
-import { readFileSync } from "node:fs";
 import { askForTls, parseEndpoints } from "../../arguments/endpoints.js";
 import { readGlobalOptions } from "../../arguments/global-options.js";
 import type { Options } from "../../arguments/option.js";
 import type { CommandContext } from "../../command.js";
 import { CommandFailure } from "../../errors/command-failure.js";
 import { exitCode } from "../../errors/exit-code.js";
+import { type PemKind, readPem } from "../../files/pem.js";
 
 /** How to reach a cluster of etcd. */
 export interface EtcdAccess {
@@ -67,9 +67,9 @@ async function readEtcdAccess(
   const { env } = terminal;
   const list = from ?? (env.ETCDCTL_ENDPOINTS || "127.0.0.1:2379");
   const files = {
-    ca: fileOf("ETCDCTL_CACERT", env.ETCDCTL_CACERT),
-    cert: fileOf("ETCDCTL_CERT", env.ETCDCTL_CERT),
-    key: fileOf("ETCDCTL_KEY", env.ETCDCTL_KEY),
+    ca: fileOf("ETCDCTL_CACERT", env.ETCDCTL_CACERT, "certificate"),
+    cert: fileOf("ETCDCTL_CERT", env.ETCDCTL_CERT, "certificate"),
+    key: fileOf("ETCDCTL_KEY", env.ETCDCTL_KEY, "private key"),
   };
   const isSecure = askForTls(list) || Object.values(files).some((file) => file !== undefined);
   const user = env.ETCDCTL_USER ?? "";
@@ -92,12 +92,6 @@ async function userOf(
   throw new CommandFailure(exitCode.usage, "ETCDCTL_USER: give NAME:PASSWORD, or set ETCDCTL_PASSWORD");
 }
 
-function fileOf(variable: string, path: string | undefined): Buffer | undefined {
-  if (path === undefined || path === "") return undefined;
-  try {
-    return readFileSync(path);
-  } catch (cause) {
-    const reason = cause instanceof Error ? cause.message : String(cause);
-    throw new CommandFailure(exitCode.usage, `${variable}: ${reason}`, { cause });
-  }
+function fileOf(variable: string, path: string | undefined, kind: PemKind): Buffer | undefined {
+  return path === undefined || path === "" ? undefined : Buffer.from(readPem(path, kind, `${variable}: `));
 }
