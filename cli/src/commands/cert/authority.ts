@@ -20,7 +20,8 @@ export interface CertificateRequest {
 
 /** The signature algorithm for everything. */
 export const algorithm = { name: "ECDSA", namedCurve: "P-256", hash: "SHA-256" } as const;
-const DAY_MS = 24 * 60 * 60 * 1_000;
+/** A day in milliseconds. */
+export const DAY_MS = 24 * 60 * 60 * 1_000;
 /** How far certificates are backdated, in milliseconds, for machines whose clocks are behind. */
 const CLOCK_MARGIN_MS = 60 * 60 * 1_000;
 

@@ -2,7 +2,14 @@ import { join } from "node:path";
 import { defineCommand } from "../../command.js";
 import { shellWord } from "../../output/shell-word.js";
 import { issue } from "./authority.js";
-import { authorities, certificateOptions, readAuthority, readDays, writeIssued } from "./files.js";
+import {
+  authorities,
+  certificateOptions,
+  readAuthority,
+  readDays,
+  warnIfOutlived,
+  writeIssued,
+} from "./files.js";
 
 /** `quorate cert client NAME`: the certificate of a person or program that connects. */
 export const certClient = defineCommand({
@@ -25,8 +32,10 @@ export const certClient = defineCommand({
     } as const;
     const issued = await issue(readAuthority(dir, authorities.clients), request);
     const { cert, key } = writeIssued(dir, `client-${name}`, issued, force);
+    const ca = join(dir, `${authorities.clients}.crt`);
+    warnIfOutlived(ca, request.days, context.terminal);
     const options = [
-      `--tls-ca ${shellWord(join(dir, `${authorities.clients}.crt`))}`,
+      `--tls-ca ${shellWord(ca)}`,
       `--tls-cert ${shellWord(cert)}`,
       `--tls-key ${shellWord(key)}`,
     ];

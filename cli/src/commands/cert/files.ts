@@ -1,11 +1,13 @@
-import { X509Certificate } from "node:crypto";
-import { existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
+import { createPrivateKey, X509Certificate } from "node:crypto";
+import { existsSync, mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import type { Options } from "../../arguments/option.js";
 import { wholeNumber } from "../../arguments/whole-number.js";
 import { CommandFailure } from "../../errors/command-failure.js";
 import { exitCode } from "../../errors/exit-code.js";
-import type { Issued } from "./authority.js";
+import { readPem } from "../../files/pem.js";
+import type { Terminal } from "../../terminal.js";
+import { DAY_MS, type Issued } from "./authority.js";
 
 /** The names of the two authorities: one signs the certificates of clients, the other those of nodes. */
 export const authorities = { clients: "ca", peers: "peer-ca" } as const;
@@ -78,25 +80,55 @@ function ownerOf(file: string): string | undefined {
   }
 }
 
-/** An authority that `cert init` made. */
+/** An authority that `cert init` made. @throws CommandFailure (usage). */
 export function readAuthority(dir: string, name: string): Issued {
-  try {
-    const read = (ending: string): string => readFileSync(join(dir, `${name}.${ending}`), "utf8");
-    return { cert: read("crt"), key: read("key") };
-  } catch (cause) {
-    const reason = cause instanceof Error ? cause.message : String(cause);
-    throw new CommandFailure(exitCode.usage, `${reason}; \`quorate cert init --dir ${dir}\` makes it`, {
-      cause,
-    });
+  const paths = { cert: join(dir, `${name}.crt`), key: join(dir, `${name}.key`) };
+  if (!existsSync(paths.cert)) {
+    const message = `there is no ${paths.cert}; \`quorate cert init --dir ${dir}\` makes it`;
+    throw new CommandFailure(exitCode.usage, message);
   }
+  // No word of `cert init` here: a new authority would shut out everybody that this one has signed for.
+  if (!existsSync(paths.key)) {
+    const message = `there is no ${paths.key}: run this where the authority's key is kept`;
+    throw new CommandFailure(exitCode.usage, message);
+  }
+  const certificate = readCertificate(paths.cert);
+  const text = readPem(paths.key, "private key");
+  const key = parsed(paths.key, () => createPrivateKey(text));
+  if (!certificate.checkPrivateKey(key)) {
+    throw new CommandFailure(exitCode.usage, `${paths.key} is not the key of ${paths.cert}`);
+  }
+  if (key.asymmetricKeyDetails?.namedCurve !== "prime256v1") {
+    const message = `${paths.key} is no ECDSA key on P-256, as \`quorate cert init\` makes: sign with the program that made it`;
+    throw new CommandFailure(exitCode.usage, message);
+  }
+  return { cert: certificate.toString(), key: key.export({ type: "pkcs8", format: "pem" }).toString() };
 }
 
-/** A certificate in PEM. @throws CommandFailure (usage). */
+/**
+ * Says so when a new certificate's authority expires more than a day before it. Nothing else would: nodes and
+ * `cert show` tell of the certificate's own date.
+ */
+export function warnIfOutlived(authorityFile: string, days: number, terminal: Terminal): void {
+  const until = new Date(readCertificate(authorityFile).validTo);
+  if (until.getTime() >= Date.now() + (days - 1) * DAY_MS) return;
+  terminal.error(
+    `quorate: ${authorityFile} is valid until ${until.toISOString()}, and so is what it signs, whatever --days says. To replace an authority, see docs/security.md`,
+  );
+}
+
+/** The first certificate of a file. @throws CommandFailure (usage). */
 export function readCertificate(file: string): X509Certificate {
+  const text = readPem(file, "certificate");
+  return parsed(file, () => new X509Certificate(text));
+}
+
+/** What `parse` makes of the contents of a file. @throws CommandFailure (usage) when it fails. */
+export function parsed<Value>(file: string, parse: () => Value): Value {
   try {
-    return new X509Certificate(readFileSync(file));
+    return parse();
   } catch (cause) {
     const reason = cause instanceof Error ? cause.message : String(cause);
-    throw new CommandFailure(exitCode.usage, `${file}: ${reason}`, { cause });
+    throw new CommandFailure(exitCode.usage, `${file} is damaged: ${reason}`, { cause });
   }
 }

@@ -10,8 +10,10 @@ import {
   readAuthority,
   readCertificate,
   readDays,
+  warnIfOutlived,
   writeIssued,
 } from "./files.js";
+import { readHosts } from "./hosts.js";
 import { revocationListPath } from "./revocation-list.js";
 
 /** `quorate cert node NAME`: the certificates of a node. */
@@ -47,7 +49,11 @@ export const certNode = defineCommand({
     ],
   ],
   async run({ name, dir, force, days, host = hostsOf(join(dir, `${name}.crt`)), machine }, context) {
-    const hosts = [...new Set([name, "localhost", "127.0.0.1", "::1", ...host])];
+    const given = readHosts(host);
+    for (const word of given.others) {
+      context.terminal.error(`quorate: --host: "${word}" is neither a name nor an address, and is left out`);
+    }
+    const hosts = [...new Set([name, "localhost", "127.0.0.1", "::1", ...given.hosts])];
     const request = {
       name,
       hosts,
@@ -64,6 +70,7 @@ export const certNode = defineCommand({
       const issued = await issue(readAuthority(dir, authority), request);
       const { cert, key } = writeIssued(dir, `${name}${suffix}`, issued, force);
       const ca = join(dir, `${authority}.crt`);
+      warnIfOutlived(ca, request.days, context.terminal);
       const crl = revocationListPath(dir, authority);
       const files = { cert, key, ca, ...(existsSync(crl) ? { crl } : {}) };
       for (const [kind, file] of Object.entries(files)) {
@@ -81,7 +88,11 @@ export const certNode = defineCommand({
 function hostsOf(file: string): string[] {
   if (!existsSync(file)) return [];
   const names = readCertificate(file).subjectAltName?.split(", ") ?? [];
-  return names
-    .map((each) => each.replace(/^(DNS|IP Address):/, "").toLowerCase())
-    .filter((each) => each !== "0:0:0:0:0:0:0:1");
+  return (
+    names
+      .map((each) => each.replace(/^(DNS|IP Address):/, ""))
+      // A name with a comma or the like is in JSON.
+      .map((each) => (each.startsWith('"') ? String(JSON.parse(each)) : each).toLowerCase())
+      .filter((each) => each !== "0:0:0:0:0:0:0:1")
+  );
 }

@@ -1,10 +1,12 @@
 import type { X509Certificate } from "node:crypto";
-import { existsSync, readFileSync, renameSync, writeFileSync } from "node:fs";
+import { existsSync, renameSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import type { X509Crl } from "@peculiar/x509";
 import { CommandFailure } from "../../errors/command-failure.js";
 import { exitCode } from "../../errors/exit-code.js";
+import { readPem } from "../../files/pem.js";
 import { algorithm, type Issued, library, pemText, signingKeyOf } from "./authority.js";
+import { parsed } from "./files.js";
 
 /**
  * The library rejects more than 10,000 ASN.1 nodes as an attack, and each revoked certificate takes three.
@@ -33,7 +35,8 @@ export async function revoke(
 ): Promise<string> {
   const x509 = await library();
   const path = revocationListPath(dir, name);
-  const list = existsSync(path) ? new x509.X509Crl(readFileSync(path, "utf8"), longList) : undefined;
+  const text = existsSync(path) ? readPem(path, "revocation list") : undefined;
+  const list = text === undefined ? undefined : parsed(path, () => new x509.X509Crl(text, longList));
   if (list !== undefined && list.nextUpdate === undefined) {
     // The library reads such a list as empty, so its entries would be lost.
     throw new CommandFailure(
