@@ -17,7 +17,7 @@ export const passwordFile = {
 
 /**
  * Reads the password from a file, from the terminal without echo, or else from stdin. A trailing newline is
- * dropped.
+ * dropped. Other blanks around it count, since such passwords have been set, but stderr tells of them.
  *
  * @throws CommandFailure (usage) when there is none.
  */
@@ -33,6 +33,9 @@ export async function readPassword(
           file === undefined ? await terminal.readInput() : await wholeFile(file, "--password-file"),
           "the password",
         ).replace(/\r?\n$/, "");
+  if (/^\s|\s$|[\r\n]/.test(password ?? "")) {
+    terminal.error("quorate: the password has several lines, or blanks around it: they count as part of it");
+  }
   if (password) return password;
   throw new CommandFailure(exitCode.usage, "no password was given");
 }

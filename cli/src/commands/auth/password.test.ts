@@ -1,0 +1,15 @@
+import { expect, it } from "vitest";
+import { memoryTerminal } from "../../testing/memory-terminal.js";
+import { readPassword } from "./password.js";
+
+it.each([
+  ["open sesame\n", "open sesame", false],
+  ["\ufeffopen sesame\r\n", "open sesame", false],
+  ["open sesame \r\n", "open sesame ", true],
+  ["open sesame\n\n", "open sesame\n", true],
+  ["anna\nopen sesame\n", "anna\nopen sesame", true],
+])("%j is the password %j, and tells of what nobody sees: %j", async (input, password, tells) => {
+  const terminal = memoryTerminal({}, input);
+  expect(await readPassword(terminal, undefined, "")).toBe(password);
+  expect(terminal.stderr().includes("they count as part of it")).toBe(tells);
+});
