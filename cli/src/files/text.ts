@@ -40,10 +40,13 @@ export function textIn(bytes: Uint8Array, what: string): string {
 }
 
 /**
- * What looks like ordinary spaces in a text, but is none to YAML; "" if nothing does. For the end of a
- * message.
+ * What editors, web pages and chats leave in a text, and neither JSON nor YAML takes; "" if there is nothing
+ * of the kind. For the end of a message.
  */
-export function oddBlanks(text: string): string {
+export function slipsIn(text: string): string {
+  if (/\r[^\n]/.test(text)) return "; its lines end in carriage returns alone: save it with line feeds";
+  if (/^\s*```/.test(text)) return "; it begins with a code fence of Markdown: delete the lines with ```";
+  if (/^\s*\/[/*]\s/m.test(text)) return "; it has a comment with a slash, which JSON does not allow";
   if (text.includes("\u00a0"))
     return "; it has no-break spaces, as texts from web pages do: write ordinary ones";
   return /^ *\t/m.test(text) ? "; it has lines that begin with a tab: write spaces" : "";

@@ -19,3 +19,15 @@ it("digits that would lose characters as a number are refused, with what to writ
     await expect(parsed(`phones: [${text}]`), text).rejects.toThrow("write it in quotes");
   }
 });
+
+it("a no-break space does not turn a field or an element into a text", async () => {
+  for (const text of ["limits:\n  requests:\u00a0100", "hosts:\n  -\u00a0db1"]) {
+    await expect(parsed(text)).rejects.toThrow("would become a text; it has no-break spaces");
+  }
+  expect(await parsed("a: 'b:\u00a0c'\nprice: 5\u00a0€")).toEqual({ a: "b:\u00a0c", price: "5\u00a0€" });
+});
+
+it("what keeps a document from being read is named", async () => {
+  await expect(parsed("a: 1\rb: 2\r")).rejects.toThrow("carriage returns alone");
+  await expect(parsed("```yaml\na: 1\n```\n")).rejects.toThrow("code fence of Markdown");
+});

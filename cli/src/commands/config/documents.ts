@@ -1,7 +1,7 @@
 import type { Config, ConfigVersion, Quorate, Schemas } from "@quorate/sdk";
 import { CommandFailure } from "../../errors/command-failure.js";
 import { exitCode } from "../../errors/exit-code.js";
-import { oddBlanks } from "../../files/text.js";
+import { slipsIn } from "../../files/text.js";
 import { listAll } from "../keys/listing.js";
 
 /** The command line accepts any JSON document. */
@@ -69,7 +69,12 @@ export async function parseDocument(what: string, text: string): Promise<unknown
     // In a JSON object or list numbers are written by programs.
     const byProgram = /^\s*[[{]/.test(text) && isJson(text);
     yaml.visit(document, {
-      Scalar(_, { value, source }) {
+      Scalar(_, { value, source, type }) {
+        // YAML takes the whole line for one text.
+        if (type === "PLAIN" && /^(?:[\w.-]+:|-)\u00a0/.test(source ?? "")) {
+          const message = `${what}: "${source}" would become a text${slipsIn("\u00a0")}, or put it in quotes`;
+          throw new CommandFailure(exitCode.usage, message);
+        }
         const isNumber = typeof value === "number" || typeof value === "bigint";
         if (!byProgram && isNumber && source !== undefined && losesDigits.test(source)) {
           throw new CommandFailure(
@@ -85,7 +90,7 @@ export async function parseDocument(what: string, text: string): Promise<unknown
   } catch (error) {
     if (error instanceof CommandFailure) throw error;
     const [reason] = String(error instanceof Error ? error.message : error).split("\n");
-    const message = `${what} is neither JSON nor YAML: ${reason}${oddBlanks(text)}`;
+    const message = `${what} is neither JSON nor YAML: ${reason}${slipsIn(text)}`;
     throw new CommandFailure(exitCode.usage, message, { cause: error });
   }
 }

@@ -2,7 +2,7 @@ import type { JsonSchema } from "@quorate/sdk";
 import type { Options } from "../../arguments/option.js";
 import { CommandFailure } from "../../errors/command-failure.js";
 import { exitCode } from "../../errors/exit-code.js";
-import { textIn } from "../../files/text.js";
+import { slipsIn, textIn } from "../../files/text.js";
 import { wholeFile } from "../../files/whole-input.js";
 import { parseDocument } from "./documents.js";
 
@@ -38,7 +38,10 @@ export async function schemaIn(file: string, what: string): Promise<JsonSchema> 
   const text = textIn(await wholeFile(file, what), `${what}: ${file}`);
   const schema = await parseDocument(`${what}: ${file}`, text);
   if (typeof schema === "object" && schema !== null) return Object.fromEntries(Object.entries(schema));
-  throw new CommandFailure(exitCode.usage, `${what}: ${file} is no JSON Schema: it is no object`);
+  throw new CommandFailure(
+    exitCode.usage,
+    `${what}: ${file} is no JSON Schema: it is no object${slipsIn(text)}`,
+  );
 }
 
 /**

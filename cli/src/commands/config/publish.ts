@@ -2,7 +2,7 @@ import { fenceOptions, readFence } from "../../arguments/fence-options.js";
 import { defineCommand } from "../../command.js";
 import { CommandFailure } from "../../errors/command-failure.js";
 import { exitCode } from "../../errors/exit-code.js";
-import { textIn } from "../../files/text.js";
+import { slipsIn, textIn } from "../../files/text.js";
 import { wholeFile } from "../../files/whole-input.js";
 import { parseDocument } from "./documents.js";
 import { schemaOptions } from "./json-schema.js";
@@ -31,11 +31,12 @@ export const configPublish = defineCommand({
     const fenced = readFence(argv.fenceKey, argv.fenceToken);
     const bytes =
       argv.file === "-" ? await context.terminal.readInput() : await wholeFile(argv.file, "config publish");
-    const documents = await parseDocument(argv.file, textIn(bytes, argv.file));
+    const text = textIn(bytes, argv.file);
+    const documents = await parseDocument(argv.file, text);
     if (typeof documents !== "object" || documents === null || Array.isArray(documents)) {
       throw new CommandFailure(
         exitCode.usage,
-        `${argv.file} is no object that has the documents by their names`,
+        `${argv.file} is no object that has the documents by their names${slipsIn(text)}`,
       );
     }
     const given = Object.fromEntries(Object.entries(documents));

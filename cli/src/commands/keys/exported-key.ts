@@ -1,5 +1,6 @@
 import { CommandFailure } from "../../errors/command-failure.js";
 import { exitCode } from "../../errors/exit-code.js";
+import { slipsIn } from "../../files/text.js";
 
 /** A key as `quorate export` printed it. */
 export interface ExportedKey {
@@ -27,7 +28,7 @@ export function parsedLine(line: string, number: number): unknown {
   try {
     return JSON.parse(line);
   } catch {
-    throw refused(number, "is no JSON");
+    throw refused(number, `is no JSON${slipsIn(line)}`);
   }
 }
 

@@ -88,3 +88,9 @@ it("keeps all keys apart that are apart in Consul", async () => {
     ...["/app=x", "etcd://app=x", "etcd:/app/=x", "etcd:/a//b=x"],
   ]);
 });
+
+it("names a comment, and line ends of carriage returns", async () => {
+  const line = '{"key":"/a","value":"1"}';
+  await expect(keysIn(`// exported\n${line}`)).rejects.toThrow("a comment with a slash");
+  await expect(keysIn(`${line}\r${line}`)).rejects.toThrow("carriage returns alone");
+});

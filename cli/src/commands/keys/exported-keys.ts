@@ -1,4 +1,4 @@
-import { oddBlanks } from "../../files/text.js";
+import { slipsIn } from "../../files/text.js";
 import { INPUT_BYTES_MAX, tooLong } from "../../files/whole-input.js";
 import { type ExportedKey, exportedRecord, parsedLine, refused } from "./exported-key.js";
 import { usualRecords } from "./foreign-records.js";
@@ -77,7 +77,10 @@ class Document {
     const line = this.#firstLine;
     const text = this.#lines.join("\n");
     const said = /^\s*[[{]/.test(text) ? parsedJson(text) : undefined;
-    yield* keysIn(said ?? (await parsedYaml(text, line)) ?? [], line);
+    const read = said ?? (await parsedYaml(text, line)) ?? [];
+    // To YAML, JSON behind a comment is one long text.
+    if (typeof read === "string") throw refused(line, `is no object${slipsIn(text)}`);
+    yield* keysIn(read, line);
   }
 }
 
@@ -96,5 +99,5 @@ async function parsedYaml(text: string, line: number): Promise<unknown> {
   const [problem] = [...document.errors, ...document.warnings];
   if (problem === undefined) return document.toJS();
   const [reason] = problem.message.split("\n");
-  throw refused(line, `begins what is neither JSON Lines nor YAML: ${reason}${oddBlanks(text)}`, problem);
+  throw refused(line, `begins what is neither JSON Lines nor YAML: ${reason}${slipsIn(text)}`, problem);
 }

@@ -51,7 +51,7 @@ export const importCommand = defineCommand({
     const input = file === "-" ? context.terminal.input() : await opened(file);
     const { op } = await import("@quorate/sdk");
     const check = ({ key, value }: ExportedKey): unknown => op.put(key, value);
-    const found = exportedKeys(linesIn(input, "import"));
+    const found = exportedKeys(linesIn(unlessPacked(input), "import"));
     const keys = wanted(slash ? withSlashes(found) : found, leased, read, check);
     let different = { created: 0, overwritten: 0 };
     // Checking a file needs no cluster.
@@ -127,6 +127,24 @@ async function importKeys(
     }
   });
   return counted;
+}
+
+/** The first bytes of a file in gzip. */
+const GZIP_MARK = [0x1f, 0x8b];
+
+/** The input as it is. @throws CommandFailure (usage) when it is compressed, as a backup is. */
+async function* unlessPacked(input: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array> {
+  let isFirst = true;
+  for await (const chunk of input) {
+    if (isFirst && GZIP_MARK.every((byte, at) => chunk[at] === byte)) {
+      throw new CommandFailure(
+        exitCode.usage,
+        "import: the input is compressed. A backup is for `quorate backup restore`, or `quorate backup export FILE | quorate import`; anything else for `gunzip` first",
+      );
+    }
+    isFirst = false;
+    yield chunk;
+  }
 }
 
 async function opened(file: string): Promise<AsyncIterable<Uint8Array>> {

@@ -1,0 +1,10 @@
+import { gzipSync } from "node:zlib";
+import { expect, it } from "vitest";
+import { runCli } from "../../program.js";
+import { memoryTerminal } from "../../testing/memory-terminal.js";
+
+it("says what a backup is for", async () => {
+  const terminal = memoryTerminal({}, gzipSync('{"quorateBackup":1}\n'));
+  expect(await runCli(["import", "--dry-run"], terminal)).toBe(2);
+  expect(terminal.stderr()).toContain("A backup is for `quorate backup restore`");
+});
