@@ -57,7 +57,7 @@ it("a backup goes through a pipe and a link, and takes neither's place", async (
   );
   expect(linked).toMatchObject({ code: 0, stdout: expect.stringMatching(/real is whole/) });
   const nowhere = await quorate("backup", "create", "/nowhere/b");
-  expect(nowhere.stderr).toMatch(/no such file or directory/);
+  expect(nowhere.stderr).toMatch(/there is no folder \/nowhere$/m);
   expect(nowhere.stderr).not.toMatch(/defect/);
 });
 

@@ -1,17 +1,40 @@
-import { closeSync, fsyncSync, openSync, realpathSync, renameSync, rmSync, statSync } from "node:fs";
+import {
+  closeSync,
+  existsSync,
+  fsyncSync,
+  openSync,
+  realpathSync,
+  renameSync,
+  rmSync,
+  statSync,
+} from "node:fs";
+import { dirname } from "node:path";
+import { CommandFailure } from "../errors/command-failure.js";
+import { exitCode } from "../errors/exit-code.js";
 import { endingSignals } from "../signals/signals.js";
 
 /**
  * Writes a file atomically, and syncs it before resolving: `write` gets the path of a draft, which then
  * replaces the file. A symbolic link is kept, and its target replaced. Anything but a regular file (a device,
  * a pipe) is written to directly.
+ *
+ * @throws CommandFailure when the path is a folder, or in none.
  */
 export async function writeWhole(
   path: string,
   write: (draft: string) => Promise<void> | void,
 ): Promise<void> {
   const file = fileBehind(path);
-  if (file === undefined) return write(path);
+  if (file === undefined) {
+    if (!statSync(path).isDirectory()) return write(path);
+    throw new CommandFailure(exitCode.failed, `${path} is a folder: give the name of a file in it`);
+  }
+  if (!existsSync(dirname(file))) {
+    throw new CommandFailure(
+      exitCode.failed,
+      `${path} cannot be written: there is no folder ${dirname(file)}`,
+    );
+  }
   // Other processes may be writing it, too.
   const draft = `${file}.${process.pid}.part`;
   const end = (signal: NodeJS.Signals): void => {

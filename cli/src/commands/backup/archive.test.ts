@@ -40,3 +40,8 @@ it("is read as it was written, whatever ends a line elsewhere, and however long 
     rmSync(directory, { recursive: true });
   }
 });
+
+it("is told from an export", async () => {
+  const terminal = memoryTerminal({}, '{"key":"/a","value":"1"}\n');
+  await expect(openBackup("-", terminal)).rejects.toThrow("is for `quorate import`");
+});

@@ -100,7 +100,12 @@ export async function openBackup(file: string, terminal: Terminal): Promise<Open
   const source = file === "-" ? Readable.from(terminal.input()) : createReadStream(file);
   source.on("error", (error: Error) => unpacked.destroy(error));
   const failed = new Promise<never>((_, reject) => {
-    unpacked.once("error", (error: Error) => reject(broken(error.message, error)));
+    unpacked.once("error", (error: Error) => {
+      // What zlib says of anything that is not in gzip.
+      const isOther = error.message === "incorrect header check";
+      const why = "it does not begin like one; what `quorate export` printed is for `quorate import`";
+      reject(broken(isOther ? why : error.message, error));
+    });
   });
   failed.catch(() => undefined);
   const lines = linesOf(source.pipe(unpacked).setEncoding("utf8"));

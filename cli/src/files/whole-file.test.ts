@@ -1,0 +1,11 @@
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { expect, it } from "vitest";
+import { writeWhole } from "./whole-file.js";
+
+it("names the folder that is in the way, or missing", async () => {
+  const write = (): void => expect.unreachable();
+  await expect(writeWhole(tmpdir(), write)).rejects.toThrow(`${tmpdir()} is a folder`);
+  const missing = join(tmpdir(), "quorate-no-such-folder");
+  await expect(writeWhole(join(missing, "a"), write)).rejects.toThrow(`there is no folder ${missing}`);
+});
