@@ -110,4 +110,20 @@ export const optionHabits: ReadonlyMap<string, string> = new Map([
   ["-detailed", "--long"],
   ["--detailed", "--long"],
   ["--no-wait", "--wait=0"],
+  ["--cacert", "--tls-ca"],
+  ["--cert", "--tls-cert"],
+  ["--key", "--tls-key"],
+  ["--command-timeout", "--timeout"],
+  ["--request-timeout", "--timeout"],
+]);
+
+/** Options of other services that have no equal here, and what to do instead. */
+export const optionAnswers: ReadonlyMap<string, string> = new Map([
+  ["--keys-only", "`quorate ls PATH --recursive` prints keys alone"],
+  ["--count-only", "`quorate stat PATH` counts keys"],
+  ["--print-value-only", "`quorate get KEY` prints the value alone"],
+  ["--from-key", "keys are paths, and --recursive takes a subtree in place of a range"],
+  ["--peer-urls", "a peer address is HOST:PORT, as in `quorate member add n4 10.0.0.4:7401`"],
+  ["--user", "`export QUORATE_TOKEN=$(quorate login USER)` makes you that user"],
+  ["--token-file", "`export QUORATE_TOKEN=$(cat FILE)` takes a token from a file"],
 ]);

@@ -40,6 +40,28 @@ describe("a command line", () => {
     expect(read(...argv)).toMatchObject(values);
   });
 
+  it("takes the options of etcdctl for a connection, unless the command has one of that name", () => {
+    const theirs = ["--cacert=ca", "--cert", "ann", "--key", "k", "--command-timeout=9s"];
+    expect(read("status", ...theirs)).toMatchObject({
+      tlsCa: "ca",
+      tlsCert: "ann",
+      tlsKey: "k",
+      timeout: "9s",
+    });
+    expect(read(...theirs, "member", "list")).toMatchObject({
+      command: "member list",
+      tlsCert: "ann",
+      tlsKey: "k",
+    });
+    expect(() => read(...theirs, "endpoint", "health")).toThrow("here it is `quorate doctor`");
+    expect(read("service", "pick", "/s", "--key", "k")).toMatchObject({ key: "k", tlsKey: undefined });
+  });
+
+  it("says what to do instead of options of other services that have no equal", () => {
+    expect(() => read("get", "/a", "--prefix", "--keys-only")).toThrow("`quorate ls PATH --recursive`");
+    expect(() => read("get", "/a", "--user=root:secret")).toThrow(/no option --user; .*quorate login USER/);
+  });
+
   it("takes options that mean the same in other services", () => {
     expect(read("ls", "/a", "--prefix", "-w", "json")).toMatchObject({ recursive: true, output: "json" });
     expect(read("watch", "/a", "--prefix", "--write-out=yaml")).toMatchObject({

@@ -3,7 +3,7 @@ import { type ArgumentValue, flagOf, type Options } from "../arguments/option.js
 import type { Catalogue, Command, CommandGroup } from "../command.js";
 import { CommandFailure } from "../errors/command-failure.js";
 import { exitCode } from "../errors/exit-code.js";
-import { answerOf, habitOf, optionHabits } from "./habits.js";
+import { answerOf, habitOf, optionAnswers, optionHabits } from "./habits.js";
 import { nearest } from "./nearest.js";
 import { firstWordAt, type ParsedWords, parseWords } from "./option-parser.js";
 import { callOf, usageLine } from "./usage.js";
@@ -50,7 +50,7 @@ export function parseCommandLine(argv: readonly string[], catalogue: Catalogue):
   const { found, rest } = findCommand(own, catalogue);
   if (found === undefined || "commands" in found) {
     // Before the options are looked at, which are those of the other service, too.
-    refuseHabit(parseWords(rest, globalOptions).positionals, found);
+    refuseHabit(parseWords(usual(rest, globalOptions), globalOptions).positionals, found);
     const { input, positionals } = readArguments(rest, {
       ...globalOptions,
       ...helpOptions,
@@ -100,9 +100,12 @@ export function findCommand(
   args: readonly string[],
   catalogue: Catalogue,
 ): { readonly found: Command | CommandGroup | undefined; readonly rest: readonly string[] } {
-  const at = firstWordAt(args, globalOptions);
+  // The value of an option of another service is no command either.
+  const wordAt = (words: readonly string[]): number =>
+    firstWordAt(usual(words, globalOptions), globalOptions);
+  const at = wordAt(args);
   const rest = args.toSpliced(at, 1);
-  const innerAt = firstWordAt(rest, globalOptions);
+  const innerAt = wordAt(rest);
   // `import etcd` is no kind of `import FILE`.
   const pair = catalogue.find(({ name }) => name === `${args[at]} ${rest[innerAt]}`);
   if (pair !== undefined) return { found: pair, rest: rest.toSpliced(innerAt, 1) };
@@ -201,6 +204,10 @@ function valuesOf(given: ParsedWords["given"], options: Options): Readonly<Recor
 
 function unknownOption(name: string, known: readonly string[], command: Command | undefined): CommandFailure {
   const where = command === undefined ? "" : `${command.name}: `;
+  const answer = optionAnswers.get(name);
+  if (answer !== undefined) {
+    return new CommandFailure(exitCode.usage, `${where}there is no option ${name}; ${answer}`);
+  }
   const near = nearest(name.replace(/^-+/, ""), known);
   if (near !== undefined) {
     return new CommandFailure(exitCode.usage, `${where}there is no option ${name}; did you mean --${near}?`);
