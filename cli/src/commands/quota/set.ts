@@ -1,3 +1,4 @@
+import { byteCount } from "../../arguments/byte-count.js";
 import { fenceOptions, readFence } from "../../arguments/fence-options.js";
 import { wholeNumber } from "../../arguments/whole-number.js";
 import { withClient } from "../../client/client.js";
@@ -18,13 +19,11 @@ export const quotaSet = defineCommand({
     bytes: { type: "string", describe: "Maximum bytes of keys and values" },
     ...fenceOptions,
   },
-  examples: [
-    ["quorate quota set /tenants/a --keys 10000 --bytes 16777216", "Beyond either, puts are refused"],
-  ],
+  examples: [["quorate quota set /tenants/a --keys 10000 --bytes 16MiB", "Beyond either, puts are refused"]],
   async run(argv, context) {
     const fenced = readFence(argv.fenceKey, argv.fenceToken);
     const keysMax = wholeNumber("keys", argv.keys, 1);
-    const bytesMax = wholeNumber("bytes", argv.bytes, 1);
+    const bytesMax = byteCount("bytes", argv.bytes);
     if (keysMax === undefined && bytesMax === undefined) {
       throw new CommandFailure(exitCode.usage, "quota set: give --keys, --bytes or both");
     }

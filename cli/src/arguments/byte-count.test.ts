@@ -1,0 +1,17 @@
+import { expect, it } from "vitest";
+import { byteCount } from "./byte-count.js";
+
+it.each([
+  [undefined, undefined],
+  ["100", 100],
+  ["16MiB", 16_777_216],
+  ["1Gi", 1_073_741_824],
+  ["1.5 kB", 1_500],
+  ["2gb", 2_000_000_000],
+])("%j is %j bytes", (text, bytes) => {
+  expect(byteCount("bytes", text)).toBe(bytes);
+});
+
+it.each(["", "0", "-1", "1.5", "16M", "1,5GB", "99999TB"])("%j is no amount of bytes", (text) => {
+  expect(() => byteCount("bytes", text)).toThrow(`--bytes: "${text}" is not`);
+});
