@@ -31,6 +31,13 @@ export class EdnHistory {
 
   constructor(told: (event: LocatedEvent) => void) {
     this.#forms = new EdnForms((form, line) => {
+      // A bracket alone on the first line may begin either.
+      if (/^\{\s*"\w+"\s*:\s/.test(form)) {
+        throw new HistoryError(
+          line,
+          "expected one event a line, found an array of JSON; jq -c '.[]' makes lines",
+        );
+      }
       const map = parseEdnAt(form, line);
       const fields = new Map(
         Object.entries(Object(map)).map(([name, value]) => [String(nameOf(name)), value]),
