@@ -218,7 +218,7 @@ export class UnaryRunner implements OperationRunner {
           const passable = timeoutMs < remainingMs || troubles.telling !== undefined;
           error = this.#retryable(call, attempt, passable);
         }
-        troubles.add(candidate, error, timeoutMs);
+        troubles.add(candidate, error, deadline.leftMs <= bounds.lastTriesMs);
         if (error.code === "HISTORY_CHANGED" && search.isRefusedEverywhere(candidate, error)) throw error;
         return undefined;
       },

@@ -9,7 +9,7 @@ it("tells each endpoint with its last reason, and one reason once", () => {
   troubles.add("b:1", new NoQuorum("no leader"));
   troubles.add("b:1", new Unavailable("b:1: no answer within 5 ms"));
   troubles.add("c:1", new Unavailable("c:1: connection refused"));
-  troubles.add("c:1", new Unavailable("c:1: no connection within 3 ms"), 3);
+  troubles.add("c:1", new Unavailable("c:1: no connection within 137 ms"), true);
   expect(troubles.gaveUp("get: gave up")).toMatchObject({
     code: "NO_QUORUM",
     message: "get: gave up; a:1, c:1: connection refused; b:1: no leader",

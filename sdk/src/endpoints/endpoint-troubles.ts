@@ -1,4 +1,3 @@
-import { bounds } from "../bounds.js";
 import { gaveUp } from "../errors/give-up.js";
 import { DeadlineExceeded, type QuorateError } from "../errors/quorate-error.js";
 import { tellingTrouble } from "../errors/telling-trouble.js";
@@ -11,10 +10,10 @@ export class EndpointTroubles {
   readonly #troubles = new Map<string, QuorateError>();
   #telling: QuorateError | undefined;
 
-  /** `triedMs` is the time that the attempt had, if it was cut short. */
-  add(endpoint: string, error: QuorateError, triedMs = Number.POSITIVE_INFINITY): void {
-    // The attempt was too short to find out anything: the earlier reason says more.
-    if (triedMs <= bounds.lastTriesMs && error.code === "UNAVAILABLE" && this.#troubles.has(endpoint)) return;
+  /** `wasCutShort`: the attempt ended with the time of its call. */
+  add(endpoint: string, error: QuorateError, wasCutShort = false): void {
+    // The attempt found out nothing: the earlier reason says more.
+    if (wasCutShort && error.code === "UNAVAILABLE" && this.#troubles.has(endpoint)) return;
     this.#troubles.set(endpoint, tellingTrouble(this.#troubles.get(endpoint), error));
     this.#telling = tellingTrouble(this.#telling, error);
   }
