@@ -1,4 +1,4 @@
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { createServer, type Server } from "node:http";
 import type { AddressInfo } from "node:net";
 import { tmpdir } from "node:os";
@@ -103,6 +103,12 @@ describe("the keys of an issuer", () => {
     write(second);
     expect(await userOf(tokens, signedToken(first, claims))).toMatch(/no applicable key/);
     await expect(issuer(join(dir, "none.json"))).rejects.toThrow(/--jwt-keys: .*ENOENT/);
+  });
+
+  it.each(["utf8", "utf16le"] as const)("are read with a byte-order mark, in %s", async (encoding) => {
+    const file = write(first);
+    writeFileSync(file, `\uFEFF${readFileSync(file, "utf8")}`, encoding);
+    expect(await userOf(await issuer(file), signedToken(first, claims))).toBe("anna");
   });
 
   it("that are taken back end what their tokens have opened, too", async () => {

@@ -3,6 +3,7 @@ import { createLocalJWKSet, errors, type JSONWebKeySet, type JWTVerifyGetKey } f
 import type { Logger } from "pino";
 import { bounds } from "../../bounds.js";
 import { ConfigurationError } from "../../options/configuration-error.js";
+import { textOf } from "../../options/text-file.js";
 
 /** The source of an issuer's keys. */
 interface KeySource {
@@ -110,7 +111,7 @@ function fileSource(path: string): KeySource {
       const { mtimeMs, ino, size } = await stat(path);
       const now = `${mtimeMs} ${ino} ${size}`;
       if (now === seen) return undefined;
-      const text = await readFile(path, "utf8");
+      const text = textOf(await readFile(path));
       seen = now;
       return text;
     },
