@@ -178,7 +178,7 @@ function toRevokeResponse({ revision }: DoneResult): Written<RevokeResponse> {
 }
 
 export function toKeepAliveResponse({ ttlsMs }: KeptAlive): Written<KeepAliveResponse> {
-  return { $typeName: "quorate.v1.KeepAliveResponse", ttlsMs: ttlsMs.map(BigInt) };
+  return { $typeName: "quorate.v1.KeepAliveResponse", ttlsMs: [...ttlsMs] };
 }
 
 export function toTimeToLiveResponse({
