@@ -1,5 +1,5 @@
 import type { Me, Member, Status } from "../api/messages.js";
-import { ask } from "../api/request.js";
+import { ask, SILENCE } from "../api/request.js";
 import { useLoaded } from "../parts/use-loaded.js";
 import { otherConsoles } from "./other-consoles.js";
 
@@ -17,25 +17,29 @@ export function Pulse({ me }: { readonly me: Me }) {
     [],
     MEMBERS_MS,
   );
-  if (problem !== undefined) {
-    const consoles = otherConsoles(others.value?.members ?? [], me.node, location);
-    return (
-      <p class="banner wrong" role="status">
-        <strong>No answer.</strong> {problem}. The page goes on by itself when it is back.
-        {consoles.length > 0 && " The others may well serve: "}
-        {consoles.map(({ name, address }, at) => (
-          <span key={name}>
-            {at > 0 && ", "}
-            <a href={`${address}${location.hash}`}>{name}</a>
-          </span>
-        ))}
-      </p>
-    );
-  }
-  if (value === undefined || (value.leaderId ?? "0") !== "0") return null;
+  const isLed = value === undefined || (value.leaderId ?? "0") !== "0";
+  if (problem === undefined && isLed) return null;
+  const consoles = otherConsoles(others.value?.members ?? [], me.node, location);
   return (
     <p class="banner wrong" role="status">
-      <strong>No node leads.</strong> Changes wait until a majority of the voters reach each other.
+      {problem === undefined ? (
+        <>
+          <strong>This node knows no leader.</strong> Keys cannot be read or changed here until a majority of
+          the voters reach each other.
+        </>
+      ) : (
+        <>
+          <strong>This node does not answer{problem === SILENCE ? "" : `: ${problem}`}.</strong> What you see
+          may be old; the page goes on by itself when the node is back.
+        </>
+      )}
+      {consoles.length > 0 && " Try another one: "}
+      {consoles.map(({ name, address }, at) => (
+        <span key={name}>
+          {at > 0 && ", "}
+          <a href={`${address}${location.hash}`}>{name}</a>
+        </span>
+      ))}
     </p>
   );
 }

@@ -43,7 +43,7 @@ export function SecurityPage({ tab, me }: { readonly tab: string; readonly me: M
       ) : (
         <section class="card">
           <h2>{me.user}</h2>
-          <p>Roles: {me.roles?.join(", ") || "none"}</p>
+          {me.roles !== undefined && <p>Roles: {me.roles.join(", ") || "none"}</p>}
           <p>You can see keys below: {me.places?.join(", ") || "nothing"}</p>
           <p class="hint">Users, roles, tokens and the audit log are for administrators.</p>
         </section>

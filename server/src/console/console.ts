@@ -2,7 +2,8 @@ import type { IncomingMessage, ServerResponse } from "node:http";
 import { TLSSocket } from "node:tls";
 import type { JsonObject, JsonValue } from "@bufbuild/protobuf";
 import type { Node } from "../node/node.js";
-import { RequestError } from "../operations/errors.js";
+import type { Caller } from "../operations/auth/callers.js";
+import { outcomeOf, RequestError } from "../operations/errors.js";
 import type { Dialling } from "../transport/dialling.js";
 import { acquisitions } from "./acquisitions.js";
 import { type Ask, inTurns, numberIn, textIn } from "./ask.js";
@@ -56,6 +57,12 @@ type Route = (given: JsonObject, visit: Visit) => Promise<JsonValue>;
 const api = "/console/api/";
 
 /**
+ * What a node answers by itself, as at its client port: it is wanted most when there is no quorum to confirm
+ * who asks.
+ */
+const withoutQuorum: ReadonlySet<string> = new Set(["survey", "Cluster/status", "Cluster/members"]);
+
+/**
  * The console: a page at "/", its files below "/console/", and what it asks for below "/console/api/". Each
  * request there is a POST with a JSON object. Whatever the page does is a call of the protocol, made with the
  * token of whoever looks at it.
@@ -98,11 +105,11 @@ export class Console {
   };
 
   readonly #openRoutes: Readonly<Record<string, Route>> = {
-    me: (_, { ask }) => this.#me(ask),
+    me: (_, { asker }) => this.#me(asker),
     "sign-in": async (given, { request, response, asker, ask }) => {
       const token = await signIn(given, ask, (shown) => this.#askAs({ ...asker, token: shown }));
       response.setHeader("set-cookie", this.#cookie.write(token, request));
-      return this.#me(this.#askAs({ ...asker, token }));
+      return this.#me({ ...asker, token });
     },
     "sign-out": async (_, { request, response }) => {
       response.setHeader("set-cookie", this.#cookie.write(undefined, request));
@@ -155,7 +162,7 @@ export class Console {
     }
     // Some calls are open to whoever reaches the client port. Others may reach this one: what they send is
     // not even read.
-    await ask("Auth/whoAmI", {});
+    await ask(withoutQuorum.has(name) ? "Cluster/members" : "Auth/whoAmI", {});
     const given = await readJson(request);
     const route = Object.hasOwn(this.#routes, name) ? this.#routes[name] : undefined;
     answer(response, 200, await (route === undefined ? ask(name, given) : route(given, visit)));
@@ -171,18 +178,33 @@ export class Console {
   }
 
   /** Who looks, and where that user may begin; nothing of the cluster for a stranger. */
-  async #me(ask: Ask): Promise<JsonObject> {
+  async #me(asker: Asker): Promise<JsonObject> {
     const { node } = this.#settings;
     const { auth } = node.machine;
     try {
-      const { user = "", roles = [], administrator = false } = await ask("Auth/whoAmI", {});
+      const { user = "", roles, administrator = false } = await this.#who(asker);
       const places = auth.isOn ? placesOf(auth.person(String(user))) : ["/"];
-      return { secured: auth.isOn, signedIn: true, user, roles, administrator, places, node: node.name };
+      const me = { secured: auth.isOn, signedIn: true, user, administrator, places, node: node.name };
+      return roles === undefined ? me : { ...me, roles };
     } catch (thrown) {
       if (thrown instanceof RequestError && thrown.code === "UNAUTHENTICATED") {
         return { secured: true, signedIn: false };
       }
       throw thrown;
+    }
+  }
+
+  /** Who asks; while there is no quorum, as far as this node knows, and without the names of the roles. */
+  async #who(asker: Asker): Promise<JsonObject> {
+    try {
+      return { roles: [], ...(await this.#askAs(asker)("Auth/whoAmI", {})) };
+    } catch (thrown) {
+      if (!(thrown instanceof RequestError) || thrown.code !== "NO_QUORUM") throw thrown;
+      const { guard, node } = this.#settings;
+      const credentials = { token: asker.token, certificateName: () => asker.certificateName };
+      const { user } = await outcomeOf<Caller>((done) => guard.callers.identify(credentials, done));
+      const { auth } = node.machine;
+      return { user, administrator: !auth.isOn || auth.person(user)?.isAdministrator === true };
     }
   }
 }
