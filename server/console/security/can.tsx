@@ -1,6 +1,6 @@
 import { useState } from "preact/hooks";
 import { ask, messageOf } from "../api/request.js";
-import { type Rule, rights, textOfRule, wireRight } from "./rules.js";
+import { placeOf, type Rule, rights, textOfRule, wireRight } from "./rules.js";
 
 interface Answer {
   readonly question: string;
@@ -15,8 +15,8 @@ export function Can() {
   const look = async (event: SubmitEvent): Promise<void> => {
     event.preventDefault();
     const fields = new FormData(event.target as HTMLFormElement);
-    const [user, right, path] = ["user", "right", "path"].map((name) => String(fields.get(name) ?? ""));
-    const recursive = fields.get("recursive") !== null;
+    const [user, right, typed = ""] = ["user", "right", "path"].map((name) => String(fields.get(name) ?? ""));
+    const { path, recursive } = placeOf(typed, fields.get("recursive") !== null);
     setProblem(undefined);
     try {
       const found = await ask<{ allowed?: boolean; rule?: Rule }>("Auth/check", {

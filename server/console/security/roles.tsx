@@ -2,7 +2,8 @@ import { useState } from "preact/hooks";
 import { ask } from "../api/request.js";
 import { Confirm } from "../parts/dialog.js";
 import { useLoaded } from "../parts/use-loaded.js";
-import { type Rule, rights, textOfRule, wireRight } from "./rules.js";
+import { changedMeanwhile, LOOK_MS } from "./look.js";
+import { placeOf, type Rule, rights, textOfRule, wireRight } from "./rules.js";
 
 interface Role {
   readonly name: string;
@@ -12,7 +13,11 @@ interface Role {
 
 /** All roles, with what each allows and denies. */
 export function Roles() {
-  const { value, problem, reload } = useLoaded(() => ask<{ roles?: readonly Role[] }>("Auth/listRoles"), []);
+  const { value, problem, reload } = useLoaded(
+    () => ask<{ roles?: readonly Role[] }>("Auth/listRoles"),
+    [],
+    LOOK_MS,
+  );
   const [set, setSet] = useState<{ role: Role | undefined } | undefined>();
   const [deleted, setDeleted] = useState<string | undefined>();
   if (value === undefined)
@@ -32,9 +37,8 @@ export function Roles() {
             <div class="who">
               <span class="name">{role.name}</span>
               <ul class="rules">
-                {role.administrator === true && <li>everything, and users, roles, tokens and members</li>}
-                {(role.rules ?? []).map((rule) => (
-                  <li key={textOfRule(rule)}>{textOfRule(rule)}</li>
+                {linesOf(role).map((line) => (
+                  <li key={line}>{line}</li>
                 ))}
               </ul>
             </div>
@@ -67,6 +71,15 @@ export function Roles() {
   );
 }
 
+function linesOf({ administrator = false, rules = [] }: Role): string[] {
+  return [
+    ...(administrator ? ["everything, and users, roles, tokens and members"] : []),
+    ...rules.map(textOfRule),
+  ];
+}
+
+const asSaved = (rule: Rule): Rule => ({ ...rule, ...placeOf(rule.path, rule.recursive) });
+
 interface SetRoleProps {
   readonly role: Role | undefined;
   readonly done: () => void;
@@ -77,13 +90,16 @@ function SetRole({ role, done, close }: SetRoleProps) {
   const [name, setName] = useState(role?.name ?? "");
   const [administrator, setAdministrator] = useState(role?.administrator ?? false);
   const [rules, setRules] = useState<readonly Rule[]>(role?.rules ?? []);
+  const [seen, setSeen] = useState(role);
   const run = async (): Promise<void> => {
-    if (role === undefined) {
-      const { roles = [] } = await ask<{ roles?: readonly Role[] }>("Auth/listRoles");
-      if (roles.some((each) => each.name === name))
-        throw new Error(`${name} exists already: edit it instead`);
+    const { roles = [] } = await ask<{ roles?: readonly Role[] }>("Auth/listRoles");
+    const now = roles.find((each) => each.name === name);
+    if (role === undefined && now !== undefined) throw new Error(`${name} exists already: edit it instead`);
+    if (JSON.stringify(now) !== JSON.stringify(seen)) {
+      setSeen(now);
+      throw changedMeanwhile(name, now && linesOf(now));
     }
-    await ask("Auth/setRole", { role: { name, administrator, rules } });
+    await ask("Auth/setRole", { role: { name, administrator, rules: rules.map(asSaved) } });
     done();
   };
   const change = (at: number, rule: Rule): void => setRules(rules.with(at, rule));
@@ -142,7 +158,7 @@ function RuleFields({ rule, change, remove }: RuleFieldsProps) {
     });
   return (
     <fieldset class="rule">
-      <legend>{textOfRule(rule)}</legend>
+      <legend>{textOfRule(asSaved(rule))}</legend>
       <label>
         Path
         <input

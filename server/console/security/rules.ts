@@ -18,3 +18,9 @@ export function textOfRule({ deny = false, rights: about = [], path, recursive =
 export function wireRight(right: string): string {
   return `RIGHT_${right.toUpperCase()}`;
 }
+
+/** A place as the cluster takes it. A slash at its end means all below it, as on the command line. */
+export function placeOf(path: string, recursive = false): { path: string; recursive: boolean } {
+  const isSubtree = path.length > 1 && path.endsWith("/");
+  return isSubtree ? { path: path.slice(0, -1), recursive: true } : { path, recursive };
+}

@@ -4,6 +4,7 @@ import { ask } from "../api/request.js";
 import { Confirm, Dialog } from "../parts/dialog.js";
 import { moment } from "../parts/quantity.js";
 import { useLoaded } from "../parts/use-loaded.js";
+import { LOOK_MS } from "./look.js";
 
 const DAY_MS = 86_400_000;
 
@@ -20,6 +21,7 @@ export function Tokens() {
   const { value, problem, reload } = useLoaded(
     () => ask<{ tokens?: readonly Token[] }>("Auth/listTokens"),
     [],
+    LOOK_MS,
   );
   const [isMaking, setMaking] = useState(false);
   const [secret, setSecret] = useState<string | undefined>();

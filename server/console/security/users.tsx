@@ -2,6 +2,7 @@ import { useState } from "preact/hooks";
 import { ask } from "../api/request.js";
 import { Confirm } from "../parts/dialog.js";
 import { useLoaded } from "../parts/use-loaded.js";
+import { changedMeanwhile, LOOK_MS } from "./look.js";
 
 interface User {
   readonly name: string;
@@ -15,13 +16,17 @@ type Dialog =
 
 /** All users, with their roles. */
 export function Users() {
-  const { value, problem, reload } = useLoaded(async () => {
-    const [{ users = [] }, { roles = [] }] = await Promise.all([
-      ask<{ users?: readonly User[] }>("Auth/listUsers"),
-      ask<{ roles?: readonly { name: string }[] }>("Auth/listRoles"),
-    ]);
-    return { users, roles: roles.map(({ name }) => name) };
-  }, []);
+  const { value, problem, reload } = useLoaded(
+    async () => {
+      const [{ users = [] }, { roles = [] }] = await Promise.all([
+        ask<{ users?: readonly User[] }>("Auth/listUsers"),
+        ask<{ roles?: readonly { name: string }[] }>("Auth/listRoles"),
+      ]);
+      return { users, roles: roles.map(({ name }) => name) };
+    },
+    [],
+    LOOK_MS,
+  );
   const [dialog, setDialog] = useState<Dialog | undefined>();
   const close = (): void => setDialog(undefined);
   if (value === undefined)
@@ -94,13 +99,17 @@ interface SetUserProps {
 function SetUser({ user, roles, done, close }: SetUserProps) {
   const [name, setName] = useState(user?.name ?? "");
   const [chosen, setChosen] = useState<readonly string[]>(user?.roles ?? []);
+  const [seen, setSeen] = useState(user && (user.roles ?? []));
   const run = async (): Promise<void> => {
-    if (user === undefined) {
-      const { users = [] } = await ask<{ users?: readonly User[] }>("Auth/listUsers");
-      if (users.some((each) => each.name === name))
-        throw new Error(`${name} exists already: change its roles`);
+    const { users = [] } = await ask<{ users?: readonly User[] }>("Auth/listUsers");
+    const now = users.find((each) => each.name === name);
+    if (user === undefined && now !== undefined) throw new Error(`${name} exists already: change its roles`);
+    const held = now && (now.roles ?? []);
+    if (JSON.stringify(held) !== JSON.stringify(seen)) {
+      setSeen(held);
+      throw changedMeanwhile(name, held);
     }
-    await ask("Auth/setUser", { user: { ...user, name, roles: chosen } });
+    await ask("Auth/setUser", { user: { ...now, name, roles: chosen } });
     done();
   };
   const turn = (role: string): void =>
