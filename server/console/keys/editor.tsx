@@ -1,6 +1,7 @@
 import { useEffect, useMemo, useState } from "preact/hooks";
 import type { Entry } from "../api/messages.js";
 import { messageOf } from "../api/request.js";
+import { useFocusAfter } from "../parts/use-focus.js";
 import { hasMarks, marked, merged } from "./changes.js";
 import { Difference } from "./difference.js";
 import { draftOf, keepDraft } from "./drafts.js";
@@ -23,6 +24,9 @@ export function Editor({ entry, done: left }: EditorProps) {
   const [other, setOther] = useState<{ readonly current: Entry | undefined } | undefined>();
   const [problem, setProblem] = useState<string | undefined>();
   const [isBusy, setBusy] = useState(false);
+
+  const field = useFocusAfter<HTMLTextAreaElement>(problem ?? other);
+  const conflict = useFocusAfter<HTMLElement>(problem ?? other);
 
   const original = useMemo(() => editable(base), [base]);
   useEffect(() => {
@@ -63,7 +67,7 @@ export function Editor({ entry, done: left }: EditorProps) {
       setOther(undefined);
     };
     return (
-      <section class="conflict" aria-label="Somebody else was faster">
+      <section ref={conflict} class="conflict" aria-label="Somebody else was faster" tabIndex={-1}>
         <p class="banner risky" role="alert">
           <strong>{current === undefined ? "This key was deleted" : "Somebody else was faster"}.</strong>{" "}
           {current?.user !== undefined && `${current.user} changed it. `}Nothing was saved, and nothing is
@@ -109,6 +113,7 @@ export function Editor({ entry, done: left }: EditorProps) {
   return (
     <form onSubmit={submit} class="editor">
       <textarea
+        ref={field}
         aria-label={`Value of ${entry.path}`}
         value={text}
         spellcheck={false}

@@ -1,10 +1,11 @@
-import { useMemo, useState } from "preact/hooks";
+import { useLayoutEffect, useMemo, useRef, useState } from "preact/hooks";
 import { type ChildrenAnswer, type Entry, numberOf, type Rights } from "../api/messages.js";
 import { ask } from "../api/request.js";
 import { addressOf } from "../frame/route.js";
 import { Choice } from "../parts/choice.js";
 import { Icon } from "../parts/icon.js";
 import { bytes, count } from "../parts/quantity.js";
+import { useFocusAfter } from "../parts/use-focus.js";
 import { useLoaded } from "../parts/use-loaded.js";
 import { DeleteKeys } from "./delete-keys.js";
 import { DeletedBelow } from "./deleted-below.js";
@@ -49,13 +50,19 @@ export function KeyPanel({ path, revision, version, changed, tab, choose }: KeyP
     changed();
   };
   const content = useMemo(() => bytesOf(entry?.value), [entry?.value]);
+  const editButton = useFocusAfter<HTMLButtonElement>(edited);
+  const panel = useRef<HTMLElement>(null);
+  useLayoutEffect(() => {
+    // A draft that comes back with its key leaves the focus in the tree.
+    if (document.activeElement === document.body) panel.current?.querySelector("textarea")?.focus();
+  }, [edited]);
   return (
-    <article class="key" aria-label={path}>
+    <article ref={panel} class="key" aria-label={path}>
       <header>
         <Way path={path} />
         <div class="actions">
           {mayWrite && entry !== undefined && !isEditing && textOf(content) !== undefined && (
-            <button type="button" onClick={() => setEdited(entry)}>
+            <button ref={editButton} key="edit" type="button" onClick={() => setEdited(entry)}>
               Edit
             </button>
           )}

@@ -1,7 +1,8 @@
 import type { ComponentChildren } from "preact";
-import { useEffect, useRef, useState } from "preact/hooks";
+import { useLayoutEffect, useRef, useState } from "preact/hooks";
 import { messageOf } from "../api/request.js";
 import { Icon } from "./icon.js";
+import { useFocusAfter } from "./use-focus.js";
 
 interface DialogProps {
   readonly title: string;
@@ -9,16 +10,28 @@ interface DialogProps {
   readonly children: ComponentChildren;
 }
 
-/** A window over the page, which Escape closes. */
+/** A window over the page, which Escape closes. It begins in its first field, and ends where it was opened. */
 export function Dialog({ title, close, children }: DialogProps) {
   const element = useRef<HTMLDialogElement>(null);
-  useEffect(() => {
+  useLayoutEffect(() => {
     const dialog = element.current;
+    const opener = document.activeElement;
     dialog?.showModal();
-    return () => dialog?.close();
+    dialog?.querySelector<HTMLElement>("input, textarea, select")?.focus();
+    return () => {
+      dialog?.close();
+      // What it has done may take its button away.
+      const isThere = opener instanceof HTMLElement && opener.isConnected;
+      (isThere ? opener : document.getElementById("content"))?.focus({ preventScroll: true });
+    };
   }, []);
+  const keepTyped = (event: KeyboardEvent): void => {
+    if (event.key !== "Escape" || !element.current?.querySelector("textarea")?.value) return;
+    event.preventDefault();
+    if (confirm("What you have written will be lost. Close?")) close();
+  };
   return (
-    <dialog ref={element} onCancel={close} aria-label={title}>
+    <dialog ref={element} onCancel={close} onKeyDown={keepTyped} aria-label={title}>
       <header>
         <h2>{title}</h2>
         <button type="button" class="quiet" onClick={close} title="Close">
@@ -49,6 +62,7 @@ export function Confirm(props: ConfirmProps) {
   const { title, action, isDangerous = false, isReady = true, children, run, close } = props;
   const [problem, setProblem] = useState<string | undefined>();
   const [isBusy, setBusy] = useState(false);
+  const button = useFocusAfter<HTMLButtonElement>(problem);
   const send = async (event: SubmitEvent): Promise<void> => {
     event.preventDefault();
     const fields = new FormData(event.target as HTMLFormElement);
@@ -75,7 +89,12 @@ export function Confirm(props: ConfirmProps) {
           <button type="button" onClick={close}>
             Cancel
           </button>
-          <button type="submit" class={isDangerous ? "danger" : "main"} disabled={isBusy || !isReady}>
+          <button
+            ref={button}
+            type="submit"
+            class={isDangerous ? "danger" : "main"}
+            disabled={isBusy || !isReady}
+          >
             {action}
           </button>
         </footer>

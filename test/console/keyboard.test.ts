@@ -1,0 +1,46 @@
+import type { Page } from "playwright-core";
+import { describe, expect, it } from "vitest";
+import { eventually } from "../cluster/local-cluster.js";
+import { openConsole, program } from "./open-console.js";
+
+const focusIsOn = (page: Page, text: string): Promise<void> =>
+  page.locator("button:focus", { hasText: text }).waitFor();
+
+describe.runIf(program !== undefined)("the page, by keyboard alone", () => {
+  const site = openConsole(1);
+
+  it("types into a dialog as soon as it is open, and goes on where that was opened", async () => {
+    const page = await site.browser.open(`${site.address()}#/keys`);
+    await page.getByRole("button", { name: "New key" }).press("Enter");
+    await page.locator("dialog input:focus").waitFor();
+    await page.keyboard.press("End");
+    await page.keyboard.type("two words");
+    await page.keyboard.press("Tab");
+    await page.keyboard.type("a long value");
+    const asked = page.waitForEvent("dialog").then((question) => question.dismiss());
+    await Promise.all([asked, page.keyboard.press("Escape")]);
+    await page.getByRole("button", { name: "Create" }).press("Enter");
+    await focusIsOn(page, "New key");
+    expect((await site.quorate.get("/two words"))?.text()).toBe("a long value");
+  });
+
+  it("types into the editor as soon as it is open, through a conflict and back", async () => {
+    await site.quorate.put("/typed", "a\nb\nc\nd\n");
+    const page = await site.browser.open(`${site.address()}#/keys/typed`);
+    await page.getByRole("button", { name: "Edit" }).press("Enter");
+    await page.locator("textarea:focus").waitFor();
+    await page.keyboard.press("Control+End");
+    await page.keyboard.type("mine");
+    await site.quorate.put("/typed", "theirs\nb\nc\nd\n");
+    for (const key of ["Tab", "Enter"]) await page.keyboard.press(key);
+    await page.locator(".conflict:focus").waitFor();
+    await page.getByRole("button", { name: "Go on editing" }).press("Enter");
+    await page.locator("textarea:focus").waitFor();
+    for (const key of ["Tab", "Enter"]) await page.keyboard.press(key);
+    await eventually(
+      async () => (await site.quorate.get("/typed"))?.text() === "theirs\nb\nc\nd\nmine",
+      "both",
+    );
+    await focusIsOn(page, "Edit");
+  });
+});
