@@ -103,6 +103,24 @@ describe.runIf(program !== undefined)("its page", () => {
     await page.getByText("10.0.0.7:80").waitFor();
   });
 
+  it("does not take what a user may not see for nothing", async () => {
+    const mail = site.root.queue("/shop/mail");
+    for (const text of ["taken", "put back", "new"]) await mail.send(text);
+    const taken = await mail.receive();
+    await (await mail.receive()).retry({ delayMs: 0 });
+    const page = await signInByToken((await site.root.auth.createToken("owner")).secret);
+    await page.getByText("Only administrators are told of backups").waitFor();
+    expect(await page.getByText("Nothing is wrong").count()).toBe(0);
+    await page.goto(`${address()}#/coordination/queues`);
+    await page.getByRole("link", { name: "/shop/mail" }).waitFor();
+    expect(await page.getByRole("cell").allTextContents()).toEqual(["/shop/mail", "2", "1", "0", "0"]);
+    await page.goto(`${address()}#/coordination/sessions`);
+    await page.getByText("You have no session or lease. Those of other users").waitFor();
+    await page.goto(`${address()}#/coordination/configurations`);
+    await page.getByText("No configuration is published, as far as your roles let you see.").waitFor();
+    await taken.done();
+  });
+
   it("can be used by everybody, whoever has signed in", async () => {
     const owner = (await site.root.auth.createToken("owner")).secret;
     for (const width of [1280, 390]) {

@@ -74,8 +74,15 @@ export function ClusterPage({ me }: { readonly me: Me }) {
       <Members members={nodes} mayChange={mayChange} act={setAction} />
       <section aria-labelledby="findings">
         <h2 id="findings">Findings</h2>
+        {!mayChange && (
+          <p class="hint">Only administrators are told of backups, certificates, limits and slow disks.</p>
+        )}
         {findings.length === 0 ? (
-          <p class="banner fine">Nothing is wrong, as far as this node can tell.</p>
+          <p class="banner fine">
+            {mayChange
+              ? "Nothing is wrong, as far as this node can tell."
+              : "All members answer, and one leads."}
+          </p>
         ) : (
           <ul class="findings">
             {findings.map((finding) => (

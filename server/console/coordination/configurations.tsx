@@ -7,6 +7,7 @@ import { Waiting } from "../parts/waiting.js";
 import { ConfigVersions } from "./config-versions.js";
 import { type Flag, flagsIn } from "./flags.js";
 import { NotAll } from "./not-all.js";
+import { NothingHere } from "./nothing-here.js";
 import { useFound } from "./use-found.js";
 
 interface Configuration {
@@ -24,10 +25,9 @@ export function Configurations({ me }: { readonly me: Me }) {
   if (value === undefined) return <Waiting of={configurations} />;
   if (value.found.length === 0) {
     return (
-      <p class="nothing">
-        No configuration is published. Try{" "}
-        <code>npx quorate config set /config/shop limits '{'{"requests": 100}'}'</code>
-      </p>
+      <NothingHere me={me} none="No configuration is published">
+        Try <code>npx quorate config set /config/shop limits '{'{"requests": 100}'}'</code>
+      </NothingHere>
     );
   }
   return (

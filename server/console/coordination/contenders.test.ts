@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
 import type { Entry } from "../api/messages.js";
-import { contendedIn, receivingIn, servicesIn } from "./contenders.js";
+import { contendedIn, servicesIn } from "./contenders.js";
 
 const queued = (queue: string, revision: number, value = ""): Entry => ({
   path: `${queue}/${String(revision).padStart(16, "0")}`,
@@ -48,7 +48,6 @@ it("knows received messages and instances of services from locks", () => {
     value: btoa('{"address":"h:1","weight":1,"status":"draining"}'),
   };
   expect(states([claim, instance])).toEqual([]);
-  expect([...receivingIn([claim.path, instance.path])]).toEqual([["/q", 1]]);
   expect([...servicesIn([claim, instance])]).toMatchObject([
     ["/services/web", [{ address: "h:1", status: "draining" }]],
   ]);

@@ -70,16 +70,6 @@ function inOrder(
   });
 }
 
-/** The queues of which somebody has a message now, with how many, by the paths of leased keys. */
-export function receivingIn(paths: readonly string[]): ReadonlyMap<string, number> {
-  const queues = new Map<string, number>();
-  for (const path of paths) {
-    const queue = claimed.exec(path.slice(0, path.lastIndexOf("/")))?.[1];
-    if (queue !== undefined) queues.set(queue, (queues.get(queue) ?? 0) + 1);
-  }
-  return queues;
-}
-
 /** The instances of services, by the path of the service. */
 export function servicesIn(entries: readonly Entry[]): ReadonlyMap<string, readonly Instance[]> {
   const services = new Map<string, Instance[]>();

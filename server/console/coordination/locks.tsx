@@ -4,6 +4,7 @@ import { useTimes } from "../parts/use-times.js";
 import { Waiting } from "../parts/waiting.js";
 import { contendedIn } from "./contenders.js";
 import { LockCard } from "./lock-card.js";
+import { NothingHere } from "./nothing-here.js";
 import { useAcquired } from "./use-acquired.js";
 import { useHoldings } from "./use-holdings.js";
 import { circlesIn, heldBy, type Wait } from "./waits.js";
@@ -50,9 +51,9 @@ export function Locks({ me }: { readonly me: Me }) {
       {value === undefined && <Waiting of={holdings} />}
       {value !== undefined && locks.length === 0 && sought !== "" && <p class="nothing">No such lock.</p>}
       {value !== undefined && locks.length === 0 && sought === "" && (
-        <p class="nothing">
-          Nobody holds a lock. Try <code>npx quorate lock /locks/backup -- sleep 60</code> in two terminals.
-        </p>
+        <NothingHere me={me} none="Nobody holds a lock">
+          Try <code>npx quorate lock /locks/backup -- sleep 60</code> in two terminals.
+        </NothingHere>
       )}
       <ul class="cards">
         {shown.map((lock) => (

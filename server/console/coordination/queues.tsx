@@ -3,10 +3,9 @@ import { addressOf } from "../frame/route.js";
 import { count } from "../parts/quantity.js";
 import { Table } from "../parts/table.js";
 import { Waiting } from "../parts/waiting.js";
-import { receivingIn } from "./contenders.js";
 import { NotAll } from "./not-all.js";
+import { NothingHere } from "./nothing-here.js";
 import { useFound } from "./use-found.js";
-import { useHoldings } from "./use-holdings.js";
 
 interface Queue {
   readonly path: string;
@@ -14,33 +13,33 @@ interface Queue {
   readonly waiting: number;
   readonly delayed: number;
   readonly dead: number;
+  /** Those of `waiting` that somebody has now. */
+  readonly received: number;
   readonly more: boolean;
 }
 
 /** The message queues, with how many messages are in each. */
 export function Queues({ me }: { readonly me: Me }) {
   const queues = useFound<Queue>("queues", me);
-  const { value: holdings } = useHoldings(me);
   const { value } = queues;
   if (value === undefined) return <Waiting of={queues} />;
-  const taken = receivingIn(holdings?.leases.flatMap(({ paths }) => paths) ?? []);
   if (value.found.length === 0) {
     return (
-      <p class="nothing">
-        No queue has messages. Try <code>npx quorate queue send /queues/mail ann@example.com</code>
-      </p>
+      <NothingHere me={me} none="No queue has messages">
+        Try <code>npx quorate queue send /queues/mail ann@example.com</code>
+      </NothingHere>
     );
   }
   return (
     <>
       <Table label="Queues" columns={["Queue", "#Ready", "#Received", "#Delayed", "#Dead"]}>
-        {value.found.map(({ path, waiting, delayed, dead, more }) => (
+        {value.found.map(({ path, waiting, received, delayed, dead, more }) => (
           <tr key={path}>
             <td>
               <a href={addressOf("keys", path)}>{path}</a>
             </td>
-            <td class="number">{count(Math.max(0, waiting - (taken.get(path) ?? 0)))}</td>
-            <td class="number">{count(taken.get(path) ?? 0)}</td>
+            <td class="number">{count(Math.max(0, waiting - received))}</td>
+            <td class="number">{count(received)}</td>
             <td class="number">
               {count(delayed)}
               {more && "+"}

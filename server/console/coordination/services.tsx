@@ -2,6 +2,7 @@ import type { Me } from "../api/messages.js";
 import { addressOf } from "../frame/route.js";
 import { Waiting } from "../parts/waiting.js";
 import { servicesIn } from "./contenders.js";
+import { NothingHere } from "./nothing-here.js";
 import { useHoldings } from "./use-holdings.js";
 
 const badges: Readonly<Record<string, string>> = { up: "leader", draining: "risky", unhealthy: "wrong" };
@@ -14,9 +15,9 @@ export function Services({ me }: { readonly me: Me }) {
   const services = [...servicesIn(value.entries)];
   if (services.length === 0) {
     return (
-      <p class="nothing">
-        No instance is registered. Try <code>npx quorate service register /services/web 127.0.0.1:8080</code>
-      </p>
+      <NothingHere me={me} none="No instance is registered">
+        Try <code>npx quorate service register /services/web 127.0.0.1:8080</code>
+      </NothingHere>
     );
   }
   return (

@@ -8,13 +8,21 @@ import { Table } from "../parts/table.js";
 import { Waiting } from "../parts/waiting.js";
 import { useHoldings } from "./use-holdings.js";
 
+const OTHERS = "Those of other users are shown to administrators only.";
+
 /** Sessions and leases, with whose they are, the time that each has left, and its keys. */
 export function Sessions({ me }: { readonly me: Me }) {
   const holdings = useHoldings(me);
   const { value, reload, pager } = holdings;
   const [ended, setEnded] = useState<Lease | undefined>();
   if (value === undefined) return <Waiting of={holdings} />;
-  if (value.leases.length === 0) return <p class="nothing">No session is open, and no lease is granted.</p>;
+  const seesAll = me.administrator === true;
+  if (value.leases.length === 0) {
+    const none = seesAll
+      ? "No session is open, and no lease is granted."
+      : `You have no session or lease. ${OTHERS}`;
+    return <p class="nothing">{none}</p>;
+  }
   const hasUsers = value.leases.some(({ user }) => user !== "");
   return (
     <>
@@ -64,7 +72,7 @@ export function Sessions({ me }: { readonly me: Me }) {
           );
         })}
       </Table>
-
+      {!seesAll && <p class="hint">{OTHERS}</p>}
       {pager}
       {ended !== undefined && (
         <Confirm

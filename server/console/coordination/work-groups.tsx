@@ -4,6 +4,7 @@ import { count, counted } from "../parts/quantity.js";
 import { Table } from "../parts/table.js";
 import { Waiting } from "../parts/waiting.js";
 import { NotAll } from "./not-all.js";
+import { NothingHere } from "./nothing-here.js";
 import { rangesOf } from "./ranges.js";
 import { useFound } from "./use-found.js";
 
@@ -29,9 +30,9 @@ export function WorkGroups({ me }: { readonly me: Me }) {
   if (value === undefined) return <Waiting of={groups} />;
   if (value.found.length === 0) {
     return (
-      <p class="nothing">
-        No workers share partitions. A program joins a group by <code>quorate.partitions</code> of the SDK.
-      </p>
+      <NothingHere me={me} none="No workers share partitions">
+        A program joins a group by <code>quorate.partitions</code> of the SDK.
+      </NothingHere>
     );
   }
   return (

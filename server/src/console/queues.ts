@@ -1,9 +1,12 @@
 import type { JsonObject } from "@bufbuild/protobuf";
-import { type Ask, numberIn, objectsIn, textIn } from "./ask.js";
+import { type Ask, each, numberIn, objectsIn, textIn } from "./ask.js";
 import { findDirectories, nameOf } from "./directories.js";
 
 /** Lanes of a queue that are counted. */
 const LANES_MAX = 200;
+/** Looks for claims in one answer, and messages of one lane that are looked at: receivers take the first. */
+const LOOKED_MAX = 2_000;
+const LANE_LOOKED_MAX = 500;
 
 /** A directory, with how many children it has. */
 interface Counted {
@@ -13,10 +16,11 @@ interface Counted {
 
 /**
  * Finds the message queues below `path`, and how many messages each has: the SDK keeps them in the lanes
- * below QUEUE/messages, and those that failed too often below QUEUE/dead. Only counts are read, never a
- * message.
+ * below QUEUE/messages, and those that failed too often below QUEUE/dead. Only names and counts are read,
+ * never a message.
  */
 export function queues(request: JsonObject, ask: Ask): Promise<JsonObject> {
+  const looks = { left: LOOKED_MAX };
   return findDirectories(textIn(request.path, "path"), ask, async (path, children) => {
     if (!children.every(({ name }) => name === "messages" || name === "dead")) return undefined;
     const { children: parts } = await countedIn(path, ask);
@@ -25,15 +29,34 @@ export function queues(request: JsonObject, ask: Ask): Promise<JsonObject> {
     const counted = lanes.flatMap((lane) => countedLane(lane) ?? []);
     const sum = (isDelayed: boolean): number =>
       counted.reduce((all, lane) => all + (lane.isDelayed === isDelayed ? lane.messages : 0), 0);
-    return { path, waiting: sum(false), delayed: sum(true), dead, more };
+    let received = 0;
+    for (const { name, isDelayed } of counted) {
+      if (!isDelayed) received += await receivedIn(`${path}/messages/${name}`, looks, ask);
+    }
+    return { path, waiting: sum(false), received, delayed: sum(true), dead, more };
   });
 }
 
+/** How many messages of a lane have a claim. Leases would not tell: users see only their own. */
+async function receivedIn(lane: string, looks: { left: number }, ask: Ask): Promise<number> {
+  if (looks.left <= 0) return 0;
+  const { nodes } = await ask("KV/children", { path: lane, limit: LANE_LOOKED_MAX });
+  const tried = objectsIn(nodes).filter(({ isDirectory }) => isDirectory === true);
+  looks.left -= 1 + tried.length;
+  const claims = await each(tried, ({ path }) =>
+    ask("KV/children", { path: `${textIn(path)}/claim`, limit: 1 }),
+  );
+  return claims.filter((claim) => objectsIn(claim.nodes).length > 0).length;
+}
+
 /** The messages in a lane; undefined for anything else. */
-function countedLane({ name, children }: Counted): { messages: number; isDelayed: boolean } | undefined {
+function countedLane({
+  name,
+  children,
+}: Counted): { name: string; messages: number; isDelayed: boolean } | undefined {
   const [, due] = /^(?:ready-\d|later-(\d{16})-\d-\d+)$/.exec(name) ?? [""];
   if (!/^(?:ready|later)-/.test(name) || children === 0) return undefined;
-  return { messages: children, isDelayed: due !== undefined && Number(due) > Date.now() };
+  return { name, messages: children, isDelayed: due !== undefined && Number(due) > Date.now() };
 }
 
 async function countedIn(path: string, ask: Ask): Promise<{ children: Counted[]; more: boolean }> {
