@@ -54,6 +54,25 @@ describe.runIf(program !== undefined)("the page of coordination", () => {
     await Promise.all(waiting);
   });
 
+  it("names the first locks that a waiter holds, each once, and fits a phone", async () => {
+    await using _first = await site.quorate.lock("/wanted");
+    const other = await site.cluster.connect();
+    const long = `/held/${"long".repeat(30)}`;
+    for (const key of ["/held/a", "/held/a", long, "/held/m", "/held/n"]) await other.readLock(key);
+    const waiting = other.lock("/wanted").catch(() => undefined);
+    const viewport = { width: 390, height: 800 };
+    const page = await site.browser.open(`${site.address()}#/coordination/locks`, { viewport });
+    await page.getByText("1 waiting").waitFor();
+    const held = await page.locator(".queue p").allTextContents();
+    expect(held).toEqual(["holds /held/a", `holds ${long}`, "holds /held/m", "and 1 more"]);
+    expect(await page.evaluate<number>("document.documentElement.scrollWidth - innerWidth")).toBe(0);
+    await page.goto(`${site.address()}#/coordination/sessions`);
+    const end = await page.getByRole("button", { name: "End…" }).first().boundingBox();
+    expect((end?.x ?? 390) + (end?.width ?? 0)).toBeLessThan(376);
+    await other.close();
+    await waiting;
+  });
+
   it("finds a lock among many, by its name, its place and its holder", async () => {
     const locks = await Promise.all(
       Array.from({ length: 9 }, (_, number) =>
@@ -93,6 +112,7 @@ describe.runIf(program !== undefined)("the page of coordination", () => {
     const page = await site.browser.open(`${site.address()}#/coordination/sessions`);
     const row = page.getByRole("row").filter({ has: page.locator('a[href*="ended"]') });
     await row.getByRole("button", { name: "End…" }).click();
+    expect(await page.getByRole("dialog").getByRole("link").allTextContents()).toEqual([lock.path]);
     await page.getByRole("button", { name: "End it" }).click();
     await eventually(() => lock.signal.aborted, "the end of the lock");
     await row.waitFor({ state: "detached" });

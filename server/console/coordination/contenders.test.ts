@@ -30,6 +30,14 @@ it("tells who was asked for the lock, and why", () => {
   expect(lock?.contenders.map((each) => each.request?.why)).toEqual(["a backup is due", undefined]);
 });
 
+it("names who says nothing by its session, and takes the time out of what `quorate lock` says", () => {
+  const said = "ann@host (process 7) since 2030-01-01T00:00:00.000Z";
+  expect(contendedIn([queued("/l/read", 3, said), queued("/l/write", 5)])[0]?.contenders).toMatchObject([
+    { name: "ann@host (process 7)", cameMs: Date.UTC(2030, 0), mode: "read" },
+    { name: "session 7", cameMs: undefined, mode: "write" },
+  ]);
+});
+
 it("lets readers in until a writer comes, and all who have a permit", () => {
   expect(
     states([queued("/rw/read", 1), queued("/rw/read", 2), queued("/rw/write", 3), queued("/rw/read", 4)]),

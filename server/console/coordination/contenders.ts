@@ -5,8 +5,12 @@ import { bytesOf, textOf } from "../keys/value.js";
 export interface Contender {
   readonly entry: Entry;
   readonly isHolding: boolean;
-  /** What it said about itself. */
+  /** What it said about itself, or else its session. */
   readonly name: string;
+  /** When it came, in milliseconds since 1970, if it said so. */
+  readonly cameMs: number | undefined;
+  /** What it wants of a read-write lock. */
+  readonly mode: "read" | "write" | undefined;
   /** Asks it to release what it holds, and says why. */
   readonly request: { readonly entry: Entry; readonly why: string } | undefined;
 }
@@ -32,6 +36,9 @@ export interface Instance {
 const queued = /^(.+?)(?:\/(read|write|held|turn))?\/(\d{16})$/;
 /** A message that somebody has received. */
 const claimed = /^(.+)\/messages\/(?:ready|later)-[^/]+\/\d{16}\/claim$/;
+
+/** What `quorate lock` says about itself: who, and since when. */
+const since = /^(.*) since (\d{4}-\d\d-\d\dT[\d:.]+Z)$/s;
 
 /** Who holds what, and who waits for it, by the entries that leases keep. */
 export function contendedIn(entries: readonly Entry[]): Contended[] {
@@ -66,7 +73,15 @@ function inOrder(
     const isReading = queue === "read" && (firstWriter < 0 || at < firstWriter);
     const isFirst = at === 0 && queue !== "turn";
     const isHolding = queue === "held" || isReading || isFirst;
-    return { entry, isHolding, name: told(entry), request: requests.get(entry.path) };
+    const [, who = told(entry), came] = since.exec(told(entry)) ?? [];
+    return {
+      entry,
+      isHolding,
+      name: who || `session ${entry.leaseId ?? 0}`,
+      cameMs: came === undefined ? undefined : Date.parse(came),
+      mode: queue === "read" || queue === "write" ? queue : undefined,
+      request: requests.get(entry.path),
+    };
   });
 }
 

@@ -6,8 +6,8 @@ import type { Contended, Contender } from "./contenders.js";
 import { ReleaseLock } from "./release-lock.js";
 import type { AcquiredAt } from "./use-acquired.js";
 
-/** What `quorate lock` says about itself: who, and since when. */
-const since = /^(.*) since (\d{4}-\d\d-\d\dT[\d:.]+Z)$/s;
+/** Other locks that are named beside one who waits. */
+const HELD_SHOWN = 3;
 
 interface LockCardProps {
   readonly lock: Contended;
@@ -60,11 +60,7 @@ export function LockCard({ lock, held, times, acquired, changed }: LockCardProps
           {waiting.map((contender) => (
             <li key={contender.entry.path}>
               <Who contender={contender} times={times} />
-              {held.get(contender.entry.leaseId ?? "")?.map((other) => (
-                <p key={other} class="hint">
-                  holds <a href={addressOf("keys", other)}>{other}</a>
-                </p>
-              ))}
+              <AlsoHeld locks={held.get(contender.entry.leaseId ?? "") ?? []} />
             </li>
           ))}
         </ol>
@@ -76,6 +72,19 @@ export function LockCard({ lock, held, times, acquired, changed }: LockCardProps
   );
 }
 
+function AlsoHeld({ locks }: { readonly locks: readonly string[] }) {
+  return (
+    <>
+      {locks.slice(0, HELD_SHOWN).map((lock) => (
+        <p key={lock} class="hint">
+          holds <a href={addressOf("keys", lock)}>{lock}</a>
+        </p>
+      ))}
+      {locks.length > HELD_SHOWN && <p class="hint">and {count(locks.length - HELD_SHOWN)} more</p>}
+    </>
+  );
+}
+
 interface WhoProps {
   readonly contender: Contender;
   readonly times: TimeOf;
@@ -84,12 +93,12 @@ interface WhoProps {
 }
 
 function Who({ contender, times, acquired }: WhoProps) {
-  const { entry, name } = contender;
-  const [, who = name, said] = since.exec(name) ?? [];
-  const came = said === undefined ? times(entry.createRevision) : Date.parse(said);
+  const { entry, name, cameMs, mode } = contender;
+  const came = cameMs ?? times(entry.createRevision);
   // Who did not wait has it since it came.
   const got = acquired === entry.createRevision ? came : times(acquired);
   const facts = [
+    ...(mode === undefined ? [] : [`to ${mode}`]),
     `token ${entry.createRevision ?? 0}`,
     ...(got !== undefined
       ? [`got it ${span(Date.now() - got)} ago`]
@@ -100,8 +109,7 @@ function Who({ contender, times, acquired }: WhoProps) {
   ];
   return (
     <span class="who">
-      <span class="name">{who || `session ${entry.leaseId ?? 0}`}</span>{" "}
-      <span class="hint">{facts.join(", ")}</span>
+      <span class="name">{name}</span> <span class="hint">{facts.join(", ")}</span>
     </span>
   );
 }

@@ -83,7 +83,7 @@ function Circle({ circle }: { readonly circle: readonly Wait[] }) {
       <ul>
         {circle.map(({ contender, lock }) => (
           <li key={contender.entry.path}>
-            {contender.name || `session ${contender.entry.leaseId}`} waits for {lock}
+            {contender.name} waits for {lock}
           </li>
         ))}
       </ul>

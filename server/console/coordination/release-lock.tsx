@@ -31,9 +31,9 @@ export function ReleaseLock({ lock, holder, isForced, changed, close }: ReleaseL
     return (
       <Confirm title="Take the lock away" action="Take away" isDangerous run={run} close={close}>
         <p>
-          <strong>{holder.name || `Session ${leaseId}`}</strong> loses <code>{lock}</code> at once, and the
-          next in the queue gets it. It may still be at work: only writes that carry its token{" "}
-          {numberOf(createRevision)} are refused from then on.
+          <strong>{holder.name}</strong> loses <code>{lock}</code> at once, and the next in the queue gets it.
+          It may still be at work: only writes that carry its token {numberOf(createRevision)} are refused
+          from then on.
         </p>
       </Confirm>
     );
@@ -41,8 +41,8 @@ export function ReleaseLock({ lock, holder, isForced, changed, close }: ReleaseL
   return (
     <Confirm title="Ask for the lock" action="Ask" run={run} close={close}>
       <p>
-        <strong>{holder.name || `Session ${leaseId}`}</strong> is told that somebody wants <code>{lock}</code>
-        . It gives it back when it is ready to, or not at all.
+        <strong>{holder.name}</strong> is told that somebody wants <code>{lock}</code>. It gives it back when
+        it is ready to, or not at all.
       </p>
       <label>
         Why

@@ -32,12 +32,9 @@ export function Sessions({ me }: { readonly me: Me }) {
       >
         {value.leases.map((lease) => {
           const left = numberOf(lease.remainingMs);
-          const { paths } = lease;
           return (
             <tr key={lease.leaseId}>
-              <td>
-                <code>{lease.leaseId}</code>
-              </td>
+              <td>{lease.leaseId}</td>
               {hasUsers && <td>{lease.user}</td>}
               <td>{lease.session === true ? lease.address || "away" : "a lease without one"}</td>
               <td class="left">
@@ -51,16 +48,7 @@ export function Sessions({ me }: { readonly me: Me }) {
               <td>
                 <details>
                   <summary>{counted(numberOf(lease.keyCount), "key")}</summary>
-                  <ul class="paths">
-                    {paths.map((path) => (
-                      <li key={path}>
-                        <a href={addressOf("keys", path)}>{path}</a>
-                      </li>
-                    ))}
-                    {numberOf(lease.keyCount) > paths.length && (
-                      <li>and {count(numberOf(lease.keyCount) - paths.length)} more</li>
-                    )}
-                  </ul>
+                  <Paths lease={lease} />
                 </details>
               </td>
               <td class="actions">
@@ -86,11 +74,28 @@ export function Sessions({ me }: { readonly me: Me }) {
           close={() => setEnded(undefined)}
         >
           <p>
-            Its {counted(numberOf(ended.keyCount), "key")} go at once, and with them every lock, leadership
-            and registration that they stand for. The program that has it is told, and must begin anew.
+            The program that has it{ended.address !== "" && `, at ${ended.address},`} is told, and must begin
+            anew.{" "}
+            {ended.paths.length === 0
+              ? "It has no keys."
+              : "Its keys go at once, and with them every lock, leadership and registration that they stand for:"}
           </p>
+          {ended.paths.length > 0 && <Paths lease={ended} />}
         </Confirm>
       )}
     </>
+  );
+}
+
+function Paths({ lease: { paths, keyCount } }: { readonly lease: Lease }) {
+  return (
+    <ul class="paths">
+      {paths.map((path) => (
+        <li key={path}>
+          <a href={addressOf("keys", path)}>{path}</a>
+        </li>
+      ))}
+      {numberOf(keyCount) > paths.length && <li>and {count(numberOf(keyCount) - paths.length)} more</li>}
+    </ul>
   );
 }

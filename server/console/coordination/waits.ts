@@ -6,7 +6,10 @@ export function heldBy(locks: readonly Contended[]): ReadonlyMap<string, readonl
   for (const { key, contenders } of locks) {
     for (const { entry, isHolding } of contenders) {
       const lease = entry.leaseId;
-      if (isHolding && lease !== undefined) held.set(lease, [...(held.get(lease) ?? []), key]);
+      if (!isHolding || lease === undefined) continue;
+      const others = held.get(lease) ?? [];
+      // It may have several permits, or read several times.
+      if (others.at(-1) !== key) held.set(lease, [...others, key]);
     }
   }
   return held;
