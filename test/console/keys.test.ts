@@ -163,4 +163,26 @@ describe.runIf(program !== undefined)("the page of keys", () => {
     await page.keyboard.press("Enter");
     await page.getByRole("link", { name: "etcd:plain" }).waitFor();
   });
+
+  it("leads from a directory to its keys on a phone, and offers there what a wide screen does", async () => {
+    await site.quorate.put("/phone/deep/key", "found it");
+    const viewport = { width: 390, height: 800 };
+    const page = await site.browser.open(`${site.address()}#/keys/phone`, { viewport });
+    for (const name of ["deep", "key"]) await page.getByRole("link", { name, exact: true }).click();
+    await page.getByText("found it").waitFor();
+    await page.getByRole("link", { name: "All keys" }).click();
+    for (const name of ["Export all keys", "Import keys…", "Sizes"]) {
+      await page.getByRole("button", { name }).waitFor();
+    }
+  });
+
+  it("shows no value as that of a revision which cannot be read", async () => {
+    await site.quorate.put("/ahead", "of today");
+    const page = await site.browser.open(`${site.address()}#/keys/ahead`);
+    await page.getByText("of today").waitFor();
+    await page.getByLabel("As of revision").fill("99999999");
+    await page.keyboard.press("Enter");
+    await page.getByRole("article").getByText("has not happened yet").waitFor();
+    expect(await page.getByText("of today").count()).toBe(0);
+  });
 });

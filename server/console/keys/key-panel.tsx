@@ -14,6 +14,7 @@ import { Editor } from "./editor.js";
 import { ExportKeys } from "./export-keys.js";
 import { History } from "./history.js";
 import { type Deletion, ImportKeys } from "./import-keys.js";
+import { BELOW_MAX, KeysBelow } from "./keys-below.js";
 import { Sizes } from "./sizes.js";
 import { bytesOf, textOf } from "./value.js";
 import { ValueView } from "./value-view.js";
@@ -109,6 +110,7 @@ interface Found {
   readonly entry: Entry | undefined;
   /** Whether there are keys below. */
   readonly isDirectory: boolean;
+  readonly below: ChildrenAnswer;
   readonly rights: Rights;
 }
 
@@ -119,7 +121,7 @@ interface AboutProps extends Found, Pick<KeyPanelProps, "path" | "tab" | "choose
 }
 
 function About(props: AboutProps) {
-  const { path, entry, isDirectory, rights, content, isPast, tab, choose, changed, restore } = props;
+  const { path, entry, isDirectory, below, rights, content, isPast, tab, choose, changed, restore } = props;
   const titles: Partial<Record<KeyTab, string>> = {
     ...(entry !== undefined || isDirectory ? { value: "Value" } : {}),
     history: "History",
@@ -139,9 +141,7 @@ function About(props: AboutProps) {
         <Choice label="Show" titles={titles} current={current} choose={choose} />
       )}
       {current === "value" && entry !== undefined && <ValueView content={content} />}
-      {current === "value" && entry === undefined && (
-        <p class="hint">A directory without a value of its own.</p>
-      )}
+      {current === "value" && entry === undefined && <KeysBelow below={below} />}
       {current === "history" && (
         <History path={path} entry={entry} mayWrite={rights.write} changed={changed} />
       )}
@@ -150,23 +150,25 @@ function About(props: AboutProps) {
   );
 }
 
+const NOTHING: ChildrenAnswer = { nodes: [], more: false };
+
 /** The key as it is now, which stays on the page while it is read again. */
 function useLatest(path: string, revision: number, version: number) {
-  const [kept, setKept] = useState<({ readonly path: string } & Found) | undefined>();
+  const [kept, setKept] = useState<({ readonly revision: number } & Found) | undefined>();
   const loaded = useLoaded(async (): Promise<Found> => {
-    const [{ entry }, rights, { nodes }] = await Promise.all([
+    const [{ entry }, rights, below] = await Promise.all([
       ask<{ entry?: Entry }>("KV/get", { path, revision }),
       ask<Rights>("rights", { path }),
       path.startsWith("/")
         ? // Some may read a key, and not list what is below it.
-          ask<ChildrenAnswer>("KV/children", { path, revision, limit: 1 }).catch(() => ({ nodes: [] }))
-        : { nodes: [] },
+          ask<ChildrenAnswer>("KV/children", { path, revision, limit: BELOW_MAX }).catch(() => NOTHING)
+        : NOTHING,
     ]);
-    const found = { entry, rights, isDirectory: nodes.length > 0 };
-    setKept({ path, ...found });
+    const found = { entry, rights, below, isDirectory: below.nodes.length > 0 };
+    setKept({ revision, ...found });
     return found;
   }, [path, revision, version]);
-  return { ...loaded, value: loaded.value ?? (kept?.path === path ? kept : undefined) };
+  return { ...loaded, value: loaded.value ?? (kept?.revision === revision ? kept : undefined) };
 }
 
 /** The directories that lead to a key. */
