@@ -18,6 +18,10 @@ describe.runIf(program !== undefined)("the page of the cluster", () => {
       .waitFor();
     const next = await site.cluster.waitForLeader(leader);
     await page.getByText(`n${next + 1} leads`).waitFor();
+    await page.locator(".member.leader").getByRole("button", { name: "Remove…" }).click();
+    await page.getByText("of which 2 must run, and 1 does.").waitFor();
+    await page.getByText("That is too few.").waitFor();
+    await page.keyboard.press("Escape");
     site.cluster.launch(leader);
     await page.locator(".member.unreachable").waitFor({ state: "detached" });
   });

@@ -85,3 +85,10 @@ it("finds a leader that changes too often, but for planned changes", () => {
     "the leader changed 4 times within 15 min, last because it was not heard",
   );
 });
+
+it("has a member that has never joined started, and one that has ended looked into", () => {
+  const advice = (member: Member) =>
+    findingsOf([node("n1"), member]).find((each) => each.node === "n2")?.advice;
+  expect(advice({ name: "n2", learner: true })).toMatch(/^Start a node of this name with --join/);
+  expect(advice({ name: "n2", clientEndpoint: "h:1" })).toMatch(/^The last lines of its log/);
+});

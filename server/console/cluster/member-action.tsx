@@ -69,8 +69,11 @@ export function MemberActionDialog({ action, members, done, close }: MemberActio
           <p>
             <strong>{name}</strong> leaves the cluster for good: its process ends, and its data directory
             cannot be used again. {left === 1 ? "One voter is" : `${left} voters are`} left, of which {needed}{" "}
-            must run, and {running} do.
+            must run, and {running} {running === 1 ? "does" : "do"}.
           </p>
+          {running < needed && (
+            <p class="banner wrong">That is too few. Bring back or remove those that do not run first.</p>
+          )}
         </Confirm>
       );
   }

@@ -23,7 +23,9 @@ type Told = readonly [Finding["severity"], problem: string, advice: string];
 /** What is wrong or risky with a node by itself. */
 export function nodeFindings(member: Member, members: readonly Member[]): Finding[] {
   const { name, status, report, learner = false, problem = "it does not answer" } = member;
-  if (status === undefined) return [finding(name, ["wrong", problem, restart])];
+  if (status === undefined) {
+    return [finding(name, ["wrong", problem, (member.clientEndpoint ?? "") === "" ? join : restart])];
+  }
   const lag = lagOf(member, members);
   const told: (Told | false)[] = [
     lag > LAG_ENTRIES && ["risky", `it is ${counted(lag, "log entry", "log entries")} behind`, slow],
@@ -41,6 +43,7 @@ export function nodeFindings(member: Member, members: readonly Member[]): Findin
 
 const restart =
   "The last lines of its log say why it ended. Start it again. If it runs, look at the network.";
+const join = "Start a node of this name with --join and the address of any member, or remove it.";
 const slow = "Its disk or network may be slow: `quorate runbook slow-disk`";
 
 function finding(node: string, [severity, problem, advice]: Told): Finding {
