@@ -99,6 +99,7 @@ describe.runIf(program !== undefined)("its page", () => {
     await page.goto(`${address()}#/coordination/locks`);
     await page.getByText("the nightly report").waitFor();
     expect(await page.getByText("the guard").count()).toBe(0);
+    expect(await page.locator(".lock button").allTextContents()).toEqual(["Take away…"]);
     await page.goto(`${address()}#/coordination/services`);
     await page.getByText("10.0.0.7:80").waitFor();
   });

@@ -1,4 +1,5 @@
 import { useState } from "preact/hooks";
+import type { Me } from "../api/messages.js";
 import { addressOf } from "../frame/route.js";
 import { count, span } from "../parts/quantity.js";
 import type { TimeOf } from "../parts/use-times.js";
@@ -11,6 +12,7 @@ const HELD_SHOWN = 3;
 
 interface LockCardProps {
   readonly lock: Contended;
+  readonly me: Me;
   /** What each session holds, by its lease. */
   readonly held: ReadonlyMap<string, readonly string[]>;
   readonly times: TimeOf;
@@ -19,10 +21,13 @@ interface LockCardProps {
 }
 
 /** Who holds a lock, and who waits for it, each behind the one before. */
-export function LockCard({ lock, held, times, acquired, changed }: LockCardProps) {
+export function LockCard({ lock, me, held, times, acquired, changed }: LockCardProps) {
   const [released, setReleased] = useState<{ holder: Contender; isForced: boolean } | undefined>();
   const { key, contenders } = lock;
   const waiting = contenders.filter(({ isHolding }) => !isHolding);
+  // The request goes on the holder's session, which is closed to other users.
+  const mayAsk = ({ entry: { user } }: Contender): boolean =>
+    me.administrator === true || user === undefined || user === me.user;
   return (
     <li class="card lock">
       <header>
@@ -45,9 +50,11 @@ export function LockCard({ lock, held, times, acquired, changed }: LockCardProps
                 </span>
               )}
               <span class="actions">
-                <button type="button" onClick={() => setReleased({ holder, isForced: false })}>
-                  Ask for it…
-                </button>
+                {mayAsk(holder) && (
+                  <button type="button" onClick={() => setReleased({ holder, isForced: false })}>
+                    Ask for it…
+                  </button>
+                )}
                 <button type="button" onClick={() => setReleased({ holder, isForced: true })}>
                   Take away…
                 </button>

@@ -60,6 +60,7 @@ export function Locks({ me }: { readonly me: Me }) {
           <LockCard
             key={lock.key}
             lock={lock}
+            me={me}
             held={held}
             times={times}
             acquired={acquired}
