@@ -1,6 +1,6 @@
 import { performance } from "../world/globals.js";
 
-export { availableParallelism, tmpdir } from "node:os";
+export { availableParallelism, homedir, tmpdir } from "node:os";
 
 /** Replaces that of `node:os`: no simulated machine is ever suspended. In seconds. */
 export function uptime(): number {
