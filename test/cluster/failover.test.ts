@@ -157,3 +157,14 @@ it("the first leader is found, and a killed one replaced, long before an electio
   await quorate.put("/failover", "after", { timeoutMs: 20_000 });
   await cluster.waitForLeader(killed);
 });
+
+it("a node reports a time without a leader as one, not as a leadership", async () => {
+  await using cluster = await LocalCluster.start();
+  const leader = await cluster.waitForLeader();
+  const survivor = (leader + 1) % cluster.size;
+  await using client = await cluster.connectTo(survivor, { session: false, requestTimeoutMs: 30_000 });
+  await cluster.kill((leader + 2) % cluster.size);
+  await cluster.kill(leader);
+  const latest = async () => (await client.report(cluster.endpoints[survivor])).leaderships[0];
+  await expect.poll(latest, { timeout: 60_000 }).toMatchObject({ leader: undefined });
+});

@@ -124,8 +124,9 @@ export class LeaderTracker implements Part {
     const facts = { term, leader: name, self: leader === this.#self };
     if (isUnheard) this.#logger.warn(facts, "the leader does not hear this node");
     else this.#logger.info({ ...facts, reason }, "leadership changed");
-    if (this.#latest[0]?.term === term && this.#latest[0]?.leader === name) return;
-    this.#latest = [{ timeMs: Date.now(), term, leader: name, reason }, ...this.#latest].slice(0, LATEST_MAX);
+    const note = { timeMs: Date.now(), term, leader: leader === 0 ? "" : name, reason };
+    if (this.#latest[0]?.term === term && this.#latest[0]?.leader === note.leader) return;
+    this.#latest = [note, ...this.#latest].slice(0, LATEST_MAX);
   }
 
   /** The latest changes, the newest first. */
