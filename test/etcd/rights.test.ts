@@ -136,6 +136,77 @@ describe("while authentication is on", () => {
   });
 });
 
+describe("users and roles", () => {
+  const admin = async (path: string, body: object) => (await post(`/auth/${path}`, body, root)).body;
+  const grant = (name: string, range: object) =>
+    admin("role/grant", { name, perm: { permType: "WRITE", ...range } });
+  const numbers = [0, 1, 2, 3, 4, 5, 6, 7];
+
+  it("keep every grant and every revocation of those made at the same time", async () => {
+    await Promise.all(numbers.map((at) => admin("role/add", { name: `r${at}` })));
+    await admin("user/add", { name: "many", options: { no_password: true } });
+    await grant("r0", key("/old"));
+    await admin("user/grant", { user: "many", role: "app" });
+    await Promise.all([
+      admin("role/revoke", { role: "r0", ...key("/old") }),
+      admin("user/revoke", { name: "many", role: "app" }),
+      ...numbers.toReversed().map((at) => grant("r0", key(`/k${at}`))),
+      ...numbers.toReversed().map((at) => admin("user/grant", { user: "many", role: `r${at}` })),
+    ]);
+    expect((await admin("role/get", { role: "r0" })).perm).toMatchObject(numbers.map((at) => key(`/k${at}`)));
+    expect((await admin("user/get", { name: "many" })).roles).toEqual(numbers.map((at) => `r${at}`));
+  });
+
+  it("a role that was deleted is nobody's when it is added again", async () => {
+    await admin("role/add", { name: "passing" });
+    await admin("user/grant", { user: "ann", role: "passing" });
+    await admin("role/delete", { role: "passing" });
+    await admin("role/add", { name: "passing" });
+    await grant("passing", key("/theirs"));
+    expect((await post("/kv/put", key("/theirs"), ann)).status).toBe(403);
+    expect((await admin("user/get", { name: "ann" })).roles).toEqual(["app"]);
+  });
+
+  it("a permission is told as it was given, and refused if it would hold for fewer keys", async () => {
+    await admin("role/add", { name: "wide" });
+    const all = { ...key("\0"), range_end: base64("\0") };
+    expect(await grant("wide", all)).toMatchObject({
+      code: 12,
+      message: expect.stringContaining("prefix /"),
+    });
+    await grant("wide", below("plain"));
+    await grant("wide", below(""));
+    expect((await admin("role/get", { role: "wide" })).perm).toMatchObject([below(""), below("plain")]);
+  });
+
+  it("a prefix need not begin with a slash", async () => {
+    await grant("app", below("plain"));
+    expect((await post("/kv/put", key("plain/x"), ann)).status).toBe(200);
+    expect((await post("/kv/put", key("plainer"), ann)).status).toBe(403);
+  });
+
+  it("a user sees itself and its roles, and no others", async () => {
+    expect((await post("/auth/user/get", { name: "ann" }, ann)).body.roles).toEqual(["app"]);
+    expect((await post("/auth/role/get", { role: "app" }, ann)).body.perm).toContainEqual({
+      permType: "READWRITE",
+      ...below("/app"),
+    });
+    for (const name of ["root", "unknown"]) {
+      expect((await post("/auth/user/get", { name }, ann)).status).toBe(403);
+      expect((await post("/auth/role/get", { role: name }, ann)).status).toBe(403);
+    }
+  });
+
+  it("root keeps its role while authentication is on", async () => {
+    for (const path of ["user/delete", "user/revoke", "role/delete"]) {
+      expect(await admin(path, { name: "root", role: "root" })).toMatchObject({
+        code: 3,
+        message: "etcdserver: invalid auth management",
+      });
+    }
+  });
+});
+
 describe("the services for locks and elections", () => {
   it("give a lock to one after the other, and tell who leads", async () => {
     const lease = async (): Promise<unknown> => (await post("/lease/grant", { TTL: 100 }, root)).body.ID;
@@ -185,5 +256,6 @@ describe("the services for locks and elections", () => {
     expect((await post("/election/proclaim", { leader: body.leader }, root)).body).toMatchObject({
       message: "election: not leader",
     });
+    expect((await post("/election/resign", {}, root)).body.message).toBe('"leader" field must be provided');
   });
 });

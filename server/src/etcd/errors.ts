@@ -62,6 +62,7 @@ export const etcdErrors = {
     FAILED_PRECONDITION,
     "etcdserver: root user has no password, and nobody could log in as root: set one first, as by `etcdctl user passwd root`",
   ],
+  invalidAuthManagement: [INVALID_ARGUMENT, "etcdserver: invalid auth management"],
   authFailed: [INVALID_ARGUMENT, "etcdserver: authentication failed, invalid user ID or password"],
   authNotEnabled: [FAILED_PRECONDITION, "etcdserver: authentication is not enabled"],
   invalidAuthToken: [UNAUTHENTICATED, "etcdserver: invalid auth token"],
@@ -69,6 +70,12 @@ export const etcdErrors = {
   timeout: [UNAVAILABLE, "etcdserver: request timed out"],
   stopped: [UNAVAILABLE, "etcdserver: server stopped"],
   memberNotFound: [NOT_FOUND, "etcdserver: member not found"],
+  memberNotLearner: [FAILED_PRECONDITION, "etcdserver: can only promote a learner member"],
+  learnerNotReady: [
+    FAILED_PRECONDITION,
+    "etcdserver: can only promote a learner member which is in sync with leader",
+  ],
+  badLeaderTransferee: [FAILED_PRECONDITION, "etcdserver: bad leader transferee"],
 } as const satisfies Readonly<Record<string, readonly [status, string]>>;
 
 /** One of the errors that etcd's clients know. */

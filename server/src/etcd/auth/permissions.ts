@@ -1,6 +1,6 @@
 import type { Written } from "@quorate/proto";
 import { type Permission, Permission_Type as Type } from "@quorate/proto/etcd";
-import { type Key, type Right, type Rule, scopeOf } from "../../state-machine/index.js";
+import { type Key, type Right, type RoleRecord, type Rule, scopeOf } from "../../state-machine/index.js";
 import { unimplemented } from "../errors.js";
 import { endFromEtcd, keyFromEtcd, keyToEtcd } from "../keys.js";
 
@@ -23,7 +23,9 @@ export function placeOf({ key, rangeEnd }: Pick<Permission, "key" | "rangeEnd">)
     throw unimplemented("no permission can be given to a key that holds a placeholder for the user");
   if (end === undefined) return { key: first, recursive: false };
   if (end === "" && (key.length === 0 || (key.length === 1 && key[0] === 0)))
-    return { key: "", recursive: true };
+    throw unimplemented(
+      "only the role root has all keys: give a permission for the prefix /, or for others that end with a slash",
+    );
   const scope = scopeOf({ key: first, end }, false);
   if (end !== "" && scope.part === undefined && first === `${scope.key}/`) return scope;
   throw unimplemented(
@@ -37,8 +39,18 @@ export function rightsOf(type: Type): readonly Right[] {
   return type === Type.WRITE ? writing : [...reading, ...writing];
 }
 
+/** What a role allows, in the order of the keys. */
+export function permissionsOf({ administrator, rules }: RoleRecord): Written<Permission>[] {
+  if (administrator)
+    return [{ $typeName: "authpb.Permission", permType: Type.READWRITE, key: "\0", rangeEnd: "\0" }];
+  const first = ({ key, recursive }: Rule): Key => (recursive ? `${key}/` : key);
+  return rules
+    .toSorted((a, b) => Number(first(a) > first(b)) - Number(first(a) < first(b)))
+    .flatMap((rule) => toPermission(rule) ?? []);
+}
+
 /** A rule as a permission; undefined for one that etcd has no word for. */
-export function toPermission({ deny, rights, key, recursive }: Rule): Written<Permission> | undefined {
+function toPermission({ deny, rights, key, recursive }: Rule): Written<Permission> | undefined {
   const reads = rights.includes("read");
   const writes = rights.includes("write");
   if (deny || (!reads && !writes)) return undefined;
@@ -51,7 +63,6 @@ export function toPermission({ deny, rights, key, recursive }: Rule): Written<Pe
 
 function rangeOf(key: Key, recursive: boolean): { readonly key: string; readonly rangeEnd: string } {
   if (!recursive) return { key: keyToEtcd(key), rangeEnd: "" };
-  return key === ""
-    ? { key: "\0", rangeEnd: "\0" }
-    : { key: `${keyToEtcd(key)}/`, rangeEnd: `${keyToEtcd(key)}0` };
+  const directory = key === "" ? "" : keyToEtcd(key);
+  return { key: `${directory}/`, rangeEnd: `${directory}0` };
 }

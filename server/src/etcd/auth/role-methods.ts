@@ -8,14 +8,17 @@ import {
   type AuthRoleListResponse,
   type AuthRoleRevokePermissionResponse,
 } from "@quorate/proto/etcd";
+import { bounds } from "../../bounds.js";
 import type { Accounts } from "../../operations/auth/accounts.js";
 import type { Caller } from "../../operations/auth/callers.js";
+import type { Call } from "../../operations/calls.js";
 import type { Client } from "../../operations/origin.js";
 import type { Rule } from "../../state-machine/index.js";
 import { etcdError } from "../errors.js";
 import type { Headers } from "../header.js";
-import { type UnaryMethod, unary } from "../method.js";
-import { type Place, placeOf, rightsOf, toPermission } from "./permissions.js";
+import { callFor, type UnaryMethod, unary } from "../method.js";
+import { type Place, permissionsOf, placeOf, rightsOf } from "./permissions.js";
+import { changeRecord, checkAdministrator, rolesOf } from "./record-changes.js";
 
 const { method } = Auth;
 
@@ -23,6 +26,12 @@ const { method } = Auth;
 export const ROOT = "root";
 
 export const callerOf = ({ user }: Client): Caller => ({ user, tokenHash: undefined });
+
+/** A call that tells users about themselves, and administrators about everybody. */
+export const ownOrAdministrators = (desc: Parameters<typeof callFor>[0]): Call => ({
+  ...callFor(desc, "administrator"),
+  policy: "user",
+});
 
 const isAt =
   ({ key, recursive }: Place) =>
@@ -37,6 +46,13 @@ export function roleMethods({ store, administration }: Accounts, headers: Header
     if (role === undefined) throw etcdError("roleNotFound");
     return role.record;
   };
+  const changeRules = (client: Client, name: string, change: (rules: readonly Rule[]) => Rule[]) =>
+    changeRecord(store, callerOf(client), ["role", name], (role) => {
+      if (role === undefined) throw etcdError("roleNotFound");
+      const rules = change(role.rules);
+      if (rules.length > bounds.authRulesMax) throw etcdError("requestTooLarge");
+      return { ...role, rules };
+    });
   return [
     unary(
       method.roleAdd,
@@ -49,12 +65,16 @@ export function roleMethods({ store, administration }: Accounts, headers: Header
         return { $typeName: "etcdserverpb.AuthRoleAddResponse", header: headers.now() };
       },
     ),
-    unary(method.roleGet, "administrator", async ({ role }): Promise<Written<AuthRoleGetResponse>> => {
-      const { administrator, rules } = await found(role);
-      const all = { deny: false, rights: ["read", "write"], key: "", recursive: true } as const;
-      const perm = (administrator ? [all] : rules).flatMap((rule) => toPermission(rule) ?? []);
-      return { $typeName: "etcdserverpb.AuthRoleGetResponse", header: headers.now(), perm };
-    }),
+    unary(
+      method.roleGet,
+      ownOrAdministrators(method.roleGet),
+      async ({ role }, { user }): Promise<Written<AuthRoleGetResponse>> => {
+        await store.fresh();
+        if (!rolesOf(store, user).includes(role)) checkAdministrator(store, user);
+        const perm = permissionsOf(await found(role));
+        return { $typeName: "etcdserverpb.AuthRoleGetResponse", header: headers.now(), perm };
+      },
+    ),
     unary(method.roleList, "administrator", async (): Promise<Written<AuthRoleListResponse>> => {
       await store.fresh();
       const roles = (await store.all("role")).map(({ name }) => name);
@@ -65,7 +85,19 @@ export function roleMethods({ store, administration }: Accounts, headers: Header
       "administrator",
       async ({ role }, client): Promise<Written<AuthRoleDeleteResponse>> => {
         await found(role);
-        await administration.deleteRole(callerOf(client), role);
+        if (store.isOn && role === ROOT) throw etcdError("invalidAuthManagement");
+        const caller = callerOf(client);
+        await administration.deleteRole(caller, role);
+        // Else a later role of the same name would be theirs.
+        for (const { name, record } of await store.all("user")) {
+          if (!record.roles.includes(role)) continue;
+          await changeRecord(
+            store,
+            caller,
+            ["user", name],
+            (user) => user && { ...user, roles: user.roles.filter((each) => each !== role) },
+          );
+        }
         return { $typeName: "etcdserverpb.AuthRoleDeleteResponse", header: headers.now() };
       },
     ),
@@ -73,12 +105,12 @@ export function roleMethods({ store, administration }: Accounts, headers: Header
       method.roleGrantPermission,
       "administrator",
       async ({ name, perm }, client): Promise<Written<AuthRoleGrantPermissionResponse>> => {
-        const role = await found(name);
-        if (perm === undefined) throw etcdError("permissionNotGiven");
-        const place = placeOf(perm);
-        const granted: Rule = { ...place, deny: false, rights: rightsOf(perm.permType) };
-        const others = role.rules.filter((rule) => !isAt(place)(rule));
-        await administration.setRole(callerOf(client), name, { ...role, rules: [...others, granted] });
+        await changeRules(client, name, (rules) => {
+          if (perm === undefined) throw etcdError("permissionNotGiven");
+          const place = placeOf(perm);
+          const granted: Rule = { ...place, deny: false, rights: rightsOf(perm.permType) };
+          return [...rules.filter((rule) => !isAt(place)(rule)), granted];
+        });
         return { $typeName: "etcdserverpb.AuthRoleGrantPermissionResponse", header: headers.now() };
       },
     ),
@@ -86,11 +118,11 @@ export function roleMethods({ store, administration }: Accounts, headers: Header
       method.roleRevokePermission,
       "administrator",
       async (request, client): Promise<Written<AuthRoleRevokePermissionResponse>> => {
-        const role = await found(request.role);
-        const isRevoked = isAt(placeOf(request));
-        if (!role.rules.some(isRevoked)) throw etcdError("permissionNotGranted");
-        const rules = role.rules.filter((rule) => !isRevoked(rule));
-        await administration.setRole(callerOf(client), request.role, { ...role, rules });
+        await changeRules(client, request.role, (rules) => {
+          const isRevoked = isAt(placeOf(request));
+          if (!rules.some(isRevoked)) throw etcdError("permissionNotGranted");
+          return rules.filter((rule) => !isRevoked(rule));
+        });
         return { $typeName: "etcdserverpb.AuthRoleRevokePermissionResponse", header: headers.now() };
       },
     ),

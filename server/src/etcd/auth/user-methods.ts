@@ -15,13 +15,15 @@ import {
 } from "@quorate/proto/etcd";
 import type { Node } from "../../node/node.js";
 import type { Accounts } from "../../operations/auth/accounts.js";
+import { checkAdministratorIsLeft } from "../../operations/auth/last-administrator.js";
 import { checkNewPassword } from "../../operations/auth/password-checks.js";
 import type { Call } from "../../operations/calls.js";
 import { RequestError } from "../../operations/errors.js";
 import { etcdError, unimplemented } from "../errors.js";
 import type { Headers } from "../header.js";
 import { callFor, type UnaryMethod, unary } from "../method.js";
-import { callerOf, ROOT } from "./role-methods.js";
+import { changeRecord, checkAdministrator, rolesOf } from "./record-changes.js";
+import { callerOf, ownOrAdministrators, ROOT } from "./role-methods.js";
 
 const { method } = Auth;
 
@@ -113,10 +115,20 @@ export function userMethods(
         return { $typeName: "etcdserverpb.AuthUserAddResponse", header: headers.now() };
       },
     ),
-    unary(method.userGet, "administrator", async ({ name }): Promise<Written<AuthUserGetResponse>> => {
-      const { roles } = await found(name);
-      return { $typeName: "etcdserverpb.AuthUserGetResponse", header: headers.now(), roles: [...roles] };
-    }),
+    unary(
+      method.userGet,
+      ownOrAdministrators(method.userGet),
+      async ({ name }, { user }): Promise<Written<AuthUserGetResponse>> => {
+        await store.fresh();
+        if (name !== user) checkAdministrator(store, user);
+        if (store.find("user", name) === undefined) throw etcdError("userNotFound");
+        return {
+          $typeName: "etcdserverpb.AuthUserGetResponse",
+          header: headers.now(),
+          roles: rolesOf(store, name),
+        };
+      },
+    ),
     unary(method.userList, "administrator", async (): Promise<Written<AuthUserListResponse>> => {
       await store.fresh();
       const users = (await store.all("user")).map(({ name }) => name);
@@ -127,6 +139,7 @@ export function userMethods(
       "administrator",
       async ({ name }, client): Promise<Written<AuthUserDeleteResponse>> => {
         await found(name);
+        if (store.isOn && name === ROOT) throw etcdError("invalidAuthManagement");
         await administration.deleteUser(callerOf(client), name);
         return { $typeName: "etcdserverpb.AuthUserDeleteResponse", header: headers.now() };
       },
@@ -149,9 +162,11 @@ export function userMethods(
       method.userGrantRole,
       "administrator",
       async ({ user, role }, client): Promise<Written<AuthUserGrantRoleResponse>> => {
-        const { roles, requestsPerSecondMax } = await found(user);
-        if (store.find("role", role) === undefined) throw etcdError("roleNotFound");
-        await administration.setUser(callerOf(client), user, [...roles, role], requestsPerSecondMax);
+        await changeRecord(store, callerOf(client), ["user", user], (before) => {
+          if (before === undefined) throw etcdError("userNotFound");
+          if (store.find("role", role) === undefined) throw etcdError("roleNotFound");
+          return before.roles.includes(role) ? undefined : { ...before, roles: [...before.roles, role] };
+        });
         return { $typeName: "etcdserverpb.AuthUserGrantRoleResponse", header: headers.now() };
       },
     ),
@@ -159,10 +174,15 @@ export function userMethods(
       method.userRevokeRole,
       "administrator",
       async ({ name, role }, client): Promise<Written<AuthUserRevokeRoleResponse>> => {
-        const { roles, requestsPerSecondMax } = await found(name);
-        if (!roles.includes(role)) throw etcdError("roleNotGranted");
-        const left = roles.filter((each) => each !== role);
-        await administration.setUser(callerOf(client), name, left, requestsPerSecondMax);
+        const caller = callerOf(client);
+        await changeRecord(store, caller, ["user", name], async (before) => {
+          if (store.isOn && name === ROOT && role === ROOT) throw etcdError("invalidAuthManagement");
+          if (before === undefined) throw etcdError("userNotFound");
+          if (!before.roles.includes(role)) throw etcdError("roleNotGranted");
+          const roles = before.roles.filter((each) => each !== role);
+          await checkAdministratorIsLeft(store, caller, { user: name, roles });
+          return { ...before, roles };
+        });
         return { $typeName: "etcdserverpb.AuthUserRevokeRoleResponse", header: headers.now() };
       },
     ),

@@ -87,7 +87,8 @@ export function electionMethods(headers: Headers, queue: OwnerQueue): (UnaryMeth
 }
 
 function leadership(leader: LeaderKey | undefined) {
-  if (leader === undefined || leader.key.length === 0) throw etcdError("emptyKey");
+  if (leader === undefined) throw new EtcdError(UNKNOWN, '"leader" field must be provided');
+  if (leader.key.length === 0) throw etcdError("emptyKey");
   const key = keyFromEtcd(leader.key);
   return { key, isLed: createdAt(key, numberOf(leader.rev)), lease: numberOf(leader.lease) };
 }
