@@ -230,9 +230,11 @@ function credentialsOf({ headers: { authorization } }: IncomingMessage): Credent
 }
 
 function answer(response: ServerResponse, code: number, body: unknown): void {
-  const text = Buffer.isBuffer(body) ? body : JSON.stringify(body);
+  const isPlain = typeof body === "string";
+  const text = isPlain || Buffer.isBuffer(body) ? body : JSON.stringify(body);
+  const type = isPlain ? "text/plain; charset=utf-8" : "application/json";
   response.setTimeout(STALLED_MS);
-  response.writeHead(code, { "content-type": "application/json", "content-length": Buffer.byteLength(text) });
+  response.writeHead(code, { "content-type": type, "content-length": Buffer.byteLength(text) });
   response.end(text);
 }
 
