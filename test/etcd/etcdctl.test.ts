@@ -2,7 +2,7 @@ import { spawn, spawnSync } from "node:child_process";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { cli } from "../cli/cli-run.js";
 import { freePorts } from "../cluster/free-ports.js";
-import { LocalCluster } from "../cluster/local-cluster.js";
+import { eventually, LocalCluster } from "../cluster/local-cluster.js";
 
 const version = /etcdctl version: (\S+)/.exec(
   spawnSync("etcdctl", ["version"], { encoding: "utf8", env: { ...process.env, ETCDCTL_API: "3" } }).stdout ??
@@ -106,5 +106,27 @@ describe(version === undefined ? "without etcdctl on PATH, nothing" : `etcdctl $
       code: 0,
       stdout: expect.stringContaining("1 key"),
     });
+  });
+
+  it("tells of members what etcd does", async () => {
+    if (cluster === undefined) return;
+    const idIn = (text: string, line: RegExp, column: number): string =>
+      text
+        .split("\n")
+        .find((each) => line.test(each))
+        ?.split(", ")[column] ?? "";
+    const leader = idIn(await etcdctl("endpoint status"), /true, false/, 1);
+    expect(await etcdctl(`move-leader ${leader}`)).toMatch(/^Leadership transferred/);
+    expect(await etcdctl(`member promote ${leader}`)).toMatch(/can only promote a learner member$/);
+    const [port = 0] = await freePorts(1);
+    expect(await cli(["member", "add", "n4", `127.0.0.1:${port}`], cluster)).toMatchObject({ code: 0 });
+    let learner = "";
+    await eventually(async () => {
+      learner = idIn(await etcdctl("member list"), /, unstarted, /, 0);
+      return learner !== "";
+    }, "a member that has not started");
+    expect(await etcdctl(`member promote ${learner}`)).toMatch(/which is in sync with leader$/);
+    for (const id of [learner, "1234"])
+      expect(await etcdctl(`move-leader ${id}`)).toMatch(/bad leader transferee$/);
   });
 });

@@ -36,7 +36,7 @@ export interface EtcdParts {
   readonly clusterId: number;
   readonly options: Pick<
     ServerOptions,
-    "electionTimeoutMs" | "etcdAdvertise" | "clientTlsCert" | "clientTlsCa"
+    "electionTimeoutMs" | "etcdAdvertise" | "clientTlsCert" | "clientTlsCa" | "peerTlsCert"
   >;
 }
 
@@ -67,7 +67,7 @@ export function createEtcdApi(settings: GrpcOptions, parts: EtcdParts): EtcdApi 
       const access = new WatchAccess(node, guard, { call: watchCall, caller, address: client.address });
       return new EtcdWatchStream(stream, access, { node, headers, pace: operations.pace });
     }),
-    ...memberMethods(node, headers, endpoints),
+    ...memberMethods(node, headers, endpoints, options.peerTlsCert === "" ? "http" : "https"),
     ...maintenanceMethods(node, headers),
     ...userMethods(node, accounts, headers, options.clientTlsCa !== ""),
     ...roleMethods(accounts, headers),

@@ -12,11 +12,11 @@ import {
   type StatusResponse,
 } from "@quorate/proto/etcd";
 import type { Node } from "../../node/node.js";
-import { unimplemented } from "../errors.js";
+import { etcdError, unimplemented } from "../errors.js";
 import { ETCD_VERSION } from "../etcd-version.js";
 import type { Headers } from "../header.js";
 import { type StreamMethod, streaming, type UnaryMethod, unary } from "../method.js";
-import { administer, nameOf } from "./member-methods.js";
+import { administer, memberOf } from "./member-methods.js";
 import { SnapshotStream } from "./snapshot.js";
 
 const { method } = Maintenance;
@@ -83,11 +83,10 @@ export function maintenanceMethods(node: Node, headers: Headers): (UnaryMethod |
       return { $typeName: "etcdserverpb.HashKVResponse", header: headers.now(), hash, compactRevision };
     }),
     unary(method.moveLeader, "administrator", async ({ targetID }): Promise<Written<MoveLeaderResponse>> => {
-      const member = nameOf(node, targetID);
-      await administer(node, {
-        case: "transfer",
-        value: { $typeName: "quorate.v1.TransferLeadershipRequest", member },
-      });
+      const target = await memberOf(node, targetID);
+      if (target === undefined || target.role === "learner") throw etcdError("badLeaderTransferee");
+      const value = { $typeName: "quorate.v1.TransferLeadershipRequest", member: target.name } as const;
+      if (target.id !== node.leader) await administer(node, { case: "transfer", value });
       return { $typeName: "etcdserverpb.MoveLeaderResponse", header: headers.now() };
     }),
     unary(

@@ -20,7 +20,7 @@ function serviceWith(member: Partial<KnownMember>) {
     memberList: { members: () => [{ id: 1, name: "n1", role: "voter", ...member }] },
     administer,
   } as never;
-  const methods = memberMethods(node, new Headers(node, 1), { of: () => undefined } as never);
+  const methods = memberMethods(node, new Headers(node, 1), { of: () => undefined } as never, "https");
   const call = async (desc: object, request: object): Promise<unknown> =>
     methods.find((method) => method.desc === desc)?.serve(request as never, client);
   return { call, administer };
@@ -35,9 +35,9 @@ it("refuses a peer URL without a port, as Quorate's own call does", async () => 
   expect(administer.mock.lastCall?.[0]).toMatchObject({ case: "update", value: { peerAddress: "foo:2380" } });
 });
 
-it("tells the new address of a member that has not heard of it", async () => {
+it("tells the new address of a member that has not heard of it, with the scheme of the peer port", async () => {
   const record = { peerAddress: "old:1" } as KnownMember["record"];
   const { call } = serviceWith({ address: "new:1", readdressed: true, record });
   const { members } = (await call(Cluster.method.memberList, { linearizable: false })) as MemberListResponse;
-  expect(members).toMatchObject([{ peerURLs: ["http://new:1"] }]);
+  expect(members).toMatchObject([{ peerURLs: ["https://new:1"] }]);
 });

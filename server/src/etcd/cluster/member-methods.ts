@@ -9,8 +9,10 @@ import {
   type MemberUpdateResponse,
 } from "@quorate/proto/etcd";
 import type { AdministeredChange } from "../../node/members/administration.js";
+import { learnerBehind } from "../../node/members/administrative-decision.js";
+import type { KnownMember } from "../../node/members/member-list.js";
 import type { Node } from "../../node/node.js";
-import { errorOf } from "../../operations/errors.js";
+import { errorOf, RequestError } from "../../operations/errors.js";
 import { freshly } from "../../operations/fresh-state.js";
 import { checkPeerAddress, peerAddressOf } from "../../operations/peer-address.js";
 import { etcdError, unimplemented } from "../errors.js";
@@ -34,24 +36,37 @@ export async function administer(
   });
 }
 
+/** The member of this id, as of all changes that were acknowledged before. */
+export async function memberOf(node: Node, id: bigint): Promise<KnownMember | undefined> {
+  await freshly(node, () => undefined);
+  await node.whole();
+  return node.memberList.members().find((known) => BigInt(known.id) === id);
+}
+
 /** A member as administration names it. */
-export function nameOf(node: Pick<Node, "memberList">, id: bigint): string {
+function nameOf(node: Pick<Node, "memberList">, id: bigint): string {
   const member = node.memberList.members().find((known) => BigInt(known.id) === id);
   if (member === undefined) throw etcdError("memberNotFound");
   return member.name;
 }
 
-/** The calls of etcd's Cluster service. */
-export function memberMethods(node: Node, headers: Headers, endpoints: MemberEndpoints): UnaryMethod[] {
+/** The calls of etcd's Cluster service. `peerScheme`: "https" if nodes speak TLS with each other. */
+export function memberMethods(
+  node: Node,
+  headers: Headers,
+  endpoints: MemberEndpoints,
+  peerScheme: "http" | "https",
+): UnaryMethod[] {
   const members = (): Written<Member>[] =>
     node.memberList.members().map((member) => {
-      const { id, name, role } = member;
+      const { id, name, role, record } = member;
       const client = endpoints.of(id);
       return {
         $typeName: "etcdserverpb.Member",
         ID: id,
-        name,
-        peerURLs: [`http://${peerAddressOf(member)}`],
+        // By this clients know a member that has never started.
+        name: record === undefined ? "" : name,
+        peerURLs: [`${peerScheme}://${peerAddressOf(member)}`],
         clientURLs: client === undefined ? [] : [client],
         isLearner: role === "learner",
       };
@@ -106,8 +121,16 @@ export function memberMethods(node: Node, headers: Headers, endpoints: MemberEnd
       Cluster.method.memberPromote,
       "administrator",
       async ({ ID }): Promise<Written<MemberPromoteResponse>> => {
-        const value = { $typeName: "quorate.v1.PromoteMemberRequest", member: nameOf(node, ID) } as const;
-        const now = await changed({ case: "promote", value });
+        const member = await memberOf(node, ID);
+        if (member === undefined) throw etcdError("memberNotFound");
+        if (member.role !== "learner") throw etcdError("memberNotLearner");
+        const value = { $typeName: "quorate.v1.PromoteMemberRequest", member: member.name } as const;
+        const now = await changed({ case: "promote", value }).catch((thrown: unknown) => {
+          // Clients ask again after just this error. All refusals of a change of members have one code.
+          const isBehind =
+            thrown instanceof RequestError && thrown.message === learnerBehind(member.name).message;
+          throw isBehind ? etcdError("learnerNotReady") : thrown;
+        });
         return { $typeName: "etcdserverpb.MemberPromoteResponse", header: headers.now(), members: now };
       },
     ),
