@@ -6,6 +6,7 @@ import {
   type ServiceError,
   status,
 } from "@grpc/grpc-js";
+import { connectionProblem, expectedServer } from "@quorate/proto";
 import {
   Auth,
   etcdServiceDefinition,
@@ -79,13 +80,19 @@ export class EtcdClient implements Disposable {
     this.#access = access;
     this.#timeoutMs = timeoutMs;
     const { tls, endpoints } = access;
-    const secured =
-      tls === undefined
-        ? credentials.createInsecure()
-        : credentials.createSsl(tls.ca ?? null, tls.key ?? null, tls.cert ?? null);
     // etcd's answers have no bound.
     const options = { "grpc.max_receive_message_length": -1, "grpc.max_send_message_length": -1 };
-    this.#clients = endpoints.map((endpoint) => new Client(endpoint, secured, options));
+    this.#clients = endpoints.map((endpoint) => {
+      if (tls === undefined) return new Client(endpoint, credentials.createInsecure(), options);
+      const expected = expectedServer(endpoint);
+      const secured = credentials.createSsl(
+        tls.ca ?? null,
+        tls.key ?? null,
+        tls.cert ?? null,
+        expected.verify,
+      );
+      return new Client(endpoint, secured, { ...options, ...expected.options });
+    });
   }
 
   /** The present revision. */
@@ -134,6 +141,7 @@ export class EtcdClient implements Disposable {
 
   /** Opens a stream for watches at the node that answered last. */
   async watch(): Promise<WatchStream> {
+    if (this.#token === "") await this.#login();
     const { path, requestSerialize, responseDeserialize } = watch;
     const client = this.#clients[this.#at] as Client;
     return client.makeBidiStreamRequest(path, requestSerialize, responseDeserialize, this.#metadata());
@@ -147,8 +155,11 @@ export class EtcdClient implements Disposable {
     const failure = error as ServiceError;
     // Whoever mistyped an address wants to know soon.
     const patienceMs = this.#hasAnswered ? PATIENCE_MS : this.#timeoutMs;
-    if (isInvalidToken(failure) && this.#access.user !== undefined) await this.#login();
-    else if (!isAway(failure) || performance.now() - sinceMs > patienceMs) throw this.#failure(failure);
+    const needsLogin = isInvalidToken(failure) && this.#access.user !== undefined;
+    // The next attempt logs in.
+    if (needsLogin) this.#token = "";
+    if (!(needsLogin || isAway(failure)) || performance.now() - sinceMs > patienceMs)
+      throw this.#failure(failure);
     this.#at = (this.#at + 1) % this.#clients.length;
     await new Promise((resolve) => setTimeout(resolve, PAUSE_MS));
   }
@@ -218,9 +229,13 @@ export class EtcdClient implements Disposable {
     const where = this.#access.endpoints.join(",");
     const message = error.details || error.message;
     if (isAway(error)) {
-      return new CommandFailure(exitCode.unavailable, `no etcd answers at ${where}: ${message}`, {
-        cause: error,
-      });
+      return new CommandFailure(
+        exitCode.unavailable,
+        `no etcd answers at ${where}: ${connectionProblem(message)}`,
+        {
+          cause: error,
+        },
+      );
     }
     const isRefused = [status.PERMISSION_DENIED, status.UNAUTHENTICATED].includes(error.code);
     const isUnknown = /user name is empty|authentication failed/.test(message);
@@ -231,7 +246,8 @@ export class EtcdClient implements Disposable {
   }
 }
 
-function isInvalidToken({ details }: Pick<ServiceError, "details">): boolean {
+/** Whether etcd refused a token, as it does one that has expired. */
+export function isInvalidToken({ details }: Pick<ServiceError, "details">): boolean {
   return /invalid auth token/.test(details ?? "");
 }
 

@@ -1,7 +1,8 @@
+import { status } from "@grpc/grpc-js";
 import { type Event, Event_EventType, type WatchRequest, type WatchResponse } from "@quorate/proto/etcd";
 import { CommandFailure } from "../../errors/command-failure.js";
 import { exitCode } from "../../errors/exit-code.js";
-import type { EtcdClient, WatchStream } from "./etcd-client.js";
+import { type EtcdClient, isInvalidToken, type WatchStream } from "./etcd-client.js";
 import type { KeyRange } from "./key-range.js";
 
 /** A change of one key of etcd. */
@@ -47,7 +48,8 @@ export class EtcdWatch implements AsyncIterable<EtcdChanges> {
   }
 
   async *[Symbol.asyncIterator](): AsyncGenerator<EtcdChanges, void, undefined> {
-    let sinceMs = performance.now();
+    // Not the time of the last answer: a watch may be quiet for minutes.
+    let failingSinceMs: number | undefined;
     while (!this.#isOver) {
       try {
         this.#stream = await this.#client.watch();
@@ -55,14 +57,15 @@ export class EtcdWatch implements AsyncIterable<EtcdChanges> {
         this.#stream.on("error", () => undefined);
         this.#begin();
         for await (const answer of this.#stream as AsyncIterable<WatchResponse>) {
-          sinceMs = performance.now();
           const told = this.#told(answer);
+          failingSinceMs = undefined;
           if (told !== undefined) yield told;
         }
       } catch (error) {
         if (this.#isOver) return;
         if (error instanceof CommandFailure) throw error;
-        await this.#client.otherNode(error, sinceMs);
+        failingSinceMs ??= performance.now();
+        await this.#client.otherNode(error, failingSinceMs);
       } finally {
         this.#stream?.cancel();
       }
@@ -87,10 +90,13 @@ export class EtcdWatch implements AsyncIterable<EtcdChanges> {
     return { changes, revision };
   }
 
-  #cancelled(compacted: number, reason: string): CommandFailure {
+  #cancelled(compacted: number, reason: string): Error {
+    // A token that has expired shows only when the watch is made again; the client gets a new one.
+    const refusal = { code: status.UNAUTHENTICATED, details: reason };
+    if (isInvalidToken(refusal)) return Object.assign(new Error(reason), refusal);
     const message =
       compacted > 0
-        ? `etcd has compacted its changes since revision ${this.#next} (now from ${compacted} on): begin again`
+        ? `etcd has compacted its changes since revision ${this.#next} (now from ${compacted} on): begin again with --force`
         : `etcd ended the watch: ${reason}`;
     return new CommandFailure(exitCode.failed, message);
   }
