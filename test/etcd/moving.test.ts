@@ -120,9 +120,53 @@ describe("quorate import etcd", () => {
     });
     expect(await keysHere()).toEqual({ "/a/x": "1", "/mine": "1" });
   });
+
+  it.each([
+    ["/a/", ["/a/x"]],
+    ["/", ["/a/x", "/ab"]],
+    ["plain/", ["etcd:plain/x"]],
+    ["etcd:plain", ["etcd:plain/x"]],
+  ])("copies just the keys below %s", async (below, names) => {
+    for (const key of ["/a/x", "/ab", "plain/x", "plainer"]) await put(key, "1");
+    const end = await cliProcess(
+      ["import", "etcd", below, "--from", source.endpoint, "--until-caught-up", "-o", "json"],
+      cluster,
+    );
+    expect([end.code, end.stderr]).toEqual([0, ""]);
+    expect(JSON.parse(end.stdout)).toMatchObject({ keys: names.length, surplus: 0 });
+    expect(Object.keys(await keysHere())).toEqual(names);
+  });
+
+  it("refuses to copy a cluster into itself, as the mirror does", async () => {
+    const [port = 0] = await freePorts(1);
+    const from = `127.0.0.1:${port}`;
+    await using own = await LocalCluster.start({ nodes: 1, flags: ["--etcd-listen", from] });
+    for (const command of [["import", "etcd", "--until-caught-up"], ["mirror"]]) {
+      expect(await cliProcess([...command, "--from", from, "--force"], own)).toMatchObject({
+        code: 2,
+        stderr: expect.stringContaining("both sides are the same cluster"),
+      });
+    }
+    // Another one, whose member has the same name.
+    expect(await cliProcess(["import", "etcd", "--from", from, "--until-caught-up"], cluster)).toMatchObject({
+      code: 0,
+    });
+  });
 });
 
 describe("quorate mirror", () => {
+  it("names the keys that are only here when it begins anew, and mirrors them once they are put", async () => {
+    await put("app/both", "there");
+    await quorate.put("etcd:app/both", "here");
+    await quorate.put("etcd:app/mine", "1");
+    await quorate.put("etcd:app/quorate-mirror", "{}");
+    await using running = new CliProcess(["mirror", "app/", "--from", source.endpoint, "--force"], cluster);
+    await running.complains(/only here, and not in etcd: 1 key \(etcd:app\/mine\)[\s\S]*mirroring both ways/);
+    expect((await quorate.get("etcd:app/both"))?.text()).toBe("there");
+    await quorate.put("etcd:app/mine", "2");
+    await eventually(async () => (await keysInEtcd())["app/mine"] === "2", "the key in etcd");
+  });
+
   it("keeps both sides the same, whoever changes what, also after it was away", async () => {
     await put("/app/a", "1");
     await put("plain", "1");

@@ -1,18 +1,24 @@
 import type { Entry, Quorate } from "@quorate/sdk";
 import { bytesOfName, nameOfBytes } from "../keys/foreign-names.js";
 import type { EtcdClient } from "./etcd-client.js";
-import { type KeyRange, rangeBelow } from "./key-range.js";
+import { rangeBelow } from "./key-range.js";
+import { placeKey } from "./mirror-side.js";
+
+/** Keys in which two stores differ. */
+export interface Differing {
+  count: number;
+  /** Names of the first of them. */
+  readonly examples: string[];
+}
 
 /** What two stores have in common, and what not. */
 export interface Comparison {
   /** Keys that both have with the same value, both on a lease or both on none. */
   same: number;
   /** Keys that etcd has, and that are missing here or differ. */
-  different: number;
+  readonly different: Differing;
   /** Keys below the same path that only this store has. */
-  surplus: number;
-  /** Names of the first of them. */
-  readonly examples: string[];
+  readonly surplus: Differing;
 }
 
 const EXAMPLES_MAX = 5;
@@ -28,15 +34,19 @@ export async function compareWithEtcd(
   revision: number,
   told: (keys: number) => void,
 ): Promise<Comparison> {
-  const found: Comparison = { same: 0, different: 0, surplus: 0, examples: [] };
+  const found: Comparison = {
+    same: 0,
+    different: { count: 0, examples: [] },
+    surplus: { count: 0, examples: [] },
+  };
   const differs = (kind: "different" | "surplus", name: string): void => {
-    found[kind] += 1;
-    if (found.examples.length < EXAMPLES_MAX) found.examples.push(name);
+    found[kind].count += 1;
+    if (found[kind].examples.length < EXAMPLES_MAX) found[kind].examples.push(name);
   };
   const here = keysHere(client, path);
   let own = await here.next();
   // Both come in the order of their bytes.
-  for await (const { key, value, lease } of keysOf(etcd, rangeBelow(path), revision)) {
+  for await (const { key, value, lease } of keysOf(etcd, path, revision)) {
     for (; own.done !== true && Buffer.compare(own.value.key, key) < 0; own = await here.next())
       differs("surplus", own.value.entry.path);
     const isThere = own.done !== true && Buffer.compare(own.value.key, key) === 0;
@@ -48,21 +58,26 @@ export async function compareWithEtcd(
     if (isSame) found.same += 1;
     else differs("different", nameOfBytes(Buffer.from(key)));
     if (isThere) own = await here.next();
-    told(found.same + found.different);
+    told(found.same + found.different.count);
   }
   for (; own.done !== true; own = await here.next()) differs("surplus", own.value.entry.path);
   return found;
 }
 
-async function* keysOf(etcd: EtcdClient, range: KeyRange, revision: number) {
-  for await (const { entries } of etcd.pages(range, revision)) yield* entries;
+async function* keysOf(etcd: EtcdClient, path: string | undefined, revision: number) {
+  const place = placeKey(path);
+  for await (const { entries } of etcd.pages(rangeBelow(path), revision)) {
+    yield* entries.filter(({ key }) => !place.equals(key));
+  }
 }
 
 async function* keysHere(
   client: Quorate,
   path: string | undefined,
 ): AsyncGenerator<{ readonly key: Buffer; readonly entry: Entry }, void, undefined> {
+  // A mirror's note of its place is no key of a program.
+  const place = nameOfBytes(placeKey(path));
   for await (const entry of client.walk(path ?? "etcd:")) {
-    if (entry.path !== path) yield { key: bytesOfName(entry.path), entry };
+    if (entry.path !== path && entry.path !== place) yield { key: bytesOfName(entry.path), entry };
   }
 }

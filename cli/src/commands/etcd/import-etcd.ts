@@ -1,4 +1,3 @@
-import type { Quorate } from "@quorate/sdk";
 import { wholeNumber } from "../../arguments/whole-number.js";
 import { withClient } from "../../client/client.js";
 import { type CommandContext, defineCommand } from "../../command.js";
@@ -8,14 +7,11 @@ import { keyProgress } from "../../output/key-progress.js";
 import { count } from "../../output/quantity.js";
 import { untilInterrupted } from "../../signals/until-interrupted.js";
 import type { Comparison } from "./comparison.js";
-import { checkEmpty } from "./empty-check.js";
-import type { EtcdClient } from "./etcd-client.js";
 import type { EtcdCopy } from "./etcd-copy.js";
 import { bothSides, etcdOptions } from "./etcd-options.js";
-import { rangeBelow } from "./key-range.js";
-
-/** Comparisons made anew when etcd has compacted the revision that was compared. */
-const COMPARISONS_MAX = 3;
+import { compared, someOf } from "./final-comparison.js";
+import { directoryOf, rangeBelow } from "./key-range.js";
+import { checkEmpty, checkOther } from "./target-checks.js";
 
 /** `quorate import etcd`: moves a live cluster of etcd. */
 export const importEtcd = defineCommand({
@@ -44,7 +40,8 @@ export const importEtcd = defineCommand({
     ["quorate import etcd --from http://10.0.0.1:2379 --endpoints 10.0.0.4:7400", "Move a cluster of etcd"],
     ["quorate import etcd /app --until-caught-up", "Copy a subtree of the etcd on this machine, once"],
   ],
-  async run({ path, untilCaughtUp, force, raiseBy, ...given }, context) {
+  async run({ path: below, untilCaughtUp, force, raiseBy, ...given }, context) {
+    const path = directoryOf(below);
     const raisedBy = wholeNumber("raise-by", raiseBy, 0) ?? 0;
     const { access, to } = await bothSides(given, context);
     const [{ EtcdClient }, { EtcdCopy }, { op }] = await Promise.all([
@@ -56,6 +53,7 @@ export const importEtcd = defineCommand({
       using etcd = new EtcdClient(access, to.options.timeoutMs);
       const range = rangeBelow(path);
       const revision = await etcd.revision(range);
+      await checkOther(client, etcd);
       if (!force) await checkEmpty(client, path);
       if (raisedBy > 0) await client.raiseRevision(revision + raisedBy);
       using copy = new EtcdCopy(client, etcd, range, op);
@@ -73,45 +71,20 @@ export const importEtcd = defineCommand({
   },
 });
 
-/** Compares both sides as of the present revision of etcd, once all its changes are here. */
-async function compared(
-  client: Quorate,
-  etcd: EtcdClient,
-  copy: EtcdCopy,
-  path: string | undefined,
-  { terminal }: CommandContext,
-): Promise<Comparison> {
-  const { compareWithEtcd } = await import("./comparison.js");
-  for (let attempt = 1; ; attempt += 1) {
-    const present = await etcd.revision(rangeBelow(path));
-    await copy.follow(() => present);
-    try {
-      return await compareWithEtcd(client, etcd, path, copy.revision, keyProgress(terminal, "compared"));
-    } catch (error) {
-      if (attempt === COMPARISONS_MAX || !/revision has been compacted/.test(String(error))) throw error;
-    }
-  }
-}
-
-function report(
-  { same, different, surplus, examples }: Comparison,
-  copy: EtcdCopy,
-  context: CommandContext,
-): void {
+function report({ same, different, surplus }: Comparison, copy: EtcdCopy, context: CommandContext): void {
   const { keys, changes, leases, revision } = copy;
-  if (different > 0) {
+  if (different.count > 0) {
     throw new CommandFailure(
       exitCode.failed,
-      `import etcd: ${count(different, "key")} differ from etcd's at revision ${revision}, such as ${examples.join(", ")}: does anything else write here? Begin again with --force`,
+      `import etcd: not as in etcd at revision ${revision}: ${someOf(different)}. Does anything else write here? Begin again with --force`,
     );
   }
-  if (surplus > 0) {
-    context.terminal.error(
-      `quorate: etcd has no ${examples.join(", ")}${surplus > examples.length ? " …" : ""}: ${count(surplus, "key")} that were here before`,
-    );
-  }
-  context.output.document({ keys: same, copied: keys, changes, leases, surplus, revision }, () => {
-    const followed = changes === 0 ? "" : `, after ${count(changes, "change")} that were followed`;
-    return `${count(same, "key")} here as in etcd at revision ${revision}${followed}\n`;
-  });
+  if (surplus.count > 0) context.terminal.error(`quorate: only here, and not in etcd: ${someOf(surplus)}`);
+  context.output.document(
+    { keys: same, copied: keys, changes, leases, surplus: surplus.count, revision },
+    () => {
+      const followed = changes === 0 ? "" : `, after following ${count(changes, "change")}`;
+      return `${count(same, "key")} here as in etcd at revision ${revision}${followed}\n`;
+    },
+  );
 }

@@ -1,3 +1,5 @@
+import { bytesOfName, nameOfBytes } from "../keys/foreign-names.js";
+
 /** Keys from `key` up to but not including `end`, as etcd has them: any bytes. */
 export interface KeyRange {
   readonly key: Buffer;
@@ -6,12 +8,24 @@ export interface KeyRange {
 }
 
 const zero = Buffer.from([0]);
+const slash = Buffer.from("/");
 
-/** All keys, or those below a path. */
+/**
+ * The name here of a directory that was given by that name or as etcd's clients write it, with or without a
+ * slash at the end; undefined for all keys.
+ */
+export function directoryOf(given: string | undefined): string | undefined {
+  const bytes = bytesOfName(given ?? "");
+  if (bytes.length === 0) return undefined;
+  const directory = bytes.at(-1) === slash[0] ? bytes.subarray(0, -1) : bytes;
+  return directory.length === 0 ? "/" : nameOfBytes(directory);
+}
+
+/** All keys, or those below a directory of this name. */
 export function rangeBelow(path: string | undefined): KeyRange {
-  return path === undefined || path === "/"
-    ? { key: zero, end: zero }
-    : { key: Buffer.from(`${path}/`), end: Buffer.from(`${path}0`) };
+  if (path === undefined) return { key: zero, end: zero };
+  const directory = path === "/" ? Buffer.alloc(0) : bytesOfName(path);
+  return { key: Buffer.concat([directory, slash]), end: Buffer.concat([directory, Buffer.from("0")]) };
 }
 
 /** One key. */

@@ -1,4 +1,5 @@
 import type { EtcdChange } from "./etcd-watch.js";
+import { rangeBelow } from "./key-range.js";
 
 /** Milliseconds after which a side is looked at again, whatever its watch tells. */
 export const LOOK_MS = 1_000;
@@ -28,7 +29,8 @@ export interface Place {
 
 /** Where the mirror notes its place on both sides. Its own transactions are known by it. */
 export function placeKey(path: string | undefined): Buffer {
-  return Buffer.from(path === undefined ? "quorate-mirror" : `${path}/quorate-mirror`);
+  const name = Buffer.from("quorate-mirror");
+  return path === undefined ? name : Buffer.concat([rangeBelow(path).key, name]);
 }
 
 export function placeOf(value: Uint8Array | undefined): Place | undefined {

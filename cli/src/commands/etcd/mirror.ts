@@ -8,30 +8,35 @@ import { keyProgress } from "../../output/key-progress.js";
 import { count } from "../../output/quantity.js";
 import { untilInterrupted } from "../../signals/until-interrupted.js";
 import { nameOfBytes } from "../keys/foreign-names.js";
-import { checkEmpty } from "./empty-check.js";
 import type { EtcdClient } from "./etcd-client.js";
 import { bothSides, etcdOptions } from "./etcd-options.js";
-import { rangeBelow, single } from "./key-range.js";
+import { someOf } from "./final-comparison.js";
+import { directoryOf, rangeBelow, single } from "./key-range.js";
 import { placeKey, placeOf } from "./mirror-side.js";
 import type { Direction } from "./mirroring.js";
+import { checkEmpty, checkOther } from "./target-checks.js";
 
 /** `quorate mirror`: keeps etcd and this cluster the same, whichever of them programs use. */
 export const mirror = defineCommand({
   name: "mirror",
   summary: "Keep etcd and this cluster the same, for a trial",
   details:
-    "Copies everything from etcd, then each change from either side to the other, until you press Ctrl-C. Started again, it goes on where it was; run one at a time. Of two changes of a key that cross each other, one wins on both sides. Keys on leases are copied without them, and go when the originals go. Locks are safe only among programs on the same side. Delete the key `quorate-mirror` on both sides after the trial.",
+    "Copies everything from etcd, then each change from either side to the other, until you press Ctrl-C. Started again, it goes on where it was; run one at a time. Of two changes of a key that cross each other, the one that the mirror reads first wins on both sides. Keys on leases are copied without them, and go when the originals go. Locks are safe only among programs on the same side. Delete the key `quorate-mirror` on both sides after the trial.",
   positionals: {
     path: { describe: "Only the keys below it", completes: "key" },
   },
   options: {
     ...etcdOptions,
-    force: { type: "boolean", describe: "Also write over keys that are here" },
+    force: {
+      type: "boolean",
+      describe: "Begin anew, and write over keys that are here; those that are only here stay only here",
+    },
   },
   examples: [
     ["quorate mirror --from http://10.0.0.1:2379 --endpoints 10.0.0.4:7400", "Everything, both ways"],
   ],
-  async run({ path, force, ...given }, context) {
+  async run({ path: below, force, ...given }, context) {
+    const path = directoryOf(below);
     const { access, to } = await bothSides(given, context);
     const [{ EtcdClient }, { op: operations }] = await Promise.all([
       import("./etcd-client.js"),
@@ -69,6 +74,7 @@ async function startOf(
 ): Promise<Start> {
   const key = placeKey(path);
   await etcd.revision(rangeBelow(path));
+  await checkOther(client, etcd);
   if (!force) {
     const ofEtcd = placeOf((await client.get(nameOfBytes(key)))?.value);
     const ofStore = placeOf(await etcd.valueOf(single(key)));
@@ -86,6 +92,22 @@ async function startOf(
   await copy.follow(() => present);
   terminal.error(`quorate: ${count(copy.keys, "key")} copied`);
   const { revision } = await client.list("/", { limit: 1, keysOnly: true });
+  if (force) {
+    // They may be new here or deleted there: only their owner knows.
+    const { compareWithEtcd } = await import("./comparison.js");
+    const { surplus } = await compareWithEtcd(
+      client,
+      etcd,
+      path,
+      copy.revision,
+      keyProgress(terminal, "compared"),
+    );
+    if (surplus.count > 0) {
+      terminal.error(
+        `quorate: only here, and not in etcd: ${someOf(surplus)}. Put them again to have them mirrored, or delete them`,
+      );
+    }
+  }
   return { etcdFrom: copy.revision + 1, storeFrom: revision + 1 };
 }
 
