@@ -2,6 +2,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { connect, type Quorate } from "@quorate/sdk";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { CliProcess, cliProcess } from "../cli/cli-run.js";
+import { CertificateFolder } from "../cluster/certificate-folder.js";
 import { freePorts } from "../cluster/free-ports.js";
 import { eventually, LocalCluster } from "../cluster/local-cluster.js";
 import { EtcdClient } from "./etcd-client.js";
@@ -136,6 +137,32 @@ describe("quorate import etcd", () => {
     expect(JSON.parse(end.stdout)).toMatchObject({ keys: names.length, surplus: 0 });
     expect(Object.keys(await keysHere())).toEqual(names);
   });
+
+  // Only Linux has more than one loopback address.
+  it.runIf(process.platform === "linux")(
+    "speaks TLS without a warning, and only to the host of the certificate",
+    async () => {
+      using folder = await CertificateFolder.make(["n1"], ["ann"]);
+      const [port = 0] = await freePorts(1);
+      const flags = [...folder.flagsOf("n1"), "--etcd-listen", `127.0.0.2:${port}`];
+      await using _secured = await LocalCluster.start({ nodes: 1, flags, tls: folder.clientTls("ann") });
+      const env = {
+        ETCDCTL_CACERT: folder.file("ca.crt"),
+        ETCDCTL_CERT: folder.file("client-ann.crt"),
+        ETCDCTL_KEY: folder.file("client-ann.key"),
+      };
+      const copy = () =>
+        cliProcess(["import", "etcd", "--from", `https://127.0.0.2:${port}`, "--until-caught-up"], {
+          endpoints: cluster.endpoints,
+          env,
+        });
+      const { code, stderr } = await copy();
+      expect([code, stderr]).toEqual([3, expect.stringContaining("does not match certificate")]);
+      expect(stderr).not.toMatch(/Resolution note|Warning/);
+      await folder.issueNode("n1", "--force", "--host", "127.0.0.2");
+      await eventually(async () => (await copy()).code === 0, "the new certificate");
+    },
+  );
 
   it("refuses to copy a cluster into itself, as the mirror does", async () => {
     const [port = 0] = await freePorts(1);

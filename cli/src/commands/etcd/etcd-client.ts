@@ -1,12 +1,4 @@
-import {
-  Client,
-  type ClientDuplexStream,
-  credentials,
-  Metadata,
-  type ServiceError,
-  status,
-} from "@grpc/grpc-js";
-import { connectionProblem, expectedServer } from "@quorate/proto";
+import { type Client, type ClientDuplexStream, Metadata, type ServiceError, status } from "@grpc/grpc-js";
 import {
   Auth,
   etcdServiceDefinition,
@@ -25,6 +17,7 @@ import {
 } from "@quorate/proto/etcd";
 import { CommandFailure } from "../../errors/command-failure.js";
 import { exitCode } from "../../errors/exit-code.js";
+import { clientOf, reasonIn } from "./etcd-channel.js";
 import type { EtcdAccess } from "./etcd-options.js";
 import { type KeyRange, keyAfter } from "./key-range.js";
 
@@ -79,20 +72,7 @@ export class EtcdClient implements Disposable {
   constructor(access: EtcdAccess, timeoutMs: number) {
     this.#access = access;
     this.#timeoutMs = timeoutMs;
-    const { tls, endpoints } = access;
-    // etcd's answers have no bound.
-    const options = { "grpc.max_receive_message_length": -1, "grpc.max_send_message_length": -1 };
-    this.#clients = endpoints.map((endpoint) => {
-      if (tls === undefined) return new Client(endpoint, credentials.createInsecure(), options);
-      const expected = expectedServer(endpoint);
-      const secured = credentials.createSsl(
-        tls.ca ?? null,
-        tls.key ?? null,
-        tls.cert ?? null,
-        expected.verify,
-      );
-      return new Client(endpoint, secured, { ...options, ...expected.options });
-    });
+    this.#clients = access.endpoints.map((endpoint) => clientOf(endpoint, access.tls));
   }
 
   /** The present revision. */
@@ -229,13 +209,9 @@ export class EtcdClient implements Disposable {
     const where = this.#access.endpoints.join(",");
     const message = error.details || error.message;
     if (isAway(error)) {
-      return new CommandFailure(
-        exitCode.unavailable,
-        `no etcd answers at ${where}: ${connectionProblem(message)}`,
-        {
-          cause: error,
-        },
-      );
+      return new CommandFailure(exitCode.unavailable, `no etcd answers at ${where}: ${reasonIn(message)}`, {
+        cause: error,
+      });
     }
     const isRefused = [status.PERMISSION_DENIED, status.UNAUTHENTICATED].includes(error.code);
     const isUnknown = /user name is empty|authentication failed/.test(message);
