@@ -2,6 +2,7 @@ import type { OptionReader } from "./option-reader.js";
 import { type Reader, readAt } from "./readers.js";
 import { Refusal } from "./refusal.js";
 import { shown } from "./shown.js";
+import { readingFor } from "./stray-options.js";
 
 /** An argument's name, and the reader that validates it. */
 export interface Argument<T> {
@@ -29,6 +30,7 @@ export function call<Values extends readonly unknown[]>(
 ): Call<Values>;
 export function call(name: string, ...parameters: readonly Argument<unknown>[]): Call<readonly unknown[]> {
   const take = (...given: readonly unknown[]): unknown[] => {
+    readingFor(name);
     try {
       if (given.length > parameters.length) refuseSurplus(parameters, given);
       return parameters.map((each, index) => readAt(each.reader, given[index], each.name));

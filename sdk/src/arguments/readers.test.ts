@@ -183,6 +183,11 @@ describe("an argument", () => {
       expect(warnings()[1]).toContain("did you mean `revision`?");
       get("/a", { colour: 5 });
       expect(warnings()[2]).toContain("there are timeoutMs, signal, consistency");
+      put("/a", "b", { colour: 5 });
+      expect(warnings().slice(2, 4)).toEqual([
+        expect.stringMatching(/^get: the option `colour`/),
+        expect.stringMatching(/^put: the option `colour`/),
+      ]);
       expect(get("/a", { recursive: true })[1]).toEqual({});
       for (let name = 0; name < 200; name += 1) get("/a", { [`made-up-${name}`]: 1 });
       expect(warnings().length).toBeLessThanOrEqual(100);
