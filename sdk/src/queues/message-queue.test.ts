@@ -285,6 +285,39 @@ describe("a message queue", () => {
     expect(keys(node)).toHaveLength(1);
   });
 
+  it.each([
+    ["returns", { ready: 0, delayed: 0 }],
+    ["throws", { ready: 0, delayed: 1 }],
+  ])("stops while no node answers, and reports in the background that its work %s", async (end, left) => {
+    const node = await startNode();
+    const mail = (await open(node, { requestTimeoutMs: 300 })).queue(path);
+    await mail.send("1", { timeoutMs: 15_000 });
+    const stop = new AbortController();
+    const work = (): void => {
+      node.onOperation = () => {
+        stop.abort();
+        return { kind: "answer", code: ErrorCode.NO_QUORUM };
+      };
+      if (end === "throws") throw new Error("later");
+    };
+    await mail.consume(work, { signal: stop.signal, retryDelayMs: 60_000 });
+    node.onOperation = () => ({ kind: "serve" });
+    await until(() => !keys(node).some((key) => key.includes("/claim/")));
+    expect(await mail.count({ timeoutMs: 15_000 })).toMatchObject(left);
+  });
+
+  it("delivers what was delayed, once it is due, before the others of its priority", async () => {
+    const node = await startNode();
+    const mail = (await open(node)).queue(path);
+    await mail.send("plain");
+    await mail.send("delayed", { delayMs: 1 });
+    await mail.send("urgent", { priority: 1 });
+    while ((await mail.count()).delayed > 0) await setImmediate();
+    const order: string[] = [];
+    await mail.consume((_, message) => order.push(message.text()), { countMax: 3 });
+    expect(order).toEqual(["urgent", "delayed", "plain"]);
+  });
+
   it("goes on consuming whatever its work throws", async () => {
     const node = await startNode();
     const mail = (await open(node)).queue(path, { attemptsMax: 1 });

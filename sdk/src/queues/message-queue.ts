@@ -1,7 +1,7 @@
 import { bounds } from "../bounds.js";
 import type { ClusterClock } from "../cluster/cluster-clock.js";
 import { isFinal, isPassing } from "../errors/classification.js";
-import { type QuorateError, QuotaExceeded } from "../errors/quorate-error.js";
+import { OutcomeUnknown, type QuorateError, QuotaExceeded } from "../errors/quorate-error.js";
 import { compare } from "../kv/compare.js";
 import { op } from "../kv/op.js";
 import type { ListOptions, MutationOptions, PutOptions } from "../kv/options.js";
@@ -11,9 +11,10 @@ import type { AcquireOptions } from "../ownership/options.js";
 import type { QueueClient, SessionSource } from "../ownership/queue-client.js";
 import { comesOfStopping, type OwnedWork } from "../ownership/run-while-owned.js";
 import { whileWaiting } from "../ownership/waiting.js";
-import { abortWith } from "../process/abort-listeners.js";
+import { abortWith, onceAborted } from "../process/abort-listeners.js";
 import type { CallOptions } from "../process/call-options.js";
 import { Deadline } from "../process/deadline.js";
+import type { Departures } from "../process/departures.js";
 import { Handle } from "../process/handle.js";
 import { lookingController } from "../process/looking-controller.js";
 import { DISTURBED_PAUSE_MS, pause } from "../process/retry.js";
@@ -150,14 +151,17 @@ export class MessageQueue extends Handle {
    * Runs `work` on one message after the other. When `work` returns, the message is done, even if `work` was
    * told to stop: if it has not finished then, let it throw, as `signal.throwIfAborted()` does. When it
    * throws, the message is delivered again later. Ends when `signal` is aborted, once the work under way has
-   * ended, or after `countMax` messages. Rejects when the client is over, or if no message could ever be
-   * taken for lack of a right or of space: taking one writes two keys.
+   * ended, or after `countMax` messages; if no node answers then, the outcome of the last work is reported in
+   * the background. Rejects when the client is over, or if no message could ever be taken for lack of a right
+   * or of space: taking one writes two keys.
    */
   async consume(...given: [work: OwnedWork<Message, unknown>, options?: ConsumeOptions]): Promise<void> {
     const [, { signal, concurrency = 1, countMax = Number.POSITIVE_INFINITY, ...failing }] =
       queueCalls.consume(...given);
     const { signal: stopped } = signal === undefined ? new AbortController() : { signal };
-    const consuming = { work: given[0], stopped, failing, hasBegun: false, left: countMax };
+    const { departures } = this.#sessions;
+    const shared = { stopped, failing, departures };
+    const consuming = { ...shared, work: given[0], hasBegun: false, left: countMax };
     const consumers = Array.from({ length: concurrency }, () => this.#consume(consuming));
     const ends = await Promise.allSettled(consumers);
     for (const end of ends) if (end.status === "rejected") throw end.reason;
@@ -312,6 +316,7 @@ interface Consuming {
   readonly stopped: AbortSignal;
   /** How to handle a message whose work threw. */
   readonly failing: Pick<ConsumeOptions, "retryDelayMs" | "onFailure">;
+  readonly departures: Departures;
   /** Whether any of them has had a message. */
   hasBegun: boolean;
   /** How many more messages any of them may take. */
@@ -319,14 +324,14 @@ interface Consuming {
 }
 
 /** Works on a message, and reports its outcome. Resolves with whether the message is done. */
-async function deal(
-  message: Message,
-  { work, stopped, failing: { retryDelayMs = 1_000, onFailure } }: Consuming,
-): Promise<boolean> {
+async function deal(message: Message, consuming: Consuming): Promise<boolean> {
+  const { work, stopped, failing } = consuming;
+  const { retryDelayMs = 1_000, onFailure } = failing;
   // No time limit: a message whose outcome is not reported would be worked on again.
   const timeoutMs = Number.POSITIVE_INFINITY;
   const stop = lookingController(() => message.signal.aborted);
   const forget = abortWith(stop, [message.signal, stopped]);
+  let report: Promise<void> | undefined;
   try {
     // Do not start work under an aborted signal: it might wait for ever for an `abort` event.
     if (stop.signal.aborted) return false;
@@ -338,16 +343,29 @@ async function deal(
       const { path, value, attempt } = message;
       onFailure?.({ error, path, value, attempt });
       const delayMs = Math.min(RETRY_DELAY_MAX_MS, retryDelayMs * 2 ** (attempt - 1));
-      await message.retry({ delayMs, reason: reasonOf(error), timeoutMs });
+      report = message.retry({ delayMs, reason: reasonOf(error), timeoutMs });
       return false;
     }
-    await message.done({ timeoutMs });
+    report = message.done({ timeoutMs });
     return true;
   } finally {
     forget();
     // If the outcome could not be reported, somebody else gets the message.
-    await message[Symbol.asyncDispose]();
+    const letGo = (): Promise<void> => message[Symbol.asyncDispose]();
+    await (report === undefined ? letGo() : untilReported(report.finally(letGo), consuming));
   }
+}
+
+/**
+ * Waits for a report. Once the consumer is stopped, only as long as for anything that is given up: a program
+ * must be able to shut down during an outage. The report then goes on in the background.
+ */
+function untilReported(report: Promise<void>, { stopped, departures }: Consuming): Promise<void> {
+  return new Promise((resolve, reject) => {
+    const late = (): QuorateError => new OutcomeUnknown("queue.consume: it reports in the background");
+    const forget = onceAborted(stopped, () => void departures.wait(report, late).catch(reject));
+    report.then(resolve, reject).finally(forget);
+  });
 }
 
 /** UTF-16 units of an error's text that are stored with a failed message. */
