@@ -11,6 +11,7 @@ import type { SessionClient } from "../ownership/queue-client.js";
 import { type OwnedWork, runWhileOwned } from "../ownership/run-while-owned.js";
 import { PartitionWorker } from "../partitions/partition-worker.js";
 import { Handle } from "../process/handle.js";
+import { RefusalWarning } from "../process/refusal-warning.js";
 import type { ProgressWatchOptions, Watch, WatchEvent, WatchProgress } from "../watch/watch-event.js";
 import { clientCalls } from "./arguments.js";
 import type { CallRoutes } from "./call-routes.js";
@@ -61,8 +62,9 @@ export abstract class SessionRecipes extends Handle implements CachedClient {
     ...given: [key: string, name: string, work: OwnedWork<Leadership, Result>, options?: RunOptions]
   ): Promise<Result | undefined> {
     const [queue, candidate, , taken] = clientCalls.runWhileLeading(...given);
+    const refusals = new RefusalWarning(`runWhileLeading ${queue}: this program cannot lead`);
     const lead = (client: SessionClient, waiting: AcquireOptions): Promise<Leadership> =>
-      Leadership.campaign(client, queue, candidate, waiting);
+      refusals.of(Leadership.campaign(client, queue, candidate, waiting));
     return runWhileOwned(this.routes, "runWhileLeading", lead, given[2], taken);
   }
 
@@ -70,8 +72,9 @@ export abstract class SessionRecipes extends Handle implements CachedClient {
     ...given: [key: string, work: OwnedWork<Lock, Result>, options?: RunLockedOptions]
   ): Promise<Result | undefined> {
     const [queue, , { value, ...taken }] = clientCalls.runWhileLocked(...given);
+    const refusals = new RefusalWarning(`runWhileLocked ${queue}: this program cannot get the lock`);
     const lock = (client: SessionClient, waiting: AcquireOptions): Promise<Lock> =>
-      Lock.acquire(client, queue, { ...waiting, value });
+      refusals.of(Lock.acquire(client, queue, { ...waiting, value }));
     return runWhileOwned(this.routes, "runWhileLocked", lock, given[1], taken);
   }
 

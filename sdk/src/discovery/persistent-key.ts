@@ -1,11 +1,20 @@
 import { isFinal, isPassing } from "../errors/classification.js";
 import { duration } from "../errors/duration.js";
-import { Closed, Fenced, InvalidArgument, OutcomeUnknown, TooLarge } from "../errors/quorate-error.js";
+import {
+  Closed,
+  DeadlineExceeded,
+  Fenced,
+  InvalidArgument,
+  OutcomeUnknown,
+  type QuorateError,
+  TooLarge,
+} from "../errors/quorate-error.js";
 import { compare } from "../kv/compare.js";
 import { CompareFailed } from "../kv/compare-failed.js";
 import { op } from "../kv/op.js";
 import { deleteFromSession } from "../ownership/departure.js";
 import type { SessionClient, SessionSource } from "../ownership/queue-client.js";
+import { RefusalWarning } from "../process/refusal-warning.js";
 import { DISTURBED_PAUSE_MS, pause, RefusalPause } from "../process/retry.js";
 
 /** A caller that waits until a value, or a later one, is written. */
@@ -30,6 +39,7 @@ export class PersistentKey {
   readonly path: string;
   readonly #sessions: SessionSource;
   readonly #action: string;
+  readonly #refusals: RefusalWarning;
   readonly #leaving = new AbortController();
   readonly #over = new AbortController();
   readonly #ended: Promise<void>;
@@ -59,6 +69,7 @@ export class PersistentKey {
   constructor(sessions: SessionSource, action: string, path: string, value: string) {
     this.#sessions = sessions;
     this.#action = action;
+    this.#refusals = new RefusalWarning(`${action} ${path}: the key cannot be written`);
     this.path = path;
     this.#value = value;
     const kept = keptBy.get(sessions) ?? new Map<string, PersistentKey>();
@@ -87,6 +98,20 @@ export class PersistentKey {
       else if (this.#writtenVersion >= this.#version) resolve();
       else this.#waiters.add({ version: this.#version, resolve, reject });
     });
+  }
+
+  /** Why the last put failed, if it was refused. */
+  get refusal(): QuorateError | undefined {
+    return this.#refusals.refusal;
+  }
+
+  /**
+   * What keeps the session from writing it, for a caller that gives up. Always DeadlineExceeded: programs
+   * that start during an outage tell by that code that they may try again.
+   */
+  get trouble(): QuorateError | undefined {
+    const cause = this.#sessions.trouble;
+    return cause === undefined ? undefined : new DeadlineExceeded(cause.message, { cause });
   }
 
   /** The value that the key should have. */
@@ -185,13 +210,14 @@ export class PersistentKey {
   async #write(client: SessionClient): Promise<void> {
     const version = this.#version;
     try {
-      const { revision } = await client.put(this.path, this.#value, {
+      const put = client.put(this.path, this.#value, {
         lease: "session",
         ...(this.#modRevision === undefined ? {} : { ifModRevision: this.#modRevision }),
         // Wait until the outcome is known or the session is over: a put given up earlier could follow the
         // delete.
         timeoutMs: Number.POSITIVE_INFINITY,
       });
+      const { revision } = await this.#refusals.of(put);
       this.#modRevision = revision;
       this.#ownRevision = revision;
       // The watch may have reported its delete before the answer to its put came.

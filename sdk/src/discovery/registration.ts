@@ -72,7 +72,7 @@ export class Registration extends Handle implements AsyncDisposable {
     const details = { address, metadata, weight, load, status: healthy ? "up" : "unhealthy" } as const;
     const key = new PersistentKey(sessions, "register", `${service}/${id}`, instanceValue(details));
     try {
-      await within(key.written(), `register ${key.path}: not written`, left(), timeoutMs);
+      await within(key.written(), `register ${key.path}: not written`, left(), timeoutMs, () => key.trouble);
     } catch (error) {
       // Undo whatever is still under way.
       key.leave().catch(() => undefined);

@@ -43,6 +43,11 @@ const refusalsOfRights: ReadonlySet<string> = new Set(["UNAUTHENTICATED", "PERMI
 /** Errors that somebody has to do something about. */
 const refusals: ReadonlySet<string> = new Set([...refusalsOfRights, "QUOTA_EXCEEDED", "SPACE_EXCEEDED"]);
 
+/** Whether a call failed for lack of a right or of room. */
+export function isRefusal(error: unknown): error is QuorateError {
+  return error instanceof QuorateError && refusals.has(error.code);
+}
+
 /** Whether a call failed because the caller is not let in, or lacks a right. */
 export function lacksRight(error: unknown): boolean {
   return error instanceof QuorateError && refusalsOfRights.has(error.code);

@@ -1,8 +1,10 @@
+import type { QuorateError } from "../errors/quorate-error.js";
 import type { RunListeners } from "../ownership/options.js";
 import type { SessionSource } from "../ownership/queue-client.js";
 import { type OwnedWork, runWhileOwned } from "../ownership/run-while-owned.js";
 import { abortOf, onceAborted } from "../process/abort-listeners.js";
 import { Deadline } from "../process/deadline.js";
+import { RefusalWarning } from "../process/refusal-warning.js";
 import type { Group, GroupPaths } from "./group.js";
 import { Partition } from "./partition.js";
 
@@ -32,11 +34,16 @@ export class PartitionRuns {
   /** By partition, the controller that stops its run. */
   readonly #runs = new Map<number, AbortController>();
   readonly #owned = new Map<number, Partition>();
+  /** One for all partitions, which may be thousands. */
+  readonly #refusals: RefusalWarning;
   #wanted: ReadonlySet<number> = new Set();
   #epoch = 0;
 
   constructor(options: PartitionRunsOptions) {
     this.#options = options;
+    this.#refusals = new RefusalWarning(
+      `partitions ${options.paths.root}: this worker cannot take all of its own`,
+    );
   }
 
   /** How many partitions it works on, waits for or is giving up. */
@@ -53,6 +60,11 @@ export class PartitionRuns {
   /** Whether it was assigned partitions and owns none of them. */
   get isIdle(): boolean {
     return this.#wanted.size > 0 && this.owned.length === 0;
+  }
+
+  /** Why the last partition was not taken, if it was refused. */
+  get refusal(): QuorateError | undefined {
+    return this.#refusals.refusal;
   }
 
   /** Starts runs for the partitions that an assignment gives the worker, and stops the others. */
@@ -73,7 +85,9 @@ export class PartitionRuns {
         "partitions",
         (client, waiting) => {
           const assigned = { id: partition, epoch: this.#epoch };
-          return Partition.acquire(client, paths.partition(partition), assigned, id, waiting);
+          return this.#refusals.of(
+            Partition.acquire(client, paths.partition(partition), assigned, id, waiting),
+          );
         },
         (signal, owned) => this.#work(signal, owned),
         // The worker's own key is stored there already.

@@ -102,7 +102,7 @@ export class PartitionWorker extends Handle implements AsyncDisposable {
     const opening = Cache.open(client, paths.workers, { unservedTimeoutMs, signal: ending.signal });
     try {
       const joined = Promise.all([opening, key.written()]);
-      const [cache] = await within(joined, notJoined, options, sessions.requestTimeoutMs);
+      const [cache] = await within(joined, notJoined, options, sessions.requestTimeoutMs, () => key.trouble);
       const listeners = { onFailure, onIdle };
       const parts = { sessions, paths, id, key, cache, partitions, drainMs, settleMs, listeners };
       return new PartitionWorker(parts, work);
@@ -204,7 +204,11 @@ export class PartitionWorker extends Handle implements AsyncDisposable {
     this.#onEnd();
     // An assignment that cannot be written leaves partitions to nobody.
     const isIdle = this.#runs.isIdle || (this.#group.next !== undefined && this.owned.length === 0);
-    this.#idle.look(isIdle && !this.signal.aborted, () => this.#parts.sessions.trouble);
+    const { sessions, key } = this.#parts;
+    this.#idle.look(
+      isIdle && !this.signal.aborted,
+      () => sessions.trouble ?? key.refusal ?? this.#runs.refusal ?? this.#planner.refusal,
+    );
   }
 
   #fail(reason: unknown): void {

@@ -1,5 +1,7 @@
+import type { QuorateError } from "../errors/quorate-error.js";
 import { CompareFailed } from "../kv/compare-failed.js";
 import type { SessionSource } from "../ownership/queue-client.js";
+import { RefusalWarning } from "../process/refusal-warning.js";
 import { DISTURBED_PAUSE_MS } from "../process/retry.js";
 import type { Group } from "./group.js";
 
@@ -32,6 +34,7 @@ export interface PlannerOptions {
  */
 export class Planner {
   readonly #options: PlannerOptions;
+  readonly #refusals: RefusalWarning;
   readonly #stopped = new AbortController();
   #timer: NodeJS.Timeout | undefined;
   /** The `cause` of the change that is waited for. */
@@ -41,6 +44,12 @@ export class Planner {
 
   constructor(options: PlannerOptions) {
     this.#options = options;
+    this.#refusals = new RefusalWarning(`partitions ${options.path}: no partition can be assigned`);
+  }
+
+  /** Why the last assignment was not written, if it was refused. */
+  get refusal(): QuorateError | undefined {
+    return this.#refusals.refusal;
   }
 
   /** The group may have changed. */
@@ -80,7 +89,7 @@ export class Planner {
     if (next === undefined) return;
     try {
       const client = await sessions.onSession("partitions", { signal });
-      await client.put(path, next, { ifModRevision: epoch });
+      await this.#refusals.of(client.put(path, next, { ifModRevision: epoch }));
     } catch (error) {
       // Another worker has written an assignment, and the group will show it soon.
       if (signal.aborted || error instanceof CompareFailed) return;

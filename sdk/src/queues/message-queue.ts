@@ -17,6 +17,7 @@ import { Deadline } from "../process/deadline.js";
 import type { Departures } from "../process/departures.js";
 import { Handle } from "../process/handle.js";
 import { lookingController } from "../process/looking-controller.js";
+import { RefusalWarning } from "../process/refusal-warning.js";
 import { DISTURBED_PAUSE_MS, pause } from "../process/retry.js";
 import { timeLeft } from "../process/time-left.js";
 import { within } from "../process/timeout.js";
@@ -153,14 +154,15 @@ export class MessageQueue extends Handle {
    * throws, the message is delivered again later. Ends when `signal` is aborted, once the work under way has
    * ended, or after `countMax` messages; if no node answers then, the outcome of the last work is reported in
    * the background. Rejects when the client is over, or if no message could ever be taken for lack of a right
-   * or of space: taking one writes two keys.
+   * or of space: taking one writes two keys. If that begins later, it waits, and the process warns.
    */
   async consume(...given: [work: OwnedWork<Message, unknown>, options?: ConsumeOptions]): Promise<void> {
     const [, { signal, concurrency = 1, countMax = Number.POSITIVE_INFINITY, ...failing }] =
       queueCalls.consume(...given);
     const { signal: stopped } = signal === undefined ? new AbortController() : { signal };
     const { departures } = this.#sessions;
-    const shared = { stopped, failing, departures };
+    const refusals = new RefusalWarning(`queue.consume ${this.#paths.root}: no message can be taken`);
+    const shared = { stopped, failing, departures, refusals };
     const consuming = { ...shared, work: given[0], hasBegun: false, left: countMax };
     const consumers = Array.from({ length: concurrency }, () => this.#consume(consuming));
     const ends = await Promise.allSettled(consumers);
@@ -250,7 +252,7 @@ export class MessageQueue extends Handle {
       consuming.left -= 1;
       let isDone = false;
       try {
-        const message = await this.#receive("queue.consume", { signal: stopped });
+        const message = await consuming.refusals.of(this.#receive("queue.consume", { signal: stopped }));
         consuming.hasBegun = true;
         isDone = await deal(message, consuming);
       } catch (error) {
@@ -317,6 +319,7 @@ interface Consuming {
   /** How to handle a message whose work threw. */
   readonly failing: Pick<ConsumeOptions, "retryDelayMs" | "onFailure">;
   readonly departures: Departures;
+  readonly refusals: RefusalWarning;
   /** Whether any of them has had a message. */
   hasBegun: boolean;
   /** How many more messages any of them may take. */

@@ -10,6 +10,7 @@ import type { SessionClient, SessionSource } from "../ownership/queue-client.js"
 import { runWhileOwned } from "../ownership/run-while-owned.js";
 import { abortOf } from "../process/abort-listeners.js";
 import type { CallOptions } from "../process/call-options.js";
+import { RefusalWarning } from "../process/refusal-warning.js";
 import { DISTURBED_PAUSE_MS, patiently, pause, pauseUnlessAborted } from "../process/retry.js";
 import type { CronSchedule } from "./cron-schedule.js";
 
@@ -52,8 +53,10 @@ export async function everyCron(
   options: RunOptions,
 ): Promise<void> {
   let isFirst = true;
+  const refusals = new RefusalWarning(`everyCron ${key}: this program cannot run the job`);
   const turn = async (stop: AbortSignal, lock: Lock): Promise<void> => {
-    const begin = (at: Date): Promise<void> => note(record, key, at, lock, stop, isFirst);
+    const begin = (at: Date): Promise<void> =>
+      note(() => refusals.of(record.put(key, at.toISOString(), { fence: lock })), stop, isFirst);
     let last = await lastOf(record, key, stop);
     if (last === undefined) {
       last = new Date(Date.now());
@@ -80,7 +83,7 @@ export async function everyCron(
     }
   };
   const lock = (client: SessionClient, waiting: AcquireOptions): Promise<Lock> =>
-    Lock.acquire(client, key, waiting);
+    refusals.of(Lock.acquire(client, key, waiting));
   await runWhileOwned(sessions, "everyCron", lock, turn, options);
 }
 
@@ -93,17 +96,10 @@ async function lastOf(record: RunRecord, key: string, signal: AbortSignal): Prom
 /**
  * Records the run that begins. Retries all but an initial refusal: nobody else writes there under this lock.
  */
-async function note(
-  record: RunRecord,
-  key: string,
-  at: Date,
-  lock: Lock,
-  signal: AbortSignal,
-  isFirst: boolean,
-): Promise<void> {
+async function note(write: () => Promise<PutOutcome>, signal: AbortSignal, isFirst: boolean): Promise<void> {
   while (!signal.aborted) {
     try {
-      await record.put(key, at.toISOString(), { fence: lock });
+      await write();
       return;
     } catch (error) {
       // The lock's own signal will be aborted soon.

@@ -39,6 +39,8 @@ export class WatchConnection implements WatchFeed, StreamUser {
   #size = 0;
   /** Ends the stream when nothing was watched for long enough. */
   #idle: NodeJS.Timeout | undefined;
+  /** Why no node has served it since: a watch that begins in an outage may see no attempt of its own. */
+  #trouble: QuorateError | undefined;
   #closed = false;
   #nextId = 1n;
 
@@ -110,8 +112,10 @@ export class WatchConnection implements WatchFeed, StreamUser {
       return;
     }
     clearTimeout(this.#idle);
+    // Nobody has tried since the last watch ended.
+    if (this.#wanted.size === 0) this.#trouble = undefined;
     this.#wanted.add(watcher);
-    watcher.unserved();
+    watcher.unserved(this.#trouble);
     if (this.#stream.isOpen) this.#start(watcher);
     else this.#stream.open();
   }
@@ -131,10 +135,12 @@ export class WatchConnection implements WatchFeed, StreamUser {
   }
 
   opened(): void {
+    this.#trouble = undefined;
     for (const watcher of this.#wanted) this.#start(watcher);
   }
 
   unserved(reason: QuorateError): void {
+    this.#trouble = reason;
     for (const watcher of this.#wanted) watcher.unserved(reason);
   }
 

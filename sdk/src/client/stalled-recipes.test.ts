@@ -1,0 +1,132 @@
+import { ErrorCode } from "@quorate/proto";
+import { afterEach, describe, expect, it, vi } from "vitest";
+import { DeadlineExceeded } from "../errors/quorate-error.js";
+import { IdleWatch } from "../partitions/idle-watch.js";
+import { abortOf } from "../process/abort-listeners.js";
+import { fakeCluster, until } from "../session/fake-cluster.test-server.js";
+import type { FakeNode } from "../session/fake-node.test-server.js";
+
+const { startNode, open } = fakeCluster();
+
+afterEach(() => {
+  vi.restoreAllMocks();
+});
+
+/** Refuses every write of the session from now on. Returns what the process has warned of that. */
+function useUpQuota(node: FakeNode): () => string[] {
+  const warn = vi.spyOn(process, "emitWarning").mockImplementation(() => undefined);
+  node.onOperation = ({ operation }) => {
+    const writes =
+      operation.case === "txn" ? operation.value.then.map((each) => each.operation) : [operation];
+    const isPut = writes.some((write) => write.case === "put");
+    return isPut ? { kind: "answer", code: ErrorCode.QUOTA_EXCEEDED } : { kind: "serve" };
+  };
+  return () =>
+    warn.mock.calls
+      .map(([message]) => String(message))
+      .filter((message) => message.includes("until this is mended"))
+      .map((message) => message.split(":")[0] ?? "")
+      .sort();
+}
+
+describe("a recipe that waits for room", () => {
+  it("has the process warn when it cannot begin again on its next session, and goes on later", async () => {
+    const node = await startNode();
+    const client = await open(node);
+    const stop = new AbortController();
+    const { signal } = stop;
+    const begun = new Set<string>();
+    const work = (name: string) => (told: AbortSignal) => {
+      begun.add(name);
+      return abortOf(told);
+    };
+    await client.queue("/queue").send("1");
+    await client.register("/service", "a:80", { id: "a" });
+    const calls = [
+      client.runWhileLeading("/leader", "a", work("leader"), { signal }),
+      client.runWhileLocked("/lock", work("lock"), { signal }),
+      client.everyCron("/cron", "* * * * * *", work("cron"), { signal }),
+      client.queue("/queue").consume(work("queue"), { signal, concurrency: 3 }),
+    ];
+    await until(() => begun.size === calls.length);
+    const warned = useUpQuota(node);
+    begun.clear();
+    node.store.endLease(BigInt(client.sessionId));
+    node.breakSessions();
+    await until(() => warned().length >= 5);
+    node.onOperation = () => ({ kind: "serve" });
+    await until(() => begun.size === calls.length);
+    stop.abort();
+    await Promise.all(calls);
+    expect(warned()).toEqual([
+      "everyCron /cron",
+      "queue.consume /queue",
+      "register /service/a",
+      "runWhileLeading /leader",
+      "runWhileLocked /lock",
+    ]);
+  });
+
+  it("has it warn when a run of a job cannot be recorded", async () => {
+    const node = await startNode();
+    const client = await open(node);
+    const stop = new AbortController();
+    const job = client.everyCron(
+      "/cron",
+      "* * * * * *",
+      () => client.put("/ran", "").catch(() => undefined),
+      {
+        signal: stop.signal,
+      },
+    );
+    await client.until("/ran", (entry) => entry !== undefined);
+    const warned = useUpQuota(node);
+    await until(() => warned().includes("everyCron /cron"));
+    stop.abort();
+    await job;
+  });
+
+  it.each([
+    ["assigned", "partitions /work/workers"],
+    ["taken", "partitions /work"],
+  ])(
+    "has it warn when partitions cannot be %s, and gives that as why its worker is idle",
+    async (step, who) => {
+      const node = await startNode();
+      const client = await open(node);
+      const look = vi.spyOn(IdleWatch.prototype, "look");
+      const worker = await client.partitions("/work", 3, abortOf, { settleMs: step === "taken" ? 1 : 500 });
+      if (step === "taken") await until(() => worker.owned.length === 3);
+      const warned = useUpQuota(node);
+      for (const { path } of worker.owned) await client.delete(path);
+      await until(() => warned().length > 0);
+      expect(warned()).toEqual([who]);
+      expect(look.mock.lastCall?.[1]()).toMatchObject({ code: "QUOTA_EXCEEDED" });
+    },
+  );
+});
+
+describe("a recipe that begins in an outage", () => {
+  it("says what is in the way when it gives up", async () => {
+    const node = await startNode();
+    const client = await open(node);
+    node.onOperation = () => ({ kind: "answer", code: ErrorCode.NO_QUORUM });
+    const soon = { timeoutMs: 1_000 };
+    const ends = [client.register("/service", "a:80", soon), client.partitions("/work", 1, abortOf, soon)];
+    for (const error of await Promise.all(ends.map((end) => end.catch((thrown: unknown) => thrown)))) {
+      expect(error).toBeInstanceOf(DeadlineExceeded);
+      expect(error).toMatchObject({ message: expect.stringContaining("; last: ") });
+    }
+  });
+
+  it("says so too if its watch ends between two attempts to reach a node", async () => {
+    const node = await startNode();
+    const client = await open(node, { session: false });
+    node.stop();
+    const unavailable = { code: "UNAVAILABLE" };
+    const lasting = client.watch("/a", { unservedTimeoutMs: Number.POSITIVE_INFINITY });
+    await expect(client.watch("/a", { unservedTimeoutMs: 1_500 }).next()).rejects.toMatchObject(unavailable);
+    await expect(client.cache("/a", { unservedTimeoutMs: 1 })).rejects.toMatchObject(unavailable);
+    await lasting.return();
+  });
+});

@@ -1,0 +1,34 @@
+import { afterEach, expect, it, vi } from "vitest";
+import { NoQuorum, QuotaExceeded } from "../errors/quorate-error.js";
+import { REFUSED_TO_WARN_MS, RefusalWarning } from "./refusal-warning.js";
+
+afterEach(() => {
+  vi.useRealTimers();
+  vi.restoreAllMocks();
+});
+
+it("warns once of refusals that last, and again only after a success", async () => {
+  vi.useFakeTimers({ toFake: ["performance"] });
+  const warn = vi.spyOn(process, "emitWarning").mockImplementation(() => undefined);
+  const warning = new RefusalWarning("work: it waits");
+  const full = new QuotaExceeded("full");
+  const fail = async (...errors: Error[]): Promise<void> => {
+    for (const error of errors) {
+      await expect(warning.of(Promise.reject(error))).rejects.toBe(error);
+      vi.advanceTimersByTime(REFUSED_TO_WARN_MS);
+    }
+  };
+  await fail(full, new NoQuorum("away"), new NoQuorum("away"), full);
+  expect(warn).not.toHaveBeenCalled();
+  await fail(full, full);
+  const said = [
+    "work: it waits until this is mended: full",
+    { type: "QuorateWarning", code: "QUOTA_EXCEEDED" },
+  ];
+  expect(warn.mock.calls).toEqual([said]);
+  expect(warning.refusal).toBe(full);
+  expect(await warning.of(Promise.resolve(7))).toBe(7);
+  expect(warning.refusal).toBeUndefined();
+  await fail(full, full);
+  expect(warn.mock.calls).toEqual([said, said]);
+});

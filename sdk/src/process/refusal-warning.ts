@@ -1,0 +1,58 @@
+import { isRefusal } from "../errors/classification.js";
+import type { QuorateError } from "../errors/quorate-error.js";
+
+/**
+ * For how long attempts must have been refused before the process warns, in milliseconds: the room that
+ * compaction makes is there by then.
+ */
+export const REFUSED_TO_WARN_MS = 2_000;
+
+/**
+ * Speaks for a recipe that tries again for ever while it lacks a right or room. Somebody has to do something
+ * about that, and the program sees no error: it only stands still.
+ */
+export class RefusalWarning {
+  readonly #stalled: string;
+  #sinceMs: number | undefined;
+  #hasWarned = false;
+  #refusal: QuorateError | undefined;
+
+  /** `stalled` names the call and says what does not happen. */
+  constructor(stalled: string) {
+    this.#stalled = stalled;
+  }
+
+  /** Why the last attempt was refused, if it was. */
+  get refusal(): QuorateError | undefined {
+    return this.#refusal;
+  }
+
+  /** Settles as the attempt does. Warns once when refusals last, and again only after a success. */
+  async of<Result>(attempt: Promise<Result>): Promise<Result> {
+    try {
+      const result = await attempt;
+      this.#note(undefined);
+      this.#hasWarned = false;
+      return result;
+    } catch (error) {
+      this.#note(isRefusal(error) ? error : undefined);
+      throw error;
+    }
+  }
+
+  #note(refusal: QuorateError | undefined): void {
+    this.#refusal = refusal;
+    if (refusal === undefined) {
+      this.#sinceMs = undefined;
+      return;
+    }
+    this.#sinceMs ??= performance.now();
+    if (this.#hasWarned || performance.now() - this.#sinceMs < REFUSED_TO_WARN_MS) return;
+    this.#hasWarned = true;
+    const { message, code } = refusal;
+    process.emitWarning(`${this.#stalled} until this is mended: ${message}`, {
+      type: "QuorateWarning",
+      code,
+    });
+  }
+}
