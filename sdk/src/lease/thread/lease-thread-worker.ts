@@ -28,12 +28,18 @@ parentPort?.on("message", (news: LeaseThreadNews) => {
 });
 const keepAlives = new KeepAlives(pool, resolveOptions({}).backoff, () => undefined, { secret });
 let renewing = false;
+/**
+ * The first keepalive has to dial and to compile, and takes many times as long as the others: it is not left
+ * for when less than half a TTL remains.
+ */
+let isFirst = true;
 
-setInterval(() => {
+function look(): void {
   const nowMs = performance.now();
   const isBusy = lease.validUntilMs - nowMs < ttlMs / 2;
-  if (!isBusy || renewing || nowMs - lease.lookedAfterAtMs > busyForMs) return;
+  if (!(isBusy || isFirst) || renewing || nowMs - lease.lookedAfterAtMs > busyForMs) return;
   renewing = true;
+  isFirst = false;
   keepAlives
     .renew(leaseId, { timeoutMs: ttlMs, patienceMs: patienceMsOf(ttlMs) })
     .then(
@@ -48,6 +54,9 @@ setInterval(() => {
     .finally(() => {
       renewing = false;
     });
-}, ttlMs / LOOKS_PER_TTL);
+}
+
+setInterval(look, ttlMs / LOOKS_PER_TTL);
+look();
 
 parentPort?.postMessage("ready");
