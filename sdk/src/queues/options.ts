@@ -11,7 +11,10 @@ export interface QueueOptions {
 
 /** Options of `sendOp`. */
 export interface MessageOptions {
-  /** From 0 to 9: greater ones are delivered first. Default 0. */
+  /**
+   * From 0 to 9: greater ones are delivered first; of delayed and repeated messages, only the 32 or so that
+   * were due first take part in that. Default 0.
+   */
   readonly priority?: number | undefined;
 }
 
