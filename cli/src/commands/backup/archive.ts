@@ -103,7 +103,8 @@ export async function openBackup(file: string, terminal: Terminal): Promise<Open
     unpacked.once("error", (error: Error) => {
       // What zlib says of anything that is not in gzip.
       const isOther = error.message === "incorrect header check";
-      const why = "it does not begin like one; what `quorate export` printed is for `quorate import`";
+      const why =
+        "it does not begin like one; what `quorate export` printed is for `quorate import`, and a running etcd is copied by `quorate import etcd`";
       reject(broken(isOther ? why : error.message, error));
     });
   });
