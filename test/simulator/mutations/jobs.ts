@@ -28,8 +28,8 @@ export const jobMutations: readonly Mutation[] = [
     edits: [
       {
         file: everyCron,
-        find: "await record.put(key, at.toISOString(), { fence: lock });",
-        replace: "await record.put(key, at.toISOString());",
+        find: "record.put(key, at.toISOString(), { fence: lock })",
+        replace: "record.put(key, at.toISOString())",
       },
     ],
   },

@@ -13,8 +13,8 @@ export const messageMutations: readonly Mutation[] = [
     edits: [
       {
         file: "sdk/src/queues/message-queue.ts",
-        find: "await message.retry({ delayMs, reason: reasonOf(error), timeoutMs })",
-        replace: "await message.done()",
+        find: "report = message.retry({ delayMs, reason: reasonOf(error), timeoutMs })",
+        replace: "report = message.done()",
       },
     ],
   },

@@ -200,7 +200,7 @@ export const watchMutations: readonly Mutation[] = [
     edits: [
       {
         file: watch,
-        find: "if (bytes > bounds.watchReplyBytesMax && end > start) return",
+        find: "if (isFull && end > start) return",
         replace: "if (end > start && change.revision === batch[end - 1]?.revision) return",
       },
       {
