@@ -40,15 +40,20 @@ export class ChangeTable {
     this.#insert.run(changes);
   }
 
-  /** Deletes the changes of these numbers, in any order: those that follow each other by one statement. */
-  delete(seqs: readonly number[]): void {
+  /**
+   * Deletes the changes of these numbers, in any order: those that follow each other by one statement.
+   * Returns how many statements that took.
+   */
+  delete(seqs: readonly number[]): number {
     const sorted = Float64Array.from(seqs).sort();
-    for (let at = 0; at < sorted.length; ) {
+    let statements = 0;
+    for (let at = 0; at < sorted.length; statements += 1) {
       const first = sorted[at] ?? 0;
       let last = first;
       for (at += 1; sorted[at] === last + 1; at += 1) last += 1;
       this.#delete.run(first, last);
     }
+    return statements;
   }
 
   /**

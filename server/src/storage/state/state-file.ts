@@ -38,10 +38,10 @@ const LOOKED_AT_CHANGES = 32_768;
 /** Rows that are deleted in the time that one takes to be written. */
 const FORGOTTEN_PER_ROW = 8;
 /**
- * Rows of the history that are written in the time of one lease: leases that change together lie far apart in
- * the file.
+ * Rows of the history that are written in the time of one change at another place of the file: a lease, or a
+ * row that is deleted by itself.
  */
-const ROWS_PER_LEASE = 4;
+const ROWS_PER_SEEK = 4;
 
 type MetaColumns = [number, number, number, number, number, number, number, Uint8Array, string, number];
 
@@ -192,7 +192,7 @@ export class StateFile implements StateStorage {
     try {
       yield* this.#writing(delta);
       // A commit writes what is left of thousands of pages: a large one gets a step of its own.
-      if (delta.changes.length + ROWS_PER_LEASE * delta.leases.length > bounds.stateStepRowsMax) yield;
+      if (delta.changes.length + ROWS_PER_SEEK * delta.leases.length > bounds.stateStepRowsMax) yield;
       this.#commit.run();
     } catch (error) {
       if (this.#db.inTransaction) this.#rollback.run();
@@ -280,17 +280,18 @@ export class StateFile implements StateStorage {
       if (budget.ends(changes.reduce((sum, change) => sum + rowsOf(change), 0))) yield;
       this.#changes.append(changes);
     }
-    // Rows that follow each other are deleted together, at a fraction of the cost.
-    for (const seqs of partsOf(delta.forgotten, () => 1 / FORGOTTEN_PER_ROW)) {
-      if (budget.ends(seqs.length / FORGOTTEN_PER_ROW)) yield;
-      this.#changes.delete(seqs);
+    // Rows that follow each other are deleted together, at a fraction of the cost: what a part has cost is
+    // known only afterwards.
+    for (const seqs of partsOf(delta.forgotten, () => 1)) {
+      const statements = this.#changes.delete(seqs);
+      if (budget.ends(seqs.length / FORGOTTEN_PER_ROW + ROWS_PER_SEEK * statements)) yield;
     }
     for (const id of delta.leasesRemoved) {
       if (budget.ends(1)) yield;
       this.#deleteLease.run(id);
     }
     for (const lease of delta.leases) {
-      if (budget.ends(ROWS_PER_LEASE + (lease.session?.results.length ?? 0))) yield;
+      if (budget.ends(ROWS_PER_SEEK + (lease.session?.results.length ?? 0))) yield;
       this.#writeLease(lease);
     }
     this.#writeTables(delta);
