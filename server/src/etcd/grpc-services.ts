@@ -62,6 +62,10 @@ function takingReady(method: GrpcMethod): MethodDefinition<Message, Ready> {
   return { ...method, responseSerialize };
 }
 
+/**
+ * Four fifths of the time of a call go to gRPC and to the HTTP/2 of Node.js. That alone, with nothing above
+ * it, takes about as long as etcd does for the whole call: only another HTTP/2 could get ahead of etcd.
+ */
 function unaryCall({ serve }: UnaryMethod, serving: Serving): handleUnaryCall<Message, Ready> {
   return (call, callback) => {
     const client = clientOf(call);

@@ -2,7 +2,10 @@ import { constants, type PerformanceEntry, PerformanceObserver } from "node:perf
 import { getHeapStatistics, setFlagsFromString } from "node:v8";
 import { runInNewContext } from "node:vm";
 
-/** The part of V8's heap limit that is for young objects, by default: long-lived ones cannot use it. */
+/**
+ * The part of V8's heap limit that is for young objects, by default: long-lived ones cannot use it. Four times
+ * as much makes a node no faster on two processors, and neither does `--no-parallel-scavenge`.
+ */
 const YOUNG_BYTES = 3 * 16 * 1024 * 1024;
 
 /** Below this share of the heap, it does not matter how much of it is garbage. */
