@@ -393,6 +393,8 @@ const values = {
    * Bytes of events, or of a page of initial entries, in one reply of a watch; a single one may be larger.
    */
   watchReplyBytesMax: 1_048_576,
+  /** Events in one reply of a watch, after which other work gets a turn: some ten milliseconds. */
+  watchReplyChangesMax: 2_048,
   /** Entries in one page of a watch's initial snapshot. */
   watchInitialPageEntriesMax: 1_000,
   /**

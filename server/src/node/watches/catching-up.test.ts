@@ -16,6 +16,7 @@ import { WatchHub } from "./watch-hub.js";
 /** So many that their delete leaves nothing before it in memory. */
 const KEYS = CHANGE_LOG_COUNT_MAX + 1_000;
 const keys = Array.from({ length: KEYS }, (_, at) => `/large/${String(at).padStart(6, "0")}`);
+const spec = { key: "", recursive: true, previous: false, puts: true, deletes: true, progress: true };
 
 let dir: string;
 let state: StateKeeper;
@@ -35,7 +36,6 @@ async function written(): Promise<void> {
 /** Watches from the revision before the delete, and resolves with the keys of each delivery once it is live. */
 function watched(): Promise<string[][]> {
   const deliveries: string[][] = [];
-  const spec = { key: "", recursive: true, previous: false, puts: true, deletes: true, progress: true };
   return new Promise((resolve, reject) => {
     new WatchHub(state).add({ kind: "path", ...spec }, KEYS + 1, {
       blocked: false,
@@ -86,4 +86,19 @@ it("a large revision is read from disk in many turns, and delivered whole", asyn
   }
   expect(readMax).toBeLessThanOrEqual(bounds.watchCatchUpChangesMax + bounds.watchCatchUpFetchMax);
   expect((await deliveries).flat()).toEqual(["/before", ...keys, "/after"]);
+});
+
+it("a large revision is sent in many turns, also to a client that could take all of it", async () => {
+  let turn = 0;
+  const turnOfEach: number[] = [];
+  const hub = new WatchHub(state);
+  hub.add({ kind: "path", ...spec }, KEYS + 2, {
+    blocked: false,
+    events: (changes) => turnOfEach.push(...changes.map(() => turn)),
+    progress: () => undefined,
+    end: () => undefined,
+  });
+  for (; turnOfEach.length < KEYS + 1; turn += 1) await nextTurn();
+  const inTurn = (at: number): number => turnOfEach.filter((each) => each === at).length;
+  expect(Math.max(...[...new Set(turnOfEach)].map(inTurn))).toBe(bounds.watchReplyChangesMax);
 });

@@ -140,6 +140,7 @@ describe("an entry with very many changes", () => {
     finish(steps);
     apply(revisionOf(3, 1));
     const keys = [...large.map(({ key }) => key), "/3/0"];
+    await until(() => [early, resumed].every((sink) => sink.keys.at(-1) === "/3/0"));
     expect(early.keys).toEqual(keys);
     expect(resumed.keys).toEqual(["/1/0", "/1/1", "/1/2", ...keys]);
     expect(gone.keys).toEqual([]);

@@ -121,7 +121,7 @@ export class Watch {
 
   /**
    * Delivers the collected changes, in parts, for as long as the client can take them. Returns false when it
-   * can take no more for now. What was not delivered is dropped, and read again from history, from
+   * can take no more for now, or the rest of a large revision is left to later turns. What was not delivered is dropped, and read again from history, from
    * `nextRevision` on; only the rest of a partly delivered revision is kept.
    */
   flush(): boolean {
@@ -137,6 +137,7 @@ export class Watch {
       start = part.end;
       this.#lastSentMs = 0;
       this.#sink.events(part.changes, part.revision, part.more);
+      if (part.more && start >= bounds.watchReplyChangesMax) break;
     }
     const first = batch[start];
     if (first === undefined) {
@@ -150,10 +151,10 @@ export class Watch {
       this.#next = first.revision;
     }
     this.#seenRevision = this.#next - 1;
-    return !this.#sink.blocked;
+    return !this.#sink.blocked && first === undefined;
   }
 
-  /** The next delivery: whole revisions up to the size limit, or a part of one that is larger. */
+  /** The next delivery: whole revisions up to the limits, or a part of one that is larger. */
   #partFrom(start: number): Part {
     const batch = this.#batch;
     const changes: Change[] = [];
@@ -167,7 +168,8 @@ export class Watch {
       if (end > start && change.revision !== batch[end - 1]?.revision) boundary = end;
       const full = this.#withPrevious(change);
       bytes += weight(full, this.spec.previous);
-      if (bytes > bounds.watchReplyBytesMax && end > start) return this.#cut(changes, start, boundary, end);
+      const isFull = bytes > bounds.watchReplyBytesMax || end - start >= bounds.watchReplyChangesMax;
+      if (isFull && end > start) return this.#cut(changes, start, boundary, end);
       changes.push(full);
     }
   }
