@@ -36,18 +36,21 @@ export function* readChanges(
   changeOf: (seq: number) => Change | undefined,
 ): Generator<Change> {
   // Both aggregates see the rows in the same order; if it were not by number, the state machine would refuse
-  // them.
-  const selectPage = db.prepare<[number], PageRow>(
+  // them. Of a row with a large value, no column behind that is asked for, and no subquery passes it on: either
+  // would read the whole value.
+  const isLarge = `length(value) > ${PAGED_VALUE_BYTES_MAX}`;
+  const selectPage = db.prepare<{ next: number }, PageRow>(
     `SELECT
-       json_group_array(json_array(
-         seq, revision, put, create_revision, version, lease, length(key), coalesce(length(value), -1),
-         checksum${hasUsers ? ", user" : ""})) AS numbers,
-       CAST(group_concat(
-         key || CASE WHEN length(value) <= ${PAGED_VALUE_BYTES_MAX} THEN value ELSE x'' END, '') AS BLOB) AS bytes
-     FROM (SELECT * FROM change WHERE seq >= ? ORDER BY seq LIMIT ${PAGE_CHANGES})`,
+       json_group_array(CASE WHEN ${isLarge} THEN json_array(seq, 0, 0, 0, 0, 0, length(key), length(value), 0)
+         ELSE json_array(
+           seq, revision, put, create_revision, version, lease, length(key), coalesce(length(value), -1),
+           checksum${hasUsers ? ", user" : ""}) END) AS numbers,
+       CAST(group_concat(key || CASE WHEN ${isLarge} THEN x'' ELSE coalesce(value, x'') END, '') AS BLOB) AS bytes
+     FROM change WHERE seq BETWEEN @next AND (
+       SELECT max(seq) FROM (SELECT seq FROM change WHERE seq >= @next ORDER BY seq LIMIT ${PAGE_CHANGES}))`,
   );
   for (let next = 0; ; ) {
-    const page = selectPage.get(next);
+    const page = selectPage.get({ next });
     const rows = page === undefined ? [] : (JSON.parse(page.numbers) as Numbers[]);
     const last = rows[rows.length - 1];
     if (last === undefined) return;
