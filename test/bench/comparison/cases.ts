@@ -19,7 +19,7 @@ export const cases = {
   "put-fresh": { title: "put, fresh keys", unit: "in flight", sizes: [1_000], revisions: 1 },
   "put-unary": { title: "put, plain gRPC", unit: "in flight", sizes: [100], revisions: 1 },
   get: { title: "get, linearizable", unit: "in flight", sizes: [1, 200, 1_000], revisions: 0 },
-  "get-local": { title: "get, the node's own state", unit: "in flight", sizes: [200], revisions: 0 },
+  "get-local": { title: "get, serializable", unit: "in flight", sizes: [200], revisions: 0 },
   mixed: { title: "9 gets to 1 put", unit: "in flight", sizes: [100], revisions: 0 },
   swap: { title: "compare and swap", unit: "in flight", sizes: [100], revisions: 1 },
   "swap-contended": { title: "compare and swap, one key", unit: "in flight", sizes: [10], revisions: 1 },
