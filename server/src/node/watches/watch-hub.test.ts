@@ -336,7 +336,7 @@ describe("a watch of large revisions", () => {
 it("a watch that catches up is sent its changes on the way, also if each turn ends with a fetch", async () => {
   const { history, hub } = hubOf();
   // The first fetch has as many bytes as a turn may look at.
-  const large = "v".repeat(bounds.watchCatchUpBytesMax / 16);
+  const large = new Uint8Array(bounds.watchCatchUpBytesMax / 16);
   for (let revision = 1; revision <= 160; revision++) history.changes.push(change(revision, "/k", large));
   const sink = new Sink();
   sink.room = 1;
