@@ -35,7 +35,9 @@ it("a thousand answers reach the client one by one and in order, by a few writes
     client.close();
     server.forceShutdown();
   });
-  expect(await client.makeServerStreamRequest(method.path, bytesOf, textOf, "all").toArray()).toEqual(answers);
+  expect(await client.makeServerStreamRequest(method.path, bytesOf, textOf, "all").toArray()).toEqual(
+    answers,
+  );
   expect(sent).toEqual(answers);
   // The first one at once, then 256 at a time.
   expect(writes).toBe(5);
