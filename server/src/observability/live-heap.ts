@@ -3,8 +3,8 @@ import { getHeapStatistics, setFlagsFromString } from "node:v8";
 import { runInNewContext } from "node:vm";
 
 /**
- * The part of V8's heap limit that is for young objects, by default: long-lived ones cannot use it. Four times
- * as much makes a node no faster on two processors, and neither does `--no-parallel-scavenge`.
+ * The part of V8's heap limit that is for young objects, by default: long-lived ones cannot use it. Four
+ * times as much makes a node no faster on two processors, and neither does `--no-parallel-scavenge`.
  */
 const YOUNG_BYTES = 3 * 16 * 1024 * 1024;
 

@@ -38,8 +38,8 @@ export interface StateStorage extends HistoryReader {
   sync(): Promise<boolean>;
 
   /**
-   * Up to `limit` changes from `revision` on, in order and without `previous`, and none before `seq`. The last
-   * revision may have more, also if they are fewer: it may be that of a write under way.
+   * Up to `limit` changes from `revision` on, in order and without `previous`, and none before `seq`. The
+   * last revision may have more, also if they are fewer: it may be that of a write under way.
    */
   changesFrom(revision: number, limit: number, seq?: number): Change[];
 

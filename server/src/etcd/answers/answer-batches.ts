@@ -59,8 +59,8 @@ class BatchSendingCall extends ServerInterceptingCall {
 }
 
 /**
- * Lets the streams of a server take batches. Other calls stay as they are: gRPC's type asks for its own class,
- * of which it uses only the interface.
+ * Lets the streams of a server take batches. Other calls stay as they are: gRPC's type asks for its own
+ * class, of which it uses only the interface.
  */
 export const sendingBatches: ServerInterceptor = ({ responseStream }, call) =>
   responseStream ? new BatchSendingCall(call) : (call as ServerInterceptingCall);

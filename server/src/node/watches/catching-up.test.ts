@@ -33,7 +33,9 @@ async function written(): Promise<void> {
   while (writes() === before) await nextTurn();
 }
 
-/** Watches from the revision before the delete, and resolves with the keys of each delivery once it is live. */
+/**
+ * Watches from the revision before the delete, and resolves with the keys of each delivery once it is live.
+ */
 function watched(): Promise<string[][]> {
   const deliveries: string[][] = [];
   return new Promise((resolve, reject) => {

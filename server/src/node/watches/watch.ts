@@ -121,8 +121,9 @@ export class Watch {
 
   /**
    * Delivers the collected changes, in parts, for as long as the client can take them. Returns false when it
-   * can take no more for now, or the rest of a large revision is left to later turns. What was not delivered is dropped, and read again from history, from
-   * `nextRevision` on; only the rest of a partly delivered revision is kept.
+   * can take no more for now, or the rest of a large revision is left to later turns. What was not delivered
+   * is dropped, and read again from history, from `nextRevision` on; only the rest of a partly delivered
+   * revision is kept.
    */
   flush(): boolean {
     if (!this.pending) {

@@ -36,8 +36,8 @@ export function* readChanges(
   changeOf: (seq: number) => Change | undefined,
 ): Generator<Change> {
   // Both aggregates see the rows in the same order; if it were not by number, the state machine would refuse
-  // them. Of a row with a large value, no column behind that is asked for, and no subquery passes it on: either
-  // would read the whole value.
+  // them. Of a row with a large value, no column behind that is asked for, and no subquery passes it on:
+  // either would read the whole value.
   const isLarge = `length(value) > ${PAGED_VALUE_BYTES_MAX}`;
   const selectPage = db.prepare<{ next: number }, PageRow>(
     `SELECT
