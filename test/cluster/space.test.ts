@@ -113,8 +113,8 @@ it("one key overwritten for ever does not fill the store: its history gives way"
   expect([keys, spaceBytes <= 1_048_576]).toEqual([1, true]);
 });
 
-it("the history of a key is told by any node, page by page, until it is compacted", async () => {
-  await using cluster = await LocalCluster.start({ flags: ["--history-kept-ms", "2000"] });
+it("the history of a key is told by any node, page by page", async () => {
+  await using cluster = await LocalCluster.start();
   await using client = await cluster.connect({ requestTimeoutMs: 15_000 });
   const { revision } = await client.put("/key", "0");
   await Promise.all(Array.from({ length: 1_099 }, (_, i) => client.put("/key", String(i + 1))));
@@ -123,12 +123,18 @@ it("the history of a key is told by any node, page by page, until it is compacte
   await using other = await cluster.connectTo(1, { session: false });
   const versions: Version[] = [];
   for await (const version of other.history("/key", { toRevision: last.revision })) versions.push(version);
-  // Some of it may be compacted by now: it is a whole end of it, in order.
   const revisions = versions.map((version) => version.revision);
   expect(revisions.at(-1)).toBe(last.revision);
-  expect(revisions).toEqual(revisions.map((_, at) => (revisions[0] ?? 0) + at));
+  expect(revisions).toEqual(revisions.map((_, at) => revision + at));
   expect(versions.at(-2)).toEqual({ kind: "delete", revision: last.revision - 1, user: "" });
   expect(versions.at(-3)).toMatchObject({ kind: "put", entry: { version: 1_100 } });
+});
+
+it("history that has become too old is compacted", async () => {
+  await using cluster = await LocalCluster.start({ nodes: 1, flags: ["--history-kept-ms", "2000"] });
+  await using client = await cluster.connect({ requestTimeoutMs: 15_000 });
+  const { revision } = await client.put("/key", "old");
+  for (const value of ["newer", "newest"]) await client.put("/key", value);
   await eventually(
     async () => ((await client.status()).compactedRevision ?? 0) > revision,
     "history to become too old",
