@@ -74,7 +74,7 @@ describe("get", () => {
     const large = bundled.filter((name) => statSync(join(CLI, "..", name)).size > 16_384);
     // The command line, the SDK, and gRPC with the messages. Whoever adds one makes every command slower:
     // import() what few of them need.
-    expect(large.sort()).toEqual(["dist.js", "grpc.js", "program.js", "src.js"]);
+    expect(large.sort()).toEqual(["dist.js", "grpc.js", "program.js"]);
     // Descriptors of messages are in a file of their own.
     expect(readFileSync(join(CLI, "../dist.js"), "utf8")).not.toContain(
       "google.protobuf.FileDescriptorProto",
@@ -98,7 +98,7 @@ describe("compiled code", () => {
   it("is kept by the first of two commands for the second", async () => {
     expect(await get()).toEqual(theValue);
     const names = kept();
-    expect(names).toHaveLength(4);
+    expect(names).toHaveLength(3);
     const before = inodes();
     expect(await get()).toEqual(theValue);
     expect(inodes()).toEqual(before);
