@@ -9,12 +9,13 @@ import type { Results } from "./results.js";
 
 const DOCUMENT = join(root, "docs/performance.md");
 const LOADS = "## Side by side";
+const ETCD_API = "## By etcd's API";
 const TRIALS = "## Faults, many clients, many keys";
 const PLOT = join(root, "docs/performance.svg");
 
 /**
  * Rewrites the comparison in docs/performance.md from a file written with `--output`: the section about
- * loads, with its plot, the one about trials, or both, whatever was measured.
+ * loads with its plot, that about etcd's API, that about trials: whichever were measured.
  */
 export function documentResults([file, ...others]: string[]): void {
   if (file === undefined || file.startsWith("-") || others.length > 0) {
@@ -25,10 +26,14 @@ export function documentResults([file, ...others]: string[]): void {
   }
   const results = JSON.parse(readFileSync(file, "utf8")) as Results;
   let document = readFileSync(DOCUMENT, "utf8");
-  if (results.rows.length > 0) {
-    document = withSection(document, LOADS, aboutLoads(results));
-    writeFileSync(PLOT, plot(results));
+  const isByEtcd = (row: Results["rows"][number]): boolean => row.case.startsWith("etcd-");
+  const own = { ...results, rows: results.rows.filter((row) => !isByEtcd(row)) };
+  const byEtcd = { ...results, rows: results.rows.filter(isByEtcd) };
+  if (own.rows.length > 0) {
+    document = withSection(document, LOADS, aboutLoads(own));
+    writeFileSync(PLOT, plot(own));
   }
+  if (byEtcd.rows.length > 0) document = withSection(document, ETCD_API, aboutEtcdApi(byEtcd));
   if (results.trials.length > 0) document = withSection(document, TRIALS, aboutTrials(results));
   writeFileSync(DOCUMENT, document);
 }
@@ -43,6 +48,16 @@ function aboutLoads(results: Results): string {
     markdownTable(throughput(results)),
     `![Throughput against latency of ${systems.map(({ title }) => title).join(", ")}](performance.svg)`,
     "### Latency, processor time and memory",
+    markdownTable(figures(results)),
+    ...notMeasured({ ...results, trials: [] }),
+  ].join("\n\n");
+}
+
+/** How systems did for the same clients of etcd, in Markdown. */
+function aboutEtcdApi(results: Results): string {
+  return [
+    `${measuredOn(results)}: ${results.rounds} rounds of ${results.measuredMs / 1_000} s.`,
+    markdownTable(throughput(results)),
     markdownTable(figures(results)),
     ...notMeasured({ ...results, trials: [] }),
   ].join("\n\n");
