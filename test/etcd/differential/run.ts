@@ -144,7 +144,11 @@ function plain(answer: unknown, base: bigint, firstLease: bigint, name = ""): un
     return Number(answer);
   }
   if (answer instanceof Uint8Array) return Buffer.from(answer).toString("latin1");
-  if (Array.isArray(answer)) return answer.map((each) => plain(each, base, firstLease, name));
+  if (Array.isArray(answer)) {
+    const items = answer.map((each) => plain(each, base, firstLease, name));
+    // etcd tells the keys of a lease in any order.
+    return name === "keys" ? items.sort() : items;
+  }
   if (typeof answer !== "object" || answer === null) return answer;
   return Object.fromEntries(
     Object.entries(answer)
