@@ -17,19 +17,33 @@ interface Credentials<Made extends Connector> {
  * Wraps the credentials of one channel so that closing the channel also closes connections on which the
  * server never sent anything. grpc-js (1.14) closes a connection only after the server's first HTTP/2 frame.
  * A hung process sends none, but the kernel still accepts connections for it, one for each dial.
+ *
+ * With `nextDial`, which is awaited before each dial and tells its socket, it also ends connection attempts.
  */
 export function endingSilentConnections<Made extends Connector, Given extends Credentials<Made>>(
   credentials: Given,
+  nextDial?: (dialled: (socket: Socket) => void) => Promise<void>,
 ): Given {
   const make = (...given: never[]): Made => {
     const connector = credentials._createSecureConnector(...given);
     const silent = new Set<Socket>();
     let isClosed = false;
-    const connect = async (socket: Socket): ReturnType<Connector["connect"]> => {
-      // The channel was closed during the dial.
-      if (isClosed) throw new Error("the channel was closed");
+    const keep = (socket: Socket): void => {
+      if (silent.has(socket)) return;
       silent.add(socket);
       socket.once("close", () => silent.delete(socket));
+    };
+    const refuseIfClosed = (): void => {
+      if (isClosed) throw new Error("the channel was closed");
+    };
+    const waitForReady = async (): Promise<void> => {
+      await connector.waitForReady();
+      await nextDial?.(keep);
+      refuseIfClosed();
+    };
+    const connect = async (socket: Socket): ReturnType<Connector["connect"]> => {
+      refuseIfClosed();
+      keep(socket);
       const made = await connector.connect(socket);
       if (made.secure) silent.delete(socket);
       else tellUnanswered(socket, () => isClosed);
@@ -40,7 +54,7 @@ export function endingSilentConnections<Made extends Connector, Given extends Cr
       for (const socket of [...silent]) if (socket.bytesRead === 0) socket.destroy();
       connector.destroy();
     };
-    return Object.assign(Object.create(connector), { connect, destroy });
+    return Object.assign(Object.create(connector), { waitForReady, connect, destroy });
   };
   return Object.assign(Object.create(credentials), { _createSecureConnector: make });
 }

@@ -1,17 +1,11 @@
 import { isIP } from "node:net";
-import {
-  type ChannelCredentials,
-  type ChannelOptions,
-  Client,
-  connectivityState,
-  Metadata,
-} from "@grpc/grpc-js";
+import { Client, connectivityState, Metadata } from "@grpc/grpc-js";
 import { connectionProblem, endingSilentConnections, hostOf } from "@quorate/proto";
 import { duration } from "../errors/duration.js";
 import { Unavailable } from "../errors/quorate-error.js";
 import { Deadline } from "../process/deadline.js";
 import type { ChannelSecurity } from "./channel-security.js";
-import { diallerOpened } from "./dials.js";
+import { nextDial } from "./dials.js";
 
 /** Largest message either way, in bytes: twice the server's own limit. */
 const MESSAGE_BYTES_MAX = 32 * 1024 * 1024;
@@ -27,28 +21,13 @@ const PING_TIMEOUT_MS = 8_000;
 /** How long a channel that failed may take to say why: it knows already. */
 const FAILURE_TOLD_MS = 100;
 
-/** A channel to one endpoint that, once closed, does not keep the process alive. */
-class Channel extends Client {
-  readonly #closed: () => void;
-
-  constructor(endpoint: string, credentials: ChannelCredentials, options: ChannelOptions) {
-    super(targetOf(endpoint), endingSilentConnections(credentials), options);
-    this.#closed = diallerOpened({ endpoint, isDialling: () => isDialled(this) });
-  }
-
-  override close(): void {
-    super.close();
-    this.#closed();
-  }
-}
-
 /**
  * Opens a channel of its own to one endpoint: channels never share a connection, so none waits behind
- * another. `security` is that of the client's pool.
+ * another. Once closed, it does not keep the process alive. `security` is that of the client's pool.
  */
 export function openChannel(endpoint: string, security: ChannelSecurity): Client {
   const { credentials, options } = security(endpoint);
-  return new Channel(endpoint, credentials, {
+  return new Client(targetOf(endpoint), endingSilentConnections(credentials, nextDial), {
     ...options,
     "grpc.use_local_subchannel_pool": 1,
     // A restarted container may have a new address under its old name: by default, gRPC looks it up only

@@ -1,9 +1,9 @@
 import { subscribe, unsubscribe } from "node:diagnostics_channel";
 import { once } from "node:events";
 import { connect, type Socket } from "node:net";
-import { setTimeout } from "node:timers/promises";
+import { setImmediate, setTimeout } from "node:timers/promises";
 import { Worker } from "node:worker_threads";
-import { type Client, credentials } from "@grpc/grpc-js";
+import { Client, credentials } from "@grpc/grpc-js";
 import { expect, it } from "vitest";
 import { channelReady, openChannel } from "./channel.js";
 
@@ -19,7 +19,7 @@ const DEAF = `
   });
 `;
 
-it("a closed channel leaves no connection in the making, which would keep the program from ending", async () => {
+it("closing a channel ends its connection attempts, and leaves those of other gRPC clients alone", async () => {
   const machine = new Worker(DEAF, { eval: true });
   const filling: Socket[] = [];
   const channels: Client[] = [];
@@ -44,24 +44,20 @@ it("a closed channel leaves no connection in the making, which would keep the pr
       const ready = channelReady(channels.at(-1) as Client, endpoint, 100);
       await expect(ready).rejects.toMatchObject({ code: "UNAVAILABLE" });
     }
+    const ours = own();
+    // A client of the program that is not the SDK's, to the same address.
+    const foreign = new Client(endpoint, credentials.createInsecure(), { "grpc.enable_http_proxy": 0 });
+    foreign.getChannel().getConnectivityState(true);
+    while (own().length === ours.length) await setImmediate();
     unsubscribe("net.client.socket", note);
-    // As of another client that dials, too: what is dialled may be for it.
-    const other = openChannel(endpoint, () => ({ credentials: credentials.createInsecure(), options: {} }));
-    other.getChannel().getConnectivityState(true);
+    const foreigners = dialled.filter((socket) => socket.connecting && !ours.includes(socket));
+    filling.push(...foreigners);
     for (const channel of channels) channel.close();
-    await new Promise((resolve) => setImmediate(resolve));
-    expect(own()).not.toEqual([]);
-    // Of a client that does nothing at present.
-    const idle = openChannel(endpoint, () => ({ credentials: credentials.createInsecure(), options: {} }));
-    // Of another node, at the same port.
-    const elsewhere = openChannel(`127.0.0.2:${port}`, () => ({
-      credentials: credentials.createInsecure(),
-      options: {},
-    }));
-    other.close();
-    expect(own()).toEqual([]);
-    elsewhere.close();
-    idle.close();
+    await setImmediate();
+    await setImmediate();
+    expect(ours.map(({ destroyed }) => destroyed)).toEqual([true]);
+    expect(foreigners.map(({ destroyed }) => destroyed)).toEqual([false]);
+    foreign.close();
   } finally {
     for (const socket of filling) socket.destroy();
     await machine.terminate();
