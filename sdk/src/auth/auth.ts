@@ -160,7 +160,7 @@ export interface Auth {
   listUsers(options?: CallOptions): Promise<User[]>;
   /** Adds a role, or replaces what an existing one allows and denies. */
   setRole(name: string, options?: RoleOptions): Promise<void>;
-  /** Deletes a role. A missing role is no error. */
+  /** Deletes a role, and takes it from its users. A missing role is no error. */
   deleteRole(name: string, options?: CallOptions): Promise<void>;
   /** All roles, by name. */
   listRoles(options?: CallOptions): Promise<UserRole[]>;

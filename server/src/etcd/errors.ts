@@ -1,6 +1,6 @@
 import { status } from "@grpc/grpc-js";
 import type { WireErrorCode } from "@quorate/proto";
-import { unidentified } from "../operations/auth/callers.js";
+import { DifferentUsers, unidentified } from "../operations/auth/callers.js";
 
 /** The end of a call that failed, with the status and text that etcd gives it: its clients compare both. */
 export class EtcdError extends Error {
@@ -124,6 +124,8 @@ const statuses: Readonly<Partial<Record<WireErrorCode, status>>> = {
 export function etcdErrorOf(problem: { readonly code: WireErrorCode; readonly message: string }): EtcdError {
   if (problem === unidentified) return etcdError("userEmpty");
   const { code, message } = problem;
+  // Told that their token is invalid, clients would log in again and again.
+  if (problem instanceof DifferentUsers) return new EtcdError(PERMISSION_DENIED, `etcdserver: ${message}`);
   const counterpart = counterparts[code];
   if (counterpart !== undefined) return etcdError(counterpart);
   return new EtcdError(statuses[code] ?? UNKNOWN, `etcdserver: ${message}`);

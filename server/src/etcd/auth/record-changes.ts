@@ -34,7 +34,7 @@ export async function changeRecord<Of extends Kind>(
   throw etcdError("tooManyRequests");
 }
 
-/** The roles of a user. Quorate's own API leaves the name of a deleted role with those who had it. */
+/** The roles of a user. A record that an older version wrote may name a role that was deleted. */
 export function rolesOf(store: AuthStore, user: string): string[] {
   const roles = store.find("user", user)?.record.roles ?? [];
   return roles.filter((role) => store.find("role", role) !== undefined).sort();

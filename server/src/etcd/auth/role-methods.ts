@@ -86,18 +86,7 @@ export function roleMethods({ store, administration }: Accounts, headers: Header
       async ({ role }, client): Promise<Written<AuthRoleDeleteResponse>> => {
         await found(role);
         if (store.isOn && role === ROOT) throw etcdError("invalidAuthManagement");
-        const caller = callerOf(client);
-        await administration.deleteRole(caller, role);
-        // Else a later role of the same name would be theirs.
-        for (const { name, record } of await store.all("user")) {
-          if (!record.roles.includes(role)) continue;
-          await changeRecord(
-            store,
-            caller,
-            ["user", name],
-            (user) => user && { ...user, roles: user.roles.filter((each) => each !== role) },
-          );
-        }
+        await administration.deleteRole(callerOf(client), role);
         return { $typeName: "etcdserverpb.AuthRoleDeleteResponse", header: headers.now() };
       },
     ),

@@ -10,7 +10,7 @@ import { put, TestMachine } from "../../state-machine/machine.test-support.js";
 import { Headers } from "../header.js";
 import { userMethods } from "./user-methods.js";
 
-it("authentication is enabled once root can log in, and leaves no token behind that nobody was given", async () => {
+it("authentication is enabled once root can log in, and adds no token or role", async () => {
   const state = new TestMachine();
   const node = {
     machine: state.machine,
@@ -32,4 +32,6 @@ it("authentication is enabled once root can log in, and leaves no token behind t
   await enable(true);
   expect(accounts.store.isOn).toBe(true);
   expect(await accounts.store.all("token")).toEqual([]);
+  // A role named "administrator" is one like any other to a user of etcd.
+  expect((await accounts.store.all("role")).map(({ name }) => name)).toEqual(["root"]);
 });

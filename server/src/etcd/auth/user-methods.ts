@@ -58,7 +58,7 @@ export function userMethods(
         if (!root.record.roles.includes(ROOT)) throw etcdError("rootRoleMissing");
         const canLogIn = hasCertificates || node.machine.auth.password(ROOT) !== undefined;
         if (!canLogIn) throw etcdError("rootPasswordMissing");
-        await administration.enable(ROOT, undefined);
+        await administration.enable(ROOT, undefined, ROOT);
       }
       return { $typeName: "etcdserverpb.AuthEnableResponse", header: headers.now() };
     }),

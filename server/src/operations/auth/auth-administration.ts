@@ -19,6 +19,8 @@ const NOTE_CHARACTERS_MAX = 256;
 const ATTEMPTS_MAX = 5;
 /** Tokens deleted together with their user. Any others are invalid without the user. */
 const TOKENS_WITH_USER_MAX = 100;
+/** Users that lose a deleted role in one transaction. */
+const USERS_AT_A_TIME = 100;
 
 /**
  * Changes users, roles and tokens. The state machine refuses each change unless its caller is an
@@ -34,11 +36,12 @@ export class AuthAdministration {
   /**
    * Turns authentication on, with a first administrator. `tokenHash` is the SHA-256 of a token that the
    * caller has made for it, "" for none: then the answer has a token. With undefined, the administrator gets
-   * no token, and logs in by other means.
+   * no token, and logs in by other means. `role` makes them an administrator; by default `administrator`.
    */
   async enable(
     user: string,
     tokenHash: string | undefined,
+    role?: string,
   ): Promise<{ readonly user: string; readonly token: string }> {
     const name = checkedName(user, "a user");
     if (tokenHash && !/^[0-9a-f]{64}$/.test(tokenHash)) {
@@ -52,7 +55,7 @@ export class AuthAdministration {
         throw alreadyOn;
       }
       if (this.#store.find("user", name) === undefined) await this.#store.endLeasesOfDeleted(name, nobody);
-      const { id, compare, writes } = this.#store.administratorNamed(name);
+      const { id, compare, writes } = this.#store.administratorNamed(name, role);
       const puts = [turnedOn.put, ...writes];
       if (tokenHash !== undefined) {
         const { secret, hash, record } = freshToken(name, id, "made when authentication was enabled", 0);
@@ -123,11 +126,26 @@ export class AuthAdministration {
     });
   }
 
+  /** Also takes the role from its users: else a later role of the same name would be theirs. */
   async deleteRole(caller: Caller, role: string): Promise<void> {
     const name = checkedName(role, "a role");
     await this.#changing(async () => {
       await checkAdministratorIsLeft(this.#store, caller, { role: name });
-      return this.#store.write(caller, [], [deleteOf(authKey("role", name))]);
+      // The caller comes last: the role may be what makes them an administrator.
+      const holders = (await this.#store.all("user"))
+        .filter(({ record }) => record.roles.includes(name))
+        .sort((a, b) => Number(a.name === caller.user) - Number(b.name === caller.user));
+      do {
+        const some = holders.splice(0, USERS_AT_A_TIME);
+        const compares = some.map((user) => isOfRevision(authKey("user", user.name), user.modRevision));
+        const puts = some.map(({ name: user, record }) => {
+          const roles = record.roles.filter((each) => each !== name);
+          return putOf(authKey("user", user), authValue<"user">({ ...record, roles }));
+        });
+        const end = holders.length === 0 ? [deleteOf(authKey("role", name))] : [];
+        if (!(await this.#store.write(caller, compares, [...puts, ...end]))) return false;
+      } while (holders.length > 0);
+      return true;
     });
   }
 

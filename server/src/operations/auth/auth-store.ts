@@ -106,23 +106,26 @@ export class AuthStore {
   }
 
   /**
-   * The writes that make a user an administrator. An existing user keeps their id, and so their tokens, and
-   * their other roles.
+   * The writes that make a user an administrator, by that role. An existing user keeps their id, and so their
+   * tokens, and their other roles.
    */
-  administratorNamed(name: string): {
+  administratorNamed(
+    name: string,
+    role = ADMINISTRATOR_ROLE,
+  ): {
     readonly id: string;
     readonly compare: Compare;
     readonly writes: readonly Put[];
   } {
     const before = this.find("user", name);
     const id = before?.record.id ?? randomName(8);
-    const roles = [...new Set([...(before?.record.roles ?? []), ADMINISTRATOR_ROLE])];
+    const roles = [...new Set([...(before?.record.roles ?? []), role])];
     const key = authKey("user", name);
     return {
       id,
       compare: isOfRevision(key, before?.modRevision ?? 0),
       writes: [
-        putOf(authKey("role", ADMINISTRATOR_ROLE), authValue<"role">({ administrator: true, rules: [] })),
+        putOf(authKey("role", role), authValue<"role">({ administrator: true, rules: [] })),
         putOf(key, authValue<"user">({ ...before?.record, id, roles })),
       ],
     };

@@ -43,6 +43,16 @@ export const unidentified = new RequestError(
   "this cluster requires authentication: give a token, or a certificate in the name of a user",
 );
 
+/** For a call whose token and certificate are of different users: a new token does not help. */
+export class DifferentUsers extends RequestError {
+  constructor(ofToken: string, ofCertificate: string) {
+    super(
+      "UNAUTHENTICATED",
+      `the token and the certificate are of different users: the token is that of ${ofToken}, the certificate that of ${ofCertificate}. Connect with a certificate of ${ofToken} (\`quorate cert client ${ofToken}\`) or of no user, or without the token`,
+    );
+  }
+}
+
 /** The parts of a node that identifying callers needs. */
 export type IdentifyingNode = Pick<Node, "machine" | "read">;
 
@@ -173,10 +183,7 @@ export class Callers {
       );
     }
     if (certified !== undefined && certified !== caller.user) {
-      return new RequestError(
-        "UNAUTHENTICATED",
-        `the token and the certificate are of different users: the token is that of ${caller.user}, the certificate that of ${certified}. Connect with a certificate of ${caller.user} (\`quorate cert client ${caller.user}\`) or of no user, or without the token`,
-      );
+      return new DifferentUsers(caller.user, certified);
     }
     return caller;
   }

@@ -1,0 +1,34 @@
+import { expect, it } from "vitest";
+import type { Done } from "../../node/requests/proposals.js";
+import type { Command } from "../../state-machine/index.js";
+import { TestMachine } from "../../state-machine/machine.test-support.js";
+import { AuthAdministration } from "./auth-administration.js";
+import { type AuthNode, AuthStore } from "./auth-store.js";
+
+it("a deleted role is taken from all its users, also if it made the caller an administrator", async () => {
+  const state = new TestMachine();
+  const store = new AuthStore({
+    machine: state.machine,
+    read: (fresh: () => void) => fresh(),
+    submit: (command: Command, done: Done) => done(state.command(command)),
+    memberList: { understands: () => true },
+  } as unknown as AuthNode);
+  const administration = new AuthAdministration(store);
+  await administration.enable("root", "");
+  const root = { user: "root", tokenHash: undefined };
+  await administration.setRole(root, "staff", { administrator: true, rules: [] });
+  await administration.setRole(root, "other", { administrator: false, rules: [] });
+  for (let at = 0; at < 250; at += 1) await administration.setUser(root, `u${at}`, ["staff", "other"], 7);
+
+  await administration.deleteRole({ user: "u0", tokenHash: undefined }, "staff");
+
+  expect(store.find("role", "staff")).toBeUndefined();
+  const users = (await store.all("user")).filter(({ name }) => name !== "root");
+  expect(users.map(({ record }) => record)).toEqual(
+    Array.from({ length: 250 }, () => ({
+      id: expect.any(String),
+      roles: ["other"],
+      requestsPerSecondMax: 7,
+    })),
+  );
+});
