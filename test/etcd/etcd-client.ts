@@ -5,9 +5,10 @@ import {
   type MessageInitShape,
   type MessageShape,
 } from "@bufbuild/protobuf";
-import type { ClientDuplexStream } from "@grpc/grpc-js";
+import { type ClientDuplexStream, Metadata } from "@grpc/grpc-js";
 import type { GrpcMethod } from "@quorate/proto";
 import {
+  Auth,
   etcdServiceDefinition,
   KV,
   Lease,
@@ -19,35 +20,50 @@ import {
 } from "@quorate/proto/etcd";
 import { GrpcClient } from "../bench/load/grpc-client.js";
 
-const services = { ...etcdServiceDefinition(KV), ...etcdServiceDefinition(Lease) };
+const services = {
+  ...etcdServiceDefinition(KV),
+  ...etcdServiceDefinition(Lease),
+  ...etcdServiceDefinition(Auth),
+};
 const { watch } = etcdServiceDefinition(Watch);
 
-type Methods = typeof KV.method & typeof Lease.method;
-type Unary = {
+type Methods = typeof KV.method & typeof Lease.method & typeof Auth.method;
+/** The name of a unary call. */
+export type UnaryName = {
   [Name in keyof Methods]: Methods[Name]["methodKind"] extends "unary" ? Name : never;
 }[keyof Methods];
 
 /** Speaks etcd's API, to etcd or to Quorate, without retries. */
 export class EtcdClient {
   readonly #client: GrpcClient;
+  readonly #metadata = new Metadata();
 
-  constructor(endpoint: string) {
-    this.#client = new GrpcClient(endpoint);
+  constructor(endpoint: string | GrpcClient) {
+    this.#client = typeof endpoint === "string" ? new GrpcClient(endpoint) : endpoint;
+  }
+
+  /** A client on the same connection whose calls show a token. */
+  withToken(token: string): EtcdClient {
+    const client = new EtcdClient(this.#client);
+    client.#metadata.set("token", token);
+    return client;
   }
 
   /** Makes a unary call. Rejects with a ServiceError. */
-  async call<Name extends Unary>(
+  async call<Name extends UnaryName>(
     name: Name,
     request: MessageInitShape<Methods[Name]["input"]>,
   ): Promise<MessageShape<Methods[Name]["output"]>> {
-    const { input } = { ...KV.method, ...Lease.method }[name] as { readonly input: DescMessage };
+    const { input } = { ...KV.method, ...Lease.method, ...Auth.method }[name] as {
+      readonly input: DescMessage;
+    };
     const method = services[name] as unknown as GrpcMethod<Message, MessageShape<Methods[Name]["output"]>>;
-    return await this.#client.call(method, create(input, request as never), 30_000);
+    return await this.#client.call(method, create(input, request as never), 30_000, this.#metadata);
   }
 
   /** Renews a lease once. Resolves to its TTL in seconds. */
   async keepAlive(id: bigint): Promise<number> {
-    const stream = this.#client.stream(services.leaseKeepAlive);
+    const stream = this.#client.stream(services.leaseKeepAlive, this.#metadata);
     stream.write({ $typeName: "etcdserverpb.LeaseKeepAliveRequest", ID: id });
     try {
       for await (const answer of stream as AsyncIterable<LeaseKeepAliveResponse>) return Number(answer.TTL);
@@ -58,7 +74,7 @@ export class EtcdClient {
   }
 
   watch(): WatchCall {
-    return new WatchCall(this.#client.stream(watch));
+    return new WatchCall(this.#client.stream(watch, this.#metadata));
   }
 
   close(): void {

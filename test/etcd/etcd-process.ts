@@ -32,6 +32,7 @@ export class EtcdProcess implements AsyncDisposable {
       name: "e1",
       "data-dir": dir,
       "log-level": "error",
+      "bcrypt-cost": "4",
       "unsafe-no-fsync": "true",
       "listen-client-urls": url(client),
       "advertise-client-urls": url(client),

@@ -163,7 +163,7 @@ describe("the API of etcd", () => {
       }
       await using process = await EtcdProcess.start();
       const real = new EtcdClient(process.endpoint);
-      expect(await compare(etcd, real, { seed: 1, runs: 15 })).toBeUndefined();
+      expect(await compare(etcd, real, { seed: 1, runs: 15, authRuns: 5 })).toBeUndefined();
       real.close();
     },
   );

@@ -14,6 +14,7 @@ const given = await yargs(hideBin(process.argv))
   .option("seeds", { type: "number", default: 200, describe: "how many" })
   .option("seed", { type: "number", default: 1, describe: "the first of them" })
   .option("runs", { type: "number", default: 20, describe: "sequences of up to 60 operations for each seed" })
+  .option("auth-runs", { type: "number", default: 5, describe: "more of them, about users and roles" })
   .option("pairs", {
     type: "number",
     default: 4,
@@ -22,7 +23,7 @@ const given = await yargs(hideBin(process.argv))
   .example("$0 --seed 17 --seeds 1", "one seed again; what fails is shortened")
   .epilogue("Exit code: 0 all the same, 1 a difference, 3 unusable arguments, or no etcd.")
   .strict()
-  .check(wholeNumbers({ seeds: 1, seed: 0, runs: 1, pairs: 1 }))
+  .check(wholeNumbers({ seeds: 1, seed: 0, runs: 1, "auth-runs": 0, pairs: 1 }))
   .fail(fail)
   .version(false)
   .parse();
@@ -32,10 +33,13 @@ process.exitCode = await run().catch((error: Error) => fail(undefined, error));
 async function run(): Promise<number> {
   const version = etcdVersion();
   if (version === undefined) throw new Error("there is no etcd on PATH to compare with");
-  const { seed: first, seeds, runs, pairs } = given;
+  const { seed: first, seeds, runs, authRuns, pairs } = given;
   let next = first;
   let operations = 0;
   let found = false;
+  const told = (count: number): void => {
+    operations += count;
+  };
   /**
    * Most of the time, servers wait for their disks and each other. So there are several pairs, each with some
    * of the seeds.
@@ -49,9 +53,7 @@ async function run(): Promise<number> {
     const etcd = new EtcdClient(process.endpoint);
     while (next < first + seeds && !found) {
       const seed = next++;
-      const difference = await compare(quorate, etcd, { seed, runs }, (count) => {
-        operations += count;
-      });
+      const difference = await compare(quorate, etcd, { seed, runs, authRuns, told });
       if (difference !== undefined) console.log(difference);
       found ||= difference !== undefined;
       if (seed % 10 === 0)

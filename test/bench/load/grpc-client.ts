@@ -1,5 +1,5 @@
 import type { Message } from "@bufbuild/protobuf";
-import { Client, type ClientDuplexStream, credentials } from "@grpc/grpc-js";
+import { Client, type ClientDuplexStream, credentials, Metadata } from "@grpc/grpc-js";
 import type { GrpcMethod } from "@quorate/proto";
 
 /** Maximum bytes of a message: by etcd's API, one answer has everything. */
@@ -25,22 +25,22 @@ export class GrpcClient {
     { path, requestSerialize, responseDeserialize }: GrpcMethod<Request, Response>,
     request: Request,
     patienceMs = Number.POSITIVE_INFINITY,
+    metadata = new Metadata(),
   ): Promise<Response> {
     return new Promise((resolve, reject) => {
       this.#client.makeUnaryRequest<Request, Response>(
-        ...[path, requestSerialize, responseDeserialize, request],
+        ...[path, requestSerialize, responseDeserialize, request, metadata],
         { deadline: patienceMs === Number.POSITIVE_INFINITY ? patienceMs : Date.now() + patienceMs },
         (error, response) => (response === undefined ? reject(error) : resolve(response)),
       );
     });
   }
 
-  stream<Request extends Message, Response extends Message>({
-    path,
-    requestSerialize,
-    responseDeserialize,
-  }: GrpcMethod<Request, Response>): ClientDuplexStream<Request, Response> {
-    return this.#client.makeBidiStreamRequest(path, requestSerialize, responseDeserialize);
+  stream<Request extends Message, Response extends Message>(
+    { path, requestSerialize, responseDeserialize }: GrpcMethod<Request, Response>,
+    metadata = new Metadata(),
+  ): ClientDuplexStream<Request, Response> {
+    return this.#client.makeBidiStreamRequest(path, requestSerialize, responseDeserialize, metadata);
   }
 
   close(): void {

@@ -1,8 +1,10 @@
 import { isDeepStrictEqual } from "node:util";
 import fc from "fast-check";
 import type { EtcdClient } from "../etcd-client.js";
+import { Authenticating } from "./auth-run.js";
+import { authSteps } from "./auth-steps.js";
 import { type Transcript, transcriptOf } from "./run.js";
-import { type Step, steps } from "./steps.js";
+import { steps } from "./steps.js";
 
 /** What only the state can tell of a put or a range. */
 const faults = [
@@ -36,7 +38,7 @@ interface Compared {
   readonly difference?: string;
 }
 
-function compared(given: readonly Step[], ours: Transcript, etcds: Transcript): Compared {
+function compared(given: readonly unknown[], ours: Transcript, etcds: Transcript): Compared {
   for (const [at, answer] of ours.answers.entries()) {
     const other = etcds.answers[at];
     if (isDeepStrictEqual(answer, other)) continue;
@@ -63,21 +65,56 @@ function textOf(value: unknown): string {
   });
 }
 
+/** How much to compare. */
+export interface Comparison {
+  readonly seed: number;
+  /** Sequences of steps about keys, leases and watches. */
+  readonly runs: number;
+  /** Sequences of steps about users, roles and what they allow. */
+  readonly authRuns: number;
+  /** Is told of operations that were answered the same. */
+  readonly told?: (operations: number) => void;
+}
+
+type Ask<Step> = (given: readonly Step[]) => Promise<Transcript>;
+
 /**
- * Asks both servers the same, `runs` times with different steps. Returns the shortest steps found that are
- * answered differently, with what differs; undefined if there are none.
+ * Asks both servers the same. Returns the shortest steps found that are answered differently, with what
+ * differs; undefined if there are none.
  */
 export async function compare(
   quorate: EtcdClient,
   etcd: EtcdClient,
-  { seed, runs }: { readonly seed: number; readonly runs: number },
-  told: (operations: number) => void = () => undefined,
+  comparison: Comparison,
 ): Promise<string | undefined> {
-  const property = fc.asyncProperty(steps, async (given) => {
-    const [ours, etcds] = await Promise.all([transcriptOf(quorate, given), transcriptOf(etcd, given)]);
+  const found = await search(steps, comparison, {
+    Quorate: (given) => transcriptOf(quorate, given),
+    etcd: (given) => transcriptOf(etcd, given),
+  });
+  if (found !== undefined || comparison.authRuns === 0) return found;
+  await using ours = await Authenticating.begin(quorate);
+  await using etcds = await Authenticating.begin(etcd);
+  return await search(
+    authSteps,
+    { ...comparison, runs: comparison.authRuns },
+    { Quorate: (given) => ours.transcriptOf(given), etcd: (given) => etcds.transcriptOf(given) },
+  );
+}
+
+async function search<Step>(
+  arbitrary: fc.Arbitrary<readonly Step[]>,
+  { seed, runs, told }: Comparison,
+  servers: Readonly<Record<"Quorate" | "etcd", Ask<Step>>>,
+): Promise<string | undefined> {
+  const property = fc.asyncProperty(arbitrary, async (given) => {
+    const ask = (name: keyof typeof servers): Promise<Transcript> =>
+      servers[name](given).catch((cause: unknown) => {
+        throw new Error(`${name} did not answer: ${String(cause)}`, { cause });
+      });
+    const [ours, etcds] = await Promise.all([ask("Quorate"), ask("etcd")]);
     const { steps: count, difference } = compared(given, ours, etcds);
-    told(count);
     if (difference !== undefined) throw new Error(difference);
+    told?.(count);
   });
   const { failed, counterexample, errorInstance } = await fc.check(property, { seed, numRuns: runs });
   if (!failed) return undefined;

@@ -1,7 +1,8 @@
 import type { MessageInitShape } from "@bufbuild/protobuf";
 import type { ServiceError } from "@grpc/grpc-js";
 import type { WatchCreateRequestSchema } from "@quorate/proto/etcd";
-import type { EtcdClient, WatchCall } from "../etcd-client.js";
+import type { EtcdClient, UnaryName, WatchCall } from "../etcd-client.js";
+import { plain } from "./plain.js";
 import { rebased, type Step } from "./steps.js";
 
 /**
@@ -27,7 +28,7 @@ export async function transcriptOf(client: EtcdClient, steps: readonly Step[]): 
   await client.call("put", { key: last });
   const { header } = await client.call("deleteRange", all);
   const base = header?.revision ?? 0n;
-  const relative = (answer: unknown): unknown => plain(answer, base, firstLease);
+  const relative = (answer: unknown): unknown => plain(answer, { base, firstLease });
   const watches = new Watches(client.watch());
   await watches.begin({ ...all, startRevision: base, prevKv: true });
   const answers: unknown[] = [];
@@ -56,6 +57,7 @@ const SYNCED_WITHIN_MS = 20_000;
 /** Watches on one stream. */
 class Watches {
   readonly #call: WatchCall;
+  readonly #compacted = new Set<unknown>();
 
   constructor(call: WatchCall) {
     this.#call = call;
@@ -85,9 +87,21 @@ class Watches {
     await this.#call.until((answers) => answers.some(({ watchId, canceled }) => watchId === id && canceled));
   }
 
+  /** etcd keeps a watch that ended by a compaction until it is cancelled, and tells no progress meanwhile. */
+  #cancelCompacted(): void {
+    for (const answer of this.#call.answers) {
+      if (answer.compactRevision === 0n || this.#compacted.has(answer)) continue;
+      this.#compacted.add(answer);
+      this.#call.send({ case: "cancelRequest", value: { watchId: answer.watchId } as never });
+    }
+  }
+
   async caughtUp(revision: bigint): Promise<void> {
     const from = this.#call.answers.length;
-    const ask = (): void => this.#call.send({ case: "progressRequest", value: {} as never });
+    const ask = (): void => {
+      this.#cancelCompacted();
+      this.#call.send({ case: "progressRequest", value: {} as never });
+    };
     ask();
     const timer = setInterval(ask, ASK_MS);
     const late = setTimeout(() => this.#call.end(), SYNCED_WITHIN_MS);
@@ -107,12 +121,17 @@ class Watches {
   /** What each watch was told after a revision, however many answers that took. */
   told(base: bigint): unknown[] {
     const byId = new Map<bigint, { events: unknown[]; ends: unknown[] }>();
+    const compacted = new Set<bigint>();
     for (const { watchId, created, canceled, compactRevision, cancelReason, events } of this.#call.answers) {
       if (watchId === -1n) continue;
       const watch = byId.get(watchId) ?? { events: [], ends: [] };
       byId.set(watchId, watch);
       watch.events.push(...events.filter(({ kv }) => (kv?.modRevision ?? 0n) > base));
-      if (canceled && !created) watch.ends.push({ compactRevision, cancelReason });
+      // etcd confirms the cancel of a compacted watch, which is gone in Quorate by then.
+      if (canceled && !created && !compacted.delete(watchId))
+        watch.ends.push({ compactRevision, cancelReason });
+      if (created) compacted.delete(watchId);
+      if (compactRevision !== 0n) compacted.add(watchId);
     }
     return [...byId]
       .sort(([one], [other]) => Number(one - other))
@@ -120,41 +139,22 @@ class Watches {
   }
 }
 
-async function answerTo(
+/** The answer to a call, or its refusal. */
+export async function answerTo(
   client: EtcdClient,
-  kind: Exclude<Step["kind"], "watch">,
+  kind: UnaryName | "keepAlive",
   request: unknown,
 ): Promise<unknown> {
   try {
     if (kind === "keepAlive") return { TTL: await client.keepAlive((request as { readonly ID: bigint }).ID) };
     return await client.call(kind, request as never);
   } catch (error) {
-    const { code, details } = error as ServiceError;
-    return { code, details };
+    return refusalOf(error);
   }
 }
 
-/** An answer as it can be compared: without who gave it, and relative to the beginning of the run. */
-function plain(answer: unknown, base: bigint, firstLease: bigint, name = ""): unknown {
-  if (typeof answer === "bigint") {
-    if (/revision$/i.test(name)) return answer === 0n ? 0 : Number(answer - base);
-    if (name === "lease" || name === "ID") return answer === 0n ? 0 : Number(answer - firstLease);
-    // Of what is left of a lease, one server may tell a second more than the other.
-    if (name === "TTL" && answer > 0n) return 100 * Math.ceil(Number(answer) / 100);
-    return Number(answer);
-  }
-  if (answer instanceof Uint8Array) return Buffer.from(answer).toString("latin1");
-  if (Array.isArray(answer)) {
-    const items = answer.map((each) => plain(each, base, firstLease, name));
-    // etcd tells the keys of a lease in any order.
-    return name === "keys" ? items.sort() : items;
-  }
-  if (typeof answer !== "object" || answer === null) return answer;
-  return Object.fromEntries(
-    Object.entries(answer)
-      .filter(([key, value]) => !hidden.has(key) && value !== undefined)
-      .map(([key, value]) => [key, plain(value, base, firstLease, key)]),
-  );
+/** What is compared of a call that failed. */
+export function refusalOf(error: unknown): unknown {
+  const { code, details } = error as ServiceError;
+  return { code, details };
 }
-
-const hidden = new Set(["$typeName", "$unknown", "clusterId", "memberId", "raftTerm"]);

@@ -93,7 +93,13 @@ export async function checkBehaviours(api: Api, checks: Checks, name: string): P
         .catch((thrown: unknown) => thrown);
       return error instanceof ApiError && error.status === 404;
     };
+    // Kubernetes takes up to a minute to collect the pods of a machine that is gone, and then up to another
+    // until it looks at the namespace again.
+    const fromMs = performance.now();
+    const pods = `/api/v1/namespaces/${name}/pods`;
+    await eventually(async () => (await read<List>(pods)).items.length === 0, "the pods to go", PATIENCE_MS);
+    const podsMs = performance.now() - fromMs;
     await eventually(isGone, "the namespace to go", PATIENCE_MS);
-    return undefined;
+    return `${Math.round((performance.now() - fromMs) / 1_000)} s, its pods after ${Math.round(podsMs / 1_000)} s`;
   });
 }
