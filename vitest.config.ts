@@ -83,6 +83,8 @@ const shared = {
   pool: "forks",
   isolate: false,
   restoreMocks: true,
+  // Tests reach no other machine. Node.js reads that file at each start, for longer than the rest takes.
+  env: { NODE_EXTRA_CA_CERTS: "" },
   server: { deps: { external: [/\/dist\//] } },
 } as const;
 /** Timeouts are for tests that hang: no time that a busy machine takes is wrong. */
