@@ -1,4 +1,4 @@
-import type { MutationLimits } from "../operations/mutation-limits.js";
+import type { MutationLimits } from "../operations/limits/mutation-limits.js";
 import type { Client, Origin } from "../operations/origin.js";
 
 /** Seconds: the longest TTL of etcd. */

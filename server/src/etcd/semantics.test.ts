@@ -8,7 +8,7 @@ import {
 } from "@quorate/proto/etcd";
 import { beforeEach, describe, expect, it } from "vitest";
 import { HeldHistory } from "../node/maintenance/held-history.js";
-import { unlimited } from "../operations/auth/limiters.js";
+import { unlimited } from "../operations/limits/limiters.js";
 import { Operations } from "../operations/operations.js";
 import { RequestClient } from "../operations/origin.js";
 import { TestMachine } from "../state-machine/machine.test-support.js";

@@ -15,9 +15,9 @@ import type { Failure } from "../node/failure.js";
 import { type Caller, isCaller, nobody } from "../operations/auth/callers.js";
 import type { Credentials } from "../operations/auth/credentials.js";
 import type { Guard } from "../operations/auth/guard.js";
-import { type Limiter, unlimited } from "../operations/auth/limiters.js";
 import { type Call, isOperation } from "../operations/calls.js";
 import { type Problem, problemOf } from "../operations/errors.js";
+import { type Limiter, unlimited } from "../operations/limits/limiters.js";
 import { type Client, RequestClient } from "../operations/origin.js";
 import type { ShowingCall } from "./credentials.js";
 

@@ -12,11 +12,11 @@ import {
 } from "../state-machine/index.js";
 import { isProblem, RequestError } from "./errors.js";
 import { checkEnd } from "./leases/ownerless-leases.js";
-import { checked } from "./mutation-bounds.js";
+import { checked } from "./limits/mutation-bounds.js";
+import { TxnRoom } from "./limits/txn-room.js";
 import type { Mutation, MutationResults } from "./question.js";
 import type { ReadPace } from "./reads/read-pace.js";
 import { checkSession, refusalOfSecret } from "./session-secret.js";
-import { TxnRoom } from "./txn-room.js";
 import type { Underway } from "./underway.js";
 
 /** The parts of a node that mutations need. */

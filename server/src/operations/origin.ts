@@ -1,6 +1,6 @@
 import type { TraceParent } from "../node/traces/tracer.js";
-import type { Limiter } from "./auth/limiters.js";
-import type { MutationLimits } from "./mutation-limits.js";
+import type { Limiter } from "./limits/limiters.js";
+import type { MutationLimits } from "./limits/mutation-limits.js";
 import type { ShownSecret } from "./session-secret.js";
 
 /** Whoever waits for the answers of some operations: the client of one call, or of a stream. */

@@ -1,8 +1,8 @@
 import { createHash } from "node:crypto";
 import { expect, it } from "vitest";
 import { TestMachine } from "../state-machine/machine.test-support.js";
-import { unlimited } from "./auth/limiters.js";
 import { keepAlive } from "./leases/keep-alive.js";
+import { unlimited } from "./limits/limiters.js";
 import { RequestClient } from "./origin.js";
 import {
   checkSession,

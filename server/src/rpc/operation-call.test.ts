@@ -18,7 +18,7 @@ import { bounds } from "../bounds.js";
 import { HeldHistory } from "../node/maintenance/held-history.js";
 import type { Fresh } from "../node/requests/reads.js";
 import { RevisionWaits } from "../node/requests/revision-waits.js";
-import { unlimited } from "../operations/auth/limiters.js";
+import { unlimited } from "../operations/limits/limiters.js";
 import { Operations } from "../operations/operations.js";
 import { type Origin, RequestClient } from "../operations/origin.js";
 import { authKey, authValue, GROWTH_STOPPED_BYTES } from "../state-machine/index.js";

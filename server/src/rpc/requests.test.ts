@@ -9,7 +9,7 @@ import {
   TxnRequestSchema,
 } from "@quorate/proto";
 import { describe, expect, it } from "vitest";
-import { checkedGrant } from "../operations/mutation-bounds.js";
+import { checkedGrant } from "../operations/limits/mutation-bounds.js";
 import type { Txn } from "../state-machine/index.js";
 import { put, TestMachine } from "../state-machine/machine.test-support.js";
 import { toFence, toGet, toGrant, toList, toPut, toTxn } from "./requests.js";

@@ -6,7 +6,7 @@ import type { Failure } from "../node/failure.js";
 import type { Node } from "../node/node.js";
 import { sessionless } from "../node/requests/proposals.js";
 import { isProblem, type Problem, problemOf, RequestError } from "../operations/errors.js";
-import { checkedGrant } from "../operations/mutation-bounds.js";
+import { checkedGrant } from "../operations/limits/mutation-bounds.js";
 import type { Audit } from "../operations/observers/audit.js";
 import type { Client } from "../operations/origin.js";
 import { expired, noSecret, refusalOfSecret } from "../operations/session-secret.js";

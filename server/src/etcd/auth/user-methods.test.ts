@@ -3,7 +3,7 @@ import { expect, it } from "vitest";
 import type { Done } from "../../node/requests/proposals.js";
 import { Accounts } from "../../operations/auth/accounts.js";
 import type { AuthNode } from "../../operations/auth/auth-store.js";
-import { unlimited } from "../../operations/auth/limiters.js";
+import { unlimited } from "../../operations/limits/limiters.js";
 import { RequestClient } from "../../operations/origin.js";
 import { authKey, authValue, type Command } from "../../state-machine/index.js";
 import { put, TestMachine } from "../../state-machine/machine.test-support.js";

@@ -1,7 +1,7 @@
 import { Cluster, type MemberListResponse } from "@quorate/proto/etcd";
 import { expect, it, vi } from "vitest";
 import type { KnownMember } from "../../node/members/member-list.js";
-import { unlimited } from "../../operations/auth/limiters.js";
+import { unlimited } from "../../operations/limits/limiters.js";
 import { RequestClient } from "../../operations/origin.js";
 import { Headers } from "../header.js";
 import { memberMethods } from "./member-methods.js";

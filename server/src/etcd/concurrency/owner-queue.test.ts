@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { unlimited } from "../../operations/auth/limiters.js";
+import { unlimited } from "../../operations/limits/limiters.js";
 import { RequestClient } from "../../operations/origin.js";
 import type { Entry, Txn } from "../../state-machine/index.js";
 import { OwnerQueue, type OwnerQueueParts } from "./owner-queue.js";

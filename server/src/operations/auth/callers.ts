@@ -2,8 +2,8 @@ import { bounds } from "../../bounds.js";
 import type { Node } from "../../node/node.js";
 import { hashOf } from "../../node/tokens/fresh-token.js";
 import { type Problem, problemOf, RequestError } from "../errors.js";
+import { type LimiterBounds, Limiters } from "../limits/limiters.js";
 import type { Credentials } from "./credentials.js";
-import { type LimiterBounds, Limiters } from "./limiters.js";
 import { isSigned, readLoginToken } from "./login-tokens.js";
 
 /** Who makes a call. */

@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
 import { bounds } from "../../bounds.js";
-import { unlimited } from "../auth/limiters.js";
 import { isProblem } from "../errors.js";
+import { unlimited } from "../limits/limiters.js";
 import { RequestClient } from "../origin.js";
 import { keepAlive } from "./keep-alive.js";
 

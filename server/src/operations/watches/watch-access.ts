@@ -3,9 +3,9 @@ import type { WatchSpec } from "../../node/watches/watch.js";
 import { type Auth, type Scope, scopeOf } from "../../state-machine/index.js";
 import type { Caller } from "../auth/callers.js";
 import type { Guard } from "../auth/guard.js";
-import type { Limiter } from "../auth/limiters.js";
 import type { Call } from "../calls.js";
 import type { Problem } from "../errors.js";
+import type { Limiter } from "../limits/limiters.js";
 import { directoryPathOf } from "../path.js";
 
 /** Who has the watches of a stream, and by which call. */

@@ -1,4 +1,4 @@
-import { bounds } from "../bounds.js";
+import { bounds } from "../../bounds.js";
 import {
   checkTxn,
   type Grant,
@@ -6,11 +6,11 @@ import {
   SEQUENTIAL_DIGITS,
   type Txn,
   type TxnOperation,
-} from "../state-machine/index.js";
-import { RequestError } from "./errors.js";
+} from "../../state-machine/index.js";
+import { RequestError } from "../errors.js";
+import { keyOf, pathOf } from "../path.js";
+import type { Mutation } from "../question.js";
 import type { MutationLimits } from "./mutation-limits.js";
-import { keyOf, pathOf } from "./path.js";
-import type { Mutation } from "./question.js";
 
 /**
  * Checks a mutation before it is submitted, and raises a TTL that is too short. What is refused here changes

@@ -1,6 +1,6 @@
-import { bounds } from "../bounds.js";
-import { overloaded } from "../node/failure.js";
-import { type Problem, RequestError } from "./errors.js";
+import { bounds } from "../../bounds.js";
+import { overloaded } from "../../node/failure.js";
+import { type Problem, RequestError } from "../errors.js";
 
 /**
  * Limits how many keys the transactions in flight at this node make all nodes scan. One request can ask for a
