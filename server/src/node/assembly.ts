@@ -19,6 +19,7 @@ import { ConfigurationFollower } from "./members/configuration-follower.js";
 import { Decommission } from "./members/decommission.js";
 import { LeaderPreference } from "./members/leadership/leader-preference.js";
 import { LeaderTracker } from "./members/leadership/leader-tracker.js";
+import { LowSpaceHandOver } from "./members/leadership/low-space-hand-over.js";
 import { MemberList } from "./members/member-list.js";
 import { MemberPublisher } from "./members/member-publisher.js";
 import { type NodeOptions, placementOf } from "./node-options.js";
@@ -226,13 +227,9 @@ export function assemble(setting: NodeSetting): NodeAssembly {
   const sender = new SnapshotSender({ state, file: directory.outgoingFile, logger });
   const outgoingSnapshots = new OutgoingSnapshots({ raft, sender, outbox, turns, logger });
   const lowSpace = new LowSpaceControl({ self, raft, memberList, room, logger });
-  const preference = new LeaderPreference({
-    self,
-    raft,
-    memberList,
-    logger,
-    hasRoom: (id) => lowSpace.hasRoom(id),
-  });
+  const hasRoom = (id: number): boolean => lowSpace.hasRoom(id);
+  const lowSpaceHandOver = new LowSpaceHandOver({ raft, memberList, room, hasRoom, logger });
+  const preference = new LeaderPreference({ self, raft, memberList, logger, hasRoom });
   const autopilot = new Autopilot({
     raft,
     memberList,
@@ -272,6 +269,7 @@ export function assemble(setting: NodeSetting): NodeAssembly {
     reads,
     revisionWaits,
     lowSpace,
+    lowSpaceHandOver,
     watches,
     wholeWaits,
   };

@@ -24,6 +24,7 @@ const names = Object.keys({
   reads: 0,
   revisionWaits: 0,
   lowSpace: 0,
+  lowSpaceHandOver: 0,
   watches: 0,
   wholeWaits: 0,
 } satisfies Record<keyof Parts, 0>);

@@ -9,6 +9,7 @@ import type { ConfigurationFollower } from "./members/configuration-follower.js"
 import type { Decommission } from "./members/decommission.js";
 import type { LeaderPreference } from "./members/leadership/leader-preference.js";
 import type { LeaderTracker } from "./members/leadership/leader-tracker.js";
+import type { LowSpaceHandOver } from "./members/leadership/low-space-hand-over.js";
 import type { MemberPublisher } from "./members/member-publisher.js";
 import type { PartEvents } from "./part.js";
 import type { Readiness } from "./readiness.js";
@@ -40,6 +41,7 @@ export interface Parts {
   readonly reads: Reads;
   readonly revisionWaits: RevisionWaits;
   readonly lowSpace: LowSpaceControl;
+  readonly lowSpaceHandOver: LowSpaceHandOver;
   readonly watches: WatchHub;
   readonly wholeWaits: WholeWaits;
 }
@@ -69,7 +71,7 @@ export function orderOf(parts: Parts): PartEvents {
     maintenance,
   } = parts;
   const { membership, memory, preference, proposals, publisher, readiness, reads, revisionWaits } = parts;
-  const { lowSpace, watches, wholeWaits } = parts;
+  const { lowSpace, lowSpaceHandOver, watches, wholeWaits } = parts;
 
   const applied = inOrder<"applied">({
     agreement,
@@ -128,7 +130,7 @@ export function orderOf(parts: Parts): PartEvents {
     memory,
     // Before the preference: a leader that is low on space hands over at once, to a node that has room; a
     // preferred leader can wait.
-    lowSpace,
+    lowSpaceHandOver,
     preference,
     autopilot,
     // After the parts that answer requests which timed out: this may write the state to disk, which takes

@@ -1,5 +1,6 @@
 import { LowSpaceControl } from "../../../server/src/node/maintenance/low-space-control.js";
 import { Autopilot } from "../../../server/src/node/members/autopilot.js";
+import { LowSpaceHandOver } from "../../../server/src/node/members/leadership/low-space-hand-over.js";
 import { RaftCore } from "../../../server/src/raft/core.js";
 import { Raft } from "../../../server/src/raft/raft.js";
 import type { Decisions } from "../invariants/decisions.js";
@@ -57,7 +58,7 @@ function deciding<Given extends unknown[]>(
 }
 
 Autopilot.prototype.tick = deciding("autopilot", Autopilot.prototype.tick);
-LowSpaceControl.prototype.tick = deciding("shortage", LowSpaceControl.prototype.tick);
+LowSpaceHandOver.prototype.tick = deciding("shortage", LowSpaceHandOver.prototype.tick);
 
 const { step, changeMembership, transferLeadership, reportDisconnected, reportStarted } = Raft.prototype;
 

@@ -2,7 +2,8 @@ import { pino } from "pino";
 import { expect, it } from "vitest";
 import { bounds } from "../../bounds.js";
 import type { FollowerStatus, Raft } from "../../raft/index.js";
-import { LowSpaceControl, type ShortageParts } from "./low-space-control.js";
+import { LowSpaceHandOver, type LowSpaceHandOverParts } from "../members/leadership/low-space-hand-over.js";
+import { LowSpaceControl, type LowSpaceParts } from "./low-space-control.js";
 
 const LEADER = 1;
 
@@ -25,7 +26,7 @@ function leader(voters: number) {
         active: !down.has(id),
         caughtUp: !down.has(id) && !behind.has(id),
       }));
-  const raft: ShortageParts["raft"] = {
+  const raft: LowSpaceParts["raft"] & LowSpaceHandOverParts["raft"] = {
     configuration: { members: ids.map((id) => ({ id, name: `n${id}`, address: "", role: "voter" })) },
     leadsUpToDate: true,
     followers,
@@ -39,11 +40,18 @@ function leader(voters: number) {
   const memberList = { formatOf: (id: number): number => (old.has(id) ? 4 : 5), priorityOf: () => 50 };
   const logger = pino({ level: "silent" });
   const lowSpace = new LowSpaceControl({ self: LEADER, raft, memberList, room, logger });
+  const handOver = new LowSpaceHandOver({
+    raft,
+    memberList,
+    room,
+    logger,
+    hasRoom: (id) => lowSpace.hasRoom(id),
+  });
   const tell = (low: readonly number[]): void => {
     room.isLow = low.includes(LEADER);
     for (const id of ids) if (id !== LEADER && !down.has(id)) lowSpace.heard(id, low.includes(id));
   };
-  return { lowSpace, tell, down, behind, old, transfers };
+  return { lowSpace, handOver, tell, down, behind, old, transfers };
 }
 
 it.each<[voters: number, low: number[], down: number[], stops: boolean]>([
@@ -80,10 +88,10 @@ it("leaves it as it is agreed until every voter that takes part has told a new l
 it("hands over to a voter that has room, and not again and again", () => {
   const t = leader(3);
   t.tell([1, 3]);
-  t.lowSpace.tick(0);
-  t.lowSpace.tick(1);
+  t.handOver.tick(0);
+  t.handOver.tick(1);
   expect(t.transfers).toEqual([2]);
-  t.lowSpace.tick(bounds.diskSpaceHandOverMs);
+  t.handOver.tick(bounds.diskSpaceHandOverMs);
   expect(t.transfers).toEqual([2, 2]);
 });
 
@@ -92,31 +100,31 @@ it("does not hand over to a voter that cannot follow, or would not say that it i
   t.tell([1]);
   t.behind.add(2);
   t.old.add(3);
-  t.lowSpace.tick(0);
+  t.handOver.tick(0);
   expect(t.transfers).toEqual([]);
   t.behind.delete(2);
-  t.lowSpace.tick(1);
+  t.handOver.tick(1);
   expect(t.transfers).toEqual([2]);
 });
 
 it("hands over no sooner for having led again in between", () => {
   const t = leader(3);
   t.tell([1, 3]);
-  t.lowSpace.tick(0);
+  t.handOver.tick(0);
   t.lowSpace.leaderChanged();
   t.tell([1, 3]);
-  t.lowSpace.tick(1);
+  t.handOver.tick(1);
   expect(t.transfers).toEqual([2]);
 });
 
 it("goes on leading when nobody has more room, or nobody has said so", () => {
   const t = leader(3);
   t.tell([1, 2, 3]);
-  t.lowSpace.tick(0);
+  t.handOver.tick(0);
   t.lowSpace.leaderChanged();
-  t.lowSpace.tick(0);
+  t.handOver.tick(0);
   const ample = leader(3);
   ample.tell([2]);
-  ample.lowSpace.tick(0);
+  ample.handOver.tick(0);
   expect([t.transfers, ample.transfers]).toEqual([[], []]);
 });

@@ -1,20 +1,15 @@
 import type { Logger } from "pino";
-import { bounds } from "../../bounds.js";
 import { DISK_TELLING_FORMAT } from "../../codec/command-format.js";
 import type { Raft } from "../../raft/index.js";
-import { heirOf } from "../members/leadership/heir.js";
 import type { MemberList } from "../members/member-list.js";
 import type { Part } from "../part.js";
 import type { Room } from "./room.js";
 
-/** What detecting a lowSpace of room needs. */
-export interface ShortageParts {
+/** What detecting a lack of space needs. */
+export interface LowSpaceParts {
   readonly self: number;
-  readonly raft: Pick<
-    Raft,
-    "configuration" | "leadsUpToDate" | "followers" | "isSilent" | "transferLeadership"
-  >;
-  readonly memberList: Pick<MemberList, "formatOf" | "priorityOf">;
+  readonly raft: Pick<Raft, "configuration" | "isSilent">;
+  readonly memberList: Pick<MemberList, "formatOf">;
   readonly room: Pick<Room, "isLow">;
   readonly logger: Logger;
 }
@@ -30,13 +25,12 @@ export interface ShortageParts {
  * replicated state, so every node refuses the same puts.
  */
 export class LowSpaceControl implements Part {
-  readonly #parts: ShortageParts;
+  readonly #parts: LowSpaceParts;
   /** Whether each follower was low when it last answered this leader. */
   readonly #told = new Map<number, boolean>();
-  #nextMs = 0;
   #stopped = false;
 
-  constructor(parts: ShortageParts) {
+  constructor(parts: LowSpaceParts) {
     this.#parts = parts;
   }
 
@@ -88,22 +82,5 @@ export class LowSpaceControl implements Part {
       else ample += 1;
     }
     return low > 0 && ample <= voters.length / 2;
-  }
-
-  /**
-   * A leader that is low on space hands over to a voter that is not: a leader writes most, and its failure
-   * would cost an election. A voter that does not follow the log could not take over.
-   */
-  tick(nowMs: number): void {
-    const { raft, memberList, room, logger } = this.#parts;
-    if (!room.isLow || !raft.leadsUpToDate || nowMs < this.#nextMs) return;
-    const heir = heirOf(
-      raft,
-      (id) => memberList.priorityOf(id),
-      ({ id, state }) => state === "replicate" && this.hasRoom(id),
-    );
-    if (heir === undefined || !raft.transferLeadership(heir).accepted) return;
-    this.#nextMs = nowMs + bounds.diskSpaceHandOverMs;
-    logger.warn({ peer: heir }, "low on disk space or memory: handing leadership over to a node that is not");
   }
 }

@@ -1,7 +1,7 @@
 import type { CommandBody } from "../../state-machine/index.js";
 
 /** Something that the leader adds to the replicated state. */
-export interface StandingProposalParts {
+export interface RepeatedProposalParts {
   /** Whether the state lacks it. */
   readonly isMissing: () => boolean;
   /** The command that adds it. */
@@ -16,10 +16,10 @@ export interface StandingProposalParts {
 
 /** Proposes a command, one attempt at a time, until the state has what it adds. */
 export class RepeatedProposal {
-  readonly #parts: StandingProposalParts;
+  readonly #parts: RepeatedProposalParts;
   #isUnderWay = false;
 
-  constructor(parts: StandingProposalParts) {
+  constructor(parts: RepeatedProposalParts) {
     this.#parts = parts;
   }
 

@@ -4,7 +4,7 @@ import type { Part } from "../part.js";
 import type { WatchHub } from "./watch-hub.js";
 
 /** What detecting that a node is cut off needs. */
-export interface CutOffParts {
+export interface LeaderlessWatchesParts {
   readonly leadership: LeaderTracker;
   readonly watches: WatchHub;
   /** The node's watches end after this many milliseconds without a leader that hears it. */
@@ -20,7 +20,7 @@ export class LeaderlessWatches implements Part {
   readonly #watches: WatchHub;
   readonly #leaderlessMsMax: number;
 
-  constructor({ leadership, watches, leaderlessMsMax }: CutOffParts) {
+  constructor({ leadership, watches, leaderlessMsMax }: LeaderlessWatchesParts) {
     this.#leadership = leadership;
     this.#watches = watches;
     this.#leaderlessMsMax = leaderlessMsMax;
