@@ -106,11 +106,11 @@ describe("lock KEY -- command", () => {
     for (const option of ["--no-wait", "--wait=0", "--wait=1ms"]) {
       expect((await quorate("lock", "/locks/waited", option, "--", "true")).code).toBe(1);
       // What is free is had, however long an answer takes.
-      expect(await quorate("lock", "/locks/free", option, "--", "true")).toMatchObject({
+      expect(await quorate("lock", "/locks/free", option, "--timeout=60s", "--", "true")).toMatchObject({
         code: 0,
         stderr: "",
       });
-      const permit = ["semaphore", "/permits/free", "--permits", "1", option, "--", "true"];
+      const permit = ["semaphore", "/permits/free", "--permits", "1", option, "--timeout=60s", "--", "true"];
       expect(await quorate(...permit)).toMatchObject({ code: 0, stderr: "" });
     }
 

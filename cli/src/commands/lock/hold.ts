@@ -26,9 +26,6 @@ export interface Queueing {
   readonly onWait: () => void;
 }
 
-/** How long the cluster may take, in milliseconds, to give out what is free, however short `--wait` is. */
-const ANSWER_MS_MIN = 1_000;
-
 /** What to acquire, how, and what for. */
 export interface HoldRequest {
   /** Its name in messages: "lock", "permit" or "leadership". */
@@ -72,7 +69,7 @@ async function acquireAndRun(
   // Until the end: a signal must never end this process between acquiring and releasing.
   const interruption = listenForInterruption();
   try {
-    const held = await acquire(client, request, interruption);
+    const held = await acquire(client, request, interruption, context.options.timeoutMs);
     tellOfRequest(held, request, context.terminal);
     const isDone = (await request.isDone?.(client)) === true;
     const outcome = isDone ? exitCode.ok : await whileHeld(held, request, context, interruption);
@@ -107,14 +104,22 @@ function tellOfRequest({ releaseRequested }: Held, { command }: HoldRequest, ter
   else releaseRequested.addEventListener("abort", tell, { once: true });
 }
 
-async function acquire(client: Quorate, request: TimedRequest, interruption: Interruption): Promise<Held> {
+/** `answerMs`: how long the cluster may take to give out what is free, however short `--wait` is. */
+export async function acquire(
+  client: Quorate,
+  request: Pick<TimedRequest, "acquire" | "noun" | "waitMs">,
+  interruption: Interruption,
+  answerMs: number,
+): Promise<Held> {
   const { waitMs = Number.POSITIVE_INFINITY } = request;
   const waited = new AbortController();
   const since = performance.now();
   const giveUpAfter = (ms: number): NodeJS.Timeout | undefined =>
     ms === Number.POSITIVE_INFINITY ? undefined : setTimeout(() => waited.abort(), ms);
-  let timer = giveUpAfter(Math.max(waitMs, ANSWER_MS_MIN));
+  let timer = giveUpAfter(Math.max(waitMs, answerMs));
+  let isTaken = false;
   const onWait = (): void => {
+    isTaken = true;
     clearTimeout(timer);
     timer = giveUpAfter(Math.max(0, waitMs - (performance.now() - since)));
   };
@@ -128,7 +133,7 @@ async function acquire(client: Quorate, request: TimedRequest, interruption: Int
     if (interruption.by !== undefined)
       throw interruptedBefore(`the ${request.noun} was held`, interruption.by);
     if (!waited.signal.aborted) throw error;
-    if (client.state === "connected") {
+    if (isTaken && client.state === "connected") {
       throw new CommandFailure(exitCode.failed, `the ${request.noun} was not free within --wait`, {
         cause: error,
       });
