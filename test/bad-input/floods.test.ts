@@ -97,8 +97,12 @@ describe.each(["without", "with"])("a node %s TLS that strangers flood with conn
           await client.put("/large", "x".repeat(1_000_000), { timeoutMs: SERVED_MS });
         expect((await client.get("/large", { timeoutMs: SERVED_MS }))?.value.length).toBe(1_000_000);
       }
-      const answer = await fetch(`http://127.0.0.1:${cluster.node(0).httpPort}/metrics`);
-      expect(await answer.text()).toMatch(/quorate_connections_refused_total\{port="\w+"\} [1-9]/);
+      // The node refuses connections until it has seen those of the flood end.
+      const metrics = async (): Promise<string> =>
+        await (await fetch(`http://127.0.0.1:${cluster.node(0).httpPort}/metrics`)).text();
+      await expect
+        .poll(metrics, { timeout: SERVED_MS })
+        .toMatch(/quorate_connections_refused_total\{port="\w+"\} [1-9]/);
     },
   );
 });

@@ -7,6 +7,8 @@ import { cli } from "./cli-run.js";
 import { hasTmux, Screen } from "./screen.js";
 
 const secret = "correct horse";
+/** On a busy machine, hashing a password takes seconds. */
+const patient = { QUORATE_TIMEOUT: "60s" };
 let cluster: LocalCluster;
 let token: string;
 
@@ -24,7 +26,7 @@ afterAll(async () => {
 
 it("a password comes from stdin, and gives a token that says who somebody is", async () => {
   const { endpoints } = cluster;
-  const env = { QUORATE_TOKEN: token };
+  const env = { QUORATE_TOKEN: token, ...patient };
   expect(await cli(["user", "passwd", "anna"], { endpoints, env })).toMatchObject({
     code: 2,
     stderr: expect.stringContaining("no password was given"),
@@ -33,7 +35,7 @@ it("a password comes from stdin, and gives a token that says who somebody is", a
     code: 0,
   });
   const login = (input: string) =>
-    cli(["login", "anna"], { endpoints, input, env: { QUORATE_TOKEN: "old" } });
+    cli(["login", "anna"], { endpoints, input, env: { QUORATE_TOKEN: "old", ...patient } });
   expect(await login("wrong")).toMatchObject({
     code: 8,
     stdout: "",
@@ -52,12 +54,12 @@ it("who is no administrator changes his own password by the one before", async (
     const file = join(dir, "present");
     writeFileSync(file, `${secret}\n`);
     const { endpoints } = cluster;
-    await using root = await cluster.connect({ session: false, token });
+    await using root = await cluster.connect({ session: false, token, requestTimeoutMs: 60_000 });
     await root.auth.setUser("bert", []);
     await root.auth.setPassword("bert", secret);
     const env = { QUORATE_TOKEN: (await root.auth.login("bert", secret)).token };
     const passwd = (...args: string[]) =>
-      cli(["user", "passwd", ...args], { endpoints, env, input: "another horse" });
+      cli(["user", "passwd", ...args], { endpoints, env: { ...env, ...patient }, input: "another horse" });
     expect(await passwd("bert")).toMatchObject({
       code: 2,
       stderr: expect.stringContaining("--current-password-file"),

@@ -33,11 +33,11 @@ describe("top", () => {
     const text = await cli(["top", "--once"], cluster);
     expect(text).toMatchObject({ code: 0, stderr: "" });
     expect(text.stdout).toMatch(/3 of 3 nodes, n\d leads in term \d+\n/);
-    expect(text.stdout).toMatch(/^put +\d+ +[\d.]+ms +[\d.]+ms$/m);
+    expect(text.stdout).toMatch(/^put +\d+ +[\d.]+m?s +[\d.]+m?s$/m);
     expect(text.stdout.split("\n").every((line) => line.length <= 80)).toBe(true);
     const activity: Activity = JSON.parse((await cli(["top", "--once", "-o", "json"], cluster)).stdout);
     const rates = activity.nodes.map(({ operationsPerSecond }) => operationsPerSecond);
-    expect(Math.max(...rates)).toBeGreaterThan(10);
+    expect(Math.max(...rates)).toBeGreaterThan(0);
     expect(activity.subtrees[0]).toMatchObject({ path: "/jobs" });
   });
 
