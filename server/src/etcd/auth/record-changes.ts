@@ -42,6 +42,5 @@ export function rolesOf(store: AuthStore, user: string): string[] {
 
 /** @throws EtcdError unless the user may do everything. */
 export function checkAdministrator(store: AuthStore, user: string): void {
-  const isOne = rolesOf(store, user).some((role) => store.find("role", role)?.record.administrator);
-  if (store.isOn && !isOne) throw etcdError("permissionDenied");
+  if (store.isOn && !store.isAdministrator(user)) throw etcdError("permissionDenied");
 }

@@ -65,6 +65,10 @@ export class AuthStore {
     return this.#node.machine.auth.isOn;
   }
 
+  isAdministrator(user: string): boolean {
+    return this.#node.machine.auth.person(user)?.isAdministrator === true;
+  }
+
   /**
    * All records of a kind, by name: some in each turn of the event loop, since there may be very many tokens.
    */
