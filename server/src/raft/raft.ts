@@ -12,15 +12,9 @@ import {
 } from "./members/membership-change.js";
 import type { Message } from "./message.js";
 import { hearsFromMajority } from "./quorum.js";
+import { requestRead, sendReadRound } from "./read-index.js";
 import type { Persist, Ready } from "./ready.js";
-import {
-  broadcastAppend,
-  broadcastHeartbeat,
-  maybeCommit,
-  requestRead,
-  sendEntries,
-  sendReadRound,
-} from "./replication.js";
+import { broadcastAppend, broadcastHeartbeat, maybeCommit, sendEntries } from "./replication.js";
 import { step } from "./step.js";
 import { cannotTakeOver, type TransferResult, tickTransfer, transferLeadership } from "./transfer.js";
 

@@ -5,6 +5,7 @@ import { releaseIfTold, stepDownIfRemoved } from "./members/membership-change.js
 import type { AppendEntriesResult, HeartbeatResult } from "./message.js";
 import type { Progress } from "./progress.js";
 import { majorityReached } from "./quorum.js";
+import { confirmReads, openRead } from "./read-index.js";
 import { furtherTransfer } from "./transfer.js";
 
 /** Sends new entries to every follower that can take them now. */
@@ -122,7 +123,6 @@ export function maybeCommit(raft: RaftCore): boolean {
 }
 
 const matchIndexOf = (progress: Progress): number => progress.matchIndex;
-const readRoundOf = (progress: Progress): number => progress.readRound;
 
 /**
  * Sends an AppendEntries without entries, only to announce the commit index. To leave out its answer gains
@@ -143,16 +143,7 @@ function sendCommit(raft: RaftCore, to: number, progress: Progress): void {
 }
 
 export function broadcastHeartbeat(raft: RaftCore): void {
-  for (const [to, progress] of raft.progress) {
-    raft.send(to, {
-      kind: "heartbeat",
-      term: raft.term,
-      // Never beyond the follower's match index: its log may differ from there on.
-      commitIndex: Math.min(progress.matchIndex, raft.log.committed),
-      readRound: raft.reads.newestRound,
-      heardTick: progress.heardTick,
-    });
-  }
+  for (const [to, progress] of raft.progress) raft.sendHeartbeat(to, progress);
 }
 
 export function handleHeartbeatResult(raft: RaftCore, from: number, result: HeartbeatResult): void {
@@ -178,40 +169,4 @@ export function handleHeartbeatResult(raft: RaftCore, from: number, result: Hear
     confirmReads(raft);
   }
   furtherTransfer(raft, from, progress);
-}
-
-/** Handles a read request at the leader, its own or a follower's. */
-export function requestRead(raft: RaftCore, from: number, context: number): void {
-  if (raft.reads.isFull) {
-    raft.refuseRead(from, context);
-    return;
-  }
-  // Before the term's first commit the leader does not know the newest commit index (thesis, section 6.4,
-  // step 1).
-  if (raft.log.committed < raft.termStartIndex) {
-    raft.reads.defer(from, context);
-    return;
-  }
-  openRead(raft, from, context);
-}
-
-function openRead(raft: RaftCore, from: number, context: number): void {
-  raft.reads.open(from, context, raft.log.committed);
-  raft.readRoundWaiting = true;
-}
-
-/** Sends each follower one heartbeat for all read rounds opened since the last call. */
-export function sendReadRound(raft: RaftCore): void {
-  if (!raft.readRoundWaiting) return;
-  raft.readRoundWaiting = false;
-  broadcastHeartbeat(raft);
-  confirmReads(raft);
-}
-
-function confirmReads(raft: RaftCore): void {
-  if (raft.reads.isEmpty) return;
-  const confirmed = majorityReached(raft, raft.reads.newestRound, readRoundOf);
-  for (const read of raft.reads.confirm(confirmed)) {
-    raft.grantRead(read.from, read.context, read.index);
-  }
 }

@@ -4,7 +4,8 @@ import { handleAppendEntries, handleHeartbeat, handleInstallSnapshot } from "./f
 import { invariant } from "./invariant.js";
 import { idText } from "./members/member-id.js";
 import type { Message } from "./message.js";
-import { handleAppendEntriesResult, handleHeartbeatResult, requestRead } from "./replication.js";
+import { requestRead } from "./read-index.js";
+import { handleAppendEntriesResult, handleHeartbeatResult } from "./replication.js";
 
 type ReadMessage = Extract<Message, { kind: "readIndex" | "readIndexResult" }>;
 /** Messages that carry a term: the one they were sent in or, for pre-votes, the one they are about. */

@@ -1,5 +1,6 @@
 import type { Mutation } from "./mutation.js";
 
+const readIndex = "server/src/raft/read-index.ts";
 const reads = "server/src/node/requests/reads.ts";
 
 /** Reads that are confirmed by what was said before they began, or at less than was committed then. */
@@ -39,11 +40,34 @@ export const readMutations: readonly Mutation[] = [
     court: "simulator",
     edits: [
       {
-        file: "server/src/raft/replication.ts",
+        file: readIndex,
         find: "raft.reads.open(from, context, raft.log.committed);",
         replace: "raft.reads.open(from, context, raft.log.applied);",
       },
     ],
+  },
+  {
+    name: "request-confirms-other-reads",
+    wrong: "a follower's request for a read also confirms reads that may have begun after it was sent",
+    trips: ["READ"],
+    court: "unit tests",
+    tests: ["server/src/raft/read-index.test.ts"],
+    edits: [
+      {
+        file: readIndex,
+        find: "  if (asker === undefined) return false;",
+        replace:
+          "  if (asker === undefined) return false;\n  asker.readRound = raft.reads.newestRound;\n  confirmReads(raft);",
+      },
+    ],
+  },
+  {
+    name: "read-confirmed-by-its-asker-alone",
+    wrong: "a follower's request for a read needs no heartbeats even where it and the leader are no majority",
+    trips: ["READ", "LIN"],
+    court: "simulator",
+    theme: "staleLeaders",
+    edits: [{ file: readIndex, find: "Number(progress === asker)) === 1;", replace: "1) === 1;" }],
   },
   {
     name: "read-waits-for-last-attempt",

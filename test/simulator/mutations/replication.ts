@@ -2,6 +2,7 @@ import type { Mutation } from "./mutation.js";
 
 const following = "server/src/raft/following.ts";
 const log = "server/src/raft/log.ts";
+const readIndex = "server/src/raft/read-index.ts";
 const replication = "server/src/raft/replication.ts";
 
 /** Wrong copies of the log, and wrong conclusions from them. */
@@ -106,9 +107,9 @@ export const replicationMutations: readonly Mutation[] = [
     court: "simulator",
     edits: [
       {
-        file: replication,
-        find: "commitIndex: Math.min(progress.matchIndex, raft.log.committed),",
-        replace: "commitIndex: raft.log.committed,",
+        file: "server/src/raft/core.ts",
+        find: "commitIndex: Math.min(progress.matchIndex, this.log.committed),",
+        replace: "commitIndex: this.log.committed,",
       },
     ],
   },
@@ -192,7 +193,7 @@ export const replicationMutations: readonly Mutation[] = [
     court: "simulator",
     edits: [
       {
-        file: replication,
+        file: readIndex,
         find: "const confirmed = majorityReached(raft, raft.reads.newestRound, readRoundOf);",
         replace: "const confirmed = raft.reads.newestRound;",
       },
@@ -205,9 +206,9 @@ export const replicationMutations: readonly Mutation[] = [
     court: "simulator",
     edits: [
       {
-        file: replication,
-        find: "if (raft.log.committed < raft.termStartIndex) {\n    raft.reads.defer",
-        replace: "if (raft.log.committed < 0) {\n    raft.reads.defer",
+        file: readIndex,
+        find: "if (raft.log.committed < raft.termStartIndex) raft.reads.defer",
+        replace: "if (raft.log.committed < 0) raft.reads.defer",
       },
     ],
   },
@@ -218,15 +219,14 @@ export const replicationMutations: readonly Mutation[] = [
     court: "simulator",
     edits: [
       {
-        file: replication,
+        file: readIndex,
         find: 'import { majorityReached } from "./quorum.js";',
         replace: 'import { hearsFromMajority, majorityReached } from "./quorum.js";',
       },
       {
-        file: replication,
-        find: "  openRead(raft, from, context);\n}\n\nfunction openRead",
-        replace:
-          "  if (hearsFromMajority(raft)) raft.grantRead(from, context, raft.log.committed);\n  else openRead(raft, from, context);\n}\n\nfunction openRead",
+        file: readIndex,
+        find: "if (confirmsItself(raft, from))",
+        replace: "if (hearsFromMajority(raft))",
       },
     ],
   },
@@ -242,10 +242,10 @@ export const replicationMutations: readonly Mutation[] = [
         replace: "  progress.heardAtMs = Date.now();\n  // One that holds",
       },
       {
-        file: replication,
-        find: "  openRead(raft, from, context);\n}\n\nfunction openRead",
+        file: readIndex,
+        find: "if (confirmsItself(raft, from))",
         replace:
-          "  if (Date.now() - majorityReached(raft, Date.now(), ({ heardAtMs = 0 }) => heardAtMs) < 400) raft.grantRead(from, context, raft.log.committed);\n  else openRead(raft, from, context);\n}\n\nfunction openRead",
+          "if (Date.now() - majorityReached(raft, Date.now(), ({ heardAtMs = 0 }) => heardAtMs) < 400)",
       },
     ],
   },

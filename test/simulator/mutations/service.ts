@@ -68,7 +68,7 @@ export const serviceMutations: readonly Mutation[] = [
     edits: [
       appendsForHeartbeats,
       {
-        file: replication,
+        file: "server/src/raft/read-index.ts",
         find: "  raft.reads.open(from, context, raft.log.committed);\n  raft.readRoundWaiting = true;",
         replace: "  raft.reads.open(from, context, raft.log.committed);",
       },

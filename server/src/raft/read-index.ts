@@ -1,0 +1,55 @@
+import type { RaftCore } from "./core.js";
+import type { Progress } from "./progress.js";
+import { majorityReached } from "./quorum.js";
+
+// The leader's side of linearizable reads (thesis, section 6.4).
+//
+// Invariant: a read gets an index only once a majority of the voters is known to have been in no later term
+// at some time after the read began. So no later leader had committed anything when it began.
+
+/** Handles a read request at the leader, its own or a follower's. */
+export function requestRead(raft: RaftCore, from: number, context: number): void {
+  if (raft.reads.isFull) raft.refuseRead(from, context);
+  // Before the term's first commit the leader does not know the newest commit index (step 1).
+  else if (raft.log.committed < raft.termStartIndex) raft.reads.defer(from, context);
+  else if (confirmsItself(raft, from)) raft.grantRead(from, context, raft.log.committed);
+  else openRead(raft, from, context);
+}
+
+/**
+ * Whether a follower's request needs no heartbeats, because its sender and this node are a majority, as among
+ * three voters. A follower asks only the leader of its own term, so it was in no later term than this node
+ * when it sent the request. That says nothing about other reads, which may have begun since.
+ */
+function confirmsItself(raft: RaftCore, from: number): boolean {
+  const asker = raft.progress.get(from);
+  if (asker === undefined) return false;
+  return majorityReached(raft, 1, (progress) => Number(progress === asker)) === 1;
+}
+
+/** Has a read wait for answers to heartbeats that have yet to be sent. */
+export function openRead(raft: RaftCore, from: number, context: number): void {
+  raft.reads.open(from, context, raft.log.committed);
+  raft.readRoundWaiting = true;
+}
+
+/**
+ * Sends each follower one heartbeat for all reads opened since the last call. To ask only the quickest, just
+ * enough for a majority, gains 5 % for single reads where nodes share processors, and nothing for many; but
+ * reads would stall when one of those fails.
+ */
+export function sendReadRound(raft: RaftCore): void {
+  if (!raft.readRoundWaiting) return;
+  raft.readRoundWaiting = false;
+  for (const [to, progress] of raft.progress) raft.sendHeartbeat(to, progress);
+  confirmReads(raft);
+}
+
+const readRoundOf = (progress: Progress): number => progress.readRound;
+
+/** Answers the reads whose rounds a majority has confirmed. */
+export function confirmReads(raft: RaftCore): void {
+  if (raft.reads.isEmpty) return;
+  const confirmed = majorityReached(raft, raft.reads.newestRound, readRoundOf);
+  for (const read of raft.reads.confirm(confirmed)) raft.grantRead(read.from, read.context, read.index);
+}
