@@ -4,12 +4,19 @@ const raft = "server/src/raft/raft.ts";
 const replication = "server/src/raft/replication.ts";
 
 /** An append stands for a heartbeat: under load none is due. By itself that only saves messages. */
-const appendsForHeartbeats: Edit = {
-  file: raft,
-  find: "      broadcastAppend(core);\n    }\n    sendReadRound(core);",
-  replace:
-    "      broadcastAppend(core);\n      Object.assign(core, { ticksSinceHeartbeat: 0 });\n    }\n    sendReadRound(core);",
-};
+const appendsForHeartbeats: readonly Edit[] = [
+  {
+    file: raft,
+    find: "      broadcastAppend(core);\n",
+    replace: "      broadcastAppend(core);\n      core.postponeHeartbeat();\n",
+  },
+  {
+    file: "server/src/raft/core.ts",
+    find: "  heartbeatDue(): boolean {",
+    replace:
+      "  postponeHeartbeat(): void {\n    this.#ticksSinceHeartbeat = 0;\n  }\n\n  heartbeatDue(): boolean {",
+  },
+];
 
 /** What is not served, or not told, while nothing is wrong with those who could. */
 export const serviceMutations: readonly Mutation[] = [
@@ -30,11 +37,11 @@ export const serviceMutations: readonly Mutation[] = [
   {
     name: "appends-reset-no-election-timer",
     wrong: "appends take the place of heartbeats, and followers wait for heartbeats all the same",
-    trips: ["CALM"],
+    trips: ["CALM", "DECISION"],
     court: "simulator",
     theme: "load",
     edits: [
-      appendsForHeartbeats,
+      ...appendsForHeartbeats,
       {
         file: "server/src/raft/step.ts",
         find: "    core.ticksSinceElection = 0;\n  }\n  switch (message.kind) {",
@@ -51,7 +58,7 @@ export const serviceMutations: readonly Mutation[] = [
     court: "simulator",
     theme: "load",
     edits: [
-      appendsForHeartbeats,
+      ...appendsForHeartbeats,
       {
         file: replication,
         find: "  progress.heardAtTick = raft.ticks;\n  if (result.rejected) {",
@@ -66,7 +73,7 @@ export const serviceMutations: readonly Mutation[] = [
     court: "simulator",
     theme: "load",
     edits: [
-      appendsForHeartbeats,
+      ...appendsForHeartbeats,
       {
         file: "server/src/raft/read-index.ts",
         find: "  raft.reads.open(from, context, raft.log.committed);\n  raft.readRoundWaiting = true;",
