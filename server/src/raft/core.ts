@@ -177,15 +177,17 @@ export class RaftCore {
     }
   }
 
-  sendHeartbeat(to: number, progress: Progress): void {
-    this.send(to, {
-      kind: "heartbeat",
-      term: this.term,
-      // Never beyond the follower's match index: its log may differ from there on.
-      commitIndex: Math.min(progress.matchIndex, this.log.committed),
-      readRound: this.reads.newestRound,
-      heardTick: progress.heardTick,
-    });
+  broadcastHeartbeat(): void {
+    for (const [to, progress] of this.progress) {
+      this.send(to, {
+        kind: "heartbeat",
+        term: this.term,
+        // Never beyond the follower's match index: its log may differ from there on.
+        commitIndex: Math.min(progress.matchIndex, this.log.committed),
+        readRound: this.reads.newestRound,
+        heardTick: progress.heardTick,
+      });
+    }
   }
 
   /** Answers a heartbeat, or tells a deposed leader the current term. */

@@ -14,7 +14,7 @@ import type { Message } from "./message.js";
 import { hearsFromMajority } from "./quorum.js";
 import { requestRead, sendReadRound } from "./read-index.js";
 import type { Persist, Ready } from "./ready.js";
-import { broadcastAppend, broadcastHeartbeat, maybeCommit, sendEntries } from "./replication.js";
+import { broadcastAppend, maybeCommit, sendEntries } from "./replication.js";
 import { step } from "./step.js";
 import { cannotTakeOver, type TransferResult, tickTransfer, transferLeadership } from "./transfer.js";
 
@@ -198,7 +198,7 @@ export class Raft {
       releaseSilent(core);
     }
     tickTransfer(core);
-    if (core.heartbeatDue()) broadcastHeartbeat(core);
+    if (core.heartbeatDue()) core.broadcastHeartbeat();
   }
 
   /**

@@ -41,7 +41,7 @@ export function openRead(raft: RaftCore, from: number, context: number): void {
 export function sendReadRound(raft: RaftCore): void {
   if (!raft.readRoundWaiting) return;
   raft.readRoundWaiting = false;
-  for (const [to, progress] of raft.progress) raft.sendHeartbeat(to, progress);
+  raft.broadcastHeartbeat();
   confirmReads(raft);
 }
 

@@ -142,10 +142,6 @@ function sendCommit(raft: RaftCore, to: number, progress: Progress): void {
   });
 }
 
-export function broadcastHeartbeat(raft: RaftCore): void {
-  for (const [to, progress] of raft.progress) raft.sendHeartbeat(to, progress);
-}
-
 export function handleHeartbeatResult(raft: RaftCore, from: number, result: HeartbeatResult): void {
   const progress = raft.progress.get(from);
   if (progress === undefined) return;
