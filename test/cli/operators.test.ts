@@ -37,7 +37,7 @@ describe("top", () => {
     expect(text.stdout.split("\n").every((line) => line.length <= 80)).toBe(true);
     const activity: Activity = JSON.parse((await cli(["top", "--once", "-o", "json"], cluster)).stdout);
     const rates = activity.nodes.map(({ operationsPerSecond }) => operationsPerSecond);
-    expect(Math.max(...rates)).toBeGreaterThan(0);
+    expect(Math.max(...rates)).toBeGreaterThan(10);
     expect(activity.subtrees[0]).toMatchObject({ path: "/jobs" });
   });
 
