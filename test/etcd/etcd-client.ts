@@ -27,7 +27,8 @@ const services = {
 };
 const { watch } = etcdServiceDefinition(Watch);
 
-type Methods = typeof KV.method & typeof Lease.method & typeof Auth.method;
+const methods = { ...KV.method, ...Lease.method, ...Auth.method };
+type Methods = typeof methods;
 /** The name of a unary call. */
 export type UnaryName = {
   [Name in keyof Methods]: Methods[Name]["methodKind"] extends "unary" ? Name : never;
@@ -54,7 +55,7 @@ export class EtcdClient {
     name: Name,
     request: MessageInitShape<Methods[Name]["input"]>,
   ): Promise<MessageShape<Methods[Name]["output"]>> {
-    const { input } = { ...KV.method, ...Lease.method, ...Auth.method }[name] as {
+    const { input } = methods[name] as {
       readonly input: DescMessage;
     };
     const method = services[name] as unknown as GrpcMethod<Message, MessageShape<Methods[Name]["output"]>>;

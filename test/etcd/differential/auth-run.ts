@@ -2,7 +2,7 @@ import { status } from "@grpc/grpc-js";
 import type { EtcdClient, UnaryName } from "../etcd-client.js";
 import { type AuthStep, type Caller, guest, roles } from "./auth-steps.js";
 import { plain } from "./plain.js";
-import { answerTo, refusalOf, type Transcript } from "./run.js";
+import { all, answerTo, refusalOf, type Transcript } from "./run.js";
 
 const users = ["root", "ann", "bob"] as const;
 const password = "correct horse";
@@ -30,7 +30,7 @@ export class Authenticating implements AsyncDisposable {
   /** Empties the store and the roles, and asks the steps. */
   async transcriptOf(steps: readonly AuthStep[]): Promise<Transcript> {
     const { root } = this.#clients;
-    await root.call("deleteRange", { key: Uint8Array.of(0), rangeEnd: Uint8Array.of(0) });
+    await root.call("deleteRange", all);
     await answerTo(root, "userDelete", { name: guest });
     for (const role of roles) {
       await answerTo(root, "roleDelete", { role });

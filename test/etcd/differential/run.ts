@@ -15,7 +15,8 @@ export interface Transcript {
   readonly watches: readonly unknown[];
 }
 
-const all = { key: Uint8Array.of(0), rangeEnd: Uint8Array.of(0) } as const;
+/** The range of all keys. */
+export const all = { key: Uint8Array.of(0), rangeEnd: Uint8Array.of(0) } as const;
 /** Written at the end of a run. */
 const last = Buffer.from("zz-last");
 let runs = 0n;
