@@ -186,6 +186,7 @@ describe.runIf(program !== undefined)("its page", () => {
     await line("temporary").getByRole("button", { name: "Roles…" }).click();
     await dialog.getByLabel("guests").check();
     await dialog.getByRole("button", { name: "Save" }).click();
+    await dialog.waitFor({ state: "detached" });
     await using guest = await site.cluster.connect({ token: secret, session: false });
     await eventually(async () => (await guest.get("/shop/orders")) !== undefined, "the right");
     await line("temporary").getByRole("button", { name: "Password…" }).click();
