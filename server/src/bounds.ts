@@ -232,7 +232,7 @@ const values = {
   appendBytesMax: 1_048_576,
   /** Unanswered AppendEntries to one follower. */
   appendInFlightMax: 256,
-  /** Bytes proposed and not committed at a leader. */
+  /** Bytes proposed and not committed at a leader; the last proposal may exceed it. */
   uncommittedBytesMax: 67_108_864,
   /** Bytes of recent log entries in memory. */
   logCacheBytesMax: 33_554_432,

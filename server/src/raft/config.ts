@@ -20,7 +20,7 @@ export interface RaftConfig {
   readonly inflightMessagesMax: number;
   /** Maximum bytes of entries in them; the last message may exceed it. */
   readonly inflightBytesMax: number;
-  /** Maximum uncommitted bytes; proposals beyond that are refused. */
+  /** Uncommitted bytes from which on proposals are refused; the last one accepted may exceed it. */
   readonly uncommittedBytesMax: number;
   /** Maximum bytes of applied entries kept in memory, for followers that lag slightly. */
   readonly cacheBytesMax: number;

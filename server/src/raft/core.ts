@@ -331,11 +331,11 @@ export class RaftCore {
   }
 
   /**
-   * Whether `bytes` more would exceed the limit on uncommitted bytes. With none uncommitted, an entry of any
-   * size is accepted.
+   * Whether proposals are refused for the bytes that are uncommitted. The size of a proposal does not count:
+   * small ones would keep a large one out for as long as they come.
    */
-  isOverloadedBy(bytes: number): boolean {
-    return this.uncommittedBytes > 0 && this.uncommittedBytes + bytes > this.config.uncommittedBytesMax;
+  get isOverloaded(): boolean {
+    return this.uncommittedBytes >= this.config.uncommittedBytesMax;
   }
 
   appendOwn(kind: LogEntry["kind"], data: Uint8Array): LogEntry {

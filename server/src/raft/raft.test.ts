@@ -376,6 +376,16 @@ describe("replication", () => {
     });
   });
 
+  test("a large proposal is accepted whenever a small one would be", () => {
+    const network = restarted();
+    network.elect(1);
+    network.isolate(1);
+    network.propose(1, "small");
+    const { raft } = network.node(1);
+    expect(raft.propose(encode("x".repeat(20_000))).accepted).toBe(true);
+    expect(raft.propose(encode("small"))).toEqual({ accepted: false, reason: "overloaded" });
+  });
+
   test("what a new leader finds uncommitted counts, be it of before its restart or of after it", () => {
     const network = restarted();
     // Only that they hold what is from before the restart is heard of the followers.

@@ -217,7 +217,7 @@ export class Raft {
     const core = this.#core;
     if (core.role !== "leader") return { accepted: false, reason: "notLeader" };
     if (core.transfer !== undefined) return { accepted: false, reason: "transferring" };
-    if (!anyway && core.isOverloadedBy(data.length)) return { accepted: false, reason: "overloaded" };
+    if (!anyway && core.isOverloaded) return { accepted: false, reason: "overloaded" };
     const entry = core.appendOwn("commands", data);
     return { accepted: true, index: entry.index, term: entry.term };
   }

@@ -52,7 +52,7 @@ export function changeMembership(raft: RaftCore, change: MembershipChange): Memb
     return { accepted: false, reason: "learnerBehind" };
   }
   const data = encodeConfiguration(next.configuration);
-  if (raft.isOverloadedBy(data.length)) return { accepted: false, reason: "overloaded" };
+  if (raft.isOverloaded) return { accepted: false, reason: "overloaded" };
   const { index, term } = raft.appendOwn("configuration", data);
   raft.trackMembers();
   return { accepted: true, index, term };
