@@ -14,6 +14,8 @@ export interface LocalClusterOptions {
   /** Additional flags for every node; a function of the node's name where they differ. */
   readonly flags?: readonly string[] | ((name: string) => readonly string[]);
   readonly env?: NodeJS.ProcessEnv;
+  /** Whether the nodes serve etcd's API too. */
+  readonly etcd?: boolean;
   /** How clients connect, where the nodes require TLS. */
   readonly tls?: TlsOptions;
   /** The server program. Default: the one that is shipped. */
@@ -28,6 +30,7 @@ export interface LocalClusterOptions {
 const PATIENCE_MS = 60_000;
 /** Maximum attempts to start a cluster when another process takes a port that was free. */
 const STARTS_MAX = 3;
+const PORTS_PER_NODE = 4;
 
 /**
  * Real server processes on free ports of this machine, in a temporary folder. Disposing of the cluster
@@ -71,10 +74,10 @@ export class LocalCluster implements AsyncDisposable {
   static async #startOnce(options: LocalClusterOptions): Promise<LocalCluster> {
     const count = options.nodes ?? 3;
     const dir = mkdtempSync(join(tmpdir(), "quorate-test-"));
-    const ports = await freePorts(count * 3);
+    const ports = await freePorts(count * PORTS_PER_NODE);
     const nodes = Array.from(
       { length: count },
-      (_, i) => new LocalNode(dir, `n${i + 1}`, ports.slice(i * 3, i * 3 + 3), false),
+      (_, i) => new LocalNode(dir, `n${i + 1}`, ports.slice(i * PORTS_PER_NODE), false),
     );
     const cluster = new LocalCluster(dir, nodes, options);
     try {
@@ -126,7 +129,7 @@ export class LocalCluster implements AsyncDisposable {
    */
   async newNode(): Promise<number> {
     const name = `n${this.#nodes.length + 1}`;
-    return this.#nodes.push(new LocalNode(this.dir, name, await freePorts(3), true)) - 1;
+    return this.#nodes.push(new LocalNode(this.dir, name, await freePorts(PORTS_PER_NODE), true)) - 1;
   }
 
   /** Gives node `index` a new peer port, used from its next start on. Returns the address. */
@@ -147,6 +150,15 @@ export class LocalCluster implements AsyncDisposable {
 
   get endpoints(): string[] {
     return this.#nodes.map(({ clientPort }) => `127.0.0.1:${clientPort}`);
+  }
+
+  /** `host:port` of etcd's API at node `index`. */
+  etcdEndpoint(index: number): string {
+    return `127.0.0.1:${this.node(index).etcdPort}`;
+  }
+
+  get etcdEndpoints(): string[] {
+    return this.#nodes.map((_, index) => this.etcdEndpoint(index));
   }
 
   node(index: number): LocalNode {
@@ -180,6 +192,7 @@ export class LocalCluster implements AsyncDisposable {
       ...["--client-listen", `127.0.0.1:${node.clientPort}`],
       ...["--peer-listen", `127.0.0.1:${node.peerPort}`],
       ...["--http-listen", `127.0.0.1:${node.httpPort}`],
+      ...(this.#options.etcd === true ? ["--etcd-listen", this.etcdEndpoint(index)] : []),
       ...(typeof given === "function" ? given(node.name) : given),
     ];
   }

@@ -23,6 +23,8 @@ export class LocalNode {
   /** The peer port of its first start, which the flags of the initial members keep naming. */
   readonly firstPeerPort: number;
   readonly httpPort: number;
+  /** Of etcd's API, if the cluster serves it. */
+  readonly etcdPort: number;
   readonly dataDir: string;
   /** Whether it joins an existing cluster instead of being an initial member. */
   readonly joins: boolean;
@@ -35,14 +37,15 @@ export class LocalNode {
   /** Processes that were told to end: any other end is a crash. */
   readonly #ended = new WeakSet<ChildProcess>();
 
-  /** `ports` are the client, peer and HTTP ports. */
+  /** `ports` are the client, peer, HTTP and etcd ports. */
   constructor(dir: string, name: string, ports: readonly number[], joins: boolean) {
-    const [clientPort = 0, peerPort = 0, httpPort = 0] = ports;
+    const [clientPort = 0, peerPort = 0, httpPort = 0, etcdPort = 0] = ports;
     this.name = name;
     this.clientPort = clientPort;
     this.peerPort = peerPort;
     this.firstPeerPort = peerPort;
     this.httpPort = httpPort;
+    this.etcdPort = etcdPort;
     this.dataDir = join(dir, name);
     this.#logFile = join(dir, `${name}.log`);
     this.joins = joins;

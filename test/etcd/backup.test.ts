@@ -4,7 +4,6 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, it } from "vitest";
 import { CliProcess, cli } from "../cli/cli-run.js";
-import { freePorts } from "../cluster/free-ports.js";
 import { LocalCluster } from "../cluster/local-cluster.js";
 import { EtcdClient } from "./etcd-client.js";
 
@@ -27,13 +26,8 @@ let etcds: EtcdClient[];
 let dir: string;
 
 beforeAll(async () => {
-  const ports = await freePorts(2);
-  clusters = await Promise.all(
-    ports.map((port) =>
-      LocalCluster.start({ nodes: 1, flags: () => ["--etcd-listen", `127.0.0.1:${port}`] }),
-    ),
-  );
-  etcds = ports.map((port) => new EtcdClient(`127.0.0.1:${port}`));
+  clusters = await Promise.all([1, 2].map(() => LocalCluster.start({ nodes: 1, etcd: true })));
+  etcds = clusters.map((cluster) => new EtcdClient(cluster.etcdEndpoint(0)));
   dir = mkdtempSync(join(tmpdir(), "quorate-etcd-backup-"));
   const { ID } = await from().etcd.call("leaseGrant", { TTL: YEARS_S });
   for (const [key, value] of stored) {

@@ -1,6 +1,5 @@
 import { connect, type Quorate } from "@quorate/sdk";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { freePorts } from "../cluster/free-ports.js";
 import { eventually, LocalCluster } from "../cluster/local-cluster.js";
 import { compare } from "./differential/comparison.js";
 import { EtcdClient } from "./etcd-client.js";
@@ -11,17 +10,13 @@ const textOf = (value: Uint8Array | undefined): string => Buffer.from(value ?? [
 const base64 = (text: string): string => Buffer.from(text).toString("base64");
 
 let cluster: LocalCluster;
-let ports: number[];
 let quorate: Quorate;
 let etcd: EtcdClient;
 
 beforeAll(async () => {
-  ports = await freePorts(3);
-  cluster = await LocalCluster.start({
-    flags: (name) => ["--etcd-listen", `127.0.0.1:${ports[Number(name.slice(1)) - 1]}`],
-  });
+  cluster = await LocalCluster.start({ etcd: true });
   quorate = await connect(cluster.endpoints);
-  etcd = new EtcdClient(`127.0.0.1:${ports[0]}`);
+  etcd = new EtcdClient(cluster.etcdEndpoint(0));
 });
 
 afterAll(async () => {
@@ -30,8 +25,8 @@ afterAll(async () => {
   await cluster?.[Symbol.asyncDispose]();
 });
 
-async function post(path: string, body: object, port = ports[1]): Promise<{ status: number; body: unknown }> {
-  const response = await fetch(`http://127.0.0.1:${port}${path}`, {
+async function post(path: string, body: object): Promise<{ status: number; body: unknown }> {
+  const response = await fetch(`http://${cluster.etcdEndpoint(1)}${path}`, {
     method: "POST",
     body: JSON.stringify(body),
   });
@@ -81,7 +76,7 @@ describe("the API of etcd", () => {
   });
 
   it("tells a watch what another node is told, in order and once", async () => {
-    const other = new EtcdClient(`127.0.0.1:${ports[2]}`);
+    const other = new EtcdClient(cluster.etcdEndpoint(2));
     const watch = other.watch();
     const value = { key: bytes("/w/"), rangeEnd: bytes("/w0"), prevKv: true, progressNotify: true };
     watch.send({ case: "createRequest", value: value as never });
@@ -114,14 +109,14 @@ describe("the API of etcd", () => {
       status: 400,
       body: { code: 3, message: "etcdserver: key is not provided", error: "etcdserver: key is not provided" },
     });
-    const version = await fetch(`http://127.0.0.1:${ports[0]}/version`);
+    const version = await fetch(`http://${cluster.etcdEndpoint(0)}/version`);
     expect(await version.json()).toMatchObject({ etcdserver: expect.stringMatching(/^\d+\.\d+\.\d+$/) });
   });
 
   it("streams a watch as JSON, one document in a line", async () => {
     const abort = new AbortController();
     const create_request = { key: base64("/js"), start_revision: "1" };
-    const response = await fetch(`http://127.0.0.1:${ports[0]}/v3/watch`, {
+    const response = await fetch(`http://${cluster.etcdEndpoint(0)}/v3/watch`, {
       method: "POST",
       body: JSON.stringify({ create_request }),
       signal: abort.signal,
@@ -142,7 +137,7 @@ describe("the API of etcd", () => {
   });
 
   it("tells where every member is", async () => {
-    const urls = ports.map((port) => `http://127.0.0.1:${port}`).sort();
+    const urls = cluster.etcdEndpoints.map((endpoint) => `http://${endpoint}`).sort();
     await expect
       .poll(async () => {
         const { body } = await post("/v3/cluster/member/list", {});

@@ -31,11 +31,8 @@ async function etcdctl(command: string, input = "", at = endpoints): Promise<str
 
 beforeAll(async () => {
   if (version === undefined) return;
-  const ports = await freePorts(3);
-  endpoints = ports.map((port) => `127.0.0.1:${port}`).join(",");
-  cluster = await LocalCluster.start({
-    flags: (name) => ["--etcd-listen", `127.0.0.1:${ports[Number(name.slice(1)) - 1]}`],
-  });
+  cluster = await LocalCluster.start({ etcd: true });
+  endpoints = cluster.etcdEndpoints.join(",");
 });
 
 afterAll(() => cluster?.[Symbol.asyncDispose]());

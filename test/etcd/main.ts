@@ -1,7 +1,6 @@
 // npm run compare-etcd -- [options]; --help
 import yargs from "yargs";
 import { hideBin } from "yargs/helpers";
-import { freePorts } from "../cluster/free-ports.js";
 import { LocalCluster } from "../cluster/local-cluster.js";
 import { EXIT_CODES, fail, wholeNumbers } from "../simulator/commands/arguments.js";
 import { compare } from "./differential/comparison.js";
@@ -10,7 +9,9 @@ import { EtcdProcess, etcdVersion } from "./etcd-process.js";
 
 const given = await yargs(hideBin(process.argv))
   .scriptName("npm run compare-etcd --")
-  .usage("$0\n\nAsks the same of Quorate and of the etcd on PATH, and compares the answers field by field.")
+  .usage(
+    "$0\n\nAsks the same of three nodes of Quorate and of the etcd on PATH, and compares the answers field by field.",
+  )
   .option("seeds", { type: "number", default: 200, describe: "how many" })
   .option("seed", { type: "number", default: 1, describe: "the first of them" })
   .option("runs", { type: "number", default: 20, describe: "sequences of up to 60 operations for each seed" })
@@ -44,12 +45,11 @@ async function run(): Promise<number> {
    * Most of the time, servers wait for their disks and each other. So there are several pairs, each with some
    * of the seeds.
    */
-  const compareSome = async (): Promise<void> => {
-    const [port = 0] = await freePorts(1);
-    const flags = ["--etcd-listen", `127.0.0.1:${port}`];
-    await using _cluster = await LocalCluster.start({ nodes: 1, flags });
+  const compareSome = async (_: unknown, pair: number): Promise<void> => {
+    await using cluster = await LocalCluster.start({ etcd: true });
     await using process = await EtcdProcess.start();
-    const quorate = new EtcdClient(`127.0.0.1:${port}`);
+    // Pairs take turns at asking the leader and a follower.
+    const quorate = new EtcdClient(cluster.etcdEndpoint(((await cluster.waitForLeader()) + (pair % 2)) % 3));
     const etcd = new EtcdClient(process.endpoint);
     while (next < first + seeds && !found) {
       const seed = next++;

@@ -17,10 +17,8 @@ interface Source extends AsyncDisposable {
 
 async function startSource(): Promise<Source> {
   if (etcdVersion() !== undefined) return await EtcdProcess.start();
-  const [port = 0] = await freePorts(1);
-  const endpoint = `127.0.0.1:${port}`;
-  const old = await LocalCluster.start({ nodes: 1, flags: ["--etcd-listen", endpoint] });
-  return { endpoint, [Symbol.asyncDispose]: () => old[Symbol.asyncDispose]() };
+  const old = await LocalCluster.start({ nodes: 1, etcd: true });
+  return { endpoint: old.etcdEndpoint(0), [Symbol.asyncDispose]: () => old[Symbol.asyncDispose]() };
 }
 
 let source: Source;
@@ -165,9 +163,8 @@ describe("quorate import etcd", () => {
   );
 
   it("refuses to copy a cluster into itself, as the mirror does", async () => {
-    const [port = 0] = await freePorts(1);
-    const from = `127.0.0.1:${port}`;
-    await using own = await LocalCluster.start({ nodes: 1, flags: ["--etcd-listen", from] });
+    await using own = await LocalCluster.start({ nodes: 1, etcd: true });
+    const from = own.etcdEndpoint(0);
     for (const command of [["import", "etcd", "--until-caught-up"], ["mirror"]]) {
       expect(await cliProcess([...command, "--from", from, "--force"], own)).toMatchObject({
         code: 2,

@@ -1,5 +1,4 @@
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { freePorts } from "../cluster/free-ports.js";
 import { LocalCluster } from "../cluster/local-cluster.js";
 
 const base64 = (text: string): string => Buffer.from(text).toString("base64");
@@ -29,9 +28,8 @@ async function login(name: string): Promise<string> {
 
 /** Ann may read and write below /app, and nothing else. */
 beforeAll(async () => {
-  const [port = 0] = await freePorts(1);
-  url = `http://127.0.0.1:${port}`;
-  cluster = await LocalCluster.start({ nodes: 1, flags: ["--etcd-listen", `127.0.0.1:${port}`] });
+  cluster = await LocalCluster.start({ nodes: 1, etcd: true });
+  url = `http://${cluster.etcdEndpoint(0)}`;
   const made = [
     await post("/auth/role/add", { name: "root" }),
     await post("/auth/role/add", { name: "app" }),

@@ -1,7 +1,6 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Event } from "@quorate/proto/etcd";
 import { afterAll, beforeAll, expect, it } from "vitest";
-import { freePorts } from "../cluster/free-ports.js";
 import { LocalCluster } from "../cluster/local-cluster.js";
 import { EtcdClient } from "./etcd-client.js";
 
@@ -17,11 +16,8 @@ let cluster: LocalCluster;
 let clients: EtcdClient[];
 
 beforeAll(async () => {
-  const ports = await freePorts(3);
-  cluster = await LocalCluster.start({
-    flags: (name) => ["--etcd-listen", `127.0.0.1:${ports[Number(name.slice(1)) - 1]}`],
-  });
-  clients = ports.map((port) => new EtcdClient(`127.0.0.1:${port}`));
+  cluster = await LocalCluster.start({ etcd: true });
+  clients = cluster.etcdEndpoints.map((endpoint) => new EtcdClient(endpoint));
 });
 
 afterAll(async () => {

@@ -1,4 +1,3 @@
-import { freePorts } from "../../cluster/free-ports.js";
 import { LocalCluster, type LocalClusterOptions } from "../../cluster/local-cluster.js";
 import type { System } from "./system.js";
 
@@ -7,22 +6,20 @@ export class QuorateSystem implements System {
   readonly name = "quorate";
   readonly title = "Quorate";
   readonly cluster: LocalCluster;
-  readonly etcdEndpoints: readonly string[];
 
-  private constructor(cluster: LocalCluster, etcdEndpoints: readonly string[]) {
+  private constructor(cluster: LocalCluster) {
     this.cluster = cluster;
-    this.etcdEndpoints = etcdEndpoints;
   }
 
   /** Speaks etcd's API, too, unless other options are given. */
-  static async start(options?: LocalClusterOptions): Promise<QuorateSystem> {
-    if (options !== undefined) return new QuorateSystem(await LocalCluster.start(options), []);
-    const endpoints = (await freePorts(3)).map((port) => `127.0.0.1:${port}`);
-    const flags = (name: string): string[] => [
-      ...["--log-level", "warn"],
-      ...["--etcd-listen", endpoints[Number(name.slice(1)) - 1] ?? ""],
-    ];
-    return new QuorateSystem(await LocalCluster.start({ flags }), endpoints);
+  static async start(
+    options: LocalClusterOptions = { etcd: true, flags: ["--log-level", "warn"] },
+  ): Promise<QuorateSystem> {
+    return new QuorateSystem(await LocalCluster.start(options));
+  }
+
+  get etcdEndpoints(): string[] {
+    return this.cluster.etcdEndpoints;
   }
 
   get endpoints(): string[] {

@@ -2,7 +2,6 @@ import { execFile } from "node:child_process";
 import { join } from "node:path";
 import { promisify } from "node:util";
 import { rolldown } from "rolldown";
-import { freePorts } from "../../cluster/free-ports.js";
 import { eventually, LocalCluster } from "../../cluster/local-cluster.js";
 import { root, withBundleFolder } from "../../simulator/build/bundle.js";
 import type { Store } from "./stores.js";
@@ -16,13 +15,9 @@ const LOG_ENTRIES_KEPT = 100;
  * if clients had made the changes, in a fraction of the time.
  */
 export async function filledCluster(store: Store): Promise<LocalCluster> {
-  const ports = await freePorts(3);
   const cluster = await LocalCluster.start({
-    flags: (name) => [
-      // Every long turn is a line of the log at this level.
-      ...["--log-level", "debug", "--log-entries-kept", String(LOG_ENTRIES_KEPT)],
-      ...["--etcd-listen", `127.0.0.1:${ports[Number(name.slice(1)) - 1]}`],
-    ],
+    etcd: true,
+    flags: ["--log-level", "debug", "--log-entries-kept", String(LOG_ENTRIES_KEPT)],
     env: { NODE_OPTIONS: "--max-old-space-size=4096" },
   });
   try {

@@ -45,8 +45,7 @@ async function statuses({ cluster, client }: Asked): Promise<void> {
 
 /** Asks the leader by etcd's API. */
 async function byEtcd(cluster: LocalCluster, ask: (etcd: EtcdClient) => Promise<unknown>): Promise<void> {
-  const flags = cluster.flags(await cluster.waitForLeader());
-  const etcd = new EtcdClient(flags[flags.indexOf("--etcd-listen") + 1] ?? "");
+  const etcd = new EtcdClient(cluster.etcdEndpoint(await cluster.waitForLeader()));
   try {
     await ask(etcd);
   } finally {

@@ -25,13 +25,11 @@ let runs: Readonly<Record<string, ExampleRun>>;
 const startedIn = process.cwd();
 
 beforeAll(async () => {
-  const [etcdPort = 0] = await freePorts(1);
-  const etcdListen = `127.0.0.1:${etcdPort}`;
   [cluster, newCluster, stopped, etcd, moved] = await Promise.all([
     LocalCluster.start(),
     LocalCluster.start({ nodes: 1 }),
     LocalCluster.start({ nodes: 1 }),
-    LocalCluster.start({ nodes: 1, flags: ["--etcd-listen", etcdListen] }),
+    LocalCluster.start({ nodes: 1, etcd: true }),
     LocalCluster.start({ nodes: 1 }),
   ]);
   await stopped.shutDown(0);
@@ -45,7 +43,7 @@ beforeAll(async () => {
   const [endpoints, newEndpoints] = [cluster.endpoints.join(), newCluster.endpoints.join()];
   const stoppedDir = stopped.node(0).dataDir;
   const httpUrl = `http://127.0.0.1:${cluster.node(0).httpPort}`;
-  const [movedEndpoints, etcdUrl] = [moved.endpoints.join(), `http://${etcdListen}`];
+  const [movedEndpoints, etcdUrl] = [moved.endpoints.join(), `http://${etcd.etcdEndpoint(0)}`];
   runs = exampleRuns({
     endpoints,
     newEndpoints,

@@ -1,7 +1,6 @@
 import { findEtcd } from "../../bench/systems/etcd.js";
 import { QuorateSystem } from "../../bench/systems/quorate.js";
 import type { System } from "../../bench/systems/system.js";
-import { freePorts } from "../../cluster/free-ports.js";
 import { eventually } from "../../cluster/local-cluster.js";
 
 export type StoreName = "quorate" | "etcd";
@@ -23,11 +22,8 @@ export class Store implements AsyncDisposable {
       const system = await (await findEtcd()).start();
       return new Store(system, system.endpoints);
     }
-    const endpoints = (await freePorts(3)).map((port) => `127.0.0.1:${port}`);
-    const system = await QuorateSystem.start({
-      flags: (node) => ["--log-level", "warn", "--etcd-listen", endpoints[Number(node.slice(1)) - 1] ?? ""],
-    });
-    const store = new Store(system, endpoints);
+    const system = await QuorateSystem.start();
+    const store = new Store(system, system.etcdEndpoints);
     await eventually(() => store.#knowsItsMembers(), "each member to know where all of them are");
     return store;
   }
