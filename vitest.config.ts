@@ -8,6 +8,7 @@ const first = {
   servers: [
     "test/cluster/{auth-matrix,failover,txn}.test.ts",
     "test/cli/{data,keys}.test.ts",
+    "test/etcd/differential/recording.test.ts",
     "test/packages/root-package.test.ts",
     "test/readme/readme.test.ts",
   ],

@@ -96,6 +96,7 @@ export class LocalCluster implements AsyncDisposable {
         return (await cluster.leader()) !== -1;
       }, "a leader");
       await cluster.waitForMembers();
+      if (options.etcd === true) await cluster.#waitForEtcdEndpoints();
     } catch (error) {
       const logs = cluster.logEnds();
       // The caller never gets the cluster, so it cannot dispose of it.
@@ -295,6 +296,19 @@ export class LocalCluster implements AsyncDisposable {
       async () => (await quorate.members()).every(({ format }) => format > 0),
       "every member to have joined",
     );
+  }
+
+  /** A member tells the others where etcd's clients reach it only once it serves, and that is a revision. */
+  async #waitForEtcdEndpoints(): Promise<void> {
+    const urls = this.etcdEndpoints.map((endpoint) => `http://${endpoint}`);
+    for (const url of urls) {
+      await eventually(async () => {
+        const list = await fetch(`${url}/v3/cluster/member/list`, { method: "POST", body: "{}" })
+          .then((answer) => answer.text())
+          .catch(() => "");
+        return urls.every((each) => list.includes(each));
+      }, `${url} to know where all members serve etcd's API`);
+    }
   }
 
   /**

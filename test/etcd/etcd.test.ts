@@ -1,9 +1,7 @@
 import { connect, type Quorate } from "@quorate/sdk";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { eventually, LocalCluster } from "../cluster/local-cluster.js";
-import { compare } from "./differential/comparison.js";
 import { EtcdClient } from "./etcd-client.js";
-import { EtcdProcess, etcdVersion } from "./etcd-process.js";
 
 const bytes = (text: string): Uint8Array => Buffer.from(text, "latin1");
 const textOf = (value: Uint8Array | undefined): string => Buffer.from(value ?? []).toString("latin1");
@@ -147,19 +145,4 @@ describe("the API of etcd", () => {
       })
       .toEqual(urls);
   });
-
-  const version = etcdVersion();
-  it(
-    version === undefined ? "is not compared here, since no etcd is on PATH" : `answers as etcd ${version}`,
-    async () => {
-      if (version === undefined) {
-        console.warn("no etcd on PATH: its answers are not compared with Quorate's");
-        return;
-      }
-      await using process = await EtcdProcess.start();
-      const real = new EtcdClient(process.endpoint);
-      expect(await compare(etcd, real, { seed: 1, runs: 15, authRuns: 5 })).toBeUndefined();
-      real.close();
-    },
-  );
 });

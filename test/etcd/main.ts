@@ -4,6 +4,7 @@ import { hideBin } from "yargs/helpers";
 import { LocalCluster } from "../cluster/local-cluster.js";
 import { EXIT_CODES, fail, wholeNumbers } from "../simulator/commands/arguments.js";
 import { compare } from "./differential/comparison.js";
+import { record } from "./differential/recording.js";
 import { EtcdClient } from "./etcd-client.js";
 import { EtcdProcess, etcdVersion } from "./etcd-process.js";
 
@@ -21,6 +22,7 @@ const given = await yargs(hideBin(process.argv))
     default: 4,
     describe: "pairs of servers that are asked at the same time",
   })
+  .option("record", { type: "boolean", describe: "only record the answers that npm test compares with" })
   .example("$0 --seed 17 --seeds 1", "one seed again; what fails is shortened")
   .epilogue("Exit code: 0 all the same, 1 a difference, 3 unusable arguments, or no etcd.")
   .strict()
@@ -34,6 +36,12 @@ process.exitCode = await run().catch((error: Error) => fail(undefined, error));
 async function run(): Promise<number> {
   const version = etcdVersion();
   if (version === undefined) throw new Error("there is no etcd on PATH to compare with");
+  if (given.record) {
+    await using process = await EtcdProcess.start();
+    const etcd = new EtcdClient(process.endpoint);
+    console.log(`wrote ${await record(etcd, version).finally(() => etcd.close())}`);
+    return EXIT_CODES.ok;
+  }
   const { seed: first, seeds, runs, authRuns, pairs } = given;
   let next = first;
   let operations = 0;

@@ -31,14 +31,14 @@ function isError(answer: unknown, details: string): boolean {
 }
 
 /** How two transcripts compare. */
-interface Compared {
+export interface Compared {
   /** Steps that were answered the same, or differently as {@link allowed}. */
   readonly steps: number;
   /** The first step that was answered differently, or what a watch was told; undefined if all is the same. */
   readonly difference?: string;
 }
 
-function compared(given: readonly unknown[], ours: Transcript, etcds: Transcript): Compared {
+export function compared(given: readonly unknown[], ours: Transcript, etcds: Transcript): Compared {
   for (const [at, answer] of ours.answers.entries()) {
     const other = etcds.answers[at];
     if (isDeepStrictEqual(answer, other)) continue;
@@ -57,7 +57,8 @@ function compared(given: readonly unknown[], ours: Transcript, etcds: Transcript
   return { steps: given.length };
 }
 
-function textOf(value: unknown): string {
+/** Steps or answers, for people to read. */
+export function textOf(value: unknown): string {
   return JSON.stringify(value, (_, each: unknown) => {
     if (typeof each === "bigint") return Number(each);
     const isBytes = typeof each === "object" && each !== null && "type" in each && each.type === "Buffer";

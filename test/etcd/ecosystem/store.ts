@@ -1,7 +1,6 @@
 import { findEtcd } from "../../bench/systems/etcd.js";
 import { QuorateSystem } from "../../bench/systems/quorate.js";
 import type { System } from "../../bench/systems/system.js";
-import { eventually } from "../../cluster/local-cluster.js";
 
 export type StoreName = "quorate" | "etcd";
 
@@ -23,20 +22,7 @@ export class Store implements AsyncDisposable {
       return new Store(system, system.endpoints);
     }
     const system = await QuorateSystem.start();
-    const store = new Store(system, system.etcdEndpoints);
-    await eventually(() => store.#knowsItsMembers(), "each member to know where all of them are");
-    return store;
-  }
-
-  /** A member tells the others where etcd's clients reach it only once it serves. */
-  async #knowsItsMembers(): Promise<boolean> {
-    const lists = await Promise.all(
-      this.urls.map(async (url) => {
-        const answer = await fetch(`${url}/v3/cluster/member/list`, { method: "POST", body: "{}" });
-        return await answer.text();
-      }),
-    );
-    return lists.every((list) => this.urls.every((url) => list.includes(url)));
+    return new Store(system, system.etcdEndpoints);
   }
 
   get urls(): string[] {

@@ -1,0 +1,12 @@
+import { expect, it } from "vitest";
+import { LocalCluster } from "../../cluster/local-cluster.js";
+import { EtcdClient } from "../etcd-client.js";
+import { compareWithRecording } from "./recording.js";
+
+it("a follower among three nodes answers generated operations as etcd did", async () => {
+  await using cluster = await LocalCluster.start({ etcd: true });
+  const client = new EtcdClient(cluster.etcdEndpoint(((await cluster.waitForLeader()) + 1) % 3));
+  const sequences = await compareWithRecording(client).finally(() => client.close());
+  expect(sequences.flatMap(({ difference }) => difference ?? [])).toEqual([]);
+  expect(sequences.reduce((sum, { steps }) => sum + steps, 0)).toBeGreaterThan(400);
+});

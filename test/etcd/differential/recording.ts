@@ -1,0 +1,51 @@
+// A short comparison that needs no etcd: with the answers that etcd gave to the steps of one seed.
+import { createHash } from "node:crypto";
+import { readFileSync, writeFileSync } from "node:fs";
+import { fileURLToPath } from "node:url";
+import fc from "fast-check";
+import type { EtcdClient } from "../etcd-client.js";
+import { Authenticating } from "./auth-run.js";
+import { authSteps } from "./auth-steps.js";
+import { type Compared, compared, textOf } from "./comparison.js";
+import { type Transcript, transcriptOf } from "./run.js";
+import { steps } from "./steps.js";
+
+/** A line that says what was recorded, and one for each sequence of steps. */
+const FILE = fileURLToPath(new URL("recording.jsonl", import.meta.url.replace("/test/dist/", "/test/")));
+
+const ofKeys = fc.sample(steps, { seed: 1, numRuns: 15 });
+const ofRights = fc.sample(authSteps, { seed: 1, numRuns: 5 });
+const sequences = [...ofKeys, ...ofRights];
+const stepsHash = createHash("sha256").update(textOf(sequences)).digest("hex");
+
+async function transcriptsOf(client: EtcdClient): Promise<Transcript[]> {
+  const transcripts: Transcript[] = [];
+  for (const given of ofKeys) transcripts.push(await transcriptOf(client, given));
+  await using authenticating = await Authenticating.begin(client);
+  for (const given of ofRights) transcripts.push(await authenticating.transcriptOf(given));
+  return transcripts;
+}
+
+/** Asks an etcd of that version, and keeps its answers. Returns the file. */
+export async function record(etcd: EtcdClient, version: string): Promise<string> {
+  const lines = [{ etcd: version, stepsHash }, ...(await transcriptsOf(etcd))];
+  writeFileSync(FILE, lines.map((line) => `${JSON.stringify(line)}\n`).join(""));
+  return FILE;
+}
+
+/**
+ * Asks Quorate what etcd was asked, and compares each sequence.
+ *
+ * @throws Error if other steps are generated than were recorded.
+ */
+export async function compareWithRecording(quorate: EtcdClient): Promise<Compared[]> {
+  const [about = "{}", ...lines] = readFileSync(FILE, "utf8").trimEnd().split("\n");
+  if ((JSON.parse(about) as { stepsHash?: string }).stepsHash !== stepsHash) {
+    throw new Error("the steps have changed: with etcd 3.5 on PATH, run npm run compare-etcd -- --record");
+  }
+  // Through JSON, as the recording has been.
+  const ours = JSON.parse(JSON.stringify(await transcriptsOf(quorate))) as Transcript[];
+  return ours.map((transcript, at) =>
+    compared(sequences[at] ?? [], transcript, JSON.parse(lines[at] ?? "") as Transcript),
+  );
+}
