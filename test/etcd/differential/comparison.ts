@@ -113,8 +113,13 @@ async function search<Step>(
         throw new Error(`${name} did not answer: ${String(cause)}`, { cause });
       });
     const [ours, etcds] = await Promise.all([ask("Quorate"), ask("etcd")]);
-    const { steps: count, difference } = compared(given, ours, etcds);
+    const first = compared(given, ours, etcds);
+    // etcd 3.5.30 now and then denies root a change of a role. Quorate gets no second try.
+    const { steps: count, difference } =
+      first.difference === undefined ? first : compared(given, ours, await ask("etcd"));
     if (difference !== undefined) throw new Error(difference);
+    if (first.difference !== undefined)
+      console.log(`seed ${seed}: etcd agreed only when it was asked again: ${first.difference}`);
     told?.(count);
   });
   const { failed, counterexample, errorInstance } = await fc.check(property, { seed, numRuns: runs });
