@@ -1,3 +1,4 @@
+import { types } from "node:util";
 import { bounds } from "../bounds.js";
 import { Refusal, refusalOf, unexpected } from "./refusal.js";
 import { shown } from "./shown.js";
@@ -70,18 +71,18 @@ export function textValue(value: unknown): string {
 /** A key's value. Bytes are copied: the caller may reuse the buffer before they are sent, or sent again. */
 export function bytesOrText(value: unknown): string | Uint8Array {
   if (typeof value === "string") return textValue(value);
-  if (!isBytes(value)) throw unexpected("a string or a Uint8Array", value);
+  // Also true for those of other realms, which test runners create.
+  if (!types.isUint8Array(value)) throw unexpected("a string or a Uint8Array", value);
   if (value.byteLength > bounds.operationBytesMax) throw tooLong(value.byteLength, "bytes");
   try {
-    return new Uint8Array(value);
+    // From the pool of Node.js: memory of its own costs several times as much as to copy a small value.
+    const { buffer, byteOffset, length } = Buffer.allocUnsafe(value.byteLength);
+    const copy = new Uint8Array(buffer, byteOffset, length);
+    copy.set(value);
+    return copy;
   } catch (cause) {
     throw new Refusal("its buffer was transferred elsewhere", { cause });
   }
-}
-
-/** Also works for other realms, which test runners create, where `instanceof` would fail. */
-function isBytes(value: unknown): value is Uint8Array {
-  return ArrayBuffer.isView(value) && Object.prototype.toString.call(value) === "[object Uint8Array]";
 }
 
 function tooLong(length: number, unit: string): Refusal {

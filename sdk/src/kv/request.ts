@@ -17,10 +17,8 @@ import type { RecipeTxn, Relation as RelationName, TxnCompare, TxnOp } from "./t
 // Messages are written as literals rather than with create(): several times cheaper, and as complete, since
 // the compiler asks for every field.
 
-const encoder = new TextEncoder();
-
 function bytesOf(value: string | Uint8Array): Uint8Array {
-  return typeof value === "string" ? encoder.encode(value) : value;
+  return typeof value === "string" ? Buffer.from(value) : value;
 }
 
 /**

@@ -51,14 +51,22 @@ function spend(txn: Txn, budget: number): number {
   return left;
 }
 
-/** At most one write and nothing nested, as in most transactions: nothing can overlap. */
+/**
+ * Nothing nested, and either at most one write or only puts of different keys, as in most transactions:
+ * nothing can overlap.
+ */
 function isPlain(operations: readonly TxnOperation[]): boolean {
   let writes = 0;
   for (const operation of operations) {
     if (operation.kind === "txn") return false;
     if (operation.kind !== "range") writes += 1;
   }
-  return writes <= 1;
+  if (writes <= 1) return true;
+  const keys = new Set<Key>();
+  for (const operation of operations) {
+    if (operation.kind === "put" && !operation.sequential) keys.add(operation.key);
+  }
+  return keys.size === writes;
 }
 
 /** The keys that a list of operations writes. */
