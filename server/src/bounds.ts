@@ -244,8 +244,14 @@ const values = {
   applyStepKeysMax: 1_024,
   /** Bytes of unanswered AppendEntries to one follower. */
   appendInFlightBytesMax: 33_554_432,
-  /** Bytes of messages batched in one gRPC message to a peer; a single message may be larger. */
+  /** Bytes of messages batched in one request to a peer; a single message may be larger. */
   peerBatchBytesMax: 2_097_152,
+  /** Milliseconds for which a leader may keep a new commit index from a follower, to send it with entries. */
+  commitNoticeHeldMs: 5,
+  /** Milliseconds between two pings on a connection to a peer, and within which each must be answered. */
+  peerPingMs: 5_000,
+  /** Bytes of the metadata of a peer's call in frames: a handshake has some 500. */
+  peerHelloBytesMax: 16_384,
   /** Bytes queued for one peer before messages are dropped; Raft sends them again. */
   peerQueueBytesMax: 67_108_864,
   /**

@@ -133,7 +133,8 @@ export function assemble(setting: NodeSetting): NodeAssembly {
   const traced = tracer === undefined ? undefined : new TracedEntries(tracer);
   const heldHistory = new HeldHistory();
   const roundTrips = new PeerRoundTrips();
-  const outbox = new PeerOutbox({ turns, room, heldHistory, roundTrips, traced });
+  const watches = new WatchHub(state);
+  const outbox = new PeerOutbox({ turns, room, watches, heldHistory, roundTrips, traced });
 
   // Mutations and reads.
   const proposals = new Proposals({
@@ -175,7 +176,6 @@ export function assemble(setting: NodeSetting): NodeAssembly {
     patienceMs: 2 * electionTimeoutMs,
     firstContext: contexts.keepAlives,
   });
-  const watches = new WatchHub(state);
   const agreement = agreementOf({ options, raft, memberList, outbox });
   agreement.applied({ index: state.machine.appliedIndex, hash: state.machine.hash });
 
@@ -282,6 +282,7 @@ export function assemble(setting: NodeSetting): NodeAssembly {
     lowSpace,
     heldHistory,
     roundTrips,
+    notices: outbox.notices,
     logger,
     traced,
   });

@@ -2,6 +2,7 @@ import type { PeerMessage } from "@quorate/proto";
 import type { Logger } from "pino";
 import type { Raft } from "../raft/index.js";
 import { toRaftMessage } from "../transport/peer-codec.js";
+import type { CommitNotices } from "./commit-notices.js";
 import type { Lessor } from "./leases/lessor.js";
 import type { HeldHistory } from "./maintenance/held-history.js";
 import type { LowSpaceControl } from "./maintenance/low-space-control.js";
@@ -20,6 +21,7 @@ export interface PeerInboxParts {
   readonly lowSpace: LowSpaceControl;
   readonly heldHistory: HeldHistory;
   readonly roundTrips: Pick<PeerRoundTrips, "answered">;
+  readonly notices: Pick<CommitNotices, "asked" | "heard">;
   readonly logger: Logger;
   /** Undefined when tracing is off. */
   readonly traced: TracedEntries | undefined;
@@ -38,6 +40,8 @@ export class PeerInbox {
       const { message } = each;
       this.#parts.traced?.received(each);
       this.#hearTold(from, message);
+      if (message.case === "propose" || message.case === "readIndex")
+        this.#parts.notices.asked(from, performance.now());
       const raftMessage = toRaftMessage(message);
       if (raftMessage !== undefined) this.#parts.raft.step(from, raftMessage);
       else this.#receiveOther(from, message);
@@ -50,6 +54,7 @@ export class PeerInbox {
     const nowMs = performance.now();
     if (kind === "heartbeatResult") {
       this.#parts.lowSpace.heard(from, value.diskLow);
+      this.#parts.notices.heard(from, value.unwatched);
       this.#parts.roundTrips.answered(from, nowMs);
     }
     const teller = kind === "heartbeat" ? "leader" : from;

@@ -1,9 +1,10 @@
 import { create, type MessageInitShape } from "@bufbuild/protobuf";
 import { PeerMessageSchema } from "@quorate/proto";
-import type { Outgoing } from "../raft/index.js";
+import type { Message, Outgoing } from "../raft/index.js";
 import { toPeerMessage } from "../transport/peer-codec.js";
 import type { PeerLink } from "../transport/peer-link.js";
 import type { Peers } from "../transport/peers.js";
+import { CommitNotices } from "./commit-notices.js";
 import type { PeerRoundTrips } from "./peer-round-trips.js";
 import type { TracedEntries } from "./traces/traced-entries.js";
 import type { Turns } from "./turns.js";
@@ -16,6 +17,8 @@ export interface PeerOutboxParts {
   readonly turns: Turns;
   /** Every heartbeat response tells the leader whether it is low. */
   readonly room: { readonly isLow: boolean };
+  /** And whether there are any. */
+  readonly watches: { readonly count: number };
   /**
    * Heartbeats and their responses carry the oldest revision being read, by this node's clients or by any.
    */
@@ -29,17 +32,23 @@ export interface PeerOutboxParts {
  * Sends messages to the other nodes. Before this node takes part it has no peers, and messages are dropped.
  */
 export class PeerOutbox {
+  readonly notices = new CommitNotices((to, notice) => {
+    this.#queueOfRaft(to, notice);
+    this.flush();
+  });
   readonly #turns: Turns;
   readonly #room: PeerOutboxParts["room"];
+  readonly #watches: PeerOutboxParts["watches"];
   readonly #heldHistory: PeerOutboxParts["heldHistory"];
   readonly #roundTrips: PeerOutboxParts["roundTrips"];
   readonly #traced: TracedEntries | undefined;
   #opened: Peers | undefined;
 
-  constructor({ turns, room, heldHistory, roundTrips, traced }: PeerOutboxParts) {
+  constructor({ turns, room, watches, heldHistory, roundTrips, traced }: PeerOutboxParts) {
     this.#traced = traced;
     this.#turns = turns;
     this.#room = room;
+    this.#watches = watches;
     this.#heldHistory = heldHistory;
     this.#roundTrips = roundTrips;
   }
@@ -62,16 +71,22 @@ export class PeerOutbox {
   /** Sends Raft's messages at once, after those queued before. */
   send(messages: readonly Outgoing[]): void {
     if (this.#opened === undefined || messages.length === 0) return;
+    const nowMs = performance.now();
     for (const { to, message } of messages) {
-      const sent = toPeerMessage(message, {
-        diskLow: this.#room.isLow,
-        heldRevision: this.#heldRevision(message.kind),
-      });
-      this.#traced?.addTo(sent);
-      if (message.kind === "heartbeat") this.#roundTrips.sent(to, performance.now());
-      this.#opened.queue(to, sent);
+      if (!this.notices.holds(to, message, nowMs)) this.#queueOfRaft(to, message);
     }
     this.#opened.flush();
+  }
+
+  #queueOfRaft(to: number, message: Message): void {
+    const sent = toPeerMessage(message, {
+      diskLow: this.#room.isLow,
+      unwatched: this.#watches.count === 0,
+      heldRevision: this.#heldRevision(message.kind),
+    });
+    this.#traced?.addTo(sent);
+    if (message.kind === "heartbeat") this.#roundTrips.sent(to, performance.now());
+    this.#opened?.queue(to, sent);
   }
 
   /**
@@ -93,6 +108,7 @@ export class PeerOutbox {
   }
 
   close(): void {
+    this.notices.releaseAll();
     this.#opened?.close();
   }
 }

@@ -126,7 +126,7 @@ const matchIndexOf = (progress: Progress): number => progress.matchIndex;
 
 /**
  * Sends an AppendEntries without entries, only to announce the commit index. To leave out its answer gains
- * nothing; without the message itself, followers would lag.
+ * nothing.
  */
 function sendCommit(raft: RaftCore, to: number, progress: Progress): void {
   const previousIndex = progress.nextIndex - 1;

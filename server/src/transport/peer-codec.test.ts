@@ -7,14 +7,14 @@ import { toPeerMessage, toRaftMessage } from "./peer-codec.js";
 const answer: Message = { kind: "heartbeatResult", term: 3, readRound: 2, tick: 7 };
 
 it.each([
-  { diskLow: true, heldRevision: 42 },
-  { diskLow: false, heldRevision: Number.POSITIVE_INFINITY },
+  { diskLow: true, unwatched: false, heldRevision: 42 },
+  { diskLow: false, unwatched: true, heldRevision: Number.POSITIVE_INFINITY },
 ])("tells with an answer to a heartbeat how the disk is, and what is being read: %o", (told) => {
   const { message } = fromBinary(PeerMessageSchema, toBinary(PeerMessageSchema, toPeerMessage(answer, told)));
-  const { diskLow, heldRevision } = told;
+  const { diskLow, unwatched, heldRevision } = told;
   expect(message).toMatchObject({
     case: "heartbeatResult",
-    value: { diskLow, heldRevision: heldRevision === 42 ? 42n : 0n },
+    value: { diskLow, unwatched, heldRevision: heldRevision === 42 ? 42n : 0n },
   });
   expect(toRaftMessage(message)).toEqual(answer);
 });

@@ -9,6 +9,8 @@ type Wire = PeerMessage["message"];
 export interface Told {
   /** Whether this node is low on disk space. Sent only with answers. */
   readonly diskLow: boolean;
+  /** Whether this node has no watches. Sent only with answers. */
+  readonly unwatched: boolean;
   /** The oldest revision that must be kept for readers; Infinity for none. */
   readonly heldRevision: number;
 }
@@ -20,7 +22,7 @@ export function toPeerMessage(message: Message, told: Told): PeerMessage {
 
 function toWire(
   message: Message,
-  { diskLow, heldRevision }: Told,
+  { diskLow, unwatched, heldRevision }: Told,
 ): NonNullable<MessageInitShape<typeof PeerMessageSchema>["message"]> {
   switch (message.kind) {
     case "appendEntries":
@@ -69,6 +71,7 @@ function toWire(
           readRound: BigInt(message.readRound),
           tick: BigInt(message.tick),
           diskLow,
+          unwatched,
           heldRevision: heldToWire(heldRevision),
         },
       };

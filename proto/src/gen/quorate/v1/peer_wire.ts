@@ -728,6 +728,9 @@ export function readHeartbeat(r: WireReader, end: number): Heartbeat {
 
 export function writeHeartbeatResult(w: WireWriter, m: Written<HeartbeatResult>): void {
   if (m.$unknown !== undefined) w.unknown(m.$unknown);
+  if (m.unwatched !== false) {
+    w.bool(m.unwatched, 48);
+  }
   if (m.heldRevision != 0) {
     w.uint64(m.heldRevision, 40);
   }
@@ -753,6 +756,7 @@ export function readHeartbeatResult(r: WireReader, end: number): HeartbeatResult
     tick: 0n,
     diskLow: false,
     heldRevision: 0n,
+    unwatched: false,
   };
   while (r.at < end) {
     switch (r.tag()) {
@@ -770,6 +774,9 @@ export function readHeartbeatResult(r: WireReader, end: number): HeartbeatResult
         break;
       case 40:
         m.heldRevision = r.uint64();
+        break;
+      case 48:
+        m.unwatched = r.bool();
         break;
       default:
         r.leave();

@@ -1,0 +1,51 @@
+import { afterEach, beforeEach, expect, it, vi } from "vitest";
+import { bounds } from "../bounds.js";
+import type { LogEntry, Message } from "../raft/index.js";
+import { CommitNotices } from "./commit-notices.js";
+
+const entry: LogEntry = { index: 8, term: 1, kind: "command", data: new Uint8Array(1) };
+
+function append(commitIndex: number, entries: LogEntry[] = []): Message {
+  return { kind: "appendEntries", term: 1, previousIndex: 7, previousTerm: 1, commitIndex, entries };
+}
+
+let sent: [number, Message][];
+let notices: CommitNotices;
+
+beforeEach(() => {
+  vi.useFakeTimers();
+  sent = [];
+  notices = new CommitNotices((to, notice) => sent.push([to, notice]));
+  notices.heard(2, true);
+});
+afterEach(() => void vi.useRealTimers());
+
+it("sends the newest notice when the first has been held for as long as it may", () => {
+  expect(notices.holds(2, append(6), 0)).toBe(true);
+  vi.advanceTimersByTime(bounds.commitNoticeHeldMs - 1);
+  expect(notices.holds(2, append(7), bounds.commitNoticeHeldMs - 1)).toBe(true);
+  expect(sent).toEqual([]);
+  vi.advanceTimersByTime(1);
+  expect(sent).toEqual([[2, append(7)]]);
+});
+
+it("drops a notice when entries follow, which it never holds", () => {
+  notices.holds(2, append(7), 0);
+  expect(notices.holds(2, append(7, [entry]), 1)).toBe(false);
+  vi.advanceTimersByTime(1_000);
+  expect(sent).toEqual([]);
+});
+
+it("holds no notice to a follower that has watches, or has not said", () => {
+  notices.heard(2, false);
+  expect([2, 3].map((to) => notices.holds(to, append(7), 0))).toEqual([false, false]);
+});
+
+it("tells a follower at once that passes a request on, and for a second after that", () => {
+  notices.holds(2, append(6), 0);
+  notices.asked(2, 1);
+  expect(sent).toEqual([[2, append(6)]]);
+  expect([1_000, 1_001].map((nowMs) => notices.holds(2, append(7), nowMs))).toEqual([false, true]);
+  notices.releaseAll();
+  expect(sent.at(-1)).toEqual([2, append(7)]);
+});
