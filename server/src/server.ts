@@ -40,6 +40,7 @@ import type { NodeStorage } from "./storage/node-storage.js";
 import { refusalBehind } from "./storage/refusal-kind.js";
 import { addAcquaintanceService } from "./transport/acquaint-call.js";
 import { addAdministrationService } from "./transport/administration.js";
+import type { FramedService } from "./transport/frames/framed-service.js";
 import { peerChannelOptions } from "./transport/peer-link.js";
 import { addPeerService } from "./transport/peer-service.js";
 import { VERSION } from "./version.js";
@@ -126,6 +127,7 @@ export async function startServer(
   ports.guardHttp(httpServer);
   const peerServer = new GrpcServer(peerChannelOptions);
   const clientServer = new GrpcServer(clientServerOptions);
+  let framed: FramedService | undefined;
   let etcd: EtcdApi | undefined;
   let membership: NodeStartup | undefined;
   let sessions: OpenSessions | undefined;
@@ -141,6 +143,7 @@ export async function startServer(
     httpServer.close();
     httpServer.closeAllConnections();
     ports.close();
+    framed?.close();
     etcd?.gateway.closeAllConnections();
     await console?.close();
     await Promise.all([shutdown(clientServer), shutdown(peerServer), etcd && shutdown(etcd.grpc)]);
@@ -175,7 +178,8 @@ export async function startServer(
     names.term = () => opened.status.term;
     noteStart(directory, read, identity);
     if (known === undefined) made = identity;
-    addPeerServices(peerServer, node, logger);
+    const frames = addPeerServices(peerServer, node, logger);
+    framed = frames;
     const audit = auditSink === undefined ? undefined : new Audit(auditSink, () => opened.name);
     const requestLog = requestLogOf(options, opened, logger);
     const operations = new Operations(node, bounds.minRevisionWaitMs, { audit, tracer, requestLog });
@@ -222,13 +226,15 @@ export async function startServer(
       turns,
       backups,
     };
-    await listenGrpc(peerServer, ports.peers, options.peerListen, "--peer-listen");
+    await listenGrpc(peerServer, ports.peers, options.peerListen, "--peer-listen", {
+      frames: (socket) => frames.serve(socket),
+    });
     await listenGrpc(clientServer, ports.clients, options.clientListen, "--client-listen");
     if (options.etcdListen !== undefined) {
       const { clusterId } = identity;
       const { createEtcdApi } = await import("./etcd/etcd-services.js");
       etcd = createEtcdApi(clientServerOptions, { ...served, clusterId, options });
-      await listenGrpc(etcd.grpc, ports.clients, options.etcdListen, "--etcd-listen", etcd.gateway);
+      await listenGrpc(etcd.grpc, ports.clients, options.etcdListen, "--etcd-listen", { http: etcd.gateway });
     }
     warnOfOpenPorts(options, logger, node.machine.auth.isOn);
     membership = new NodeStartup(node, identity, directory, logger, ports.peers.dialling);
@@ -291,14 +297,15 @@ function requestLogOf({ slowRequestMs: thresholdMs }: ServerOptions, node: Node,
   return new RequestLog({ thresholdMs: bound, logger, settling: () => node.settling });
 }
 
-function addPeerServices(server: GrpcServer, node: Node, logger: Logger): void {
+function addPeerServices(server: GrpcServer, node: Node, logger: Logger): FramedService {
   const { peerCalls, memberList } = node;
   const { admission } = peerCalls;
-  addPeerService(server, peerCalls, admission, logger);
+  const frames = addPeerService(server, peerCalls, admission, logger);
   addAcquaintanceService(server, admission, logger, (id, incarnation) =>
     memberList.acquaint(id, incarnation),
   );
   addAdministrationService(server, admission, (change, answer) => peerCalls.administer(change, answer));
+  return frames;
 }
 
 /** Logs what gRPC would print, at debug level: whatever matters of it also reaches us as an error. */

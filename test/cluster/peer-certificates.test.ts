@@ -1,5 +1,6 @@
-import { copyFileSync, mkdirSync } from "node:fs";
+import { copyFileSync, mkdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
+import { connect } from "node:tls";
 import { afterAll, beforeAll, expect, it } from "vitest";
 import { cli } from "../cli/cli-run.js";
 import { CertificateFolder } from "./certificate-folder.js";
@@ -52,4 +53,29 @@ it("lets nobody in by a certificate of the nodes' authority that is for no membe
   await cluster.shutDown(2);
   cluster.launch(2);
   await eventually(() => isReady(2), "n3 to be back with a certificate of its own");
+});
+
+it("checks the certificate of a caller that sends frames, too", async () => {
+  const [called, caller] = [await cluster.answer(0), await cluster.answer(1)];
+  const ids = [called.clusterId, caller.memberId, called.memberId];
+  const [clusterId, from, to] = ids.map((id) => Number.parseInt(id, 16));
+  const said = { "cluster-id": clusterId, from, to, protocol: 1, incarnation: "aa" };
+  const hello = Buffer.from(
+    JSON.stringify(Object.fromEntries(Object.entries(said).map(([key, value]) => [`quorate-${key}`, value]))),
+  );
+  const length = Buffer.alloc(4);
+  length.writeUInt32BE(hello.length);
+  const socket = connect({
+    host: "127.0.0.1",
+    port: cluster.node(0).peerPort,
+    ca: certificates.read("peer-ca.crt"),
+    cert: readFileSync(certificates.file("careless/client-n3.crt")),
+    key: readFileSync(certificates.file("careless/client-n3.key")),
+  });
+  socket.on("error", () => undefined).resume();
+  socket.write(Buffer.concat([Buffer.from("QUORATE FRAMES 1\n"), length, hello]));
+  await new Promise((resolve) => socket.once("close", resolve));
+  expect(socket.bytesRead).toBe(0);
+  const problem = /the caller's certificate is for nobody, and member [0-9a-f]+ is n2 or/;
+  await eventually(() => problem.test(cluster.log(0)), "n1 to tell why it refused");
 });

@@ -19,15 +19,20 @@ export interface ListenAddress {
  */
 const hostText = /^[\w.:%[\]-]+$/;
 
-/** Parses "host:port". */
-export function parseListenAddress(text: string, flag: string): ListenAddress {
+/** The parts of "host:port"; undefined for any other text. */
+export function hostAndPort(text: string): ListenAddress | undefined {
   const match = /^(.+):(\d{1,5})$/.exec(text);
   const host = match?.[1];
   const port = Number(match?.[2]);
-  if (host === undefined || !hostText.test(host) || !(port <= 65_535)) {
-    throw new ConfigurationError(`${flag} must be host:port, for example 127.0.0.1:7400; got "${text}"`);
-  }
+  if (host === undefined || !hostText.test(host) || !(port <= 65_535)) return undefined;
   return { host: host.replace(/^\[(.*)\]$/, "$1"), port };
+}
+
+/** Parses "host:port". */
+export function parseListenAddress(text: string, flag: string): ListenAddress {
+  const address = hostAndPort(text);
+  if (address !== undefined) return address;
+  throw new ConfigurationError(`${flag} must be host:port, for example 127.0.0.1:7400; got "${text}"`);
 }
 
 /** Parses the name of a host, without a port. */

@@ -1,42 +1,36 @@
-import type { Server as HttpServer } from "node:http";
-import { createServer, type Server as NetServer, type Socket } from "node:net";
-import { type Server, ServerCredentials } from "@grpc/grpc-js";
-import { bounds } from "../bounds.js";
-import { plainDialling } from "../transport/dialling.js";
-import type { Port } from "../transport/port.js";
-import { tellCaller } from "./authority/repaired-connection.js";
+import { connect, createServer, type Server as NetServer } from "node:net";
+import type { Server } from "@grpc/grpc-js";
+import { hostAndPort } from "../options/addresses.js";
+import { type Dialling, plainDialling } from "../transport/dialling.js";
+import type { Besides, Port } from "../transport/port.js";
 import type { ConnectionBounds, GrpcPortName } from "./connection-bounds.js";
 import { listenAt } from "./listening.js";
-import { MixedConnections } from "./mixed-connections.js";
-import { eachSession } from "./sessions.js";
-import { widenWindows } from "./windows.js";
+import { type PortConnections, portConnections } from "./port-connections.js";
 
 /** A port without TLS. */
 export class PlainPort implements Port {
-  readonly dialling = plainDialling;
+  readonly dialling: Dialling = (address) => {
+    const at = hostAndPort(address);
+    return { ...plainDialling(address), connect: at && (() => connect({ ...at, noDelay: true })) };
+  };
   readonly #name: GrpcPortName;
   readonly #connections: ConnectionBounds;
   readonly #servers: NetServer[] = [];
-  readonly #mixed: MixedConnections[] = [];
+  readonly #taken: PortConnections[] = [];
 
   constructor(name: GrpcPortName, connections: ConnectionBounds) {
     this.#name = name;
     this.#connections = connections;
   }
 
-  async listen(server: Server, host: string, port: number, http?: HttpServer): Promise<void> {
-    const { injectConnection } = server.createConnectionInjector(ServerCredentials.createInsecure());
-    widenWindows(server, bounds.windowBytes[this.#name]);
-    if (http !== undefined) eachSession(server, tellCaller);
-    const mixed = http && new MixedConnections(injectConnection, http);
-    if (mixed !== undefined) this.#mixed.push(mixed);
-    const accept = (socket: Socket): void =>
-      mixed === undefined ? injectConnection(socket) : mixed.add(socket);
+  async listen(server: Server, host: string, port: number, besides?: Besides): Promise<void> {
+    const taken = portConnections(this.#name, server, besides);
+    this.#taken.push(taken);
     const listening = await listenAt(host, port, () => {
       const listener = createServer({ noDelay: true });
       this.#connections.guard(this.#name, listener);
       return listener.on("connection", (socket) => {
-        if (!socket.destroyed) accept(socket);
+        if (!socket.destroyed) taken.add(socket);
       });
     });
     this.#servers.push(...listening);
@@ -44,6 +38,6 @@ export class PlainPort implements Port {
 
   close(): void {
     for (const server of this.#servers) server.close();
-    for (const mixed of this.#mixed) mixed.close();
+    for (const taken of this.#taken) taken.close();
   }
 }

@@ -1,20 +1,18 @@
-import type { Server as HttpServer } from "node:http";
-import { createServer, type TLSSocket, type TlsOptions, type Server as TlsServer } from "node:tls";
-import { type Server, ServerCredentials } from "@grpc/grpc-js";
+import { isIP } from "node:net";
+import { connect, createServer, type TLSSocket, type TlsOptions, type Server as TlsServer } from "node:tls";
+import type { Server } from "@grpc/grpc-js";
 import { expectedServer } from "@quorate/proto";
 import type { Logger } from "pino";
 import { bounds } from "../bounds.js";
+import { hostAndPort, type ListenAddress } from "../options/addresses.js";
 import type { Dialling } from "../transport/dialling.js";
-import type { Port } from "../transport/port.js";
-import { tellCaller } from "./authority/repaired-connection.js";
+import type { Besides, Port } from "../transport/port.js";
 import type { CertificateFiles } from "./certificate-files.js";
 import type { ConnectionBounds, GrpcPortName } from "./connection-bounds.js";
 import { Connections } from "./connections.js";
 import { DiallingCredentials } from "./dialling-credentials.js";
 import { listenAt } from "./listening.js";
-import { MixedConnections } from "./mixed-connections.js";
-import { eachSession } from "./sessions.js";
-import { widenWindows } from "./windows.js";
+import { type PortConnections, portConnections } from "./port-connections.js";
 
 /**
  * Clients of gRPC offer only HTTP/2. Whoever offers HTTP/1.1 as well, as curl does, wants the JSON gateway,
@@ -32,7 +30,7 @@ export class SecurePort implements Port {
   readonly #connections: Connections;
   readonly #logger: Logger;
   readonly #servers: TlsServer[] = [];
-  readonly #mixed: MixedConnections[] = [];
+  readonly #taken: PortConnections[] = [];
   readonly #name: GrpcPortName;
   readonly #bounds: ConnectionBounds;
   #isFollowing = false;
@@ -61,19 +59,14 @@ export class SecurePort implements Port {
     });
   }
 
-  async listen(server: Server, host: string, port: number, http?: HttpServer): Promise<void> {
+  async listen(server: Server, host: string, port: number, besides?: Besides): Promise<void> {
     this.#follow();
-    // gRPC gets the connections already secured.
-    const { injectConnection } = server.createConnectionInjector(ServerCredentials.createInsecure());
-    widenWindows(server, bounds.windowBytes[this.#name]);
-    if (http !== undefined) eachSession(server, tellCaller);
-    const mixed = http && new MixedConnections(injectConnection, http);
-    if (mixed !== undefined) this.#mixed.push(mixed);
+    const taken = portConnections(this.#name, server, besides);
+    this.#taken.push(taken);
+    const hasHttp = besides !== undefined && "http" in besides;
     await listenAt(host, port, () => {
-      const secured =
-        mixed === undefined
-          ? this.#securedServer(injectConnection, { ALPNProtocols: ["h2"] })
-          : this.#securedServer((socket) => mixed.add(socket), { ALPNCallback: preferred });
+      const protocols = hasHttp ? { ALPNCallback: preferred } : { ALPNProtocols: ["h2"] };
+      const secured = this.#securedServer((socket) => taken.add(socket), protocols);
       this.#servers.push(secured);
       return secured;
     });
@@ -91,6 +84,7 @@ export class SecurePort implements Port {
     this.#bounds.guard(this.#name, secured);
     secured.on("secureConnection", (socket) => {
       socket.on("error", () => undefined);
+      socket.setNoDelay();
       if (this.#connections.admit(socket, this.#files.current.revocations) === undefined) accept(socket);
     });
     // For example, the system failed to accept a connection. The others go on.
@@ -109,11 +103,30 @@ export class SecurePort implements Port {
   readonly dialling: Dialling = (address) => {
     this.#follow();
     const { verify, options } = expectedServer(address);
-    return { credentials: new DiallingCredentials(this.#files, this.#connections, verify), options };
+    const credentials = new DiallingCredentials(this.#files, this.#connections, verify);
+    const at = hostAndPort(address);
+    return { credentials, options, connect: at && (() => this.#connect(at)) };
   };
+
+  /** What is written to the socket waits until the server's certificate is verified, and not revoked. */
+  #connect({ host, port }: ListenAddress): TLSSocket {
+    const socket = connect({
+      ...this.#files.current.context,
+      host,
+      port,
+      ...(isIP(host) === 0 ? { servername: host } : {}),
+      rejectUnauthorized: true,
+    });
+    socket.setNoDelay();
+    socket.cork();
+    socket.once("secureConnect", () => {
+      if (this.#connections.admit(socket, this.#files.current.revocations) === undefined) socket.uncork();
+    });
+    return socket;
+  }
 
   close(): void {
     for (const server of this.#servers) server.close();
-    for (const mixed of this.#mixed) mixed.close();
+    for (const taken of this.#taken) taken.close();
   }
 }

@@ -15,7 +15,7 @@ import { pino } from "pino";
 import { expect, it, vi } from "vitest";
 import { bounds } from "../bounds.js";
 import { PeerLink } from "./peer-link.js";
-import { URGENT_KEY } from "./urgent-stream.js";
+import { SIDE_KEY } from "./side-stream.js";
 
 function caseOf({ message }: PeerMessage): PeerMessage["message"]["case"] {
   return message.case;
@@ -52,7 +52,7 @@ class Peer {
   async listen(port: number): Promise<number> {
     const { exchange } = grpcServiceDefinition(PeerService);
     const handle: handleClientStreamingCall<ExchangeRequest, ExchangeResponse> = (call, answer) => {
-      if (call.metadata.get(URGENT_KEY).length > 0) {
+      if (call.metadata.get(SIDE_KEY).length > 0) {
         if (!this.#takesUrgent) return;
         this.endUrgent = () => answer(null, create(ExchangeResponseSchema));
         call.on("error", () => undefined);

@@ -1,4 +1,4 @@
-import { Client, type ClientWritableStream } from "@grpc/grpc-js";
+import { Client, type ClientWritableStream, type Metadata } from "@grpc/grpc-js";
 import {
   connectionProblem,
   type ExchangeRequest,
@@ -11,9 +11,12 @@ import {
 import type { Logger } from "pino";
 import { bounds } from "../bounds.js";
 import { type Dialling, plainDialling } from "./dialling.js";
+import { FramedCall } from "./frames/framed-call.js";
+import { FRAMES_KEY } from "./frames/frames.js";
 import { type Handshake, handshakeMetadata, isEstrangement, isRemoval } from "./handshake.js";
+import { grpcCall } from "./outgoing-call.js";
 import { isUrgent, SendQueue } from "./send-queue.js";
-import { UrgentStream } from "./urgent-stream.js";
+import { SIDE_KEY, SideStream, type Way } from "./side-stream.js";
 
 const service = grpcServiceDefinition(PeerService);
 
@@ -48,8 +51,8 @@ export const peerChannelOptions = {
   // A restarted container may have a new address under its old name. By default, gRPC resolves the name again
   // only after 30 s.
   "grpc.dns_min_time_between_resolutions_ms": REDIAL_MAX_MS,
-  "grpc.keepalive_time_ms": 5_000,
-  "grpc.keepalive_timeout_ms": 5_000,
+  "grpc.keepalive_time_ms": bounds.peerPingMs,
+  "grpc.keepalive_timeout_ms": bounds.peerPingMs,
 } as const;
 
 /** A gRPC client for another node at one of its addresses. */
@@ -113,8 +116,14 @@ export class PeerLink {
   #call: ClientWritableStream<ExchangeRequest> | undefined;
   /** The messages for that call. */
   #queue: SendQueue | undefined;
-  /** Once the peer has accepted that call: a second one, for what must not wait. */
-  #urgent: UrgentStream | undefined;
+  /**
+   * Once the peer has accepted that call: one for the small messages on which leaderships, reads and leases
+   * depend. Behind megabytes of entries or a snapshot, they would wait for longer than an election timeout
+   * where the way is long. Entries and the answers to them never go here: out of order, a follower refuses them.
+   */
+  #urgent: SideStream | undefined;
+  /** And one for all other messages, if the peer takes frames. */
+  #framed: SideStream | undefined;
   #redialTimer: NodeJS.Timeout | undefined;
   #dialTimer: NodeJS.Timeout | undefined;
   #redialMs = REDIAL_MIN_MS;
@@ -213,7 +222,8 @@ export class PeerLink {
     const first = messages.filter(isUrgent);
     const isWhole = first.length === 0 ? undefined : this.#urgent?.send(first);
     const others = isWhole === undefined ? messages : messages.filter((message) => !isUrgent(message));
-    const areOthersWhole = others.length === 0 || this.#queue?.send(others) === true;
+    const areOthersWhole =
+      others.length === 0 || (this.#framed?.send(others) ?? this.#queue?.send(others)) === true;
     if (isWhole === false || !areOthersWhole) this.#listener.onLost();
   }
 
@@ -281,12 +291,12 @@ export class PeerLink {
         this.#broken(call, error === null ? "the peer ended the stream" : connectionProblem(error.details));
       },
     );
-    call.on("metadata", () => {
+    call.on("metadata", (answer: Metadata) => {
       if (this.#call === call) {
         clearTimeout(this.#dialTimer);
         this.#reached = this.#dialled;
         this.#ended = false;
-        this.#urgent ??= this.#openUrgent();
+        if (this.#urgent === undefined) this.#openSideStreams(answer.get(FRAMES_KEY).length > 0);
       }
       this.#connected = this.#call === call;
       this.#redialMs = REDIAL_MIN_MS;
@@ -300,15 +310,25 @@ export class PeerLink {
     this.#dialTimer = setTimeout(() => this.#unanswered(call), this.#dialTimeoutMs);
   }
 
-  #openUrgent(): UrgentStream {
-    const dialTimeoutMs = this.#dialTimeoutMs;
+  #openSideStreams(takesFrames: boolean): void {
     const dialled = this.#dialled;
-    return new UrgentStream({
-      connect: () => this.#channelTo(dialled),
-      metadata: () => handshakeMetadata(this.handshake),
-      dialTimeoutMs,
-      onLost: () => this.#listener.onLost(),
-    });
+    const metadata = (): Metadata => {
+      const made = handshakeMetadata(this.handshake);
+      made.set(SIDE_KEY, "1");
+      return made;
+    };
+    const open = (...ways: Way[]): SideStream =>
+      new SideStream({ ways, dialTimeoutMs: this.#dialTimeoutMs, onLost: () => this.#listener.onLost() });
+    const byGrpc: Way = (listener) => grpcCall(this.#channelTo(dialled), metadata(), listener);
+    const connect = takesFrames ? this.#dialling(dialled).connect : undefined;
+    if (connect === undefined) {
+      this.#urgent = open(byGrpc);
+      return;
+    }
+    const inFrames: Way = (listener) => new FramedCall(connect(), metadata(), listener);
+    // A proxy between the nodes may pass nothing but gRPC.
+    this.#urgent = open(inFrames, byGrpc);
+    this.#framed = open(inFrames, byGrpc);
   }
 
   /** Nobody accepted the call in time: the next one goes over a new connection. */
@@ -347,6 +367,8 @@ export class PeerLink {
     this.#queue = undefined;
     this.#urgent?.close();
     this.#urgent = undefined;
+    this.#framed?.close();
+    this.#framed = undefined;
   }
 
   close(): void {

@@ -8,18 +8,21 @@ import {
 } from "@quorate/proto";
 import type { Logger } from "pino";
 import { idText } from "../raft/index.js";
+import { FramedService } from "./frames/framed-service.js";
+import { FRAMES_KEY } from "./frames/frames.js";
 import {
   type Admission,
   type Caller,
   checkHandshake,
   heed,
+  type IncomingCall,
   otherTiming,
   type Refusal,
   removal,
   settle,
 } from "./handshake.js";
+import { SIDE_KEY } from "./side-stream.js";
 import { type SnapshotPieces, sendSnapshotHandler } from "./snapshot-service.js";
-import { URGENT_KEY } from "./urgent-stream.js";
 
 /** What the peer service needs from its node. */
 export interface PeerReceiver extends SnapshotPieces {
@@ -33,42 +36,54 @@ export interface PeerReceiver extends SnapshotPieces {
   left(from: number): void;
 }
 
-/** Adds the incoming half of the peers' protocol to a gRPC server. */
-export function addPeerService(
-  server: Server,
+/** A call of Exchange by a peer, by gRPC or in frames. */
+export interface IncomingExchange extends IncomingCall {
+  getPeer(): string;
+  /** Ends the call. */
+  finish(refusal: Refusal | null): void;
+}
+
+/** Such a call, once it is accepted. */
+export interface Exchange {
+  receive(request: ExchangeRequest): void;
+  /** The caller has ended it, or is gone. */
+  end(): void;
+}
+
+/** Accepts a call, or refuses it and returns undefined. */
+function beginExchange(
+  call: IncomingExchange,
   receiver: PeerReceiver,
   admission: Admission,
   logger: Logger,
-): void {
-  const exchange: handleClientStreamingCall<ExchangeRequest, ExchangeResponse> = (call, callback) => {
-    const caller = checkHandshake(call, admission);
-    if ("code" in caller) {
-      // A peer may well call before this node takes part, and will call again.
-      const level = caller.code === status.UNAVAILABLE ? "debug" : "warn";
-      logger[level]({ caller: call.getPeer(), reason: caller.details }, "refused a call on the peer port");
-      callback(caller);
-      return;
-    }
-    const { id } = caller;
-    const timing = otherTiming(caller, admission);
-    // Once for each link, not for its second stream.
-    if (timing !== undefined && call.metadata.get(URGENT_KEY).length === 0) {
-      logger.warn(
-        { peer: idText(id), ...timing, own: admission.timing },
-        "a peer has another --heartbeat-ms or --election-timeout-ms: give all nodes the same",
-      );
-    }
-    let heeded = caller;
-    let ended = false;
-    const end = (error: Refusal | null): void => {
-      if (ended) return;
-      ended = true;
-      receiver.left(id);
-      callback(error, undefined);
-    };
-    receiver.greeted(id, caller.address, caller.readdressed);
-    call.sendMetadata(call.metadata.clone());
-    call.on("data", (request: ExchangeRequest) => {
+): Exchange | undefined {
+  const caller = checkHandshake(call, admission);
+  if ("code" in caller) {
+    // A peer may well call before this node takes part, and will call again.
+    const level = caller.code === status.UNAVAILABLE ? "debug" : "warn";
+    logger[level]({ caller: call.getPeer(), reason: caller.details }, "refused a call on the peer port");
+    call.finish(caller);
+    return undefined;
+  }
+  const { id } = caller;
+  const timing = otherTiming(caller, admission);
+  if (timing !== undefined && call.metadata.get(SIDE_KEY).length === 0) {
+    logger.warn(
+      { peer: idText(id), ...timing, own: admission.timing },
+      "a peer has another --heartbeat-ms or --election-timeout-ms: give all nodes the same",
+    );
+  }
+  let heeded = caller;
+  let ended = false;
+  const end = (error: Refusal | null): void => {
+    if (ended) return;
+    ended = true;
+    receiver.left(id);
+    call.finish(error);
+  };
+  receiver.greeted(id, caller.address, caller.readdressed);
+  return {
+    receive: (request) => {
       if (ended) return;
       const judged = stillHeeded(heeded, admission);
       if ("code" in judged) {
@@ -78,10 +93,35 @@ export function addPeerService(
       }
       heeded = judged;
       receiver.receive(id, request.messages);
+    },
+    end: () => end(null),
+  };
+}
+
+/** Adds the incoming half of the peers' protocol to a gRPC server. Returns what serves it in frames. */
+export function addPeerService(
+  server: Server,
+  receiver: PeerReceiver,
+  admission: Admission,
+  logger: Logger,
+): FramedService {
+  const begin = (call: IncomingExchange): Exchange | undefined =>
+    beginExchange(call, receiver, admission, logger);
+  const exchange: handleClientStreamingCall<ExchangeRequest, ExchangeResponse> = (call, callback) => {
+    const accepted = begin({
+      metadata: call.metadata,
+      getAuthContext: () => call.getAuthContext(),
+      getPeer: () => call.getPeer(),
+      finish: (refusal) => callback(refusal, undefined),
     });
+    if (accepted === undefined) return;
+    const answer = call.metadata.clone();
+    answer.set(FRAMES_KEY, "1");
+    call.sendMetadata(answer);
+    call.on("data", accepted.receive);
     call.on("error", () => undefined);
-    call.on("cancelled", () => end(null));
-    call.on("end", () => end(null));
+    call.on("cancelled", accepted.end);
+    call.on("end", accepted.end);
   };
 
   const sendSnapshot = sendSnapshotHandler(receiver, (call) => checkHandshake(call, admission), logger);
@@ -94,6 +134,7 @@ export function addPeerService(
       sendSnapshot,
     },
   );
+  return new FramedService(begin, logger);
 }
 
 /**

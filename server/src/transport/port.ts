@@ -1,14 +1,19 @@
 import type { Server as HttpServer } from "node:http";
+import type { Socket } from "node:net";
 import type { Server } from "@grpc/grpc-js";
 import type { Dialling } from "./dialling.js";
 
+/** What a port serves besides gRPC. */
+export type Besides =
+  /** For clients that do not speak HTTP/2. */
+  | { readonly http: HttpServer }
+  /** For peers that send frames. It gets their connections paused, and nothing read. */
+  | { readonly frames: (socket: Socket) => void };
+
 /** How a port is served, and how others of its kind are dialled. */
 export interface Port {
-  /**
-   * Serves a gRPC server at this host and port, and at the same one `http`, if given, for clients that do not
-   * speak HTTP/2. Rejects if it cannot listen there.
-   */
-  listen(server: Server, host: string, port: number, http?: HttpServer): Promise<void>;
+  /** Serves a gRPC server at this host and port. Rejects if it cannot listen there. */
+  listen(server: Server, host: string, port: number, besides?: Besides): Promise<void>;
   readonly dialling: Dialling;
   /** Accepts no more connections. Existing ones belong to the gRPC server. */
   close(): void;

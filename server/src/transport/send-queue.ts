@@ -1,7 +1,7 @@
 import { create } from "@bufbuild/protobuf";
-import type { ClientWritableStream } from "@grpc/grpc-js";
-import { type ExchangeRequest, ExchangeRequestSchema, type PeerMessage } from "@quorate/proto";
+import { ExchangeRequestSchema, type PeerMessage } from "@quorate/proto";
 import { bounds } from "../bounds.js";
+import type { OutgoingCall } from "./outgoing-call.js";
 
 /** Approximate bytes that a message takes besides its data. */
 const MESSAGE_OVERHEAD_BYTES = 64;
@@ -16,25 +16,25 @@ interface Waiting {
  * The messages waiting to be sent over one call to a peer. Urgent ones, such as heartbeats, overtake those
  * that the socket has not taken yet.
  *
- * Invariant: at most one gRPC message is written in each turn of the event loop. A call sends only one per
+ * Invariant: at most one request is written in each turn of the event loop. gRPC sends only one per
  * turn anyway, but reports small ones as sent at once. So on a node with long turns, messages would pile up
  * in the call and arrive later and later.
  */
 export class SendQueue {
-  readonly #call: ClientWritableStream<ExchangeRequest>;
+  readonly #call: OutgoingCall;
   /** Bytes to be sent and not yet taken by the socket. */
   #queuedBytes = 0;
   /** Those of them that were handed to the call. */
   #aheadBytes = 0;
-  /** Messages that go out with the next gRPC message, whatever else waits. */
+  /** Messages that go out with the next request, whatever else waits. */
   #urgent: Waiting[] = [];
   /** Messages that wait until the socket has taken more. */
   #others: Waiting[] = [];
-  /** Whether a gRPC message was written in this turn. */
+  /** Whether a request was written in this turn. */
   #hasWritten = false;
   #dropped = false;
 
-  constructor(call: ClientWritableStream<ExchangeRequest>) {
+  constructor(call: OutgoingCall) {
     this.#call = call;
   }
 
@@ -79,7 +79,7 @@ export class SendQueue {
     this.#write(next);
   }
 
-  /** As many as fit in one gRPC message: a larger one might not be sent at all. */
+  /** As many as fit in one request: a larger one might not be sent at all. */
   #takeOthers(): readonly Waiting[] {
     if (this.#aheadBytes >= bounds.peerAheadBytesMax) return [];
     let count = 0;

@@ -29,7 +29,7 @@ export const serviceMutations: readonly Mutation[] = [
     edits: [
       {
         file: "server/src/transport/peer-link.ts",
-        find: "        this.#urgent ??= this.#openUrgent();\n",
+        find: "      this.#urgent = open(byGrpc);\n",
         replace: "",
       },
     ],

@@ -1,0 +1,148 @@
+import { once } from "node:events";
+import { type AddressInfo, connect, createServer, type Socket } from "node:net";
+import { create } from "@bufbuild/protobuf";
+import { Server } from "@grpc/grpc-js";
+import { PeerMessageSchema } from "@quorate/proto";
+import { pino } from "pino";
+import { afterEach, expect, it, vi } from "vitest";
+import { bounds } from "../bounds.js";
+import { FramedCall } from "../transport/frames/framed-call.js";
+import { frameOf, PREFACE } from "../transport/frames/frames.js";
+import { type Admission, handshakeMetadata } from "../transport/handshake.js";
+import { PeerLink } from "../transport/peer-link.js";
+import { addPeerService, type PeerReceiver } from "../transport/peer-service.js";
+import { ConnectionBounds } from "./connection-bounds.js";
+import { PlainPort } from "./plain-port.js";
+
+const logger = pino({ level: "silent" });
+const handshake = { clusterId: 9, from: 1, to: 2, incarnation: "aa", address: "", readdressed: false };
+const heartbeat = create(PeerMessageSchema, { message: { case: "heartbeat", value: {} } });
+const append = create(PeerMessageSchema, { message: { case: "appendEntries", value: {} } });
+const patience = { timeout: 15_000 };
+const ends: (() => void)[] = [];
+
+afterEach(() => {
+  vi.useRealTimers();
+  for (const end of ends.splice(0)) end();
+});
+
+/** The peer port of member 2, without a node behind it. */
+async function peerPort({ passesFrames = true } = {}) {
+  const holder = createServer().listen(0, "127.0.0.1");
+  await once(holder, "listening");
+  const at = (holder.address() as AddressInfo).port;
+  await new Promise((resolve) => holder.close(resolve));
+  const seen = { calls: 0, received: [] as unknown[], framed: [] as Socket[], isRemoved: false };
+  const admission: Admission = {
+    clusterId: 9,
+    self: 2,
+    timing: { heartbeatMs: 100, electionTimeoutMs: 1_000 },
+    otherIncarnationOf: () => undefined,
+    meet: () => undefined,
+    isRemoved: () => seen.isRemoved,
+    namesOf: () => undefined,
+    knownLeader: 0,
+    unsettledCallers: new Map(),
+    absence: undefined,
+  };
+  const receiver: Partial<PeerReceiver> = {
+    receive: (_, messages) => seen.received.push(...messages.map(({ message }) => message.case)),
+    greeted: () => void seen.calls++,
+    left: () => void seen.calls--,
+  };
+  const server = new Server();
+  const service = addPeerService(server, receiver as PeerReceiver, admission, logger);
+  const port = new PlainPort("peer", new ConnectionBounds(logger));
+  await port.listen(server, "127.0.0.1", at, {
+    frames: (socket) => {
+      seen.framed.push(socket);
+      if (passesFrames) service.serve(socket);
+      else socket.destroy();
+    },
+  });
+  ends.push(() => {
+    port.close();
+    service.close();
+    server.forceShutdown();
+  });
+  const link = () => {
+    const listener = { onLost: vi.fn(), onEnded: vi.fn(), onRemoved: vi.fn(), onEstranged: vi.fn() };
+    const options = { dialling: port.dialling, dialTimeoutMs: 60_000 };
+    const made = new PeerLink([`127.0.0.1:${at}`], handshake, logger, listener, options);
+    ends.unshift(() => made.close());
+    return { link: made, listener };
+  };
+  return { seen, link, dial: () => connect(at, "127.0.0.1").on("error", () => undefined) };
+}
+
+it("has a link send urgent messages and others in frames, on a connection each", async () => {
+  const peer = await peerPort();
+  const { link } = peer.link();
+  await vi.waitUntil(() => peer.seen.calls === 3, patience);
+  const before = peer.seen.framed.map(({ bytesRead }) => bytesRead);
+  await vi.waitUntil(() => {
+    link.send([heartbeat, append]);
+    return peer.seen.framed.every(({ bytesRead }, at) => bytesRead > (before[at] ?? 0) + 8);
+  }, patience);
+  expect(peer.seen.framed).toHaveLength(2);
+  expect(new Set(peer.seen.received)).toEqual(new Set(["heartbeat", "appendEntries"]));
+});
+
+it("has a link speak gRPC on all its streams where frames do not pass", async () => {
+  const peer = await peerPort({ passesFrames: false });
+  const { link } = peer.link();
+  await vi.waitUntil(() => peer.seen.calls === 3, patience);
+  link.send([heartbeat, append]);
+  await vi.waitUntil(() => peer.seen.received.length === 2, patience);
+  expect(peer.seen.framed).toHaveLength(2);
+});
+
+it("tells a member that sends frames that it was removed, and takes nothing more from it", async () => {
+  const peer = await peerPort();
+  const { link, listener } = peer.link();
+  await vi.waitUntil(() => peer.seen.calls === 3, patience);
+  peer.seen.isRemoved = true;
+  await vi.waitUntil(() => {
+    link.send([heartbeat, append]);
+    return listener.onRemoved.mock.calls.length > 0;
+  }, patience);
+  expect(peer.seen.received).toEqual([]);
+});
+
+const hello = (changed: object = {}): Buffer =>
+  frameOf(Buffer.from(JSON.stringify(handshakeMetadata({ ...handshake, ...changed }).getMap())));
+const lengthOf = (bytes: number): Buffer => Buffer.from(bytes.toString(16).padStart(8, "0"), "hex");
+
+it.each([
+  ["another preface", [Buffer.from("QUIT, whoever you are\n")]],
+  ["metadata that is no JSON", [PREFACE, frameOf(Buffer.from("{"))]],
+  ["metadata that is null", [PREFACE, frameOf(Buffer.from("null"))]],
+  ["too much metadata", [PREFACE, lengthOf(bounds.peerHelloBytesMax + 1)]],
+  ["the handshake of another cluster", [PREFACE, hello({ clusterId: 8 }), frameOf(Buffer.of(10, 0))]],
+  ["a frame that is too long", [PREFACE, hello(), lengthOf(bounds.grpcMessageBytesMax + 1)]],
+  ["a frame that is no request", [PREFACE, hello(), frameOf(Buffer.of(10, 99))]],
+])("hangs up on %s", async (_, parts) => {
+  const peer = await peerPort();
+  const socket = peer.dial();
+  socket.resume().write(Buffer.concat(parts));
+  await new Promise((resolve) => socket.once("close", resolve));
+  await vi.waitUntil(() => peer.seen.calls === 0, patience);
+  expect(peer.seen.received).toEqual([]);
+});
+
+it("keeps a call in frames while its pings are answered, and no longer", async () => {
+  const peer = await peerPort();
+  vi.useFakeTimers({ toFake: ["setInterval", "clearInterval"] });
+  const socket = peer.dial();
+  const listener = { onAccepted: vi.fn(), onEnded: vi.fn() };
+  new FramedCall(socket, handshakeMetadata(handshake), listener);
+  for (let ping = 0; ping < 3; ping++) {
+    await once(socket, "data");
+    vi.advanceTimersByTime(bounds.peerPingMs);
+  }
+  expect(socket.destroyed).toBe(false);
+  // The last answer has had no time to come.
+  vi.advanceTimersByTime(bounds.peerPingMs);
+  await once(socket, "close");
+  expect([listener.onAccepted.mock.calls.length, listener.onEnded.mock.calls.length]).toEqual([1, 1]);
+});

@@ -1,0 +1,42 @@
+import type { Socket } from "node:net";
+import { bounds } from "../bounds.js";
+import { PREFACE } from "../transport/frames/frames.js";
+
+/**
+ * Passes the connections of the peer port on by their first byte: frames to `frames`, anything else to
+ * `grpc`. A caller that sends nothing is disconnected after a while.
+ */
+export class PeerConnections {
+  readonly #grpc: (socket: Socket) => void;
+  readonly #frames: (socket: Socket) => void;
+  /** Those that nobody else knows yet. */
+  readonly #waiting = new Set<Socket>();
+
+  constructor(grpc: (socket: Socket) => void, frames: (socket: Socket) => void) {
+    this.#grpc = grpc;
+    this.#frames = frames;
+  }
+
+  add(socket: Socket): void {
+    const silent = setTimeout(() => socket.destroy(), bounds.firstBytesMs);
+    const forget = (): void => {
+      clearTimeout(silent);
+      this.#waiting.delete(socket);
+    };
+    this.#waiting.add(socket);
+    // "close" follows.
+    socket.on("error", () => undefined);
+    socket.once("close", forget);
+    socket.once("data", (bytes: Buffer) => {
+      forget();
+      socket.pause();
+      socket.unshift(bytes);
+      if (bytes[0] === PREFACE[0]) this.#frames(socket);
+      else this.#grpc(socket);
+    });
+  }
+
+  close(): void {
+    for (const socket of this.#waiting) socket.destroy();
+  }
+}

@@ -1,0 +1,27 @@
+import type { Socket } from "node:net";
+import { type Server, ServerCredentials } from "@grpc/grpc-js";
+import { bounds } from "../bounds.js";
+import type { Besides } from "../transport/port.js";
+import { tellCaller } from "./authority/repaired-connection.js";
+import type { GrpcPortName } from "./connection-bounds.js";
+import { MixedConnections } from "./mixed-connections.js";
+import { PeerConnections } from "./peer-connections.js";
+import { eachSession } from "./sessions.js";
+import { widenWindows } from "./windows.js";
+
+/** Takes the connections of a port, after TLS if it has that. */
+export interface PortConnections {
+  add(socket: Socket): void;
+  /** Ends those that were not passed on yet. */
+  close(): void;
+}
+
+/** Passes connections on to a gRPC server, or to what is served besides. */
+export function portConnections(name: GrpcPortName, server: Server, besides?: Besides): PortConnections {
+  const { injectConnection } = server.createConnectionInjector(ServerCredentials.createInsecure());
+  widenWindows(server, bounds.windowBytes[name]);
+  if (besides === undefined) return { add: injectConnection, close: () => undefined };
+  if ("frames" in besides) return new PeerConnections(injectConnection, besides.frames);
+  eachSession(server, tellCaller);
+  return new MixedConnections(injectConnection, besides.http);
+}

@@ -1,0 +1,49 @@
+import type { Duplex } from "node:stream";
+import type { Metadata } from "@grpc/grpc-js";
+import { codecOf, type ExchangeRequest, ExchangeRequestSchema } from "@quorate/proto";
+import { bounds } from "../../bounds.js";
+import type { CallListener, OutgoingCall } from "../outgoing-call.js";
+import { frameOf, PREFACE } from "./frames.js";
+
+const codec = codecOf(ExchangeRequestSchema);
+const PING = frameOf(new Uint8Array(0));
+
+/** The caller's side of a call in frames. It ends when a ping is not answered before the next is due. */
+export class FramedCall implements OutgoingCall {
+  readonly #socket: Duplex;
+  #pings: NodeJS.Timeout | undefined;
+  #wasHeard = false;
+
+  /** `socket` may still be connecting, but must send nothing until the peer is verified. */
+  constructor(socket: Duplex, metadata: Metadata, { onAccepted, onEnded }: CallListener) {
+    this.#socket = socket;
+    socket.on("data", () => {
+      this.#wasHeard = true;
+      if (this.#pings !== undefined) return;
+      this.#pings = setInterval(() => this.#ping(), bounds.peerPingMs);
+      onAccepted();
+    });
+    // "close" follows.
+    socket.on("error", () => undefined);
+    socket.once("end", () => socket.destroy());
+    socket.once("close", () => {
+      clearInterval(this.#pings);
+      onEnded();
+    });
+    socket.write(Buffer.concat([PREFACE, frameOf(Buffer.from(JSON.stringify(metadata.getMap())))]));
+  }
+
+  write(request: ExchangeRequest, taken: () => void): void {
+    this.#socket.write(frameOf(codec.lend(request)), taken);
+  }
+
+  #ping(): void {
+    if (this.#wasHeard) this.#socket.write(PING);
+    else this.cancel();
+    this.#wasHeard = false;
+  }
+
+  cancel(): void {
+    this.#socket.destroy();
+  }
+}

@@ -1,0 +1,114 @@
+import type { Socket } from "node:net";
+import type { TLSSocket } from "node:tls";
+import { Metadata } from "@grpc/grpc-js";
+import { codecOf, ExchangeRequestSchema } from "@quorate/proto";
+import type { Logger } from "pino";
+import { bounds } from "../../bounds.js";
+import type { Exchange, IncomingExchange } from "../peer-service.js";
+import { FrameReader, PREFACE } from "./frames.js";
+
+const codec = codecOf(ExchangeRequestSchema);
+const HEARD = Buffer.of(1);
+/** Milliseconds between two answers while bytes arrive: on a slow link, a ping may be far behind them. */
+const ANSWER_MS = 1_000;
+
+/** Serves calls in frames, by the same rules as those of gRPC. */
+export class FramedService {
+  readonly #begin: (call: IncomingExchange) => Exchange | undefined;
+  readonly #logger: Logger;
+  readonly #sockets = new Set<Socket>();
+
+  /** `begin` returns undefined for a call that it has refused. */
+  constructor(begin: (call: IncomingExchange) => Exchange | undefined, logger: Logger) {
+    this.#begin = begin;
+    this.#logger = logger;
+  }
+
+  /** Takes over a connection, from its first byte on. */
+  serve(socket: Socket): void {
+    const reader = new FrameReader();
+    const caller = `${socket.remoteAddress}:${socket.remotePort}`;
+    let hasPreface = false;
+    let exchange: Exchange | undefined;
+    // Until a call is accepted, nothing that arrives extends this time.
+    const silence = setTimeout(() => socket.destroy(), 3 * bounds.peerPingMs);
+    let answeredMs = Number.NEGATIVE_INFINITY;
+    const answer = (): void => {
+      answeredMs = performance.now();
+      silence.refresh();
+      // A caller that reads nothing must not make answers pile up.
+      if (socket.writableLength === 0) socket.write(HEARD);
+    };
+    /** Undefined when more must arrive first, or the connection was ended for what it sent. */
+    const read = <Read>(next: () => Read): Read | undefined => {
+      try {
+        return socket.destroyed ? undefined : next();
+      } catch (error) {
+        this.#logger.warn({ caller, reason: String(error) }, "ended a call on the peer port");
+        socket.destroy();
+        return undefined;
+      }
+    };
+    const hello = (): Metadata | undefined => {
+      const preface = hasPreface ? PREFACE : reader.take(PREFACE.length);
+      if (preface === undefined) return undefined;
+      if (!preface.equals(PREFACE)) throw new Error("it is neither gRPC nor Quorate's frames");
+      hasPreface = true;
+      const frame = reader.next(bounds.peerHelloBytesMax);
+      return frame && metadataOf(frame);
+    };
+    const request = () => {
+      const frame = reader.next(bounds.grpcMessageBytesMax);
+      return frame && codec.decode(frame);
+    };
+    socket.on("data", (chunk: Buffer) => {
+      reader.add(chunk);
+      if (exchange === undefined) {
+        const metadata = read(hello);
+        if (metadata === undefined) return;
+        exchange = this.#begin(incoming(socket, caller, metadata));
+        if (exchange === undefined) return;
+      }
+      if (performance.now() - answeredMs >= ANSWER_MS) answer();
+      for (let next = read(request); next !== undefined; next = read(request)) {
+        if (next.messages.length > 0) exchange.receive(next);
+        else answer();
+      }
+    });
+    this.#sockets.add(socket);
+    // "close" follows.
+    socket.on("error", () => undefined);
+    socket.once("end", () => socket.destroy());
+    socket.once("close", () => {
+      clearTimeout(silence);
+      this.#sockets.delete(socket);
+      exchange?.end();
+    });
+    socket.resume();
+  }
+
+  close(): void {
+    for (const socket of this.#sockets) socket.destroy();
+  }
+}
+
+function incoming(socket: Socket | TLSSocket, caller: string, metadata: Metadata): IncomingExchange {
+  return {
+    metadata,
+    getPeer: () => caller,
+    getAuthContext: () => {
+      const certificate = "getPeerCertificate" in socket ? socket.getPeerCertificate() : undefined;
+      // Without a certificate, Node.js gives an empty object.
+      return certificate?.raw === undefined ? {} : { sslPeerCertificate: certificate };
+    },
+    // The caller learns the reason from its call by gRPC.
+    finish: () => socket.destroy(),
+  };
+}
+
+/** @throws Error unless the frame is a JSON object that gRPC takes as metadata. */
+function metadataOf(frame: Buffer): Metadata {
+  const metadata = new Metadata();
+  for (const [key, value] of Object.entries(JSON.parse(frame.toString()))) metadata.set(key, String(value));
+  return metadata;
+}

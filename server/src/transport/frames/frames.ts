@@ -1,0 +1,66 @@
+// Exchange without gRPC and HTTP/2, which cost a node more than its own work on a small message.
+//
+// A connection to the peer port begins with PREFACE. Then the caller sends frames: a length in four bytes,
+// big-endian, and that many bytes. The first frame is the call's metadata, as a JSON object of strings. An
+// empty frame is a ping, and any other an ExchangeRequest. The called node sends one byte when it accepts the
+// call, for each ping, and every second while bytes arrive. It refuses or ends a call by closing the
+// connection.
+
+/** No HTTP/2 or TLS connection begins with its first byte. */
+export const PREFACE = Buffer.from("QUORATE FRAMES 1\n");
+
+/** In the metadata with which a node accepts a gRPC call: it takes frames too. */
+export const FRAMES_KEY = "quorate-frames";
+
+const LENGTH_BYTES = 4;
+
+/** A copy of these bytes as a frame. */
+export function frameOf(payload: Uint8Array): Buffer {
+  const frame = Buffer.allocUnsafe(LENGTH_BYTES + payload.length);
+  frame.writeUInt32BE(payload.length);
+  frame.set(payload, LENGTH_BYTES);
+  return frame;
+}
+
+/** Finds the frames in the chunks that a socket delivers. */
+export class FrameReader {
+  #chunks: Buffer[] = [];
+  #bytes = 0;
+  /** Length of the next frame, once that has been read. */
+  #length: number | undefined;
+
+  add(chunk: Buffer): void {
+    this.#chunks.push(chunk);
+    this.#bytes += chunk.length;
+  }
+
+  /**
+   * The payload of the next frame; undefined until all of it has come.
+   * @throws RangeError as soon as it is known to be longer than `bytesMax`.
+   */
+  next(bytesMax: number): Buffer | undefined {
+    this.#length ??= this.take(LENGTH_BYTES)?.readUInt32BE();
+    const length = this.#length;
+    if (length === undefined) return undefined;
+    if (length > bytesMax) throw new RangeError(`a frame has ${length} bytes, more than ${bytesMax}`);
+    const payload = this.take(length);
+    if (payload !== undefined) this.#length = undefined;
+    return payload;
+  }
+
+  /** The next bytes; undefined until so many have come. They are copied only if they span chunks. */
+  take(count: number): Buffer | undefined {
+    if (this.#bytes < count) return undefined;
+    const [first] = this.#chunks;
+    if (first !== undefined && first.length >= count) {
+      if (first.length === count) this.#chunks.shift();
+      else this.#chunks[0] = first.subarray(count);
+      this.#bytes -= count;
+      return first.subarray(0, count);
+    }
+    const joined = Buffer.concat(this.#chunks, this.#bytes);
+    this.#bytes -= count;
+    this.#chunks = this.#bytes === 0 ? [] : [joined.subarray(count)];
+    return joined.subarray(0, count);
+  }
+}

@@ -1,0 +1,43 @@
+import type { Client, Metadata } from "@grpc/grpc-js";
+import {
+  type ExchangeRequest,
+  type ExchangeResponse,
+  grpcServiceDefinition,
+  PeerService,
+} from "@quorate/proto";
+
+const { exchange: method } = grpcServiceDefinition(PeerService);
+
+/** A call of Exchange to a peer, by gRPC or in frames. */
+export interface OutgoingCall {
+  /** `taken` is called once the socket has taken the request, or the call has ended. */
+  write(request: ExchangeRequest, taken: () => void): unknown;
+  cancel(): void;
+}
+
+/** Is told what becomes of a call, never before the call is made. */
+export interface CallListener {
+  readonly onAccepted: () => void;
+  readonly onEnded: () => void;
+}
+
+/** A call by gRPC. Cancelling it closes its client. */
+export function grpcCall(client: Client, metadata: Metadata, listener: CallListener): OutgoingCall {
+  const call = client.makeClientStreamRequest<ExchangeRequest, ExchangeResponse>(
+    method.path,
+    method.requestSerialize,
+    method.responseDeserialize,
+    metadata,
+    listener.onEnded,
+  );
+  call.on("metadata", listener.onAccepted);
+  // An error also reaches the callback above; unhandled, it would end the process.
+  call.on("error", () => undefined);
+  return {
+    write: (request, taken) => call.write(request, taken),
+    cancel: () => {
+      call.cancel();
+      client.close();
+    },
+  };
+}

@@ -1,0 +1,80 @@
+import type { PeerMessage } from "@quorate/proto";
+import type { CallListener, OutgoingCall } from "./outgoing-call.js";
+import { SendQueue } from "./send-queue.js";
+
+/** Milliseconds before a stream that broke is opened again. */
+const REOPEN_MS = 1_000;
+
+/** Marks the calls of such streams, whatever they carry, so that a peer warns only once for each link. */
+export const SIDE_KEY = "quorate-urgent";
+
+/** Makes a call, over a connection of its own, to where the peer was reached. */
+export type Way = (listener: CallListener) => OutgoingCall;
+
+/** What such a stream needs. */
+export interface SideStreamParts {
+  /** The best first. After a call that the peer did not accept, the next way is tried. */
+  readonly ways: readonly Way[];
+  /** Milliseconds in which the peer must accept a call. */
+  readonly dialTimeoutMs: number;
+  /** Messages were or may have been lost. */
+  readonly onLost: () => void;
+}
+
+/**
+ * A further stream of a link. To the peer it is one more call of a caller that it knows, so every version
+ * takes it. It exists only while the first stream does, which alone looks for the peer and learns why it
+ * refuses, and which takes the messages while this one is down.
+ */
+export class SideStream {
+  readonly #parts: SideStreamParts;
+  #way = 0;
+  #call: OutgoingCall | undefined;
+  #queue: SendQueue | undefined;
+  #timer: NodeJS.Timeout | undefined;
+
+  constructor(parts: SideStreamParts) {
+    this.#parts = parts;
+    this.#open();
+  }
+
+  /**
+   * Returns whether all will be sent; undefined while the peer has not accepted the stream, when nothing is.
+   */
+  send(messages: readonly PeerMessage[]): boolean | undefined {
+    return this.#queue?.send(messages);
+  }
+
+  #open(): void {
+    const way = this.#parts.ways[this.#way];
+    if (way === undefined) return;
+    const call = way({
+      onAccepted: () => {
+        if (this.#call !== call) return;
+        clearTimeout(this.#timer);
+        this.#queue = new SendQueue(call);
+      },
+      onEnded: () => this.#broken(call),
+    });
+    this.#call = call;
+    this.#timer = setTimeout(() => this.#broken(call), this.#parts.dialTimeoutMs);
+  }
+
+  #broken(call: OutgoingCall): void {
+    if (this.#call !== call) return;
+    const wasTaken = this.#queue !== undefined;
+    this.close();
+    this.#way = wasTaken ? 0 : (this.#way + 1) % this.#parts.ways.length;
+    this.#timer = setTimeout(() => this.#open(), REOPEN_MS);
+    if (wasTaken) this.#parts.onLost();
+  }
+
+  close(): void {
+    const call = this.#call;
+    clearTimeout(this.#timer);
+    this.#queue?.drop();
+    this.#queue = undefined;
+    this.#call = undefined;
+    call?.cancel();
+  }
+}
