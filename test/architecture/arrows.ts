@@ -97,7 +97,17 @@ export const floors: ReadonlyMap<string, readonly string[]> = new Map([
 /** The same for the parts of a node, and the files beside them. */
 const nodeFloor: readonly string[] = [
   ...["backup-report", "durations", "failure", "next-turn", "node-options", "part", "state-divergence"],
-  ...["turn-shares", "tokens", "traces", "peer-round-trips", "raft-options", "turns", "peer-outbox", "state"],
+  ...[
+    "turn-shares",
+    "tokens",
+    "traces",
+    "commit-notices",
+    "peer-round-trips",
+    "raft-options",
+    "turns",
+    "peer-outbox",
+    "state",
+  ],
   ...["requests", "snapshots", "readiness", "members", "bootstrap", "leases", "watches", "state-check"],
   ...["maintenance", "event-order", "peer-inbox", "assembly", "peer-calls", "node", "node-startup"],
 ];

@@ -3,7 +3,7 @@ import { bounds } from "../bounds.js";
 import type { LogEntry, Message } from "../raft/index.js";
 import { CommitNotices } from "./commit-notices.js";
 
-const entry: LogEntry = { index: 8, term: 1, kind: "command", data: new Uint8Array(1) };
+const entry: LogEntry = { index: 8, term: 1, kind: "commands", data: new Uint8Array(1) };
 
 function append(commitIndex: number, entries: LogEntry[] = []): Message {
   return { kind: "appendEntries", term: 1, previousIndex: 7, previousTerm: 1, commitIndex, entries };

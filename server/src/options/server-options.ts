@@ -126,7 +126,7 @@ export const optionDefinitions = {
     read: (given, flag) => (given === "" ? "" : dialledAddress(given, flag)),
   }),
   peerListen: structured({
-    help: "Where the other nodes connect, by gRPC",
+    help: "Where the other nodes connect",
     advice: "Nobody else needs to reach it",
     default: "127.0.0.1:7401",
     allowed: "host:port",

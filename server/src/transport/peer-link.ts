@@ -119,7 +119,8 @@ export class PeerLink {
   /**
    * Once the peer has accepted that call: one for the small messages on which leaderships, reads and leases
    * depend. Behind megabytes of entries or a snapshot, they would wait for longer than an election timeout
-   * where the way is long. Entries and the answers to them never go here: out of order, a follower refuses them.
+   * where the way is long. Entries and the answers to them never go here: out of order, a follower
+   * refuses them.
    */
   #urgent: SideStream | undefined;
   /** And one for all other messages, if the peer takes frames. */

@@ -15,12 +15,12 @@ import {
   type Caller,
   checkHandshake,
   heed,
-  type IncomingCall,
   otherTiming,
   type Refusal,
   removal,
   settle,
 } from "./handshake.js";
+import type { Exchange, IncomingExchange } from "./incoming-exchange.js";
 import { SIDE_KEY } from "./side-stream.js";
 import { type SnapshotPieces, sendSnapshotHandler } from "./snapshot-service.js";
 
@@ -34,20 +34,6 @@ export interface PeerReceiver extends SnapshotPieces {
   greeted(from: number, address: string, readdressed: boolean): void;
   /** A caller's stream ended. */
   left(from: number): void;
-}
-
-/** A call of Exchange by a peer, by gRPC or in frames. */
-export interface IncomingExchange extends IncomingCall {
-  getPeer(): string;
-  /** Ends the call. */
-  finish(refusal: Refusal | null): void;
-}
-
-/** Such a call, once it is accepted. */
-export interface Exchange {
-  receive(request: ExchangeRequest): void;
-  /** The caller has ended it, or is gone. */
-  end(): void;
 }
 
 /** Accepts a call, or refuses it and returns undefined. */

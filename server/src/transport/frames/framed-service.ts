@@ -4,7 +4,7 @@ import { Metadata } from "@grpc/grpc-js";
 import { codecOf, ExchangeRequestSchema } from "@quorate/proto";
 import type { Logger } from "pino";
 import { bounds } from "../../bounds.js";
-import type { Exchange, IncomingExchange } from "../peer-service.js";
+import type { Exchange, IncomingExchange } from "../incoming-exchange.js";
 import { FrameReader, PREFACE } from "./frames.js";
 
 const codec = codecOf(ExchangeRequestSchema);
