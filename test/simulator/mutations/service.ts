@@ -35,6 +35,39 @@ export const serviceMutations: readonly Mutation[] = [
     ],
   },
   {
+    name: "large-proposal-kept-out",
+    wrong: "a proposal is refused if it would pass the limit, so that small ones keep a large one out",
+    trips: ["CALM"],
+    court: "unit tests",
+    tests: ["server/src/raft/raft.test.ts"],
+    edits: [
+      {
+        file: raft,
+        find: "!anyway && core.isOverloaded)",
+        replace:
+          "!anyway && core.uncommittedBytes > 0 && core.uncommittedBytes + data.length > core.config.uncommittedBytesMax)",
+      },
+    ],
+  },
+  {
+    name: "commit-kept-from-waiting-follower",
+    wrong: "a follower that waits to answer its client is told of the commit late",
+    trips: ["ASSERT"],
+    court: "unit tests",
+    tests: ["server/src/node/commit-notices.test.ts"],
+    edits: [{ file: "server/src/node/commit-notices.ts", find: " || isWaiting || ", replace: " || " }],
+  },
+  {
+    name: "silent-frames-never-given-up",
+    wrong: "a connection in frames stays in use although nothing comes back on it",
+    trips: ["LIVE"],
+    court: "unit tests",
+    tests: ["server/src/ports/peer-connections.test.ts"],
+    edits: [
+      { file: "server/src/transport/frames/framed-call.ts", find: "    else this.cancel();\n", replace: "" },
+    ],
+  },
+  {
     name: "appends-reset-no-election-timer",
     wrong: "appends take the place of heartbeats, and followers wait for heartbeats all the same",
     trips: ["CALM", "DECISION"],

@@ -73,8 +73,8 @@ export const watchMutations: readonly Mutation[] = [
     edits: [
       {
         file: "sdk/src/arguments/readers.ts",
-        find: '  if (!isBytes(value)) throw unexpected("a string or a Uint8Array", value);\n',
-        replace: "  if (!isBytes(value)) return new Uint8Array();\n",
+        find: '  if (!types.isUint8Array(value)) throw unexpected("a string or a Uint8Array", value);\n',
+        replace: "  if (!types.isUint8Array(value)) return new Uint8Array();\n",
       },
     ],
   },
