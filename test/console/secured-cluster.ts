@@ -30,7 +30,8 @@ export function securedCluster(): SecuredCluster {
     await anybody.put("/shop/orders", "1");
     await anybody.put("/bank/vault", "gold");
     ({ token: rootToken } = await anybody.auth.enable());
-    root = await cluster.connect({ token: rootToken });
+    // A login hashes a password, which takes seconds beside a browser on a busy machine.
+    root = await cluster.connect({ token: rootToken, requestTimeoutMs: 60_000 });
     await root.auth.setRole("looks", { rules: [{ rights: ["read", "watch"], path: "/", recursive: true }] });
     await root.auth.setRole("shop", {
       rules: [{ rights: ["read", "watch", "write", "delete"], path: "/shop", recursive: true }],
