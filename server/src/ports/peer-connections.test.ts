@@ -143,6 +143,7 @@ it("keeps a call in frames while its pings are answered, and no longer", async (
   expect(socket.destroyed).toBe(false);
   // The last answer has had no time to come.
   vi.advanceTimersByTime(bounds.peerPingMs);
+  expect(socket.destroyed).toBe(true);
   await once(socket, "close");
   expect([listener.onAccepted.mock.calls.length, listener.onEnded.mock.calls.length]).toEqual([1, 1]);
 });
