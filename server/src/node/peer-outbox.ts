@@ -17,7 +17,7 @@ export interface PeerOutboxParts {
   readonly turns: Turns;
   /** Every heartbeat response tells the leader whether it is low. */
   readonly room: { readonly isLow: boolean };
-  /** And whether there are any. */
+  /** Every heartbeat response tells the leader whether there are any. */
   readonly watches: { readonly count: number };
   /**
    * Heartbeats and their responses carry the oldest revision being read, by this node's clients or by any.
@@ -68,7 +68,7 @@ export class PeerOutbox {
     this.#turns.schedule();
   }
 
-  /** Sends Raft's messages at once, after those queued before. */
+  /** Sends Raft's messages at once, after those queued before, except for those that `notices` holds. */
   send(messages: readonly Outgoing[]): void {
     if (this.#opened === undefined || messages.length === 0) return;
     const nowMs = performance.now();

@@ -17,6 +17,7 @@ const LOG_ENTRIES_KEPT = 100;
 export async function filledCluster(store: Store): Promise<LocalCluster> {
   const cluster = await LocalCluster.start({
     etcd: true,
+    // Every long turn is a line of the log at this level.
     flags: ["--log-level", "debug", "--log-entries-kept", String(LOG_ENTRIES_KEPT)],
     env: { NODE_OPTIONS: "--max-old-space-size=4096" },
   });
