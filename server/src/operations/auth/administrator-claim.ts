@@ -72,7 +72,7 @@ export async function carryOut(claim: Claim, surroundings: ClaimSurroundings): P
 }
 
 async function makeAdministrator(store: AuthStore, { user, id, hash, createdMs }: Claim): Promise<boolean> {
-  const { id: userId, compare, writes } = store.administratorNamed(user);
+  const { id: userId, compares, writes } = store.administratorNamed(user);
   const token = authValue<"token">({ id, user, userId, note: NOTE, createdMs, expiresMs: 0 });
-  return await store.writeByOperator([compare], [...writes, putOf(authKey("token", hash), token)]);
+  return await store.writeByOperator(compares, [...writes, putOf(authKey("token", hash), token)]);
 }

@@ -5,7 +5,7 @@ import { TestMachine } from "../../state-machine/machine.test-support.js";
 import { AuthAdministration } from "./auth-administration.js";
 import { type AuthNode, AuthStore } from "./auth-store.js";
 
-it("a deleted role is taken from all its users, also if it made the caller an administrator", async () => {
+function administered() {
   const state = new TestMachine();
   const store = new AuthStore({
     machine: state.machine,
@@ -13,9 +13,23 @@ it("a deleted role is taken from all its users, also if it made the caller an ad
     submit: (command: Command, done: Done) => done(state.command(command)),
     memberList: { understands: () => true },
   } as unknown as AuthNode);
-  const administration = new AuthAdministration(store);
+  return { store, administration: new AuthAdministration(store) };
+}
+
+const root = { user: "root", tokenHash: undefined };
+
+it("the first administrator gets another role if the usual name belongs to an ordinary one", async () => {
+  const { store, administration } = administered();
+  await administration.setRole(root, "administrator", { administrator: false, rules: [] });
+  await administration.setUser(root, "ann", ["administrator"]);
   await administration.enable("root", "");
-  const root = { user: "root", tokenHash: undefined };
+  expect(store.find("user", "root")?.record.roles).toEqual(["administrator-2"]);
+  expect([store.isAdministrator("root"), store.isAdministrator("ann")]).toEqual([true, false]);
+});
+
+it("a deleted role is taken from all its users, also if it made the caller an administrator", async () => {
+  const { store, administration } = administered();
+  await administration.enable("root", "");
   await administration.setRole(root, "staff", { administrator: true, rules: [] });
   await administration.setRole(root, "other", { administrator: false, rules: [] });
   for (let at = 0; at < 250; at += 1) await administration.setUser(root, `u${at}`, ["staff", "other"], 7);

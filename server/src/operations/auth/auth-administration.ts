@@ -55,14 +55,14 @@ export class AuthAdministration {
         throw alreadyOn;
       }
       if (this.#store.find("user", name) === undefined) await this.#store.endLeasesOfDeleted(name, nobody);
-      const { id, compare, writes } = this.#store.administratorNamed(name, role);
+      const { id, compares, writes } = this.#store.administratorNamed(name, role);
       const puts = [turnedOn.put, ...writes];
       if (tokenHash !== undefined) {
         const { secret, hash, record } = freshToken(name, id, "made when authentication was enabled", 0);
         if (tokenHash === "") token = secret;
         puts.push(putOf(authKey("token", tokenHash || hash), authValue<"token">(record)));
       }
-      return this.#store.write(nobody, [turnedOn.compare, compare], puts);
+      return this.#store.write(nobody, [turnedOn.compare, ...compares], puts);
     });
     return { user: name, token };
   }

@@ -115,24 +115,36 @@ export class AuthStore {
    */
   administratorNamed(
     name: string,
-    role = ADMINISTRATOR_ROLE,
+    role = this.#administratorRole(),
   ): {
     readonly id: string;
-    readonly compare: Compare;
+    readonly compares: readonly Compare[];
     readonly writes: readonly Put[];
   } {
-    const before = this.find("user", name);
+    const [before, roleBefore] = [this.find("user", name), this.find("role", role)];
     const id = before?.record.id ?? randomName(8);
     const roles = [...new Set([...(before?.record.roles ?? []), role])];
-    const key = authKey("user", name);
+    const [key, roleKey] = [authKey("user", name), authKey("role", role)];
     return {
       id,
-      compare: isOfRevision(key, before?.modRevision ?? 0),
+      compares: [
+        isOfRevision(key, before?.modRevision ?? 0),
+        isOfRevision(roleKey, roleBefore?.modRevision ?? 0),
+      ],
       writes: [
-        putOf(authKey("role", role), authValue<"role">({ administrator: true, rules: [] })),
+        putOf(roleKey, authValue<"role">({ rules: [], ...roleBefore?.record, administrator: true })),
         putOf(key, authValue<"user">({ ...before?.record, id, roles })),
       ],
     };
+  }
+
+  /** Passes over a role of the usual name that administers nothing: its users must not gain that right. */
+  #administratorRole(): string {
+    let role = ADMINISTRATOR_ROLE;
+    for (let number = 2; this.find("role", role)?.record.administrator === false; number++) {
+      role = `${ADMINISTRATOR_ROLE}-${number}`;
+    }
+    return role;
   }
 
   /**
