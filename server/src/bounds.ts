@@ -49,6 +49,9 @@ const values = {
    */
   keepAliveLeasesMax: 65_536,
   keepAlivePartMax: 4_096,
+  /** From this many leases on, a session's keepalive waits for others, at most so many milliseconds. */
+  keepAlivesGatheredLeasesMin: 1_000,
+  keepAlivesGatheredMs: 25,
   /** Bytes of one gRPC message in either direction, above every other bound. */
   grpcMessageBytesMax: 16_777_216,
   /**

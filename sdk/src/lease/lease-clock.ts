@@ -2,7 +2,7 @@ import { SleepMeter } from "../process/sleep-meter.js";
 
 /**
  * Pause between two looks at the clocks, in milliseconds: so soon after a suspend its listeners hear of a
- * lapse.
+ * lapse. Looks of all leases at the same moments save no processor time, even with 600 in a process.
  */
 const LOOK_INTERVAL_MS = 1_000;
 

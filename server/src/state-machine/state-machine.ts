@@ -177,6 +177,11 @@ export class StateMachine {
     return this.#whole(this.#leases).size;
   }
 
+  /** The same between the steps of an entry, too, which may have granted or ended only some of its leases. */
+  get roughLeaseCount(): number {
+    return this.#leases.size;
+  }
+
   /** Hash of the whole state, 16 hexadecimal digits: equal on all nodes that applied the same entries. */
   get hash(): string {
     const mvcc = this.#whole(this.#mvcc);

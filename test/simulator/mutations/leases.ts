@@ -106,6 +106,21 @@ export const leaseMutations: readonly Mutation[] = [
     ],
   },
   {
+    name: "session-expires-while-gathered",
+    wrong: "a keepalive that waits for others does not keep its session from expiring",
+    trips: ["LEASE"],
+    // The client has given the session up by its own clock: only a late keepalive is lost.
+    court: "unit tests",
+    tests: ["server/src/node/leases/lessor.test.ts"],
+    edits: [
+      {
+        file: "server/src/node/leases/lessor.ts",
+        find: "    this.#clock.renewalBegins(ids, term, performance.now());\n    this.#gathered",
+        replace: "    this.#gathered",
+      },
+    ],
+  },
+  {
     name: "lease-without-timer-is-gone",
     wrong: "a new leader says that a lease is gone as long as it has not started its timer",
     trips: ["LEASE"],

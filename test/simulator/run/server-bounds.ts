@@ -17,6 +17,7 @@ export interface DrawnBounds extends Partial<ReaderBounds> {
   readonly snapshotCatchUpMs: number;
   readonly snapshotVerifiedChangesMax: number;
   readonly logSegmentBytes: number;
+  readonly keepAlivesGatheredLeasesMin: number;
 }
 
 /** Bounds for data waiting for slow clients, and for how their watches catch up. */
@@ -55,6 +56,7 @@ export function drawBounds(random: Random): DrawnBounds {
     applyStepKeysMax: steps.pick([1, 3, productionBounds.applyStepKeysMax]),
     stateStepRowsMax: steps.pick([2, 20, productionBounds.stateStepRowsMax]),
     unwrittenChangesMax: steps.pick([1, 10, productionBounds.unwrittenChangesMax]),
+    keepAlivesGatheredLeasesMin: steps.pick([1, productionBounds.keepAlivesGatheredLeasesMin]),
     uncommittedBytesMax: random.pick([1_000, uncommittedBytesMax, uncommittedBytesMax]),
     snapshotCatchUpMs: random.pick([500, snapshotCatchUpMs]),
     snapshotVerifiedChangesMax: random.pick([1, snapshotVerifiedChangesMax]),

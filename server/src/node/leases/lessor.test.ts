@@ -1,5 +1,6 @@
 import { pino } from "pino";
 import { afterEach, expect, test, vi } from "vitest";
+import { bounds } from "../../bounds.js";
 import type { Checkpoint, Expire } from "../../state-machine/index.js";
 import { TestMachine } from "../../state-machine/machine.test-support.js";
 import type { Failure } from "../failure.js";
@@ -174,4 +175,54 @@ test("a keepalive that nobody confirms keeps a lease no longer than reads wait",
     const isOver = proposed.some(({ command }) => command.kind === "expire");
     expect(isOver).toBe(i === 29);
   }
+});
+
+/** A leader of many sessions with a TTL of 1 s, whose reads are counted and confirmed at once. */
+function crowded() {
+  vi.useFakeTimers({ toFake: ["performance", "setTimeout", "clearTimeout"] });
+  const t = new TestMachine();
+  const first = t.lease({ ttlMs: 1_000, session: true });
+  for (let i = 1; i < bounds.keepAlivesGatheredLeasesMin; i++) t.lease({ ttlMs: 1_000, session: true });
+  const plain = t.lease({ ttlMs: 5_000 });
+  return { first, plain, ...leading(t) };
+}
+
+test("keepalives of many sessions are confirmed together, the first one and those of other leases at once", () => {
+  const { keeper, first, plain } = crowded();
+  expect(renew(keeper, [first])).toEqual([[1_000]]);
+  const later = [renew(keeper, [first + 1]), renew(keeper, [first + 2])];
+  expect(renew(keeper, [plain])).toEqual([[5_000]]);
+  vi.advanceTimersByTime(bounds.keepAlivesGatheredMs - 1);
+  expect(later).toEqual([[], []]);
+  vi.advanceTimersByTime(1);
+  expect(later).toEqual([[[1_000]], [[1_000]]]);
+  vi.advanceTimersByTime(bounds.keepAlivesGatheredMs);
+  expect(renew(keeper, [first])).toEqual([[1_000]]);
+});
+
+test("a session does not expire while its keepalive waits for others", () => {
+  const { keeper, proposed, first } = crowded();
+  for (let i = 0; i < 9; i++) {
+    vi.advanceTimersByTime(111);
+    keeper.tick(performance.now());
+  }
+  renew(keeper, [first]);
+  const answers = renew(keeper, [first + 1]);
+  vi.advanceTimersByTime(10);
+  keeper.tick(performance.now());
+  const expired = proposed.flatMap(({ command }) => (command.kind === "expire" ? command.leases : []));
+  expect(expired).toContain(first + 2);
+  expect(expired).not.toContain(first + 1);
+  vi.advanceTimersByTime(bounds.keepAlivesGatheredMs);
+  // It has a checkpoint by now, so the log renews it.
+  proposed.at(-1)?.settled("applied");
+  expect(answers).toEqual([[1_000]]);
+});
+
+test("a node that stops answers the keepalives that wait for others", () => {
+  const { keeper, first } = crowded();
+  renew(keeper, [first]);
+  const answers = renew(keeper, [first + 1]);
+  keeper.stop();
+  expect([answers.length, vi.getTimerCount()]).toEqual([1, 0]);
 });

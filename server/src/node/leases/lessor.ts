@@ -1,5 +1,6 @@
 import type { PeerMessage } from "@quorate/proto";
 import type { Logger } from "pino";
+import { bounds } from "../../bounds.js";
 import { formatOf } from "../../codec/command-format.js";
 import type { Raft } from "../../raft/index.js";
 import type { Applied, Checkpoint } from "../../state-machine/index.js";
@@ -11,6 +12,7 @@ import type { Requests } from "../requests/requests.js";
 import type { StateKeeper } from "../state/state-keeper.js";
 import { during } from "../turn-shares.js";
 import { ForwardedKeepAlives, type Renewed } from "./forwarded-keep-alives.js";
+import { GatheredKeepAlives } from "./gathered-keep-alives.js";
 import { LeaseTimers } from "./lease-timers.js";
 
 type Message = Extract<PeerMessage["message"], { case: "renewLeases" | "renewLeasesResult" }>;
@@ -43,6 +45,7 @@ export class Lessor implements Part {
   readonly #parts: LessorParts;
   readonly #clock: LeaseTimers;
   readonly #renewals: ForwardedKeepAlives;
+  readonly #gathered = new GatheredKeepAlives();
 
   constructor(parts: LessorParts) {
     this.#parts = parts;
@@ -55,6 +58,27 @@ export class Lessor implements Part {
    * leadership has been confirmed after the call came in.
    */
   renew(ids: readonly number[], peek: boolean, done: Renewed): void {
+    if (peek || !this.#isOneOfManySessions(ids)) {
+      this.#passOn(ids, peek, done);
+      return;
+    }
+    // A keepalive that came in time must not see its session expire while it waits for others.
+    const { term } = this.#parts.raft;
+    this.#clock.renewalBegins(ids, term, performance.now());
+    this.#gathered.add(() => {
+      this.#passOn(ids, false, done);
+      this.#clock.renewalEnded(ids, term);
+    });
+  }
+
+  /** Only sessions are gathered: a client may renew other leases one after the other, and would be slowed. */
+  #isOneOfManySessions(ids: readonly number[]): boolean {
+    const { machine } = this.#parts.state;
+    if (ids.length !== 1 || machine.roughLeaseCount < bounds.keepAlivesGatheredLeasesMin) return false;
+    return ids.every((id) => machine.leaseWithoutKeys(id)?.isSession === true);
+  }
+
+  #passOn(ids: readonly number[], peek: boolean, done: Renewed): void {
     const { raft, self, outbox } = this.#parts;
     const { leader } = raft;
     if (leader === 0) {
@@ -201,6 +225,7 @@ export class Lessor implements Part {
 
   stop(): void {
     this.#clock.stop();
+    this.#gathered.release();
     this.#renewals.failAll(stopping);
   }
 }
