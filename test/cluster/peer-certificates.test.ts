@@ -11,6 +11,13 @@ let cluster: LocalCluster;
 
 beforeAll(async () => {
   certificates = await CertificateFolder.make(["n1", "n2", "n3", "n4"], ["ann"]);
+  // The authority of the nodes signs a certificate whose common name is n3, and that has no other.
+  const folder = certificates.file("careless");
+  mkdirSync(folder);
+  for (const ending of ["crt", "key"]) {
+    copyFileSync(certificates.file(`peer-ca.${ending}`), join(folder, `ca.${ending}`));
+  }
+  expect(await cli(["cert", "client", "n3", "--dir", folder])).toMatchObject({ code: 0 });
   cluster = await LocalCluster.start({ flags: certificates.flagsOf, tls: certificates.clientTls("ann") });
 });
 
@@ -36,15 +43,8 @@ it("has a node join that nobody knew before", async () => {
 });
 
 it("lets nobody in by a certificate of the nodes' authority that is for no member, and says so at both ends", async () => {
-  // The authority of the nodes signs a certificate whose common name is n3, and that has no other.
-  const folder = certificates.file("careless");
-  mkdirSync(folder);
-  for (const ending of ["crt", "key"]) {
-    copyFileSync(certificates.file(`peer-ca.${ending}`), join(folder, `ca.${ending}`));
-  }
-  expect(await cli(["cert", "client", "n3", "--dir", folder])).toMatchObject({ code: 0 });
   await cluster.shutDown(2);
-  const [cert, key] = ["crt", "key"].map((ending) => join(folder, `client-n3.${ending}`));
+  const [cert, key] = ["crt", "key"].map((ending) => certificates.file(`careless/client-n3.${ending}`));
   cluster.launch(2, ["--peer-tls-cert", cert ?? "", "--peer-tls-key", key ?? ""]);
   const problem = /the caller's certificate is for nobody, and member [0-9a-f]+ is n3 or 127\.0\.0\.1/;
   await eventually(() => problem.test(cluster.log(2)), "n3 to be told why it is refused");

@@ -105,16 +105,17 @@ export class SecurePort implements Port {
     const { verify, options } = expectedServer(address);
     const credentials = new DiallingCredentials(this.#files, this.#connections, verify);
     const at = hostAndPort(address);
-    return { credentials, options, connect: at && (() => this.#connect(at)) };
+    return { credentials, options, connect: at && (() => this.#connect(at, verify)) };
   };
 
   /** What is written to the socket waits until the server's certificate is verified, and not revoked. */
-  #connect({ host, port }: ListenAddress): TLSSocket {
+  #connect({ host, port }: ListenAddress, verify: ReturnType<typeof expectedServer>["verify"]): TLSSocket {
     const socket = connect({
       ...this.#files.current.context,
       host,
       port,
       ...(isIP(host) === 0 ? { servername: host } : {}),
+      ...verify,
       rejectUnauthorized: true,
     });
     socket.setNoDelay();
