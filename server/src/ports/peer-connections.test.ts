@@ -26,8 +26,8 @@ afterEach(() => {
   for (const end of ends.splice(0)) end();
 });
 
-/** The peer port of member 2, without a node behind it. */
-async function peerPort({ passesFrames = true } = {}) {
+/** The peer port of member 2, without a node behind it. Frames end at `proxy`, if there is one. */
+async function peerPort(proxy?: (frames: Socket) => void) {
   const holder = createServer().listen(0, "127.0.0.1");
   await once(holder, "listening");
   const at = (holder.address() as AddressInfo).port;
@@ -56,8 +56,8 @@ async function peerPort({ passesFrames = true } = {}) {
   await port.listen(server, "127.0.0.1", at, {
     frames: (socket) => {
       seen.framed.push(socket);
-      if (passesFrames) service.serve(socket);
-      else socket.destroy();
+      if (proxy === undefined) service.serve(socket);
+      else proxy(socket);
     },
   });
   ends.push(() => {
@@ -88,12 +88,17 @@ it("has a link send urgent messages and others in frames, on a connection each",
   expect(new Set(peer.seen.received)).toEqual(new Set(["heartbeat", "appendEntries"]));
 });
 
-it("has a link speak gRPC on all its streams where frames do not pass", async () => {
-  const peer = await peerPort({ passesFrames: false });
-  const { link } = peer.link();
+it.each<[string, (frames: Socket) => void]>([
+  ["hangs up", (frames) => frames.destroy()],
+  ["answers in HTTP/1.1", (frames) => frames.end("HTTP/1.1 400 Bad Request\r\n\r\n")],
+  ["greets in HTTP/2", (frames) => frames.end(Buffer.of(0, 0, 0, 4, 0, 0, 0, 0, 0))],
+])("has a link speak gRPC on all its streams where a proxy %s at frames", async (_, proxy) => {
+  const peer = await peerPort(proxy);
+  const { link, listener } = peer.link();
   await vi.waitUntil(() => peer.seen.calls === 3, patience);
   link.send([heartbeat, append]);
   await vi.waitUntil(() => peer.seen.received.length === 2, patience);
+  expect(listener.onLost).not.toHaveBeenCalled();
   expect(peer.seen.framed).toHaveLength(2);
 });
 

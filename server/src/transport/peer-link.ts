@@ -329,7 +329,15 @@ export class PeerLink {
     const inFrames: Way = (listener) => new FramedCall(connect(), metadata(), listener);
     // A proxy between the nodes may pass nothing but gRPC.
     this.#urgent = open(inFrames, byGrpc);
-    this.#framed = open(inFrames, byGrpc);
+    this.#framed = open(inFrames, ({ onAccepted, onEnded }) =>
+      byGrpc({
+        onAccepted: () => {
+          this.#logger.info("frames do not reach this peer: using gRPC");
+          onAccepted();
+        },
+        onEnded,
+      }),
+    );
   }
 
   /** Nobody accepted the call in time: the next one goes over a new connection. */

@@ -3,7 +3,7 @@ import type { Metadata } from "@grpc/grpc-js";
 import { codecOf, type ExchangeRequest, ExchangeRequestSchema } from "@quorate/proto";
 import { bounds } from "../../bounds.js";
 import type { CallListener, OutgoingCall } from "../outgoing-call.js";
-import { frameOf, PREFACE } from "./frames.js";
+import { frameOf, HEARD, PREFACE } from "./frames.js";
 
 const codec = codecOf(ExchangeRequestSchema);
 const PING = frameOf(new Uint8Array(0));
@@ -17,7 +17,12 @@ export class FramedCall implements OutgoingCall {
   /** `socket` may still be connecting, but must send nothing until the peer is verified. */
   constructor(socket: Duplex, metadata: Metadata, { onAccepted, onEnded }: CallListener) {
     this.#socket = socket;
-    socket.on("data", () => {
+    socket.on("data", (bytes: Buffer) => {
+      // A proxy that speaks HTTP answers by itself.
+      if (bytes.some((byte) => byte !== HEARD)) {
+        this.cancel();
+        return;
+      }
       this.#wasHeard = true;
       if (this.#pings !== undefined) return;
       this.#pings = setInterval(() => this.#ping(), bounds.peerPingMs);

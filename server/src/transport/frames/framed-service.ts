@@ -5,10 +5,10 @@ import { codecOf, ExchangeRequestSchema } from "@quorate/proto";
 import type { Logger } from "pino";
 import { bounds } from "../../bounds.js";
 import type { Exchange, IncomingExchange } from "../incoming-exchange.js";
-import { FrameReader, PREFACE } from "./frames.js";
+import { FrameReader, HEARD, PREFACE } from "./frames.js";
 
 const codec = codecOf(ExchangeRequestSchema);
-const HEARD = Buffer.of(1);
+const ANSWER = Buffer.of(HEARD);
 /** Milliseconds between two answers while bytes arrive: on a slow link, a ping may be far behind them. */
 const ANSWER_MS = 1_000;
 
@@ -37,7 +37,7 @@ export class FramedService {
       answeredMs = performance.now();
       silence.refresh();
       // A caller that reads nothing must not make answers pile up.
-      if (socket.writableLength === 0) socket.write(HEARD);
+      if (socket.writableLength === 0) socket.write(ANSWER);
     };
     /** Undefined when more must arrive first, or the connection was ended for what it sent. */
     const read = <Read>(next: () => Read): Read | undefined => {

@@ -2,12 +2,15 @@
 //
 // A connection to the peer port begins with PREFACE. Then the caller sends frames: a length in four bytes,
 // big-endian, and that many bytes. The first frame is the call's metadata, as a JSON object of strings. An
-// empty frame is a ping, and any other an ExchangeRequest. The called node sends one byte when it accepts the
+// empty frame is a ping, and any other an ExchangeRequest. The called node sends HEARD when it accepts the
 // call, for each ping, and every second while bytes arrive. It refuses or ends a call by closing the
 // connection.
 
 /** No HTTP/2 or TLS connection begins with its first byte. */
 export const PREFACE = Buffer.from("QUORATE FRAMES 1\n");
+
+/** The only byte that a called node sends. No answer of HTTP begins with it. */
+export const HEARD = 1;
 
 /** In the metadata with which a node accepts a gRPC call: it takes frames too. */
 export const FRAMES_KEY = "quorate-frames";
