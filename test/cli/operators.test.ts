@@ -112,7 +112,7 @@ describe("doctor", () => {
     const down = await cli(["doctor"], cluster);
     expect(down).toMatchObject({ code: 1, stderr: "" });
     expect(down.stdout).toMatch(/^wrong {2}n3: it does not answer/m);
-    expect(down.stdout).toMatch(/^risky {2}the cluster stops if one more voter fails: 2 of 3 run/m);
+    expect(down.stdout).toMatch(/^risky {2}the cluster stops if one more voter fails: 2 of 3 work/m);
     expect(await cli(["doctor", http(2)])).toMatchObject({
       code: 1,
       stdout: expect.stringMatching(/^wrong /),

@@ -1,5 +1,6 @@
 import { connect, type Quorate } from "@quorate/sdk";
 import { afterAll, beforeAll, expect, it } from "vitest";
+import { cli } from "../cli/cli-run.js";
 import { CertificateFolder } from "./certificate-folder.js";
 import { eventually, LocalCluster } from "./local-cluster.js";
 
@@ -69,6 +70,12 @@ it("cuts off a node whose certificate is revoked, and has it back with another o
   await certificates.run("revoke", certificates.file("n3-peer.crt"));
   await stopsFor(ready, "n3 to be cut off");
   await bob.put("/without-n3", "1");
+  const tls = { ca: "ca.crt", cert: "client-bob.crt", key: "client-bob.key" };
+  const flags = Object.entries(tls).flatMap(([flag, file]) => [`--tls-${flag}`, certificates.file(file)]);
+  await eventually(async () => {
+    const { code, stdout } = await cli(["doctor", ...flags], { endpoints: cluster.endpoints });
+    return code === 1 && /^wrong {2}n3: it runs, but does not hear the leader/m.test(stdout);
+  }, "the doctor to name n3");
   // Nor does the leader go on by a connection that it made before.
   const n3 = { tls: certificates.clientTls("bob"), session: false, followLeader: false } as const;
   await using left = await connect(cluster.endpoints[2] ?? "", n3);

@@ -1,6 +1,7 @@
 import { type Member, numberOf } from "../api/messages.js";
 import { span } from "../parts/quantity.js";
 import type { Finding } from "./finding.js";
+import { isCutOff } from "./node-findings.js";
 
 /** How far clocks may differ, in milliseconds, beyond the time that the slowest node takes to answer. */
 const CLOCKS_APART_MS = 1_000;
@@ -48,7 +49,9 @@ function leader(members: readonly Member[]): Finding[] {
 
 function margin(members: readonly Member[]): Finding[] {
   const voters = votersOf(members);
-  const running = voters.filter(({ status }) => status !== undefined).length;
+  const running = voters.filter(
+    (voter) => voter.status !== undefined && voter.status.unheard !== true && !isCutOff(voter, members),
+  ).length;
   if (voters.length === 1) {
     return [
       {
@@ -62,7 +65,7 @@ function margin(members: readonly Member[]): Finding[] {
   return [
     {
       severity: "risky",
-      problem: `the cluster stops if one more voter fails: ${running} of ${voters.length} run, and all of those are needed`,
+      problem: `the cluster stops if one more voter fails: ${running} of ${voters.length} work, and all of those are needed`,
       advice:
         running < voters.length ? "Bring the others back first of all." : "Add a member, and promote it.",
     },

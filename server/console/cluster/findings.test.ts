@@ -27,8 +27,16 @@ it("says what is wrong before what is risky, and names the node", () => {
   const certificates = [{ port: "client", expiresMs: String(NOW_MS + 3 * DAY_MS) }];
   expect(told(node("n1", {}, { certificates }), node("n2"), silent)).toEqual([
     "wrong n3: connection refused",
-    "risky all: the cluster stops if one more voter fails: 2 of 3 run, and all of those are needed",
+    "risky all: the cluster stops if one more voter fails: 2 of 3 work, and all of those are needed",
     "risky n1: its certificate for the client port expires in 3 days",
+  ]);
+});
+
+it("does not count on a voter that is cut off", () => {
+  const cutOff = node("n3", { status: { ...node("n3").status, leaderId: "0" } });
+  expect(told(node("n1"), node("n2"), cutOff)).toEqual([
+    "wrong n3: it runs, but does not hear the leader",
+    "risky all: the cluster stops if one more voter fails: 2 of 3 work, and all of those are needed",
   ]);
 });
 

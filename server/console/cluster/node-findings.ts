@@ -34,11 +34,22 @@ export function nodeFindings(member: Member, members: readonly Member[]): Findin
       "the leader does not hear it, though it hears the leader",
       "Look at the network from it to the leader.",
     ],
+    isCutOff(member, members) && [
+      "wrong",
+      "it runs, but does not hear the leader",
+      "Its log and the leader's say why the link is down. Look at firewalls and its peer certificate.",
+    ],
     learner && ["note", "it has no vote", "Once it has caught up: `quorate member promote`"],
     ...room(status, report),
     ...(report === undefined ? [] : ofReport(report, status)),
   ];
   return told.flatMap((each) => (each === false ? [] : [finding(name, each)]));
+}
+
+/** Whether it knows no leader, though others do. */
+export function isCutOff(member: Member, members: readonly Member[]): boolean {
+  const isLed = ({ status }: Member): boolean => (status?.leaderId ?? "0") !== "0";
+  return !isLed(member) && members.some(isLed);
 }
 
 const restart =

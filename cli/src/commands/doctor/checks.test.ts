@@ -17,7 +17,7 @@ const status: NodeStatus = {
   endpoint: "",
   role: "follower",
   term: 2,
-  leaderId: undefined,
+  leaderId: "m1",
   revision: 7,
   compactedRevision: 0,
   appliedIndex: 50_000,
@@ -117,7 +117,7 @@ describe("a doctor", () => {
     expect(found(survey([undefined, led, led]))).toContain("risky leader m1");
     const lost = { status: { leaderId: undefined }, role: "follower" } as const;
     expect(found(survey([undefined, lost, lost]))).toContain("wrong leader");
-    const waiting = { status: { historyId: undefined }, role: "follower" } as const;
+    const waiting = { status: { historyId: undefined, leaderId: undefined }, role: "follower" } as const;
     expect(found(survey([undefined, waiting, waiting]))).toEqual(["wrong leader"]);
     const other = { ...waiting, status: { ...waiting.status, clusterId: "other" } };
     const [finding] = clusterFindings(survey([{ ...waiting }, waiting, other]));
@@ -158,7 +158,7 @@ describe("a doctor", () => {
     ],
     [
       "no leader",
-      [{ role: "candidate" }, undefined, undefined],
+      [{ role: "candidate", status: { leaderId: undefined } }, undefined, undefined],
       ["wrong leader", "wrong reachable n2", "wrong reachable n3"],
     ],
     ["two voters", [{}, {}], ["risky margin"]],
@@ -168,7 +168,12 @@ describe("a doctor", () => {
     ["other histories", [{}, {}, { status: { historyId: "f".repeat(16) } }], ["wrong history"]],
     ["another state", [{}, {}, { status: { stateHash: "bb" } }], ["wrong state"]],
     ["lag", [{}, {}, { status: { appliedIndex: 20_000 } }], ["risky lag n3"]],
-    ["one that is not heard", [{}, {}, { role: "unheard" }], ["wrong network n3"]],
+    ["one that is not heard", [{}, {}, { role: "unheard" }], ["wrong network n3", "risky margin"]],
+    [
+      "one that is cut off",
+      [{}, {}, { status: { leaderId: undefined } }],
+      ["wrong network n3", "risky margin"],
+    ],
     ["a clock that is ahead", [{}, {}, { clock: { aheadMs: 3_000, errorMs: 5 } }], ["risky clocks"]],
     ["a clock that nobody can tell", [{}, {}, { clock: { aheadMs: 1_500, errorMs: 900 } }], []],
     ["elections", [{ report: { leaderships: elections(4) } }, {}, {}], ["risky elections"]],

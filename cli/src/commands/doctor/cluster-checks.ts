@@ -69,11 +69,14 @@ export function clusterFindings(survey: Survey): Finding[] {
   }
   const isLed = leadership.state === "led";
   const [waiting, joined] = [answering.filter(isWaiting), answering.filter((node) => !isWaiting(node))];
+  const cutOff = isLed ? joined.filter(({ status }) => status?.leaderId === undefined) : [];
+  const working = joined.filter((node) => !cutOff.includes(node) && node.role !== "unheard");
   return [
     ...leaderless(survey),
     ...silentNodes.map((node) => silent(node, isLed)),
     ...waiting.map(unjoined),
-    ...margin(joined, members, isLed),
+    ...cutOff.map(unled),
+    ...margin(working, members, isLed),
     ...spread(members),
     ...severalHistories(answering),
     ...divided(answering),
@@ -133,6 +136,17 @@ function unjoined(node: SurveyedNode): Finding {
   };
 }
 
+function unled(node: SurveyedNode): Finding {
+  return {
+    severity: "wrong",
+    check: "network",
+    node: nameOf(node),
+    problem: "it runs, but does not hear the leader",
+    advice:
+      "Its log and the leader's say why the link is down. Look at firewalls, at its peer address in `quorate member list`, and at its peer certificate.",
+  };
+}
+
 /** A node that does not answer. Members can be added and removed only while somebody leads. */
 function silent(node: SurveyedNode, isLed: boolean): Finding {
   const about = { severity: "wrong", check: "reachable", node: nameOf(node) } as const;
@@ -170,10 +184,10 @@ function undialable({ name, clientEndpoint }: Member): Finding {
 }
 
 /** How many more voters may fail before the cluster loses its quorum. */
-function margin(answering: readonly SurveyedNode[], members: readonly Member[], isLed: boolean): Finding[] {
+function margin(working: readonly SurveyedNode[], members: readonly Member[], isLed: boolean): Finding[] {
   if (!isLed) return [];
   const voters = members.filter(({ learner }) => !learner);
-  const running = voters.filter(({ name }) => answering.some((node) => node.name === name)).length;
+  const running = voters.filter(({ name }) => working.some((node) => node.name === name)).length;
   const spare = running - majorityOf(voters.length);
   const about = { check: "margin", node: null } as const;
   if (voters.length === 1) {
@@ -184,7 +198,7 @@ function margin(answering: readonly SurveyedNode[], members: readonly Member[], 
     ];
   }
   if (spare === 0) {
-    const problem = `the cluster stops if one more voter fails: ${running} of ${voters.length} run, and all of those are needed`;
+    const problem = `the cluster stops if one more voter fails: ${running} of ${voters.length} work, and all of those are needed`;
     const advice =
       running < voters.length ? "Bring the others back first of all." : "Add a member, and promote it.";
     return [{ ...about, severity: "risky", problem, advice }];
