@@ -33,7 +33,7 @@ it.each([
   ]),
   [
     "No connection established. Last error: closed unanswered without TLS (2026-01-02T03:04:05.678Z). Resolution note: ",
-    "it seems to want TLS, and was called without it: give --tls-ca and the like (in programs `tls`, between nodes --peer-tls-ca)",
+    "it hung up without an answer: it is stopping, is down behind a proxy, or wants TLS. For TLS give --tls-ca and the like (in programs `tls`, between nodes --peer-tls-ca)",
   ],
   ["Connection dropped", "Connection dropped"],
   ["a node said ECONNREFUSED", "a node said ECONNREFUSED"],

@@ -10,7 +10,7 @@ const meanings: readonly (readonly [found: RegExp, meaning: string])[] = [
   [/wrong version number/, "it speaks no TLS there, and the client does"],
   [
     new RegExp(unansweredWithoutTls),
-    "it seems to want TLS, and was called without it: give --tls-ca and the like (in programs `tls`, between nodes --peer-tls-ca)",
+    "it hung up without an answer: it is stopping, is down behind a proxy, or wants TLS. For TLS give --tls-ca and the like (in programs `tls`, between nodes --peer-tls-ca)",
   ],
   [/EMFILE|ENFILE/, "too many files are open here"],
   [/Protocol error/, "it speaks another protocol than gRPC: is it the port of something else?"],

@@ -45,7 +45,7 @@ it("says why a node's certificate, or that of the command, is not accepted", asy
   await expectReason(secured, [...own, ...ann(others)], /does not accept the certificate/);
   const strange = ["--tls-ca", others.file("ca.crt"), ...ann(certificates)];
   await expectReason(secured, strange, /^its certificate is not accepted here: self-signed/);
-  await expectReason(secured, [], /^it seems to want TLS, .*--tls-ca/);
+  await expectReason(secured, [], /^it hung up .* wants TLS.*--tls-ca/);
   await expectReason(plain, own, /^it speaks no TLS there/);
   const { code, stderr } = await cli([
     "get",
