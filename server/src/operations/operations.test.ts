@@ -56,6 +56,22 @@ it("an operation is counted and audited, and frees its user's limits when it is 
   ]);
 });
 
+it.each([{}, { end: "/b" }])(
+  "a serializable read ahead of its node is told how to wait: %j",
+  async (list) => {
+    const origin = { client: new RequestClient("", "", limiterOf(0)) };
+    const told: unknown[] = [];
+    for (const freshness of ["linearizable", 0] as const) {
+      const asked = range("/a", { ...list, revision: 9 });
+      told.push(await new Promise((done) => operations.read(origin, asked, done, freshness)));
+    }
+    expect(told).toMatchObject([
+      { code: "FUTURE_REVISION", message: "revision 9 has not happened yet" },
+      { code: "FUTURE_REVISION", message: expect.stringMatching(/at this node: .*minimum revision/) },
+    ]);
+  },
+);
+
 it("an operation beyond its user's limits changes nothing, and is neither counted nor audited", () => {
   const limiter = limiterOf(1);
   limiter.begin();

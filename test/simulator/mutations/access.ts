@@ -37,8 +37,8 @@ export const accessMutations: readonly Mutation[] = [
   ),
   shown("get-needs-no-right", "who is known may read any key", {
     file: reads,
-    find: "machine.auth.refusalOf(client.user, range) ?? machine.read(range)",
-    replace: "machine.read(range)",
+    find: "machine.auth.refusalOf(client.user, range) ?? advised(",
+    replace: "advised(",
   }),
   shown("list-tells-values", "who may see which keys there are is told their values", {
     file: needs,

@@ -41,7 +41,7 @@ export class KeyReads {
     const { client } = underway.origin;
     const get = (): void => {
       const { machine } = this.#parts.node;
-      underway.end(machine.auth.refusalOf(client.user, range) ?? machine.read(range));
+      underway.end(machine.auth.refusalOf(client.user, range) ?? advised(machine.read(range), freshness));
     };
     this.#whenFresh(underway, freshness, () =>
       client.whenRoom(() => {
@@ -85,7 +85,7 @@ export class KeyReads {
         const hasRest = step.value.kind === "range" && step.value.more && range.revision !== 0;
         if (hasRest) node.heldHistory.readOn(range.revision, performance.now());
         if (step.value.kind === "range") this.#kept.keep(node.machine, range, bytesMax, step.value);
-        underway.end(step.value);
+        underway.end(advised(step.value, freshness));
       };
       go();
     };
@@ -113,4 +113,14 @@ export class KeyReads {
       else requestLog.reading(read);
     });
   }
+}
+
+/** Without a read index, a revision that seems to lie ahead may have been acknowledged by another node. */
+function advised(outcome: RangeResult | Problem, freshness: Freshness): RangeResult | Problem {
+  if (freshness === "linearizable" || outcome.kind !== "error" || outcome.code !== "FUTURE_REVISION")
+    return outcome;
+  return {
+    ...outcome,
+    message: `${outcome.message} at this node: give it as the minimum revision too, to wait for it`,
+  };
 }
