@@ -29,9 +29,11 @@ Examples:
   npm run bench -- --peers etcd,zookeeper --quick
   npm run bench -- --peers etcd,zookeeper --output results.json
 
+etcd and h2load are taken from PATH; a peer that is missing says how to install it.
+The report ends with the project's targets, and whether this run met them.
 What --output wrote goes into docs/performance.md: npm run bench -- document FILE
 
-Others, each with --help: checker, leases, operations, recipes, start, --micro, --profile`;
+Others, each with --help: checker, console, leases, operations, recipes, start, turns, --micro, --profile`;
 
 /** The options of a comparison. */
 export interface Options {
