@@ -72,7 +72,7 @@ async function huntOne(mutation: Mutation, folder: string): Promise<Caught | und
   if (given.servers !== undefined) return huntOnServers(mutation, given.servers);
   if (mutation.court !== "simulator") return huntInTests(mutation);
   const pool = new Pool(await bundleSimulation(folder, mutation), given.workers);
-  return huntInSimulation(pool, given.first, given.seeds, mutation.theme);
+  return huntInSimulation(pool, given.first, given.seeds, mutation);
 }
 
 async function hunt(folder: string): Promise<number> {

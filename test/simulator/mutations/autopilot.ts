@@ -19,6 +19,7 @@ export const autopilotMutations: readonly Mutation[] = [
     wrong: "a leader hands over to a voter that is to lead less, which hands it back",
     trips: ["CALM"],
     court: "simulator",
+    options: { leaderPriorities: [0, 50, 100] },
     edits: [
       {
         file: preference,

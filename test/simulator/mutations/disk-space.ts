@@ -11,6 +11,8 @@ export const diskSpaceMutations: readonly Mutation[] = [
     wrong: "a node that is low on disk space refuses by itself what the others apply",
     trips: ["HASH"],
     court: "simulator",
+    theme: "everything",
+    options: { faults: { lowSpace: 2_000 }, workloads: ["registers"] },
     edits: [
       {
         file: node,
@@ -24,6 +26,8 @@ export const diskSpaceMutations: readonly Mutation[] = [
     wrong: "puts are refused from when disks were low, also when there is room again",
     trips: ["LIVE"],
     court: "simulator",
+    theme: "everything",
+    options: { faults: { lowSpace: 2_000 }, workloads: ["registers"] },
     edits: [
       {
         file: lowSpaceControl,

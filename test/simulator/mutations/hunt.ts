@@ -1,5 +1,5 @@
 import { type Pool, seedsFrom } from "../run/pool.js";
-import type { Theme } from "../run/themes.js";
+import type { Mutation } from "./mutation.js";
 
 /** How a mutation was caught. */
 export interface Caught {
@@ -11,17 +11,18 @@ export interface Caught {
 
 /**
  * Runs seeds until one trips an invariant, or a process ends for no reason that anybody knows: that is caught
- * as well, by UNEXPECTED. Undefined when nothing of the kind happens. Without a `theme` the seeds draw
- * theirs.
+ * as well, by UNEXPECTED. Undefined when nothing of the kind happens. The seeds draw what a
+ * mutation leaves open.
  */
 export async function huntInSimulation(
   pool: Pool,
   first: number,
   count: number,
-  theme?: Theme,
+  { theme, options }: Pick<Mutation, "theme" | "options"> = {},
 ): Promise<Caught | undefined> {
   let found: { readonly seed: number; readonly invariant: string } | undefined;
-  await pool.run(seedsFrom(first, count), theme === undefined ? {} : { theme }, ({ seed, violation }) => {
+  const overrides = { ...options, ...(theme === undefined ? {} : { theme }) };
+  await pool.run(seedsFrom(first, count), overrides, ({ seed, violation }) => {
     if (violation === undefined) return found === undefined;
     if (found === undefined || seed < found.seed) found = { seed, invariant: violation.invariant };
     return false;

@@ -1,4 +1,5 @@
 import type { InvariantName } from "../invariants/violation.js";
+import type { Overrides } from "../run/options.js";
 import type { Theme } from "../run/themes.js";
 
 /**
@@ -31,6 +32,8 @@ export interface Mutation {
   readonly court: "simulator" | "storage tests" | "unit tests";
   /** What the simulated runs concentrate on, where the swarm at large shows it in one of hundreds only. */
   readonly theme?: Theme;
+  /** Options without which it cannot show, or hardly. */
+  readonly options?: Overrides;
   /**
    * What hurts real servers so that it shows, where that does not follow from the promise: faults of
    * `quorate-jepsen`.

@@ -98,6 +98,7 @@ export const ownershipMutations: readonly Mutation[] = [
     wrong: "an entry that was deleted and put there again is taken for the contender's own",
     trips: ["MUTEX"],
     court: "simulator",
+    theme: "queues",
     edits: [
       {
         file: "sdk/src/ownership/queue.ts",
@@ -111,6 +112,7 @@ export const ownershipMutations: readonly Mutation[] = [
     wrong: "a leader announces a value whether it leads or not",
     trips: ["MUTEX"],
     court: "simulator",
+    theme: "queues",
     edits: [
       {
         file: "sdk/src/election/leadership.ts",
@@ -151,6 +153,7 @@ export const ownershipMutations: readonly Mutation[] = [
     wrong: "who waits for a lock waits for keys in its queue that no contender put there",
     trips: ["MUTEX"],
     court: "simulator",
+    theme: "queues",
     edits: [
       {
         file: "sdk/src/ownership/queue.ts",

@@ -67,6 +67,7 @@ export const readMutations: readonly Mutation[] = [
     trips: ["READ", "LIN"],
     court: "simulator",
     theme: "staleLeaders",
+    options: { nodes: 5 },
     edits: [{ file: readIndex, find: "Number(progress === asker)) === 1;", replace: "1) === 1;" }],
   },
   {

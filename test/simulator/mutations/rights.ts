@@ -80,11 +80,16 @@ export const rightMutations: readonly Mutation[] = [
     find: " ?? this.#auth.refusalOfEnd(command)",
     replace: "",
   }),
-  wrongRight("path-is-a-prefix", 'a rule about "/a" is one about "/ab", too', {
-    file: ruleIndex,
-    find: 'key.lastIndexOf("/", end - 1)',
-    replace: "end - 1",
-  }),
+  wrongRight(
+    "path-is-a-prefix",
+    'a rule about "/a" is one about "/ab", too',
+    {
+      file: ruleIndex,
+      find: 'key.lastIndexOf("/", end - 1)',
+      replace: "end - 1",
+    },
+    ["server/src/state-machine/auth/person.test.ts"],
+  ),
   wrongRight(
     "expired-token-is-good",
     "a token lets its owner in after its time",

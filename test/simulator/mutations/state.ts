@@ -186,6 +186,7 @@ export const stateMutations: readonly Mutation[] = [
     wrong: "a keepalive of a lease whose end may be in the log is answered well",
     trips: ["LEASE"],
     court: "simulator",
+    theme: "leases",
     edits: [
       {
         file: leaseClock,
@@ -199,6 +200,7 @@ export const stateMutations: readonly Mutation[] = [
     wrong: "a keepalive of a lease whose end may be in the log is answered as if it were gone",
     trips: ["LEASE"],
     court: "simulator",
+    theme: "leases",
     edits: [
       {
         file: leaseKeeper,

@@ -17,6 +17,8 @@ export const storageMutations: readonly Mutation[] = [
     trips: ["DUR", "ES", "LC", "MONO"],
     court: "simulator",
     nemesis: "bit-rot",
+    theme: "everything",
+    options: { faults: { bitRot: 1_000 }, workloads: ["registers"] },
     edits: [{ file: scan, find: "    this.#judge(found);\n", replace: "" }],
   },
   {
@@ -56,6 +58,8 @@ export const storageMutations: readonly Mutation[] = [
     trips: ["DUR", "ES", "LC", "MONO"],
     court: "simulator",
     nemesis: "bit-rot",
+    theme: "everything",
+    options: { faults: { bitRot: 1_000 }, workloads: ["registers"] },
     edits: [
       {
         file: scan,
@@ -70,6 +74,8 @@ export const storageMutations: readonly Mutation[] = [
     trips: ["DUR", "ES", "LC", "MONO"],
     court: "simulator",
     nemesis: "bit-rot",
+    theme: "everything",
+    options: { faults: { bitRot: 1_000 }, workloads: ["registers"] },
     edits: [
       { file: scan, find: "found.bytes >= MARKED_BYTES / 2", replace: "found.bytes > 512 * MARKED_BYTES" },
     ],
@@ -93,6 +99,8 @@ export const storageMutations: readonly Mutation[] = [
     trips: ["DUR", "LC", "MONO"],
     court: "simulator",
     nemesis: "failing-disk,power-loss",
+    theme: "everything",
+    options: { faults: { diskError: 1_000, power: 2_000 }, workloads: ["registers"] },
     edits: [
       {
         file: segmentFile,

@@ -10,6 +10,8 @@ export const transactionMutations: readonly Mutation[] = [
     wrong: "a transaction is committed though keys have changed that it read, and does not write",
     trips: ["STM"],
     court: "simulator",
+    theme: "coordination",
+    options: { workloads: ["transactions"] },
     edits: [
       {
         file: transaction,
@@ -39,6 +41,8 @@ export const transactionMutations: readonly Mutation[] = [
       "what a transaction reads is not of one revision, so that its function sees a state that never was",
     trips: ["STM"],
     court: "simulator",
+    theme: "coordination",
+    options: { workloads: ["transactions"] },
     edits: [
       {
         file: transaction,
