@@ -38,6 +38,7 @@ export const sessionMutations: readonly Mutation[] = [
     trips: ["LEASE"],
     court: "simulator",
     theme: "sessions",
+    options: { nodes: 3, sessionTtlMs: 1_000, thinkMs: 600, faults: { hang: 500 }, workloads: ["leases"] },
     edits: [
       {
         file: keepAlives,

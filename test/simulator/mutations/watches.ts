@@ -129,13 +129,24 @@ export const watchMutations: readonly Mutation[] = [
     name: "watch-replays-after-snapshot",
     wrong: "a watch begins again some revisions back after its node installed a snapshot",
     trips: ["WATCH"],
-    court: "simulator",
-    theme: "watchers",
+    // The SDK drops events that it has had: only other clients would notice.
+    court: "unit tests",
+    tests: ["server/src/node/watches/watch-hub.test.ts"],
     edits: [
       {
         file: watchHub,
         find: "      watch.seenTo(this.#offeredRevision);\n      watch.flush();\n      this.#lag(watch);",
-        replace: "      watch.next = Math.max(1, watch.next - 5);\n      this.#lag(watch);",
+        replace: "      watch.goBack();\n      this.#lag(watch);",
+      },
+      {
+        file: watch,
+        find: "  get nextRevision(): number {",
+        replace: `  goBack(): void {
+    this.#next = Math.max(1, this.#next - 5);
+    this.#seenRevision = this.#next - 1;
+  }
+
+  get nextRevision(): number {`,
       },
     ],
   },

@@ -283,6 +283,17 @@ describe("a watch of large revisions", () => {
     expect(sink.keys).toEqual(history.changes.map(({ key }) => key));
   });
 
+  it("gets what a snapshot brought, and nothing twice", async () => {
+    const { history, hub, apply } = hubOf();
+    const sink = new Sink();
+    hub.add(everything, 1, sink);
+    apply([1, 2].flatMap((revision) => revisionOf(revision, 1)));
+    history.changes.push(...revisionOf(3, 1));
+    hub.installed();
+    await until(() => sink.deliveries.at(-1)?.revision === 3);
+    expect(sink.keys).toEqual(["/1/0", "/2/0", "/3/0"]);
+  });
+
   it("passes the revisions that a store was raised over, and ends as compacted only if it lacks what was before", async () => {
     const { history, hub, apply } = hubOf();
     const sink = new Sink();
