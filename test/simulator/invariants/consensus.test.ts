@@ -294,6 +294,10 @@ describe("DUR", () => {
       "DUR",
       "DUR",
     ]);
+    const membership = { voters: [2], learners: [] };
+    const elected = { role: "leader" as const, vote: 2, log: [...log.slice(0, 2), run.entry(3, 2, "own")] };
+    const boots = [{ term: 2, membership }, { term: 3, membership }, { term: 2 }];
+    expect(boots.map((boot) => restarted({ ...elected, ...boot }))).toEqual([undefined, "DUR", "DUR"]);
   });
 
   it("trips when a node ends in another state than the changes make", () => {

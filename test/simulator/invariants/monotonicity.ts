@@ -41,7 +41,7 @@ export function checkBoot(node: NodeView, disk: DurableDisk): void {
 
 /**
  * A node that starts again has in its log exactly what its disk holds, and the state of that disk: no more,
- * and no less.
+ * and no less. Only a sole voter has elected itself by then, and appended the first entry of that term.
  */
 export function checkLoaded(node: NodeView, disk: DurableDisk): void {
   const found = {
@@ -51,7 +51,10 @@ export function checkLoaded(node: NodeView, disk: DurableDisk): void {
     appliedIndex: node.appliedIndex,
   };
   const { term, vote, lastIndex, stateIndex } = disk;
-  const stored = { term, vote, lastIndex, appliedIndex: stateIndex };
+  const stored =
+    node.role === "leader" && node.configuration().voters.every((id) => id === node.id)
+      ? { term: term + 1, vote: node.id, lastIndex: lastIndex + 1, appliedIndex: stateIndex }
+      : { term, vote, lastIndex, appliedIndex: stateIndex };
   for (let index = Math.max(disk.start.index, node.firstIndex); index <= lastIndex; index += 1) {
     if (node.termAt(index) === disk.termAt(index)) continue;
     different(node.id, `entry ${index}`, disk.termAt(index), node.termAt(index));
