@@ -1,7 +1,7 @@
 import { type Member, numberOf } from "../api/messages.js";
 import { span } from "../parts/quantity.js";
 import type { Finding } from "./finding.js";
-import { isCutOff } from "./node-findings.js";
+import { isCutOff, knowsLeader } from "./node-findings.js";
 
 /** How far clocks may differ, in milliseconds, beyond the time that the slowest node takes to answer. */
 const CLOCKS_APART_MS = 1_000;
@@ -28,7 +28,7 @@ const votersOf = (members: readonly Member[]): Member[] => members.filter(({ lea
 
 function leader(members: readonly Member[]): Finding[] {
   if (members.some(({ status }) => status?.role === "ROLE_LEADER")) return [];
-  if (members.some(({ status }) => (status?.leaderId ?? "0") !== "0")) {
+  if (members.some(knowsLeader)) {
     return [
       {
         severity: "risky",

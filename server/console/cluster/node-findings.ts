@@ -46,10 +46,13 @@ export function nodeFindings(member: Member, members: readonly Member[]): Findin
   return told.flatMap((each) => (each === false ? [] : [finding(name, each)]));
 }
 
+export function knowsLeader({ status }: Member): boolean {
+  return (status?.leaderId ?? "0") !== "0";
+}
+
 /** Whether it knows no leader, though others do. */
 export function isCutOff(member: Member, members: readonly Member[]): boolean {
-  const isLed = ({ status }: Member): boolean => (status?.leaderId ?? "0") !== "0";
-  return !isLed(member) && members.some(isLed);
+  return !knowsLeader(member) && members.some(knowsLeader);
 }
 
 const restart =
