@@ -177,7 +177,7 @@ test("a keepalive that nobody confirms keeps a lease no longer than reads wait",
   }
 });
 
-/** A leader of many sessions with a TTL of 1 s, whose reads are counted and confirmed at once. */
+/** A leader of many sessions with a TTL of 1 s, whose reads are confirmed at once. */
 function crowded() {
   vi.useFakeTimers({ toFake: ["performance", "setTimeout", "clearTimeout"] });
   const t = new TestMachine();
