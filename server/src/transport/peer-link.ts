@@ -15,8 +15,9 @@ import { FramedCall } from "./frames/framed-call.js";
 import { FRAMES_KEY } from "./frames/frames.js";
 import { type Handshake, handshakeMetadata, isEstrangement, isRemoval } from "./handshake.js";
 import { grpcCall } from "./outgoing-call.js";
-import { isUrgent, SendQueue } from "./send-queue.js";
+import { SendQueue } from "./send-queue.js";
 import { SIDE_KEY, SideStream, type Way } from "./side-stream.js";
+import { UrgentMessages } from "./urgent-messages.js";
 
 const service = grpcServiceDefinition(PeerService);
 
@@ -123,6 +124,7 @@ export class PeerLink {
    * refuses them.
    */
   #urgent: SideStream | undefined;
+  readonly #urgentMessages: UrgentMessages;
   /** And one for all other messages, if the peer takes frames. */
   #framed: SideStream | undefined;
   #redialTimer: NodeJS.Timeout | undefined;
@@ -154,6 +156,7 @@ export class PeerLink {
     this.#dialling = dialling;
     this.#channel = this.#channelTo(address);
     this.handshake = handshake;
+    this.#urgentMessages = new UrgentMessages(handshake.timing?.heartbeatMs ?? 0);
     this.#peersLogger = logger;
     this.#logger = logger.child({ peer: handshake.to, address });
     this.#listener = listener;
@@ -220,9 +223,9 @@ export class PeerLink {
    * reached the stream yet.
    */
   send(messages: readonly PeerMessage[]): void {
-    const first = messages.filter(isUrgent);
-    const isWhole = first.length === 0 ? undefined : this.#urgent?.send(first);
-    const others = isWhole === undefined ? messages : messages.filter((message) => !isUrgent(message));
+    const sorted = this.#urgentMessages.sort(messages, performance.now());
+    const isWhole = sorted.urgent.length === 0 ? undefined : this.#urgent?.send(sorted.urgent);
+    const others = isWhole === undefined ? messages : sorted.others;
     const areOthersWhole =
       others.length === 0 || (this.#framed?.send(others) ?? this.#queue?.send(others)) === true;
     if (isWhole === false || !areOthersWhole) this.#listener.onLost();

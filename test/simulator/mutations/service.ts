@@ -35,6 +35,20 @@ export const serviceMutations: readonly Mutation[] = [
     ],
   },
   {
+    name: "heartbeats-always-with-entries",
+    wrong: "under load every heartbeat travels with entries, and waits wherever they do",
+    trips: ["CALM"],
+    court: "unit tests",
+    tests: ["server/src/transport/urgent-messages.test.ts"],
+    edits: [
+      {
+        file: "server/src/transport/urgent-messages.ts",
+        find: "if (urgent.some(isOfHeartbeat))",
+        replace: "if (messages.some(isOfHeartbeat))",
+      },
+    ],
+  },
+  {
     name: "large-proposal-kept-out",
     wrong: "a proposal is refused if it would pass the limit, so that small ones keep a large one out",
     trips: ["CALM"],
