@@ -31,8 +31,11 @@ export interface ArchiveSource {
   readonly created: string;
   /** Whether it has users, roles, and hashes of passwords and tokens. */
   readonly withUsers: boolean;
-  /** Called before each piece is read; what it throws ends the backup. */
-  readonly goOn: () => Promise<void> | void;
+  /**
+   * Called before each piece is read, and resolves while no entry is applied in part. What it throws ends the
+   * backup.
+   */
+  readonly goOn: () => Promise<void>;
 }
 
 /** How much was saved. Complete once the text is. */
@@ -55,6 +58,7 @@ export async function* archiveOf(source: ArchiveSource, count: ArchiveCount): As
     hash.update(text);
     return text;
   };
+  await goOn();
   const quotas = machine
     .quotas()
     .map(({ key, keysMax, bytesMax }) => ({ path: directoryPathOf(key), keysMax, bytesMax }));

@@ -38,6 +38,7 @@ function start(name: string, options: Partial<ScheduledBackupsParts> = {}): Sche
       return { role } as ScheduledBackupsParts["node"]["status"];
     },
     read: (fresh: () => void) => fresh(),
+    whole: () => Promise.resolve(),
     heldHistory: {
       readOn: () => undefined,
       hold(revision: number) {

@@ -11,7 +11,7 @@ import { BackupFolder, type KeptBackup, sizeOf } from "./backup-folder.js";
 
 /** What scheduled backups need. */
 export interface ScheduledBackupsParts {
-  readonly node: Pick<Node, "name" | "machine" | "status" | "read" | "heldHistory">;
+  readonly node: Pick<Node, "name" | "machine" | "status" | "read" | "whole" | "heldHistory">;
   readonly directory: string;
   /** Milliseconds from one backup to the next. */
   readonly everyMs: number;
@@ -122,6 +122,7 @@ export class ScheduledBackups {
     await folder.checkRoom(newest === undefined ? 0 : await sizeOf(newest.file), spareBytes);
     const beganMs = Date.now();
     await this.#confirmLeadership();
+    await node.whole();
     const { machine } = node;
     const { revision } = machine;
     const release = node.heldHistory.hold(revision);
@@ -131,6 +132,7 @@ export class ScheduledBackups {
       if (!this.#leads) throw new Error("this node does not lead any more");
       pieces += 1;
       if (pieces % bounds.backupRoomPieces === 0) await folder.checkRoom(0, spareBytes);
+      await node.whole();
     };
     const created = new Date(beganMs).toISOString();
     try {

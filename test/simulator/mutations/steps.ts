@@ -25,6 +25,20 @@ export const stepMutations: readonly Mutation[] = [
     edits: [{ file: node, find: "this.#unanswered.push(ready);", replace: "this.#answer(ready);" }],
   },
   {
+    name: "users-read-between-steps",
+    wrong: "a change of users reads the state in the turn that has begun a large entry, and stalls the node",
+    trips: ["ASSERT"],
+    court: "unit tests",
+    tests: ["server/src/operations/auth/auth-store.test.ts"],
+    edits: [
+      {
+        file: "server/src/operations/auth/auth-store.ts",
+        find: "begun the next entry.\n    await this.#node.whole();\n",
+        replace: "begun the next entry.\n",
+      },
+    ],
+  },
+  {
     name: "part-of-an-entry-shown",
     wrong: "who reads the state between two steps of an entry sees a part of it",
     trips: ["ASSERT"],

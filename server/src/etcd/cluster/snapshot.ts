@@ -9,7 +9,7 @@ import type { Headers } from "../header.js";
 import type { EtcdStream, StreamHandler } from "../method.js";
 import { toEtcdError } from "../serving.js";
 
-type SavedNode = Pick<Node, "machine" | "read" | "heldHistory">;
+type SavedNode = Pick<Node, "machine" | "read" | "whole" | "heldHistory">;
 
 /** Bytes of a piece. */
 const PIECE_BYTES = 65_536;
@@ -48,12 +48,14 @@ export class SnapshotStream implements StreamHandler<unknown> {
     await outcomeOf<{ readonly kind: "fresh" }>((done) =>
       this.#node.read((failure) => done(failure ?? { kind: "fresh" })),
     );
-    const { revision, auth } = machine;
+    await this.#node.whole();
+    const { revision, auth, spaceBytes } = machine;
     const release = heldHistory.hold(revision);
-    const goOn = (): void => {
+    const goOn = async (): Promise<void> => {
       if (this.#isOver) throw new Error("the client is gone");
       // A follower has its leader keep the revision by that.
       heldHistory.readOn(revision, performance.now());
+      await this.#node.whole();
     };
     // While authentication is off, everybody may ask, but not for what passwords can be guessed from.
     const withUsers = auth.person(this.#stream.client.user)?.isAdministrator === true;
@@ -65,7 +67,7 @@ export class SnapshotStream implements StreamHandler<unknown> {
     try {
       for await (const piece of source.pipe(packed) as AsyncIterable<Buffer>) {
         bytes += piece.length;
-        await this.#sendPiece(piece, Math.max(1, machine.spaceBytes - bytes));
+        await this.#sendPiece(piece, Math.max(1, spaceBytes - bytes));
       }
       await this.#sendPiece(filling(bytes), 0);
     } finally {

@@ -19,6 +19,7 @@ class Claimed {
   carryOut(): Promise<void> {
     const node = {
       machine: this.state.machine,
+      whole: () => Promise.resolve(),
       read: (fresh: (failure?: Failure) => void) => fresh(this.failure),
       submit: (command: Command, told: (result: Result) => void) => {
         this.done.push("submitted");

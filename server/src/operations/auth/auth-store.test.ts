@@ -1,5 +1,7 @@
 import { expect, it } from "vitest";
 import { bounds } from "../../bounds.js";
+import { nextTurn } from "../../node/next-turn.js";
+import { WholeWaits } from "../../node/requests/whole-waits.js";
 import { authKey, authValue, type Command } from "../../state-machine/index.js";
 import { put, TestMachine } from "../../state-machine/machine.test-support.js";
 import { type AuthNode, AuthStore } from "./auth-store.js";
@@ -8,7 +10,8 @@ import { nobody } from "./callers.js";
 /** A store, and how many turns of the event loop a piece of work takes. */
 function storeOf(t: TestMachine) {
   const submit = ({ body }: Command, done: (outcome: unknown) => void) => done(t.run(body));
-  const store = new AuthStore({ machine: t.machine, submit } as unknown as AuthNode);
+  const whole = () => Promise.resolve();
+  const store = new AuthStore({ machine: t.machine, submit, whole } as unknown as AuthNode);
   const turnsOf = async (work: Promise<unknown>): Promise<number> => {
     let turns = 0;
     let isDone = false;
@@ -49,4 +52,27 @@ it("ends the leases of a name among very many of others", async () => {
   const { store, turnsOf } = storeOf(t);
   expect(await turnsOf(store.endLeasesOfDeleted("ann", nobody))).toBeGreaterThan(1);
   expect(t.machine.leaseCount).toBe(others);
+});
+
+it.each<[string, (store: AuthStore) => Promise<unknown>]>([
+  ["a fresh state", (store) => store.fresh()],
+  ["all records of a kind", (store) => store.all("role")],
+  ["a write", (store) => store.write(nobody, [], [])],
+  ["the end of a name's leases", (store) => store.endLeasesOfDeleted("ann", nobody)],
+  ["members that understand", (store) => store.understoodByAll("this")],
+])("waits with %s while an entry is applied in part", async (_, ask) => {
+  const t = new TestMachine();
+  const waits = new WholeWaits();
+  const store = new AuthStore({
+    machine: t.machine,
+    read: (fresh: () => void) => fresh(),
+    whole: () => new Promise<void>((resolve) => waits.add(() => resolve())),
+    submit: ({ body }: Command, done: (outcome: unknown) => void) => done(t.run(body)),
+    memberList: { understands: () => true },
+  } as unknown as AuthNode);
+  waits.begin();
+  const asked = ask(store).then(() => "answered");
+  expect(await Promise.race([asked, nextTurn().then(() => "waiting")])).toBe("waiting");
+  Array.from(waits.ending());
+  expect(await asked).toBe("answered");
 });

@@ -34,7 +34,7 @@ const ADMINISTRATOR_ROLE = "administrator";
 const LEASES_AT_A_TIME = 100;
 
 /** The parts of a node that changing users, roles and tokens needs. */
-export type AuthNode = Pick<Node, "machine" | "read" | "submit" | "memberList">;
+export type AuthNode = Pick<Node, "machine" | "read" | "whole" | "submit" | "memberList">;
 
 /** A record with its name, and the revision that last changed it. */
 export interface Named<Kind extends AuthKind> {
@@ -48,7 +48,12 @@ export function randomName(bytes: number): string {
   return randomBytes(bytes).toString("hex");
 }
 
-/** The records of users, roles and tokens in the replicated state. */
+/**
+ * The records of users, roles and tokens in the replicated state.
+ *
+ * Invariant: its promises resolve while no entry is applied in part, so that callers may read on at once.
+ * A read at another time would stop the node until that entry is done.
+ */
 export class AuthStore {
   readonly #node: AuthNode;
 
@@ -59,6 +64,8 @@ export class AuthStore {
   /** Resolves when this node's state reflects everything acknowledged before. */
   async fresh(): Promise<void> {
     await freshly(this.#node, () => undefined);
+    // The turn that answered may have begun the next entry.
+    await this.#node.whole();
   }
 
   get isOn(): boolean {
@@ -76,6 +83,7 @@ export class AuthStore {
     const records: Named<Kind>[] = [];
     const { first, end } = rangeOf(kind);
     for (let key = first; ; ) {
+      await this.#node.whole();
       const page = this.#read({ key, end, limit: bounds.authSavedMax, uncounted: true });
       for (const { entry } of page.entries) if (entry !== undefined) records.push(named(kind, entry));
       const last = page.entries.at(-1);
@@ -169,6 +177,7 @@ export class AuthStore {
   async #leasesOf(name: string): Promise<number[]> {
     const found: number[] = [];
     for (let last = 0; ; ) {
+      await this.#node.whole();
       const part = this.#node.machine.leasesAfter(last, bounds.searchedLeasesMax);
       for (const { id, owner } of part) {
         if (owner === name) found.push(id);
@@ -193,6 +202,7 @@ export class AuthStore {
   /** Resolves when every member understands the commands of `writeByOperator`. */
   async understoodByAll(what: string): Promise<void> {
     await understood(this.#node, OPERATOR_FORMAT, what);
+    await this.#node.whole();
   }
 
   /**
@@ -213,8 +223,10 @@ export class AuthStore {
     throw refusalIn(outcome);
   }
 
-  #outcomeOf(command: Command): Promise<Result | Failure> {
-    return new Promise((resolve) => this.#node.submit(command, resolve));
+  async #outcomeOf(command: Command): Promise<Result | Failure> {
+    const outcome = await new Promise<Result | Failure>((resolve) => this.#node.submit(command, resolve));
+    await this.#node.whole();
+    return outcome;
   }
 }
 

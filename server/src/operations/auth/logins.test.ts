@@ -21,9 +21,10 @@ let logins: Logins;
 
 beforeEach(async () => {
   state = new TestMachine();
-  const node: Pick<AuthNode, "machine" | "read"> & { submit: unknown; memberList: unknown } = {
+  const node: Pick<AuthNode, "machine" | "read" | "whole"> & { submit: unknown; memberList: unknown } = {
     machine: state.machine,
     read: (fresh) => fresh(),
+    whole: () => Promise.resolve(),
     submit: (command: Command, done: Done) => done(state.command(command)),
     memberList: { understands: () => true },
   };
