@@ -4,6 +4,7 @@ import { join } from "node:path";
 import { gunzipSync } from "node:zlib";
 import { pino } from "pino";
 import { afterEach, beforeEach, expect, it, vi } from "vitest";
+import { nextTurn } from "../node/next-turn.js";
 import { put, TestMachine } from "../state-machine/machine.test-support.js";
 import { ScheduledBackups, type ScheduledBackupsParts } from "./scheduled-backups.js";
 
@@ -15,6 +16,7 @@ let t: TestMachine;
 let role: "leader" | "follower";
 let running: ScheduledBackups[];
 let held: number[];
+let whole: () => Promise<void>;
 
 beforeEach(() => {
   folder = mkdtempSync(join(tmpdir(), "quorate-backups-"));
@@ -23,6 +25,7 @@ beforeEach(() => {
   role = "leader";
   running = [];
   held = [];
+  whole = () => Promise.resolve();
 });
 
 afterEach(() => {
@@ -38,7 +41,7 @@ function start(name: string, options: Partial<ScheduledBackupsParts> = {}): Sche
       return { role } as ScheduledBackupsParts["node"]["status"];
     },
     read: (fresh: () => void) => fresh(),
-    whole: () => Promise.resolve(),
+    whole: () => whole(),
     heldHistory: {
       readOn: () => undefined,
       hold(revision: number) {
@@ -152,4 +155,25 @@ it("tells of a failure, leaves nothing behind, and tries again", async () => {
   await soon(() => expect(full.report.failures).toBeGreaterThan(1));
   expect(full.report.isFailing).toBe(true);
   expect(readdirSync(join(folder, "made"))).toEqual([]);
+});
+
+it("reads the state only in turns in which it has waited for the end of an entry", async () => {
+  t.run(put("/a", "1"));
+  let isWhole = false;
+  whole = async () => {
+    await nextTurn();
+    isWhole = true;
+    setImmediate(() => {
+      isWhole = false;
+    });
+  };
+  const read = t.machine.read.bind(t.machine);
+  const wereWhole = new Set<boolean>();
+  vi.spyOn(t.machine, "read").mockImplementation((range) => {
+    wereWhole.add(isWhole);
+    return read(range);
+  });
+  start("n1", { everyMs: HOUR });
+  await soon(() => expect(names()).toHaveLength(1));
+  expect([...wereWhole]).toEqual([true]);
 });
