@@ -124,9 +124,9 @@ export class PeerLink {
    * refuses them.
    */
   #urgent: SideStream | undefined;
-  readonly #urgentMessages: UrgentMessages;
   /** And one for all other messages, if the peer takes frames. */
   #framed: SideStream | undefined;
+  readonly #urgentMessages: UrgentMessages;
   #redialTimer: NodeJS.Timeout | undefined;
   #dialTimer: NodeJS.Timeout | undefined;
   #redialMs = REDIAL_MIN_MS;

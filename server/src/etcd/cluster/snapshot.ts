@@ -4,7 +4,7 @@ import type { Written } from "@quorate/proto";
 import type { SnapshotResponse } from "@quorate/proto/etcd";
 import { archiveOf } from "../../backup/archive.js";
 import type { Node } from "../../node/node.js";
-import { outcomeOf } from "../../operations/errors.js";
+import { freshly } from "../../operations/fresh-state.js";
 import type { Headers } from "../header.js";
 import type { EtcdStream, StreamHandler } from "../method.js";
 import { toEtcdError } from "../serving.js";
@@ -45,9 +45,7 @@ export class SnapshotStream implements StreamHandler<unknown> {
 
   async #send(): Promise<void> {
     const { machine, heldHistory } = this.#node;
-    await outcomeOf<{ readonly kind: "fresh" }>((done) =>
-      this.#node.read((failure) => done(failure ?? { kind: "fresh" })),
-    );
+    await freshly(this.#node, () => undefined);
     await this.#node.whole();
     const { revision, auth, spaceBytes } = machine;
     const release = heldHistory.hold(revision);
