@@ -49,6 +49,8 @@ export class LiveHeap {
 export function collectGarbage(): void {
   setFlagsFromString("--expose-gc");
   const collect: unknown = runInNewContext("gc");
+  // Under other flags V8 refuses the compiled code that Node.js has of its modules: a thread starts slower.
+  setFlagsFromString("--no-expose-gc");
   if (typeof collect === "function") collect();
 }
 

@@ -12,10 +12,12 @@ function measuring() {
   });
   let nowMs = 0;
   let cpuMs = 0;
-  const turn = (wallMs: number, usedMs: number): void => {
-    nowMs += wallMs;
+  let idleMs = 0;
+  const turn = (wallMs: number, usedMs: number, waitedMs = 0): void => {
+    nowMs += waitedMs + wallMs;
     cpuMs += usedMs;
-    meter.look(nowMs, cpuMs);
+    idleMs += waitedMs;
+    meter.look(nowMs, cpuMs, idleMs);
   };
   const idle = (): void => {
     for (let looks = 0; looks < 3; looks += 1) turn(10, 0);
@@ -43,6 +45,15 @@ describe("the meter of turns", () => {
     meter.collected(beganMs + 20, 100);
     idle();
     expect(Object.fromEntries(meter.longest)).toEqual({ other: 50, collector: 50 });
+  });
+
+  it("does not take the waiting before a turn for a part of it", () => {
+    const { meter, turn, idle, now } = measuring();
+    const beganMs = now() + 900;
+    turn(100, 100, 900);
+    meter.collected(beganMs, 80);
+    idle();
+    expect(Object.fromEntries(meter.longest)).toEqual({ other: 20, collector: 80 });
   });
 
   it("names what took most of a turn", () => {

@@ -1,10 +1,10 @@
 import { closeSync, openSync, readSync } from "node:fs";
-import { PerformanceObserver } from "node:perf_hooks";
+import { PerformanceObserver, performance } from "node:perf_hooks";
 import type { Logger } from "pino";
 import { bounds } from "../bounds.js";
 import { type TurnTask, takeLargestShare } from "../node/turn-shares.js";
 
-/** Milliseconds between two looks at the clocks: a turn is measured as up to so much longer than it was. */
+/** Least milliseconds between two looks at the clocks: a turn is measured as up to so much longer. */
 const LOOK_MS = 10;
 /** Garbage collections are reported some turns later. So a turn is judged this many looks after its end. */
 const LOOKS_LATE = 2;
@@ -15,18 +15,20 @@ export type TurnCause = TurnTask | "other" | "collector";
 interface Turn {
   readonly fromMs: number;
   readonly toMs: number;
+  /** How much of that time the loop waited for something to do. */
+  readonly idleMs: number;
   readonly cpuMs: number;
   readonly cause: TurnCause;
 }
 
 /**
- * How long the turns of the event loop are, in processor time, so that a busy machine does not count. A timer
- * comes late by as long as a turn lasts, so what the thread has used between two calls of the timer is that
- * turn's, but for the first {@link LOOK_MS}.
+ * How long the turns of the event loop are, in processor time, so that a busy machine does not count. It
+ * looks at the end of the first turn after {@link LOOK_MS}, so what the thread has used between two looks is
+ * that turn's, but for the first {@link LOOK_MS}.
  */
 export class TurnMeter {
   readonly #logger: Pick<Logger, "debug" | "warn">;
-  #last: { readonly nowMs: number; readonly cpuMs: number } | undefined;
+  #last: { readonly nowMs: number; readonly cpuMs: number; readonly idleMs: number } | undefined;
   #unjudged: Turn[] = [];
   #pauses: { readonly startMs: number; readonly ms: number }[] = [];
   #windowEndsMs = 0;
@@ -43,7 +45,14 @@ export class TurnMeter {
     new PerformanceObserver((list) => {
       for (const { startTime, duration } of list.getEntries()) this.collected(startTime, duration);
     }).observe({ entryTypes: ["gc"] });
-    setInterval(() => this.look(performance.now(), cpuMs()), LOOK_MS).unref();
+    // Unlike a timer, an immediate without a reference does not wake an idle process.
+    const afterTurn = (): void => {
+      const nowMs = performance.now();
+      if (nowMs >= (this.#last?.nowMs ?? 0) + LOOK_MS)
+        this.look(nowMs, cpuMs(), performance.nodeTiming.idleTime);
+      setImmediate(afterTurn).unref();
+    };
+    afterTurn();
   }
 
   /**
@@ -61,15 +70,16 @@ export class TurnMeter {
     this.#pauses.push({ startMs, ms });
   }
 
-  /** It is `nowMs`, and the thread has used `cpuMs` of processor time. */
-  look(nowMs: number, cpuMs: number): void {
+  /** It is `nowMs`, the thread has used `cpuMs` of processor time, and its loop has waited for `idleMs`. */
+  look(nowMs: number, cpuMs: number, idleMs: number): void {
     const share = takeLargestShare();
     if (this.#last !== undefined) {
       const usedMs = cpuMs - this.#last.cpuMs;
       const cause = share !== undefined && share.ms >= usedMs / 2 ? share.task : "other";
-      this.#unjudged.push({ fromMs: this.#last.nowMs, toMs: nowMs, cpuMs: usedMs, cause });
+      const waitedMs = idleMs - this.#last.idleMs;
+      this.#unjudged.push({ fromMs: this.#last.nowMs, toMs: nowMs, idleMs: waitedMs, cpuMs: usedMs, cause });
     }
-    this.#last = { nowMs, cpuMs };
+    this.#last = { nowMs, cpuMs, idleMs };
     if (nowMs >= this.#windowEndsMs) {
       this.#windowEndsMs = nowMs + bounds.longestTurnKeptMs;
       this.#older = this.#recent;
@@ -79,13 +89,13 @@ export class TurnMeter {
     if (ended !== undefined) this.#judge(ended);
   }
 
-  #judge({ fromMs, toMs, cpuMs, cause }: Turn): void {
+  #judge({ fromMs, toMs, idleMs, cpuMs, cause }: Turn): void {
     let pausedMs = 0;
     for (const { startMs, ms } of this.#pauses) if (startMs >= fromMs && startMs < toMs) pausedMs += ms;
     if (this.#pauses.length > 0) this.#pauses = this.#pauses.filter(({ startMs }) => startMs >= toMs);
     // Pauses are known by the clock on the wall: the collector had the same share of the processor as the
     // rest of the turn.
-    const collectorMs = cpuMs * Math.min(1, pausedMs / (toMs - fromMs));
+    const collectorMs = cpuMs * Math.min(1, pausedMs / Math.max(1, toMs - fromMs - idleMs));
     if (cpuMs >= LOOK_MS) {
       const about = { cause, cpuMs: Math.round(cpuMs - collectorMs), collectorMs: Math.round(collectorMs) };
       this.#logger.debug(about, "a turn of the event loop");

@@ -205,9 +205,16 @@ function firstOf(numbers: readonly number[]): number {
   return first;
 }
 
+/** How many bytes are compared with zeros at once. */
+const ZERO_BLOCK_BYTES = 64 * SECTOR_BYTES;
+
 /** The end of the last sector from `at` on that is not all zero; `at` if there is none. */
 function dirtyTo(bytes: Buffer, at: number): number {
   let end = bytes.length;
+  // Most of a new segment is empty: a comparison for each of its sectors would delay a start.
+  const zeros = Buffer.alloc(ZERO_BLOCK_BYTES);
+  while (end - zeros.length >= at && zeros.equals(bytes.subarray(end - zeros.length, end)))
+    end -= zeros.length;
   while (end > at && isZeroSector(bytes, end - SECTOR_BYTES)) end -= SECTOR_BYTES;
   return end;
 }
