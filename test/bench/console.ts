@@ -64,7 +64,7 @@ export async function benchConsole(): Promise<void> {
   const program = browserProgram();
   if (program === undefined) throw new Error("no chromium on PATH: on Debian, apt-get install chromium");
   await using cluster = await filledCluster("keys");
-  await using browser = new Browser(program);
+  await using browser = await Browser.start(program);
   const page = await browser.open(`http://127.0.0.1:${cluster.node(0).httpPort}/#/keys`);
   await page.addInitScript(noteFirstRow);
   const turns = new LongTurns(cluster);

@@ -1,7 +1,6 @@
-import { accessSync, constants, mkdtempSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { accessSync, constants } from "node:fs";
 import { delimiter, join } from "node:path";
-import { type BrowserContext, type BrowserContextOptions, chromium, type Page } from "playwright-core";
+import { type BrowserContextOptions, type Browser as Chromium, chromium, type Page } from "playwright-core";
 
 /** The browser on PATH; undefined if there is none. */
 export function browserProgram(): string | undefined {
@@ -22,32 +21,26 @@ function isProgram(path: string): boolean {
 /** One browser, with a window for each who looks. Whatever a page complains about is kept in `complaints`. */
 export class Browser implements AsyncDisposable {
   readonly complaints: string[] = [];
-  readonly #contexts: BrowserContext[] = [];
-  readonly #folders: string[] = [];
-  readonly #program: string;
+  readonly #chromium: Chromium;
 
-  constructor(program: string) {
-    this.#program = program;
+  private constructor(running: Chromium) {
+    this.#chromium = running;
+  }
+
+  static async start(program: string): Promise<Browser> {
+    // It looks for its maker's hosts otherwise.
+    const args = [
+      "--disable-background-networking",
+      "--disable-component-update",
+      "--no-first-run",
+      "--disable-quic",
+    ];
+    return new Browser(await chromium.launch({ executablePath: program, args }));
   }
 
   /** A page of its own, with cookies and storage that no other has. */
   async open(address: string, options: BrowserContextOptions = {}): Promise<Page> {
-    const folder = mkdtempSync(join(tmpdir(), "quorate-browser-"));
-    this.#folders.push(folder);
-    const context = await chromium.launchPersistentContext(folder, {
-      executablePath: this.#program,
-      // It looks for its maker's hosts otherwise.
-      args: [
-        "--disable-background-networking",
-        "--disable-component-update",
-        "--no-first-run",
-        "--disable-quic",
-      ],
-      viewport: { width: 1280, height: 800 },
-      ...options,
-    });
-    this.#contexts.push(context);
-    const page = context.pages()[0] ?? (await context.newPage());
+    const page = await this.#chromium.newPage({ viewport: { width: 1280, height: 800 }, ...options });
     page.on("pageerror", (error) => this.complaints.push(String(error)));
     page.on("console", (message) => {
       // A refusal that the page shows to its user is also told here.
@@ -58,8 +51,12 @@ export class Browser implements AsyncDisposable {
     return page;
   }
 
+  /** Closes all pages: an open one goes on asking its node what has changed. */
+  async closePages(): Promise<void> {
+    await Promise.all(this.#chromium.contexts().map((context) => context.close()));
+  }
+
   async [Symbol.asyncDispose](): Promise<void> {
-    await Promise.all(this.#contexts.map((context) => context.close()));
-    for (const folder of this.#folders) rmSync(folder, { recursive: true, force: true });
+    await this.#chromium.close();
   }
 }

@@ -12,29 +12,38 @@ if (program === undefined) {
 export interface OpenConsole {
   readonly cluster: LocalCluster;
   readonly quorate: Quorate;
-  readonly browser: Browser;
+  readonly browser: Pick<Browser, "open">;
   /** Where a node serves the console. */
   address(node?: number): string;
 }
 
-/**
- * Starts a cluster of so many nodes for the tests around it. After each of them, no page may have complained.
- */
+/** Starts a browser for the tests around it. After each of them, no page may have complained. */
+export function openBrowser(): Pick<Browser, "open"> {
+  let browser: Browser;
+  beforeAll(async () => {
+    browser = await Browser.start(program ?? "");
+  });
+  afterAll(() => browser?.[Symbol.asyncDispose]());
+  afterEach(async () => {
+    await browser.closePages();
+    expect(browser.complaints.splice(0)).toEqual([]);
+  });
+  return { open: (address, options) => browser.open(address, options) };
+}
+
+/** Starts a cluster of so many nodes, and a browser, for the tests around it. */
 export function openConsole(nodes: number): OpenConsole {
   let cluster: LocalCluster;
   let quorate: Quorate;
-  let browser: Browser;
+  const browser = openBrowser();
   beforeAll(async () => {
     cluster = await LocalCluster.start({ nodes });
     quorate = await cluster.connect();
-    browser = new Browser(program ?? "");
   });
   afterAll(async () => {
-    await browser?.[Symbol.asyncDispose]();
     await quorate?.close();
     await cluster?.[Symbol.asyncDispose]();
   });
-  afterEach(() => expect(browser.complaints.splice(0)).toEqual([]));
   return {
     get cluster() {
       return cluster;
@@ -42,9 +51,7 @@ export function openConsole(nodes: number): OpenConsole {
     get quorate() {
       return quorate;
     },
-    get browser() {
-      return browser;
-    },
+    browser,
     address: (node = 0) => `http://127.0.0.1:${cluster.node(node).httpPort}/`,
   };
 }

@@ -18,7 +18,7 @@ const pictures = [
 await using cluster = await LocalCluster.start({ nodes: 3 });
 await using quorate = await cluster.connect();
 await fillWithSample(quorate);
-await using browser = new Browser(program);
+await using browser = await Browser.start(program);
 let isOver = false;
 const load = (async () => {
   for (let at = 0; !isOver; at += 1) {

@@ -1,25 +1,15 @@
 import type { Page } from "playwright-core";
-import { afterAll, beforeAll, describe, expect, it } from "vitest";
+import { describe, expect, it } from "vitest";
 import { eventually } from "../cluster/local-cluster.js";
-import { Browser } from "./browser.js";
-import { program } from "./open-console.js";
+import { openBrowser, program } from "./open-console.js";
 import { securedCluster } from "./secured-cluster.js";
 import { violations } from "./violations.js";
 
 const site = securedCluster();
 
 describe.runIf(program !== undefined)("its page", () => {
-  let browser: Browser;
+  const browser = openBrowser();
   const address = (): string => `http://127.0.0.1:${site.cluster.node(0).httpPort}/`;
-
-  beforeAll(() => {
-    browser = new Browser(program ?? "");
-  });
-
-  afterAll(async () => {
-    await browser?.[Symbol.asyncDispose]();
-    expect(browser.complaints).toEqual([]);
-  });
 
   async function signInByToken(token: string): Promise<Page> {
     const page = await browser.open(address());

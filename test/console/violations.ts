@@ -11,10 +11,15 @@ interface Violation {
 
 /** What axe finds on a page as it is, with the elements. */
 export async function violations(page: Page): Promise<string[]> {
-  // The page's own policy lets no other script in; the protocol of the browser's tools does.
-  const tools = await page.context().newCDPSession(page);
-  await tools.send("Runtime.evaluate", { expression: axe });
-  const found = await page.evaluate<Violation[]>("axe.run().then(({ violations }) => violations)");
-  await tools.detach();
+  if (await page.evaluate<boolean>('typeof axe === "undefined"')) {
+    // The page's own policy lets no other script in; the protocol of the browser's tools does.
+    const tools = await page.context().newCDPSession(page);
+    await tools.send("Runtime.evaluate", { expression: axe });
+    await tools.detach();
+  }
+  // To describe each element that passes takes longer than the checks.
+  const found = await page.evaluate<Violation[]>(
+    'axe.run({ resultTypes: ["violations"] }).then(({ violations }) => violations)',
+  );
   return found.map(({ id, nodes }) => `${id}: ${nodes.map(({ html }) => html).join(" ")}`);
 }
