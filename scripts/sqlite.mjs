@@ -17,7 +17,9 @@ export function ensureSqlite(say) {
   );
   const folder = dirname(require.resolve("better-sqlite3/package.json"));
   const install = join(dirname(require.resolve("prebuild-install/package.json")), "bin.js");
-  const options = { cwd: folder, stdio: "inherit", shell: process.platform === "win32" };
+  // node-gyp compiles one file at a time otherwise.
+  const env = { JOBS: "max", ...process.env };
+  const options = { cwd: folder, env, stdio: "inherit", shell: process.platform === "win32" };
   const downloaded = spawnSync(process.execPath, [install, "--no-version"], { ...options, shell: false });
   if (downloaded.status !== 0 && spawnSync("npm", ["run", "--silent", "build-release"], options).status !== 0)
     return false;
