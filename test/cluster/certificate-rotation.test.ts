@@ -2,10 +2,12 @@ import { appendFileSync, copyFileSync } from "node:fs";
 import { connect, type Quorate } from "@quorate/sdk";
 import { afterAll, beforeAll, expect, it } from "vitest";
 import { CertificateFolder, type ClientTls } from "./certificate-folder.js";
-import { eventually, LocalCluster } from "./local-cluster.js";
+import { eventually, LocalCluster, sleep } from "./local-cluster.js";
 
 const nodes = ["n1", "n2", "n3"];
 const authorities = ["ca.crt", "peer-ca.crt"];
+/** Milliseconds between two puts of a client. */
+const PAUSE_MS = 25;
 
 let old: CertificateFolder;
 let next: CertificateFolder;
@@ -40,7 +42,7 @@ async function replaced(change: () => void | Promise<void>): Promise<void> {
   const all = (): boolean => nodes.every((_, index) => times(index) > (before[index] ?? 0));
   await eventually(all, "every node to take its new files");
   // Those of the other port follow within one more look.
-  await new Promise((resolve) => setTimeout(resolve, 1_000));
+  await sleep(1_000);
 }
 
 /** Puts and gets in turn until it is told to end; every error is an outcome that counts. */
@@ -53,6 +55,7 @@ async function load(quorate: Quorate, key: string, goesOn: () => boolean): Promi
     } catch (error) {
       errors.push(error instanceof Error ? error : new Error(String(error)));
     }
+    await sleep(PAUSE_MS);
   }
   return errors;
 }

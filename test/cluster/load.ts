@@ -1,6 +1,9 @@
 import { CompareFailed, OutcomeUnknown, type Quorate } from "@quorate/sdk";
 import { sleep } from "./local-cluster.js";
 
+/** Between two increments of a client. With less, the load takes the processors from nodes that start. */
+const PAUSE_MS = 40;
+
 /** Clients that each increment a counter of their own, one increment at a time, until told to stop. */
 export class Load implements AsyncDisposable {
   readonly #clients: readonly Quorate[];
@@ -37,7 +40,7 @@ export class Load implements AsyncDisposable {
         else if (!(error instanceof CompareFailed)) throw error;
       }
       this.slowestMs = Math.max(this.slowestMs, performance.now() - startMs);
-      await sleep(2);
+      await sleep(PAUSE_MS);
     }
   }
 

@@ -6,6 +6,7 @@ import { connect, type NodeStatus, type Quorate, type TlsOptions } from "@quorat
 import { freePorts } from "./free-ports.js";
 import { LocalNode, SERVER } from "./local-node.js";
 import { PeerProxy } from "./peer-proxy.js";
+import { Statuses } from "./statuses.js";
 
 /** How to run a cluster for a test or a benchmark. */
 export interface LocalClusterOptions {
@@ -28,6 +29,9 @@ export interface LocalClusterOptions {
 
 /** How long a test waits for anything to happen, in milliseconds, unless it says so itself. */
 const PATIENCE_MS = 60_000;
+/** Pauses between two polls, which grow with the waiting: to ask is work for the nodes, too. */
+const POLL_MS_MIN = 50;
+const POLL_MS_MAX = 250;
 /** Maximum attempts to start a cluster when another process takes a port that was free. */
 const STARTS_MAX = 3;
 const PORTS_PER_NODE = 4;
@@ -44,6 +48,7 @@ export class LocalCluster implements AsyncDisposable {
   readonly #options: LocalClusterOptions;
   /** By dialing and dialed node: the proxy between them, if any. */
   readonly #proxies = new Map<string, { readonly port: number; readonly proxy: PeerProxy }>();
+  readonly #statuses: Statuses;
   readonly #killAtExit = (): void => {
     for (const node of this.#nodes) node.signal("SIGKILL");
   };
@@ -53,6 +58,7 @@ export class LocalCluster implements AsyncDisposable {
     this.#nodes = nodes;
     this.#options = options;
     this.program = options.program ?? SERVER;
+    this.#statuses = new Statuses(options.tls);
     process.on("exit", this.#killAtExit);
   }
 
@@ -235,15 +241,7 @@ export class LocalCluster implements AsyncDisposable {
 
   /** The status that node `index` reports; undefined when it does not answer. */
   async status(index: number): Promise<NodeStatus | undefined> {
-    const endpoint = this.endpoints[index] ?? "";
-    const client = await this.connectTo(index, { session: false, requestTimeoutMs: 500 });
-    try {
-      return await client.status(endpoint);
-    } catch {
-      return undefined;
-    } finally {
-      await client.close();
-    }
+    return await this.#statuses.of(this.endpoints[index] ?? "", this.node(index).process?.pid);
   }
 
   /** The status of a running node, however long it takes to answer on a busy machine. */
@@ -366,6 +364,7 @@ export class LocalCluster implements AsyncDisposable {
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
+    await this.#statuses[Symbol.asyncDispose]();
     for (let i = 0; i < this.size; i++) this.signal(i, "SIGCONT");
     await Promise.all(this.#nodes.map((_, i) => this.kill(i)));
     for (const { proxy } of this.#proxies.values()) proxy[Symbol.dispose]();
@@ -393,10 +392,11 @@ export async function eventually(
   what: string,
   timeoutMs = PATIENCE_MS,
 ): Promise<void> {
-  const deadline = performance.now() + timeoutMs;
+  const beganMs = performance.now();
   while (!(await holds())) {
-    if (performance.now() > deadline) throw new Error(`waited ${timeoutMs} ms in vain for ${what}`);
-    await sleep(50);
+    const waitedMs = performance.now() - beganMs;
+    if (waitedMs > timeoutMs) throw new Error(`waited ${timeoutMs} ms in vain for ${what}`);
+    await sleep(Math.min(Math.max(POLL_MS_MIN, waitedMs / 10), POLL_MS_MAX));
   }
 }
 

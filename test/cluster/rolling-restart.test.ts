@@ -6,7 +6,7 @@ import { SERVER } from "./local-node.js";
 import { waitForReadiness } from "./readiness.js";
 
 /** Milliseconds between two puts of a client. */
-const PAUSE_MS = 5;
+const PAUSE_MS = 25;
 
 /** Puts one after the other, each of which must succeed, until `stopped`. */
 class SteadyPuts {

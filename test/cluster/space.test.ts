@@ -40,7 +40,7 @@ it("a quota holds on every node and across a restart of all of them, and gives w
 });
 
 it("a queue that has used up its quota can be emptied, by several receivers and with a retry", async () => {
-  await using cluster = await LocalCluster.start();
+  await using cluster = await LocalCluster.start({ nodes: 1 });
   await using client = await cluster.connect({ requestTimeoutMs: 15_000 });
   await client.quota.set("/jobs", { keysMax: 5 });
   const queue = client.queue("/jobs");
@@ -93,7 +93,7 @@ it("a full store refuses puts on all nodes alike, and takes them again once enou
 });
 
 it("one key overwritten for ever does not fill the store: its history gives way", async () => {
-  await using cluster = await LocalCluster.start({ flags: ["--space-bytes-max", "1048576"] });
+  await using cluster = await LocalCluster.start({ nodes: 1, flags: ["--space-bytes-max", "1048576"] });
   await using client = await cluster.connect({ requestTimeoutMs: 15_000 });
   await eventually(
     async () => (await client.stat("/")).spaceBytesMax === 1_048_576,

@@ -30,7 +30,7 @@ let dir: string;
 
 // A cluster each: the recipes of all versions use the same keys.
 beforeEach(async () => {
-  cluster = await LocalCluster.start();
+  cluster = await LocalCluster.start({ nodes: 1 });
   dir = mkdtempSync(join(tmpdir(), "quorate-recipes-"));
 });
 

@@ -2,7 +2,7 @@ import { spawn, spawnSync } from "node:child_process";
 import { once } from "node:events";
 import { readdirSync } from "node:fs";
 import { expect, it } from "vitest";
-import { eventually } from "../cluster/local-cluster.js";
+import { eventually, sleep } from "../cluster/local-cluster.js";
 import { Machines } from "./machines.js";
 import { leaveOutUnless } from "./needed-tool.js";
 import { Page } from "./page.js";
@@ -41,7 +41,10 @@ it("a slow disk: it is found by its writes, and the node moves to another one", 
   await machines.expectSymptoms(page);
   let isBusy = true;
   const writing = (async () => {
-    while (isBusy) await client.put("/busy", "now", { timeoutMs: 20_000 });
+    while (isBusy) {
+      await client.put("/busy", "now", { timeoutMs: 20_000 });
+      await sleep(20);
+    }
   })();
   let writes = new Map<string, number>();
   await eventually(

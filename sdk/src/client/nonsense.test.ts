@@ -185,7 +185,11 @@ const isRefusedBy = ({ reader }: Place, value: unknown): boolean => {
   }
 };
 
-const asked = (): number => node.operations.filter(({ operation }) => operation.case !== "keepAlive").length;
+/** The number of the last request that asked the node for more than a keepalive. */
+const asked = (): number =>
+  node.requests.findLastIndex(({ operations }) =>
+    operations.some(({ operation }) => operation.case !== "keepAlive"),
+  );
 
 /** Makes a call with something at one place of its arguments. */
 async function attempt(call: PublicCall, place: Place, value: unknown): Promise<void> {

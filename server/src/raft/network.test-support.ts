@@ -73,6 +73,8 @@ const member = (id: number, role: "voter" | "learner"): Configuration["members"]
 /** Some nodes and the messages between them: nothing moves unless the test says so. */
 export class Network {
   readonly nodes = new Map<number, Node>();
+  /** The configurations of entries, which the checks ask for at every step. */
+  readonly #decoded = new WeakMap<LogEntry, Configuration>();
   inTransit: Envelope[] = [];
   /** Whether a message is lost on its way. */
   lost: (envelope: Envelope) => boolean = () => false;
@@ -143,7 +145,9 @@ export class Network {
     for (let at = index; at > 0; at--) {
       const entry = node.applied.get(at);
       if (entry?.kind === "configuration") {
-        return { index: at, configuration: decodeConfiguration(entry.data) };
+        const configuration = this.#decoded.get(entry) ?? decodeConfiguration(entry.data);
+        this.#decoded.set(entry, configuration);
+        return { index: at, configuration };
       }
     }
     return { index: 0, configuration: node.initial };
