@@ -50,8 +50,8 @@ const server = {
   // Native code, installed as a dependency.
   external: ["better-sqlite3"],
   plugins: [],
-  // Not minified, so that stack traces show the real names.
-  output: { format: "esm" },
+  // Not minified, so that stack traces show the real names. Comments would only be read at each start.
+  output: { format: "esm", comments: false },
 };
 
 /** The same server without native code, for `quorate dev --memory`: one file beside those of `server`. */

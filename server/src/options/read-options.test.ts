@@ -33,6 +33,16 @@ describe("the options of a server", () => {
     });
   });
 
+  it.each(["a", "a b", "'a'", '"a"', "007", "true", "a=b", "help", "-1"])(
+    "are the same with a blank and with = before the value %s",
+    async (value) => {
+      const flags = ["--name", "n1", "--data-dir", "overridden"];
+      expect(await readOptions([...flags, "--data-dir", value], {})).toEqual(
+        await readOptions([...flags, `--data-dir=${value}`], {}),
+      );
+    },
+  );
+
   it("are taken from the command line, then the environment, then the file", async () => {
     const path = fileOf("name: n1\nheartbeat-ms: 11\nelection-timeout-ms: 1001\nlog-entries-kept: 101\n");
     const env = { QUORATE_CONFIG: path, QUORATE_HEARTBEAT_MS: "12", QUORATE_ELECTION_TIMEOUT_MS: "1002" };
