@@ -22,15 +22,13 @@ const thorough = [
   "test/checkers/check-file.test.ts",
   "test/docs/outages.test.ts",
 ];
+const seeds = ["test/simulator/simulation.test.ts"];
 /**
- * The simulation takes both cores for itself: it runs in threads of its own. The others put modules in place
- * of those of Node.js, which a file of `unit` must not, since it shares its process with other files.
+ * They put modules in place of those of Node.js, which a file of `unit` must not, since it shares its process
+ * with other files.
  */
-const simulator = [
-  "test/simulator/simulation.test.ts",
-  "test/simulator/disk/{log-store,server-storage,simulated-disk}.test.ts",
-];
-/** Need a machine to themselves: they keep both cores busy, or must have done enough within a time. */
+const simulator = ["test/simulator/disk/{log-store,server-storage,simulated-disk}.test.ts"];
+/** No other servers run beside them: they keep both cores busy, or must have done enough within a time. */
 const alone = ["test/cluster/sessions.test.ts", "test/day/day.test.ts", "test/jepsen/**/*.test.ts"];
 const inProcess = [
   "{proto,server,sdk,cli,jepsen-style}/src/**/*.test.ts",
@@ -62,10 +60,10 @@ function mutating(): Plugin[] {
 }
 
 /**
- * They take longest, mostly waiting, and so begin first: none of them is left over when all others have
- * ended.
+ * They take longest, and so begin first: none of them is left over when all others have ended.
  */
-const longest = /(?:examples|steady-members|raft-safety)\.test\.ts$/;
+const longest =
+  /(?:first-seeds|simulation|failover|examples|membership|damage|fuzz|steady-members)\.test\.ts$/;
 
 class LongestFirst extends BaseSequencer {
   override async sort(files: TestSpecification[]): Promise<TestSpecification[]> {
@@ -96,11 +94,14 @@ const ofServers = {
   hookTimeout: 300_000,
 };
 
+/** Under virtual time nothing is late, so the simulation has the processors only while others leave them. */
+const ofSeeds = { pool: "forks", setupFiles: ["test/simulator/low-priority.setup.ts"] };
+
 /**
- * Groups run one after the other. `npm test` runs the first three: `unit`, everything inside one process, and
- * of the others what `first` names. `npm run test:rest` runs the others: `thorough` and `servers` together,
- * since most tests of real server processes wait, for a process to start, a lease to end or a leader to be
- * missed; `simulator`, the whole system under virtual time; and `cluster`, one file at a time.
+ * Groups with the same `groupOrder` run together, since most tests wait: for a process to start, a lease to
+ * end or a leader to be missed. `npm test` runs `unit`, everything inside one process, and of the others what
+ * `first` names. `npm run test:rest` runs `thorough`, `servers` and `simulator`, and then `cluster`, one file
+ * at a time beside `seeds`, which outlasts them.
  */
 export default defineConfig({
   test: {
@@ -112,9 +113,9 @@ export default defineConfig({
           name: "unit",
           globalSetup: "scripts/sqlite.mjs",
           include: inProcess,
-          exclude: [...excluded, ...simulator, ...first.simulator, ...thorough],
+          exclude: [...excluded, ...seeds, ...simulator, ...first.simulator, ...thorough],
           ...shared,
-          maxWorkers: 3,
+          maxWorkers: 4,
           testTimeout: 20_000,
           hookTimeout: 20_000,
           sequence: { groupOrder: 0 },
@@ -125,8 +126,9 @@ export default defineConfig({
           name: "first-seeds",
           include: first.simulator,
           exclude: excluded,
-          pool: "forks",
-          sequence: { groupOrder: 1 },
+          ...ofSeeds,
+          maxWorkers: 4,
+          sequence: { groupOrder: 0 },
         },
       },
       {
@@ -135,7 +137,7 @@ export default defineConfig({
           include: first.servers,
           exclude: excluded,
           ...ofServers,
-          maxWorkers: 3,
+          maxWorkers: 4,
           sequence: { groupOrder: 0 },
         },
       },
@@ -150,7 +152,7 @@ export default defineConfig({
           maxWorkers: 3,
           testTimeout: 120_000,
           hookTimeout: 20_000,
-          sequence: { groupOrder: 3 },
+          sequence: { groupOrder: 1 },
         },
       },
       {
@@ -160,7 +162,7 @@ export default defineConfig({
           exclude: [...excluded, ...first.servers, ...alone, ...inProcess],
           ...ofServers,
           maxWorkers: 3,
-          sequence: { groupOrder: 3 },
+          sequence: { groupOrder: 1 },
         },
       },
       {
@@ -170,7 +172,18 @@ export default defineConfig({
           include: simulator,
           exclude: excluded,
           pool: "forks",
-          sequence: { groupOrder: 4 },
+          maxWorkers: 3,
+          sequence: { groupOrder: 1 },
+        },
+      },
+      {
+        test: {
+          name: "seeds",
+          include: seeds,
+          exclude: excluded,
+          ...ofSeeds,
+          maxWorkers: 2,
+          sequence: { groupOrder: 2 },
         },
       },
       {
@@ -179,9 +192,8 @@ export default defineConfig({
           include: alone,
           exclude: excluded,
           ...ofServers,
-          maxWorkers: 1,
-          fileParallelism: false,
-          sequence: { groupOrder: 5 },
+          maxWorkers: 2,
+          sequence: { groupOrder: 2 },
         },
       },
     ],
