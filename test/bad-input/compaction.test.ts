@@ -1,6 +1,6 @@
 import { Compacted, op } from "@quorate/sdk";
 import { expect, it } from "vitest";
-import { eventually } from "../cluster/local-cluster.js";
+import { eventually } from "../cluster/eventually.js";
 import { changesNothing, startQuietCluster } from "./unchanged.js";
 
 it("refuses what was compacted in get, list and watch, and says what can still be read", async () => {

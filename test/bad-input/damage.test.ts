@@ -3,8 +3,9 @@ import { join } from "node:path";
 import type { Quorate } from "@quorate/sdk";
 import Database from "better-sqlite3";
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it } from "vitest";
-import { eventually, LocalCluster } from "../cluster/local-cluster.js";
-import { runServer, type ServerEnd } from "./server-run.js";
+import { eventually } from "../cluster/eventually.js";
+import { LocalCluster } from "../cluster/local-cluster.js";
+import { runServer, type ServerEnd } from "../cluster/server-run.js";
 
 /** The oldest file of a log that is not cut yet. */
 const FIRST_SEGMENT = "000000000001.log";

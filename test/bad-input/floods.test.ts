@@ -2,8 +2,9 @@ import { connect, type Socket } from "node:net";
 import type { Quorate } from "@quorate/sdk";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { CertificateFolder } from "../cluster/certificate-folder.js";
-import { eventually, LocalCluster } from "../cluster/local-cluster.js";
-import { ServerRun } from "./server-run.js";
+import { eventually } from "../cluster/eventually.js";
+import { LocalCluster } from "../cluster/local-cluster.js";
+import { ServerRun } from "../cluster/server-run.js";
 
 /** Files that the node may have open: fewer than it is sent connections. */
 const FILES_MAX = 500;
@@ -75,7 +76,7 @@ describe.each(["without", "with"])("a node %s TLS that strangers flood with conn
       ...(certificates && { flags: certificates.flagsOf("n1"), tls: certificates.clientTls("shop") }),
     });
     await cluster.shutDown(0);
-    server = new ServerRun(cluster.flags(0), {}, `-n ${FILES_MAX}`);
+    server = new ServerRun(cluster.flags(0), { limit: `-n ${FILES_MAX}` });
     client = await cluster.connect();
   });
 

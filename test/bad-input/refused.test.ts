@@ -2,8 +2,8 @@ import { cpSync, readdirSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, afterEach, beforeAll, beforeEach, expect, it } from "vitest";
 import { LocalCluster } from "../cluster/local-cluster.js";
+import { runServer, type ServerEnd } from "../cluster/server-run.js";
 import { SmallDisk } from "../cluster/small-disk.js";
-import { runServer, type ServerEnd } from "./server-run.js";
 
 let cluster: LocalCluster;
 let dataDir: string;

@@ -1,6 +1,7 @@
 import { connect, type StateChange } from "@quorate/sdk";
 import { expect, it } from "vitest";
-import { eventually, LocalCluster } from "../cluster/local-cluster.js";
+import { eventually } from "../cluster/eventually.js";
+import { LocalCluster } from "../cluster/local-cluster.js";
 
 /**
  * Milliseconds in which a node must be gone, whatever its clients do: less than any supervisor's patience.
@@ -53,9 +54,7 @@ async function stopWithin(
   node: number,
   signal: NodeJS.Signals,
 ): Promise<number | null> {
-  const { process } = cluster.node(node);
-  const gone = new Promise<number | null>((resolve) => process?.once("exit", resolve));
-  process?.kill(signal);
+  const gone = cluster.node(node).end(signal);
   await eventually(() => !cluster.isRunning(node), `node ${node} to stop`, PROMPT_MS);
   return await gone;
 }

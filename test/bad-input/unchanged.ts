@@ -1,5 +1,6 @@
 import { expect } from "vitest";
-import { eventually, LocalCluster, type LocalClusterOptions } from "../cluster/local-cluster.js";
+import { eventually } from "../cluster/eventually.js";
+import { LocalCluster, type LocalClusterOptions } from "../cluster/local-cluster.js";
 
 /**
  * Starts a cluster and waits until its nodes have introduced themselves, and agreed on their limits and on

@@ -1,5 +1,5 @@
 import type { Page } from "playwright-core";
-import { sleep } from "../cluster/local-cluster.js";
+import { sleep } from "../cluster/eventually.js";
 import { Browser, browserProgram } from "../console/browser.js";
 import { median } from "./statistics.js";
 import { table } from "./table.js";

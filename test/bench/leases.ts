@@ -1,5 +1,5 @@
 import { parseArgs } from "node:util";
-import { eventually, sleep } from "../cluster/local-cluster.js";
+import { eventually, sleep } from "../cluster/eventually.js";
 import type { Run } from "./comparison/measure.js";
 import { GrpcClient } from "./load/grpc-client.js";
 import { forEach } from "./load/loop.js";

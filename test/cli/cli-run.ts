@@ -5,7 +5,7 @@ import type { Readable, Writable } from "node:stream";
 import { fileURLToPath, pathToFileURL } from "node:url";
 import type { runCli } from "../../cli/src/program.js";
 import type { memoryTerminal } from "../../cli/src/testing/memory-terminal.js";
-import { eventually } from "../cluster/local-cluster.js";
+import { eventually } from "../cluster/eventually.js";
 
 /** The root of the repository, from test/cli or from its compiled copy. */
 export const root = fileURLToPath(

@@ -1,7 +1,7 @@
 import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { connect, type Socket } from "node:net";
-import { sleep } from "../cluster/local-cluster.js";
+import { sleep } from "../cluster/eventually.js";
 
 /** Enough connections to fill the queue of those waiting to be accepted. */
 const CONNECTIONS = 8;

@@ -1,7 +1,8 @@
 import { once } from "node:events";
 import type { Quorate } from "@quorate/sdk";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { eventually, LocalCluster } from "../cluster/local-cluster.js";
+import { eventually } from "../cluster/eventually.js";
+import { LocalCluster } from "../cluster/local-cluster.js";
 import { CliProcess, cli } from "./cli-run.js";
 import { hasTmux, Screen } from "./screen.js";
 

@@ -5,7 +5,8 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import type { Quorate } from "@quorate/sdk";
 import { afterAll, beforeAll, expect, it } from "vitest";
-import { eventually, LocalCluster } from "../cluster/local-cluster.js";
+import { eventually } from "../cluster/eventually.js";
+import { LocalCluster } from "../cluster/local-cluster.js";
 import { CLI, type CliEnd, CliProcess, cli } from "./cli-run.js";
 
 // What a tired person types, and what scripts do when something before them failed: nothing may be lost or

@@ -16,7 +16,8 @@ import {
 import type { Quorate } from "@quorate/sdk";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { RawClient, Refusal } from "../bad-input/raw-client.js";
-import { LocalCluster, sleep } from "./local-cluster.js";
+import { sleep } from "./eventually.js";
+import { LocalCluster } from "./local-cluster.js";
 
 /**
  * Who calls: nobody, somebody with a token that is none or not any more, and users with and without rights to

@@ -1,6 +1,7 @@
 import { SpaceExceeded } from "@quorate/sdk";
 import { expect, it } from "vitest";
-import { eventually, LocalCluster } from "./local-cluster.js";
+import { eventually } from "./eventually.js";
+import { LocalCluster } from "./local-cluster.js";
 
 /** More than any disk has free, so that a node that is started with it is low on space. */
 const LOW = ["--disk-space-min-bytes", String(Number.MAX_SAFE_INTEGER)];

@@ -3,8 +3,8 @@ import { join } from "node:path";
 import { crc32 } from "node:zlib";
 import Database from "better-sqlite3";
 import { expect, it } from "vitest";
-import { runServer } from "../bad-input/server-run.js";
 import { LocalCluster } from "./local-cluster.js";
+import { runServer } from "./server-run.js";
 
 interface Applied {
   readonly index: number;

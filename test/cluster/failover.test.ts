@@ -1,6 +1,7 @@
 import { NoQuorum, type Quorate } from "@quorate/sdk";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { eventually, LocalCluster } from "./local-cluster.js";
+import { eventually } from "./eventually.js";
+import { LocalCluster } from "./local-cluster.js";
 
 describe("three nodes", () => {
   let cluster: LocalCluster;

@@ -1,6 +1,7 @@
 import { MembershipRefused, type Quorate } from "@quorate/sdk";
 import { expect } from "vitest";
-import { eventually, type LocalCluster } from "./local-cluster.js";
+import { eventually } from "./eventually.js";
+import type { LocalCluster } from "./local-cluster.js";
 
 /** Adds a node, starts it, and gives it a vote when it has caught up. Returns its index. */
 export async function grow(cluster: LocalCluster, quorate: Quorate): Promise<number> {

@@ -3,7 +3,8 @@ import { join } from "node:path";
 import { HistoryChanged, type Quorate, type Watch, type WatchEvent } from "@quorate/sdk";
 import { expect, it } from "vitest";
 import { startQuietCluster } from "../bad-input/unchanged.js";
-import { eventually, LocalCluster } from "./local-cluster.js";
+import { eventually } from "./eventually.js";
+import { LocalCluster } from "./local-cluster.js";
 
 /** Every node loses its data; they are started again as they were, and form a cluster anew. */
 async function loseEverything(cluster: LocalCluster): Promise<void> {

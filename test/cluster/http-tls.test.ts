@@ -3,7 +3,8 @@ import { text } from "node:stream/consumers";
 import { connect as openTls, type SecureVersion } from "node:tls";
 import { afterAll, beforeAll, expect, it } from "vitest";
 import { CertificateFolder } from "./certificate-folder.js";
-import { eventually, LocalCluster } from "./local-cluster.js";
+import { eventually } from "./eventually.js";
+import { LocalCluster } from "./local-cluster.js";
 
 let certificates: CertificateFolder;
 let cluster: LocalCluster;

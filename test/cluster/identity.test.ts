@@ -2,8 +2,9 @@ import { cpSync, existsSync, mkdirSync, readdirSync, readFileSync, rmSync } from
 import { join } from "node:path";
 import type { Quorate } from "@quorate/sdk";
 import { describe, expect, it } from "vitest";
-import { runServer, ServerRun, withFlags } from "../bad-input/server-run.js";
-import { eventually, LocalCluster } from "./local-cluster.js";
+import { eventually } from "./eventually.js";
+import { LocalCluster } from "./local-cluster.js";
+import { runServer, ServerRun, withFlags } from "./server-run.js";
 
 /** The flags of a first node as those of one that joins. */
 function joining(cluster: LocalCluster, index: number): string[] {

@@ -1,5 +1,5 @@
 import { CompareFailed, OutcomeUnknown, type Quorate } from "@quorate/sdk";
-import { sleep } from "./local-cluster.js";
+import { sleep } from "./eventually.js";
 
 /** Between two increments of a client. With less, the load takes the processors from nodes that start. */
 const PAUSE_MS = 40;

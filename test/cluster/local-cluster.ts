@@ -3,9 +3,11 @@ import { connect as connectTo } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { connect, type NodeStatus, type Quorate, type TlsOptions } from "@quorate/sdk";
+import { eventually, PATIENCE_MS, sleep } from "./eventually.js";
 import { freePorts } from "./free-ports.js";
-import { LocalNode, SERVER } from "./local-node.js";
+import { LocalNode } from "./local-node.js";
 import { PeerProxy } from "./peer-proxy.js";
+import { SERVER } from "./server-run.js";
 import { Statuses } from "./statuses.js";
 
 /** How to run a cluster for a test or a benchmark. */
@@ -27,11 +29,6 @@ export interface LocalClusterOptions {
   readonly delayMs?: number;
 }
 
-/** How long a test waits for anything to happen, in milliseconds, unless it says so itself. */
-const PATIENCE_MS = 60_000;
-/** Pauses between two polls, which grow with the waiting: to ask is work for the nodes, too. */
-const POLL_MS_MIN = 50;
-const POLL_MS_MAX = 250;
 /** Maximum attempts to start a cluster when another process takes a port that was free. */
 const STARTS_MAX = 3;
 const PORTS_PER_NODE = 4;
@@ -241,7 +238,7 @@ export class LocalCluster implements AsyncDisposable {
 
   /** The status that node `index` reports; undefined when it does not answer. */
   async status(index: number): Promise<NodeStatus | undefined> {
-    return await this.#statuses.of(this.endpoints[index] ?? "", this.node(index).process?.pid);
+    return await this.#statuses.of(this.endpoints[index] ?? "", this.node(index).pid);
   }
 
   /** The status of a running node, however long it takes to answer on a busy machine. */
@@ -382,24 +379,4 @@ function accepts(port: number): Promise<boolean> {
     });
     socket.once("error", () => resolve(false));
   });
-}
-
-/**
- * Polls until `holds` returns true. It gives up late, since a busy machine may take its time for anything.
- */
-export async function eventually(
-  holds: () => Promise<boolean> | boolean,
-  what: string,
-  timeoutMs = PATIENCE_MS,
-): Promise<void> {
-  const beganMs = performance.now();
-  while (!(await holds())) {
-    const waitedMs = performance.now() - beganMs;
-    if (waitedMs > timeoutMs) throw new Error(`waited ${timeoutMs} ms in vain for ${what}`);
-    await sleep(Math.min(Math.max(POLL_MS_MIN, waitedMs / 10), POLL_MS_MAX));
-  }
-}
-
-export function sleep(ms: number): Promise<void> {
-  return new Promise((resolve) => setTimeout(resolve, ms));
 }

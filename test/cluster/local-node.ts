@@ -1,19 +1,6 @@
-import { type ChildProcess, spawn } from "node:child_process";
-import { once } from "node:events";
-import { createWriteStream, mkdirSync, readFileSync } from "node:fs";
+import { appendFileSync, mkdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
-import { fileURLToPath } from "node:url";
-
-/** The server's executable, run as an operator would. */
-export const SERVER = fileURLToPath(import.meta.resolve("@quorate/server/main"));
-
-/** Preloaded into a server that must not outlive the process that started it. */
-export const FOLLOW_PARENT = new URL(
-  /\/dist\//.test(import.meta.url)
-    ? "../../../cli/dist/commands/dev/follow-parent.js"
-    : "../../cli/dist/commands/dev/follow-parent.js",
-  import.meta.url,
-).href;
+import { ServerRun } from "./server-run.js";
 
 /** One node of a local cluster: its addresses and files, and its current process. */
 export class LocalNode {
@@ -28,14 +15,12 @@ export class LocalNode {
   readonly dataDir: string;
   /** Whether it joins an existing cluster instead of being an initial member. */
   readonly joins: boolean;
-  process: ChildProcess | undefined;
   /** Why it ended unexpectedly. */
   crash: string | undefined;
   readonly #logFile: string;
-  /** Resolves once the log file has the whole output of the last process. */
-  #logged: Promise<unknown> = Promise.resolve();
+  #run: ServerRun | undefined;
   /** Processes that were told to end: any other end is a crash. */
-  readonly #ended = new WeakSet<ChildProcess>();
+  readonly #ended = new WeakSet<ServerRun>();
 
   /** `ports` are the client, peer, HTTP and etcd ports. */
   constructor(dir: string, name: string, ports: readonly number[], joins: boolean) {
@@ -52,7 +37,12 @@ export class LocalNode {
   }
 
   get isRunning(): boolean {
-    return this.process !== undefined;
+    return this.pid !== undefined;
+  }
+
+  /** The id of its process, while it is running. */
+  get pid(): number | undefined {
+    return this.#run?.pid;
   }
 
   /** Its log, over all its runs, in JSON lines. */
@@ -62,28 +52,21 @@ export class LocalNode {
 
   /** Starts it from a server program. It must not be running. */
   start(program: string, flags: readonly string[], env: NodeJS.ProcessEnv | undefined): void {
-    if (this.process !== undefined) throw new Error(`${this.name} runs already`);
+    if (this.isRunning) throw new Error(`${this.name} runs already`);
     mkdirSync(this.dataDir, { recursive: true });
-    const child = spawn(process.execPath, ["--import", FOLLOW_PARENT, program, ...flags], {
-      // Its stdin is a pipe from this process, which closes however this process ends: the node must not
-      // outlive it.
-      stdio: ["pipe", "ignore", "pipe"],
-      env: { ...process.env, ...env },
-    });
-    const log = createWriteStream(this.#logFile, { flags: "a" });
-    this.#logged = once(log, "close");
-    child.stderr?.pipe(log);
-    this.process = child;
-    child.on("exit", (code, signal) => {
-      this.process = undefined;
-      if (this.#ended.has(child)) return;
+    const onStderr = (text: string): void => appendFileSync(this.#logFile, text);
+    onStderr("");
+    const run = new ServerRun(flags, { program, env: { ...process.env, ...env }, onStderr });
+    this.#run = run;
+    void run.ended.then(({ code, signal }) => {
+      if (this.#ended.has(run)) return;
       this.crash = `${this.name} ended by itself with ${code ?? signal}; the end of its log:\n${this.log.slice(-2_000)}`;
     });
   }
 
   /** Sends it a signal, if it is running. */
   signal(signal: NodeJS.Signals): void {
-    this.process?.kill(signal);
+    this.#run?.signal(signal);
   }
 
   /** Ends it with a signal, if it is running, and returns its exit code. */
@@ -95,11 +78,9 @@ export class LocalNode {
 
   /** Waits until it ends, as expected, and returns its exit code. */
   async waitForEnd(): Promise<number | null> {
-    const child = this.process;
-    if (child === undefined) return null;
-    this.#ended.add(child);
-    const [code] = (await once(child, "exit")) as [number | null];
-    await this.#logged;
-    return code;
+    const run = this.#run;
+    if (run?.pid === undefined) return null;
+    this.#ended.add(run);
+    return (await run.ended).code;
   }
 }

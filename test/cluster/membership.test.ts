@@ -1,9 +1,10 @@
 import { readFileSync, rmSync } from "node:fs";
 import { MembershipRefused, type Quorate } from "@quorate/sdk";
 import { describe, expect, it } from "vitest";
+import { eventually, sleep } from "./eventually.js";
 import { grow } from "./growth.js";
 import { Load } from "./load.js";
-import { eventually, LocalCluster, sleep } from "./local-cluster.js";
+import { LocalCluster } from "./local-cluster.js";
 
 const CLIENTS = 4;
 

@@ -1,6 +1,7 @@
 import { op, SpaceExceeded } from "@quorate/sdk";
 import { expect, it } from "vitest";
-import { eventually, LocalCluster } from "./local-cluster.js";
+import { eventually } from "./eventually.js";
+import { LocalCluster } from "./local-cluster.js";
 
 /** Megabytes of heap: few, so that it is soon full, and more than what is kept of the log there. */
 const HEAP_MB = 256;

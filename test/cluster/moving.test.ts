@@ -1,7 +1,8 @@
 import { MembershipRefused, type Quorate } from "@quorate/sdk";
 import { expect, it } from "vitest";
+import { eventually } from "./eventually.js";
 import { Load } from "./load.js";
-import { eventually, LocalCluster } from "./local-cluster.js";
+import { LocalCluster } from "./local-cluster.js";
 
 const CLIENTS = 4;
 const OPTIONS = { requestTimeoutMs: 20_000, sessionTtlMs: 30_000 } as const;

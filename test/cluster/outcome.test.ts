@@ -1,6 +1,7 @@
 import { type MutationId, OutcomeUnknown, QuorateError } from "@quorate/sdk";
 import { expect, it } from "vitest";
-import { LocalCluster, sleep } from "./local-cluster.js";
+import { sleep } from "./eventually.js";
+import { LocalCluster } from "./local-cluster.js";
 
 const PUTS = 40;
 

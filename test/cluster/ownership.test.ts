@@ -1,6 +1,7 @@
 import { Fenced } from "@quorate/sdk";
 import { expect, it } from "vitest";
-import { eventually, LocalCluster } from "./local-cluster.js";
+import { eventually } from "./eventually.js";
+import { LocalCluster } from "./local-cluster.js";
 
 const LOCK = "/owned/lock";
 const PROTECTED = "/owned/protected";

@@ -4,7 +4,8 @@ import { connect } from "node:tls";
 import { afterAll, beforeAll, expect, it } from "vitest";
 import { cli } from "../cli/cli-run.js";
 import { CertificateFolder } from "./certificate-folder.js";
-import { eventually, LocalCluster } from "./local-cluster.js";
+import { eventually } from "./eventually.js";
+import { LocalCluster } from "./local-cluster.js";
 
 let certificates: CertificateFolder;
 let cluster: LocalCluster;

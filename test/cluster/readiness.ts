@@ -1,4 +1,5 @@
-import { type LocalCluster, sleep } from "./local-cluster.js";
+import { sleep } from "./eventually.js";
+import type { LocalCluster } from "./local-cluster.js";
 
 /**
  * Waits until a node reports that it is ready. Otherwise fails with its last report and the end of its log.

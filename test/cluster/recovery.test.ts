@@ -3,7 +3,8 @@ import { join } from "node:path";
 import { HistoryChanged, type Quorate } from "@quorate/sdk";
 import { expect, it } from "vitest";
 import { cli } from "../cli/cli-run.js";
-import { eventually, LocalCluster } from "./local-cluster.js";
+import { eventually } from "./eventually.js";
+import { LocalCluster } from "./local-cluster.js";
 
 /** What of `quorate inspect` is looked at. */
 interface Inspected {

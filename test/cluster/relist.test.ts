@@ -1,5 +1,6 @@
 import { expect, it } from "vitest";
-import { eventually, LocalCluster } from "./local-cluster.js";
+import { eventually } from "./eventually.js";
+import { LocalCluster } from "./local-cluster.js";
 
 const KEPT_REVISIONS = 100;
 const KEPT_LOG_ENTRIES = 100;

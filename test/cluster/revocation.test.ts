@@ -2,7 +2,8 @@ import { connect, type Quorate } from "@quorate/sdk";
 import { afterAll, beforeAll, expect, it } from "vitest";
 import { cli } from "../cli/cli-run.js";
 import { CertificateFolder } from "./certificate-folder.js";
-import { eventually, LocalCluster } from "./local-cluster.js";
+import { eventually } from "./eventually.js";
+import { LocalCluster } from "./local-cluster.js";
 
 /** Milliseconds within which a connection ends whose certificate was revoked. */
 const ENDED_WITHIN_MS = 1_000;

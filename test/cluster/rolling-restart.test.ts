@@ -1,9 +1,10 @@
 import type { Quorate } from "@quorate/sdk";
 import { expect, it } from "vitest";
+import { eventually, sleep } from "./eventually.js";
 import { grow } from "./growth.js";
-import { eventually, LocalCluster, sleep } from "./local-cluster.js";
-import { SERVER } from "./local-node.js";
+import { LocalCluster } from "./local-cluster.js";
 import { waitForReadiness } from "./readiness.js";
+import { SERVER } from "./server-run.js";
 
 /** Milliseconds between two puts of a client. */
 const PAUSE_MS = 25;

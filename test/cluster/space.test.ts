@@ -1,6 +1,7 @@
 import { Compacted, op, QuotaExceeded, SpaceExceeded, type Version } from "@quorate/sdk";
 import { expect, it } from "vitest";
-import { eventually, LocalCluster } from "./local-cluster.js";
+import { eventually } from "./eventually.js";
+import { LocalCluster } from "./local-cluster.js";
 
 it("a quota holds on every node and across a restart of all of them, and gives way to deletes", async () => {
   await using cluster = await LocalCluster.start();

@@ -1,6 +1,7 @@
 import { expect, it } from "vitest";
 import { cli } from "../cli/cli-run.js";
-import { eventually, LocalCluster } from "./local-cluster.js";
+import { eventually } from "./eventually.js";
+import { LocalCluster } from "./local-cluster.js";
 
 // What a leader does by itself it does once members were steady for ten seconds. So these tests mostly wait,
 // and run at the same time.

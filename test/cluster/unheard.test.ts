@@ -2,7 +2,8 @@ import { ErrorCode } from "@quorate/proto";
 import { NoQuorum } from "@quorate/sdk";
 import { expect, it } from "vitest";
 import { BareWatch } from "./bare-watch.js";
-import { eventually, LocalCluster } from "./local-cluster.js";
+import { eventually } from "./eventually.js";
+import { LocalCluster } from "./local-cluster.js";
 import { Observer } from "./observer.js";
 
 async function readiness(cluster: LocalCluster, index: number): Promise<string> {

@@ -2,7 +2,8 @@ import { ErrorCode } from "@quorate/proto";
 import { NoQuorum } from "@quorate/sdk";
 import { expect, it } from "vitest";
 import { BareWatch } from "./bare-watch.js";
-import { eventually, LocalCluster } from "./local-cluster.js";
+import { eventually } from "./eventually.js";
+import { LocalCluster } from "./local-cluster.js";
 import { Observer } from "./observer.js";
 
 it("a watch at a node without a quorum is told so, and one that waits goes on without a gap once there is one", async () => {

@@ -1,6 +1,6 @@
 import type { Page } from "playwright-core";
 import { describe, expect, it } from "vitest";
-import { eventually } from "../cluster/local-cluster.js";
+import { eventually } from "../cluster/eventually.js";
 import { openBrowser, program } from "./open-console.js";
 import { securedCluster } from "./secured-cluster.js";
 import { violations } from "./violations.js";

@@ -1,6 +1,6 @@
 import type { Page } from "playwright-core";
 import { describe, expect, it } from "vitest";
-import { eventually } from "../cluster/local-cluster.js";
+import { eventually } from "../cluster/eventually.js";
 import { openConsole, program } from "./open-console.js";
 
 describe.runIf(program !== undefined)("a value on the page", () => {

@@ -1,4 +1,5 @@
-import { type LocalCluster, sleep } from "../cluster/local-cluster.js";
+import { sleep } from "../cluster/eventually.js";
+import type { LocalCluster } from "../cluster/local-cluster.js";
 import { waitForReadiness } from "../cluster/readiness.js";
 
 /** Does harm to a cluster for so long, and resolves once it is mended. */

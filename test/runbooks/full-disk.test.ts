@@ -1,7 +1,7 @@
 import { cpSync } from "node:fs";
 import { join } from "node:path";
 import { it } from "vitest";
-import { eventually } from "../cluster/local-cluster.js";
+import { eventually } from "../cluster/eventually.js";
 import { SmallDisk } from "../cluster/small-disk.js";
 import { Machines } from "./machines.js";
 import { leaveOutUnless } from "./needed-tool.js";

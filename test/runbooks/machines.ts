@@ -1,4 +1,4 @@
-import { type ChildProcess, spawn } from "node:child_process";
+import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { createServer, type IncomingMessage } from "node:http";
@@ -10,9 +10,9 @@ import { parseEnv } from "node:util";
 import { type ConnectOptions, connect, type Quorate } from "@quorate/sdk";
 import { expect } from "vitest";
 import { installCommand } from "../cli/cli-run.js";
+import { eventually } from "../cluster/eventually.js";
 import { freePorts } from "../cluster/free-ports.js";
-import { eventually } from "../cluster/local-cluster.js";
-import { FOLLOW_PARENT, SERVER } from "../cluster/local-node.js";
+import { ServerRun } from "../cluster/server-run.js";
 import type { Page } from "./page.js";
 
 /** The ports used in the runbooks: for clients, peers and HTTP. */
@@ -33,7 +33,7 @@ export class Machine {
   log = "";
   /** Corrects the machine's clock. */
   setClock: (() => void) | undefined;
-  #service: ChildProcess | undefined;
+  #service: ServerRun | undefined;
 
   constructor(name: string, dir: string) {
     this.name = name;
@@ -93,27 +93,16 @@ export class Machine {
 
   /** Starts its service, unless it is running. */
   start(): void {
-    if (this.#service !== undefined) return;
+    if (this.pid !== undefined) return;
     const env = { ...process.env, ...parseEnv(readFileSync(this.optionsFile, "utf8")), ...this.env };
-    const child = spawn(process.execPath, ["--import", FOLLOW_PARENT, SERVER], {
-      stdio: ["pipe", "ignore", "pipe"],
-      env,
-    });
-    child.stderr.setEncoding("utf8").on("data", (text: string) => {
+    const onStderr = (text: string): void => {
       this.log += text;
-    });
-    child.once("exit", () => {
-      this.#service = undefined;
-    });
-    this.#service = child;
+    };
+    this.#service = new ServerRun([], { env, onStderr });
   }
 
   async end(signal: NodeJS.Signals): Promise<void> {
-    const service = this.#service;
-    if (service === undefined) return;
-    const gone = once(service, "exit");
-    service.kill(signal);
-    await gone;
+    await this.#service?.end(signal);
   }
 }
 

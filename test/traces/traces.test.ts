@@ -7,7 +7,8 @@ import {
 } from "@opentelemetry/sdk-trace-base";
 import { instrument } from "@quorate/sdk/opentelemetry";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { eventually, LocalCluster } from "../cluster/local-cluster.js";
+import { eventually } from "../cluster/eventually.js";
+import { LocalCluster } from "../cluster/local-cluster.js";
 import { OtlpReceiver } from "./otlp-receiver.js";
 import { type ToldSpan, traceText } from "./trace-text.js";
 

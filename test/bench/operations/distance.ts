@@ -1,5 +1,6 @@
 import { connect } from "@quorate/sdk";
-import { eventually, LocalCluster } from "../../cluster/local-cluster.js";
+import { eventually } from "../../cluster/eventually.js";
+import { LocalCluster } from "../../cluster/local-cluster.js";
 import { PeerProxy } from "../../cluster/peer-proxy.js";
 import { forEach } from "../load/loop.js";
 import { inDigits, median } from "../statistics.js";

@@ -1,5 +1,5 @@
 import { parseArgs } from "node:util";
-import { SERVER } from "../../cluster/local-node.js";
+import { SERVER } from "../../cluster/server-run.js";
 import { backup } from "./backup.js";
 import { distance } from "./distance.js";
 import { rolling } from "./rolling.js";

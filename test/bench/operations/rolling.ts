@@ -1,7 +1,8 @@
 import type { Quorate } from "@quorate/sdk";
-import { LocalCluster, sleep } from "../../cluster/local-cluster.js";
-import { SERVER } from "../../cluster/local-node.js";
+import { sleep } from "../../cluster/eventually.js";
+import { LocalCluster } from "../../cluster/local-cluster.js";
 import { waitForReadiness } from "../../cluster/readiness.js";
+import { SERVER } from "../../cluster/server-run.js";
 import { inDigits, latenciesOf } from "../statistics.js";
 
 const CLIENTS = 6;

@@ -5,7 +5,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { parseArgs } from "node:util";
 import { root } from "../../cli/cli-run.js";
-import { eventually } from "../../cluster/local-cluster.js";
+import { eventually } from "../../cluster/eventually.js";
 import { throughSdk } from "../drivers/quorate.js";
 import { spawnFollower } from "../systems/follower.js";
 import { QuorateSystem } from "../systems/quorate.js";

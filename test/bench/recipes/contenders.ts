@@ -1,4 +1,5 @@
-import { LocalCluster, sleep } from "../../cluster/local-cluster.js";
+import { sleep } from "../../cluster/eventually.js";
+import { LocalCluster } from "../../cluster/local-cluster.js";
 import { inDigits, latenciesOf } from "../statistics.js";
 import { Child } from "./child.js";
 import { machineMs } from "./clock.js";

@@ -27,7 +27,7 @@ export class QuorateSystem implements System {
   }
 
   get pids(): number[] {
-    return this.endpoints.flatMap((_, i) => this.cluster.node(i).process?.pid ?? []);
+    return this.endpoints.flatMap((_, i) => this.cluster.node(i).pid ?? []);
   }
 
   async status(): Promise<{ leader: number; revision: number }> {

@@ -1,7 +1,8 @@
 import { mkdtempSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { eventually, type LocalCluster, sleep } from "../../cluster/local-cluster.js";
+import { eventually, sleep } from "../../cluster/eventually.js";
+import type { LocalCluster } from "../../cluster/local-cluster.js";
 import { measure } from "../comparison/measure.js";
 import { throughSdk } from "../drivers/quorate.js";
 import { forEach } from "../load/loop.js";

@@ -1,5 +1,5 @@
 import { connect } from "@quorate/sdk";
-import { sleep } from "../../cluster/local-cluster.js";
+import { sleep } from "../../cluster/eventually.js";
 import { forEach } from "../load/loop.js";
 import { latenciesOf } from "../statistics.js";
 import { QuorateSystem } from "../systems/quorate.js";

@@ -1,7 +1,7 @@
 import { once } from "node:events";
 import { createInterface, type Interface } from "node:readline";
 import { fileURLToPath } from "node:url";
-import { sleep } from "../../cluster/local-cluster.js";
+import { sleep } from "../../cluster/eventually.js";
 import { SESSION_TTL_MS } from "../load/scenario.js";
 import { spawnFollower } from "../systems/follower.js";
 import { QuorateSystem } from "../systems/quorate.js";

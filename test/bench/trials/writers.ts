@@ -4,7 +4,7 @@ import { create } from "@bufbuild/protobuf";
 import { grpcServiceDefinition } from "@quorate/proto";
 import { KV, PutRequestSchema } from "@quorate/proto/etcd";
 import { connect } from "@quorate/sdk";
-import { sleep } from "../../cluster/local-cluster.js";
+import { sleep } from "../../cluster/eventually.js";
 import { zookeeperLoad } from "../drivers/zookeeper.js";
 import { GrpcClient } from "../load/grpc-client.js";
 import { spawnFollower } from "../systems/follower.js";

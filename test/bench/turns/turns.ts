@@ -2,7 +2,7 @@ import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { parseArgs } from "node:util";
 import { root } from "../../cli/cli-run.js";
-import { sleep } from "../../cluster/local-cluster.js";
+import { sleep } from "../../cluster/eventually.js";
 import { table } from "../table.js";
 import { SHORT, withRows } from "./document.js";
 import { filledCluster } from "./filled-cluster.js";

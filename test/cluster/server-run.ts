@@ -1,0 +1,114 @@
+import { type ChildProcess, spawn } from "node:child_process";
+import { fileURLToPath } from "node:url";
+import { eventually } from "./eventually.js";
+
+/** The server's executable, run as an operator would. */
+export const SERVER = fileURLToPath(import.meta.resolve("@quorate/server/main"));
+
+/** Preloaded into a server that must not outlive the process that started it. */
+const FOLLOW_PARENT = new URL(
+  /\/dist\//.test(import.meta.url)
+    ? "../../../cli/dist/commands/dev/follow-parent.js"
+    : "../../cli/dist/commands/dev/follow-parent.js",
+  import.meta.url,
+).href;
+
+/** How to start a server. */
+export interface ServerRunOptions {
+  /** Default: the one that is shipped. */
+  readonly program?: string;
+  /** All of its environment. Default: that of this process. */
+  readonly env?: NodeJS.ProcessEnv;
+  /** What the process may have no more of, as a shell's `ulimit` takes it. */
+  readonly limit?: string | undefined;
+  /** Gets what it writes to stderr, which is then not kept. */
+  readonly onStderr?: (text: string) => void;
+}
+
+/** How a server process ended. */
+export interface ServerEnd {
+  readonly code: number | null;
+  /** What it said beside its log. */
+  readonly stderr: string;
+  /** Lines of JSON. */
+  readonly log: string;
+}
+
+/** One server process, which does not outlive this one. All tests and tools here start theirs by it. */
+export class ServerRun implements AsyncDisposable {
+  /** Resolves when the process has ended, and all of its stderr was read. */
+  readonly ended: Promise<{ readonly code: number | null; readonly signal: NodeJS.Signals | null }>;
+  readonly #child: ChildProcess;
+  #hasEnded = false;
+  #stderr = "";
+
+  constructor(flags: readonly string[], { program = SERVER, env, limit, onStderr }: ServerRunOptions = {}) {
+    const command = [process.execPath, "--import", FOLLOW_PARENT, program, ...flags];
+    const [file = "", ...args] =
+      limit === undefined ? command : ["sh", "-c", `ulimit ${limit}; exec "$@"`, "sh", ...command];
+    // Its stdin is a pipe from this process, which closes however this process ends.
+    this.#child = spawn(file, args, { stdio: ["pipe", "ignore", "pipe"], env });
+    this.#child.stderr?.setEncoding("utf8").on("data", (text: string) => {
+      if (onStderr === undefined) this.#stderr += text;
+      else onStderr(text);
+    });
+    this.ended = new Promise((resolve) => {
+      this.#child.once("close", (code, signal) => {
+        this.#hasEnded = true;
+        resolve({ code, signal });
+      });
+    });
+  }
+
+  /** The id of the process, until it has ended. */
+  get pid(): number | undefined {
+    return this.#hasEnded ? undefined : this.#child.pid;
+  }
+
+  get stderr(): string {
+    return this.#stderr;
+  }
+
+  /** Sends it a signal, unless it has ended. */
+  signal(signal: NodeJS.Signals): void {
+    this.#child.kill(signal);
+  }
+
+  /** Waits until its log says something. */
+  async says(pattern: RegExp): Promise<void> {
+    await eventually(() => pattern.test(this.#stderr), `the server to say ${pattern}`);
+  }
+
+  /** Waits until it has ended: by a signal if one is given, else by itself. */
+  async end(signal?: NodeJS.Signals): Promise<ServerEnd> {
+    if (signal !== undefined) this.signal(signal);
+    const { code } = await this.ended;
+    const [logged, said] = [true, false].map((isLog) =>
+      this.#stderr.split(/(?<=\n)/).filter((line) => line.startsWith("{") === isLog),
+    );
+    return { code, stderr: said?.join("") ?? "", log: logged?.join("") ?? "" };
+  }
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    await this.end("SIGKILL");
+  }
+}
+
+/** Runs a server that is expected to end by itself, and tells how it did. */
+export async function runServer(
+  flags: readonly string[],
+  env: NodeJS.ProcessEnv = {},
+  limit?: string,
+): Promise<ServerEnd> {
+  await using server = new ServerRun(flags, { env: { ...process.env, ...env }, limit });
+  return await server.end();
+}
+
+/** The flags with some values replaced, each by its name without dashes. */
+export function withFlags(flags: readonly string[], changed: Readonly<Record<string, string>>): string[] {
+  const kept = flags.filter((flag, i) => {
+    const name = flag.startsWith("--") ? flag : flags[i - 1];
+    return changed[(name ?? "").slice(2)] === undefined;
+  });
+  return [...kept, ...Object.entries(changed).flatMap(([name, value]) => [`--${name}`, value])];
+}
