@@ -66,7 +66,7 @@ export const dev = defineCommand({
     serverMainPath(argv.memory ? "memory" : "main");
     if (argv.memory) checkMemory(argv.nodes, argv.dataDir);
     const nodes = Number(argv.nodes ?? (argv.memory ? "1" : "3"));
-    const port = wholeNumber("port", argv.port, 0) || (await freePort(nodes));
+    const port = wholeNumber("port", argv.port, 0) || (await freePort(nodes, argv.etcd === true));
     const inMemory = argv.memory;
     const dataDir = inMemory ? mkdtempSync(join(tmpdir(), "quorate-memory-")) : (argv.dataDir ?? ".quorate");
     try {

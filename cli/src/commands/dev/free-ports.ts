@@ -10,15 +10,15 @@ import { type ClusterPlan, localHost, planCluster } from "./node-plan.js";
 const RANGES_TRIED_MAX = 20;
 
 /**
- * A first port with room for a local cluster.
+ * A first port with room for a local cluster, and with `etcd` for its ports of etcd's API.
  *
  * @throws CommandFailure (usage) when none is found.
  */
-export async function freePort(nodes: number): Promise<number> {
+export async function freePort(nodes: number, etcd = false): Promise<number> {
   for (let tried = 0; tried < RANGES_TRIED_MAX; tried += 1) {
     const port = await anyPort();
     try {
-      await checkPortsFree(planCluster({ nodes, port, dataDir: "." }));
+      await checkPortsFree(planCluster({ nodes, port, dataDir: ".", etcd }));
       return port;
     } catch {
       // Something listens in the range, or it ends beyond the last port.

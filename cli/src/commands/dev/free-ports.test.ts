@@ -1,0 +1,11 @@
+import { Server } from "node:net";
+import { expect, it, vi } from "vitest";
+import { freePort } from "./free-ports.js";
+
+it("the search for free ports tries those of etcd's API too", async () => {
+  const listen = vi.spyOn(Server.prototype, "listen");
+  const first = await freePort(2, true);
+  for (const port of [first + 3, first + 13]) {
+    expect(listen).toHaveBeenCalledWith(expect.objectContaining({ port }), expect.any(Function));
+  }
+});
