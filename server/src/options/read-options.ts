@@ -1,5 +1,6 @@
 import { existsSync } from "node:fs";
 import { closestMatch } from "leven";
+import { readFlags } from "./command-line.js";
 import { readConfigurationFile } from "./configuration-file.js";
 import { environmentVariable } from "./option.js";
 import { type Given, optionsByName, optionValues } from "./option-values.js";
@@ -36,30 +37,13 @@ function meant(text: string): string {
 }
 
 /**
- * The flags of a command line that has nothing but known options, each followed by its value. Undefined for
- * any other: to load the parser that reads and explains those takes a fifth of a start.
- */
-function plainFlags(args: readonly string[]): ReadonlyMap<string, string> | undefined {
-  const flags = new Map<string, string>();
-  for (let at = 0; at < args.length; at += 2) {
-    const [flag = "", value = ""] = args.slice(at, at + 2);
-    const name = flag.slice(2);
-    const isKnown = flag.startsWith("--") && (name === "config" || optionsByName.has(name));
-    if (!isKnown || !/^[^-"']/.test(value)) return undefined;
-    flags.set(name, value);
-  }
-  return flags;
-}
-
-/**
  * The options of a server. A flag overrides an environment variable, that overrides the configuration file,
  * and that the default. Prints and exits for `--help` and `--version`.
  *
  * @throws ConfigurationError that says what is wrong, and where it was given.
  */
 export async function readOptions(args: readonly string[], env: NodeJS.ProcessEnv): Promise<ServerOptions> {
-  const flags =
-    plainFlags(args) ?? (await (await import("./command-line.js")).readFlags(args, optionsByName));
+  const flags = await readFlags(args, optionsByName);
   const configured = flags.get("config") ?? env.QUORATE_CONFIG;
   const path = configured === undefined ? undefined : meant(configured);
   const file = path === undefined ? undefined : readConfigurationFile(path, [...optionsByName.keys()]);
