@@ -6,7 +6,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, expect, it } from "vitest";
 import { eventually } from "../cluster/eventually.js";
-import { areOwnPorts } from "../cluster/free-ports.js";
+import { areOwnPorts, freePorts } from "../cluster/free-ports.js";
 import { CliProcess, cli } from "./cli-run.js";
 
 let dir: string;
@@ -41,13 +41,8 @@ function listen(on: number): Promise<Server | undefined> {
 /** A port from which on all that `dev` needs are free. */
 async function freeRange(): Promise<number> {
   for (;;) {
-    const probe = createServer().listen(0, "127.0.0.1");
-    await once(probe, "listening");
-    const address = probe.address();
-    const base = typeof address === "object" && address !== null ? address.port : 0;
-    probe.close();
-    await once(probe, "close");
-    if (base + 22 > 65_535 || !areOwnPorts(base, base + 22)) continue;
+    const [base = 0] = await freePorts(1);
+    if (!areOwnPorts(base, base + 22)) continue;
     const servers = await Promise.all(portsOf(base).map(listen));
     for (const server of servers) server?.close();
     await Promise.all(servers.map((server) => server && once(server, "close")));

@@ -2,12 +2,12 @@ import { once } from "node:events";
 import { createServer } from "node:net";
 
 /**
- * Range to choose ports from. Below Linux's ephemeral range (32,768 up), so that no outgoing connection takes
- * a node's port before it is bound or while the node is down; above 10,080, the highest port blocked by the
- * Fetch standard ("bad port").
+ * Range to choose ports from. Below those that `quorate dev --port 0` and outgoing connections take, so that
+ * none takes a node's port before it is bound or while the node is down; above 10,080, the highest port
+ * blocked by the Fetch standard ("bad port").
  */
 const PORT_MIN = 10_112;
-const PORT_MAX = 32_000;
+const PORT_MAX = 19_968;
 /** Size of the blocks of ports, each of which belongs to one of the processes that run test files. */
 const BLOCK_PORTS = 64;
 /** Maximum number of test files that run at the same time: at least that of vitest.config.ts. */

@@ -9,3 +9,7 @@ it("the search for free ports tries those of etcd's API too", async () => {
     expect(listen).toHaveBeenCalledWith(expect.objectContaining({ port }), expect.any(Function));
   }
 });
+
+it("the search for free ports stays below those of outgoing connections", async () => {
+  for (let tried = 0; tried < 10; tried += 1) expect((await freePort(5, true)) + 43).toBeLessThan(32_768);
+});

@@ -1,7 +1,15 @@
+import { randomInt } from "node:crypto";
 import { createServer } from "node:net";
 import { CommandFailure } from "../../errors/command-failure.js";
 import { exitCode } from "../../errors/exit-code.js";
 import { type ClusterPlan, localHost, planCluster } from "./node-plan.js";
+
+/**
+ * Where a first port is chosen: below the ports that systems give to outgoing connections (32,768 up), one of
+ * which could take a node's port before the node listens, or while it is stopped.
+ */
+const PORT_MIN = 20_000;
+const PORT_MAX = 32_000;
 
 /**
  * How many ranges to try: with half of a machine's ports taken, all attempts fail with a chance of one in a
@@ -16,29 +24,18 @@ const RANGES_TRIED_MAX = 20;
  */
 export async function freePort(nodes: number, etcd = false): Promise<number> {
   for (let tried = 0; tried < RANGES_TRIED_MAX; tried += 1) {
-    const port = await anyPort();
+    const port = randomInt(PORT_MIN, PORT_MAX);
     try {
       await checkPortsFree(planCluster({ nodes, port, dataDir: ".", etcd }));
       return port;
     } catch {
-      // Something listens in the range, or it ends beyond the last port.
+      // Something listens in the range.
     }
   }
   throw new CommandFailure(
     exitCode.usage,
     "no room for the ports of a cluster was found; choose one with --port",
   );
-}
-
-function anyPort(): Promise<number> {
-  return new Promise((resolve, reject) => {
-    const server = createServer();
-    server.once("error", reject);
-    server.listen({ host: localHost, port: 0 }, () => {
-      const address = server.address();
-      server.close(() => resolve(typeof address === "object" && address !== null ? address.port : 0));
-    });
-  });
 }
 
 /**
