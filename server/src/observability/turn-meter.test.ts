@@ -1,4 +1,4 @@
-import { describe, expect, it } from "vitest";
+import { describe, expect, it, vi } from "vitest";
 import { bounds } from "../bounds.js";
 import { during } from "../node/turn-shares.js";
 import { TurnMeter } from "./turn-meter.js";
@@ -65,6 +65,19 @@ describe("the meter of turns", () => {
     turn(6, 6);
     idle();
     expect([...meter.longest.keys()]).toContain("state");
+  });
+
+  it("sees a turn of the real event loop, once it is started", async () => {
+    const meter = new TurnMeter({ debug: () => undefined, warn: () => undefined });
+    using _ = meter.start();
+    await vi.waitFor(
+      () => {
+        const until = performance.now() + 100;
+        while (performance.now() < until);
+        expect(meter.longest.get("other")).toBeGreaterThan(20);
+      },
+      { timeout: 15_000, interval: 20 },
+    );
   });
 
   it("forgets a turn after a while", () => {

@@ -39,20 +39,28 @@ export class TurnMeter {
     this.#logger = logger;
   }
 
-  /** Measures this process from now on. */
-  start(): void {
+  /** Measures this process from now on, until the result is disposed of. */
+  start(): Disposable {
     const cpuMs = threadClock();
-    new PerformanceObserver((list) => {
+    const collections = new PerformanceObserver((list) => {
       for (const { startTime, duration } of list.getEntries()) this.collected(startTime, duration);
-    }).observe({ entryTypes: ["gc"] });
+    });
+    collections.observe({ entryTypes: ["gc"] });
+    let next: NodeJS.Immediate;
     // Unlike a timer, an immediate without a reference does not wake an idle process.
     const afterTurn = (): void => {
       const nowMs = performance.now();
       if (nowMs >= (this.#last?.nowMs ?? 0) + LOOK_MS)
         this.look(nowMs, cpuMs(), performance.nodeTiming.idleTime);
-      setImmediate(afterTurn).unref();
+      next = setImmediate(afterTurn).unref();
     };
     afterTurn();
+    return {
+      [Symbol.dispose]: () => {
+        clearImmediate(next);
+        collections.disconnect();
+      },
+    };
   }
 
   /**
