@@ -3,7 +3,7 @@ import { type Found, lookAt } from "./group.js";
 import { HEADER_BYTES, MARKED_BYTES, readHeader, SECTOR_BYTES } from "./group-header.js";
 import { LogImage } from "./log-image.js";
 import { type LogRecord, readRecords } from "./log-record.js";
-import { isZeroSector } from "./mask.js";
+import { dirtyTo } from "./mask.js";
 
 /** The files of a log, by number. */
 export interface Segments {
@@ -203,18 +203,4 @@ function firstOf(numbers: readonly number[]): number {
   let first = numbers[numbers.length - 1] ?? 0;
   while (numbers.includes(first - 1)) first -= 1;
   return first;
-}
-
-/** How many bytes are compared with zeros at once. */
-const ZERO_BLOCK_BYTES = 64 * SECTOR_BYTES;
-
-/** The end of the last sector from `at` on that is not all zero; `at` if there is none. */
-function dirtyTo(bytes: Buffer, at: number): number {
-  let end = bytes.length;
-  // Most of a new segment is empty: a comparison for each of its sectors would delay a start.
-  const zeros = Buffer.alloc(ZERO_BLOCK_BYTES);
-  while (end - zeros.length >= at && zeros.equals(bytes.subarray(end - zeros.length, end)))
-    end -= zeros.length;
-  while (end > at && isZeroSector(bytes, end - SECTOR_BYTES)) end -= SECTOR_BYTES;
-  return end;
 }

@@ -4,11 +4,21 @@ import { HEADER_BYTES, SECTOR_BYTES } from "./group-header.js";
 // values of zeros are common. Where a group would have such a sector, all that follows its header is XORed
 // with a mask word.
 
-const ZEROS = Buffer.alloc(SECTOR_BYTES);
+const ZEROS = Buffer.alloc(64 * SECTOR_BYTES);
 
 /** Whether the sector at `at` is all zero. */
 export function isZeroSector(bytes: Buffer, at: number): boolean {
   return bytes[at] === 0 && bytes.compare(ZEROS, 0, SECTOR_BYTES, at, at + SECTOR_BYTES) === 0;
+}
+
+/** The end of the last sector from `at` on that is not all zero; `at` if there is none. */
+export function dirtyTo(bytes: Buffer, at: number): number {
+  let end = bytes.length;
+  // Most of a new segment is empty: a comparison for each of its sectors would delay a start.
+  while (end - ZEROS.length >= at && ZEROS.equals(bytes.subarray(end - ZEROS.length, end)))
+    end -= ZEROS.length;
+  while (end > at && isZeroSector(bytes, end - SECTOR_BYTES)) end -= SECTOR_BYTES;
+  return end;
 }
 
 /**
