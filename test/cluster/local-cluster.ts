@@ -55,7 +55,9 @@ export class LocalCluster implements AsyncDisposable {
     this.#nodes = nodes;
     this.#options = options;
     this.program = options.program ?? SERVER;
-    this.#statuses = new Statuses(options.tls);
+    this.#statuses = new Statuses((index) =>
+      this.connectTo(index, { session: false, requestTimeoutMs: 500 }),
+    );
     process.on("exit", this.#killAtExit);
   }
 
@@ -238,7 +240,7 @@ export class LocalCluster implements AsyncDisposable {
 
   /** The status that node `index` reports; undefined when it does not answer. */
   async status(index: number): Promise<NodeStatus | undefined> {
-    return await this.#statuses.of(this.endpoints[index] ?? "", this.node(index).pid);
+    return await this.#statuses.of(index, this.endpoints[index] ?? "", this.node(index).pid);
   }
 
   /** The status of a running node, however long it takes to answer on a busy machine. */

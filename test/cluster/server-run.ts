@@ -34,7 +34,7 @@ export interface ServerEnd {
   readonly log: string;
 }
 
-/** One server process, which does not outlive this one. All tests and tools here start theirs by it. */
+/** One server process, which does not outlive this one. */
 export class ServerRun implements AsyncDisposable {
   /** Resolves when the process has ended, and all of its stderr was read. */
   readonly ended: Promise<{ readonly code: number | null; readonly signal: NodeJS.Signals | null }>;

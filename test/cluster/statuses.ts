@@ -1,4 +1,4 @@
-import { connect, type NodeStatus, type Quorate, type TlsOptions } from "@quorate/sdk";
+import type { NodeStatus, Quorate } from "@quorate/sdk";
 
 /** How long a connection is kept after an answer, in milliseconds: longer than between two polls. */
 const KEPT_MS = 300;
@@ -8,27 +8,22 @@ const KEPT_MS = 300;
  * costs both sides several times as much as the answer.
  */
 export class Statuses implements AsyncDisposable {
-  readonly #tls: TlsOptions | undefined;
-  /** Clients that nobody uses, by endpoint and process. */
+  readonly #connect: (index: number) => Promise<Quorate>;
+  /** Clients that nobody uses, by node and process. */
   readonly #kept = new Map<string, { readonly client: Quorate; readonly timer: NodeJS.Timeout }>();
 
-  constructor(tls: TlsOptions | undefined) {
-    this.#tls = tls;
+  constructor(connect: (index: number) => Promise<Quorate>) {
+    this.#connect = connect;
   }
 
-  /** The status of the node at `endpoint`, whose process is `pid`; undefined when it does not answer. */
-  async of(endpoint: string, pid: number | undefined): Promise<NodeStatus | undefined> {
+  /** The status of a node, whose process is `pid`; undefined when it does not answer. */
+  async of(index: number, endpoint: string, pid: number | undefined): Promise<NodeStatus | undefined> {
     const key = `${endpoint} ${pid}`;
-    const client = this.#take(key) ?? (await this.#connect(endpoint));
+    const client = this.#take(key) ?? (await this.#connect(index));
     const status = await client.status(endpoint).catch(() => undefined);
     if (status === undefined || this.#kept.has(key)) await client.close();
     else this.#kept.set(key, { client, timer: setTimeout(() => void this.#take(key)?.close(), KEPT_MS) });
     return status;
-  }
-
-  #connect(endpoint: string): Promise<Quorate> {
-    const single = { session: false, followLeader: false, tls: this.#tls } as const;
-    return connect(endpoint, { ...single, connectTimeoutMs: 15_000, requestTimeoutMs: 500 });
   }
 
   #take(key: string): Quorate | undefined {
