@@ -28,7 +28,7 @@ const seeds = ["test/simulator/simulation.test.ts"];
  * with other files.
  */
 const simulator = ["test/simulator/disk/{log-store,server-storage,simulated-disk}.test.ts"];
-/** No other servers run beside them: they keep both cores busy, or must have done enough within a time. */
+/** They run after the other servers: they keep both cores busy, or must have done enough within a time. */
 const alone = ["test/cluster/sessions.test.ts", "test/day/day.test.ts", "test/jepsen/**/*.test.ts"];
 const inProcess = [
   "{proto,server,sdk,cli,jepsen-style}/src/**/*.test.ts",
@@ -100,8 +100,9 @@ const ofSeeds = { pool: "forks", setupFiles: ["test/simulator/low-priority.setup
 /**
  * Groups with the same `groupOrder` run together, since most tests wait: for a process to start, a lease to
  * end or a leader to be missed. `npm test` runs `unit`, everything inside one process, and of the others what
- * `first` names. `npm run test:rest` runs `thorough`, `servers` and `simulator`, and then `cluster`, one file
- * at a time beside `seeds`, which outlasts them.
+ * `first` names. `npm run test:rest` runs `thorough`, `servers` and `simulator`, and then `seeds` and
+ * `cluster` on two workers: while `seeds` holds one, which is longer than `cluster` takes on two cores,
+ * the files of `cluster` run one at a time.
  */
 export default defineConfig({
   test: {
