@@ -226,6 +226,28 @@ describe("a subtree", () => {
     expect(number).toMatchObject({ code: 2, stderr: expect.stringMatching(/line 2 .* write it in quotes/) });
   });
 
+  it("is drawn, copied and moved with its keys that are no paths", async () => {
+    const names = (directory: string) => [
+      `etcd:${directory}/%ffx`,
+      `${directory}/a`,
+      `etcd:${directory}/dir/`,
+    ];
+    const below = async (directory: string) =>
+      (await output(["ls", "-r", directory])).split("\n").slice(0, -1).sort();
+    for (const name of names("/source")) await client.put(name, "1");
+    for (const name of ["etcd:/source/%ffx", "etcd:/source/dir/"])
+      expect(await output(["tree", "/source"])).toContain(name);
+    await output(["cp", "/source", "/source-copy"]);
+    await output(["mv", "/source", "/target"]);
+    for (const directory of ["/source-copy", "/target"])
+      expect(await below(directory)).toEqual(names(directory).sort());
+    expect((await client.stat("/source")).keys).toBe(0);
+    expect((await quorate(["mv", "/target", "etcd:/target/dir/"])).stderr).toContain(
+      "is at or below /target",
+    );
+    for (const directory of ["/source-copy", "/target"]) await client.delete(directory, { recursive: true });
+  });
+
   it("is copied and moved whole, or not at all", async () => {
     for (const key of ["/cp", "/cp/a", "/cp/a/b"]) await client.put(key, key);
     expect(await output(["cp", "/cp", "/copy"])).toMatch(/^copied 3 keys at revision \d+\n$/);

@@ -20,8 +20,16 @@ export function pathTree(root: string, entries: Iterable<Entry>): PathTree {
   const tree: PathTree = { name: root, path: root, entry: undefined, children: new Map() };
   const prefix = root === "/" ? "/" : `${root}/`;
   for (const entry of entries) {
-    if (entry.path === root) tree.entry = entry;
-    if (!entry.path.startsWith(prefix)) continue;
+    if (entry.path === root) {
+      tree.entry = entry;
+      continue;
+    }
+    // A key of etcd's clients that is no path has no segments: it stands at the top, with its whole name.
+    if (!entry.path.startsWith(prefix)) {
+      if (entry.path.startsWith("/") && root.startsWith("/")) continue;
+      tree.children.set(entry.path, { name: entry.path, path: entry.path, entry, children: new Map() });
+      continue;
+    }
     let place = tree;
     let path = root === "/" ? "" : root;
     for (const name of entry.path.slice(prefix.length).split("/")) {

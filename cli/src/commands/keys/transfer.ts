@@ -3,6 +3,7 @@ import { CommandFailure } from "../../errors/command-failure.js";
 import { exitCode } from "../../errors/exit-code.js";
 import { count } from "../../output/quantity.js";
 import { PARTS_MAX, TXN_BYTES_MAX } from "./bounds.js";
+import { bytesOfName, nameOfBytes } from "./foreign-names.js";
 
 /** A subtree to copy or move. */
 export interface Transfer {
@@ -27,12 +28,15 @@ export async function transfer(
   client: Quorate,
   { from, to, move, overwrite, fenced }: Transfer,
 ): Promise<{ readonly keys: number; readonly revision: number }> {
-  if (to === from || to.startsWith(below(from))) {
+  const [source, destination] = [below(from), below(to)];
+  // The first stands for the whole store.
+  if (from === "etcd:" || destination.subarray(0, source.length).equals(source)) {
     throw new CommandFailure(exitCode.usage, `${to} is at or below ${from}`);
   }
   const { compare, op } = await import("@quorate/sdk");
   const entries = await entriesAt(client, from);
-  const target = (path: string): string => (path === from ? to : below(to) + path.slice(below(from).length));
+  const target = (path: string): string =>
+    path === from ? to : nameOfBytes(Buffer.concat([destination, bytesOfName(path).subarray(source.length)]));
   const { succeeded, revision } = await client.txn(
     {
       compares: [
@@ -58,9 +62,9 @@ export async function transfer(
   );
 }
 
-/** The prefix of all paths below this one; for the root, just its slash. */
-function below(path: string): string {
-  return path === "/" ? path : `${path}/`;
+/** What all keys below this one begin with. In bytes: those that are no paths have names of another form. */
+function below(path: string): Buffer {
+  return bytesOfName(path === "/" ? path : `${path}/`);
 }
 
 async function entriesAt(client: Quorate, from: string): Promise<Entry[]> {
