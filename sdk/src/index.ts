@@ -59,6 +59,7 @@ export type { HistoryOptions, Version } from "./kv/history.js";
 export { op } from "./kv/op.js";
 export type {
   DeleteOptions,
+  GetOptions,
   LeaseChoice,
   ListOptions,
   MutationOptions,

@@ -26,12 +26,12 @@ import { observeOptions } from "../election/arguments.js";
 import type { MutationId } from "../errors/quorate-error.js";
 import {
   deleteOptions,
+  getOptions,
   historyOptions,
   listOptions,
   mutationOptions,
   ownership,
   putOptions,
-  readOptions,
   walkOptions,
 } from "../kv/option-readers.js";
 import { txnCall } from "../kv/txn-reader.js";
@@ -68,7 +68,7 @@ export const connectCall = call("connect", argument("endpoints", endpoints), opt
 
 /** Calls of a client, by name. */
 export const clientCalls = {
-  get: call("get", path, options(readOptions)),
+  get: call("get", path, options(getOptions)),
   list: call("list", path, options(listOptions)),
   walk: call("walk", path, options(walkOptions)),
   history: call("history", path, options(historyOptions)),

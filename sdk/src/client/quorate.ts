@@ -17,11 +17,11 @@ import type { Entry } from "../kv/entry.js";
 import type { HistoryOptions, Version } from "../kv/history.js";
 import type {
   DeleteOptions,
+  GetOptions,
   ListOptions,
   MutationOptions,
   Ownership,
   PutOptions,
-  ReadOptions,
 } from "../kv/options.js";
 import type { DeleteOutcome, Listing, PutOutcome, TxnOutcome } from "../kv/outcome.js";
 import type { TxnSpec } from "../kv/txn.js";
@@ -91,7 +91,7 @@ export interface Quorate extends Cluster, Leases, AsyncDisposable {
    */
   readonly sessionSignal: AbortSignal;
   /** Reads one key; undefined when it does not exist. */
-  get(path: string, options?: ReadOptions): Promise<Entry | undefined>;
+  get(path: string, options?: GetOptions): Promise<Entry | undefined>;
   /** Reads a page of the direct children of a path or, with `recursive`, of every entry below it. */
   list(path: string, options?: ListOptions): Promise<Listing>;
   /**

@@ -4,7 +4,7 @@ import { compare } from "./compare.js";
 import { CompareFailed } from "./compare-failed.js";
 import { type Entry, entryOf } from "./entry.js";
 import { op } from "./op.js";
-import type { DeleteOptions, ListOptions, MutationOptions, PutOptions, ReadOptions } from "./options.js";
+import type { DeleteOptions, GetOptions, ListOptions, MutationOptions, PutOptions } from "./options.js";
 import {
   type DeleteOutcome,
   deleteOutcome,
@@ -31,12 +31,12 @@ export class KvClient {
   }
 
   // Not async: on the hot path a call costs one promise, the runner's.
-  get(path: string, options: ReadOptions): Promise<Entry | undefined> {
+  get(path: string, options: GetOptions): Promise<Entry | undefined> {
     return this.#runner.run({ case: "get", value: getRequest(path, options) }, toEntry, options);
   }
 
   /** As `get`, and returns the revision of the read with it. */
-  read(path: string, options: ReadOptions): Promise<GetOutcome> {
+  read(path: string, options: GetOptions): Promise<GetOutcome> {
     return this.#runner.run({ case: "get", value: getRequest(path, options) }, toGetOutcome, options);
   }
 

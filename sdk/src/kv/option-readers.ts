@@ -17,13 +17,13 @@ import type { HistoryOptions } from "./history.js";
 import type {
   DeleteFields,
   DeleteOptions,
+  GetOptions,
   LeaseChoice,
   ListOptions,
   MutationOptions,
   Ownership,
   PutFields,
   PutOptions,
-  ReadOptions,
 } from "./options.js";
 import type { WalkOptions } from "./walk.js";
 
@@ -54,7 +54,7 @@ const reading = {
   history: historyId,
 };
 
-export const readOptions = optionsOf<ReadOptions>(reading);
+export const getOptions = optionsOf<GetOptions>({ ...reading, keysOnly: flag });
 
 // On the wire, a limit of 0 means the server's own.
 const listing = { recursive: flag, limit: wholeNumber, after: text, keysOnly: flag };

@@ -39,6 +39,12 @@ export interface ReadOptions extends CallOptions {
   readonly history?: string | undefined;
 }
 
+/** Options of `get`. */
+export interface GetOptions extends ReadOptions {
+  /** Leave the value out, for which the right `list` is enough. Default false. */
+  readonly keysOnly?: boolean | undefined;
+}
+
 /** Options of `list`. */
 export interface ListOptions extends ReadOptions {
   /** Everything below the path instead of its direct children. Default false. */

@@ -11,7 +11,15 @@ import {
   type TxnRequest,
 } from "@quorate/proto";
 import { InvalidArgument } from "../errors/quorate-error.js";
-import type { DeleteFields, LeaseChoice, ListOptions, Ownership, PutFields, ReadOptions } from "./options.js";
+import type {
+  DeleteFields,
+  GetOptions,
+  LeaseChoice,
+  ListOptions,
+  Ownership,
+  PutFields,
+  ReadOptions,
+} from "./options.js";
 import type { RecipeTxn, Relation as RelationName, TxnCompare, TxnOp } from "./txn.js";
 
 // Messages are written as literals rather than with create(): several times cheaper, and as complete, since
@@ -74,13 +82,14 @@ function leaseOf(lease: LeaseChoice | undefined, sessionId: number): bigint {
   return int64("lease", typeof lease === "number" ? lease : lease.id);
 }
 
-export function getRequest(path: string, options: ReadOptions): GetRequest {
+export function getRequest(path: string, options: GetOptions): GetRequest {
   return {
     $typeName: "quorate.v1.GetRequest",
     path: wirePath(path),
     consistency: consistencyOf(options.consistency),
     minRevision: int64("minRevision", options.minRevision),
     revision: int64("revision", options.revision),
+    keysOnly: options.keysOnly ?? false,
   };
 }
 

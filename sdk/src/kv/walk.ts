@@ -3,7 +3,7 @@ import { Compacted } from "../errors/quorate-error.js";
 import { Handle } from "../process/handle.js";
 import { interruptible } from "../process/interruptible-generator.js";
 import type { Entry } from "./entry.js";
-import type { ListOptions, ReadOptions } from "./options.js";
+import type { GetOptions, ListOptions, ReadOptions } from "./options.js";
 import type { Listing } from "./outcome.js";
 
 /** Options of `walk`. */
@@ -17,7 +17,7 @@ export interface Walk extends AsyncIterableIterator<Entry> {
 
 /** What walking needs from a client. */
 export interface WalkedClient {
-  get(path: string, options?: ReadOptions): Promise<Entry | undefined>;
+  get(path: string, options?: GetOptions): Promise<Entry | undefined>;
   list(path: string, options?: ListOptions): Promise<Listing>;
 }
 
@@ -88,8 +88,9 @@ class SubtreeWalk extends Handle implements Walk {
   async #root(revision: number): Promise<Entry | undefined> {
     // At revision 0 nothing had been written yet, and a request for it would read the current revision.
     if (this.#path === "/" || this.#path === "etcd:" || revision === 0) return undefined;
-    const { keysOnly: _, ...read } = this.#options;
-    return this.#at(this.#path, () => this.#client.get(this.#path, { ...read, ...this.#asOf(revision) }));
+    return this.#at(this.#path, () =>
+      this.#client.get(this.#path, { ...this.#options, ...this.#asOf(revision) }),
+    );
   }
 
   #list(after: string | undefined): Promise<Listing> {

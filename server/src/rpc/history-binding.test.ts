@@ -65,6 +65,7 @@ function ask(expected: string | undefined): Promise<Asked> {
       consistency: 0,
       minRevision: 0n,
       revision: 0n,
+      keysOnly: false,
     };
     const call = client.makeUnaryRequest(
       path,

@@ -60,7 +60,8 @@ function toCovered({
 }
 
 export function toGet(request: GetRequest): Range {
-  return keyRange(keyOf(request.path), revision(request.revision));
+  const range = keyRange(keyOf(request.path), revision(request.revision));
+  return request.keysOnly ? { ...range, keysOnly: true } : range;
 }
 
 export function toList(request: ListRequest): Range {

@@ -18,10 +18,12 @@ export const tree = defineCommand({
   examples: [["quorate tree /app --values", "A subtree with its values"]],
   async run(argv, context) {
     const { revision, entries } = await withClient(context, { session: "none" }, async (client) => {
-      const read = readOf(argv);
-      const listing = await listAll(client, argv.path, { ...read, recursive: true, keysOnly: !argv.values });
+      const read = { ...readOf(argv), keysOnly: !argv.values };
+      const listing = await listAll(client, argv.path, { ...read, recursive: true });
       const own =
-        argv.path === "/" ? undefined : await client.get(argv.path, { ...read, revision: listing.revision });
+        argv.path === "/" || argv.path === "etcd:"
+          ? undefined
+          : await client.get(argv.path, { ...read, revision: listing.revision });
       const below = listing.nodes.flatMap((node) => (node.entry === undefined ? [] : [node.entry]));
       const found: Entry[] = own === undefined ? below : [own, ...below];
       return { revision: listing.revision, entries: found };

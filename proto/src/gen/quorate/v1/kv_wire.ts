@@ -10,6 +10,9 @@ import { readEntry, readEvent, readExactlyOnce, readFence, writeEntry, writeEven
 
 export function writeGetRequest(w: WireWriter, m: Written<GetRequest>): void {
   if (m.$unknown !== undefined) w.unknown(m.$unknown);
+  if (m.keysOnly !== false) {
+    w.bool(m.keysOnly, 40);
+  }
   if (m.revision != 0) {
     w.int64(m.revision, 32);
   }
@@ -31,6 +34,7 @@ export function readGetRequest(r: WireReader, end: number): GetRequest {
     consistency: 0,
     minRevision: 0n,
     revision: 0n,
+    keysOnly: false,
   };
   while (r.at < end) {
     switch (r.tag()) {
@@ -45,6 +49,9 @@ export function readGetRequest(r: WireReader, end: number): GetRequest {
         break;
       case 32:
         m.revision = r.int64();
+        break;
+      case 40:
+        m.keysOnly = r.bool();
         break;
       default:
         r.leave();
