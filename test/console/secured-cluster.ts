@@ -14,6 +14,8 @@ export interface SecuredCluster {
   /** A client of the administrator. */
   readonly root: Quorate;
   readonly rootToken: string;
+  /** The file of the audit log. */
+  readonly auditLog: string;
 }
 
 /** Starts a secured cluster for the tests of a file. */
@@ -52,6 +54,9 @@ export function securedCluster(): SecuredCluster {
     },
     get root() {
       return root;
+    },
+    get auditLog() {
+      return join(folder, "audit.log");
     },
     get rootToken() {
       return rootToken;

@@ -1,3 +1,4 @@
+import { readFileSync } from "node:fs";
 import type { Page } from "playwright-core";
 import { describe, expect, it } from "vitest";
 import { eventually } from "../cluster/eventually.js";
@@ -46,6 +47,22 @@ describe.runIf(program !== undefined)("its page", () => {
     await page.getByRole("heading", { name: "Sign in to Quorate" }).waitFor();
     await page.reload();
     await page.getByRole("heading", { name: "Sign in to Quorate" }).waitFor();
+  });
+
+  it("leads a user to a single key that a rule names, and asks for nothing that is refused", async () => {
+    await site.root.auth.setRole("vault", {
+      rules: [{ rights: ["read"], path: "/bank/vault", recursive: false }],
+    });
+    await site.root.auth.setUser("guard", ["vault"]);
+    const page = await signInByToken((await site.root.auth.createToken("guard")).secret);
+    await page.getByText("n1").first().waitFor();
+    await page.getByRole("link", { name: "Keys" }).click();
+    const link = page.getByRole("link", { name: "/bank/vault" });
+    await link.waitFor();
+    expect(readFileSync(site.auditLog, "utf8")).not.toContain('"user":"guard"');
+    await link.click();
+    await page.getByText("gold").waitFor();
+    expect(await page.getByText("no right").count()).toBe(0);
   });
 
   it("lets a reader look, offers no change of what may only be read, and refuses others with the reason", async () => {

@@ -40,6 +40,8 @@ export interface Me {
   readonly administrator?: boolean;
   /** Where the user can begin to look at keys. */
   readonly places?: readonly string[];
+  /** Keys that the user may see without what is below them. */
+  readonly singleKeys?: readonly string[];
   readonly node?: string;
 }
 

@@ -33,7 +33,7 @@ const WHOLE_STORE: readonly string[] = ["etcd:"];
 
 /** All keys as a tree, and one of them. */
 export function KeysPage({ path, me }: KeysPageProps) {
-  const { places = NOWHERE, administrator = false } = me;
+  const { places = NOWHERE, singleKeys = NOWHERE, administrator = false } = me;
   const readable = administrator ? WHOLE_STORE : places;
   const [revision, setRevision] = useState(0);
   const [isLive, setLive] = useState(true);
@@ -140,7 +140,12 @@ export function KeysPage({ path, me }: KeysPageProps) {
             ))}
           </p>
         )}
-        {places.length === 0 && <p class="hint">Your roles let you see no keys.</p>}
+        {places.length + singleKeys.length === 0 && <p class="hint">Your roles let you see no keys.</p>}
+        {singleKeys.map((key) => (
+          <p key={key}>
+            <a href={addressOf("keys", key)}>{key}</a>
+          </p>
+        ))}
         {sought === "" ? (
           <TreeView
             tree={tree}

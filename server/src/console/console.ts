@@ -96,7 +96,11 @@ export class Console {
       const asked = Array.isArray(revisions) ? revisions.slice(0, TIMES_MAX) : [];
       return { times: asked.map((revision) => this.#settings.times.timeOf(numberIn(revision)) ?? 0) };
     },
-    survey: (_, { asker, ask }) => this.#survey.take(this.#settings.node.name, asker.token, ask),
+    survey: async (_, { asker, ask }) => {
+      // To ask for reports in vain would fill the audit log with refusals.
+      const { administrator } = await this.#identified(asker);
+      return await this.#survey.take(this.#settings.node.name, asker.token, ask, administrator);
+    },
     audit: async (given, { ask }) => {
       const { administrator } = await ask("Auth/whoAmI", {});
       if (administrator === true) return auditRecords(this.#settings.auditLog, given);
@@ -183,8 +187,8 @@ export class Console {
     const { auth } = node.machine;
     try {
       const { user = "", roles, administrator = false } = await this.#who(asker);
-      const places = auth.isOn ? placesOf(auth.person(String(user))) : ["/"];
-      const me = { secured: auth.isOn, signedIn: true, user, administrator, places, node: node.name };
+      const seen = auth.isOn ? placesOf(auth.person(String(user))) : { places: ["/"] };
+      const me = { secured: auth.isOn, signedIn: true, user, administrator, ...seen, node: node.name };
       return roles === undefined ? me : { ...me, roles };
     } catch (thrown) {
       if (thrown instanceof RequestError && thrown.code === "UNAUTHENTICATED") {
@@ -200,12 +204,17 @@ export class Console {
       return { roles: [], ...(await this.#askAs(asker)("Auth/whoAmI", {})) };
     } catch (thrown) {
       if (!(thrown instanceof RequestError) || thrown.code !== "NO_QUORUM") throw thrown;
-      const { guard, node } = this.#settings;
-      const credentials = { token: asker.token, certificateName: () => asker.certificateName };
-      const { user } = await outcomeOf<Caller>((done) => guard.callers.identify(credentials, done));
-      const { auth } = node.machine;
-      return { user, administrator: !auth.isOn || auth.person(user)?.isAdministrator === true };
+      return await this.#identified(asker);
     }
+  }
+
+  /** Who asks, as far as this node knows. */
+  async #identified(asker: Asker): Promise<{ user: string; administrator: boolean }> {
+    const { guard, node } = this.#settings;
+    const credentials = { token: asker.token, certificateName: () => asker.certificateName };
+    const { user } = await outcomeOf<Caller>((done) => guard.callers.identify(credentials, done));
+    const { auth } = node.machine;
+    return { user, administrator: !auth.isOn || auth.person(user)?.isAdministrator === true };
   }
 }
 

@@ -1,15 +1,19 @@
 import type { JsonObject } from "@bufbuild/protobuf";
-import { directoryKeyOf, directoryPathOf } from "../operations/path.js";
+import { directoryKeyOf, directoryPathOf, pathOf } from "../operations/path.js";
 import type { Person } from "../state-machine/index.js";
 
 /**
- * Paths from which a user can look at keys: "/" for somebody who may see all, else what the user's roles
- * name.
+ * Where a user can look at keys. `places`: "/" for somebody who may see all, else the subtrees that the
+ * user's roles name. `singleKeys`, if there are any: those that they name without what is below them.
  */
-export function placesOf(person: Person | undefined): string[] {
-  if (person === undefined) return [];
-  if (person.may("list", { key: "", recursive: true })) return ["/"];
-  return person.listed.map(directoryPathOf);
+export function placesOf(person: Person | undefined): { places: string[]; singleKeys?: string[] } {
+  if (person === undefined) return { places: [] };
+  if (person.may("list", { key: "", recursive: true })) return { places: ["/"] };
+  const { subtrees, keys } = person.listed;
+  return {
+    places: subtrees.map(directoryPathOf),
+    ...(keys.length === 0 ? {} : { singleKeys: keys.map(pathOf) }),
+  };
 }
 
 /** What a user may change at a path: its value, all that is there and below, and how much that may be. */

@@ -19,10 +19,10 @@ export class Survey {
   }
 
   /**
-   * All members with their status, and to an administrator their report. This node, called `own`, answers for
-   * itself.
+   * All members with their status, and their report, which only an administrator is given. This node, called
+   * `own`, answers for itself.
    */
-  async take(own: string, token: string | undefined, ask: Ask): Promise<JsonObject> {
+  async take(own: string, token: string | undefined, ask: Ask, withReports: boolean): Promise<JsonObject> {
     const members = objectsIn((await ask("Cluster/members", {})).members);
     this.#forget(new Set(members.map(({ clientEndpoint }) => textIn(clientEndpoint))));
     const nodes = await Promise.all(
@@ -32,14 +32,14 @@ export class Survey {
         const asked = member.name === own ? ask : this.#askAt(endpoint, token);
         const [status, report] = await Promise.allSettled([
           asked("Cluster/status", {}),
-          asked("Cluster/report", {}),
+          withReports ? asked("Cluster/report", {}) : undefined,
         ]);
         return {
           ...member,
           ...(status.status === "fulfilled"
             ? { status: status.value }
             : { problem: connectionProblem(messageOf(status.reason)) }),
-          ...(report.status === "fulfilled" ? { report: report.value } : {}),
+          ...(report.status === "fulfilled" && report.value !== undefined ? { report: report.value } : {}),
         };
       }),
     );

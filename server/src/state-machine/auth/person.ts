@@ -21,12 +21,16 @@ export class Person {
     this.#rules = roles.flatMap(({ rules }) => rules.map((rule) => ruleOf(rule, name)));
   }
 
-  /** The outermost keys and subtrees that rules let this user list, in order. */
-  get listed(): Key[] {
-    const keys = this.#rules.filter((rule) => !rule.deny && isAbout(rule, "list")).map(({ key }) => key);
-    return [...new Set(keys)]
-      .filter((key) => !keys.some((other) => other !== key && isWithin(key, other)))
-      .sort();
+  /** The outermost subtrees that rules let this user list, and the single keys outside of them, in order. */
+  get listed(): { readonly subtrees: Key[]; readonly keys: Key[] } {
+    const rules = this.#rules.filter((rule) => !rule.deny && isAbout(rule, "list"));
+    const named = (recursive: boolean): Key[] =>
+      [...new Set(rules.filter((rule) => rule.recursive === recursive).map(({ key }) => key))].sort();
+    const subtrees = named(true);
+    return {
+      subtrees: subtrees.filter((key) => !subtrees.some((other) => other !== key && isWithin(key, other))),
+      keys: named(false).filter((key) => !subtrees.some((other) => isWithin(key, other))),
+    };
   }
 
   /**
