@@ -16,6 +16,7 @@ export async function readFlags(
   const known = [...options.keys(), "config"];
   const { argv, error } = yargsParser.detailed([...args], {
     boolean: ["help", "version"],
+    alias: { help: "h" },
     narg: Object.fromEntries(known.map((name) => [name, 1])),
     configuration: {
       "boolean-negation": false,
@@ -24,6 +25,8 @@ export async function readFlags(
       "duplicate-arguments-array": false,
       "parse-numbers": false,
       "parse-positional-numbers": false,
+      "short-option-groups": false,
+      "strip-aliased": true,
     },
   });
   const { _: words, help, version, ...given } = argv;

@@ -4,6 +4,16 @@ import type { Option } from "./option.js";
 
 const addresses = "--client-listen 0.0.0.0:7400 --peer-listen 0.0.0.0:7401 --client-advertise 10.0.0.1:7400";
 
+/** Not as examples of yargs, which puts their descriptions between the lines of a command. */
+const examples = `Examples:
+# The first of three nodes
+$0 --name n1 --initial-cluster n1=10.0.0.1:7401,n2=10.0.0.2:7401,n3=10.0.0.3:7401 \\
+${addresses}
+# A fourth one, after \`quorate member add n4 10.0.0.4:7401\`
+$0 --name n4 --join 10.0.0.1:7400,10.0.0.2:7400 \\
+${addresses.replace("0.1:7400", "0.4:7400")}
+`;
+
 /** Answers `--help` or `--version`, and ends the process. */
 export function printAndExit(
   flag: "--help" | "--version",
@@ -16,14 +26,7 @@ export function printAndExit(
         "$0 --name NAME --join HOST:PORT,…  runs a node that `quorate member add` added",
     )
     .option("config", { describe: "File with these options, by name, in YAML or JSON" })
-    .example(
-      `$0 --name n1 --initial-cluster n1=10.0.0.1:7401,n2=10.0.0.2:7401,n3=10.0.0.3:7401 \\\n  ${addresses}`,
-      "the first of three nodes",
-    )
-    .example(
-      `$0 --name n4 --join 10.0.0.1:7400,10.0.0.2:7400 \\\n  ${addresses.replace("0.1:7400", "0.4:7400")}`,
-      "a fourth one, after `quorate member add n4 10.0.0.4:7401`",
-    )
+    .epilogue(examples)
     .epilogue(
       "Every option can also be given as QUORATE_<NAME>, for example QUORATE_DATA_DIR, or in the file of --config. A flag goes before the environment, and that before the file.\nExit codes: 0 stopped by SIGTERM or SIGINT, or removed from the cluster; 1 a fatal error; 2 bad options, an unusable data directory or a port in use; 3 the system refuses what the data directory needs, such as room on its disk: start again when that is mended.",
     )

@@ -164,6 +164,8 @@ describe("the options of a server", () => {
     [["--name", "n1", "--space-byte-max", "0"], /"space-byte-max"; did you mean "space-bytes-max"\?/],
     [["--name", "n1", "more"], /"more" belongs to no option/],
     [["--name"], /name/],
+    [["--name", "n1", "--constructor", "x"], /there is no option "constructor"/],
+    [["--name", "n1", "--data-dir="], /--data-dir is empty/],
     [[], /--name is missing/],
     [["--name", "n 1"], /--name must be 1 to 64 letters/],
     [["--name", "n1", "--config", join(folder, "none")], /--config: cannot read .*none: ENOENT/],

@@ -384,6 +384,9 @@ export interface ServerOptions extends OperatorOptions {
  * @throws ConfigurationError
  */
 export function checkTogether(options: OperatorOptions): void {
+  if (options.dataDir === "") {
+    throw new ConfigurationError("--data-dir is empty: name a folder, or leave the option out");
+  }
   if (options.initialCluster.length > 0 && options.join.length > 0) {
     throw new ConfigurationError(
       "--initial-cluster is for the first nodes of a new cluster, --join for a node added later: give one of them",
