@@ -4,6 +4,7 @@ import { Watch } from "@quorate/proto/etcd";
 import type { Node } from "../node/node.js";
 import type { Accounts } from "../operations/auth/accounts.js";
 import type { Guard } from "../operations/auth/guard.js";
+import { stream as watching } from "../operations/calls.js";
 import type { Operations } from "../operations/operations.js";
 import { WatchAccess } from "../operations/watches/watch-access.js";
 import type { ServerOptions } from "../options/server-options.js";
@@ -40,7 +41,7 @@ export interface EtcdParts {
   >;
 }
 
-const watchCall = callFor(Watch.method.watch, "user");
+const watchCall = callFor(Watch.method.watch, watching);
 
 /** The servers of etcd's API, which share a port. */
 export interface EtcdApi {

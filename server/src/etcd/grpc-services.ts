@@ -7,7 +7,6 @@ import {
   type Server,
   type ServerDuplexStream,
   type StatusObject,
-  status,
 } from "@grpc/grpc-js";
 import { type GrpcMethod, metadataNames } from "@quorate/proto";
 import { etcdServiceDefinition } from "@quorate/proto/etcd";
@@ -145,15 +144,11 @@ function credentialsOf(call: ShowingCall): Credentials {
   };
 }
 
-const toError: GuardedProtocol["toError"] = (problem: Problem) => {
-  const error = toStatus(etcdErrorOf(problem));
-  error.metadata.set(metadataNames.error, problem.code);
-  return error;
-};
+const toError: GuardedProtocol["toError"] = (problem: Problem) => toStatus(etcdErrorOf(problem));
 
-function toStatus({ code, message }: EtcdError): StatusObject {
+function toStatus({ code, message, outcome }: EtcdError): StatusObject {
   const metadata = new Metadata();
   // The audit log has it as the outcome.
-  metadata.set(metadataNames.error, status[code]);
+  metadata.set(metadataNames.error, outcome);
   return { code, details: message, metadata };
 }

@@ -9,7 +9,7 @@ import type {
 } from "@bufbuild/protobuf";
 import type { Written } from "@quorate/proto";
 import type { Caller } from "../operations/auth/callers.js";
-import type { Call, Policy } from "../operations/calls.js";
+import type { Call, Row } from "../operations/calls.js";
 import type { Client } from "../operations/origin.js";
 import type { LongAnswer } from "./answers/long-answer.js";
 import type { EtcdError } from "./errors.js";
@@ -23,22 +23,20 @@ export interface UnaryMethod {
   readonly serve: (request: Message, client: Client) => Promise<Written<Message> | LongAnswer>;
 }
 
-/** A call that only etcd's API has, by its name there. What administrators may do counts as a change. */
-export function callFor({ parent, name }: DescMethod, policy: Policy): Call {
-  const changes = policy === "administrator";
-  return { method: `${parent.typeName}/${name}`, policy, changes, isLimited: false };
+/** A call that only etcd's API has gets its name there. */
+export function callFor({ parent, name }: DescMethod, row: Call | Row): Call {
+  return "method" in row ? row : { method: `${parent.typeName}/${name}`, ...row };
 }
 
-/** `call`: for one that only etcd's API has, who may make it is enough. */
 export function unary<Input extends DescMessage, Output extends DescMessage>(
   desc: DescMethodUnary<Input, Output>,
-  call: Call | Policy,
+  call: Call | Row,
   serve: (
     request: MessageShape<Input>,
     client: Client,
   ) => Promise<Written<MessageShape<Output>> | LongAnswer>,
 ): UnaryMethod {
-  return { desc, call: toCall(desc, call), serve: serve as unknown as UnaryMethod["serve"] };
+  return { desc, call: callFor(desc, call), serve: serve as unknown as UnaryMethod["serve"] };
 }
 
 /** One use of a streaming call. */
@@ -78,12 +76,8 @@ export interface StreamMethod {
 
 export function streaming<Input extends DescMessage, Output extends DescMessage>(
   desc: StreamingDesc<Input, Output>,
-  call: Call | Policy,
+  call: Call | Row,
   open: (stream: EtcdStream<Written<MessageShape<Output>>>) => StreamHandler<MessageShape<Input>>,
 ): StreamMethod {
-  return { desc, call: toCall(desc, call), open: open as unknown as StreamMethod["open"] };
-}
-
-function toCall(desc: DescMethod, call: Call | Policy): Call {
-  return typeof call === "string" ? callFor(desc, call) : call;
+  return { desc, call: callFor(desc, call), open: open as unknown as StreamMethod["open"] };
 }

@@ -276,9 +276,11 @@ class GuardedCalls {
 
 /** The names in a request: of a path, user, role, token or member. */
 export function namesIn(request: object): string[] {
-  const fields = ["path", "name", "member", "id", "user", "role"] as const;
+  const fields = ["path", "name", "member", "id", "ID", "targetID", "user", "role"] as const;
   return fields.flatMap((field) => {
     const given: unknown = Reflect.get(request, field);
+    // The ids of members, as etcd's clients print them.
+    if (typeof given === "bigint") return [given.toString(16)];
     const name: unknown = typeof given === "object" && given !== null ? Reflect.get(given, "name") : given;
     return typeof name === "string" && name !== "" ? [name] : [];
   });

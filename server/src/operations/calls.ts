@@ -29,6 +29,16 @@ export interface Call {
   readonly isRationed?: true;
 }
 
+/** A call that is no operation, without its name, which follows from where it stands. */
+export type Row = Omit<Call, "method">;
+
+/** A call that changes nothing. One for every user counts against the user's limits. */
+export const reads = (policy: Policy): Row => ({ policy, changes: false, isLimited: policy === "user" });
+/** A call that changes something, or gives somebody a secret. */
+export const changes = (policy: Policy): Row => ({ policy, changes: true, isLimited: policy === "user" });
+/** A stream whose requests count against limits, if at all, and not the stream itself. */
+export const stream: Row = { policy: "user", changes: false, isLimited: false };
+
 /** An operation on keys, leases or subtrees. `Operations` serves it. */
 export interface OperationCall extends Call {
   /** Its name in metrics and in the log. */

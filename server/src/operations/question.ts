@@ -67,6 +67,11 @@ export interface Outcome {
   readonly revision?: number;
 }
 
+/** Whether an operation was answered with a new lease. */
+export function isGranted(outcome: object): outcome is GrantResult {
+  return "kind" in outcome && outcome.kind === "grant";
+}
+
 /** An operation, as observers are told of it. */
 export interface Asked {
   readonly call: OperationCall;

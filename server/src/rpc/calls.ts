@@ -8,19 +8,19 @@ import {
   SpaceService,
   WatchService,
 } from "@quorate/proto";
-import { type Call, type OperationCall, operationCalls, type Policy } from "../operations/calls.js";
-
-/** A call that is no operation: its name follows from where it stands. */
-type Row = Omit<Call, "method">;
+import {
+  type Call,
+  changes,
+  type OperationCall,
+  operationCalls,
+  type Row,
+  reads,
+  stream,
+} from "../operations/calls.js";
 
 type Calls<Service extends { readonly method: object }> = {
   readonly [Name in keyof Service["method"]]: Row | OperationCall;
 };
-
-/** Calls that change nothing. Those for every user count against the user's limits. */
-const reads = (policy: Policy): Row => ({ policy, changes: false, isLimited: policy === "user" });
-/** Calls that change something, or give somebody a secret. */
-const changes = (policy: Policy): Row => ({ policy, changes: true, isLimited: policy === "user" });
 
 const kv: Calls<typeof KVService> = {
   get: operationCalls.get,
@@ -40,13 +40,12 @@ const leases: Calls<typeof LeaseService> = {
 };
 
 const sessions: Calls<typeof SessionService> = {
-  // The operations that come by it count, not the stream.
-  connect: { policy: "user", changes: false, isLimited: false },
+  connect: stream,
   outcome: reads("user"),
 };
 
 const watches: Calls<typeof WatchService> = {
-  watch: { policy: "user", changes: false, isLimited: false },
+  watch: stream,
 };
 
 const space: Calls<typeof SpaceService> = {

@@ -11,12 +11,12 @@ import {
 import { bounds } from "../../bounds.js";
 import type { Accounts } from "../../operations/auth/accounts.js";
 import type { Caller } from "../../operations/auth/callers.js";
-import type { Call } from "../../operations/calls.js";
+import { changes, reads } from "../../operations/calls.js";
 import type { Client } from "../../operations/origin.js";
 import type { Rule } from "../../state-machine/index.js";
 import { etcdError } from "../errors.js";
 import type { Headers } from "../header.js";
-import { callFor, type UnaryMethod, unary } from "../method.js";
+import { type UnaryMethod, unary } from "../method.js";
 import { type Place, permissionsOf, placeOf, rightsOf } from "./permissions.js";
 import { changeRecord, checkAdministrator, rolesOf } from "./record-changes.js";
 
@@ -26,12 +26,6 @@ const { method } = Auth;
 export const ROOT = "root";
 
 export const callerOf = ({ user }: Client): Caller => ({ user, tokenHash: undefined });
-
-/** A call that tells users about themselves, and administrators about everybody. */
-export const ownOrAdministrators = (desc: Parameters<typeof callFor>[0]): Call => ({
-  ...callFor(desc, "administrator"),
-  policy: "user",
-});
 
 const isAt =
   ({ key, recursive }: Place) =>
@@ -56,7 +50,7 @@ export function roleMethods({ store, administration }: Accounts, headers: Header
   return [
     unary(
       method.roleAdd,
-      "administrator",
+      changes("administrator"),
       async ({ name }, client): Promise<Written<AuthRoleAddResponse>> => {
         if (name === "") throw etcdError("roleEmpty");
         await store.fresh();
@@ -67,7 +61,7 @@ export function roleMethods({ store, administration }: Accounts, headers: Header
     ),
     unary(
       method.roleGet,
-      ownOrAdministrators(method.roleGet),
+      reads("user"),
       async ({ role }, { user }): Promise<Written<AuthRoleGetResponse>> => {
         await store.fresh();
         if (!rolesOf(store, user).includes(role)) checkAdministrator(store, user);
@@ -75,14 +69,14 @@ export function roleMethods({ store, administration }: Accounts, headers: Header
         return { $typeName: "etcdserverpb.AuthRoleGetResponse", header: headers.now(), perm };
       },
     ),
-    unary(method.roleList, "administrator", async (): Promise<Written<AuthRoleListResponse>> => {
+    unary(method.roleList, reads("administrator"), async (): Promise<Written<AuthRoleListResponse>> => {
       await store.fresh();
       const roles = (await store.all("role")).map(({ name }) => name);
       return { $typeName: "etcdserverpb.AuthRoleListResponse", header: headers.now(), roles };
     }),
     unary(
       method.roleDelete,
-      "administrator",
+      changes("administrator"),
       async ({ role }, client): Promise<Written<AuthRoleDeleteResponse>> => {
         await found(role);
         if (store.isOn && role === ROOT) throw etcdError("invalidAuthManagement");
@@ -92,7 +86,7 @@ export function roleMethods({ store, administration }: Accounts, headers: Header
     ),
     unary(
       method.roleGrantPermission,
-      "administrator",
+      changes("administrator"),
       async ({ name, perm }, client): Promise<Written<AuthRoleGrantPermissionResponse>> => {
         await changeRules(client, name, (rules) => {
           if (perm === undefined) throw etcdError("permissionNotGiven");
@@ -105,7 +99,7 @@ export function roleMethods({ store, administration }: Accounts, headers: Header
     ),
     unary(
       method.roleRevokePermission,
-      "administrator",
+      changes("administrator"),
       async (request, client): Promise<Written<AuthRoleRevokePermissionResponse>> => {
         await changeRules(client, request.role, (rules) => {
           const isRevoked = isAt(placeOf(request));

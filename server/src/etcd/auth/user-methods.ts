@@ -16,22 +16,17 @@ import {
 import type { Node } from "../../node/node.js";
 import type { Accounts } from "../../operations/auth/accounts.js";
 import { checkAdministratorIsLeft } from "../../operations/auth/last-administrator.js";
+import { TooManyPasswords } from "../../operations/auth/login-failures.js";
 import { checkNewPassword } from "../../operations/auth/password-checks.js";
-import type { Call } from "../../operations/calls.js";
+import { changes, reads } from "../../operations/calls.js";
 import { RequestError } from "../../operations/errors.js";
-import { etcdError, unimplemented } from "../errors.js";
+import { etcdError, tooManyPasswords, unimplemented } from "../errors.js";
 import type { Headers } from "../header.js";
-import { callFor, type UnaryMethod, unary } from "../method.js";
+import { type UnaryMethod, unary } from "../method.js";
 import { changeRecord, checkAdministrator, rolesOf } from "./record-changes.js";
-import { callerOf, ownOrAdministrators, ROOT } from "./role-methods.js";
+import { callerOf, ROOT } from "./role-methods.js";
 
 const { method } = Auth;
-
-const authenticateCall: Call = {
-  ...callFor(method.authenticate, "open"),
-  changes: true,
-  isRationed: true,
-};
 
 /**
  * The calls about users of etcd's Auth service, and those about the service itself. `hasCertificates`:
@@ -50,7 +45,7 @@ export function userMethods(
     return user.record;
   };
   return [
-    unary(method.authEnable, "administrator", async (): Promise<Written<AuthEnableResponse>> => {
+    unary(method.authEnable, changes("administrator"), async (): Promise<Written<AuthEnableResponse>> => {
       await store.fresh();
       if (!store.isOn) {
         const root = store.find("user", ROOT);
@@ -64,14 +59,14 @@ export function userMethods(
     }),
     unary(
       method.authDisable,
-      "administrator",
+      changes("administrator"),
       async (_request, client): Promise<Written<AuthDisableResponse>> => {
         await store.fresh();
         if (store.isOn) await administration.disable(callerOf(client));
         return { $typeName: "etcdserverpb.AuthDisableResponse", header: headers.now() };
       },
     ),
-    unary(method.authStatus, "user", async (): Promise<Written<AuthStatusResponse>> => {
+    unary(method.authStatus, reads("user"), async (): Promise<Written<AuthStatusResponse>> => {
       const { isOn, version } = node.machine.auth;
       return {
         $typeName: "etcdserverpb.AuthStatusResponse",
@@ -82,11 +77,12 @@ export function userMethods(
     }),
     unary(
       method.authenticate,
-      authenticateCall,
+      { ...changes("open"), isRationed: true },
       async ({ name, password }, client): Promise<Written<AuthenticateResponse>> => {
         const login = { user: name, password, ttlMs: 0 };
         const who = { peer: client.address, user: "", isGivenUp: () => client.isGone };
         const { token } = await logins.login(login, who).catch((thrown: unknown) => {
+          if (thrown instanceof TooManyPasswords) throw tooManyPasswords(thrown);
           // No user has a name that is refused as none.
           const isWrong =
             thrown instanceof RequestError && ["UNAUTHENTICATED", "INVALID_ARGUMENT"].includes(thrown.code);
@@ -98,7 +94,7 @@ export function userMethods(
     ),
     unary(
       method.userAdd,
-      "administrator",
+      changes("administrator"),
       async ({ name, password, options, hashedPassword }, client): Promise<Written<AuthUserAddResponse>> => {
         if (name === "") throw etcdError("userEmpty");
         if (hashedPassword !== "") throw unimplemented("a password is given as it is, not as a hash");
@@ -117,7 +113,7 @@ export function userMethods(
     ),
     unary(
       method.userGet,
-      ownOrAdministrators(method.userGet),
+      reads("user"),
       async ({ name }, { user }): Promise<Written<AuthUserGetResponse>> => {
         await store.fresh();
         if (name !== user) checkAdministrator(store, user);
@@ -129,14 +125,14 @@ export function userMethods(
         };
       },
     ),
-    unary(method.userList, "administrator", async (): Promise<Written<AuthUserListResponse>> => {
+    unary(method.userList, reads("administrator"), async (): Promise<Written<AuthUserListResponse>> => {
       await store.fresh();
       const users = (await store.all("user")).map(({ name }) => name);
       return { $typeName: "etcdserverpb.AuthUserListResponse", header: headers.now(), users };
     }),
     unary(
       method.userDelete,
-      "administrator",
+      changes("administrator"),
       async ({ name }, client): Promise<Written<AuthUserDeleteResponse>> => {
         await found(name);
         if (store.isOn && name === ROOT) throw etcdError("invalidAuthManagement");
@@ -146,7 +142,7 @@ export function userMethods(
     ),
     unary(
       method.userChangePassword,
-      "administrator",
+      changes("administrator"),
       async ({ name, password }, client): Promise<Written<AuthUserChangePasswordResponse>> => {
         await found(name);
         checkNewPassword(password);
@@ -160,7 +156,7 @@ export function userMethods(
     ),
     unary(
       method.userGrantRole,
-      "administrator",
+      changes("administrator"),
       async ({ user, role }, client): Promise<Written<AuthUserGrantRoleResponse>> => {
         await changeRecord(store, callerOf(client), ["user", user], (before) => {
           if (before === undefined) throw etcdError("userNotFound");
@@ -172,7 +168,7 @@ export function userMethods(
     ),
     unary(
       method.userRevokeRole,
-      "administrator",
+      changes("administrator"),
       async ({ name, role }, client): Promise<Written<AuthUserRevokeRoleResponse>> => {
         const caller = callerOf(client);
         await changeRecord(store, caller, ["user", name], async (before) => {

@@ -12,6 +12,7 @@ import {
   type StatusResponse,
 } from "@quorate/proto/etcd";
 import type { Node } from "../../node/node.js";
+import { changes, reads } from "../../operations/calls.js";
 import { etcdError, unimplemented } from "../errors.js";
 import { ETCD_VERSION } from "../etcd-version.js";
 import type { Headers } from "../header.js";
@@ -21,6 +22,9 @@ import { SnapshotStream } from "./snapshot.js";
 
 const { method } = Maintenance;
 
+/** What monitoring asks must get through under any load. */
+const probe = { ...reads("user"), isLimited: false };
+
 /** The calls of etcd's Maintenance service. */
 export function maintenanceMethods(node: Node, headers: Headers): (UnaryMethod | StreamMethod)[] {
   /** The same on all nodes that have applied the same entries. */
@@ -29,7 +33,7 @@ export function maintenanceMethods(node: Node, headers: Headers): (UnaryMethod |
     return Number.parseInt(node.machine.hash.slice(-8), 16);
   };
   return [
-    unary(method.status, "user", async (): Promise<Written<StatusResponse>> => {
+    unary(method.status, probe, async (): Promise<Written<StatusResponse>> => {
       await node.whole();
       const { machine, status, leader, isLearner } = node;
       return {
@@ -46,7 +50,7 @@ export function maintenanceMethods(node: Node, headers: Headers): (UnaryMethod |
         isLearner,
       };
     }),
-    unary(method.alarm, "user", async ({ action }): Promise<Written<AlarmResponse>> => {
+    unary(method.alarm, probe, async ({ action }): Promise<Written<AlarmResponse>> => {
       if (action === Action.ACTIVATE) throw unimplemented("alarms are raised by the nodes themselves");
       // There is nothing to disarm: an alarm ends when its cause does.
       const isFull = node.disk.isLow || node.memory.isLow;
@@ -63,18 +67,18 @@ export function maintenanceMethods(node: Node, headers: Headers): (UnaryMethod |
     }),
     unary(
       method.defragment,
-      "administrator",
+      changes("administrator"),
       // The file of the state needs none.
       async (): Promise<Written<DefragmentResponse>> => ({
         $typeName: "etcdserverpb.DefragmentResponse",
         header: headers.now(),
       }),
     ),
-    unary(method.hash, "administrator", async (): Promise<Written<HashResponse>> => {
+    unary(method.hash, reads("administrator"), async (): Promise<Written<HashResponse>> => {
       const hash = await stateHash();
       return { $typeName: "etcdserverpb.HashResponse", header: headers.now(), hash };
     }),
-    unary(method.hashKV, "administrator", async ({ revision }): Promise<Written<HashKVResponse>> => {
+    unary(method.hashKV, reads("administrator"), async ({ revision }): Promise<Written<HashKVResponse>> => {
       const hash = await stateHash();
       const { compactedRevision: compactRevision, revision: now } = node.machine;
       if (revision !== 0n && revision !== BigInt(now)) {
@@ -82,19 +86,27 @@ export function maintenanceMethods(node: Node, headers: Headers): (UnaryMethod |
       }
       return { $typeName: "etcdserverpb.HashKVResponse", header: headers.now(), hash, compactRevision };
     }),
-    unary(method.moveLeader, "administrator", async ({ targetID }): Promise<Written<MoveLeaderResponse>> => {
-      const target = await memberOf(node, targetID);
-      if (target === undefined || target.role === "learner") throw etcdError("badLeaderTransferee");
-      const value = { $typeName: "quorate.v1.TransferLeadershipRequest", member: target.name } as const;
-      if (target.id !== node.leader) await administer(node, { case: "transfer", value });
-      return { $typeName: "etcdserverpb.MoveLeaderResponse", header: headers.now() };
-    }),
+    unary(
+      method.moveLeader,
+      changes("administrator"),
+      async ({ targetID }): Promise<Written<MoveLeaderResponse>> => {
+        const target = await memberOf(node, targetID);
+        if (target === undefined || target.role === "learner") throw etcdError("badLeaderTransferee");
+        const value = { $typeName: "quorate.v1.TransferLeadershipRequest", member: target.name } as const;
+        if (target.id !== node.leader) await administer(node, { case: "transfer", value });
+        return { $typeName: "etcdserverpb.MoveLeaderResponse", header: headers.now() };
+      },
+    ),
     unary(
       method.downgrade,
-      "administrator",
+      changes("administrator"),
       (): Promise<Written<DowngradeResponse>> =>
         Promise.reject(unimplemented("there is no downgrade of a running cluster")),
     ),
-    streaming(method.snapshot, "administrator", (stream) => new SnapshotStream(stream, node, headers)),
+    streaming(
+      method.snapshot,
+      changes("administrator"),
+      (stream) => new SnapshotStream(stream, node, headers),
+    ),
   ];
 }

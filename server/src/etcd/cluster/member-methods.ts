@@ -12,6 +12,7 @@ import type { AdministeredChange } from "../../node/members/administration.js";
 import { learnerBehind } from "../../node/members/administrative-decision.js";
 import type { KnownMember } from "../../node/members/member-list.js";
 import type { Node } from "../../node/node.js";
+import { changes, reads } from "../../operations/calls.js";
 import { errorOf, RequestError } from "../../operations/errors.js";
 import { freshly } from "../../operations/fresh-state.js";
 import { checkPeerAddress, peerAddressOf } from "../../operations/peer-address.js";
@@ -79,7 +80,7 @@ export function memberMethods(
   return [
     unary(
       Cluster.method.memberList,
-      "user",
+      reads("user"),
       async ({ linearizable }): Promise<Written<MemberListResponse>> => {
         if (linearizable) await freshly(node, () => undefined);
         await node.whole();
@@ -88,13 +89,13 @@ export function memberMethods(
     ),
     unary(
       Cluster.method.memberAdd,
-      "administrator",
+      changes("administrator"),
       (): Promise<Written<MemberAddResponse>> =>
         Promise.reject(unimplemented("a member is added with its name, by `quorate member add`")),
     ),
     unary(
       Cluster.method.memberRemove,
-      "administrator",
+      changes("administrator"),
       async ({ ID }): Promise<Written<MemberRemoveResponse>> => {
         const value = { $typeName: "quorate.v1.RemoveMemberRequest", member: nameOf(node, ID) } as const;
         const left = await changed({ case: "remove", value });
@@ -103,7 +104,7 @@ export function memberMethods(
     ),
     unary(
       Cluster.method.memberUpdate,
-      "administrator",
+      changes("administrator"),
       async ({ ID, peerURLs }): Promise<Written<MemberUpdateResponse>> => {
         const [address, ...others] = peerURLs.map((url) => url.replace(/^https?:\/\//, ""));
         if (address === undefined || others.length > 0) throw unimplemented("a member has one peer address");
@@ -119,7 +120,7 @@ export function memberMethods(
     ),
     unary(
       Cluster.method.memberPromote,
-      "administrator",
+      changes("administrator"),
       async ({ ID }): Promise<Written<MemberPromoteResponse>> => {
         const member = await memberOf(node, ID);
         if (member === undefined) throw etcdError("memberNotFound");

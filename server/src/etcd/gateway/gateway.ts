@@ -11,7 +11,7 @@ import { type Client, RequestClient } from "../../operations/origin.js";
 import { LongAnswer } from "../answers/long-answer.js";
 import { inJson, inJsonLine } from "../answers/long-writing.js";
 import { OrderedAnswers } from "../answers/ordered-answers.js";
-import { EtcdError, etcdError } from "../errors.js";
+import { EtcdError, etcdError, etcdErrorOf } from "../errors.js";
 import type { StreamMethod, UnaryMethod } from "../method.js";
 import { type Serving, toEtcdError } from "../serving.js";
 import { errorBody, httpStatusOf, streamErrorBody } from "./gateway-errors.js";
@@ -198,22 +198,26 @@ class Door {
     return this.serving.begin(needsLeader, () => serve({ caller, client }));
   }
 
-  /** Has a call recorded that is no operation. Operations are recorded wherever they come from. */
+  /** Counts and records a call that is no operation. Operations do both wherever they come from. */
   async recorded<Answer>(
     call: Call,
     client: Client,
     message: Message,
     serve: () => Promise<Answer>,
   ): Promise<Answer> {
+    if (isOperation(call)) return await serve();
     const { audit } = this.#guard;
-    if (audit === undefined || isOperation(call)) return await serve();
+    const refusal = call.isLimited ? client.limiter.begin() : undefined;
+    if (refusal !== undefined) throw etcdErrorOf(refusal);
     try {
       const answer = await serve();
-      audit.call(call, client, namesIn(message), undefined);
+      audit?.call(call, client, namesIn(message), undefined);
       return answer;
     } catch (thrown) {
-      audit.call(call, client, namesIn(message), status[toEtcdError(thrown).code]);
+      audit?.call(call, client, namesIn(message), toEtcdError(thrown).outcome);
       throw thrown;
+    } finally {
+      if (call.isLimited) client.limiter.end();
     }
   }
 }

@@ -1,6 +1,6 @@
 import type { Written } from "@quorate/proto";
 import { type CompactionResponse, KV } from "@quorate/proto/etcd";
-import { operationCalls } from "../../operations/calls.js";
+import { changes, operationCalls } from "../../operations/calls.js";
 import { outcomeOf, RequestError } from "../../operations/errors.js";
 import type { Operations } from "../../operations/operations.js";
 import { inTurns } from "../../operations/reads/paced-steps.js";
@@ -11,6 +11,7 @@ import type { Headers } from "../header.js";
 import { originOf } from "../limits.js";
 import { type UnaryMethod, unary } from "../method.js";
 import { numberOf } from "../numbers.js";
+import { translated } from "../translated.js";
 import { answeringRange, toRange } from "./ranges.js";
 import { answeringTxn, toTxn } from "./transactions.js";
 import { toDelete, toDeleteResponse, toPut, toPutResponse } from "./writes.js";
@@ -19,7 +20,7 @@ import { toDelete, toDeleteResponse, toPut, toPutResponse } from "./writes.js";
 export function kvMethods(operations: Operations, headers: Headers, commands: StoreCommands): UnaryMethod[] {
   return [
     unary(KV.method.range, operationCalls.list, async (request, client) => {
-      const range = toRange(request);
+      const range = translated(operations, "list", client, request, toRange);
       const freshness = request.serializable ? 0 : "linearizable";
       const result = await outcomeOf<RangeResult>((done) => {
         if (range.end === undefined) operations.read({ client }, range, done, freshness);
@@ -34,19 +35,19 @@ export function kvMethods(operations: Operations, headers: Headers, commands: St
       );
     }),
     unary(KV.method.put, operationCalls.put, async (request, client) => {
-      const put = toPut(request);
+      const put = translated(operations, "put", client, request, toPut);
       const result = await outcomeOf<PutResult>((done) => operations.change(originOf(client), put, done));
       return toPutResponse(result, headers.at(result.revision));
     }),
     unary(KV.method.deleteRange, operationCalls.delete, async (request, client) => {
-      const command = toDelete(request);
+      const command = translated(operations, "delete", client, request, toDelete);
       const result = await outcomeOf<DeleteResult>((done) =>
         operations.change(originOf(client), command, done),
       );
       return toDeleteResponse(result, headers.at(result.revision));
     }),
     unary(KV.method.txn, operationCalls.txn, async (request, client) => {
-      const txn = toTxn(request);
+      const txn = translated(operations, "txn", client, request, toTxn);
       const result = await outcomeOf<TxnResult>((done) => operations.change(originOf(client), txn, done));
       return await inTurns(
         answeringTxn(request, result, headers.at(result.revision)),
@@ -57,7 +58,7 @@ export function kvMethods(operations: Operations, headers: Headers, commands: St
     unary(
       KV.method.compact,
       // It takes history away from everybody.
-      "administrator",
+      changes("administrator"),
       async ({ revision }, client): Promise<Written<CompactionResponse>> => ({
         $typeName: "etcdserverpb.CompactionResponse",
         header: headers.at(await commands.compact(numberOf(revision), client)),

@@ -1,6 +1,9 @@
 import { bounds } from "../../bounds.js";
 import { RequestError } from "../errors.js";
 
+/** A login is refused without a look at its password. */
+export class TooManyPasswords extends RequestError {}
+
 interface Failures {
   count: number;
   readonly endsMs: number;
@@ -28,7 +31,7 @@ export class LoginFailures {
       const known = this.#failures.get(key);
       if (known === undefined || known.endsMs <= nowMs || known.count < max) continue;
       const seconds = Math.ceil((known.endsMs - nowMs) / 1_000);
-      throw new RequestError("UNAUTHENTICATED", `too many wrong passwords: try again in ${seconds} s`);
+      throw new TooManyPasswords("UNAUTHENTICATED", `too many wrong passwords: try again in ${seconds} s`);
     }
     for (const [key] of counted) this.#count(key, nowMs);
   }

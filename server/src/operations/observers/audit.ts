@@ -1,7 +1,7 @@
 import { bounds } from "../../bounds.js";
 import type { Call } from "../calls.js";
 import { isProblem, type Problem } from "../errors.js";
-import { type Asked, type Outcome, subjectsOf } from "../question.js";
+import { type Asked, isGranted, type Outcome, subjectsOf } from "../question.js";
 
 /** Who did what, when, from where, and with what outcome. Never contains a value or a token. */
 export interface AuditRecord {
@@ -66,7 +66,7 @@ export class Audit {
       address: client.address,
       call: call.audited,
       outcome: code ?? "ok",
-      subjects: subjectsOf(question, isRefused),
+      subjects: isGranted(outcome) ? [`lease ${outcome.lease}`] : subjectsOf(question, isRefused),
       ...(sessionId === 0 ? {} : { session: sessionId, sequence }),
       ...(code !== undefined || outcome.revision === undefined ? {} : { revision: outcome.revision }),
     });

@@ -1,0 +1,129 @@
+import { mkdtempSync, readFileSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import type { Quorate } from "@quorate/sdk";
+import { afterAll, beforeAll, describe, expect, it } from "vitest";
+import { cli } from "../cli/cli-run.js";
+import { eventually } from "../cluster/eventually.js";
+import { LocalCluster } from "../cluster/local-cluster.js";
+import { EtcdClient } from "./etcd-client.js";
+
+const folder = mkdtempSync(join(tmpdir(), "quorate-records-"));
+const file = join(folder, "audit.log");
+let cluster: LocalCluster;
+let root: Quorate;
+let rootToken: string;
+let etcd: EtcdClient;
+
+beforeAll(async () => {
+  cluster = await LocalCluster.start({ nodes: 1, etcd: true, flags: ["--audit-log", file] });
+  await using anybody = await cluster.connect();
+  ({ token: rootToken } = await anybody.auth.enable());
+  root = await cluster.connect({ token: rootToken, requestTimeoutMs: 60_000 });
+  etcd = new EtcdClient(cluster.etcdEndpoint(0));
+});
+
+afterAll(async () => {
+  etcd?.close();
+  await root?.close();
+  await cluster?.[Symbol.asyncDispose]();
+  rmSync(folder, { recursive: true });
+});
+
+async function post(path: string, body: object, token: string): Promise<{ status: number; text: string }> {
+  const request = { method: "POST", headers: { authorization: token }, body: JSON.stringify(body) };
+  const response = await fetch(`http://${cluster.etcdEndpoint(0)}/v3${path}`, request);
+  return { status: response.status, text: await response.text() };
+}
+
+let marks = 0;
+
+/** What the audit log gets while `act` runs: of each record the end of the call, subjects and outcome. */
+async function recordsOf(act: () => Promise<unknown>): Promise<string[]> {
+  const [from, to] = [`/mark/${marks++}`, `/mark/${marks++}`];
+  await root.put(from, "");
+  await act();
+  await root.put(to, "");
+  await eventually(() => readFileSync(file, "utf8").includes(`"${to}"`), "the audit log");
+  const lines = readFileSync(file, "utf8").split("\n");
+  const [first = 0, last] = [from, to].map((mark) => lines.findIndex((line) => line.includes(`"${mark}"`)));
+  return lines.slice(first + 1, last).map((line) => {
+    const { call, subjects, outcome } = JSON.parse(line);
+    return [call.split("/").at(-1), ...subjects, outcome].join(" ");
+  });
+}
+
+const failing = (call: Promise<unknown>): Promise<void> => expect(call).rejects.toThrow();
+
+describe("the audit log, for clients of etcd", () => {
+  it("has who takes a snapshot", async () => {
+    expect(await recordsOf(() => post("/maintenance/snapshot", {}, rootToken))).toEqual(["Snapshot ok"]);
+  });
+
+  it("has failures under the codes of Quorate's own API", async () => {
+    const wrong = { name: "root", password: "not this one" };
+    const put = { request: { case: "requestPut", value: { key: Buffer.from("/a") } } } as const;
+    const records = await recordsOf(async () => {
+      await failing(etcd.call("authenticate", wrong));
+      await post("/auth/authenticate", wrong, "");
+      await failing(
+        etcd.withToken(rootToken).call("txn", { success: Array.from({ length: 129 }, () => put) }),
+      );
+      await post("/cluster/member/remove", { ID: "255" }, rootToken);
+    });
+    expect(records).toEqual([
+      ...["Authenticate root UNAUTHENTICATED", "Authenticate root UNAUTHENTICATED"],
+      ...["txn TOO_LARGE", "MemberRemove ff MEMBERSHIP_REFUSED"],
+    ]);
+  });
+
+  it("names a new lease, and has nothing of an administrator who only looks", async () => {
+    let id = 0n;
+    const records = await recordsOf(async () => {
+      const client = etcd.withToken(rootToken);
+      await client.call("userList", {});
+      await client.call("roleList", {});
+      await client.call("userGet", { name: "root" });
+      ({ ID: id } = await client.call("leaseGrant", { TTL: 600n }));
+    });
+    expect(records).toEqual([`grant lease ${id} ok`]);
+  });
+});
+
+it("questions about members and users count against a user's rate, by gRPC and by JSON", async () => {
+  await root.auth.setUser("slow", [], { requestsPerSecondMax: 1 });
+  const { secret } = await root.auth.createToken("slow");
+  const many = Array.from({ length: 20 });
+  for (const path of ["/cluster/member/list", "/auth/user/get"]) {
+    const answers = await Promise.all(many.map(() => post(path, { name: "slow" }, secret)));
+    expect(answers.map(({ status }) => status)).toContain(429);
+  }
+  const asked = many.map(() => etcd.withToken(secret).call("userGet", { name: "slow" }));
+  await expect(Promise.all(asked)).rejects.toThrow("too many requests");
+});
+
+it("a full quota is told from a full store, and too many passwords from a wrong one", async () => {
+  await root.put("/small/a", "");
+  await root.quota.set("/small", { keysMax: 1 });
+  const put = etcd.withToken(rootToken).call("put", { key: Buffer.from("/small/b") });
+  await expect(put).rejects.toThrow(/RESOURCE_EXHAUSTED: .*\/small/);
+  const guess = (password: string) => etcd.call("authenticate", { name: "nobody", password });
+  for (let tried = 0; tried < 10; tried += 1)
+    await expect(guess(`guess ${tried}`)).rejects.toThrow("invalid user ID");
+  await expect(guess("one more")).rejects.toThrow("too many wrong passwords: try again in");
+});
+
+it("the right to list shows the names of a subtree by both APIs", async () => {
+  for (const path of ["/names", "/names/a"]) await root.put(path, "secret");
+  await root.auth.setRole("names", { rules: [{ rights: ["list"], path: "/names", recursive: true }] });
+  await root.auth.setUser("lister", ["names"]);
+  const { secret } = await root.auth.createToken("lister");
+  const range = { key: Buffer.from("/names/"), rangeEnd: Buffer.from("/names0"), keysOnly: true };
+  expect((await etcd.withToken(secret).call("range", range)).count).toBe(1n);
+  const quorate = (...args: string[]) => cli([...args, "--token", secret], { endpoints: cluster.endpoints });
+  expect(await quorate("ls", "-r", "/names")).toMatchObject({ code: 0, stdout: "/names\n/names/a\n" });
+  expect(await quorate("tree", "/names")).toMatchObject({ code: 0, stdout: "/names\n└── a\n" });
+  expect((await quorate("tree", "/names", "--values")).stderr).toContain("no right to read");
+  await using lister = await cluster.connect({ token: secret, session: false });
+  expect((await lister.get("/names", { keysOnly: true }))?.text()).toBe("");
+});
