@@ -263,7 +263,7 @@ export const errorDefinitions = {
     grpcStatus: "PERMISSION_DENIED",
     exitCode: 8,
     meaning: "the user has no right to all that the call asks for",
-    remedy: "an administrator sees by `quorate auth can` which rule decides, and changes roles",
+    remedy: "an administrator sees by `quorate auth can` which rule decides about a key, and changes roles",
   },
   COMPARE_FAILED: {
     mutation: "refused",

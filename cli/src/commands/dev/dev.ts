@@ -22,7 +22,7 @@ import { type ClusterPlan, checkDataDir, planCluster } from "./node-plan.js";
 export const dev = defineCommand({
   name: "dev",
   summary: "Start a local cluster and show its state; Ctrl-C stops it, the data stays",
-  details: "Needs @quorate/server.",
+  details: "Needs @quorate/server. Its variables, such as QUORATE_AUDIT_LOG, reach the nodes.",
   local: true,
   options: {
     nodes: {
