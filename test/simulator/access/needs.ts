@@ -15,7 +15,7 @@ export type Asked = TxnOperation["operation"];
 export function needsOf(asked: Asked): Need[] {
   switch (asked.case) {
     case "get":
-      return [{ right: "read", path: asked.value.path, recursive: false }];
+      return [{ right: asked.value.keysOnly ? "list" : "read", path: asked.value.path, recursive: false }];
     case "list":
       return [{ right: asked.value.keysOnly ? "list" : "read", path: asked.value.path, recursive: true }];
     case "put": {
