@@ -1,7 +1,7 @@
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { type handleUnaryCall, Server, ServerCredentials, status } from "@grpc/grpc-js";
+import { type handleUnaryCall, Metadata, Server, ServerCredentials, status } from "@grpc/grpc-js";
 import {
   ClusterService,
   type GetRequest,
@@ -10,11 +10,12 @@ import {
   KVService,
   type MembersRequest,
   type MembersResponse,
+  metadataNames,
 } from "@quorate/proto";
 import { afterAll, beforeAll, expect, it } from "vitest";
 import { cli } from "./cli-run.js";
 
-/** A server that has no key, and notes the tokens that it is sent. */
+/** A server that refuses everybody, and notes the tokens that it is sent. */
 class Listener {
   readonly tokens: unknown[] = [];
   readonly #server = new Server();
@@ -25,7 +26,10 @@ class Listener {
   async start(): Promise<this> {
     const get: handleUnaryCall<GetRequest, GetResponse> = ({ metadata }, reply) => {
       this.tokens.push(metadata.get("authorization")[0]);
-      reply({ code: status.UNIMPLEMENTED, details: "no key" });
+      // An answer that ends the command: none of its calls is on its way when the next one begins.
+      const refusal = new Metadata();
+      refusal.set(metadataNames.error, "UNAUTHENTICATED");
+      reply({ code: status.UNAUTHENTICATED, details: "who are you", metadata: refusal });
     };
     const members: handleUnaryCall<MembersRequest, MembersResponse> = (_, reply) =>
       reply(null, {
@@ -85,7 +89,7 @@ async function sent(
   ...options: readonly string[]
 ): Promise<{ readonly tokens: readonly unknown[]; readonly stderr: string }> {
   listener.tokens.length = 0;
-  const { stderr } = await cli(["get", "/a", "--timeout", "300ms", ...options], { env });
+  const { stderr } = await cli(["get", "/a", "--timeout", "60s", ...options], { env });
   expect(listener.tokens.length).toBeGreaterThan(0);
   return { tokens: [...new Set(listener.tokens)], stderr };
 }
