@@ -110,6 +110,8 @@ describe("doctor", () => {
 
   it("names who is down and what follows from it, and looks at one node alone", async () => {
     await cluster.kill(2);
+    // It may have led. A read is answered when both of the others know who leads now.
+    await client.get("/jobs/0", { timeoutMs: 60_000 });
     const down = await cli(["doctor"], cluster);
     expect(down).toMatchObject({ code: 1, stderr: "" });
     expect(down.stdout).toMatch(/^wrong {2}n3: it does not answer/m);
