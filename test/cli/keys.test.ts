@@ -130,6 +130,18 @@ describe("ls and tree", () => {
     });
     expect((await quorate(["tree", "/nobody"])).code).toBe(1);
   });
+
+  it("shows an earlier revision on every page of a long directory, and for the top key", async () => {
+    await using client = await cluster.connect();
+    const names = Array.from({ length: 1_002 }, (_, index) => String(10_000 + index));
+    await Promise.all(names.map((name) => client.put(`/long/${name}`, "then")));
+    const { revision } = await client.put("/long", "then");
+    for (const key of ["/long", "/long/11001", "/long/later"]) await client.put(key, "now");
+    const asOf = ["/long", "--values", "--revision", String(revision)];
+    const entries = names.map((name) => ({ key: `/long/${name}`, value: "then" }));
+    expect.soft(await json(["ls", ...asOf])).toMatchObject({ revision, nodes: entries });
+    expect(await json(["tree", ...asOf])).toMatchObject({ revision, value: "then", children: entries });
+  });
 });
 
 describe("watch", () => {

@@ -31,7 +31,7 @@ export interface ListedNode {
 export interface Listing {
   /**
    * The store's revision at the read, even if the list shows an earlier one. To read several pages as of one
-   * revision, ask for the later ones with the `revision` of the first.
+   * revision, ask for the later ones with the `revision` that the first asked for, or else with this one.
    */
   readonly revision: number;
   /** The nodes, in path order. */

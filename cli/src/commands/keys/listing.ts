@@ -14,7 +14,7 @@ export interface WholeListing {
 }
 
 /**
- * Lists page by page, every page at the revision of the first, so that the result is consistent.
+ * Lists page by page, every page as of one revision: the one asked for, or that of the first page.
  *
  * Stops after `nodesMax` nodes.
  */
@@ -25,6 +25,9 @@ export async function listAll(
   nodesMax = Number.POSITIVE_INFINITY,
 ): Promise<WholeListing> {
   const first = await client.list(path, { ...options, limit: Math.min(PAGE_NODES_MAX, nodesMax) });
+  const revision = options.revision ?? first.revision;
+  // A serializable read may go to another node, which may still have to reach this revision.
+  const asOf = options.consistency === "serializable" ? { revision, minRevision: revision } : { revision };
   const nodes = [...first.nodes];
   let page = first;
   for (
@@ -33,9 +36,9 @@ export async function listAll(
     last = nodes.at(-1)
   ) {
     const limit = Math.min(PAGE_NODES_MAX, nodesMax - nodes.length);
-    page = await client.list(path, { ...options, limit, revision: first.revision, after: last.path });
+    page = await client.list(path, { ...options, ...asOf, limit, after: last.path });
     if (page.nodes.length === 0) break;
     nodes.push(...page.nodes);
   }
-  return { revision: first.revision, nodes, more: page.more };
+  return { revision, nodes, more: page.more };
 }

@@ -6,7 +6,6 @@ import { CommandFailure } from "../../errors/command-failure.js";
 import { exitCode } from "../../errors/exit-code.js";
 import { keyJson, valueLine } from "../../output/entry.js";
 import { type PathTree, pathTree, treeLines } from "../../output/path-tree.js";
-import { listAll } from "./listing.js";
 
 /** `quorate tree [PATH]`: draws a subtree. */
 export const tree = defineCommand({
@@ -18,15 +17,10 @@ export const tree = defineCommand({
   examples: [["quorate tree /app --values", "A subtree with its values"]],
   async run(argv, context) {
     const { revision, entries } = await withClient(context, { session: "none" }, async (client) => {
-      const read = { ...readOf(argv), keysOnly: !argv.values };
-      const listing = await listAll(client, argv.path, { ...read, recursive: true });
-      const own =
-        argv.path === "/" || argv.path === "etcd:"
-          ? undefined
-          : await client.get(argv.path, { ...read, revision: listing.revision });
-      const below = listing.nodes.flatMap((node) => (node.entry === undefined ? [] : [node.entry]));
-      const found: Entry[] = own === undefined ? below : [own, ...below];
-      return { revision: listing.revision, entries: found };
+      const walk = client.walk(argv.path, { ...readOf(argv), keysOnly: !argv.values });
+      const found: Entry[] = [];
+      for await (const entry of walk) found.push(entry);
+      return { revision: walk.revision, entries: found };
     });
     const drawn = pathTree(argv.path, entries);
     const empty = entries.length === 0 && argv.path !== "/";
