@@ -15,6 +15,7 @@ import { keyProgress } from "../../output/key-progress.js";
 import { count } from "../../output/quantity.js";
 import type { Terminal } from "../../terminal.js";
 import { hasFeature } from "../cluster/feature-level.js";
+import { wholeStore } from "../keys/foreign-names.js";
 import { backupLines } from "./archive.js";
 import { usersIn, withUsers } from "./users.js";
 
@@ -64,7 +65,7 @@ interface Saved {
 async function rootOf(client: Quorate): Promise<{ readonly root: string; readonly now: number }> {
   const at = async (root: string) => ({ root, now: (await client.list(root, oneKey)).revision });
   try {
-    return await at("etcd:");
+    return await at(wholeStore);
   } catch (error) {
     if (hasCode(error, "INVALID_ARGUMENT") || hasCode(error, "PERMISSION_DENIED")) return await at("/");
     throw error;

@@ -1,6 +1,7 @@
 import { defineCommand } from "../../command.js";
 import { CommandFailure } from "../../errors/command-failure.js";
 import { exitCode } from "../../errors/exit-code.js";
+import { wholeStore } from "../keys/foreign-names.js";
 import { openBackup } from "./archive.js";
 
 /** `quorate backup export FILE PATH`: a subtree as a backup has it, without a cluster to restore it into. */
@@ -20,11 +21,10 @@ export const backupExport = defineCommand({
   ],
   async run({ file, path }, { terminal, output }) {
     const { keys } = await openBackup(file, terminal);
-    const below = path.endsWith("/") || path === "etcd:" ? path : `${path}/`;
+    const below = path.endsWith("/") || path === wholeStore ? path : `${path}/`;
     let exported = 0;
     for await (const { key, line } of keys) {
-      // "etcd:" stands for the whole store.
-      if (key !== path && path !== "etcd:" && !key.startsWith(below)) continue;
+      if (key !== path && path !== wholeStore && !key.startsWith(below)) continue;
       exported += 1;
       output.event(
         () => JSON.parse(line),

@@ -1,5 +1,5 @@
 import type { Entry, Quorate } from "@quorate/sdk";
-import { bytesOfName, nameOfBytes } from "../keys/foreign-names.js";
+import { bytesOfName, nameOfBytes, wholeStore } from "../keys/foreign-names.js";
 import type { EtcdClient } from "./etcd-client.js";
 import { rangeBelow } from "./key-range.js";
 import { placeKey } from "./mirror-side.js";
@@ -77,7 +77,7 @@ async function* keysHere(
 ): AsyncGenerator<{ readonly key: Buffer; readonly entry: Entry }, void, undefined> {
   // A mirror's note of its place is no key of a program.
   const place = nameOfBytes(placeKey(path));
-  for await (const entry of client.walk(path ?? "etcd:")) {
+  for await (const entry of client.walk(path ?? wholeStore)) {
     if (entry.path !== path && entry.path !== place) yield { key: bytesOfName(entry.path), entry };
   }
 }

@@ -1,5 +1,5 @@
 import type { op, Quorate, Watch, WatchEvent, WatchProgress } from "@quorate/sdk";
-import { bytesOfName, nameOfBytes } from "../keys/foreign-names.js";
+import { bytesOfName, nameOfBytes, wholeStore } from "../keys/foreign-names.js";
 import { ChangeInbox } from "./change-inbox.js";
 import type { EtcdChange, EtcdChanges } from "./etcd-watch.js";
 import { LOOK_MS, type MirrorSide, type Place } from "./mirror-side.js";
@@ -28,7 +28,7 @@ export class StoreSide implements MirrorSide, AsyncDisposable {
     this.#own = new Set(own);
     this.#revision = from - 1;
     const options = { recursive: true, fromRevision: from, progress: true } as const;
-    this.#watch = client.watch(path ?? "etcd:", options);
+    this.#watch = client.watch(path ?? wholeStore, options);
     this.#inbox = new ChangeInbox(changesIn(this.#watch, path));
   }
 

@@ -2,6 +2,7 @@ import { randomInt } from "node:crypto";
 import type { Quorate } from "@quorate/sdk";
 import { CommandFailure } from "../../errors/command-failure.js";
 import { exitCode } from "../../errors/exit-code.js";
+import { wholeStore } from "../keys/foreign-names.js";
 import type { EtcdClient } from "./etcd-client.js";
 
 /**
@@ -26,7 +27,7 @@ export async function checkOther(
 
 /** @throws CommandFailure if there is a key below the path, or any at all. */
 export async function checkEmpty(client: Quorate, path: string | undefined): Promise<void> {
-  for await (const entry of client.walk(path ?? "etcd:")) {
+  for await (const entry of client.walk(path ?? wholeStore)) {
     if (entry.path === path) continue;
     throw new CommandFailure(
       exitCode.failed,

@@ -1,6 +1,9 @@
 /** Begins the names of keys that are no paths. */
 const byteKeys = "etcd:";
 
+/** As the root of a subtree, it stands for every key: paths and others. */
+export const wholeStore = byteKeys;
+
 /**
  * What every server takes as a path: up to 64 parts, none of them empty, "." or "..", without control
  * characters.

@@ -3,7 +3,7 @@ import { CommandFailure } from "../../errors/command-failure.js";
 import { exitCode } from "../../errors/exit-code.js";
 import { count } from "../../output/quantity.js";
 import { PARTS_MAX, TXN_BYTES_MAX } from "./bounds.js";
-import { bytesOfName, nameOfBytes } from "./foreign-names.js";
+import { bytesOfName, nameOfBytes, wholeStore } from "./foreign-names.js";
 
 /** A subtree to copy or move. */
 export interface Transfer {
@@ -29,8 +29,7 @@ export async function transfer(
   { from, to, move, overwrite, fenced }: Transfer,
 ): Promise<{ readonly keys: number; readonly revision: number }> {
   const [source, destination] = [below(from), below(to)];
-  // The first stands for the whole store.
-  if (from === "etcd:" || destination.subarray(0, source.length).equals(source)) {
+  if (from === wholeStore || destination.subarray(0, source.length).equals(source)) {
     throw new CommandFailure(exitCode.usage, `${to} is at or below ${from}`);
   }
   const { compare, op } = await import("@quorate/sdk");
