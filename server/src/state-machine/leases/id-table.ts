@@ -3,11 +3,16 @@
  * millisecond or two.
  */
 const PARTS = 64;
+/**
+ * So many consecutive ids share a part. Leases that were granted together are renewed together, and are then
+ * neighbours in memory.
+ */
+const RUN_IDS = 256;
 
 /**
  * A map by id, in parts. A Map that grows moves everything it holds at once, which at a million leases stops
- * the node for a tenth of a second and more. Ids are spread at random, since parts that fill up evenly would
- * all grow at the same moment.
+ * the node for a tenth of a second and more. Runs of ids are spread at random, since parts that fill up
+ * evenly would all grow at the same moment.
  */
 export class IdTable<Value> {
   readonly #parts: Map<number, Value>[] = Array.from({ length: PARTS }, () => new Map<number, Value>());
@@ -41,7 +46,8 @@ export class IdTable<Value> {
   }
 
   #partOf(id: number): Map<number, Value> {
-    let mix = (id | 0) ^ Math.floor(id / 2 ** 32);
+    const run = Math.floor(id / RUN_IDS);
+    let mix = (run | 0) ^ Math.floor(run / 2 ** 32);
     mix = Math.imul(mix ^ (mix >>> 16), 0x45d9f3b);
     mix = Math.imul(mix ^ (mix >>> 16), 0x45d9f3b);
     const part = this.#parts[(mix ^ (mix >>> 16)) & (PARTS - 1)];
