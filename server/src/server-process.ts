@@ -12,7 +12,7 @@ import type { Tracing } from "./observability/tracing.js";
 import { TurnMeter } from "./observability/turn-meter.js";
 import type { Issuer } from "./operations/auth/callers.js";
 import { ConfigurationError, NotThereYet } from "./options/configuration-error.js";
-import { misspeltVariables, readOptions } from "./options/read-options.js";
+import { readOptions } from "./options/read-options.js";
 import type { ServerOptions } from "./options/server-options.js";
 import { retainFreedMemory } from "./retained-memory.js";
 import { type RunningServer, type ServerExtras, startServer } from "./server.js";
@@ -35,7 +35,8 @@ function ownArguments(): string[] {
 async function main(storage: NodeStorage): Promise<void> {
   // Only its user may read what this process creates: keys and values may be secrets.
   process.umask(0o077);
-  const options = await readOptions(ownArguments(), process.env);
+  const slips: string[] = [];
+  const options = await readOptions(ownArguments(), process.env, (slip) => slips.push(slip));
   retainFreedMemory();
   const names = new MemberNames();
   const logLevels = new LogLevels(options.logLevel);
@@ -45,7 +46,7 @@ async function main(storage: NodeStorage): Promise<void> {
     undefined,
     logLevels,
   );
-  for (const problem of misspeltVariables(process.env)) logger.warn(problem);
+  for (const slip of slips) logger.warn(slip);
   process.on("SIGUSR2", () => logLevels.toggle());
   if (options.unsafeSkipReadIndex) {
     logger.warn(

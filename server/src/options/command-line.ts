@@ -14,6 +14,8 @@ export async function readFlags(
   options: ReadonlyMap<string, Option<unknown>>,
 ): Promise<ReadonlyMap<string, string>> {
   const known = [...options.keys(), "config"];
+  // The parser collects the words that belong to no option under this name.
+  if (args.some((arg) => /^--?_(?:=|$)/.test(arg))) refuse('there is no option "_"');
   const { argv, error } = yargsParser.detailed([...args], {
     boolean: ["help", "version"],
     alias: { help: "h" },

@@ -1,9 +1,10 @@
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { homedir, tmpdir } from "node:os";
-import { join } from "node:path";
+import { join, resolve } from "node:path";
 import { afterAll, describe, expect, it } from "vitest";
 import { foreignOptions } from "./foreign-options.js";
-import { misspeltVariables, readOptions } from "./read-options.js";
+import { readOptions } from "./read-options.js";
+import { misspeltVariables } from "./warnings.js";
 
 const folder = mkdtempSync(join(tmpdir(), "quorate-options-"));
 afterAll(() => rmSync(folder, { recursive: true }));
@@ -222,4 +223,33 @@ it.each([
   ["# n1\nQUORATE_NAME=n1\nQUORATE_ZONE=a\n", "a file of variables"],
 ])("a configuration of %j is refused for its cause: %s", async (text, cause) => {
   await expect(readOptions(["--config", fileOf(text)], {})).rejects.toThrow(cause);
+});
+
+it.each(["--_", "-_", "--_=1", "--constructor", "--toString=1", "--__proto__"])(
+  "%s, a name that the parser or every object has, is no option",
+  async (flag) => await expect(readOptions([flag], {})).rejects.toThrow("there is no option"),
+);
+
+describe("values that are valid, but hardly meant", () => {
+  async function slipsOf(args: readonly string[], env: NodeJS.ProcessEnv = {}): Promise<string[]> {
+    const slips: string[] = [];
+    await readOptions(["--name", "n1", "--data-dir", folder, ...args], env, (slip) => slips.push(slip));
+    return slips;
+  }
+
+  it("an empty TLS option is warned of, with what its port lacks", async () =>
+    expect(await slipsOf(["--client-tls-cert", ""], { QUORATE_PEER_TLS_CA: "" })).toEqual([
+      "--client-tls-cert is empty: that port is not encrypted",
+      "--peer-tls-ca is empty (from QUORATE_PEER_TLS_CA): that port asks callers for no certificate",
+    ]));
+
+  it("a switch in place of a path is warned of, with the file that it names", async () => {
+    const file = fileOf("audit-log: true\n");
+    expect(await slipsOf(["--config", file])).toEqual([
+      `--audit-log is "true" (from ${file}), which is a path, not a switch: the node writes to ${resolve("true")}`,
+    ]);
+  });
+
+  it("ordinary values and options that are left out get no warning", async () =>
+    expect(await slipsOf(["--audit-log", "-", "--backup-dir", "false", "--name", "on"])).toEqual([]));
 });

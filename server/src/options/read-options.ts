@@ -1,29 +1,10 @@
 import { existsSync } from "node:fs";
-import { closestMatch } from "leven";
 import { readFlags } from "./command-line.js";
 import { readConfigurationFile } from "./configuration-file.js";
 import { environmentVariable } from "./option.js";
 import { type Given, optionsByName, optionValues } from "./option-values.js";
 import { checkTogether, type ServerOptions } from "./server-options.js";
-
-/**
- * Edit distance up to which a variable's name counts as a typo: with three, the CLI's QUORATE_TOKEN would be
- * one of QUORATE_JOIN.
- */
-const VARIABLE_EDITS_MAX = 2;
-
-/**
- * Warnings about variables that are not the server's, but nearly spelt like one of them. Others with the same
- * prefix may be the CLI's, or Kubernetes's, which sets some for each service.
- */
-export function misspeltVariables(env: NodeJS.ProcessEnv): string[] {
-  const known = ["config", ...optionsByName.keys()].map(environmentVariable);
-  return Object.keys(env).flatMap((name) => {
-    if (!name.startsWith("QUORATE_") || known.includes(name)) return [];
-    const near = closestMatch(name, known, { maxDistance: VARIABLE_EDITS_MAX });
-    return near === undefined ? [] : `${name} is no option of the server: is it to be ${near}?`;
-  });
-}
+import { misspeltVariables, unlikelyValues } from "./warnings.js";
 
 /**
  * The value that was meant. Files of variables are often passed on as they are, with quotes, blanks and
@@ -38,11 +19,15 @@ function meant(text: string): string {
 
 /**
  * The options of a server. A flag overrides an environment variable, that overrides the configuration file,
- * and that the default. Prints and exits for `--help` and `--version`.
+ * and that the default. Prints and exits for `--help` and `--version`. `warn` is told of likely slips.
  *
  * @throws ConfigurationError that says what is wrong, and where it was given.
  */
-export async function readOptions(args: readonly string[], env: NodeJS.ProcessEnv): Promise<ServerOptions> {
+export async function readOptions(
+  args: readonly string[],
+  env: NodeJS.ProcessEnv,
+  warn?: (slip: string) => void,
+): Promise<ServerOptions> {
   const flags = await readFlags(args, optionsByName);
   const configured = flags.get("config") ?? env.QUORATE_CONFIG;
   const path = configured === undefined ? undefined : meant(configured);
@@ -59,5 +44,6 @@ export async function readOptions(args: readonly string[], env: NodeJS.ProcessEn
   };
   const values = optionValues(given);
   checkTogether(values);
+  for (const slip of [...misspeltVariables(env), ...unlikelyValues(given)]) warn?.(slip);
   return { ...values, unsafeSkipReadIndex: env.QUORATE_UNSAFE_TEST === "skip-read-index" };
 }

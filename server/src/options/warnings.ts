@@ -1,0 +1,50 @@
+import { resolve } from "node:path";
+import { closestMatch } from "leven";
+import { environmentVariable } from "./option.js";
+import { type Given, optionsByName } from "./option-values.js";
+
+/**
+ * Edit distance up to which a variable's name counts as a typo: with three, the CLI's QUORATE_TOKEN would be
+ * one of QUORATE_JOIN.
+ */
+const VARIABLE_EDITS_MAX = 2;
+
+/**
+ * Warnings about variables that are not the server's, but nearly spelt like one of them. Others with the same
+ * prefix may be the CLI's, or Kubernetes's, which sets some for each service.
+ */
+export function misspeltVariables(env: NodeJS.ProcessEnv): string[] {
+  const known = ["config", ...optionsByName.keys()].map(environmentVariable);
+  return Object.keys(env).flatMap((name) => {
+    if (!name.startsWith("QUORATE_") || known.includes(name)) return [];
+    const near = closestMatch(name, known, { maxDistance: VARIABLE_EDITS_MAX });
+    return near === undefined ? [] : `${name} is no option of the server: is it to be ${near}?`;
+  });
+}
+
+/** Options that name what the node makes, and words that people give them as if they were switches. */
+const outputs = ["audit-log", "backup-dir"];
+const switchWord = /^(?:true|yes|on|no|off|none|0|1|stdout|stderr)$/i;
+
+/** Warnings about values that are valid, but hardly meant. `given` has what was given for an option. */
+export function unlikelyValues(given: (name: string) => Given | undefined): string[] {
+  return [...optionsByName.keys()].flatMap((name) => {
+    const value = given(name);
+    if (value === undefined) return [];
+    const { text, source } = value;
+    const from = source === undefined ? "" : ` (from ${source})`;
+    if (outputs.includes(name) && switchWord.test(text)) {
+      return `--${name} is "${text}"${from}, which is a path, not a switch: the node writes to ${resolve(text)}`;
+    }
+    // Most often a variable that a template or a shell did not fill in.
+    const lacking = text === "" ? lackingWithout[/-tls-(\w+)$/.exec(name)?.[1] ?? ""] : undefined;
+    return lacking === undefined ? [] : `--${name} is empty${from}: ${lacking}`;
+  });
+}
+
+/** What a port lacks without one of its TLS files. A certificate without its key is refused. */
+const lackingWithout: Readonly<Record<string, string>> = {
+  cert: "that port is not encrypted",
+  ca: "that port asks callers for no certificate",
+  crl: "that port refuses no revoked certificate",
+};
