@@ -1,6 +1,6 @@
 import { execFileSync } from "node:child_process";
 import { once } from "node:events";
-import { mkdtempSync, rmSync } from "node:fs";
+import { existsSync, mkdtempSync, rmSync } from "node:fs";
 import { createServer, type Server } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -113,3 +113,13 @@ it("names a port that is in use, exits 2, and has started nothing", async () => 
     squatter?.close();
   }
 });
+
+it.each(["/dev/null/x", ...(existsSync("/proc") ? ["/proc/x"] : [])])(
+  "names a data directory that cannot be made, as %s, and exits 2",
+  async (path) => {
+    await using cluster = new CliProcess(["dev", "--port", String(port), "--data-dir", path]);
+    const { code, stderr } = await cluster.end();
+    expect(stderr).toContain(`quorate: cannot create the data directory ${path}: `);
+    expect(code).toBe(2);
+  },
+);

@@ -1,7 +1,8 @@
-import { existsSync, mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } from "node:fs";
+import { readFileSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { Script } from "node:vm";
 import { crc32 } from "node:zlib";
+import { makeFolder } from "../files/folder.js";
 
 /** The smallest script to cache, in bytes: smaller ones compile as fast as their code can be read. */
 const SOURCE_BYTES_MIN = 16 * 1024;
@@ -76,9 +77,7 @@ export class CodeCache {
 
   #write(compiled: Compiled): void {
     const file = this.#fileOf(compiled);
-    const folder = dirname(file);
-    makeFolder(dirname(folder));
-    makeFolder(folder);
+    makeFolder(dirname(file), 0o700);
     // Other processes may be writing it, too. Empty at first, since it takes a while to gather the code.
     const draft = `${file}.${process.pid}.part`;
     writeFileSync(draft, "", { mode: 0o600 });
@@ -109,9 +108,4 @@ export class CodeCache {
   #checksumOf({ text, path }: Source, code: Buffer): number {
     return crc32(code, crc32(text, crc32(`${this.#runtime} ${path}`)));
   }
-}
-
-/** Without `recursive`, which never returns on file systems that do not allow new folders, such as /proc. */
-function makeFolder(path: string): void {
-  if (!existsSync(path)) mkdirSync(path, { mode: 0o700 });
 }

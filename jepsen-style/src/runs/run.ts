@@ -1,4 +1,4 @@
-import { mkdirSync, rmSync, writeFileSync } from "node:fs";
+import { rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { checkFile } from "../checks/check-file.js";
 import { InputError } from "../checks/input-error.js";
@@ -21,6 +21,7 @@ import type { Workload } from "../workloads/workload.js";
 import { CHECK_TIMEOUT_MS, RECOVERY_TIMEOUT_MS, START_TIMEOUT_MS } from "./bounds.js";
 import { awaitConvergence, type Convergence } from "./convergence.js";
 import { finalReads } from "./final-reads.js";
+import { makeFolder } from "./folder.js";
 import { type Activity, judge, vacuities, type WorkloadEvidence } from "./judgement.js";
 import { type Experiment, type LoadOptions, loadAndHurt } from "./load.js";
 import { Recording } from "./recording.js";
@@ -76,7 +77,7 @@ export async function run(
 ): Promise<RunResults> {
   signal.throwIfAborted();
   const { directory, nemeses, workloads, seed, keys: keyCount } = options;
-  mkdirSync(directory, { recursive: true });
+  makeFolder(directory);
   const [first, ...others] = workloads;
   const recordings: Experiment["recordings"] = [
     new Recording(first, directory),

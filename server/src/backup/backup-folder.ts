@@ -1,6 +1,7 @@
-import { mkdir, open, readdir, rename, rm, stat, statfs } from "node:fs/promises";
+import { open, readdir, rename, rm, stat, statfs } from "node:fs/promises";
 import { join } from "node:path";
 import { blockBytesLater } from "../storage/block-bytes.js";
+import { makeDirectory } from "../storage/make-directory.js";
 
 /** A backup in the folder. */
 export interface KeptBackup {
@@ -28,8 +29,10 @@ export class BackupFolder {
    * and started over must not displace what it had.
    */
   async list(history: string, aroundMs: number): Promise<KeptBackup[]> {
-    await mkdir(this.#path, { recursive: true, mode: 0o700 });
-    const names = await readdir(this.#path);
+    const names = await readdir(this.#path).catch(() => {
+      makeDirectory(this.#path);
+      return readdir(this.#path);
+    });
     const found = names.flatMap((name) => {
       const [, of, time = ""] = /^quorate-([0-9a-f]{16})-(\d{8}T\d{6}Z)\.quorate$/.exec(name) ?? [];
       return of === history ? [{ file: join(this.#path, name), madeMs: timeOf(time) }] : [];

@@ -1,8 +1,9 @@
-import { existsSync, mkdirSync, rmSync, statSync } from "node:fs";
-import { dirname, join, resolve } from "node:path";
+import { existsSync, rmSync } from "node:fs";
+import { join } from "node:path";
 import { syncDirectory } from "./durable-file.js";
 import { UnusableDataDirectory } from "./errors.js";
 import { type Identity, IdentityFile } from "./identity/identity-file.js";
+import { makeDirectory } from "./make-directory.js";
 import { refusalBehind } from "./refusal-kind.js";
 
 /** Paths inside a data directory. */
@@ -23,21 +24,6 @@ export interface DataDirectory {
   readonly incomingFile: string;
   /** A copy of the state being sent; garbage after a crash. */
   readonly outgoingFile: string;
-}
-
-/**
- * Creates a directory and its missing parents. Does not use the `recursive` option: with it, Node.js 20 never
- * returns if the system refuses to create a directory below an existing one, as in /proc or where directories
- * are mounted on demand.
- */
-function makeDirectory(path: string): void {
-  const parent = dirname(resolve(path));
-  if (!existsSync(parent)) makeDirectory(parent);
-  try {
-    mkdirSync(path, { mode: 0o700 });
-  } catch (error) {
-    if (statSync(path, { throwIfNoEntry: false })?.isDirectory() !== true) throw error;
-  }
 }
 
 /**

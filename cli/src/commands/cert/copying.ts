@@ -1,7 +1,8 @@
-import { copyFileSync, mkdirSync, renameSync } from "node:fs";
+import { copyFileSync, renameSync } from "node:fs";
 import { join } from "node:path";
 import { CommandFailure } from "../../errors/command-failure.js";
 import { exitCode } from "../../errors/exit-code.js";
+import { makeFolder } from "../../files/folder.js";
 
 /**
  * Copies files into a folder, keyed by their new names. Each is replaced atomically, and keeps its
@@ -10,7 +11,7 @@ import { exitCode } from "../../errors/exit-code.js";
  */
 export function copyTo(folder: string, files: ReadonlyMap<string, string>): void {
   try {
-    mkdirSync(folder, { recursive: true });
+    makeFolder(folder);
     for (const [name, file] of files) {
       const draft = join(folder, `.${name}.new`);
       copyFileSync(file, draft);

@@ -1,8 +1,8 @@
-import { mkdirSync } from "node:fs";
 import { askAll } from "../../cluster/cluster-status.js";
 import { type NodeLine, unreachableLine, viewOf } from "../../cluster/cluster-view.js";
 import { CommandFailure } from "../../errors/command-failure.js";
 import { exitCode } from "../../errors/exit-code.js";
+import { makeFolder } from "../../files/folder.js";
 import { shellWord } from "../../output/shell-word.js";
 import { serverMainPath } from "../../server-main.js";
 import type { Display } from "./display.js";
@@ -37,9 +37,17 @@ export class LocalCluster {
     this.#onReady = onReady;
   }
 
-  /** Starts every node. */
+  /** Starts every node. @throws CommandFailure (usage) when their folder cannot be made. */
   start(): void {
-    mkdirSync(this.#plan.dataDir, { recursive: true });
+    const { dataDir } = this.#plan;
+    try {
+      makeFolder(dataDir);
+    } catch (cause) {
+      const reason = cause instanceof Error ? cause.message : String(cause);
+      throw new CommandFailure(exitCode.usage, `cannot create the data directory ${dataDir}: ${reason}`, {
+        cause,
+      });
+    }
     for (const plan of this.#plan.nodes) this.#startNode(plan);
   }
 
@@ -52,7 +60,8 @@ export class LocalCluster {
   async watch(): Promise<void> {
     const endpoints = this.#plan.nodes.map((node) => node.endpoint);
     const { connect } = await import("@quorate/sdk");
-    const client = await connect(endpoints, { session: false });
+    // Without looking for other members, which takes a token once authentication is on.
+    const client = await connect(endpoints, { session: false, followLeader: false });
     try {
       while (!this.#stopping.signal.aborted) {
         const nodes = this.#lines(viewOf([], await askAll(client, endpoints)).nodes);
