@@ -39,7 +39,8 @@ it("a password comes from stdin, and gives a token that says who somebody is", a
   expect(await login("wrong")).toMatchObject({
     code: 8,
     stdout: "",
-    stderr: expect.stringContaining("wrong user"),
+    stderr:
+      "quorate: wrong user or password (an administrator sets a new password by `quorate user passwd`)\n",
   });
   const { code, stdout } = await login(secret);
   expect(code).toBe(0);

@@ -1,7 +1,7 @@
 import { parseDurationMs } from "../../arguments/duration.js";
 import { withClient } from "../../client/client.js";
 import { defineCommand } from "../../command.js";
-import { passwordFile, readPassword } from "./password.js";
+import { adviseOnPassword, passwordFile, readPassword } from "./password.js";
 
 /** The longest TTL that servers allow, in milliseconds: a day. */
 const TTL_MS_MAX = 24 * 60 * 60 * 1_000;
@@ -27,7 +27,7 @@ export const login = defineCommand({
     const ttlMs = parseDurationMs("ttl", argv.ttl ?? "8h", TTL_MS_MAX);
     const password = await readPassword(context.terminal, argv.passwordFile, `Password of ${argv.user}`);
     const given = await withClient(context, { session: "none" }, (client) =>
-      client.auth.login(argv.user, password, { ttlMs }),
+      client.auth.login(argv.user, password, { ttlMs }).catch(adviseOnPassword),
     );
     if (given.token === "") {
       context.terminal.error("quorate: authentication is off: nobody needs a token");

@@ -1,5 +1,6 @@
 import { CommandFailure } from "../../errors/command-failure.js";
 import { exitCode } from "../../errors/exit-code.js";
+import { hasCode } from "../../errors/has-code.js";
 import { textIn } from "../../files/text.js";
 import { wholeFile } from "../../files/whole-input.js";
 import type { Terminal } from "../../terminal.js";
@@ -62,4 +63,11 @@ export async function readNewPassword(
     return password;
   }
   throw new CommandFailure(exitCode.usage, "that was another one: the password stays as it was");
+}
+
+/** Throws the error of a call that checked a password: the usual advice, to give a token, would mislead. */
+export function adviseOnPassword(error: unknown): never {
+  if (!hasCode(error, "UNAUTHENTICATED")) throw error;
+  const advice = "an administrator sets a new password by `quorate user passwd`";
+  throw new CommandFailure(exitCode.notAllowed, `${error.message} (${advice})`, { cause: error });
 }

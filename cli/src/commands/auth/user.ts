@@ -4,7 +4,7 @@ import { type CommandGroup, defineCommand } from "../../command.js";
 import { CommandFailure } from "../../errors/command-failure.js";
 import { exitCode } from "../../errors/exit-code.js";
 import { tableLines } from "../../output/table.js";
-import { passwordFile, readCurrentPassword, readNewPassword } from "./password.js";
+import { adviseOnPassword, passwordFile, readCurrentPassword, readNewPassword } from "./password.js";
 
 const single = { session: "none" } as const;
 const name = { describe: 'Letters, digits, "_", "." and "-"', required: true } as const;
@@ -67,7 +67,7 @@ const passwd = defineCommand({
       const given = argv.remove
         ? undefined
         : await readNewPassword(context.terminal, argv.passwordFile, argv.name);
-      await client.auth.setPassword(argv.name, given, { currentPassword });
+      await client.auth.setPassword(argv.name, given, { currentPassword }).catch(adviseOnPassword);
       return given;
     });
     context.output.document({ name: argv.name, password: password !== undefined }, () => "");
