@@ -221,6 +221,7 @@ export async function startServer(
       refusedByLimits: callers.limiters.refused,
       sessions: () => open.count,
       certificateExpiries: () => ports.expiries(),
+      hasForeignLists: (port: string) => ports.hasForeignLists(port),
       streamWatches,
       tracer,
       turns,

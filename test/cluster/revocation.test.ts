@@ -1,3 +1,4 @@
+import { writeFileSync } from "node:fs";
 import { connect, type Quorate } from "@quorate/sdk";
 import { afterAll, beforeAll, expect, it } from "vitest";
 import { cli } from "../cli/cli-run.js";
@@ -86,4 +87,18 @@ it("cuts off a node whose certificate is revoked, and has it back with another o
   await eventually(() => /CN=n3".*certificate is revoked/.test(others()), "the others to tell of n3");
   await certificates.run("node", "n3", "--force");
   await eventually(ready, "n3 to be back");
+});
+
+it("has the doctor tell of a port whose revocation list is of another CA, until that is set right", async () => {
+  const tls = { ca: "ca.crt", cert: "client-bob.crt", key: "client-bob.key" };
+  const flags = Object.entries(tls).flatMap(([flag, file]) => [`--tls-${flag}`, certificates.file(file)]);
+  const isTold = async (): Promise<boolean> => {
+    const { stdout } = await cli(["doctor", ...flags], { endpoints: cluster.endpoints });
+    return stdout.includes("its client port has no revocation list of a CA that it trusts");
+  };
+  const own = certificates.read("ca.crl");
+  writeFileSync(certificates.file("ca.crl"), certificates.read("peer-ca.crl"));
+  await eventually(isTold, "the doctor to tell of the list");
+  writeFileSync(certificates.file("ca.crl"), own);
+  await eventually(async () => !(await isTold()), "the doctor to be content");
 });

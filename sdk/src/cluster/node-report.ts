@@ -65,7 +65,12 @@ export interface NodeReport {
   readonly clientWatches: number;
   readonly clientWatchesMax: number;
   /** Its certificates, by port: client, peer or http. */
-  readonly certificates: readonly { readonly port: string; readonly expires: Date }[];
+  readonly certificates: readonly {
+    readonly port: string;
+    readonly expires: Date;
+    /** Set if the port has revocation lists, but none of a CA that it trusts. */
+    readonly foreignRevocationLists?: true;
+  }[];
   /**
    * Milliseconds of processor time of the longest turns of its event loop within the last ten minutes or
    * more, by what took most of each: such as `apply`, `reads`, or `collector` for the collection of garbage.
@@ -110,8 +115,9 @@ export function nodeReport(response: ReportResponse): NodeReport {
     sessionStreams: Number(response.sessionStreams),
     clientWatches: Number(response.clientWatches),
     clientWatchesMax: Number(response.clientWatchesMax),
-    certificates: response.certificates.map(({ port, expiresMs }) => {
-      return { port, expires: new Date(Number(expiresMs)) };
+    certificates: response.certificates.map(({ port, expiresMs, foreignRevocationLists }) => {
+      const lists = foreignRevocationLists === true ? { foreignRevocationLists } : {};
+      return { port, expires: new Date(Number(expiresMs)), ...lists };
     }),
     turns: response.turns.map(({ cause, cpuUs }) => ({ cause, cpuMs: Number(cpuUs) / 1_000 })),
     heartbeatMs: response.heartbeatMs || undefined,

@@ -96,7 +96,11 @@ export interface Report {
   readonly electionTimeoutMs?: number;
   readonly logWrites?: Durations;
   readonly turns?: readonly { readonly cause: string; readonly cpuUs?: string }[];
-  readonly certificates?: readonly { readonly port: string; readonly expiresMs?: string }[];
+  readonly certificates?: readonly {
+    readonly port: string;
+    readonly expiresMs?: string;
+    readonly foreignRevocationLists?: boolean;
+  }[];
   readonly backups?: { readonly failing?: boolean; readonly everyMs?: string; readonly ageMs?: string };
   readonly operations?: readonly {
     readonly name: string;

@@ -126,6 +126,7 @@ function ofReport(report: Report, { role, leaseCount }: Status): (Told | false)[
       );
     }),
     ...certificates(report),
+    ...revocationLists(report),
     ...(isLeader ? backups(report) : []),
   ];
 }
@@ -144,6 +145,17 @@ function certificates({ certificates: shown = [], timeMs }: Report): (Told | fal
       ]
     );
   });
+}
+
+function revocationLists({ certificates: shown = [] }: Report): (Told | false)[] {
+  return shown.map(
+    ({ port, foreignRevocationLists = false }) =>
+      foreignRevocationLists && [
+        "risky",
+        `its ${port} port has no revocation list of a CA that it trusts`,
+        `Write the list of the CA in --${port}-tls-ca to the file of --${port}-tls-crl.`,
+      ],
+  );
 }
 
 function backups({ backups: told }: Report): (Told | false)[] {

@@ -22,6 +22,8 @@ export interface Ports {
   readonly refusedConnections: ReadonlyMap<string, number>;
   /** When the certificates in use expire, in milliseconds since 1970, by port name. */
   expiries(): ReadonlyMap<string, number>;
+  /** Whether a port, by its name, has revocation lists, but none of a CA that it trusts. */
+  hasForeignLists(port: string): boolean;
   /** Stops accepting gRPC connections, and stops following the files. */
   close(): void;
 }
@@ -59,6 +61,7 @@ export async function openPorts(options: ServerOptions, logger: Logger): Promise
     guardHttp: (server) => connections.guard("http", server),
     refusedConnections: connections.refused,
     expiries: () => new Map([...opened].map(([port, files]) => [port, files.current.expiresMs])),
+    hasForeignLists: (port) => opened.get(port)?.current.revocations.areForeign === true,
     close: () => {
       clients.close();
       peers.close();

@@ -25,6 +25,7 @@ export async function openPorts(): Promise<Ports> {
     guardHttp: () => undefined,
     refusedConnections: new Map(),
     expiries: () => new Map(),
+    hasForeignLists: () => false,
     close: () => undefined,
   };
 }

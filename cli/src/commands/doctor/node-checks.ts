@@ -23,6 +23,7 @@ export function nodeFindings({ nodes }: Survey): Finding[] {
     const problems = [
       ...room(report, status),
       ...certificates(report),
+      ...revocationLists(report),
       ...slowDisk(report),
       ...standstills(report.turns),
       ...watches(report),
@@ -62,6 +63,18 @@ function room(
     });
   }
   return problems;
+}
+
+/** Only a risk: the lists may be those of intermediate CAs, which only callers know. */
+function revocationLists({ certificates: shown }: NodeReport): Problem[] {
+  return shown
+    .filter(({ foreignRevocationLists }) => foreignRevocationLists)
+    .map(({ port }) => ({
+      severity: "risky",
+      check: "certificates",
+      problem: `its ${port} port has no revocation list of a CA that it trusts: no certificate that those signed is revoked`,
+      advice: `Write the list of the CA in --${port}-tls-ca to the file of --${port}-tls-crl: the node takes it without a restart.`,
+    }));
 }
 
 function certificates({ certificates: shown, time }: NodeReport): Problem[] {

@@ -31,6 +31,8 @@ export interface Reported {
   readonly streamWatches: () => number;
   /** When the certificates in use expire, in milliseconds since 1970, by port. */
   readonly certificateExpiries: () => ReadonlyMap<string, number>;
+  /** Whether a port has revocation lists, but none of a CA that it trusts. */
+  readonly hasForeignLists: (port: string) => boolean;
   /**
    * Milliseconds of the longest recent turns of the event loop, by cause; undefined if they are not measured.
    */
@@ -79,6 +81,7 @@ function reportOf(reported: Reported): MessageInitShape<typeof ReportResponseSch
     certificates: [...certificateExpiries()].map(([port, expiresMs]) => ({
       port,
       expiresMs: whole(expiresMs),
+      ...(reported.hasForeignLists(port) ? { foreignRevocationLists: true } : {}),
     })),
     ...(backups === undefined ? {} : { backups: backupsReport(backups.report) }),
     operations: [...operations.counts].map(([name, count]) => {

@@ -904,6 +904,9 @@ export function readTurnReport(r: WireReader, end: number): TurnReport {
 
 export function writeCertificateReport(w: WireWriter, m: Written<CertificateReport>): void {
   if (m.$unknown !== undefined) w.unknown(m.$unknown);
+  if (m.foreignRevocationLists !== undefined) {
+    w.bool(m.foreignRevocationLists, 24);
+  }
   if (m.expiresMs != 0) {
     w.int64(m.expiresMs, 16);
   }
@@ -925,6 +928,9 @@ export function readCertificateReport(r: WireReader, end: number): CertificateRe
         break;
       case 16:
         m.expiresMs = r.int64();
+        break;
+      case 24:
+        m.foreignRevocationLists = r.bool();
         break;
       default:
         r.leave();
