@@ -1,4 +1,4 @@
-import { setImmediate } from "node:timers/promises";
+import { setImmediate, setTimeout } from "node:timers/promises";
 import type { JsonObject, JsonValue } from "@bufbuild/protobuf";
 import { RequestError } from "../operations/errors.js";
 
@@ -17,6 +17,40 @@ export function inTurns(ask: Ask): Ask {
     await setImmediate();
     return await ask(call, request);
   };
+}
+
+/** Milliseconds that one answer to the page may wait for its user's rate: the page gives up after 15 s. */
+const RATE_WAIT_MS_MAX = 8_000;
+
+/**
+ * For one answer that takes several calls, and so could never be given at a low rate: a call that is refused
+ * for its user's rate is made again when that allows. The calls wait in a row, not against each other.
+ */
+export function withinRate(ask: Ask, waitMsMax = RATE_WAIT_MS_MAX): Ask {
+  const untilMs = performance.now() + waitMsMax;
+  let row: Promise<unknown> = Promise.resolve();
+  const patiently = async (call: string, request: JsonObject): Promise<JsonObject> => {
+    for (;;) {
+      try {
+        return await ask(call, request);
+      } catch (thrown) {
+        if (!isOverRate(thrown) || performance.now() + thrown.retryAfterMs > untilMs) throw thrown;
+        await setTimeout(thrown.retryAfterMs);
+      }
+    }
+  };
+  return (call, request) =>
+    ask(call, request).catch((thrown: unknown) => {
+      if (!isOverRate(thrown)) throw thrown;
+      const answer = row.then(() => patiently(call, request));
+      row = answer.catch(() => undefined);
+      return answer;
+    });
+}
+
+/** Whether a call was refused for its user's rate. */
+export function isOverRate(thrown: unknown): thrown is RequestError & { readonly retryAfterMs: number } {
+  return thrown instanceof RequestError && thrown.code === "OVERLOADED" && thrown.retryAfterMs !== undefined;
 }
 
 /** The object that a page sent, or a field of one. */

@@ -6,7 +6,7 @@ import type { Caller } from "../operations/auth/callers.js";
 import { outcomeOf, RequestError } from "../operations/errors.js";
 import type { Dialling } from "../transport/dialling.js";
 import { acquisitions } from "./acquisitions.js";
-import { type Ask, inTurns, numberIn, textIn } from "./ask.js";
+import { type Ask, inTurns, numberIn, textIn, withinRate } from "./ask.js";
 import { auditRecords } from "./audit-records.js";
 import { children, type ListingNode } from "./children.js";
 import { configurations } from "./configurations.js";
@@ -158,7 +158,7 @@ export class Console {
     admit(request, this.#guard);
     const asker = { token: this.#cookie.read(request), ...connectionOf(request) };
     const ask = this.#askAs(asker);
-    const visit = { request, response, asker, ask };
+    const visit = { request, response, asker, ask: withinRate(ask) };
     const open = Object.hasOwn(this.#openRoutes, name) ? this.#openRoutes[name] : undefined;
     if (open !== undefined) {
       answer(response, 200, await open(await readShortJson(request), visit));

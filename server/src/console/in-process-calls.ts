@@ -103,5 +103,7 @@ function requestFrom(input: DescMessage, given: JsonValue): unknown {
 
 function problemFrom(error: Parameters<Parameters<Handler>[1]>[0]): RequestError {
   const code = error?.metadata?.get(metadataNames.error)[0]?.toString() ?? "";
-  return new RequestError(isWireErrorCode(code) ? code : "INTERNAL", error?.details ?? "the call failed");
+  const [retryAfterMs] = error?.metadata?.get("grpc-retry-pushback-ms").map(Number) ?? [];
+  const message = error?.details ?? "the call failed";
+  return new RequestError(isWireErrorCode(code) ? code : "INTERNAL", message, 0, retryAfterMs);
 }

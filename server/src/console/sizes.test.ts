@@ -1,4 +1,5 @@
 import { expect, it } from "vitest";
+import { RequestError } from "../operations/errors.js";
 import type { Ask } from "./ask.js";
 import { sizes } from "./sizes.js";
 
@@ -35,3 +36,17 @@ it("takes what is too much to measure alone together", async () =>
     keys: 1_000,
     others: { keys: 800, bytes: 8_000 },
   }));
+
+it("takes together what the user's rate leaves no time for, and stops asking", async () => {
+  let calls = 0;
+  const ask: Ask = async (call, request) => {
+    if (++calls > 5) throw new RequestError("OVERLOADED", "too fast", 0, 500);
+    return await nodeWith(100)(call, request);
+  };
+  expect(await sizes({}, ask)).toMatchObject({
+    keys: 100,
+    parts: [{ path: "/0" }, { path: "/1" }, { path: "/2" }],
+    others: { keys: 97, bytes: 970 },
+  });
+  expect(calls).toBeLessThan(20);
+});
