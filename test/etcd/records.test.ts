@@ -102,6 +102,44 @@ it("questions about members and users count against a user's rate, by gRPC and b
   await expect(Promise.all(asked)).rejects.toThrow("too many requests");
 });
 
+it("of users or roles of one name that are added at once, only one is made", async () => {
+  const client = etcd.withToken(rootToken);
+  const many = Array.from({ length: 4 });
+  const users = many.map(() => client.call("userAdd", { name: "twin", options: { noPassword: true } }));
+  const roles = many.map(() => client.call("roleAdd", { name: "twin" }));
+  const told = await Promise.all(
+    [...users, ...roles].map((call) =>
+      call.then(
+        () => "made",
+        (error: Error) => /\w+ name already exists/.exec(error.message)?.[0],
+      ),
+    ),
+  );
+  expect(told.sort()).toEqual([
+    ...["made", "made"],
+    ...Array(3).fill("role name already exists"),
+    ...Array(3).fill("user name already exists"),
+  ]);
+});
+
+it("the console measures sizes for a user whose rate is below the calls that this takes", async () => {
+  await root.auth.setRole("reader", {
+    rules: [{ rights: ["read", "list"], path: "/sized", recursive: true }],
+  });
+  await root.auth.setUser("limited", ["reader"], { requestsPerSecondMax: 2 });
+  const { secret: token } = await root.auth.createToken("limited");
+  await root.put("/sized/a", "1");
+  const ask = (name: string, body: object, cookie = ""): Promise<Response> =>
+    fetch(`http://127.0.0.1:${cluster.node(0).httpPort}/console/api/${name}`, {
+      method: "POST",
+      headers: { "content-type": "application/json", "x-quorate-console": "1", cookie },
+      body: JSON.stringify(body),
+    });
+  const [cookie] = (await ask("sign-in", { token })).headers.get("set-cookie")?.split(";") ?? [];
+  const sizes = await ask("sizes", { path: "/sized" }, cookie);
+  expect(await sizes.json()).toMatchObject({ keys: 1, parts: [{ path: "/sized/a", keys: 1 }] });
+});
+
 it("a full quota is told from a full store, and too many passwords from a wrong one", async () => {
   await root.put("/small/a", "");
   await root.quota.set("/small", { keysMax: 1 });

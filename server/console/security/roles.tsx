@@ -9,6 +9,7 @@ interface Role {
   readonly name: string;
   readonly administrator?: boolean;
   readonly rules?: readonly Rule[];
+  readonly modRevision?: string;
 }
 
 /** All roles, with what each allows and denies. */
@@ -92,15 +93,16 @@ function SetRole({ role, done, close }: SetRoleProps) {
   const [rules, setRules] = useState<readonly Rule[]>(role?.rules ?? []);
   const [seen, setSeen] = useState(role);
   const run = async (): Promise<void> => {
+    const { outdated = false } = await ask<{ outdated?: boolean }>("Auth/setRole", {
+      role: { name, administrator, rules: rules.map(asSaved) },
+      ifModRevision: seen?.modRevision ?? "0",
+    });
+    if (!outdated) return done();
+    if (role === undefined) throw new Error(`${name} exists already: edit it instead`);
     const { roles = [] } = await ask<{ roles?: readonly Role[] }>("Auth/listRoles");
     const now = roles.find((each) => each.name === name);
-    if (role === undefined && now !== undefined) throw new Error(`${name} exists already: edit it instead`);
-    if (JSON.stringify(now) !== JSON.stringify(seen)) {
-      setSeen(now);
-      throw changedMeanwhile(name, now && linesOf(now));
-    }
-    await ask("Auth/setRole", { role: { name, administrator, rules: rules.map(asSaved) } });
-    done();
+    setSeen(now);
+    throw changedMeanwhile(name, now && linesOf(now));
   };
   const change = (at: number, rule: Rule): void => setRules(rules.with(at, rule));
   return (

@@ -8,6 +8,7 @@ interface User {
   readonly name: string;
   readonly roles?: readonly string[];
   readonly requestsPerSecondMax?: string;
+  readonly modRevision?: string;
 }
 
 type Dialog =
@@ -109,7 +110,12 @@ function SetUser({ user, roles, done, close }: SetUserProps) {
       setSeen(held);
       throw changedMeanwhile(name, held);
     }
-    await ask("Auth/setUser", { user: { ...now, name, roles: chosen } });
+    // What else the user has, such as a rate, is kept as it is now.
+    const { outdated = false } = await ask<{ outdated?: boolean }>("Auth/setUser", {
+      user: { ...now, name, roles: chosen },
+      ifModRevision: now?.modRevision ?? "0",
+    });
+    if (outdated) return await run();
     done();
   };
   const turn = (role: string): void =>

@@ -53,9 +53,8 @@ export function roleMethods({ store, administration }: Accounts, headers: Header
       changes("administrator"),
       async ({ name }, client): Promise<Written<AuthRoleAddResponse>> => {
         if (name === "") throw etcdError("roleEmpty");
-        await store.fresh();
-        if (store.find("role", name) !== undefined) throw etcdError("roleExists");
-        await administration.setRole(callerOf(client), name, { administrator: name === ROOT, rules: [] });
+        const role = { administrator: name === ROOT, rules: [] };
+        if (!(await administration.setRole(callerOf(client), name, role, 0))) throw etcdError("roleExists");
         return { $typeName: "etcdserverpb.AuthRoleAddResponse", header: headers.now() };
       },
     ),

@@ -104,7 +104,7 @@ export function userMethods(
         const hasPassword = options?.noPassword !== true;
         // Before a user is made for it.
         if (hasPassword) checkNewPassword(password);
-        await administration.setUser(caller, name, []);
+        if (!(await administration.setUser(caller, name, [], 0, 0))) throw etcdError("userExists");
         if (hasPassword) {
           await logins.setPassword(caller, { user: name, password, currentPassword: "" }, () => false);
         }

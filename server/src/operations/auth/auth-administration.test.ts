@@ -47,3 +47,22 @@ it("a deleted role is taken from all its users, also if it made the caller an ad
     })),
   );
 });
+
+it("of two changes of a role that expect the same revision, only the first is made", async () => {
+  const { store, administration } = administered();
+  await administration.setRole(root, "staff", { administrator: false, rules: [] });
+  const seen = store.find("role", "staff")?.modRevision;
+  const rule = { deny: false, rights: ["read"], recursive: true } as const;
+  const changes = ["/a", "/b"].map((key) =>
+    administration.setRole(root, "staff", { administrator: false, rules: [{ ...rule, key }] }, seen),
+  );
+  expect(await Promise.all(changes)).toEqual([true, false]);
+  expect(store.find("role", "staff")?.record.rules).toEqual([{ ...rule, key: "/a" }]);
+});
+
+it("of two users of one name that are added at once, only the first is made", async () => {
+  const { store, administration } = administered();
+  const added = [1, 2].map((rate) => administration.setUser(root, "ann", [], rate, 0));
+  expect(await Promise.all(added)).toEqual([true, false]);
+  expect(store.find("user", "ann")?.record.requestsPerSecondMax).toBe(1);
+});

@@ -8,7 +8,16 @@ import {
   type TokenRecord,
 } from "../../state-machine/index.js";
 import { RequestError } from "../errors.js";
-import { type AuthStore, deleteOf, exists, isOfRevision, putOf, randomName, turnedOn } from "./auth-store.js";
+import {
+  type AuthStore,
+  deleteOf,
+  exists,
+  isOfRevision,
+  type Named,
+  putOf,
+  randomName,
+  turnedOn,
+} from "./auth-store.js";
 import { type Caller, nobody } from "./callers.js";
 import { checkAdministratorIsLeft } from "./last-administrator.js";
 import { checkedName } from "./names.js";
@@ -71,13 +80,21 @@ export class AuthAdministration {
     await this.#store.write(caller, [], [deleteOf(authOnKey)]);
   }
 
-  /** `rate` is the user's own limit of requests in a second; 0 for the general one. */
-  async setUser(caller: Caller, user: string, roles: readonly string[], rate = 0): Promise<void> {
+  /**
+   * `rate` is the user's own limit of requests in a second; 0 for the general one. `ifModRevision` and the
+   * result are as in `setRole`.
+   */
+  async setUser(
+    caller: Caller,
+    user: string,
+    roles: readonly string[],
+    rate = 0,
+    ifModRevision?: number,
+  ): Promise<boolean> {
     const name = checkedName(user, "a user");
     const wanted = [...new Set(roles.map((role) => checkedName(role, "a role")))];
     const limits = rate === 0 ? {} : { requestsPerSecondMax: rate };
-    await this.#changing(async () => {
-      const before = this.#store.find("user", name);
+    return await this.#replacing("user", name, ifModRevision, async (before) => {
       checkRoom(this.#store.count("user") + (before === undefined ? 1 : 0), bounds.authNamesMax, "users");
       const missing = wanted.find((role) => this.#store.find("role", role) === undefined);
       if (missing !== undefined) throw new RequestError("INVALID_ARGUMENT", `there is no role ${missing}`);
@@ -110,11 +127,14 @@ export class AuthAdministration {
     });
   }
 
-  async setRole(caller: Caller, role: string, record: RoleRecord): Promise<void> {
+  /**
+   * With `ifModRevision`, only if that revision last changed the role; with 0, only if there is none.
+   * Resolves with whether it was set.
+   */
+  async setRole(caller: Caller, role: string, record: RoleRecord, ifModRevision?: number): Promise<boolean> {
     const name = checkedName(role, "a role");
     checkRoom(record.rules.length, bounds.authRulesMax, "rules of a role");
-    await this.#changing(async () => {
-      const before = this.#store.find("role", name);
+    return await this.#replacing("role", name, ifModRevision, async (before) => {
       checkRoom(this.#store.count("role") + (before === undefined ? 1 : 0), bounds.authNamesMax, "roles");
       if (!record.administrator) await checkAdministratorIsLeft(this.#store, caller, { role: name });
       const key = authKey("role", name);
@@ -180,6 +200,25 @@ export class AuthAdministration {
     await checkAdministratorIsLeft(this.#store, caller, { tokenHash: token.name });
     await this.#store.write(caller, [], [deleteOf(authKey("token", token.name))]);
     return { deleted: true };
+  }
+
+  /**
+   * Replaces a record, unless it is of another revision than `ifModRevision`, and resolves with whether it
+   * did. `replace` must write only while the record is still `before`.
+   */
+  async #replacing<Kind extends "user" | "role">(
+    kind: Kind,
+    name: string,
+    ifModRevision: number | undefined,
+    replace: (before: Named<Kind> | undefined) => Promise<boolean>,
+  ): Promise<boolean> {
+    let isExpected = true;
+    await this.#changing(async () => {
+      const before = this.#store.find(kind, name);
+      isExpected = ifModRevision === undefined || ifModRevision === (before?.modRevision ?? 0);
+      return !isExpected || (await replace(before));
+    });
+    return isExpected;
   }
 
   /** Makes a change that depends on what was read, and retries if others changed the same meanwhile. */

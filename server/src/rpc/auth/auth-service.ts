@@ -54,9 +54,11 @@ export function addAuthService(
       check,
       enable: answering(calls.enable, ({ user, tokenHash }) => auth.enable(user || "root", tokenHash)),
       disable: answering(calls.disable, (_, call) => done(auth.disable(callerOf(call)))),
-      setUser: answering(calls.setUser, ({ user }, call) => {
+      setUser: answering(calls.setUser, ({ user, ifModRevision }, call) => {
         const rate = wholeNumber(user?.requestsPerSecondMax ?? 0n, "a number of requests");
-        return done(auth.setUser(callerOf(call), user?.name ?? "", user?.roles ?? [], rate));
+        return unlessOutdated(
+          auth.setUser(callerOf(call), user?.name ?? "", user?.roles ?? [], rate, expected(ifModRevision)),
+        );
       }),
       deleteUser: answering(calls.deleteUser, ({ name }, call) =>
         done(auth.deleteUser(callerOf(call), name)),
@@ -65,15 +67,17 @@ export function addAuthService(
         await store.fresh();
         return { users: (await store.all("user")).map(toUser) };
       }),
-      setRole: answering(calls.setRole, ({ role }, call) =>
-        done(auth.setRole(callerOf(call), role?.name ?? "", fromRole(role))),
+      setRole: answering(calls.setRole, ({ role, ifModRevision }, call) =>
+        unlessOutdated(
+          auth.setRole(callerOf(call), role?.name ?? "", fromRole(role), expected(ifModRevision)),
+        ),
       ),
       deleteRole: answering(calls.deleteRole, ({ name }, call) =>
         done(auth.deleteRole(callerOf(call), name)),
       ),
       listRoles: answering(calls.listRoles, async () => {
         await store.fresh();
-        return { roles: (await store.all("role")).map(({ name, record }) => toRole(name, record)) };
+        return { roles: (await store.all("role")).map(toRole) };
       }),
       createToken: answering(calls.createToken, async ({ user, note, ttlMs }, call) => {
         const made = await auth.createToken(callerOf(call), user, note, wholeNumber(ttlMs, "a TTL"));
@@ -112,6 +116,15 @@ type Call = Pick<ServerUnaryCall<unknown, unknown>, "metadata" | "getAuthContext
 async function done(change: Promise<void>): Promise<Record<never, never>> {
   await change;
   return {};
+}
+
+function expected(ifModRevision: bigint | undefined): number | undefined {
+  return ifModRevision === undefined ? undefined : revision(ifModRevision);
+}
+
+/** For calls that change nothing unless a record is of the expected revision. */
+async function unlessOutdated(change: Promise<boolean>): Promise<{ outdated?: true }> {
+  return (await change) ? {} : { outdated: true };
 }
 
 /** A call whose answer is made of what a function returns. */

@@ -42,11 +42,13 @@ function fromRule({ deny, rights, path, recursive }: RuleMessage): Rule {
   };
 }
 
-export function toRole(
-  name: string,
-  { administrator, rules }: RoleRecord,
-): MessageInitShape<typeof AuthRoleSchema> {
-  return { name, administrator, rules: rules.map(toRule) };
+export function toRole({
+  name,
+  record,
+  modRevision,
+}: Named<"role">): MessageInitShape<typeof AuthRoleSchema> {
+  const { administrator, rules } = record;
+  return { name, administrator, rules: rules.map(toRule), modRevision: BigInt(modRevision) };
 }
 
 export function toRule({ deny, rights, key, recursive }: Rule): MessageInitShape<typeof RuleSchema> {
@@ -59,9 +61,14 @@ export function toRule({ deny, rights, key, recursive }: Rule): MessageInitShape
 }
 
 /** A user, as clients see it. */
-export function toUser({ name, record }: Named<"user">): MessageInitShape<typeof UserSchema> {
+export function toUser({ name, record, modRevision }: Named<"user">): MessageInitShape<typeof UserSchema> {
   const { roles, requestsPerSecondMax = 0 } = record;
-  return { name, roles: [...roles], requestsPerSecondMax: BigInt(requestsPerSecondMax) };
+  return {
+    name,
+    roles: [...roles],
+    requestsPerSecondMax: BigInt(requestsPerSecondMax),
+    modRevision: BigInt(modRevision),
+  };
 }
 
 /** A token's record, as clients see it. */

@@ -57,6 +57,9 @@ export function readRule(r: WireReader, end: number): Rule {
 
 export function writeUser(w: WireWriter, m: Written<User>): void {
   if (m.$unknown !== undefined) w.unknown(m.$unknown);
+  if (m.modRevision !== undefined) {
+    w.int64(m.modRevision, 32);
+  }
   if (m.requestsPerSecondMax != 0) {
     w.int64(m.requestsPerSecondMax, 24);
   }
@@ -86,6 +89,9 @@ export function readUser(r: WireReader, end: number): User {
       case 24:
         m.requestsPerSecondMax = r.int64();
         break;
+      case 32:
+        m.modRevision = r.int64();
+        break;
       default:
         r.leave();
     }
@@ -96,6 +102,9 @@ export function readUser(r: WireReader, end: number): User {
 
 export function writeAuthRole(w: WireWriter, m: Written<AuthRole>): void {
   if (m.$unknown !== undefined) w.unknown(m.$unknown);
+  if (m.modRevision !== undefined) {
+    w.int64(m.modRevision, 32);
+  }
   for (let i = m.rules.length - 1; i >= 0; i--) {
     const end = w.length;
     writeRule(w, m.rules[i]!);
@@ -126,6 +135,9 @@ export function readAuthRole(r: WireReader, end: number): AuthRole {
         break;
       case 26:
         m.rules.push(readRule(r, r.end(end)));
+        break;
+      case 32:
+        m.modRevision = r.int64();
         break;
       default:
         r.leave();
@@ -354,6 +366,9 @@ export function readDisableResponse(r: WireReader, end: number): DisableResponse
 
 export function writeSetUserRequest(w: WireWriter, m: Written<SetUserRequest>): void {
   if (m.$unknown !== undefined) w.unknown(m.$unknown);
+  if (m.ifModRevision !== undefined) {
+    w.int64(m.ifModRevision, 16);
+  }
   if (m.user !== undefined) {
     const end = w.length;
     writeUser(w, m.user);
@@ -371,6 +386,9 @@ export function readSetUserRequest(r: WireReader, end: number): SetUserRequest {
         if (m.user !== undefined) r.leave();
         m.user = readUser(r, r.end(end));
         break;
+      case 16:
+        m.ifModRevision = r.int64();
+        break;
       default:
         r.leave();
     }
@@ -381,6 +399,9 @@ export function readSetUserRequest(r: WireReader, end: number): SetUserRequest {
 
 export function writeSetUserResponse(w: WireWriter, m: Written<SetUserResponse>): void {
   if (m.$unknown !== undefined) w.unknown(m.$unknown);
+  if (m.outdated !== undefined) {
+    w.bool(m.outdated, 8);
+  }
 }
 
 export function readSetUserResponse(r: WireReader, end: number): SetUserResponse {
@@ -389,6 +410,9 @@ export function readSetUserResponse(r: WireReader, end: number): SetUserResponse
   };
   while (r.at < end) {
     switch (r.tag()) {
+      case 8:
+        m.outdated = r.bool();
+        break;
       default:
         r.leave();
     }
@@ -487,6 +511,9 @@ export function readListUsersResponse(r: WireReader, end: number): ListUsersResp
 
 export function writeSetRoleRequest(w: WireWriter, m: Written<SetRoleRequest>): void {
   if (m.$unknown !== undefined) w.unknown(m.$unknown);
+  if (m.ifModRevision !== undefined) {
+    w.int64(m.ifModRevision, 16);
+  }
   if (m.role !== undefined) {
     const end = w.length;
     writeAuthRole(w, m.role);
@@ -504,6 +531,9 @@ export function readSetRoleRequest(r: WireReader, end: number): SetRoleRequest {
         if (m.role !== undefined) r.leave();
         m.role = readAuthRole(r, r.end(end));
         break;
+      case 16:
+        m.ifModRevision = r.int64();
+        break;
       default:
         r.leave();
     }
@@ -514,6 +544,9 @@ export function readSetRoleRequest(r: WireReader, end: number): SetRoleRequest {
 
 export function writeSetRoleResponse(w: WireWriter, m: Written<SetRoleResponse>): void {
   if (m.$unknown !== undefined) w.unknown(m.$unknown);
+  if (m.outdated !== undefined) {
+    w.bool(m.outdated, 8);
+  }
 }
 
 export function readSetRoleResponse(r: WireReader, end: number): SetRoleResponse {
@@ -522,6 +555,9 @@ export function readSetRoleResponse(r: WireReader, end: number): SetRoleResponse
   };
   while (r.at < end) {
     switch (r.tag()) {
+      case 8:
+        m.outdated = r.bool();
+        break;
       default:
         r.leave();
     }
