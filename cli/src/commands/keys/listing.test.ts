@@ -1,0 +1,22 @@
+import type { ListOptions, Quorate } from "@quorate/sdk";
+import { expect, it } from "vitest";
+import { listAll } from "./listing.js";
+
+/** The options of each request, when a store that changes all the time is listed in two pages. */
+async function requestsOf(options: ListOptions): Promise<ListOptions[]> {
+  const asked: ListOptions[] = [];
+  const list = async (_: string, given: ListOptions) => {
+    const page = asked.push(given);
+    return { revision: 10 + page, nodes: [{ path: `/${page}` }], more: page === 1 };
+  };
+  await listAll({ list } as unknown as Quorate, "/", options);
+  return asked;
+}
+
+it("reads later pages as of the first one", async () =>
+  expect(await requestsOf({})).toEqual([{ limit: 1_000 }, { limit: 1_000, revision: 11, after: "/1" }]));
+
+it("has a node that lags wait for the revision of the first page, if reads are serializable", async () => {
+  const [, second] = await requestsOf({ consistency: "serializable" });
+  expect(second).toMatchObject({ revision: 11, minRevision: 11 });
+});
