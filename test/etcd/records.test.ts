@@ -77,6 +77,15 @@ describe("the audit log, for clients of etcd", () => {
     ]);
   });
 
+  it("has grants and revocations that are refused before they become operations", async () => {
+    const client = etcd.withToken(rootToken);
+    const records = await recordsOf(async () => {
+      await failing(client.call("leaseGrant", { TTL: 2n ** 40n }));
+      await failing(client.call("leaseRevoke", { ID: 0n }));
+    });
+    expect(records).toEqual(["grant INVALID_ARGUMENT", "revoke LEASE_NOT_FOUND"]);
+  });
+
   it("names a new lease, and has nothing of an administrator who only looks", async () => {
     let id = 0n;
     const records = await recordsOf(async () => {

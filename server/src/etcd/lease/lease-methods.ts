@@ -33,6 +33,7 @@ import {
   unary,
 } from "../method.js";
 import { numberOf } from "../numbers.js";
+import { translated } from "../translated.js";
 
 const secondsOf = (ms: number): number => Math.floor(ms / 1_000);
 
@@ -42,10 +43,12 @@ export function leaseMethods(operations: Operations, headers: Headers, ttlMin: n
     unary(
       Lease.method.leaseGrant,
       operationCalls.grant,
-      async ({ TTL, ID }, client): Promise<Written<LeaseGrantResponse>> => {
-        const ttl = Math.max(ttlMin, numberOf(TTL));
-        if (ttl > TTL_MAX) throw etcdError("leaseTtlTooLarge");
-        const grant = { kind: "grant", ttlMs: ttl * 1_000, lease: numberOf(ID), session: false } as const;
+      async (request, client): Promise<Written<LeaseGrantResponse>> => {
+        const grant = translated(operations, "grant", client, request, ({ TTL, ID }) => {
+          const ttl = Math.max(ttlMin, numberOf(TTL));
+          if (ttl > TTL_MAX) throw etcdError("leaseTtlTooLarge");
+          return { kind: "grant", ttlMs: ttl * 1_000, lease: numberOf(ID), session: false } as const;
+        });
         const { lease, ttlMs } = await outcomeOf<GrantResult>((done) =>
           operations.change(originOf(client), grant, done),
         );
@@ -61,10 +64,12 @@ export function leaseMethods(operations: Operations, headers: Headers, ttlMin: n
     unary(
       Lease.method.leaseRevoke,
       operationCalls.revoke,
-      async ({ ID }, client): Promise<Written<LeaseRevokeResponse>> => {
-        // To the state machine, 0 is no lease but a mutation that was withdrawn.
-        if (ID === 0n) throw etcdError("leaseNotFound");
-        const revoke = { kind: "revoke", lease: numberOf(ID) } as const;
+      async (request, client): Promise<Written<LeaseRevokeResponse>> => {
+        const revoke = translated(operations, "revoke", client, request, ({ ID }) => {
+          // To the state machine, 0 is no lease but a mutation that was withdrawn.
+          if (ID === 0n) throw etcdError("leaseNotFound");
+          return { kind: "revoke", lease: numberOf(ID) } as const;
+        });
         const { revision } = await outcomeOf<DoneResult>((done) =>
           operations.change(originOf(client), revoke, done),
         );
