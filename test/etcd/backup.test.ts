@@ -94,3 +94,25 @@ it("a request with more than 2 MiB of keys and values is refused, and the store 
   const { count } = await from().etcd.call("range", { key: bytes("/k"), rangeEnd: bytes("/l") });
   expect(count).toBe(0n);
 });
+
+it("a subtree of a backup has the keys that an export has, also those that are no paths", async () => {
+  const keys = ["/u", "/u/", "/u//c", "/u/a/", "/u/b", "/u/\xe4", "/u2", "u", "u/a", "u2"];
+  for (const key of keys) await to().etcd.call("put", { key: bytes(key), value: bytes("1") });
+  const file = join(dir, "names.quorate");
+  await cli(["backup", "create", file], to().cluster);
+  const names = async (...args: string[]): Promise<string[]> =>
+    (await cli(args, to().cluster)).stdout
+      .trimEnd()
+      .split("\n")
+      .map((line) => JSON.parse(line).key);
+  for (const [root, count] of [
+    ["/u", 6],
+    ["/", 7],
+    ["etcd:u", 2],
+    ["etcd:", 10],
+  ] as const) {
+    const saved = await names("backup", "export", file, root);
+    expect(saved).toEqual(await names("export", root));
+    expect(saved).toHaveLength(count);
+  }
+});

@@ -1,7 +1,7 @@
 import { defineCommand } from "../../command.js";
 import { CommandFailure } from "../../errors/command-failure.js";
 import { exitCode } from "../../errors/exit-code.js";
-import { wholeStore } from "../keys/foreign-names.js";
+import { subtreeOf } from "../keys/foreign-names.js";
 import { openBackup } from "./archive.js";
 
 /** `quorate backup export FILE PATH`: a subtree as a backup has it, without a cluster to restore it into. */
@@ -21,10 +21,10 @@ export const backupExport = defineCommand({
   ],
   async run({ file, path }, { terminal, output }) {
     const { keys } = await openBackup(file, terminal);
-    const below = path.endsWith("/") || path === wholeStore ? path : `${path}/`;
+    const isWithin = subtreeOf(path);
     let exported = 0;
     for await (const { key, line } of keys) {
-      if (key !== path && path !== wholeStore && !key.startsWith(below)) continue;
+      if (!isWithin(key)) continue;
       exported += 1;
       output.event(
         () => JSON.parse(line),

@@ -39,3 +39,16 @@ export function bytesOfName(name: string): Buffer {
     .replace(/%([0-9a-f]{2})/gi, (_, digits: string) => String.fromCharCode(Number.parseInt(digits, 16)));
   return Buffer.from(latin, "latin1");
 }
+
+/**
+ * Tells whether a name is that of `root` or of a key below it. By their bytes: `etcd:/a//b` is below `/a`.
+ */
+export function subtreeOf(root: string): (name: string) => boolean {
+  const keyOf = (name: string): string => bytesOfName(name).toString("latin1");
+  const top = keyOf(root);
+  const below = root === wholeStore || top.endsWith("/") ? top : `${top}/`;
+  return (name) => {
+    const key = keyOf(name);
+    return key === top || key.startsWith(below);
+  };
+}
