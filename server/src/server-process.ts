@@ -1,4 +1,5 @@
 import { closeSync, openSync } from "node:fs";
+import { dirname, resolve } from "node:path";
 import { isatty } from "node:tty";
 import type { Logger } from "pino";
 import { MemberRemoved } from "./node/members/member-removed.js";
@@ -17,6 +18,7 @@ import type { ServerOptions } from "./options/server-options.js";
 import { retainFreedMemory } from "./retained-memory.js";
 import { type RunningServer, type ServerExtras, startServer } from "./server.js";
 import { CorruptData, SqliteMissing, UnusableDataDirectory } from "./storage/errors.js";
+import { makeDirectory } from "./storage/make-directory.js";
 import type { NodeStorage } from "./storage/node-storage.js";
 import { SystemRefusal } from "./storage/system-refusal.js";
 import { VERSION } from "./version.js";
@@ -70,7 +72,7 @@ async function serve(
 ): Promise<void> {
   // Checked now: once a terminal is gone, `isatty` no longer recognizes it.
   const hasTerminal = [0, 1, 2].some(isatty);
-  const auditLog = openAuditLog(options.auditLog, logger);
+  const auditLog = openAuditLog(options, logger);
   const tracer = await tracingOf(options.name, logger);
   const backUp = await backingUp(options, logger);
   let running: RunningServer | undefined;
@@ -197,9 +199,11 @@ export function runServer(storage: NodeStorage): void {
  * Undefined if none is configured. Throws ConfigurationError if it cannot be written: a node must not run
  * without its audit log.
  */
-function openAuditLog(file: string, logger: Logger): AuditLog | undefined {
+function openAuditLog({ auditLog: file, dataDir }: ServerOptions, logger: Logger): AuditLog | undefined {
   if (file === "") return undefined;
   try {
+    // At the first start it is not there yet. Any other missing folder may be a volume that is not mounted.
+    if (dirname(resolve(file)) === resolve(dataDir)) makeDirectory(dataDir);
     if (file !== "-") closeSync(openSync(file, "a", 0o600));
   } catch (cause) {
     const reason = cause instanceof Error ? cause.message : String(cause);

@@ -13,7 +13,7 @@ import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { eventually } from "../cluster/eventually.js";
 import { LocalCluster } from "../cluster/local-cluster.js";
-import { runServer, type ServerEnd, withFlags } from "../cluster/server-run.js";
+import { runServer, type ServerEnd, ServerRun, withFlags } from "../cluster/server-run.js";
 import { expectHealthy } from "./unchanged.js";
 
 let cluster: LocalCluster;
@@ -268,4 +268,14 @@ describe("a data directory", () => {
     expect(files.length).toBeGreaterThan(2);
     expect(open).toEqual([]);
   });
+});
+
+it("an audit log may lie in a data directory that the first start makes", async () => {
+  const dataDir = join(dir, "audited");
+  await using server = new ServerRun(
+    withFlags(sound, { "data-dir": dataDir, "audit-log": join(dataDir, "audit.log") }),
+  );
+  await server.says(/lead/);
+  expect((await server.end("SIGTERM")).code).toBe(0);
+  expect(existsSync(join(dataDir, "audit.log"))).toBe(true);
 });

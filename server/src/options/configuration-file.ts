@@ -58,7 +58,7 @@ function parsed(path: string, known: readonly string[]): unknown {
   } catch (cause) {
     const [problem] = (cause instanceof Error ? cause.message : String(cause)).split("\n");
     throw new ConfigurationError(
-      `--config: cannot read ${path}: ${problem?.replace(/:$/, "")}${slips(text, known)}`,
+      `--config: cannot read ${path}: ${problem?.replace(/:$|; please use YAML.*/, "")}${slips(text, known)}`,
       { cause },
     );
   }
@@ -72,6 +72,9 @@ function slips(text: string, known: readonly string[]): string {
   if (/^(?:export )?QUORATE_\w+=/m.test(text)) {
     return ". It is a file of variables: those are for the environment, as by EnvironmentFile= of systemd";
   }
+  const dashed = /^([a-z-]+): +-\s*$/m.exec(text);
+  if (dashed !== null) return `. A dash alone needs quotes: ${dashed[1]}: "-"`;
+  if (/^[a-z][\s\S]*^---/m.test(text)) return ". It has several documents: give each node a file of its own";
   const glued = [...text.matchAll(/^([a-z-]+):(?=\S)(.*)$/gm)].find(([, name = ""]) => known.includes(name));
   if (glued !== undefined) return `. After a colon comes a blank: "${glued[1]}: ${glued[2]}"`;
   if (text.includes("\u00a0"))

@@ -217,6 +217,8 @@ it("options of other services are answered with those that take their place", as
 });
 
 it.each([
+  ["audit-log: -\n", 'A dash alone needs quotes: audit-log: "-"'],
+  ["name: n1\n---\nname: n2\n", "give each node a file of its own"],
   ["name: n1\rzone: a\r", "carriage returns alone"],
   ["```yaml\nname: n1\n```\n", "code fence of Markdown"],
   ['// n1\n{"name":"n1"}\n', "a comment with a slash"],
@@ -246,9 +248,18 @@ describe("values that are valid, but hardly meant", () => {
   it("a switch in place of a path is warned of, with the file that it names", async () => {
     const file = fileOf("audit-log: true\n");
     expect(await slipsOf(["--config", file])).toEqual([
-      `--audit-log is "true" (from ${file}), which is a path, not a switch: the node writes to ${resolve("true")}`,
+      `--audit-log is "true" (from ${file}): that is a path, not a switch, so the node writes to ${resolve("true")}`,
     ]);
   });
+
+  it.each([
+    ["--audit-log=", "--audit-log is empty: nothing is recorded"],
+    ["--backup-dir=", "--backup-dir is empty: the node makes no backups"],
+    ["--data-dir=$HOME/q", `variables in it are not expanded, so the node writes to ${resolve("$HOME/q")}`],
+    ["--etcd-advertise=a:1", "without --etcd-listen, etcd's API is not served"],
+  ])("%s is warned of", async (flag, words) =>
+    expect(await slipsOf([flag])).toEqual([expect.stringContaining(words)]),
+  );
 
   it("ordinary values and options that are left out get no warning", async () =>
     expect(await slipsOf(["--audit-log", "-", "--backup-dir", "false", "--name", "on"])).toEqual([]));

@@ -33,17 +33,31 @@ export function unlikelyValues(given: (name: string) => Given | undefined): stri
     if (value === undefined) return [];
     const { text, source } = value;
     const from = source === undefined ? "" : ` (from ${source})`;
-    if (outputs.includes(name) && switchWord.test(text)) {
-      return `--${name} is "${text}"${from}, which is a path, not a switch: the node writes to ${resolve(text)}`;
-    }
-    // Most often a variable that a template or a shell did not fill in.
-    const lacking = text === "" ? lackingWithout[/-tls-(\w+)$/.exec(name)?.[1] ?? ""] : undefined;
-    return lacking === undefined ? [] : `--${name} is empty${from}: ${lacking}`;
+    const slip = slipIn(name, text, given);
+    return slip === undefined ? [] : `--${name} is ${text === "" ? "empty" : `"${text}"`}${from}: ${slip}`;
   });
 }
 
-/** What a port lacks without one of its TLS files. A certificate without its key is refused. */
+function slipIn(name: string, text: string, given: (name: string) => Given | undefined): string | undefined {
+  // Most often a variable that a template or a shell did not fill in.
+  if (text === "") return lackingWithout[name.replace(/^\w+-tls-/, "")];
+  if (outputs.includes(name) && switchWord.test(text)) {
+    return `that is a path, not a switch, so the node writes to ${resolve(text)}`;
+  }
+  if ([...outputs, "data-dir"].includes(name) && /\$\{?\w/.test(text)) {
+    return `variables in it are not expanded, so the node writes to ${resolve(text)}`;
+  }
+  const isUnused = name === "etcd-advertise" && (given("etcd-listen")?.text ?? "") === "";
+  return isUnused ? "without --etcd-listen, etcd's API is not served" : undefined;
+}
+
+/**
+ * What is lacking without an option, or without that TLS file of a port. A certificate without its key is
+ * refused.
+ */
 const lackingWithout: Readonly<Record<string, string>> = {
+  "audit-log": "nothing is recorded",
+  "backup-dir": "the node makes no backups",
   cert: "that port is not encrypted",
   ca: "that port asks callers for no certificate",
   crl: "that port refuses no revoked certificate",
