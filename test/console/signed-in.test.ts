@@ -49,6 +49,20 @@ describe.runIf(program !== undefined)("its page", () => {
     await page.getByRole("heading", { name: "Sign in to Quorate" }).waitFor();
   });
 
+  it("shows the cluster and saves a change for a user who may make one request a second", async () => {
+    await site.root.auth.setUser("slow", ["shop"], { requestsPerSecondMax: 1 });
+    await site.root.put("/shop/slowly", "1");
+    const page = await signInByToken((await site.root.auth.createToken("slow")).secret);
+    await page.getByText("n1 leads").waitFor();
+    await page.goto(`${address()}#/keys/shop/slowly`);
+    await page.getByRole("button", { name: "Edit" }).click();
+    await page.getByRole("textbox", { name: "/shop/slowly" }).fill("2");
+    await page.getByRole("button", { name: "Save" }).click();
+    await eventually(async () => (await site.root.get("/shop/slowly"))?.text() === "2", "the change");
+    expect(await page.getByText("try again in").count()).toBe(0);
+    await site.root.delete("/shop/slowly");
+  });
+
   it("leads a user to a single key that a rule names, and asks for nothing that is refused", async () => {
     await site.root.auth.setRole("vault", {
       rules: [{ rights: ["read"], path: "/bank/vault", recursive: false }],

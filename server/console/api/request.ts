@@ -2,11 +2,17 @@
 export class ApiError extends Error {
   readonly code: string;
   readonly revision: number;
+  /**
+   * Set if the call was refused for the user's rate, before anything was done: milliseconds until that allows
+   * it.
+   */
+  readonly retryAfterMs: number | undefined;
 
-  constructor(code: string, message: string, revision = 0) {
+  constructor(code: string, message: string, revision = 0, retryAfterMs?: number) {
     super(message);
     this.code = code;
     this.revision = revision;
+    this.retryAfterMs = retryAfterMs;
   }
 }
 
@@ -28,8 +34,48 @@ const SENT_PER_MS = 8;
 /** What is said of a node that does not answer: the page says it once, above all else. */
 export const SILENCE = "this node does not answer";
 
-/** Asks the node. Rejects with an ApiError. */
+/** Milliseconds that a call may wait for the user's rate. */
+const RATE_WAIT_MS_MAX = 30_000;
+/** Calls that the rate has refused wait in a row, so that a change is not kept out by the page's polling. */
+let row: Promise<unknown> | undefined;
+
+/** Asks the node, as soon as the user's rate allows. Rejects with an ApiError. */
 export async function ask<Answer>(name: string, request: object = {}): Promise<Answer> {
+  const untilMs = performance.now() + RATE_WAIT_MS_MAX;
+  if (row === undefined) {
+    try {
+      return await askOnce(name, request);
+    } catch (thrown) {
+      if (waitMsOf(thrown) === undefined) throw thrown;
+    }
+  }
+  const answer = (row ?? Promise.resolve()).then(() => askUntil<Answer>(untilMs, name, request));
+  const end = answer
+    .catch(() => undefined)
+    .then(() => {
+      if (row === end) row = undefined;
+    });
+  row = end;
+  return await answer;
+}
+
+async function askUntil<Answer>(untilMs: number, name: string, request: object): Promise<Answer> {
+  for (;;) {
+    try {
+      return await askOnce(name, request);
+    } catch (thrown) {
+      const waitMs = waitMsOf(thrown);
+      if (waitMs === undefined || performance.now() + waitMs > untilMs) throw thrown;
+      await new Promise((resolve) => setTimeout(resolve, waitMs));
+    }
+  }
+}
+
+function waitMsOf(thrown: unknown): number | undefined {
+  return thrown instanceof ApiError ? thrown.retryAfterMs : undefined;
+}
+
+async function askOnce<Answer>(name: string, request: object): Promise<Answer> {
   if (isOut && !/^(?:me|sign-\w+)$/.test(name)) throw new ApiError("UNAUTHENTICATED", "sign in again");
   const body = JSON.stringify(request);
   let response: Response;
@@ -46,17 +92,18 @@ export async function ask<Answer>(name: string, request: object = {}): Promise<A
   const answer: unknown = await response.json().catch(() => ({}));
   if (name === "sign-in") isOut = !response.ok;
   if (response.ok) return answer as Answer;
-  const { error } = answer as { error?: { code?: string; message?: string; revision?: number } | string };
+  const { error } = answer as { error?: Partial<ApiError> | string };
   const {
     code = "UNREACHABLE",
     message = `the node answered ${response.status}`,
     revision,
+    retryAfterMs,
   } = typeof error === "object" ? error : {};
   if (code === "UNAUTHENTICATED" && name !== "sign-in") {
     isOut = true;
     signedOut();
   }
-  throw new ApiError(code, message, revision);
+  throw new ApiError(code, message, revision, retryAfterMs);
 }
 
 const passing: ReadonlySet<string> = new Set([

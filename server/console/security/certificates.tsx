@@ -22,7 +22,7 @@ export function Certificates() {
   const silent = value.nodes.filter(({ report }) => report === undefined).map(({ name }) => name);
   return (
     <section aria-label="Certificates">
-      {silent.length > 0 && <p class="banner risky">Not heard of: {silent.join(", ")}</p>}
+      {silent.length > 0 && <p class="banner risky">No report from: {silent.join(", ")}</p>}
       {certificates.length === 0 ? (
         <p class="nothing">
           No port of a node has a certificate. <code>quorate cert init</code> makes an authority for them.

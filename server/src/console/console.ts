@@ -2,7 +2,8 @@ import type { IncomingMessage, ServerResponse } from "node:http";
 import { TLSSocket } from "node:tls";
 import type { JsonObject, JsonValue } from "@bufbuild/protobuf";
 import type { Node } from "../node/node.js";
-import type { Caller } from "../operations/auth/callers.js";
+import { type Caller, nobody } from "../operations/auth/callers.js";
+import type { Credentials } from "../operations/auth/credentials.js";
 import { outcomeOf, RequestError } from "../operations/errors.js";
 import type { Dialling } from "../transport/dialling.js";
 import { acquisitions } from "./acquisitions.js";
@@ -49,6 +50,8 @@ interface Visit {
   readonly request: IncomingMessage;
   readonly response: ServerResponse;
   readonly asker: Asker;
+  /** Who was admitted; nobody where a route is open. */
+  readonly caller: Caller;
   readonly ask: Ask;
 }
 
@@ -96,10 +99,15 @@ export class Console {
       const asked = Array.isArray(revisions) ? revisions.slice(0, TIMES_MAX) : [];
       return { times: asked.map((revision) => this.#settings.times.timeOf(numberIn(revision)) ?? 0) };
     },
-    survey: async (_, { asker, ask }) => {
-      // To ask for reports in vain would fill the audit log with refusals.
-      const { administrator } = await this.#identified(asker);
-      return await this.#survey.take(this.#settings.node.name, asker.token, ask, administrator);
+    survey: async (_, { asker: { token }, caller, ask }) => {
+      const { name, machine } = this.#settings.node;
+      // To ask for reports in vain would fill the audit log with refusals. A certificate cannot be passed on.
+      const reports = !this.#isAdministrator(caller)
+        ? "none"
+        : machine.auth.isOn && token === undefined
+          ? "own"
+          : "all";
+      return await this.#survey.take(name, token, ask, reports);
     },
     audit: async (given, { ask }) => {
       const { administrator } = await ask("Auth/whoAmI", {});
@@ -158,7 +166,7 @@ export class Console {
     admit(request, this.#guard);
     const asker = { token: this.#cookie.read(request), ...connectionOf(request) };
     const ask = this.#askAs(asker);
-    const visit = { request, response, asker, ask: withinRate(ask) };
+    const visit = { request, response, asker, caller: nobody, ask: withinRate(ask) };
     const open = Object.hasOwn(this.#openRoutes, name) ? this.#openRoutes[name] : undefined;
     if (open !== undefined) {
       answer(response, 200, await open(await readShortJson(request), visit));
@@ -166,10 +174,28 @@ export class Console {
     }
     // Some calls are open to whoever reaches the client port. Others may reach this one: what they send is
     // not even read.
-    await ask(withoutQuorum.has(name) ? "Cluster/members" : "Auth/whoAmI", {});
-    const given = await readJson(request);
     const route = Object.hasOwn(this.#routes, name) ? this.#routes[name] : undefined;
-    answer(response, 200, await (route === undefined ? ask(name, given) : route(given, visit)));
+    const caller = await this.#admitted(
+      route === undefined && protocolCall(name) === undefined ? "" : name,
+      asker,
+    );
+    if (!withoutQuorum.has(name)) await ask("Auth/whoAmI", {});
+    const given = await readJson(request);
+    answer(
+      response,
+      200,
+      await (route === undefined ? ask(name, given) : route(given, { ...visit, caller })),
+    );
+  }
+
+  /** Who asks, as far as this node knows. A refusal is recorded under the name of the request. */
+  async #admitted(name: string, asker: Asker): Promise<Caller> {
+    const policy = name === "audit" ? "administrator" : "user";
+    // What it leads to is limited and recorded call by call.
+    const call = { method: `${api.slice(1)}${name}`, policy, changes: false, isLimited: false } as const;
+    return await outcomeOf<Caller>((done) =>
+      this.#settings.guard.admit(call, credentialsOf(asker), asker.address, done),
+    );
   }
 
   #askAs(asker: Asker): Ask {
@@ -204,18 +230,20 @@ export class Console {
       return { roles: [], ...(await this.#askAs(asker)("Auth/whoAmI", {})) };
     } catch (thrown) {
       if (!(thrown instanceof RequestError) || thrown.code !== "NO_QUORUM") throw thrown;
-      return await this.#identified(asker);
+      const { callers } = this.#settings.guard;
+      const caller = await outcomeOf<Caller>((done) => callers.identify(credentialsOf(asker), done));
+      return { user: caller.user, administrator: this.#isAdministrator(caller) };
     }
   }
 
-  /** Who asks, as far as this node knows. */
-  async #identified(asker: Asker): Promise<{ user: string; administrator: boolean }> {
-    const { guard, node } = this.#settings;
-    const credentials = { token: asker.token, certificateName: () => asker.certificateName };
-    const { user } = await outcomeOf<Caller>((done) => guard.callers.identify(credentials, done));
-    const { auth } = node.machine;
-    return { user, administrator: !auth.isOn || auth.person(user)?.isAdministrator === true };
+  #isAdministrator({ user }: Caller): boolean {
+    const { auth } = this.#settings.node.machine;
+    return !auth.isOn || auth.person(user)?.isAdministrator === true;
   }
+}
+
+function credentialsOf({ token, certificateName }: Asker): Credentials {
+  return { token, certificateName: () => certificateName };
 }
 
 function connectionOf({ socket }: IncomingMessage): Omit<Asker, "token"> {

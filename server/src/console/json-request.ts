@@ -72,7 +72,9 @@ export function answer(response: ServerResponse, status: number, body: JsonValue
 
 /** Answers with what was thrown: its stable code, and what to do about it. */
 export function answerProblem(response: ServerResponse, thrown: unknown): void {
-  const { code, message, revision } = problemOf(thrown);
+  const { code, message, revision, retryAfterMs } = problemOf(thrown);
   const status = statuses[errorDefinitions[code].grpcStatus ?? ""] ?? 500;
-  answer(response, status, { error: { code, message, revision } });
+  answer(response, status, {
+    error: { code, message, revision, ...(retryAfterMs === undefined ? {} : { retryAfterMs }) },
+  });
 }

@@ -30,5 +30,8 @@ export async function signIn(
   const user = textIn(request.user, "user");
   const password = textIn(request.password, "password");
   const { token } = await ask("Auth/login", { user, password, ttlMs: SIGNED_IN_MS });
-  return textIn(token) || undefined;
+  if (textIn(token) === "") return undefined;
+  // The browser may show the certificate of another user.
+  await askWith(textIn(token))("Auth/whoAmI", {});
+  return textIn(token);
 }

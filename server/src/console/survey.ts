@@ -19,10 +19,15 @@ export class Survey {
   }
 
   /**
-   * All members with their status, and their report, which only an administrator is given. This node, called
+   * All members with their status, and the `reports` that the caller would be given. This node, called
    * `own`, answers for itself.
    */
-  async take(own: string, token: string | undefined, ask: Ask, withReports: boolean): Promise<JsonObject> {
+  async take(
+    own: string,
+    token: string | undefined,
+    ask: Ask,
+    reports: "all" | "own" | "none",
+  ): Promise<JsonObject> {
     const members = objectsIn((await ask("Cluster/members", {})).members);
     this.#forget(new Set(members.map(({ clientEndpoint }) => textIn(clientEndpoint))));
     const nodes = await Promise.all(
@@ -32,7 +37,9 @@ export class Survey {
         const asked = member.name === own ? ask : this.#askAt(endpoint, token);
         const [status, report] = await Promise.allSettled([
           asked("Cluster/status", {}),
-          withReports ? asked("Cluster/report", {}) : undefined,
+          reports === "all" || (reports === "own" && member.name === own)
+            ? asked("Cluster/report", {})
+            : undefined,
         ]);
         return {
           ...member,

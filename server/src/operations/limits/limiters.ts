@@ -127,7 +127,11 @@ export class Limiter {
       this.#room = room;
       if (room < 1) {
         const retryAfterMs = Math.ceil(((1 - room) * 1_000) / rate);
-        return this.#refusal("rate", `${rate} requests a second at this node`, retryAfterMs);
+        return this.#refusal(
+          "rate",
+          `${rate} ${rate === 1 ? "request" : "requests"} a second at this node`,
+          retryAfterMs,
+        );
       }
       this.#room = room - 1;
     }
