@@ -19,6 +19,7 @@ import { type Call, isOperation } from "../operations/calls.js";
 import { type Problem, problemOf } from "../operations/errors.js";
 import { type Limiter, unlimited } from "../operations/limits/limiters.js";
 import { type Client, RequestClient } from "../operations/origin.js";
+import { namesIn, rightsIn } from "./audited-request.js";
 import type { ShowingCall } from "./credentials.js";
 
 /** The part of a gRPC server that adds services. */
@@ -175,7 +176,14 @@ class GuardedCalls {
           error === null
             ? undefined
             : String(("metadata" in error && error.metadata?.get(metadataNames.error)[0]) || "INTERNAL");
-        audit.call(row, client, namesIn(call.request), code);
+        const isOutdated = error === null && Reflect.get(Object(answer[0]), "outdated") === true;
+        audit.call(
+          row,
+          client,
+          namesIn(call.request),
+          isOutdated ? "COMPARE_FAILED" : code,
+          rightsIn(call.request),
+        );
         callback(error, ...answer);
       });
     };
@@ -272,16 +280,4 @@ class GuardedCalls {
       this.#guard.admit(row, this.#credentialsOf(call), call.getPeer(), done, true);
     };
   }
-}
-
-/** The names in a request: of a path, user, role, token or member. */
-export function namesIn(request: object): string[] {
-  const fields = ["path", "name", "member", "id", "ID", "targetID", "user", "role"] as const;
-  return fields.flatMap((field) => {
-    const given: unknown = Reflect.get(request, field);
-    // The ids of members, as etcd's clients print them.
-    if (typeof given === "bigint") return [given.toString(16)];
-    const name: unknown = typeof given === "object" && given !== null ? Reflect.get(given, "name") : given;
-    return typeof name === "string" && name !== "" ? [name] : [];
-  });
 }

@@ -1,7 +1,7 @@
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from "node:http";
 import type { Message } from "@bufbuild/protobuf";
 import { status } from "@grpc/grpc-js";
-import { namesIn } from "../../grpc/guarded-server.js";
+import { namesIn } from "../../grpc/audited-request.js";
 import { type Caller, nobody } from "../../operations/auth/callers.js";
 import { bearerToken, type Credentials } from "../../operations/auth/credentials.js";
 import type { Guard } from "../../operations/auth/guard.js";

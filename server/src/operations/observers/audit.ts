@@ -1,7 +1,8 @@
 import { bounds } from "../../bounds.js";
 import type { Call } from "../calls.js";
 import { isProblem, type Problem } from "../errors.js";
-import { type Asked, isGranted, type Outcome, subjectsOf } from "../question.js";
+import { pathOf } from "../path.js";
+import { type Asked, isGranted, type Outcome, type Question, subjectsOf } from "../question.js";
 
 /** Who did what, when, from where, and with what outcome. Never contains a value or a token. */
 export interface AuditRecord {
@@ -27,9 +28,23 @@ export interface AuditRecord {
   readonly outcome: string;
   /** The store's revision after the call. */
   readonly revision?: number;
+  /** Of a delete: whether it was for the whole subtree, or the end of its range, "" for none. */
+  readonly recursive?: true;
+  readonly end?: string;
+  /** Of a delete: how many keys it took. */
+  readonly deleted?: number;
+  /** Of a transaction: whether its compares held. `subjects` has the keys of both branches. */
+  readonly succeeded?: boolean;
+  /** Of a user that was set: the roles that it has now. */
+  readonly roles?: readonly string[];
+  /** Of a role that was set: whether it makes administrators. */
+  readonly administrator?: boolean;
   /** How many calls without a known user were left out since the last recorded one. */
   readonly leftOut?: number;
 }
+
+/** What a call that succeeded gave to a user or role. */
+export type GivenRights = Pick<AuditRecord, "roles" | "administrator">;
 
 /** Where records go. */
 export interface AuditSink {
@@ -69,6 +84,7 @@ export class Audit {
       subjects: isGranted(outcome) ? [`lease ${outcome.lease}`] : subjectsOf(question, isRefused),
       ...(sessionId === 0 ? {} : { session: sessionId, sequence }),
       ...(code !== undefined || outcome.revision === undefined ? {} : { revision: outcome.revision }),
+      ...extentOf(question, outcome),
     });
   }
 
@@ -78,9 +94,17 @@ export class Audit {
     { user, address }: Pick<AuditRecord, "user" | "address">,
     subjects: readonly string[],
     code: string | undefined,
+    given: GivenRights = {},
   ): void {
     if (!call.changes && (code === undefined || !refusals.has(code))) return;
-    const record = { user, address, call: `/${call.method}`, outcome: code ?? "ok", subjects };
+    const record = {
+      user,
+      address,
+      call: `/${call.method}`,
+      outcome: code ?? "ok",
+      subjects,
+      ...(code === undefined ? given : {}),
+    };
     if (user === "" && (code !== undefined || call.isRationed)) this.#noteNobodys(record);
     else this.#note(record);
   }
@@ -124,4 +148,20 @@ export class Audit {
     const subjects = record.subjects.map((subject) => subject.slice(0, bounds.pathBytesMax));
     this.#sink.note({ time: new Date().toISOString(), node: this.#node(), ...record, subjects });
   }
+}
+
+/** What the keys alone do not tell of a change. */
+function extentOf(
+  question: Question,
+  outcome: Outcome | Problem,
+): Pick<AuditRecord, "recursive" | "end" | "deleted" | "succeeded"> {
+  if ("succeeded" in outcome && typeof outcome.succeeded === "boolean")
+    return { succeeded: outcome.succeeded };
+  if (question.kind !== "delete") return {};
+  const { subtree, end } = question;
+  return {
+    ...(subtree ? { recursive: true } : {}),
+    ...(end === undefined ? {} : { end: end && pathOf(end).slice(0, bounds.pathBytesMax) }),
+    ...("deleted" in outcome && typeof outcome.deleted === "number" ? { deleted: outcome.deleted } : {}),
+  };
 }
