@@ -44,6 +44,10 @@ it("tells anybody whether the node lives and is ready, and its metrics and reaso
   expect(await ask("/livez", anybody)).toMatchObject({ status: 200 });
   expect(await ask("/readyz", anybody)).toEqual({ status: 200, body: '{"status":"ok"}\n' });
   expect(await ask("/metrics", anybody)).toMatchObject({ status: 403 });
+  expect(await ask("/console/api/me", { ...anybody, method: "POST" })).toEqual({
+    status: 403,
+    body: expect.stringContaining("a client certificate that is valid and not revoked"),
+  });
   expect((await ask("/readyz", certificates.clientTls("prometheus"))).body).toContain("reason");
   const { status, body } = await ask("/metrics", certificates.clientTls("prometheus"));
   expect(status).toBe(200);

@@ -89,16 +89,22 @@ it("cuts off a node whose certificate is revoked, and has it back with another o
   await eventually(ready, "n3 to be back");
 });
 
-it("has the doctor tell of a port whose revocation list is of another CA, until that is set right", async () => {
+it("has the doctor tell of a revocation list of another CA, and of a damaged one, until that is set right", async () => {
   const tls = { ca: "ca.crt", cert: "client-bob.crt", key: "client-bob.key" };
   const flags = Object.entries(tls).flatMap(([flag, file]) => [`--tls-${flag}`, certificates.file(file)]);
-  const isTold = async (): Promise<boolean> => {
-    const { stdout } = await cli(["doctor", ...flags], { endpoints: cluster.endpoints });
-    return stdout.includes("its client port has no revocation list of a CA that it trusts");
-  };
+  const isTold = async (words: string): Promise<boolean> =>
+    (await cli(["doctor", ...flags], { endpoints: cluster.endpoints })).stdout.includes(words);
   const own = certificates.read("ca.crl");
-  writeFileSync(certificates.file("ca.crl"), certificates.read("peer-ca.crl"));
-  await eventually(isTold, "the doctor to tell of the list");
+  for (const [list, words] of [
+    [certificates.read("peer-ca.crl"), "its client port has no revocation list of a CA that it trusts"],
+    ["garbage", "the TLS files of its client port cannot be used"],
+  ] as const) {
+    writeFileSync(certificates.file("ca.crl"), list);
+    await eventually(() => isTold(words), `the doctor to say that ${words}`);
+  }
   writeFileSync(certificates.file("ca.crl"), own);
-  await eventually(async () => !(await isTold()), "the doctor to be content");
+  await eventually(async () => !(await isTold("client port")), "the doctor to be content");
+  await using bob = await cluster.connect();
+  const { certificates: ports } = await bob.report(cluster.endpoints[0] ?? "");
+  expect(ports.find(({ port }) => port === "client")?.revoked).toBe(1);
 });

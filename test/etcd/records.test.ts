@@ -36,10 +36,26 @@ async function post(path: string, body: object, token: string): Promise<{ status
   return { status: response.status, text: await response.text() };
 }
 
+function askConsole(name: string, body: object, cookie = ""): Promise<Response> {
+  return fetch(`http://127.0.0.1:${cluster.node(0).httpPort}/console/api/${name}`, {
+    method: "POST",
+    headers: { "content-type": "application/json", "x-quorate-console": "1", cookie },
+    body: JSON.stringify(body),
+  });
+}
+
+/** The cookie for a token. */
+async function signedIn(token: string): Promise<string> {
+  return (await askConsole("sign-in", { token })).headers.get("set-cookie")?.split(";")[0] ?? "";
+}
+
 let marks = 0;
 
-/** What the audit log gets while `act` runs: of each record the end of the call, subjects and outcome. */
-async function recordsOf(act: () => Promise<unknown>): Promise<string[]> {
+/**
+ * What the audit log gets while `act` runs: of each record the end of the call, subjects, outcome, and those
+ * of `fields` that it has.
+ */
+async function recordsOf(act: () => Promise<unknown>, fields: readonly string[] = []): Promise<string[]> {
   const [from, to] = [`/mark/${marks++}`, `/mark/${marks++}`];
   await root.put(from, "");
   await act();
@@ -49,7 +65,8 @@ async function recordsOf(act: () => Promise<unknown>): Promise<string[]> {
   const [first = 0, last] = [from, to].map((mark) => lines.findIndex((line) => line.includes(`"${mark}"`)));
   return lines.slice(first + 1, last).map((line) => {
     const { call, subjects, outcome } = JSON.parse(line);
-    return [call.split("/").at(-1), ...subjects, outcome].join(" ");
+    const others = Object.entries(JSON.parse(line)).filter(([name]) => fields.includes(name));
+    return [call.split("/").at(-1), ...subjects, outcome, ...others.map((pair) => pair.join("="))].join(" ");
   });
 }
 
@@ -99,6 +116,61 @@ describe("the audit log, for clients of etcd", () => {
   });
 });
 
+describe("the audit log, by every protocol", () => {
+  it("tells how far a delete went, and whether a transaction's compares held", async () => {
+    for (const path of ["/t/d/1", "/t/d/2", "/t/d1", "/t/e"]) await root.put(path, "");
+    const client = etcd.withToken(rootToken);
+    const [key, rangeEnd] = [Buffer.from("/t/d"), Buffer.from("/t/f")];
+    const records = await recordsOf(async () => {
+      await root.delete("/t/d");
+      await root.delete("/t/d", { recursive: true });
+      await client.call("deleteRange", { key, rangeEnd });
+      await client.call("txn", {
+        compare: [{ key, targetUnion: { case: "version", value: 7n } }],
+        success: [{ request: { case: "requestPut", value: { key } } }],
+      });
+    }, ["recursive", "end", "deleted", "succeeded"]);
+    expect(records).toEqual([
+      "delete /t/d ok deleted=0",
+      "delete /t/d ok recursive=true deleted=2",
+      "delete /t/d ok end=/t/f deleted=2",
+      "txn /t/d ok succeeded=false",
+    ]);
+  });
+
+  it("tells who becomes an administrator, but not by a change that was not made", async () => {
+    const cookie = await signedIn(rootToken);
+    const records = await recordsOf(async () => {
+      await root.auth.setRole("chief", { administrator: true });
+      await root.auth.setUser("carl", ["chief"]);
+      await askConsole("Auth/setUser", { user: { name: "carl" }, ifModRevision: "0" }, cookie);
+    }, ["roles", "administrator"]);
+    expect(records).toEqual([
+      "SetRole chief ok administrator=true",
+      "SetUser carl ok roles=chief",
+      "SetUser carl COMPARE_FAILED",
+    ]);
+  });
+
+  it("has what the console refuses, under the name of the request, and metrics count it", async () => {
+    await root.auth.setUser("plain", []);
+    const cookie = await signedIn((await root.auth.createToken("plain")).secret);
+    const counted = async (): Promise<number[]> => {
+      const text = await (await fetch(`http://127.0.0.1:${cluster.node(0).httpPort}/metrics`)).text();
+      return [...text.matchAll(/^quorate_calls_refused_total\{.*\} (\d+)$/gm)].map(([, count]) =>
+        Number(count),
+      );
+    };
+    const before = await counted();
+    const records = await recordsOf(async () => {
+      await askConsole("audit", {}, cookie);
+      await askConsole("KV/put", { path: "/x" });
+    });
+    expect(records).toEqual(["audit PERMISSION_DENIED", "put UNAUTHENTICATED"]);
+    expect((await counted()).map((count, at) => count - (before[at] ?? 0))).toEqual([1, 1]);
+  });
+});
+
 it("questions about members and users count against a user's rate, by gRPC and by JSON", async () => {
   await root.auth.setUser("slow", [], { requestsPerSecondMax: 1 });
   const { secret } = await root.auth.createToken("slow");
@@ -138,14 +210,8 @@ it("the console measures sizes for a user whose rate is below the calls that thi
   await root.auth.setUser("limited", ["reader"], { requestsPerSecondMax: 2 });
   const { secret: token } = await root.auth.createToken("limited");
   await root.put("/sized/a", "1");
-  const ask = (name: string, body: object, cookie = ""): Promise<Response> =>
-    fetch(`http://127.0.0.1:${cluster.node(0).httpPort}/console/api/${name}`, {
-      method: "POST",
-      headers: { "content-type": "application/json", "x-quorate-console": "1", cookie },
-      body: JSON.stringify(body),
-    });
-  const [cookie] = (await ask("sign-in", { token })).headers.get("set-cookie")?.split(";") ?? [];
-  const sizes = await ask("sizes", { path: "/sized" }, cookie);
+  const cookie = await signedIn(token);
+  const sizes = await askConsole("sizes", { path: "/sized" }, cookie);
   expect(await sizes.json()).toMatchObject({ keys: 1, parts: [{ path: "/sized/a", keys: 1 }] });
 });
 

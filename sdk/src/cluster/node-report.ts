@@ -70,6 +70,12 @@ export interface NodeReport {
     readonly expires: Date;
     /** Set if the port has revocation lists, but none of a CA that it trusts. */
     readonly foreignRevocationLists?: true;
+    /** How many certificates its lists revoke; absent if the port asks callers for none. */
+    readonly revoked?: number;
+    /**
+     * Why its files cannot be used as they are now, so that it keeps what it read last; absent if they can.
+     */
+    readonly filesProblem?: string;
   }[];
   /**
    * Milliseconds of processor time of the longest turns of its event loop within the last ten minutes or
@@ -115,10 +121,15 @@ export function nodeReport(response: ReportResponse): NodeReport {
     sessionStreams: Number(response.sessionStreams),
     clientWatches: Number(response.clientWatches),
     clientWatchesMax: Number(response.clientWatchesMax),
-    certificates: response.certificates.map(({ port, expiresMs, foreignRevocationLists }) => {
-      const lists = foreignRevocationLists === true ? { foreignRevocationLists } : {};
-      return { port, expires: new Date(Number(expiresMs)), ...lists };
-    }),
+    certificates: response.certificates.map(
+      ({ port, expiresMs, foreignRevocationLists, revoked, filesProblem }) => ({
+        port,
+        expires: new Date(Number(expiresMs)),
+        ...(foreignRevocationLists === true ? { foreignRevocationLists } : {}),
+        ...(revoked === undefined ? {} : { revoked }),
+        ...(filesProblem === undefined ? {} : { filesProblem }),
+      }),
+    ),
     turns: response.turns.map(({ cause, cpuUs }) => ({ cause, cpuMs: Number(cpuUs) / 1_000 })),
     heartbeatMs: response.heartbeatMs || undefined,
     electionTimeoutMs: response.electionTimeoutMs || undefined,

@@ -100,6 +100,8 @@ export interface Report {
     readonly port: string;
     readonly expiresMs?: string;
     readonly foreignRevocationLists?: boolean;
+    readonly revoked?: number;
+    readonly filesProblem?: string;
   }[];
   readonly backups?: { readonly failing?: boolean; readonly everyMs?: string; readonly ageMs?: string };
   readonly operations?: readonly {

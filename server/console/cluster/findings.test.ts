@@ -100,3 +100,18 @@ it("has a member that has never joined started, and one that has ended looked in
   expect(advice({ name: "n2", learner: true })).toMatch(/^Start a node of this name with --join/);
   expect(advice({ name: "n2", clientEndpoint: "h:1" })).toMatch(/^The last lines of its log/);
 });
+
+it("tells of TLS files that cannot be used, of lists that are behind, and of a node without a report", () => {
+  const port = { port: "client", expiresMs: String(NOW_MS + 90 * DAY_MS) };
+  const { report: _, ...unreported } = node("n3");
+  const findings = findingsOf([
+    node("n1", {}, { certificates: [{ ...port, revoked: 2, filesProblem: "no list" }] }),
+    node("n2", {}, { certificates: [{ ...port, revoked: 1 }] }),
+    unreported,
+  ]);
+  expect(findings.map(({ node: name, problem }) => `${name}: ${problem}`)).toEqual([
+    "n1: the TLS files of its client port cannot be used: no list",
+    "n2: its client port knows 1 revoked certificate, another node 2",
+    "n3: it gave no report: nothing is known of its disk, memory, certificates and backups",
+  ]);
+});

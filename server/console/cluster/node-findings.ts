@@ -40,6 +40,13 @@ export function nodeFindings(member: Member, members: readonly Member[]): Findin
       "Its log and the leader's say why the link is down. Look at firewalls and its peer certificate.",
     ],
     learner && ["note", "it has no vote", "Once it has caught up: `quorate member promote`"],
+    report === undefined &&
+      members.some((each) => each.report !== undefined) && [
+        "note",
+        "it gave no report: nothing is known of its disk, memory, certificates and backups",
+        "A certificate signs in at one node only. `quorate doctor` asks all of them.",
+      ],
+    ...fewerRevoked(member, members),
     ...room(status, report),
     ...(report === undefined ? [] : ofReport(report, status)),
   ];
@@ -126,7 +133,7 @@ function ofReport(report: Report, { role, leaseCount }: Status): (Told | false)[
       );
     }),
     ...certificates(report),
-    ...revocationLists(report),
+    ...certificateFiles(report),
     ...(isLeader ? backups(report) : []),
   ];
 }
@@ -147,15 +154,35 @@ function certificates({ certificates: shown = [], timeMs }: Report): (Told | fal
   });
 }
 
-function revocationLists({ certificates: shown = [] }: Report): (Told | false)[] {
-  return shown.map(
-    ({ port, foreignRevocationLists = false }) =>
-      foreignRevocationLists && [
+function certificateFiles({ certificates: shown = [] }: Report): (Told | false)[] {
+  return shown.flatMap(({ port, foreignRevocationLists = false, filesProblem }): (Told | false)[] => [
+    foreignRevocationLists && [
+      "risky",
+      `its ${port} port has no revocation list of a CA that it trusts`,
+      `Write the list of the CA in --${port}-tls-ca to the file of --${port}-tls-crl.`,
+    ],
+    filesProblem !== undefined && [
+      "risky",
+      `the TLS files of its ${port} port cannot be used: ${filesProblem}`,
+      "Set them right: the node keeps what it read last, and would not start again.",
+    ],
+  ]);
+}
+
+/** A client whose certificate is revoked goes on to the node that has an older list. */
+function fewerRevoked({ report }: Member, members: readonly Member[]): (Told | false)[] {
+  const all = members.flatMap((each) => each.report?.certificates ?? []);
+  return (report?.certificates ?? []).map(({ port, revoked }) => {
+    const most = Math.max(0, ...all.map((each) => (each.port === port ? (each.revoked ?? 0) : 0)));
+    return (
+      revoked !== undefined &&
+      revoked < most && [
         "risky",
-        `its ${port} port has no revocation list of a CA that it trusts`,
-        `Write the list of the CA in --${port}-tls-ca to the file of --${port}-tls-crl.`,
-      ],
-  );
+        `its ${port} port knows ${counted(revoked, "revoked certificate")}, another node ${count(most)}`,
+        `Copy the newest revocation list to the file of its --${port}-tls-crl.`,
+      ]
+    );
+  });
 }
 
 function backups({ backups: told }: Report): (Told | false)[] {

@@ -33,6 +33,8 @@ export interface HttpSecurity {
 
 const plain: HttpSecurity = { createServer: (listener) => createServer(listener), trusts: () => true };
 
+const certificate = "a client certificate that is valid and not revoked: see --http-tls-ca";
+
 /**
  * The HTTP port: `/livez` says that the process runs, `/readyz` that the node knows a leader and has caught
  * up with it (otherwise 503, with the reason), `/metrics` how it is doing. All else is the console's. If the
@@ -49,14 +51,16 @@ export function createHttpServer({ readiness, metrics, console }: HttpSources, s
     const isTrusted = security.trusts(request.socket);
     const others = own.has(path) || !isTrusted ? undefined : console?.();
     if (others !== undefined) others(request, response);
-    else if (request.method !== "GET" && request.method !== "HEAD") answer(405, { error: "only GET" });
+    else if (!isTrusted && console !== undefined && (path === "/" || path.startsWith("/console/"))) {
+      answer(403, { error: `the console requires ${certificate}` });
+    } else if (request.method !== "GET" && request.method !== "HEAD") answer(405, { error: "only GET" });
     else if (path === "/livez") answer(200, { status: "ok" });
     else if (path === "/readyz") {
       const { ready, reason } = readiness();
       const status = ready ? "ok" : "not ready";
       answer(ready ? 200 : 503, isTrusted ? { status, reason } : { status });
     } else if (path === "/metrics" && !isTrusted) {
-      answer(403, { error: "metrics require a client certificate: see --http-tls-ca" });
+      answer(403, { error: `metrics require ${certificate}` });
     } else if (path === "/metrics") {
       metrics().then(
         (text) => {
@@ -69,8 +73,7 @@ export function createHttpServer({ readiness, metrics, console }: HttpSources, s
         (error: unknown) => answer(500, { error: String(error) }),
       );
     } else if (path === "/" && console !== undefined) {
-      if (isTrusted) answer(503, { error: "this node is starting: try again" });
-      else answer(403, { error: "the console requires a client certificate: see --http-tls-ca" });
+      answer(503, { error: "this node is starting: try again" });
     } else answer(404, { error: "not found: there are /livez, /readyz and /metrics" });
   });
   server.requestTimeout = REQUEST_MAX_MS;

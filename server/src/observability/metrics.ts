@@ -31,6 +31,8 @@ export interface Measured {
   readonly refusedConnections: ReadonlyMap<string, number>;
   /** Requests refused because one user asked for too much, by limit. */
   readonly refusedByLimits: ReadonlyMap<string, number>;
+  /** Calls that were not admitted, by the code of their error. */
+  readonly refusedCalls: ReadonlyMap<string, number>;
   /** Session streams that are open. */
   readonly sessions: () => number;
   /** When the certificates in use expire, in milliseconds since 1970, by their port. */
@@ -210,6 +212,11 @@ export const metricDefinitions = {
     type: "counter",
     help: "Connections refused because of the connection limit, by port: client, peer or http",
     read: ({ refusedConnections }) => [...refusedConnections].map(([port, count]) => [{ port }, count]),
+  },
+  calls_refused_total: {
+    type: "counter",
+    help: "Calls without a valid token or an administrator's rights, by code",
+    read: ({ refusedCalls }) => [...refusedCalls].map(([code, count]) => [{ code }, count]),
   },
   requests_over_share_total: {
     type: "counter",

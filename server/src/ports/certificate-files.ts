@@ -30,6 +30,16 @@ export interface Certificates {
   readonly expiresMs: number;
 }
 
+/** What an operator should know of the files of a port, besides the expiry. What does not apply is absent. */
+export interface FilesCondition {
+  /** It has revocation lists, but none of a CA that it trusts. */
+  readonly foreignRevocationLists?: true;
+  /** How many certificates its lists revoke, if it asks callers for one. */
+  readonly revoked?: number;
+  /** Why the files cannot be used as they are now. */
+  readonly filesProblem?: string;
+}
+
 /** After this many failed looks in a row, the log says that the new files do not fit together. */
 const MISFITS_TOLD = 4;
 
@@ -55,6 +65,8 @@ export class CertificateFiles {
   #seen: string | undefined;
   /** Failed looks in a row. */
   #misfits = 0;
+  /** Why the last of them failed. */
+  #misfit = "";
   #warnedMs = 0;
   #toldExpired = false;
   #timer: NodeJS.Timeout | undefined;
@@ -95,6 +107,15 @@ export class CertificateFiles {
     return this.#paths.ca !== "";
   }
 
+  get condition(): FilesCondition {
+    const { areForeign, count } = this.#read.revocations;
+    return {
+      ...(areForeign ? { foreignRevocationLists: true } : {}),
+      ...(this.asksCallers ? { revoked: count } : {}),
+      ...(this.#misfits >= MISFITS_TOLD ? { filesProblem: this.#misfit } : {}),
+    };
+  }
+
   /** Looks at the files periodically, and calls `changed` whenever their contents have changed. */
   follow(changed: () => void): void {
     this.#listeners.add(changed);
@@ -113,9 +134,10 @@ export class CertificateFiles {
     } catch (error) {
       // Files are replaced one after the other, and may fit together again in a moment.
       this.#misfits += 1;
+      this.#misfit = reasonOf(error);
       if (this.#misfits === MISFITS_TOLD) {
         this.#logger.warn(
-          { problem: reasonOf(error) },
+          { problem: this.#misfit },
           "new certificates cannot be used: the old ones stay in force",
         );
       }

@@ -4,7 +4,7 @@ import type { Logger } from "pino";
 import { ConfigurationError } from "../options/configuration-error.js";
 import type { ServerOptions } from "../options/server-options.js";
 import type { Port } from "../transport/port.js";
-import { CertificateFiles, type CertificatePaths } from "./certificate-files.js";
+import { CertificateFiles, type CertificatePaths, type FilesCondition } from "./certificate-files.js";
 import { ConnectionBounds, type GrpcPortName } from "./connection-bounds.js";
 import { PlainPort } from "./plain-port.js";
 import { SecureHttp } from "./secure-http.js";
@@ -22,8 +22,8 @@ export interface Ports {
   readonly refusedConnections: ReadonlyMap<string, number>;
   /** When the certificates in use expire, in milliseconds since 1970, by port name. */
   expiries(): ReadonlyMap<string, number>;
-  /** Whether a port, by its name, has revocation lists, but none of a CA that it trusts. */
-  hasForeignLists(port: string): boolean;
+  /** The condition of the TLS files of a port, by its name. */
+  filesOf(port: string): FilesCondition;
   /** Stops accepting gRPC connections, and stops following the files. */
   close(): void;
 }
@@ -61,7 +61,7 @@ export async function openPorts(options: ServerOptions, logger: Logger): Promise
     guardHttp: (server) => connections.guard("http", server),
     refusedConnections: connections.refused,
     expiries: () => new Map([...opened].map(([port, files]) => [port, files.current.expiresMs])),
-    hasForeignLists: (port) => opened.get(port)?.current.revocations.areForeign === true,
+    filesOf: (port) => opened.get(port)?.condition ?? {},
     close: () => {
       clients.close();
       peers.close();

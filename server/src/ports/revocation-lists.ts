@@ -49,6 +49,11 @@ export class RevocationLists {
     return this.#areOwn.length > 0 && !this.#areOwn.includes(true);
   }
 
+  /** How many certificates the lists name. */
+  get count(): number {
+    return this.#revoked.size;
+  }
+
   #add(der: Uint8Array): void {
     const [list = noValue] = derValues(der);
     const [signed = noValue] = derValues(list.content);

@@ -25,7 +25,7 @@ export async function openPorts(): Promise<Ports> {
     guardHttp: () => undefined,
     refusedConnections: new Map(),
     expiries: () => new Map(),
-    hasForeignLists: () => false,
+    filesOf: () => ({}),
     close: () => undefined,
   };
 }

@@ -197,6 +197,15 @@ describe("a doctor", () => {
       ["wrong certificates n2", "risky certificates n1"],
     ],
     [
+      "a revocation list that is behind",
+      [2, 1, 2].map((revoked) => ({
+        report: {
+          certificates: [{ port: "client", expires: new Date(now.getTime() + 90 * DAY_MS), revoked }],
+        },
+      })),
+      ["risky certificates n2"],
+    ],
+    [
       "a slow disk",
       [{}, { report: { logWrites: { boundsMs: [1, 1_000], counts: [90, 10, 0] } } }, {}],
       ["risky log writes n2"],

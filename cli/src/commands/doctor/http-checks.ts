@@ -54,7 +54,7 @@ export async function httpFindings(url: URL, tls: TlsOptions | undefined): Promi
       ...findings,
       found(
         ...(["note", "metrics", problem] as const),
-        "It may still be starting, or require a client certificate: give --tls-cert and --tls-key.",
+        "It may still be starting, or require a client certificate that is valid and not revoked: give --tls-cert and --tls-key.",
       ),
     ];
   }

@@ -5,6 +5,7 @@ import { bytes, span } from "../../output/quantity.js";
 import { certificateProblem } from "./certificate-problem.js";
 import type { Finding } from "./finding.js";
 import { standstills } from "./standstill.js";
+import { tlsFileProblems } from "./tls-files.js";
 
 /** Shares of a limit from which something counts as nearly full, and as full. */
 const NEARLY_FULL = 0.8;
@@ -23,7 +24,7 @@ export function nodeFindings({ nodes }: Survey): Finding[] {
     const problems = [
       ...room(report, status),
       ...certificates(report),
-      ...revocationLists(report),
+      ...tlsFileProblems(report, nodes),
       ...slowDisk(report),
       ...standstills(report.turns),
       ...watches(report),
@@ -63,18 +64,6 @@ function room(
     });
   }
   return problems;
-}
-
-/** Only a risk: the lists may be those of intermediate CAs, which only callers know. */
-function revocationLists({ certificates: shown }: NodeReport): Problem[] {
-  return shown
-    .filter(({ foreignRevocationLists }) => foreignRevocationLists)
-    .map(({ port }) => ({
-      severity: "risky",
-      check: "certificates",
-      problem: `its ${port} port has no revocation list of a CA that it trusts: no certificate that those signed is revoked`,
-      advice: `Write the list of the CA in --${port}-tls-ca to the file of --${port}-tls-crl: the node takes it without a restart.`,
-    }));
 }
 
 function certificates({ certificates: shown, time }: NodeReport): Problem[] {

@@ -9,6 +9,11 @@ export class Guard {
   readonly callers: Callers;
   /** Undefined if there is no audit log. */
   readonly audit: Audit | undefined;
+  /** Calls that were not admitted, by the code of their error. */
+  readonly refused = new Map<string, number>([
+    ["UNAUTHENTICATED", 0],
+    ["PERMISSION_DENIED", 0],
+  ]);
   readonly #node: Pick<IdentifyingNode, "machine">;
 
   constructor(callers: Callers, node: Pick<IdentifyingNode, "machine">, audit?: Audit) {
@@ -39,6 +44,8 @@ export class Guard {
           done(caller);
           return;
         }
+        const before = this.refused.get(problem.code);
+        if (before !== undefined) this.refused.set(problem.code, before + 1);
         this.audit?.refused(`/${call.method}`, isCaller(caller) ? caller.user : "", address, problem);
         done(problem);
       },

@@ -1,5 +1,6 @@
 import { create, type MessageInitShape } from "@bufbuild/protobuf";
 import type { handleUnaryCall } from "@grpc/grpc-js";
+import type { CertificateReport } from "@quorate/proto";
 import {
   type DurationsReportSchema,
   type ReportRequest,
@@ -31,8 +32,10 @@ export interface Reported {
   readonly streamWatches: () => number;
   /** When the certificates in use expire, in milliseconds since 1970, by port. */
   readonly certificateExpiries: () => ReadonlyMap<string, number>;
-  /** Whether a port has revocation lists, but none of a CA that it trusts. */
-  readonly hasForeignLists: (port: string) => boolean;
+  /** The condition of the TLS files of a port. */
+  readonly filesOf: (
+    port: string,
+  ) => Partial<Pick<CertificateReport, "foreignRevocationLists" | "revoked" | "filesProblem">>;
   /**
    * Milliseconds of the longest recent turns of the event loop, by cause; undefined if they are not measured.
    */
@@ -81,7 +84,7 @@ function reportOf(reported: Reported): MessageInitShape<typeof ReportResponseSch
     certificates: [...certificateExpiries()].map(([port, expiresMs]) => ({
       port,
       expiresMs: whole(expiresMs),
-      ...(reported.hasForeignLists(port) ? { foreignRevocationLists: true } : {}),
+      ...reported.filesOf(port),
     })),
     ...(backups === undefined ? {} : { backups: backupsReport(backups.report) }),
     operations: [...operations.counts].map(([name, count]) => {

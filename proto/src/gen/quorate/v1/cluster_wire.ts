@@ -904,6 +904,12 @@ export function readTurnReport(r: WireReader, end: number): TurnReport {
 
 export function writeCertificateReport(w: WireWriter, m: Written<CertificateReport>): void {
   if (m.$unknown !== undefined) w.unknown(m.$unknown);
+  if (m.filesProblem !== undefined) {
+    w.string(m.filesProblem, 42);
+  }
+  if (m.revoked !== undefined) {
+    w.uint32(m.revoked, 32);
+  }
   if (m.foreignRevocationLists !== undefined) {
     w.bool(m.foreignRevocationLists, 24);
   }
@@ -931,6 +937,12 @@ export function readCertificateReport(r: WireReader, end: number): CertificateRe
         break;
       case 24:
         m.foreignRevocationLists = r.bool();
+        break;
+      case 32:
+        m.revoked = r.uint32();
+        break;
+      case 42:
+        m.filesProblem = r.string(end);
         break;
       default:
         r.leave();
