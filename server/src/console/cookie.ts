@@ -1,4 +1,12 @@
 import type { IncomingMessage } from "node:http";
+import { RequestError } from "../operations/errors.js";
+
+/**
+ * Browsers drop a cookie of more than 4,096 bytes, and tokens of issuers may be longer: they are kept in
+ * parts. Three leave room for the other headers of a request, of which Node.js takes 16 KiB.
+ */
+const PART_BYTES_MAX = 4_000;
+const PARTS_MAX = 3;
 
 /**
  * The cookie that keeps a user's token. Scripts cannot read it, and browsers send it only with requests of
@@ -6,32 +14,54 @@ import type { IncomingMessage } from "node:http";
  * and no path, so that it fits behind a proxy that adds one.
  */
 export class TokenCookie {
-  readonly #name: string;
+  /** Of each part. */
+  readonly #names: readonly string[];
 
   constructor(clusterId: number) {
-    this.#name = `quorate-${clusterId.toString(16).padStart(16, "0")}`;
+    const name = `quorate-${clusterId.toString(16).padStart(16, "0")}`;
+    this.#names = Array.from({ length: PARTS_MAX }, (_, at) => (at === 0 ? name : `${name}-${at + 1}`));
   }
 
   /** The token that a request carries; undefined for none, or for what can be none. */
   read({ headers }: IncomingMessage): string | undefined {
-    for (const part of (headers.cookie ?? "").split(";")) {
-      const at = part.indexOf("=");
-      if (part.slice(0, at).trim() === this.#name) return tokenIn(part.slice(at + 1).trim());
-    }
-    return undefined;
+    return tokenIn(this.#names.map((name) => cookieIn(headers.cookie, name) ?? "").join(""));
   }
 
-  /** The header that has a browser keep the token until it is closed, or forget it. */
-  write(token: string | undefined, { headers, socket }: IncomingMessage): string {
+  /**
+   * The headers that have a browser keep the token until it is closed, or forget it.
+   * @throws RequestError if it is too long.
+   */
+  write(token: string | undefined, { headers, socket }: IncomingMessage): string[] {
+    const text = encodeURIComponent(token ?? "");
+    const bytesMax = PARTS_MAX * PART_BYTES_MAX;
+    if (text.length > bytesMax) {
+      throw new RequestError(
+        "TOO_LARGE",
+        `the console takes tokens of up to ${bytesMax} bytes: have the issuer leave out claims`,
+      );
+    }
     const isSecure = "encrypted" in socket || headers["x-forwarded-proto"] === "https";
-    return [
-      `${this.#name}=${encodeURIComponent(token ?? "")}`,
-      "HttpOnly",
-      "SameSite=Strict",
-      ...(isSecure ? ["Secure"] : []),
-      ...(token === undefined ? ["Max-Age=0"] : []),
-    ].join("; ");
+    return this.#names.flatMap((name, at) => {
+      const part = text.slice(at * PART_BYTES_MAX, (at + 1) * PART_BYTES_MAX);
+      // The later parts of an earlier token must go.
+      if (part === "" && at > 0 && cookieIn(headers.cookie, name) === undefined) return [];
+      return [
+        `${name}=${part}`,
+        "HttpOnly",
+        "SameSite=Strict",
+        ...(isSecure ? ["Secure"] : []),
+        ...(part === "" ? ["Max-Age=0"] : []),
+      ].join("; ");
+    });
   }
+}
+
+function cookieIn(header: string | undefined, name: string): string | undefined {
+  for (const part of (header ?? "").split(";")) {
+    const at = part.indexOf("=");
+    if (part.slice(0, at).trim() === name) return part.slice(at + 1).trim();
+  }
+  return undefined;
 }
 
 function tokenIn(text: string): string | undefined {
