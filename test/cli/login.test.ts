@@ -40,13 +40,30 @@ it("a password comes from stdin, and gives a token that says who somebody is", a
     code: 8,
     stdout: "",
     stderr:
-      "quorate: wrong user or password (an administrator sets a new password by `quorate user passwd`)\n",
+      "quorate: wrong user or password (if you have forgotten yours, an administrator sets a new one by `quorate user passwd`)\n",
   });
   const { code, stdout } = await login(secret);
   expect(code).toBe(0);
   const own = { endpoints, env: { QUORATE_TOKEN: stdout.trim() } };
   const who = await cli(["auth", "whoami"], own);
   expect(who.stdout).toContain("anna");
+});
+
+it("setting a user tells of the roles or the rate that were not named, and so are gone", async () => {
+  const set = async (...args: string[]): Promise<string> =>
+    (
+      await cli(["user", "set", "carl", ...args], {
+        endpoints: cluster.endpoints,
+        env: { QUORATE_TOKEN: token },
+      })
+    ).stderr;
+  expect(await set("--role", "administrator")).toBe("");
+  expect(await set("--requests-per-second", "9")).toBe(
+    "note: carl has no role any more; to keep them, add --role administrator\n",
+  );
+  expect(await set("--role", "administrator")).toBe(
+    "note: carl has no rate of its own any more; to keep it, add --requests-per-second 9\n",
+  );
 });
 
 it("who is no administrator changes his own password by the one before", async () => {

@@ -68,6 +68,6 @@ export async function readNewPassword(
 /** Throws the error of a call that checked a password: the usual advice, to give a token, would mislead. */
 export function adviseOnPassword(error: unknown): never {
   if (!hasCode(error, "UNAUTHENTICATED")) throw error;
-  const advice = "an administrator sets a new password by `quorate user passwd`";
+  const advice = "if you have forgotten yours, an administrator sets a new one by `quorate user passwd`";
   throw new CommandFailure(exitCode.notAllowed, `${error.message} (${advice})`, { cause: error });
 }

@@ -35,9 +35,20 @@ const set = defineCommand({
   async run(argv, context) {
     const roles = [...(argv.role ?? [])];
     const requestsPerSecondMax = wholeNumber("requests-per-second", argv.requestsPerSecond, 1);
-    await withClient(context, single, (client) =>
-      client.auth.setUser(argv.name, roles, { requestsPerSecondMax }),
-    );
+    const before = await withClient(context, single, async (client) => {
+      const users = await client.auth.listUsers();
+      await client.auth.setUser(argv.name, roles, { requestsPerSecondMax });
+      return users.find((user) => user.name === argv.name);
+    });
+    // Who names only one of the two seldom means to take the other away.
+    if (before !== undefined && roles.length === 0 && before.roles.length > 0) {
+      const back = before.roles.map((role) => `--role ${role}`).join(" ");
+      context.terminal.error(`note: ${argv.name} has no role any more; to keep them, add ${back}`);
+    }
+    if (requestsPerSecondMax === undefined && before?.requestsPerSecondMax !== undefined) {
+      const back = `--requests-per-second ${before.requestsPerSecondMax}`;
+      context.terminal.error(`note: ${argv.name} has no rate of its own any more; to keep it, add ${back}`);
+    }
     context.output.document({ name: argv.name, roles, requestsPerSecondMax }, () => "");
   },
 });
