@@ -43,10 +43,10 @@ export class EtcdClient {
     this.#client = typeof endpoint === "string" ? new GrpcClient(endpoint) : endpoint;
   }
 
-  /** A client on the same connection whose calls show a token. */
-  withToken(token: string): EtcdClient {
+  /** A client on the same connection whose calls show a token, or several. */
+  withToken(...tokens: readonly string[]): EtcdClient {
     const client = new EtcdClient(this.#client);
-    client.#metadata.set("token", token);
+    for (const token of tokens) client.#metadata.add("token", token);
     return client;
   }
 

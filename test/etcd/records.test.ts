@@ -171,6 +171,13 @@ describe("the audit log, by every protocol", () => {
   });
 });
 
+it("of a token that is sent twice, as by Python's etcd3, the first counts", async () => {
+  const put = { key: Buffer.from("/twice") };
+  await etcd.withToken(rootToken, rootToken).call("put", put);
+  expect((await root.get("/twice"))?.user).toBe("root");
+  await expect(etcd.withToken("wrong", rootToken).call("put", put)).rejects.toThrow("invalid auth token");
+});
+
 it("questions about members and users count against a user's rate, by gRPC and by JSON", async () => {
   await root.auth.setUser("slow", [], { requestsPerSecondMax: 1 });
   const { secret } = await root.auth.createToken("slow");

@@ -131,17 +131,23 @@ function open(call: Duplex, { open: begin, desc }: StreamMethod, serving: Servin
 }
 
 function needsLeader({ metadata }: Pick<Duplex, "metadata">): boolean {
-  return metadata.get("hasleader")[0] === "true";
+  return firstIn(metadata, "hasleader") === "true";
 }
 
 /** etcd's clients show their token as `token`, or as the gateway's do. */
 function credentialsOf(call: ShowingCall): Credentials {
-  const [token] = call.metadata.get("token");
-  const [authorization] = call.metadata.get("authorization");
   return {
-    token: token === undefined ? bearerToken(authorization?.toString()) : token.toString(),
+    token: firstIn(call.metadata, "token") ?? bearerToken(firstIn(call.metadata, "authorization")),
     certificateName: () => certificateNameOf(call),
   };
+}
+
+/**
+ * The first value of a header. Python's etcd3 sends its token twice, and Node.js joins the values of a
+ * repeated header by ", ".
+ */
+function firstIn(metadata: Metadata, name: string): string | undefined {
+  return metadata.get(name)[0]?.toString().split(", ", 1)[0];
 }
 
 const toError: GuardedProtocol["toError"] = (problem: Problem) => toStatus(etcdErrorOf(problem));
