@@ -41,6 +41,15 @@ it("sets, shows, enforces and removes quotas, and counts subtrees", async () => 
   expect((await quorate("quota", "set", "/t/", "--keys", "1")).code).toBe(2);
 });
 
+it("an import that a quota stops says how many keys it has written", async () => {
+  await quorate("quota", "set", "/many", "--keys", "200");
+  const input = Array.from({ length: 300 }, (_, at) => `{"key":"/many/${at}","value":"v"}\n`).join("");
+  const { code, stderr } = await cli(["import"], { endpoints: cluster.endpoints, input });
+  const { keys } = JSON.parse((await quorate("stat", "/many", "--output", "json")).stdout);
+  expect(stderr).toContain(`the import ends after ${keys} keys: they stay written`);
+  expect(code).toBe(1);
+});
+
 it("says that puts are refused for want of room at the nodes", async () => {
   // More than any disk has free.
   const flags = ["--disk-space-min-bytes", String(Number.MAX_SAFE_INTEGER)];

@@ -66,10 +66,19 @@ export function ImportKeys({ deletion, made, close }: ImportKeysProps) {
   const action = deletion === undefined ? "Import" : "Restore";
   const { due = [], same = 0, leased = 0 } = plan ?? {};
   const run = async (): Promise<void> => {
+    let written = 0;
     try {
-      await write(due, (done) => setProgress(`${counted(done, "key")} written…`));
-    } finally {
+      await write(due, (done) => {
+        written = done;
+        setProgress(`${counted(done, "key")} written…`);
+      });
       setProgress(undefined);
+    } catch (thrown) {
+      // Another attempt goes on behind them.
+      setPlan({ due: due.slice(written), same: same + written, leased });
+      setProgress(written === 0 ? undefined : `${counted(written, "key")} written; the others are not.`);
+      throw thrown;
+    } finally {
       made();
     }
   };

@@ -1,6 +1,6 @@
 import { useLayoutEffect, useMemo, useRef, useState } from "preact/hooks";
 import { type ChildrenAnswer, type Entry, numberOf, type Rights } from "../api/messages.js";
-import { ask } from "../api/request.js";
+import { ApiError, ask } from "../api/request.js";
 import { addressOf } from "../frame/route.js";
 import { Choice } from "../parts/choice.js";
 import { Icon } from "../parts/icon.js";
@@ -18,6 +18,9 @@ import { BELOW_MAX, KeysBelow } from "./keys-below.js";
 import { Sizes } from "./sizes.js";
 import { bytesOf, textOf } from "./value.js";
 import { ValueView } from "./value-view.js";
+
+/** Milliseconds for which a key that was denied is not asked for again: each refusal is an audit record. */
+const DENIED_MS = 60_000;
 
 /** What can be looked at of a key. */
 export type KeyTab = "value" | "history" | "sizes";
@@ -155,9 +158,19 @@ const NOTHING: ChildrenAnswer = { nodes: [], more: false };
 /** The key as it is now, which stays on the page while it is read again. */
 function useLatest(path: string, revision: number, version: number) {
   const [kept, setKept] = useState<({ readonly revision: number } & Found) | undefined>();
+  const denied = useRef<
+    { readonly path: string; readonly untilMs: number; readonly error: ApiError } | undefined
+  >(undefined);
   const loaded = useLoaded(async (): Promise<Found> => {
+    if (denied.current?.path === path && performance.now() < denied.current.untilMs)
+      throw denied.current.error;
     const [{ entry }, rights, below] = await Promise.all([
-      ask<{ entry?: Entry }>("KV/get", { path, revision }),
+      ask<{ entry?: Entry }>("KV/get", { path, revision }).catch((error: unknown) => {
+        if (error instanceof ApiError && error.code === "PERMISSION_DENIED") {
+          denied.current = { path, untilMs: performance.now() + DENIED_MS, error };
+        }
+        throw error;
+      }),
       ask<Rights>("rights", { path }),
       path.startsWith("/")
         ? // Some may read a key, and not list what is below it.

@@ -112,6 +112,7 @@ async function importKeys(
   const told = keyProgress(context.terminal, changed ? "compared" : "imported");
   const counted = { created: 0, overwritten: 0 };
   let done = 0;
+  let written = 0;
   await withClient(context, { session: dryRun ? "none" : "brief" }, async (client) => {
     for await (const batch of batches(keys)) {
       const different = changed ? await differences(client, batch) : [];
@@ -121,10 +122,15 @@ async function importKeys(
         if (!context.output.structured) context.terminal.out(different.map(differenceLine).join(""));
       } else if (due.length > 0) {
         await client.txn({ then: due.map(({ key, value }) => op.put(key, value)) }, fenced);
+        written += due.length;
       }
       done += batch.length;
       told(done);
     }
+  }).catch((error: unknown) => {
+    if (written > 0)
+      context.terminal.error(`quorate: the import ends after ${count(written, "key")}: they stay written`);
+    throw error;
   });
   return counted;
 }
