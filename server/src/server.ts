@@ -222,6 +222,7 @@ export async function startServer(
       refusedByLimits: callers.limiters.refused,
       sessions: () => open.count,
       certificateExpiries: () => ports.expiries(),
+      auditSink,
       filesOf: (port: string) => ports.filesOf(port),
       streamWatches,
       tracer,

@@ -1,4 +1,4 @@
-import { mkdtempSync, readFileSync, rmSync } from "node:fs";
+import { mkdirSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import type { Quorate } from "@quorate/sdk";
@@ -136,6 +136,24 @@ describe("the audit log, by every protocol", () => {
       "delete /t/d ok end=/t/f deleted=2",
       "txn /t/d ok succeeded=false",
     ]);
+  });
+
+  it("has the doctor tell of lost records, until it can be written again", async () => {
+    const isTold = async (): Promise<boolean> => {
+      await root.put("/unrecorded", "");
+      const { stdout } = await cli(["doctor"], {
+        endpoints: cluster.endpoints,
+        env: { QUORATE_TOKEN: rootToken },
+      });
+      return stdout.includes("its audit log cannot be written");
+    };
+    // Nothing is on its way to the file any more.
+    await recordsOf(async () => undefined);
+    rmSync(file);
+    mkdirSync(file);
+    await eventually(isTold, "the doctor to tell of the audit log");
+    rmSync(file, { recursive: true });
+    await eventually(async () => !(await isTold()), "the audit log to go on");
   });
 
   it("tells who becomes an administrator, but not by a change that was not made", async () => {

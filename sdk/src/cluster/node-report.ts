@@ -64,6 +64,8 @@ export interface NodeReport {
   /** Watches on the connection with the most of them, and the limit for one connection. */
   readonly clientWatches: number;
   readonly clientWatchesMax: number;
+  /** Audit records that it has lost since it last wrote any; absent if none. */
+  readonly auditRecordsLost?: number;
   /** Its certificates, by port: client, peer or http. */
   readonly certificates: readonly {
     readonly port: string;
@@ -121,6 +123,9 @@ export function nodeReport(response: ReportResponse): NodeReport {
     sessionStreams: Number(response.sessionStreams),
     clientWatches: Number(response.clientWatches),
     clientWatchesMax: Number(response.clientWatchesMax),
+    ...(response.auditRecordsLost === undefined
+      ? {}
+      : { auditRecordsLost: Number(response.auditRecordsLost) }),
     certificates: response.certificates.map(
       ({ port, expiresMs, foreignRevocationLists, revoked, filesProblem }) => ({
         port,

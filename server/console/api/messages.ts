@@ -96,6 +96,7 @@ export interface Report {
   readonly electionTimeoutMs?: number;
   readonly logWrites?: Durations;
   readonly turns?: readonly { readonly cause: string; readonly cpuUs?: string }[];
+  readonly auditRecordsLost?: string;
   readonly certificates?: readonly {
     readonly port: string;
     readonly expiresMs?: string;

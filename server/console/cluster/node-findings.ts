@@ -132,6 +132,11 @@ function ofReport(report: Report, { role, leaseCount }: Status): (Told | false)[
         ]
       );
     }),
+    report.auditRecordsLost !== undefined && [
+      "wrong",
+      `its audit log cannot be written, and has lost ${counted(numberOf(report.auditRecordsLost), "record")}`,
+      "Its log says why. It goes on writing once that is set right.",
+    ],
     ...certificates(report),
     ...certificateFiles(report),
     ...(isLeader ? backups(report) : []),

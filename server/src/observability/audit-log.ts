@@ -58,6 +58,11 @@ export class AuditLog {
     this.#bounds = limits;
   }
 
+  /** Records that were lost since any were last written. */
+  get lost(): number {
+    return this.#lost;
+  }
+
   /** Never throws. */
   note(record: object): void {
     const line = `${JSON.stringify(record)}\n`;

@@ -1,7 +1,7 @@
 import type { NodeReport } from "@quorate/sdk";
 import { quantileMs } from "../../cluster/quantile.js";
 import type { Survey, SurveyedNode } from "../../cluster/survey.js";
-import { bytes, span } from "../../output/quantity.js";
+import { bytes, count, span } from "../../output/quantity.js";
 import { certificateProblem } from "./certificate-problem.js";
 import type { Finding } from "./finding.js";
 import { standstills } from "./standstill.js";
@@ -25,6 +25,7 @@ export function nodeFindings({ nodes }: Survey): Finding[] {
       ...room(report, status),
       ...certificates(report),
       ...tlsFileProblems(report, nodes),
+      ...auditLog(report),
       ...slowDisk(report),
       ...standstills(report.turns),
       ...watches(report),
@@ -64,6 +65,13 @@ function room(
     });
   }
   return problems;
+}
+
+function auditLog({ auditRecordsLost: lost }: NodeReport): Problem[] {
+  if (lost === undefined) return [];
+  const problem = `its audit log cannot be written, and has lost ${count(lost, "record")}`;
+  const advice = "Its log says why, `audit records are lost`. It goes on writing once that is set right.";
+  return [{ severity: "wrong", check: "disk", problem, advice }];
 }
 
 function certificates({ certificates: shown, time }: NodeReport): Problem[] {

@@ -49,6 +49,8 @@ export type GivenRights = Pick<AuditRecord, "roles" | "administrator">;
 /** Where records go. */
 export interface AuditSink {
   note(record: AuditRecord): void;
+  /** Records that were lost since any were last written. */
+  readonly lost?: number;
 }
 
 const refusals: ReadonlySet<string> = new Set(["UNAUTHENTICATED", "PERMISSION_DENIED"]);

@@ -32,6 +32,8 @@ export interface Reported {
   readonly streamWatches: () => number;
   /** When the certificates in use expire, in milliseconds since 1970, by port. */
   readonly certificateExpiries: () => ReadonlyMap<string, number>;
+  /** Undefined if there is no audit log. */
+  readonly auditSink?: { readonly lost?: number } | undefined;
   /** The condition of the TLS files of a port. */
   readonly filesOf: (
     port: string,
@@ -86,6 +88,7 @@ function reportOf(reported: Reported): MessageInitShape<typeof ReportResponseSch
       expiresMs: whole(expiresMs),
       ...reported.filesOf(port),
     })),
+    ...(reported.auditSink?.lost ? { auditRecordsLost: whole(reported.auditSink.lost) } : {}),
     ...(backups === undefined ? {} : { backups: backupsReport(backups.report) }),
     operations: [...operations.counts].map(([name, count]) => {
       const durations = operations.durations.get(name);

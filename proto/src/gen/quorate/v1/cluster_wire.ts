@@ -671,6 +671,9 @@ export function readReportRequest(r: WireReader, end: number): ReportRequest {
 
 export function writeReportResponse(w: WireWriter, m: Written<ReportResponse>): void {
   if (m.$unknown !== undefined) w.unknown(m.$unknown);
+  if (m.auditRecordsLost !== undefined) {
+    w.int64(m.auditRecordsLost, 200);
+  }
   if (m.electionTimeoutMs !== 0) {
     w.uint32(m.electionTimeoutMs, 192);
   }
@@ -861,6 +864,9 @@ export function readReportResponse(r: WireReader, end: number): ReportResponse {
         break;
       case 192:
         m.electionTimeoutMs = r.uint32();
+        break;
+      case 200:
+        m.auditRecordsLost = r.int64();
         break;
       default:
         r.leave();
