@@ -26,8 +26,8 @@ const RATE_WAIT_MS_MAX = 8_000;
  * For one answer that takes several calls, and so could never be given at a low rate: a call that is refused
  * for its user's rate is made again when that allows. The calls wait in a row, not against each other.
  */
-export function withinRate(ask: Ask, waitMsMax = RATE_WAIT_MS_MAX): Ask {
-  const untilMs = performance.now() + waitMsMax;
+export function withinRate(ask: Ask): Ask {
+  const untilMs = performance.now() + RATE_WAIT_MS_MAX;
   let row: Promise<unknown> = Promise.resolve();
   const patiently = async (call: string, request: JsonObject): Promise<JsonObject> => {
     for (;;) {

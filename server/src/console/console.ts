@@ -172,13 +172,11 @@ export class Console {
       answer(response, 200, await open(await readShortJson(request), visit));
       return;
     }
-    // Some calls are open to whoever reaches the client port. Others may reach this one: what they send is
-    // not even read.
     const route = Object.hasOwn(this.#routes, name) ? this.#routes[name] : undefined;
-    const caller = await this.#admitted(
-      route === undefined && protocolCall(name) === undefined ? "" : name,
-      asker,
-    );
+    const isKnown = route !== undefined || protocolCall(name) !== undefined;
+    // Some calls are open to whoever reaches the client port. Others may reach this one: what they send is
+    // not even read, and no name that they make up is recorded.
+    const caller = await this.#admitted(isKnown ? name : "", asker);
     if (!withoutQuorum.has(name)) await ask("Auth/whoAmI", {});
     const given = await readJson(request);
     answer(

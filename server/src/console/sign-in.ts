@@ -29,9 +29,9 @@ export async function signIn(
   }
   const user = textIn(request.user, "user");
   const password = textIn(request.password, "password");
-  const { token } = await ask("Auth/login", { user, password, ttlMs: SIGNED_IN_MS });
-  if (textIn(token) === "") return undefined;
+  const token = textIn((await ask("Auth/login", { user, password, ttlMs: SIGNED_IN_MS })).token);
+  if (token === "") return undefined;
   // The browser may show the certificate of another user.
-  await askWith(textIn(token))("Auth/whoAmI", {});
-  return textIn(token);
+  await askWith(token)("Auth/whoAmI", {});
+  return token;
 }
