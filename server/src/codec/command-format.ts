@@ -5,7 +5,7 @@ import type { Command, CommandBody } from "../state-machine/command.js";
  * The newest format of a CommandBatch that this version understands. It writes a batch in the oldest format
  * that has all its commands.
  */
-export const COMMAND_FORMAT = 12;
+export const COMMAND_FORMAT = 13;
 
 /**
  * From this format on, a member can read configurations with changed addresses. The format adds no command.
