@@ -63,6 +63,8 @@ const values = {
   /** Shortest and longest TTL of a lease, in milliseconds. A shorter lease would expire at every election. */
   leaseTtlMinMs: 1_000,
   leaseTtlMaxMs: 86_400_000,
+  /** The longest TTL through the etcd API, as in etcd, and so of a lease in a backup. */
+  etcdLeaseTtlMaxMs: 9_000_000_000_000,
   /** Leases in one expire or checkpoint command of the leader: a millisecond or two to apply. */
   leaseBatchMax: 1_000,
   /** Keys that one expire command deletes, unless a single lease has more: some 10 ms to apply. */

@@ -52,12 +52,12 @@ const commands: readonly (readonly [command: string, written: RegExp, input?: st
   ["del --prefix /a/", /^2$/],
   ["lease grant 100", /^lease [0-9a-f]{16} granted with TTL\(100s\)$/],
   ["lease list", /^found 1 leases/],
-  ["put /l 1 --lease=1", /^OK$/],
-  ["lease timetolive 1 --keys", /granted with TTL\(100s\), remaining\(\d+s\), attached keys\(\[\/l\]\)/],
-  ["lease keep-alive --once 1", /keepalived with TTL\(100\)/],
-  ["lease revoke 1", /revoked$/],
+  ["put /l 1 --lease=LEASE", /^OK$/],
+  ["lease timetolive LEASE --keys", /granted with TTL\(100s\), remaining\(\d+s\), attached keys\(\[\/l\]\)/],
+  ["lease keep-alive --once LEASE", /keepalived with TTL\(100\)/],
+  ["lease revoke LEASE", /revoked$/],
   ["get /l", /^$/],
-  ["lease revoke 1", /requested lease not found/],
+  ["lease revoke LEASE", /requested lease not found/],
   ["lock /lock echo held", /held/],
   ["member list", /n1.*\n.*n2.*\n.*n3/],
   ["endpoint status --cluster --write-out table", /(3\.5\.\d+[\s\S]*){3}/],
@@ -92,8 +92,10 @@ describe(version === undefined ? "without etcdctl on PATH, nothing" : `etcdctl $
       return;
     }
     const wrong: string[] = [];
+    let lease = "";
     for (const [command, written, input] of commands) {
-      const text = await etcdctl(command, input);
+      const text = await etcdctl(command.replace("LEASE", lease), input);
+      lease ||= /^lease (\w+) granted/.exec(text)?.[1] ?? "";
       if (!written.test(text)) wrong.push(`${command}\n${text}`);
     }
     expect(wrong).toEqual([]);

@@ -21,7 +21,7 @@ export function allLeases(
 async function* leases(unary: UnaryRunner, options: CallOptions): AsyncGenerator<LeaseInfo, void, undefined> {
   for (let after = 0n; ; ) {
     const limit = BigInt(bounds.listPageNodes);
-    const request = { $typeName: "quorate.v1.LeasesRequest" as const, after, limit };
+    const request = { $typeName: "quorate.v1.LeasesRequest" as const, after, limit, remaining: false };
     const page = await unary.call({ method, request, mutation: false }, options);
     for (const { leaseId: id, grantedTtlMs, session, keyCount } of page.leases) {
       yield { id: Number(id), ttlMs: Number(grantedTtlMs), session, keyCount: Number(keyCount) };

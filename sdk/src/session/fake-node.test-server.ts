@@ -172,6 +172,7 @@ export class FakeNode {
           keyCount: 0n,
           user: "",
           address: "",
+          remainingMs: 0n,
         })),
         more: ids.length > limit,
       });

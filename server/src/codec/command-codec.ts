@@ -96,6 +96,12 @@ function bodyToCase(body: CommandBody): CommandMessage["command"] {
           leaseId: BigInt(body.lease),
           session: body.session,
           secretHash: body.secretHash ?? "",
+          firstId: BigInt(body.firstId ?? 0),
+          restored: body.restored && {
+            $typeName: "quorate.v1.RestoredState",
+            remainingMs: BigInt(body.restored.remainingMs),
+            user: body.restored.owner,
+          },
         },
       };
     case "revoke":
@@ -169,9 +175,16 @@ function bodyFromCase(command: CommandMessage["command"]): CommandBody {
     case "txn":
       return txnFromMessage(command.value);
     case "grant": {
-      const { ttlMs, leaseId, session, secretHash } = command.value;
-      const grant = { kind: "grant", ttlMs: Number(ttlMs), lease: Number(leaseId), session } as const;
-      return secretHash === "" ? grant : { ...grant, secretHash };
+      const { ttlMs, leaseId, session, secretHash, firstId, restored } = command.value;
+      return {
+        kind: "grant",
+        ttlMs: Number(ttlMs),
+        lease: Number(leaseId),
+        session,
+        ...(secretHash !== "" && { secretHash }),
+        ...(firstId !== 0n && { firstId: Number(firstId) }),
+        ...(restored && { restored: { remainingMs: Number(restored.remainingMs), owner: restored.user } }),
+      };
     }
     case "revoke":
       return { kind: "revoke", lease: Number(command.value.leaseId) };

@@ -1,5 +1,6 @@
 import { hasPartialRange } from "../state-machine/auth/needs.js";
 import type { Command, CommandBody } from "../state-machine/command.js";
+import { LEASE_ID_MAX } from "../state-machine/limits.js";
 
 /**
  * The newest format of a CommandBatch that this version understands. It writes a batch in the oldest format
@@ -51,6 +52,9 @@ export const RANGE_RIGHTS_FORMAT = 11;
 /** From this format on, a transaction can use the reserve beyond quotas and the space limit. */
 export const RESERVE_FORMAT = 12;
 
+/** From this format on, generated lease ids start at random, and a lease can be restored from a backup. */
+export const LEASE_IDS_FORMAT = 13;
+
 /**
  * The oldest format that has such a command. One of a later format than 1 must not be proposed before every
  * member understands it: a member that does not would stop.
@@ -68,6 +72,7 @@ export function formatOf(body: CommandBody): number {
     case "member":
       return body.placement === undefined ? 1 : PLACEMENT_FORMAT;
     case "grant":
+      if (body.firstId !== undefined || body.restored !== undefined) return LEASE_IDS_FORMAT;
       return body.secretHash === undefined ? 1 : SESSION_SECRET_FORMAT;
     case "txn":
       return body.usesReserve === true ? RESERVE_FORMAT : 1;
@@ -93,13 +98,21 @@ export function formatOfCommand({ body, fence, user, attributed, byOperator }: C
  * command does not name its user; if one does not know session secrets, the session begins without one; if
  * one does not know the reserve, a transaction does without; and a fence is checked in the way that all of
  * them know. Undefined when that is impossible, because the ownership is shared, or because a user's rights
- * to a part of a directory are asked for.
+ * to a part of a directory are asked for, or because a lease is restored.
  */
 export function asUnderstood(
   command: Command,
   understands: (format: number) => boolean,
 ): Command | undefined {
   const { user, fence, body } = command;
+  if (body.kind === "grant" && formatOf(body) === LEASE_IDS_FORMAT && !understands(LEASE_IDS_FORMAT)) {
+    const { firstId, ...grant } = body;
+    if (firstId === undefined || grant.restored !== undefined) return undefined;
+    // Older members accept a chosen id, so the lease gets a random one. A session's id cannot be chosen; its
+    // client detects another history by the history id.
+    const lease = grant.session ? 0 : firstId - LEASE_ID_MAX;
+    return asUnderstood({ ...command, body: { ...grant, lease } }, understands);
+  }
   if (body.kind === "grant" && body.secretHash !== undefined && !understands(SESSION_SECRET_FORMAT)) {
     const { secretHash: _, ...grant } = body;
     return asUnderstood({ ...command, body: grant }, understands);

@@ -3,6 +3,7 @@ import { dirname, join } from "node:path";
 import { decodeBatch } from "../codec/command-codec.js";
 import { freshHistoryId, freshIncarnation } from "../node/bootstrap/incarnation.js";
 import { clusterIdOf, freshMemberId } from "../node/members/first-members.js";
+import { freshFirstLeaseId } from "../node/requests/first-lease-id.js";
 import { sessionless } from "../node/requests/proposals.js";
 import { StateKeeper } from "../node/state/state-keeper.js";
 import { encodeConfiguration, idText, type LogEntry, type LogPosition } from "../raft/index.js";
@@ -90,7 +91,7 @@ function applyAll(
   const body = { kind: "raise", revision: revision + RAISED_BY } as const;
   const raise = { ...sessionless(body, undefined, ""), byOperator: true } as const;
   state.machine.apply(begin.index, begin.term, [raise], configuration);
-  state.machine.renewHistory(history);
+  state.machine.renewHistory(history, freshFirstLeaseId());
   state.close();
   return begin;
 }

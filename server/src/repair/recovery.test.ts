@@ -1,7 +1,8 @@
 import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, it } from "vitest";
-import { authKey, authOnKey } from "../state-machine/index.js";
+import { sessionless } from "../node/requests/proposals.js";
+import { authKey, authOnKey, FIRST_LEASE_ID_MIN } from "../state-machine/index.js";
 import { lockDirectory } from "../storage/directory-lock.js";
 import { LogStore } from "../storage/log/log-store.js";
 import { inspect } from "./inspection.js";
@@ -66,6 +67,25 @@ it("keeps all that a survivor has, what it had not heard to be committed include
   expect(state?.report.history).toBe(made?.history);
   expect(made?.history).toMatch(/^[0-9a-f]{16}$/);
   expect(made?.history).not.toBe(HISTORY);
+});
+
+it("generates lease ids that neither the lost members nor another recovery generate", async () => {
+  const grant = {
+    kind: "grant",
+    ttlMs: 60_000,
+    lease: 0,
+    session: false,
+    firstId: FIRST_LEASE_ID_MIN,
+  } as const;
+  const ids = new Set([FIRST_LEASE_ID_MIN + 1]);
+  for (const _ of ["first", "second"]) {
+    using survivor = await Survivor.make([grant]);
+    await recovered(survivor);
+    const machine = readState(join(survivor.folder, "new", "state.db"))?.machine;
+    const applied = machine?.apply(machine.appliedIndex + 1, machine.appliedTerm, [sessionless(grant)]);
+    for (const id of applied?.leasesGranted ?? []) ids.add(id);
+  }
+  expect(ids.size).toBe(3);
 });
 
 it("goes on far above every revision that the lost members may have given as fencing tokens", async () => {

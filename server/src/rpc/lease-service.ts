@@ -8,8 +8,10 @@ import {
 } from "@quorate/proto";
 import { bounds } from "../bounds.js";
 import { clientOf, type ServiceServer } from "../grpc/guarded-server.js";
+import type { Node } from "../node/node.js";
 import { outcomeOf } from "../operations/errors.js";
 import type { LeasesPage } from "../operations/leases/leases-page.js";
+import { remainingTimes } from "../operations/leases/remaining-times.js";
 import type { Operations } from "../operations/operations.js";
 import { answered } from "./answered.js";
 import { allBound, type HistoryNode } from "./history-binding.js";
@@ -20,7 +22,7 @@ import { unary } from "./unary.js";
 /** Adds the lease calls to a gRPC server. */
 export function addLeaseService(
   server: ServiceServer,
-  node: HistoryNode,
+  node: HistoryNode & Pick<Node, "renewLeases">,
   operations: Operations,
   sessions: Pick<OpenSessions, "addressOf">,
 ): void {
@@ -30,7 +32,8 @@ export function addLeaseService(
     const page = await outcomeOf<LeasesPage>((done) =>
       operations.leases({ client: clientOf(call) }, after, limit, done),
     );
-    return responseOf(page, sessions);
+    const remainingMs = call.request.remaining ? await remainingTimes(node, page.leases) : [];
+    return responseOf(page, remainingMs, sessions);
   });
   server.addService(
     { ...grpcServiceDefinition(LeaseService) },
@@ -44,16 +47,21 @@ export function addLeaseService(
   );
 }
 
-function responseOf({ leases, more }: LeasesPage, sessions: Pick<OpenSessions, "addressOf">): LeasesResponse {
+function responseOf(
+  { leases, more }: LeasesPage,
+  remainingMs: readonly number[],
+  sessions: Pick<OpenSessions, "addressOf">,
+): LeasesResponse {
   return create(LeasesResponseSchema, {
     more,
-    leases: leases.map((lease) => ({
+    leases: leases.map((lease, at) => ({
       leaseId: BigInt(lease.id),
       grantedTtlMs: BigInt(lease.ttlMs),
       session: lease.isSession,
       keyCount: BigInt(lease.keyCount),
       user: lease.owner,
       address: sessions.addressOf(lease.id),
+      remainingMs: BigInt(remainingMs[at] ?? 0),
     })),
   });
 }

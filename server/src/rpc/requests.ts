@@ -170,6 +170,12 @@ export function toGrant(request: GrantRequest): Grant {
     ttlMs: Number(request.ttlMs),
     lease: leaseId(request.leaseId),
     session: false,
+    ...(request.restored && {
+      restored: {
+        remainingMs: wholeNumber(request.restored.remainingMs, "the remaining time"),
+        owner: request.restored.user,
+      },
+    }),
   };
 }
 

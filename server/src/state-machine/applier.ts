@@ -239,6 +239,15 @@ export class Applier {
   }
 
   #grant(grant: Grant, user: string): Result {
+    const existing = this.#leases.get(grant.lease);
+    // A restore that is run again finds the leases of its first run.
+    if (
+      existing?.isSession === false &&
+      existing.owner === grant.restored?.owner &&
+      existing.ttlMs === grant.ttlMs
+    ) {
+      return { kind: "grant", lease: existing.id, ttlMs: existing.ttlMs };
+    }
     const lease = this.#leases.grant(grant, this.#index, user);
     if ("kind" in lease) return lease;
     this.leasesGranted.push(lease.id);

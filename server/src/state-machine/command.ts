@@ -155,6 +155,18 @@ export interface Grant {
   readonly session: boolean;
   /** For a session: the hash of its secret; absent if it has none. */
   readonly secretHash?: string;
+  /** A random id at which generated ids start, unless the history has such a start already. */
+  readonly firstId?: number;
+  /** Present if the lease comes from a backup: `lease` may then be an id that another history generated. */
+  readonly restored?: RestoredLease;
+}
+
+/** The state of a lease in a backup, besides its id and TTL. */
+export interface RestoredLease {
+  /** Milliseconds until it expires without a keepalive; 0 for its full TTL. */
+  readonly remainingMs: number;
+  /** The user it was granted to; "" for none. */
+  readonly owner: string;
 }
 
 export interface Revoke {

@@ -45,7 +45,7 @@ it("can be another one for a state without a log, which is then that of any othe
     t.machine.takeDelta();
     return t.machine;
   });
-  renewed?.renewHistory("bb");
+  renewed?.renewHistory("bb", 1);
   expect(renewed?.hash).toBe(begun?.hash);
   expect(renewed?.takeDelta().historyId).toBe("bb");
 });

@@ -56,8 +56,15 @@ export const GROWTH_STOPPED_BYTES = 1;
 /** The highest revision that a store may be raised to: it leaves as many again for changes. Replicated. */
 export const RAISED_REVISION_MAX = 2 ** 52;
 
-/** The highest lease id a caller may choose: it leaves the id counter 2^52 ids before it reaches 2^53. */
+/** The highest lease id a caller may choose. Generated ids are above it. Replicated. */
 export const LEASE_ID_MAX = 2 ** 52;
+
+/**
+ * The range in which a history's generated lease ids start, at random. The gap below it is for counters that
+ * a chosen id pushed past {@link LEASE_ID_MAX}; the gap above it leaves 2^48 safe integers. Replicated.
+ */
+export const FIRST_LEASE_ID_MIN = LEASE_ID_MAX + 2 ** 48;
+export const FIRST_LEASE_ID_MAX = 2 ** 53 - 2 ** 48;
 
 /** Default maximum of operations in a transaction, nested ones included: the same as in etcd. */
 export const TXN_OPERATIONS_MAX_DEFAULT = 128;

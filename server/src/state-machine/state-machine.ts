@@ -362,11 +362,12 @@ export class StateMachine {
   }
 
   /**
-   * Gives the state a new history id. Not for a state that follows a log: no command does this. It is for
-   * making a new cluster from the state of an old one, before there is a log.
+   * Gives the state a new history id, and a new start for lease ids. Not for a state that follows a log: no
+   * command does this. It is for making a new cluster from the state of an old one, before there is a log.
    */
-  renewHistory(id: string): void {
+  renewHistory(id: string, firstLeaseId: number): void {
     this.#historyId.renew(id);
+    this.#leases.renewIds(firstLeaseId);
   }
 
   /** Bytes of everything retained: current versions, older ones and deletes. */

@@ -191,7 +191,10 @@ export class LeaseTimers {
   }
 
   granted(lease: TimedLease, nowMs: number): void {
-    if (this.#running) this.#add(lease, nowMs, lease.ttlMs, Number.POSITIVE_INFINITY);
+    if (!this.#running) return;
+    // A lease from a backup starts with the time that it had left.
+    if (lease.remainingMs > 0) this.#takeOver(lease, nowMs);
+    else this.#add(lease, nowMs, lease.ttlMs, Number.POSITIVE_INFINITY);
   }
 
   #add(lease: TimedLease, sinceMs: number, timeMs: number, checkpointAfterMs: number): void {

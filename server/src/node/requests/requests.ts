@@ -4,6 +4,7 @@ import { stopping, tooNew } from "../failure.js";
 import type { StateKeeper } from "../state/state-keeper.js";
 import type { OperationTrace } from "../traces/operation-trace.js";
 import type { Turns } from "../turns.js";
+import { withFirstLeaseId } from "./first-lease-id.js";
 import { type Done, type Proposals, sessionless } from "./proposals.js";
 import type { Fresh, Reads } from "./reads.js";
 import type { RevisionWaits } from "./revision-waits.js";
@@ -44,7 +45,7 @@ export class Requests {
       done(stopping);
       return;
     }
-    const understood = asUnderstood(command, (format) => memberList.understands(format));
+    const understood = asUnderstood(withFirstLeaseId(command), (format) => memberList.understands(format));
     if (understood === undefined) {
       done(tooNew);
       return;

@@ -7,6 +7,7 @@ import {
   type Txn,
   type TxnOperation,
 } from "../../state-machine/index.js";
+import { checkedName } from "../auth/names.js";
 import { RequestError } from "../errors.js";
 import { keyOf, pathOf } from "../path.js";
 import type { Mutation } from "../question.js";
@@ -56,8 +57,10 @@ function checkSequential(path: string): void {
 }
 
 /** @throws RequestError for a TTL that is too long, or none. */
-export function checkedGrant(grant: Grant, { leaseTtlMaxMs }: MutationLimits = bounds): Grant {
-  const { ttlMs } = grant;
+export function checkedGrant(grant: Grant, limits: MutationLimits = bounds): Grant {
+  const { ttlMs, restored } = grant;
+  const leaseTtlMaxMs = restored === undefined ? limits.leaseTtlMaxMs : bounds.etcdLeaseTtlMaxMs;
+  if (restored !== undefined && restored.owner !== "") checkedName(restored.owner, "a user");
   if (!(ttlMs > 0 && ttlMs <= leaseTtlMaxMs)) {
     throw new RequestError("INVALID_ARGUMENT", `a TTL is between 1 and ${leaseTtlMaxMs} ms; got ${ttlMs}`);
   }

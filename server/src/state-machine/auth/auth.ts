@@ -132,7 +132,7 @@ export class Auth {
         return person.may("quota", scope) ? undefined : denied(person, "quota", scope);
       }
       case "grant":
-        return undefined;
+        return body.restored === undefined ? undefined : this.refusalOfAdministration(user);
       case "revoke":
         return this.refusalOfLease(user, body.lease);
       default:
@@ -213,8 +213,8 @@ export class Auth {
  * Whether a command without a user may be the cluster's own. The kinds in `ofClients` never are: such a call
  * may have arrived before authentication was turned on, and is refused if it is applied afterwards.
  */
-function isOfCluster({ kind }: CommandBody | Range): boolean {
-  return !ofClients.has(kind);
+function isOfCluster(body: CommandBody | Range): boolean {
+  return body.kind === "grant" ? body.restored === undefined : !ofClients.has(body.kind);
 }
 
 const ofClients: ReadonlySet<(CommandBody | Range)["kind"]> = new Set([

@@ -1,17 +1,39 @@
 import { describe, expect, it } from "vitest";
-import { LEASE_ID_MAX } from "../limits.js";
+import { FIRST_LEASE_ID_MAX, FIRST_LEASE_ID_MIN, LEASE_ID_MAX } from "../limits.js";
 import { del, put, TestMachine } from "../machine.test-support.js";
 
 const keysOf = (t: TestMachine, lease: number) => [...(t.machine.leaseInfo(lease)?.keys() ?? [])].sort();
 
 describe("granting", () => {
-  it("chooses ids above every id ever used", () => {
+  it("replays grants of older formats with ids above every id ever used", () => {
     const t = new TestMachine();
     expect([t.lease(), t.session(), t.lease({ lease: 40 }), t.lease()]).toEqual([1, 2, 40, 41]);
     t.run({ kind: "revoke", lease: 41 });
     expect(t.lease()).toBe(42);
     expect(t.lease({ lease: 20 })).toBe(20);
     expect(t.lease()).toBe(43);
+  });
+
+  it("counts up from the first random start, whatever ids callers choose", () => {
+    const t = new TestMachine();
+    const firstId = FIRST_LEASE_ID_MIN + 5;
+    expect([t.lease({ lease: LEASE_ID_MAX }), t.lease()]).toEqual([LEASE_ID_MAX, LEASE_ID_MAX + 1]);
+    expect(t.lease({ firstId })).toBe(firstId);
+    t.run({ kind: "revoke", lease: firstId });
+    t.lease({ lease: 40 });
+    const later = [FIRST_LEASE_ID_MIN, FIRST_LEASE_ID_MAX].map((other) => t.lease({ firstId: other }));
+    expect([...later, t.session()]).toEqual([firstId + 1, firstId + 2, firstId + 3]);
+  });
+
+  it("restores a lease of another history without continuing that history's ids", () => {
+    const t = new TestMachine();
+    const firstId = FIRST_LEASE_ID_MIN;
+    const restored = { remainingMs: 4_000, owner: "anna" };
+    for (const lease of [FIRST_LEASE_ID_MAX, firstId + 1, firstId + 1]) t.lease({ lease, restored });
+    expect(t.machine.leaseInfo(FIRST_LEASE_ID_MAX)).toMatchObject({ ttlMs: 10_000, ...restored });
+    expect([t.lease({ firstId }), t.lease({ firstId })]).toEqual([firstId, firstId + 2]);
+    const taken = { kind: "grant", ttlMs: 10_000, lease: firstId, session: false, restored } as const;
+    expect(t.run(taken)).toMatchObject({ code: "LEASE_EXISTS" });
   });
 
   it("reports what it granted", () => {

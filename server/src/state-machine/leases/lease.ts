@@ -3,7 +3,7 @@ import { Digest, LEASE_TAG, RESULT_TAG, type StateHash } from "../hash.js";
 import { invariant } from "../invariant.js";
 import type { Key } from "../keys/key.js";
 import { OrderedKeys } from "../keys/ordered-keys.js";
-import { LEASE_ID_MAX, type LeaseBounds } from "../limits.js";
+import { FIRST_LEASE_ID_MIN, LEASE_ID_MAX, type LeaseBounds } from "../limits.js";
 import { refuse } from "../results/refusal.js";
 import type { ErrorResult, Result } from "../results/result.js";
 import { feedResult } from "../results/result-digest.js";
@@ -83,7 +83,13 @@ export class Lease implements LeaseInfo {
   }
 }
 
-/** All leases, sessions included, and their changes since the last delta. */
+/**
+ * All leases, sessions included, and their changes since the last delta.
+ *
+ * Invariant: a generated id is not one that a caller may choose, nor one that another history generated.
+ * Each history counts up from a random start among almost 2^52 ids, so two histories of n leases each share
+ * an id with a probability of about n / 2^51. Grants of older formats carry no start, and count up from 1.
+ */
 export class LeaseTable {
   readonly #leases = new IdTable<Lease>();
   /** Their ids in order, for pages: see {@link idKey}. */
@@ -103,9 +109,14 @@ export class LeaseTable {
     this.#bounds = bounds;
   }
 
-  /** The id the next lease gets unless its caller chooses: above every id ever used. */
+  /** Where the search for the next generated id begins. */
   get nextId(): number {
     return this.#nextId;
+  }
+
+  /** Generates ids from a new random start, for a new history. */
+  renewIds(firstId: number): void {
+    this.#nextId = firstId;
   }
 
   get size(): number {
@@ -152,19 +163,21 @@ export class LeaseTable {
    * Creates a lease. INVALID_ARGUMENT for a bad TTL or id, LEASE_EXISTS for an id in use, LEASES_EXCEEDED
    * when the maximum is reached.
    */
-  grant(command: Grant, index: number, owner = ""): Lease | ErrorResult {
-    const { ttlMs, lease: wished, session } = command;
+  grant(command: Grant, index: number, user = ""): Lease | ErrorResult {
+    const { ttlMs, lease: wished, session, restored } = command;
+    const owner = restored?.owner ?? user;
     if (!Number.isSafeInteger(ttlMs) || ttlMs < 1)
       return refuse("INVALID_ARGUMENT", "the TTL must be at least 1 ms");
-    if (wished < 0 || wished > LEASE_ID_MAX) {
-      return refuse("INVALID_ARGUMENT", `a lease id must be between 1 and ${LEASE_ID_MAX}`);
+    const idMax = restored === undefined ? LEASE_ID_MAX : Number.MAX_SAFE_INTEGER - 1;
+    if (wished < (restored === undefined ? 0 : 1) || wished > idMax) {
+      return refuse("INVALID_ARGUMENT", `a lease id must be between 1 and ${idMax}`);
     }
     if (session && wished !== 0) {
       // If session ids could be chosen, the id of an expired session could be used again, and old retries of
       // its client would be applied as new mutations.
       return refuse("INVALID_ARGUMENT", "the id of a session cannot be chosen");
     }
-    const id = wished === 0 ? this.#nextId : wished;
+    const id = wished === 0 ? this.#generatedId(command) : wished;
     if (this.#leases.get(id) !== undefined) return refuse("LEASE_EXISTS", `lease ${id} exists already`);
     const { countMax } = this.#bounds;
     if (this.#leases.size >= countMax) {
@@ -176,7 +189,8 @@ export class LeaseTable {
     const { secretHash = "" } = command;
     const granted = { id, ttlMs, grantedIndex: index, owner, secretHash };
     const lease = new Lease(granted, session ? new Session() : undefined);
-    this.#nextId = Math.max(this.#nextId, id + 1);
+    if (restored === undefined) this.#nextId = Math.max(this.#nextId, id + 1);
+    else if (restored.remainingMs < ttlMs) lease.remainingMs = restored.remainingMs;
     this.#add(lease);
     this.#shares.add(owner, 1, 0);
     this.#addHash(lease);
@@ -291,6 +305,13 @@ export class LeaseTable {
       this.#addHash(lease);
     }
     this.#nextId = nextId;
+  }
+
+  #generatedId({ firstId }: Grant): number {
+    let id = this.#nextId < FIRST_LEASE_ID_MIN ? (firstId ?? this.#nextId) : this.#nextId;
+    // Only a lease from another history can be in the way.
+    while (this.#leases.get(id) !== undefined) id += 1;
+    return id;
   }
 
   #add(lease: Lease): void {

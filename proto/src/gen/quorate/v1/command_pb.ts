@@ -12,7 +12,7 @@ import type { Message } from "@bufbuild/protobuf";
  * Describes the file quorate/v1/command.proto.
  */
 export const file_quorate_v1_command: GenFile = /*@__PURE__*/
-  fileDesc("ChhxdW9yYXRlL3YxL2NvbW1hbmQucHJvdG8SCnF1b3JhdGUudjEiZwoMQ29tbWFuZEJhdGNoEg4KBmZvcm1hdBgBIAEoDRIOCgZvcmlnaW4YAiABKAYSEAoIYmF0Y2hfaWQYAyABKAQSJQoIY29tbWFuZHMYBCADKAsyEy5xdW9yYXRlLnYxLkNvbW1hbmQihQYKB0NvbW1hbmQSEgoKc2Vzc2lvbl9pZBgBIAEoAxIQCghzZXF1ZW5jZRgCIAEoBBIWCg5sb3dlc3RfcGVuZGluZxgDIAEoBBInCgVmZW5jZRgEIAEoCzIYLnF1b3JhdGUudjEuRmVuY2VDb21tYW5kEiUKA3B1dBgFIAEoCzIWLnF1b3JhdGUudjEuUHV0Q29tbWFuZEgAEjYKDGRlbGV0ZV9yYW5nZRgGIAEoCzIeLnF1b3JhdGUudjEuRGVsZXRlUmFuZ2VDb21tYW5kSAASJQoDdHhuGAcgASgLMhYucXVvcmF0ZS52MS5UeG5Db21tYW5kSAASKQoFZ3JhbnQYCCABKAsyGC5xdW9yYXRlLnYxLkdyYW50Q29tbWFuZEgAEisKBnJldm9rZRgJIAEoCzIZLnF1b3JhdGUudjEuUmV2b2tlQ29tbWFuZEgAEisKBmV4cGlyZRgKIAEoCzIZLnF1b3JhdGUudjEuRXhwaXJlQ29tbWFuZEgAEi0KB2NvbXBhY3QYCyABKAsyGi5xdW9yYXRlLnYxLkNvbXBhY3RDb21tYW5kSAASKwoGbWVtYmVyGAwgASgLMhkucXVvcmF0ZS52MS5NZW1iZXJDb21tYW5kSAASKQoFcXVvdGEYDSABKAsyGC5xdW9yYXRlLnYxLlF1b3RhQ29tbWFuZEgAEisKBmxpbWl0cxgOIAEoCzIZLnF1b3JhdGUudjEuTGltaXRzQ29tbWFuZEgAEjMKCmNoZWNrcG9pbnQYDyABKAsyHS5xdW9yYXRlLnYxLkNoZWNrcG9pbnRDb21tYW5kSAASMgoKaGlzdG9yeV9pZBgQIAEoCzIcLnF1b3JhdGUudjEuSGlzdG9yeUlkQ29tbWFuZEgAEikKBXJhaXNlGBIgASgLMhgucXVvcmF0ZS52MS5SYWlzZUNvbW1hbmRIABIMCgR1c2VyGBEgASgJEhIKCmF0dHJpYnV0ZWQYEyABKAgSEwoLYnlfb3BlcmF0b3IYFCABKAhCCQoHY29tbWFuZCJKCgxGZW5jZUNvbW1hbmQSCwoDa2V5GAEgASgMEg0KBXRva2VuGAIgASgDEg4KBnF1ZXVlZBgDIAEoCBIOCgZzaGFyZWQYBCABKAgikwEKClB1dENvbW1hbmQSCwoDa2V5GAEgASgMEg0KBXZhbHVlGAIgASgMEhAKCGxlYXNlX2lkGAMgASgDEhIKCnNlcXVlbnRpYWwYBCABKAgSFwoPcmV0dXJuX3ByZXZpb3VzGAUgASgIEhQKDGlnbm9yZV92YWx1ZRgGIAEoCBIUCgxpZ25vcmVfbGVhc2UYByABKAgiXgoSRGVsZXRlUmFuZ2VDb21tYW5kEgsKA2tleRgBIAEoDBIRCglyYW5nZV9lbmQYAiABKAwSFwoPcmV0dXJuX3ByZXZpb3VzGAMgASgIEg8KB3N1YnRyZWUYBCABKAgiiAEKDFJhbmdlQ29tbWFuZBILCgNrZXkYASABKAwSEQoJcmFuZ2VfZW5kGAIgASgMEg0KBWxpbWl0GAMgASgDEhAKCHJldmlzaW9uGAQgASgDEhEKCWtleXNfb25seRgFIAEoCBISCgpjb3VudF9vbmx5GAYgASgIEhAKCGNoaWxkcmVuGAcgASgIIrMBCgpUeG5Db21tYW5kEiwKCGNvbXBhcmVzGAEgAygLMhoucXVvcmF0ZS52MS5Db21wYXJlQ29tbWFuZBItCgR0aGVuGAIgAygLMh8ucXVvcmF0ZS52MS5UeG5PcGVyYXRpb25Db21tYW5kEjIKCW90aGVyd2lzZRgDIAMoCzIfLnF1b3JhdGUudjEuVHhuT3BlcmF0aW9uQ29tbWFuZBIUCgx1c2VzX3Jlc2VydmUYBCABKAgiyAEKDkNvbXBhcmVDb21tYW5kEgsKA2tleRgBIAEoDBIRCglyYW5nZV9lbmQYAiABKAwSEAoIcmVsYXRpb24YAyABKA0SEQoHdmVyc2lvbhgEIAEoA0gAEhkKD2NyZWF0ZV9yZXZpc2lvbhgFIAEoA0gAEhYKDG1vZF9yZXZpc2lvbhgGIAEoA0gAEg8KBXZhbHVlGAcgASgMSAASEgoIbGVhc2VfaWQYCCABKANIABIPCgdzdWJ0cmVlGAkgASgIQggKBnRhcmdldCLTAQoTVHhuT3BlcmF0aW9uQ29tbWFuZBIpCgVyYW5nZRgBIAEoCzIYLnF1b3JhdGUudjEuUmFuZ2VDb21tYW5kSAASJQoDcHV0GAIgASgLMhYucXVvcmF0ZS52MS5QdXRDb21tYW5kSAASNgoMZGVsZXRlX3JhbmdlGAMgASgLMh4ucXVvcmF0ZS52MS5EZWxldGVSYW5nZUNvbW1hbmRIABIlCgN0eG4YBCABKAsyFi5xdW9yYXRlLnYxLlR4bkNvbW1hbmRIAEILCglvcGVyYXRpb24iVgoMR3JhbnRDb21tYW5kEg4KBnR0bF9tcxgBIAEoAxIQCghsZWFzZV9pZBgCIAEoAxIPCgdzZXNzaW9uGAMgASgIEhMKC3NlY3JldF9oYXNoGAQgASgJIiEKDVJldm9rZUNvbW1hbmQSEAoIbGVhc2VfaWQYASABKAMiRQoNRXhwaXJlQ29tbWFuZBIMCgR0ZXJtGAEgASgEEhEKCWxlYXNlX2lkcxgCIAMoAxITCgthc19vZl9pbmRleBgDIAEoBCJfChFDaGVja3BvaW50Q29tbWFuZBIMCgR0ZXJtGAEgASgEEhEKCWxlYXNlX2lkcxgCIAMoAxIUCgxyZW1haW5pbmdfbXMYAyADKAMSEwoLYXNfb2ZfaW5kZXgYBCABKAQiIgoOQ29tcGFjdENvbW1hbmQSEAoIcmV2aXNpb24YASABKAMirgEKDU1lbWJlckNvbW1hbmQSEQoJbWVtYmVyX2lkGAEgASgEEgwKBG5hbWUYAiABKAkSFAoMcGVlcl9hZGRyZXNzGAMgASgJEhcKD2NsaWVudF9lbmRwb2ludBgEIAEoCRIOCgZmb3JtYXQYBSABKA0SEwoLaW5jYXJuYXRpb24YBiABKAkSKAoJcGxhY2VtZW50GAcgASgLMhUucXVvcmF0ZS52MS5QbGFjZW1lbnQiRgoJUGxhY2VtZW50EgwKBHpvbmUYASABKAkSFwoPbGVhZGVyX3ByaW9yaXR5GAIgASgNEhIKCnNlZWtzX3ZvdGUYAyABKAgiQAoMUXVvdGFDb21tYW5kEgsKA2tleRgBIAEoDBIQCghrZXlzX21heBgCIAEoAxIRCglieXRlc19tYXgYAyABKAMiSgoNTGltaXRzQ29tbWFuZBIXCg9zcGFjZV9ieXRlc19tYXgYASABKAMSIAoYc2Vzc2lvbl9yZXN1bHRfYnl0ZXNfbWF4GAIgASgDIh4KEEhpc3RvcnlJZENvbW1hbmQSCgoCaWQYASABKAkiIAoMUmFpc2VDb21tYW5kEhAKCHJldmlzaW9uGAEgASgDIskBCgtMZWFzZVJlY29yZBIOCgZ0dGxfbXMYASABKAMSDwoHc2Vzc2lvbhgCIAEoCBIWCg5sb3dlc3RfcGVuZGluZxgDIAEoBBIwCgdyZXN1bHRzGAQgAygLMh8ucXVvcmF0ZS52MS5TZXNzaW9uUmVzdWx0UmVjb3JkEhUKDWdyYW50ZWRfaW5kZXgYBSABKAQSFAoMcmVtYWluaW5nX21zGAYgASgDEg0KBW93bmVyGAcgASgJEhMKC3NlY3JldF9oYXNoGAggASgJIlIKE1Nlc3Npb25SZXN1bHRSZWNvcmQSEAoIc2VxdWVuY2UYASABKAQSKQoGcmVzdWx0GAIgASgLMhkucXVvcmF0ZS52MS5Db21tYW5kUmVzdWx0IsMCCg1Db21tYW5kUmVzdWx0EikKBWVycm9yGAEgASgLMhgucXVvcmF0ZS52MS5Db21tYW5kRXJyb3JIABIkCgNwdXQYAiABKAsyFS5xdW9yYXRlLnYxLlB1dFJlc3VsdEgAEjUKDGRlbGV0ZV9yYW5nZRgDIAEoCzIdLnF1b3JhdGUudjEuRGVsZXRlUmFuZ2VSZXN1bHRIABIkCgN0eG4YBCABKAsyFS5xdW9yYXRlLnYxLlR4blJlc3VsdEgAEigKBWdyYW50GAUgASgLMhcucXVvcmF0ZS52MS5HcmFudFJlc3VsdEgAEiYKBGRvbmUYBiABKAsyFi5xdW9yYXRlLnYxLkRvbmVSZXN1bHRIABIoCgVyYW5nZRgHIAEoCzIXLnF1b3JhdGUudjEuUmFuZ2VSZXN1bHRIAEIICgZyZXN1bHQiPwoMQ29tbWFuZEVycm9yEgwKBGNvZGUYASABKA0SDwoHbWVzc2FnZRgCIAEoCRIQCghyZXZpc2lvbhgDIAEoAyK1AQoLU3RvcmVkRW50cnkSCwoDa2V5GAEgASgMEg0KBXZhbHVlGAIgASgMEhcKD2NyZWF0ZV9yZXZpc2lvbhgDIAEoAxIUCgxtb2RfcmV2aXNpb24YBCABKAMSDwoHdmVyc2lvbhgFIAEoAxIQCghsZWFzZV9pZBgGIAEoAxITCgtjaGlsZF9jb3VudBgHIAEoAxIVCg12YWx1ZV9vbWl0dGVkGAggASgIEgwKBHVzZXIYCSABKAkiVQoJUHV0UmVzdWx0EhAKCHJldmlzaW9uGAEgASgDEgsKA2tleRgCIAEoDBIpCghwcmV2aW91cxgDIAEoCzIXLnF1b3JhdGUudjEuU3RvcmVkRW50cnkiYQoRRGVsZXRlUmFuZ2VSZXN1bHQSEAoIcmV2aXNpb24YASABKAMSDwoHZGVsZXRlZBgCIAEoAxIpCghwcmV2aW91cxgDIAMoCzIXLnF1b3JhdGUudjEuU3RvcmVkRW50cnkiXAoJVHhuUmVzdWx0EhEKCXN1Y2NlZWRlZBgBIAEoCBIQCghyZXZpc2lvbhgCIAEoAxIqCgdyZXN1bHRzGAMgAygLMhkucXVvcmF0ZS52MS5Db21tYW5kUmVzdWx0ImYKC1JhbmdlUmVzdWx0EhAKCHJldmlzaW9uGAEgASgDEigKB2VudHJpZXMYAiADKAsyFy5xdW9yYXRlLnYxLlN0b3JlZEVudHJ5EgwKBG1vcmUYAyABKAgSDQoFY291bnQYBCABKAMiLwoLR3JhbnRSZXN1bHQSEAoIbGVhc2VfaWQYASABKAMSDgoGdHRsX21zGAIgASgDIh4KCkRvbmVSZXN1bHQSEAoIcmV2aXNpb24YASABKANiBnByb3RvMw");
+  fileDesc("ChhxdW9yYXRlL3YxL2NvbW1hbmQucHJvdG8SCnF1b3JhdGUudjEiZwoMQ29tbWFuZEJhdGNoEg4KBmZvcm1hdBgBIAEoDRIOCgZvcmlnaW4YAiABKAYSEAoIYmF0Y2hfaWQYAyABKAQSJQoIY29tbWFuZHMYBCADKAsyEy5xdW9yYXRlLnYxLkNvbW1hbmQihQYKB0NvbW1hbmQSEgoKc2Vzc2lvbl9pZBgBIAEoAxIQCghzZXF1ZW5jZRgCIAEoBBIWCg5sb3dlc3RfcGVuZGluZxgDIAEoBBInCgVmZW5jZRgEIAEoCzIYLnF1b3JhdGUudjEuRmVuY2VDb21tYW5kEiUKA3B1dBgFIAEoCzIWLnF1b3JhdGUudjEuUHV0Q29tbWFuZEgAEjYKDGRlbGV0ZV9yYW5nZRgGIAEoCzIeLnF1b3JhdGUudjEuRGVsZXRlUmFuZ2VDb21tYW5kSAASJQoDdHhuGAcgASgLMhYucXVvcmF0ZS52MS5UeG5Db21tYW5kSAASKQoFZ3JhbnQYCCABKAsyGC5xdW9yYXRlLnYxLkdyYW50Q29tbWFuZEgAEisKBnJldm9rZRgJIAEoCzIZLnF1b3JhdGUudjEuUmV2b2tlQ29tbWFuZEgAEisKBmV4cGlyZRgKIAEoCzIZLnF1b3JhdGUudjEuRXhwaXJlQ29tbWFuZEgAEi0KB2NvbXBhY3QYCyABKAsyGi5xdW9yYXRlLnYxLkNvbXBhY3RDb21tYW5kSAASKwoGbWVtYmVyGAwgASgLMhkucXVvcmF0ZS52MS5NZW1iZXJDb21tYW5kSAASKQoFcXVvdGEYDSABKAsyGC5xdW9yYXRlLnYxLlF1b3RhQ29tbWFuZEgAEisKBmxpbWl0cxgOIAEoCzIZLnF1b3JhdGUudjEuTGltaXRzQ29tbWFuZEgAEjMKCmNoZWNrcG9pbnQYDyABKAsyHS5xdW9yYXRlLnYxLkNoZWNrcG9pbnRDb21tYW5kSAASMgoKaGlzdG9yeV9pZBgQIAEoCzIcLnF1b3JhdGUudjEuSGlzdG9yeUlkQ29tbWFuZEgAEikKBXJhaXNlGBIgASgLMhgucXVvcmF0ZS52MS5SYWlzZUNvbW1hbmRIABIMCgR1c2VyGBEgASgJEhIKCmF0dHJpYnV0ZWQYEyABKAgSEwoLYnlfb3BlcmF0b3IYFCABKAhCCQoHY29tbWFuZCJKCgxGZW5jZUNvbW1hbmQSCwoDa2V5GAEgASgMEg0KBXRva2VuGAIgASgDEg4KBnF1ZXVlZBgDIAEoCBIOCgZzaGFyZWQYBCABKAgikwEKClB1dENvbW1hbmQSCwoDa2V5GAEgASgMEg0KBXZhbHVlGAIgASgMEhAKCGxlYXNlX2lkGAMgASgDEhIKCnNlcXVlbnRpYWwYBCABKAgSFwoPcmV0dXJuX3ByZXZpb3VzGAUgASgIEhQKDGlnbm9yZV92YWx1ZRgGIAEoCBIUCgxpZ25vcmVfbGVhc2UYByABKAgiXgoSRGVsZXRlUmFuZ2VDb21tYW5kEgsKA2tleRgBIAEoDBIRCglyYW5nZV9lbmQYAiABKAwSFwoPcmV0dXJuX3ByZXZpb3VzGAMgASgIEg8KB3N1YnRyZWUYBCABKAgiiAEKDFJhbmdlQ29tbWFuZBILCgNrZXkYASABKAwSEQoJcmFuZ2VfZW5kGAIgASgMEg0KBWxpbWl0GAMgASgDEhAKCHJldmlzaW9uGAQgASgDEhEKCWtleXNfb25seRgFIAEoCBISCgpjb3VudF9vbmx5GAYgASgIEhAKCGNoaWxkcmVuGAcgASgIIrMBCgpUeG5Db21tYW5kEiwKCGNvbXBhcmVzGAEgAygLMhoucXVvcmF0ZS52MS5Db21wYXJlQ29tbWFuZBItCgR0aGVuGAIgAygLMh8ucXVvcmF0ZS52MS5UeG5PcGVyYXRpb25Db21tYW5kEjIKCW90aGVyd2lzZRgDIAMoCzIfLnF1b3JhdGUudjEuVHhuT3BlcmF0aW9uQ29tbWFuZBIUCgx1c2VzX3Jlc2VydmUYBCABKAgiyAEKDkNvbXBhcmVDb21tYW5kEgsKA2tleRgBIAEoDBIRCglyYW5nZV9lbmQYAiABKAwSEAoIcmVsYXRpb24YAyABKA0SEQoHdmVyc2lvbhgEIAEoA0gAEhkKD2NyZWF0ZV9yZXZpc2lvbhgFIAEoA0gAEhYKDG1vZF9yZXZpc2lvbhgGIAEoA0gAEg8KBXZhbHVlGAcgASgMSAASEgoIbGVhc2VfaWQYCCABKANIABIPCgdzdWJ0cmVlGAkgASgIQggKBnRhcmdldCLTAQoTVHhuT3BlcmF0aW9uQ29tbWFuZBIpCgVyYW5nZRgBIAEoCzIYLnF1b3JhdGUudjEuUmFuZ2VDb21tYW5kSAASJQoDcHV0GAIgASgLMhYucXVvcmF0ZS52MS5QdXRDb21tYW5kSAASNgoMZGVsZXRlX3JhbmdlGAMgASgLMh4ucXVvcmF0ZS52MS5EZWxldGVSYW5nZUNvbW1hbmRIABIlCgN0eG4YBCABKAsyFi5xdW9yYXRlLnYxLlR4bkNvbW1hbmRIAEILCglvcGVyYXRpb24ilQEKDEdyYW50Q29tbWFuZBIOCgZ0dGxfbXMYASABKAMSEAoIbGVhc2VfaWQYAiABKAMSDwoHc2Vzc2lvbhgDIAEoCBITCgtzZWNyZXRfaGFzaBgEIAEoCRIQCghmaXJzdF9pZBgFIAEoAxIrCghyZXN0b3JlZBgGIAEoCzIZLnF1b3JhdGUudjEuUmVzdG9yZWRTdGF0ZSIzCg1SZXN0b3JlZFN0YXRlEhQKDHJlbWFpbmluZ19tcxgBIAEoAxIMCgR1c2VyGAIgASgJIiEKDVJldm9rZUNvbW1hbmQSEAoIbGVhc2VfaWQYASABKAMiRQoNRXhwaXJlQ29tbWFuZBIMCgR0ZXJtGAEgASgEEhEKCWxlYXNlX2lkcxgCIAMoAxITCgthc19vZl9pbmRleBgDIAEoBCJfChFDaGVja3BvaW50Q29tbWFuZBIMCgR0ZXJtGAEgASgEEhEKCWxlYXNlX2lkcxgCIAMoAxIUCgxyZW1haW5pbmdfbXMYAyADKAMSEwoLYXNfb2ZfaW5kZXgYBCABKAQiIgoOQ29tcGFjdENvbW1hbmQSEAoIcmV2aXNpb24YASABKAMirgEKDU1lbWJlckNvbW1hbmQSEQoJbWVtYmVyX2lkGAEgASgEEgwKBG5hbWUYAiABKAkSFAoMcGVlcl9hZGRyZXNzGAMgASgJEhcKD2NsaWVudF9lbmRwb2ludBgEIAEoCRIOCgZmb3JtYXQYBSABKA0SEwoLaW5jYXJuYXRpb24YBiABKAkSKAoJcGxhY2VtZW50GAcgASgLMhUucXVvcmF0ZS52MS5QbGFjZW1lbnQiRgoJUGxhY2VtZW50EgwKBHpvbmUYASABKAkSFwoPbGVhZGVyX3ByaW9yaXR5GAIgASgNEhIKCnNlZWtzX3ZvdGUYAyABKAgiQAoMUXVvdGFDb21tYW5kEgsKA2tleRgBIAEoDBIQCghrZXlzX21heBgCIAEoAxIRCglieXRlc19tYXgYAyABKAMiSgoNTGltaXRzQ29tbWFuZBIXCg9zcGFjZV9ieXRlc19tYXgYASABKAMSIAoYc2Vzc2lvbl9yZXN1bHRfYnl0ZXNfbWF4GAIgASgDIh4KEEhpc3RvcnlJZENvbW1hbmQSCgoCaWQYASABKAkiIAoMUmFpc2VDb21tYW5kEhAKCHJldmlzaW9uGAEgASgDIskBCgtMZWFzZVJlY29yZBIOCgZ0dGxfbXMYASABKAMSDwoHc2Vzc2lvbhgCIAEoCBIWCg5sb3dlc3RfcGVuZGluZxgDIAEoBBIwCgdyZXN1bHRzGAQgAygLMh8ucXVvcmF0ZS52MS5TZXNzaW9uUmVzdWx0UmVjb3JkEhUKDWdyYW50ZWRfaW5kZXgYBSABKAQSFAoMcmVtYWluaW5nX21zGAYgASgDEg0KBW93bmVyGAcgASgJEhMKC3NlY3JldF9oYXNoGAggASgJIlIKE1Nlc3Npb25SZXN1bHRSZWNvcmQSEAoIc2VxdWVuY2UYASABKAQSKQoGcmVzdWx0GAIgASgLMhkucXVvcmF0ZS52MS5Db21tYW5kUmVzdWx0IsMCCg1Db21tYW5kUmVzdWx0EikKBWVycm9yGAEgASgLMhgucXVvcmF0ZS52MS5Db21tYW5kRXJyb3JIABIkCgNwdXQYAiABKAsyFS5xdW9yYXRlLnYxLlB1dFJlc3VsdEgAEjUKDGRlbGV0ZV9yYW5nZRgDIAEoCzIdLnF1b3JhdGUudjEuRGVsZXRlUmFuZ2VSZXN1bHRIABIkCgN0eG4YBCABKAsyFS5xdW9yYXRlLnYxLlR4blJlc3VsdEgAEigKBWdyYW50GAUgASgLMhcucXVvcmF0ZS52MS5HcmFudFJlc3VsdEgAEiYKBGRvbmUYBiABKAsyFi5xdW9yYXRlLnYxLkRvbmVSZXN1bHRIABIoCgVyYW5nZRgHIAEoCzIXLnF1b3JhdGUudjEuUmFuZ2VSZXN1bHRIAEIICgZyZXN1bHQiPwoMQ29tbWFuZEVycm9yEgwKBGNvZGUYASABKA0SDwoHbWVzc2FnZRgCIAEoCRIQCghyZXZpc2lvbhgDIAEoAyK1AQoLU3RvcmVkRW50cnkSCwoDa2V5GAEgASgMEg0KBXZhbHVlGAIgASgMEhcKD2NyZWF0ZV9yZXZpc2lvbhgDIAEoAxIUCgxtb2RfcmV2aXNpb24YBCABKAMSDwoHdmVyc2lvbhgFIAEoAxIQCghsZWFzZV9pZBgGIAEoAxITCgtjaGlsZF9jb3VudBgHIAEoAxIVCg12YWx1ZV9vbWl0dGVkGAggASgIEgwKBHVzZXIYCSABKAkiVQoJUHV0UmVzdWx0EhAKCHJldmlzaW9uGAEgASgDEgsKA2tleRgCIAEoDBIpCghwcmV2aW91cxgDIAEoCzIXLnF1b3JhdGUudjEuU3RvcmVkRW50cnkiYQoRRGVsZXRlUmFuZ2VSZXN1bHQSEAoIcmV2aXNpb24YASABKAMSDwoHZGVsZXRlZBgCIAEoAxIpCghwcmV2aW91cxgDIAMoCzIXLnF1b3JhdGUudjEuU3RvcmVkRW50cnkiXAoJVHhuUmVzdWx0EhEKCXN1Y2NlZWRlZBgBIAEoCBIQCghyZXZpc2lvbhgCIAEoAxIqCgdyZXN1bHRzGAMgAygLMhkucXVvcmF0ZS52MS5Db21tYW5kUmVzdWx0ImYKC1JhbmdlUmVzdWx0EhAKCHJldmlzaW9uGAEgASgDEigKB2VudHJpZXMYAiADKAsyFy5xdW9yYXRlLnYxLlN0b3JlZEVudHJ5EgwKBG1vcmUYAyABKAgSDQoFY291bnQYBCABKAMiLwoLR3JhbnRSZXN1bHQSEAoIbGVhc2VfaWQYASABKAMSDgoGdHRsX21zGAIgASgDIh4KCkRvbmVSZXN1bHQSEAoIcmV2aXNpb24YASABKANiBnByb3RvMw");
 
 /**
  * The data of one log entry: mutations that one node collected, in the order in which they are applied.
@@ -643,6 +643,20 @@ export type GrantCommand = Message<"quorate.v1.GrantCommand"> & {
    * @generated from field: string secret_hash = 4;
    */
   secretHash: string;
+
+  /**
+   * A random id at which generated ids start, unless the history has such a start already; 0 for none. Format 13.
+   *
+   * @generated from field: int64 first_id = 5;
+   */
+  firstId: bigint;
+
+  /**
+   * Set if the lease comes from a backup. Format 13.
+   *
+   * @generated from field: quorate.v1.RestoredState restored = 6;
+   */
+  restored?: RestoredState | undefined;
 };
 
 /**
@@ -651,6 +665,32 @@ export type GrantCommand = Message<"quorate.v1.GrantCommand"> & {
  */
 export const GrantCommandSchema: GenMessage<GrantCommand> = /*@__PURE__*/
   messageDesc(file_quorate_v1_command, 9);
+
+/**
+ * @generated from message quorate.v1.RestoredState
+ */
+export type RestoredState = Message<"quorate.v1.RestoredState"> & {
+  /**
+   * Milliseconds until the lease expires without a keepalive; 0 for its full TTL.
+   *
+   * @generated from field: int64 remaining_ms = 1;
+   */
+  remainingMs: bigint;
+
+  /**
+   * The user it was granted to; empty for none.
+   *
+   * @generated from field: string user = 2;
+   */
+  user: string;
+};
+
+/**
+ * Describes the message quorate.v1.RestoredState.
+ * Use `create(RestoredStateSchema)` to create a new message.
+ */
+export const RestoredStateSchema: GenMessage<RestoredState> = /*@__PURE__*/
+  messageDesc(file_quorate_v1_command, 10);
 
 /**
  * @generated from message quorate.v1.RevokeCommand
@@ -669,7 +709,7 @@ export type RevokeCommand = Message<"quorate.v1.RevokeCommand"> & {
  * Use `create(RevokeCommandSchema)` to create a new message.
  */
 export const RevokeCommandSchema: GenMessage<RevokeCommand> = /*@__PURE__*/
-  messageDesc(file_quorate_v1_command, 10);
+  messageDesc(file_quorate_v1_command, 11);
 
 /**
  * @generated from message quorate.v1.ExpireCommand
@@ -702,7 +742,7 @@ export type ExpireCommand = Message<"quorate.v1.ExpireCommand"> & {
  * Use `create(ExpireCommandSchema)` to create a new message.
  */
 export const ExpireCommandSchema: GenMessage<ExpireCommand> = /*@__PURE__*/
-  messageDesc(file_quorate_v1_command, 11);
+  messageDesc(file_quorate_v1_command, 12);
 
 /**
  * @generated from message quorate.v1.CheckpointCommand
@@ -742,7 +782,7 @@ export type CheckpointCommand = Message<"quorate.v1.CheckpointCommand"> & {
  * Use `create(CheckpointCommandSchema)` to create a new message.
  */
 export const CheckpointCommandSchema: GenMessage<CheckpointCommand> = /*@__PURE__*/
-  messageDesc(file_quorate_v1_command, 12);
+  messageDesc(file_quorate_v1_command, 13);
 
 /**
  * @generated from message quorate.v1.CompactCommand
@@ -761,7 +801,7 @@ export type CompactCommand = Message<"quorate.v1.CompactCommand"> & {
  * Use `create(CompactCommandSchema)` to create a new message.
  */
 export const CompactCommandSchema: GenMessage<CompactCommand> = /*@__PURE__*/
-  messageDesc(file_quorate_v1_command, 13);
+  messageDesc(file_quorate_v1_command, 14);
 
 /**
  * @generated from message quorate.v1.MemberCommand
@@ -822,7 +862,7 @@ export type MemberCommand = Message<"quorate.v1.MemberCommand"> & {
  * Use `create(MemberCommandSchema)` to create a new message.
  */
 export const MemberCommandSchema: GenMessage<MemberCommand> = /*@__PURE__*/
-  messageDesc(file_quorate_v1_command, 14);
+  messageDesc(file_quorate_v1_command, 15);
 
 /**
  * @generated from message quorate.v1.Placement
@@ -855,7 +895,7 @@ export type Placement = Message<"quorate.v1.Placement"> & {
  * Use `create(PlacementSchema)` to create a new message.
  */
 export const PlacementSchema: GenMessage<Placement> = /*@__PURE__*/
-  messageDesc(file_quorate_v1_command, 15);
+  messageDesc(file_quorate_v1_command, 16);
 
 /**
  * @generated from message quorate.v1.QuotaCommand
@@ -888,7 +928,7 @@ export type QuotaCommand = Message<"quorate.v1.QuotaCommand"> & {
  * Use `create(QuotaCommandSchema)` to create a new message.
  */
 export const QuotaCommandSchema: GenMessage<QuotaCommand> = /*@__PURE__*/
-  messageDesc(file_quorate_v1_command, 16);
+  messageDesc(file_quorate_v1_command, 17);
 
 /**
  * @generated from message quorate.v1.LimitsCommand
@@ -914,7 +954,7 @@ export type LimitsCommand = Message<"quorate.v1.LimitsCommand"> & {
  * Use `create(LimitsCommandSchema)` to create a new message.
  */
 export const LimitsCommandSchema: GenMessage<LimitsCommand> = /*@__PURE__*/
-  messageDesc(file_quorate_v1_command, 17);
+  messageDesc(file_quorate_v1_command, 18);
 
 /**
  * @generated from message quorate.v1.HistoryIdCommand
@@ -933,7 +973,7 @@ export type HistoryIdCommand = Message<"quorate.v1.HistoryIdCommand"> & {
  * Use `create(HistoryIdCommandSchema)` to create a new message.
  */
 export const HistoryIdCommandSchema: GenMessage<HistoryIdCommand> = /*@__PURE__*/
-  messageDesc(file_quorate_v1_command, 18);
+  messageDesc(file_quorate_v1_command, 19);
 
 /**
  * @generated from message quorate.v1.RaiseCommand
@@ -952,7 +992,7 @@ export type RaiseCommand = Message<"quorate.v1.RaiseCommand"> & {
  * Use `create(RaiseCommandSchema)` to create a new message.
  */
 export const RaiseCommandSchema: GenMessage<RaiseCommand> = /*@__PURE__*/
-  messageDesc(file_quorate_v1_command, 19);
+  messageDesc(file_quorate_v1_command, 20);
 
 /**
  * A session's or lease's record in the state database.
@@ -1022,7 +1062,7 @@ export type LeaseRecord = Message<"quorate.v1.LeaseRecord"> & {
  * Use `create(LeaseRecordSchema)` to create a new message.
  */
 export const LeaseRecordSchema: GenMessage<LeaseRecord> = /*@__PURE__*/
-  messageDesc(file_quorate_v1_command, 20);
+  messageDesc(file_quorate_v1_command, 21);
 
 /**
  * A result kept for a retry.
@@ -1050,7 +1090,7 @@ export type SessionResultRecord = Message<"quorate.v1.SessionResultRecord"> & {
  * Use `create(SessionResultRecordSchema)` to create a new message.
  */
 export const SessionResultRecordSchema: GenMessage<SessionResultRecord> = /*@__PURE__*/
-  messageDesc(file_quorate_v1_command, 21);
+  messageDesc(file_quorate_v1_command, 22);
 
 /**
  * What a command returned.
@@ -1127,7 +1167,7 @@ export type CommandResult = Message<"quorate.v1.CommandResult"> & {
  * Use `create(CommandResultSchema)` to create a new message.
  */
 export const CommandResultSchema: GenMessage<CommandResult> = /*@__PURE__*/
-  messageDesc(file_quorate_v1_command, 22);
+  messageDesc(file_quorate_v1_command, 23);
 
 /**
  * @generated from message quorate.v1.CommandError
@@ -1160,7 +1200,7 @@ export type CommandError = Message<"quorate.v1.CommandError"> & {
  * Use `create(CommandErrorSchema)` to create a new message.
  */
 export const CommandErrorSchema: GenMessage<CommandError> = /*@__PURE__*/
-  messageDesc(file_quorate_v1_command, 23);
+  messageDesc(file_quorate_v1_command, 24);
 
 /**
  * A key of the flat store.
@@ -1237,7 +1277,7 @@ export type StoredEntry = Message<"quorate.v1.StoredEntry"> & {
  * Use `create(StoredEntrySchema)` to create a new message.
  */
 export const StoredEntrySchema: GenMessage<StoredEntry> = /*@__PURE__*/
-  messageDesc(file_quorate_v1_command, 24);
+  messageDesc(file_quorate_v1_command, 25);
 
 /**
  * @generated from message quorate.v1.PutResult
@@ -1270,7 +1310,7 @@ export type PutResult = Message<"quorate.v1.PutResult"> & {
  * Use `create(PutResultSchema)` to create a new message.
  */
 export const PutResultSchema: GenMessage<PutResult> = /*@__PURE__*/
-  messageDesc(file_quorate_v1_command, 25);
+  messageDesc(file_quorate_v1_command, 26);
 
 /**
  * @generated from message quorate.v1.DeleteRangeResult
@@ -1303,7 +1343,7 @@ export type DeleteRangeResult = Message<"quorate.v1.DeleteRangeResult"> & {
  * Use `create(DeleteRangeResultSchema)` to create a new message.
  */
 export const DeleteRangeResultSchema: GenMessage<DeleteRangeResult> = /*@__PURE__*/
-  messageDesc(file_quorate_v1_command, 26);
+  messageDesc(file_quorate_v1_command, 27);
 
 /**
  * @generated from message quorate.v1.TxnResult
@@ -1336,7 +1376,7 @@ export type TxnResult = Message<"quorate.v1.TxnResult"> & {
  * Use `create(TxnResultSchema)` to create a new message.
  */
 export const TxnResultSchema: GenMessage<TxnResult> = /*@__PURE__*/
-  messageDesc(file_quorate_v1_command, 27);
+  messageDesc(file_quorate_v1_command, 28);
 
 /**
  * @generated from message quorate.v1.RangeResult
@@ -1376,7 +1416,7 @@ export type RangeResult = Message<"quorate.v1.RangeResult"> & {
  * Use `create(RangeResultSchema)` to create a new message.
  */
 export const RangeResultSchema: GenMessage<RangeResult> = /*@__PURE__*/
-  messageDesc(file_quorate_v1_command, 28);
+  messageDesc(file_quorate_v1_command, 29);
 
 /**
  * @generated from message quorate.v1.GrantResult
@@ -1402,7 +1442,7 @@ export type GrantResult = Message<"quorate.v1.GrantResult"> & {
  * Use `create(GrantResultSchema)` to create a new message.
  */
 export const GrantResultSchema: GenMessage<GrantResult> = /*@__PURE__*/
-  messageDesc(file_quorate_v1_command, 29);
+  messageDesc(file_quorate_v1_command, 30);
 
 /**
  * @generated from message quorate.v1.DoneResult
@@ -1421,5 +1461,5 @@ export type DoneResult = Message<"quorate.v1.DoneResult"> & {
  * Use `create(DoneResultSchema)` to create a new message.
  */
 export const DoneResultSchema: GenMessage<DoneResult> = /*@__PURE__*/
-  messageDesc(file_quorate_v1_command, 30);
+  messageDesc(file_quorate_v1_command, 31);
 

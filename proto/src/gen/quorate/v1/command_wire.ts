@@ -6,7 +6,7 @@
 
 import type { WireWriter } from "../../../wire/writer.js";
 import type { Written } from "../../../wire/written.js";
-import type { CheckpointCommand, Command, CommandBatch, CommandError, CommandResult, CompactCommand, CompareCommand, DeleteRangeCommand, DeleteRangeResult, DoneResult, ExpireCommand, FenceCommand, GrantCommand, GrantResult, HistoryIdCommand, LeaseRecord, LimitsCommand, MemberCommand, Placement, PutCommand, PutResult, QuotaCommand, RaiseCommand, RangeCommand, RangeResult, RevokeCommand, SessionResultRecord, StoredEntry, TxnCommand, TxnOperationCommand, TxnResult } from "./command_pb.js";
+import type { CheckpointCommand, Command, CommandBatch, CommandError, CommandResult, CompactCommand, CompareCommand, DeleteRangeCommand, DeleteRangeResult, DoneResult, ExpireCommand, FenceCommand, GrantCommand, GrantResult, HistoryIdCommand, LeaseRecord, LimitsCommand, MemberCommand, Placement, PutCommand, PutResult, QuotaCommand, RaiseCommand, RangeCommand, RangeResult, RestoredState, RevokeCommand, SessionResultRecord, StoredEntry, TxnCommand, TxnOperationCommand, TxnResult } from "./command_pb.js";
 import type { WireReader } from "../../../wire/reader.js";
 
 export function writeCommandBatch(w: WireWriter, m: Written<CommandBatch>): void {
@@ -661,6 +661,14 @@ export function readTxnOperationCommand(r: WireReader, end: number): TxnOperatio
 
 export function writeGrantCommand(w: WireWriter, m: Written<GrantCommand>): void {
   if (m.$unknown !== undefined) w.unknown(m.$unknown);
+  if (m.restored !== undefined) {
+    const end = w.length;
+    writeRestoredState(w, m.restored);
+    w.lengthFrom(end, 50);
+  }
+  if (m.firstId != 0) {
+    w.int64(m.firstId, 40);
+  }
   if (m.secretHash !== "") {
     w.string(m.secretHash, 34);
   }
@@ -682,6 +690,7 @@ export function readGrantCommand(r: WireReader, end: number): GrantCommand {
     leaseId: 0n,
     session: false,
     secretHash: "",
+    firstId: 0n,
   };
   while (r.at < end) {
     switch (r.tag()) {
@@ -696,6 +705,45 @@ export function readGrantCommand(r: WireReader, end: number): GrantCommand {
         break;
       case 34:
         m.secretHash = r.string(end);
+        break;
+      case 40:
+        m.firstId = r.int64();
+        break;
+      case 50:
+        if (m.restored !== undefined) r.leave();
+        m.restored = readRestoredState(r, r.end(end));
+        break;
+      default:
+        r.leave();
+    }
+  }
+  r.expect(end);
+  return m;
+}
+
+export function writeRestoredState(w: WireWriter, m: Written<RestoredState>): void {
+  if (m.$unknown !== undefined) w.unknown(m.$unknown);
+  if (m.user !== "") {
+    w.string(m.user, 18);
+  }
+  if (m.remainingMs != 0) {
+    w.int64(m.remainingMs, 8);
+  }
+}
+
+export function readRestoredState(r: WireReader, end: number): RestoredState {
+  const m: RestoredState = {
+    $typeName: "quorate.v1.RestoredState",
+    remainingMs: 0n,
+    user: "",
+  };
+  while (r.at < end) {
+    switch (r.tag()) {
+      case 8:
+        m.remainingMs = r.int64();
+        break;
+      case 18:
+        m.user = r.string(end);
         break;
       default:
         r.leave();

@@ -12,7 +12,7 @@ import type { Message } from "@bufbuild/protobuf";
  * Describes the file quorate/v1/lease.proto.
  */
 export const file_quorate_v1_lease: GenFile = /*@__PURE__*/
-  fileDesc("ChZxdW9yYXRlL3YxL2xlYXNlLnByb3RvEgpxdW9yYXRlLnYxIoEBCgxHcmFudFJlcXVlc3QSDgoGdHRsX21zGAEgASgDEhAKCGxlYXNlX2lkGAIgASgDEiAKBWZlbmNlGAMgASgLMhEucXVvcmF0ZS52MS5GZW5jZRItCgxleGFjdGx5X29uY2UYBCABKAsyFy5xdW9yYXRlLnYxLkV4YWN0bHlPbmNlIjEKDUdyYW50UmVzcG9uc2USEAoIbGVhc2VfaWQYASABKAMSDgoGdHRsX21zGAIgASgDInIKDVJldm9rZVJlcXVlc3QSEAoIbGVhc2VfaWQYASABKAMSIAoFZmVuY2UYAiABKAsyES5xdW9yYXRlLnYxLkZlbmNlEi0KDGV4YWN0bHlfb25jZRgDIAEoCzIXLnF1b3JhdGUudjEuRXhhY3RseU9uY2UiIgoOUmV2b2tlUmVzcG9uc2USEAoIcmV2aXNpb24YASABKAMiJQoQS2VlcEFsaXZlUmVxdWVzdBIRCglsZWFzZV9pZHMYASADKAMiJAoRS2VlcEFsaXZlUmVzcG9uc2USDwoHdHRsc19tcxgBIAMoAyJRChFUaW1lVG9MaXZlUmVxdWVzdBIQCghsZWFzZV9pZBgBIAEoAxIMCgRrZXlzGAIgASgIEg0KBWFmdGVyGAMgASgJEg0KBWxpbWl0GAQgASgDIoMBChJUaW1lVG9MaXZlUmVzcG9uc2USFAoMcmVtYWluaW5nX21zGAEgASgDEhYKDmdyYW50ZWRfdHRsX21zGAIgASgDEg0KBXBhdGhzGAMgAygJEgwKBG1vcmUYBCABKAgSDwoHc2Vzc2lvbhgFIAEoCBIRCglrZXlfY291bnQYBiABKAMiLQoNTGVhc2VzUmVxdWVzdBINCgVhZnRlchgBIAEoAxINCgVsaW1pdBgCIAEoAyJFCg5MZWFzZXNSZXNwb25zZRIlCgZsZWFzZXMYASADKAsyFS5xdW9yYXRlLnYxLkxlYXNlSW5mbxIMCgRtb3JlGAIgASgIIngKCUxlYXNlSW5mbxIQCghsZWFzZV9pZBgBIAEoAxIWCg5ncmFudGVkX3R0bF9tcxgCIAEoAxIPCgdzZXNzaW9uGAMgASgIEhEKCWtleV9jb3VudBgEIAEoAxIMCgR1c2VyGAUgASgJEg8KB2FkZHJlc3MYBiABKAky5QIKDExlYXNlU2VydmljZRI8CgVHcmFudBIYLnF1b3JhdGUudjEuR3JhbnRSZXF1ZXN0GhkucXVvcmF0ZS52MS5HcmFudFJlc3BvbnNlEj8KBlJldm9rZRIZLnF1b3JhdGUudjEuUmV2b2tlUmVxdWVzdBoaLnF1b3JhdGUudjEuUmV2b2tlUmVzcG9uc2USSAoJS2VlcEFsaXZlEhwucXVvcmF0ZS52MS5LZWVwQWxpdmVSZXF1ZXN0Gh0ucXVvcmF0ZS52MS5LZWVwQWxpdmVSZXNwb25zZRJLCgpUaW1lVG9MaXZlEh0ucXVvcmF0ZS52MS5UaW1lVG9MaXZlUmVxdWVzdBoeLnF1b3JhdGUudjEuVGltZVRvTGl2ZVJlc3BvbnNlEj8KBkxlYXNlcxIZLnF1b3JhdGUudjEuTGVhc2VzUmVxdWVzdBoaLnF1b3JhdGUudjEuTGVhc2VzUmVzcG9uc2ViBnByb3RvMw", [file_quorate_v1_types]);
+  fileDesc("ChZxdW9yYXRlL3YxL2xlYXNlLnByb3RvEgpxdW9yYXRlLnYxIq4BCgxHcmFudFJlcXVlc3QSDgoGdHRsX21zGAEgASgDEhAKCGxlYXNlX2lkGAIgASgDEiAKBWZlbmNlGAMgASgLMhEucXVvcmF0ZS52MS5GZW5jZRItCgxleGFjdGx5X29uY2UYBCABKAsyFy5xdW9yYXRlLnYxLkV4YWN0bHlPbmNlEisKCHJlc3RvcmVkGAUgASgLMhkucXVvcmF0ZS52MS5SZXN0b3JlZExlYXNlIjMKDVJlc3RvcmVkTGVhc2USFAoMcmVtYWluaW5nX21zGAEgASgDEgwKBHVzZXIYAiABKAkiMQoNR3JhbnRSZXNwb25zZRIQCghsZWFzZV9pZBgBIAEoAxIOCgZ0dGxfbXMYAiABKAMicgoNUmV2b2tlUmVxdWVzdBIQCghsZWFzZV9pZBgBIAEoAxIgCgVmZW5jZRgCIAEoCzIRLnF1b3JhdGUudjEuRmVuY2USLQoMZXhhY3RseV9vbmNlGAMgASgLMhcucXVvcmF0ZS52MS5FeGFjdGx5T25jZSIiCg5SZXZva2VSZXNwb25zZRIQCghyZXZpc2lvbhgBIAEoAyIlChBLZWVwQWxpdmVSZXF1ZXN0EhEKCWxlYXNlX2lkcxgBIAMoAyIkChFLZWVwQWxpdmVSZXNwb25zZRIPCgd0dGxzX21zGAEgAygDIlEKEVRpbWVUb0xpdmVSZXF1ZXN0EhAKCGxlYXNlX2lkGAEgASgDEgwKBGtleXMYAiABKAgSDQoFYWZ0ZXIYAyABKAkSDQoFbGltaXQYBCABKAMigwEKElRpbWVUb0xpdmVSZXNwb25zZRIUCgxyZW1haW5pbmdfbXMYASABKAMSFgoOZ3JhbnRlZF90dGxfbXMYAiABKAMSDQoFcGF0aHMYAyADKAkSDAoEbW9yZRgEIAEoCBIPCgdzZXNzaW9uGAUgASgIEhEKCWtleV9jb3VudBgGIAEoAyJACg1MZWFzZXNSZXF1ZXN0Eg0KBWFmdGVyGAEgASgDEg0KBWxpbWl0GAIgASgDEhEKCXJlbWFpbmluZxgDIAEoCCJFCg5MZWFzZXNSZXNwb25zZRIlCgZsZWFzZXMYASADKAsyFS5xdW9yYXRlLnYxLkxlYXNlSW5mbxIMCgRtb3JlGAIgASgIIo4BCglMZWFzZUluZm8SEAoIbGVhc2VfaWQYASABKAMSFgoOZ3JhbnRlZF90dGxfbXMYAiABKAMSDwoHc2Vzc2lvbhgDIAEoCBIRCglrZXlfY291bnQYBCABKAMSDAoEdXNlchgFIAEoCRIPCgdhZGRyZXNzGAYgASgJEhQKDHJlbWFpbmluZ19tcxgHIAEoAzLlAgoMTGVhc2VTZXJ2aWNlEjwKBUdyYW50EhgucXVvcmF0ZS52MS5HcmFudFJlcXVlc3QaGS5xdW9yYXRlLnYxLkdyYW50UmVzcG9uc2USPwoGUmV2b2tlEhkucXVvcmF0ZS52MS5SZXZva2VSZXF1ZXN0GhoucXVvcmF0ZS52MS5SZXZva2VSZXNwb25zZRJICglLZWVwQWxpdmUSHC5xdW9yYXRlLnYxLktlZXBBbGl2ZVJlcXVlc3QaHS5xdW9yYXRlLnYxLktlZXBBbGl2ZVJlc3BvbnNlEksKClRpbWVUb0xpdmUSHS5xdW9yYXRlLnYxLlRpbWVUb0xpdmVSZXF1ZXN0Gh4ucXVvcmF0ZS52MS5UaW1lVG9MaXZlUmVzcG9uc2USPwoGTGVhc2VzEhkucXVvcmF0ZS52MS5MZWFzZXNSZXF1ZXN0GhoucXVvcmF0ZS52MS5MZWFzZXNSZXNwb25zZWIGcHJvdG8z", [file_quorate_v1_types]);
 
 /**
  * @generated from message quorate.v1.GrantRequest
@@ -45,6 +45,15 @@ export type GrantRequest = Message<"quorate.v1.GrantRequest"> & {
    * @generated from field: quorate.v1.ExactlyOnce exactly_once = 4;
    */
   exactlyOnce?: ExactlyOnce | undefined;
+
+  /**
+   * Recreates a lease from a backup: `lease_id` may be one that a server generated, and `ttl_ms` as long as the etcd API
+   * allows. Succeeds without a change if the lease exists with that TTL and user. Requires an administrator, and feature
+   * level 13.
+   *
+   * @generated from field: quorate.v1.RestoredLease restored = 5;
+   */
+  restored?: RestoredLease | undefined;
 };
 
 /**
@@ -53,6 +62,34 @@ export type GrantRequest = Message<"quorate.v1.GrantRequest"> & {
  */
 export const GrantRequestSchema: GenMessage<GrantRequest> = /*@__PURE__*/
   messageDesc(file_quorate_v1_lease, 0);
+
+/**
+ * The state of a lease in a backup, besides its id and TTL.
+ *
+ * @generated from message quorate.v1.RestoredLease
+ */
+export type RestoredLease = Message<"quorate.v1.RestoredLease"> & {
+  /**
+   * Milliseconds until it expires without a keepalive; 0 for its full TTL.
+   *
+   * @generated from field: int64 remaining_ms = 1;
+   */
+  remainingMs: bigint;
+
+  /**
+   * The user it was granted to; empty for none.
+   *
+   * @generated from field: string user = 2;
+   */
+  user: string;
+};
+
+/**
+ * Describes the message quorate.v1.RestoredLease.
+ * Use `create(RestoredLeaseSchema)` to create a new message.
+ */
+export const RestoredLeaseSchema: GenMessage<RestoredLease> = /*@__PURE__*/
+  messageDesc(file_quorate_v1_lease, 1);
 
 /**
  * @generated from message quorate.v1.GrantResponse
@@ -78,7 +115,7 @@ export type GrantResponse = Message<"quorate.v1.GrantResponse"> & {
  * Use `create(GrantResponseSchema)` to create a new message.
  */
 export const GrantResponseSchema: GenMessage<GrantResponse> = /*@__PURE__*/
-  messageDesc(file_quorate_v1_lease, 1);
+  messageDesc(file_quorate_v1_lease, 2);
 
 /**
  * @generated from message quorate.v1.RevokeRequest
@@ -111,7 +148,7 @@ export type RevokeRequest = Message<"quorate.v1.RevokeRequest"> & {
  * Use `create(RevokeRequestSchema)` to create a new message.
  */
 export const RevokeRequestSchema: GenMessage<RevokeRequest> = /*@__PURE__*/
-  messageDesc(file_quorate_v1_lease, 2);
+  messageDesc(file_quorate_v1_lease, 3);
 
 /**
  * @generated from message quorate.v1.RevokeResponse
@@ -130,7 +167,7 @@ export type RevokeResponse = Message<"quorate.v1.RevokeResponse"> & {
  * Use `create(RevokeResponseSchema)` to create a new message.
  */
 export const RevokeResponseSchema: GenMessage<RevokeResponse> = /*@__PURE__*/
-  messageDesc(file_quorate_v1_lease, 3);
+  messageDesc(file_quorate_v1_lease, 4);
 
 /**
  * Fails as a whole with NO_QUORUM while it is not decided whether one of the leases has run out; to be sent again then.
@@ -151,7 +188,7 @@ export type KeepAliveRequest = Message<"quorate.v1.KeepAliveRequest"> & {
  * Use `create(KeepAliveRequestSchema)` to create a new message.
  */
 export const KeepAliveRequestSchema: GenMessage<KeepAliveRequest> = /*@__PURE__*/
-  messageDesc(file_quorate_v1_lease, 4);
+  messageDesc(file_quorate_v1_lease, 5);
 
 /**
  * @generated from message quorate.v1.KeepAliveResponse
@@ -170,7 +207,7 @@ export type KeepAliveResponse = Message<"quorate.v1.KeepAliveResponse"> & {
  * Use `create(KeepAliveResponseSchema)` to create a new message.
  */
 export const KeepAliveResponseSchema: GenMessage<KeepAliveResponse> = /*@__PURE__*/
-  messageDesc(file_quorate_v1_lease, 5);
+  messageDesc(file_quorate_v1_lease, 6);
 
 /**
  * @generated from message quorate.v1.TimeToLiveRequest
@@ -210,7 +247,7 @@ export type TimeToLiveRequest = Message<"quorate.v1.TimeToLiveRequest"> & {
  * Use `create(TimeToLiveRequestSchema)` to create a new message.
  */
 export const TimeToLiveRequestSchema: GenMessage<TimeToLiveRequest> = /*@__PURE__*/
-  messageDesc(file_quorate_v1_lease, 6);
+  messageDesc(file_quorate_v1_lease, 7);
 
 /**
  * @generated from message quorate.v1.TimeToLiveResponse
@@ -264,7 +301,7 @@ export type TimeToLiveResponse = Message<"quorate.v1.TimeToLiveResponse"> & {
  * Use `create(TimeToLiveResponseSchema)` to create a new message.
  */
 export const TimeToLiveResponseSchema: GenMessage<TimeToLiveResponse> = /*@__PURE__*/
-  messageDesc(file_quorate_v1_lease, 7);
+  messageDesc(file_quorate_v1_lease, 8);
 
 /**
  * @generated from message quorate.v1.LeasesRequest
@@ -283,6 +320,13 @@ export type LeasesRequest = Message<"quorate.v1.LeasesRequest"> & {
    * @generated from field: int64 limit = 2;
    */
   limit: bigint;
+
+  /**
+   * Also return the remaining time of each, which requires a leader.
+   *
+   * @generated from field: bool remaining = 3;
+   */
+  remaining: boolean;
 };
 
 /**
@@ -290,7 +334,7 @@ export type LeasesRequest = Message<"quorate.v1.LeasesRequest"> & {
  * Use `create(LeasesRequestSchema)` to create a new message.
  */
 export const LeasesRequestSchema: GenMessage<LeasesRequest> = /*@__PURE__*/
-  messageDesc(file_quorate_v1_lease, 8);
+  messageDesc(file_quorate_v1_lease, 9);
 
 /**
  * @generated from message quorate.v1.LeasesResponse
@@ -316,7 +360,7 @@ export type LeasesResponse = Message<"quorate.v1.LeasesResponse"> & {
  * Use `create(LeasesResponseSchema)` to create a new message.
  */
 export const LeasesResponseSchema: GenMessage<LeasesResponse> = /*@__PURE__*/
-  messageDesc(file_quorate_v1_lease, 9);
+  messageDesc(file_quorate_v1_lease, 10);
 
 /**
  * @generated from message quorate.v1.LeaseInfo
@@ -363,6 +407,13 @@ export type LeaseInfo = Message<"quorate.v1.LeaseInfo"> & {
    * @generated from field: string address = 6;
    */
   address: string;
+
+  /**
+   * Milliseconds until it expires, if requested; at least 1 then.
+   *
+   * @generated from field: int64 remaining_ms = 7;
+   */
+  remainingMs: bigint;
 };
 
 /**
@@ -370,7 +421,7 @@ export type LeaseInfo = Message<"quorate.v1.LeaseInfo"> & {
  * Use `create(LeaseInfoSchema)` to create a new message.
  */
 export const LeaseInfoSchema: GenMessage<LeaseInfo> = /*@__PURE__*/
-  messageDesc(file_quorate_v1_lease, 10);
+  messageDesc(file_quorate_v1_lease, 11);
 
 /**
  * Leases: keys attached to one are deleted together when it ends.

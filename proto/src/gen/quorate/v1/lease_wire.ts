@@ -4,12 +4,17 @@
 
 import type { WireWriter } from "../../../wire/writer.js";
 import type { Written } from "../../../wire/written.js";
-import type { GrantRequest, GrantResponse, KeepAliveRequest, KeepAliveResponse, LeaseInfo, LeasesRequest, LeasesResponse, RevokeRequest, RevokeResponse, TimeToLiveRequest, TimeToLiveResponse } from "./lease_pb.js";
+import type { GrantRequest, GrantResponse, KeepAliveRequest, KeepAliveResponse, LeaseInfo, LeasesRequest, LeasesResponse, RestoredLease, RevokeRequest, RevokeResponse, TimeToLiveRequest, TimeToLiveResponse } from "./lease_pb.js";
 import { readExactlyOnce, readFence, writeExactlyOnce, writeFence } from "./types_wire.js";
 import type { WireReader } from "../../../wire/reader.js";
 
 export function writeGrantRequest(w: WireWriter, m: Written<GrantRequest>): void {
   if (m.$unknown !== undefined) w.unknown(m.$unknown);
+  if (m.restored !== undefined) {
+    const end = w.length;
+    writeRestoredLease(w, m.restored);
+    w.lengthFrom(end, 42);
+  }
   if (m.exactlyOnce !== undefined) {
     const end = w.length;
     writeExactlyOnce(w, m.exactlyOnce);
@@ -49,6 +54,42 @@ export function readGrantRequest(r: WireReader, end: number): GrantRequest {
       case 34:
         if (m.exactlyOnce !== undefined) r.leave();
         m.exactlyOnce = readExactlyOnce(r, r.end(end));
+        break;
+      case 42:
+        if (m.restored !== undefined) r.leave();
+        m.restored = readRestoredLease(r, r.end(end));
+        break;
+      default:
+        r.leave();
+    }
+  }
+  r.expect(end);
+  return m;
+}
+
+export function writeRestoredLease(w: WireWriter, m: Written<RestoredLease>): void {
+  if (m.$unknown !== undefined) w.unknown(m.$unknown);
+  if (m.user !== "") {
+    w.string(m.user, 18);
+  }
+  if (m.remainingMs != 0) {
+    w.int64(m.remainingMs, 8);
+  }
+}
+
+export function readRestoredLease(r: WireReader, end: number): RestoredLease {
+  const m: RestoredLease = {
+    $typeName: "quorate.v1.RestoredLease",
+    remainingMs: 0n,
+    user: "",
+  };
+  while (r.at < end) {
+    switch (r.tag()) {
+      case 8:
+        m.remainingMs = r.int64();
+        break;
+      case 18:
+        m.user = r.string(end);
         break;
       default:
         r.leave();
@@ -320,6 +361,9 @@ export function readTimeToLiveResponse(r: WireReader, end: number): TimeToLiveRe
 
 export function writeLeasesRequest(w: WireWriter, m: Written<LeasesRequest>): void {
   if (m.$unknown !== undefined) w.unknown(m.$unknown);
+  if (m.remaining !== false) {
+    w.bool(m.remaining, 24);
+  }
   if (m.limit != 0) {
     w.int64(m.limit, 16);
   }
@@ -333,6 +377,7 @@ export function readLeasesRequest(r: WireReader, end: number): LeasesRequest {
     $typeName: "quorate.v1.LeasesRequest",
     after: 0n,
     limit: 0n,
+    remaining: false,
   };
   while (r.at < end) {
     switch (r.tag()) {
@@ -341,6 +386,9 @@ export function readLeasesRequest(r: WireReader, end: number): LeasesRequest {
         break;
       case 16:
         m.limit = r.int64();
+        break;
+      case 24:
+        m.remaining = r.bool();
         break;
       default:
         r.leave();
@@ -386,6 +434,9 @@ export function readLeasesResponse(r: WireReader, end: number): LeasesResponse {
 
 export function writeLeaseInfo(w: WireWriter, m: Written<LeaseInfo>): void {
   if (m.$unknown !== undefined) w.unknown(m.$unknown);
+  if (m.remainingMs != 0) {
+    w.int64(m.remainingMs, 56);
+  }
   if (m.address !== "") {
     w.string(m.address, 50);
   }
@@ -415,6 +466,7 @@ export function readLeaseInfo(r: WireReader, end: number): LeaseInfo {
     keyCount: 0n,
     user: "",
     address: "",
+    remainingMs: 0n,
   };
   while (r.at < end) {
     switch (r.tag()) {
@@ -435,6 +487,9 @@ export function readLeaseInfo(r: WireReader, end: number): LeaseInfo {
         break;
       case 50:
         m.address = r.string(end);
+        break;
+      case 56:
+        m.remainingMs = r.int64();
         break;
       default:
         r.leave();

@@ -1,0 +1,20 @@
+import type { Node } from "../../node/node.js";
+import { errorOf } from "../errors.js";
+
+/**
+ * The milliseconds that each lease has left by the leader's clock: at least 1, also for one that is expiring.
+ * @throws RequestError if no leader responds.
+ */
+export async function remainingTimes(
+  node: Pick<Node, "renewLeases">,
+  leases: readonly { readonly id: number }[],
+): Promise<number[]> {
+  if (leases.length === 0) return [];
+  const ids = leases.map(({ id }) => id);
+  return await new Promise((resolve, reject) => {
+    node.renewLeases(ids, true, (outcome) => {
+      if ("kind" in outcome) reject(errorOf(outcome));
+      else resolve(outcome.map((ms) => Math.max(1, Math.ceil(ms))));
+    });
+  });
+}
