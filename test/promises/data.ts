@@ -1,8 +1,9 @@
 import { createHash } from "node:crypto";
-import { readFileSync } from "node:fs";
+import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { isDeepStrictEqual } from "node:util";
 import { Compacted, connect, type Entry, type Quorate } from "@quorate/sdk";
+import { brokenEtcdData, ETCD_EXPECTED } from "./etcd-data.js";
 import { SingleNode } from "./node.js";
 import { type Broken, placeOf, unpack } from "./released.js";
 
@@ -102,11 +103,21 @@ export async function brokenData(
   unpack(archive, into);
   const promised = placeOf(version, file);
   const expected = JSON.parse(readFileSync(join(into, "expected.json"), "utf8"));
+  const flags: string[] = expected.made.flags.split(" ");
+  const broken = await brokenContents(join(into, "data"), flags, expected);
+  // Second, because announcing the etcd port adds a revision.
+  if (existsSync(join(into, ETCD_EXPECTED))) {
+    broken.push(...(await brokenEtcdData(into, flags).catch((error: unknown) => [messageOf(error)])));
+  }
+  return broken.map((what) => ({ what, promised }));
+}
+
+async function brokenContents(dataDir: string, flags: readonly string[], expected: Json): Promise<string[]> {
   let node: SingleNode;
   try {
-    node = await SingleNode.start(join(into, "data"), expected.made.flags.split(" "));
+    node = await SingleNode.start(dataDir, flags);
   } catch (error) {
-    return [{ what: messageOf(error).replaceAll(join(into, "data"), "a data directory"), promised }];
+    return [messageOf(error).replaceAll(dataDir, "a data directory")];
   }
   const client = await connect(node.endpoint, { session: false });
   try {
@@ -114,9 +125,9 @@ export async function brokenData(
     const found: Json = JSON.parse(JSON.stringify(await contents(client)));
     return Object.keys(found)
       .filter((name) => name in expected && !includes(found[name], expected[name]))
-      .map((name) => ({ what: `stored ${name}: ${difference(found[name], expected[name])}`, promised }));
+      .map((name) => `stored ${name}: ${difference(found[name], expected[name])}`);
   } catch (error) {
-    return [{ what: `stored data cannot be read: ${messageOf(error)}`, promised }];
+    return [`stored data cannot be read: ${messageOf(error)}`];
   } finally {
     await client.close();
     await node.stop();

@@ -29,6 +29,25 @@ const compilerOptions = {
   exactOptionalPropertyTypes: true,
 };
 
+/** Where the entry points of the package `quorate` are in a clone, which links `packages/` only on demand. */
+function rootPackagePaths(): Record<string, string[]> {
+  const { exports }: { exports: Record<string, { types?: string }> } = JSON.parse(
+    readFileSync(join(root, "package.json"), "utf8"),
+  );
+  return Object.fromEntries(
+    Object.entries(exports).flatMap(([entry, { types }]) =>
+      types === undefined
+        ? []
+        : [
+            [
+              entry.replace(".", "quorate"),
+              [join(root, types.replace("packages/", "node_modules/@quorate/"))],
+            ],
+          ],
+    ),
+  );
+}
+
 /** An exported name, and whether it is generic, which keeps it from being compared by itself. */
 interface Exported {
   readonly name: string;
@@ -157,7 +176,10 @@ export async function brokenTypes(version: string, folder: string): Promise<Brok
   writeFileSync(join(folder, "types.ts"), lines.join("\n"));
   writeFileSync(
     join(folder, "tsconfig.json"),
-    JSON.stringify({ compilerOptions, include: ["types.ts", "programs"] }),
+    JSON.stringify({
+      compilerOptions: { ...compilerOptions, paths: rootPackagePaths() },
+      include: ["types.ts", "programs"],
+    }),
   );
   const tsc = join(root, "node_modules", "typescript", "bin", "tsc");
   const { stdout, failed } = await run(process.execPath, [tsc, "-p", folder, "--pretty", "false"], {
