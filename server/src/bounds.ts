@@ -77,6 +77,11 @@ const values = {
   /** Leases checked in one tick of the lease clock, most of them renewed: some milliseconds. */
   leaseLooksMax: 2_048,
   /**
+   * Ticks by which expiries are delayed while the leader stalls before every tick. It reads its sockets at
+   * least once between two ticks, and a keepalive on a new connection takes several reads.
+   */
+  leaseStalledTicksMax: 4,
+  /**
    * Milliseconds after which a new leader checkpoints the remaining time of leases that nobody has renewed
    * since: early enough that leases still expire under a quick succession of leaders, late enough for clients
    * to have come back.

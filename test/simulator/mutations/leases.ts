@@ -149,4 +149,20 @@ export const leaseMutations: readonly Mutation[] = [
       },
     ],
   },
+  {
+    name: "no-expiry-on-a-slow-disk",
+    wrong: "a leader that stalls before every tick never expires a lease",
+    trips: ["LEASE"],
+    court: "unit tests",
+    tests: ["server/src/node/leases/lease-timers.test.ts"],
+    edits: [{ file: leaseTimers, find: "    this.#stalledTicksMs.push(tickMs);\n", replace: "" }],
+  },
+  {
+    name: "repeated-stalls-expire-live-leases",
+    wrong: "after several stalls in a row, a leader expires leases whose keepalives it has not read yet",
+    trips: ["LEASE"],
+    court: "unit tests",
+    tests: ["server/src/node/leases/lease-timers.test.ts"],
+    edits: [{ file: leaseTimers, find: "this.#stalledTicksMs.shift()", replace: "tickMs" }],
+  },
 ];

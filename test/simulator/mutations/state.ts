@@ -75,7 +75,7 @@ export const stateMutations: readonly Mutation[] = [
     // promised breaks.
     court: "unit tests",
     tests: ["server/src/node/leases/lease-timers.test.ts"],
-    edits: [{ file: leaseClock, find: "    if (stalled) return NOTHING_DUE;\n", replace: "" }],
+    edits: [{ file: leaseClock, find: "this.#readUpTo(tickMs);", replace: "tickMs;" }],
   },
   {
     name: "read-before-apply",

@@ -106,6 +106,20 @@ test("a leader that stood still first hears what piled up", () => {
   expect(run(clock, 5_100, 5_900)).toEqual([]);
 });
 
+test("a lease expires although the leader stalls before every tick, and a renewed one does not", () => {
+  const clock = started([lease, timed(2, 1_000)]);
+  const expiredAt: [number, readonly number[]][] = [];
+  for (let tick = 1; tick <= 20; tick++) {
+    const { expired } = clock.tick(tick * 2_000, false, HELD_MS_MAX);
+    if (expired.length > 0) expiredAt.push([tick, expired]);
+    for (const id of expired) clock.ended(id);
+    clock.expirySettled(expired, clock.term, "applied");
+    // Each stall is longer than the TTL, and the keepalives are read only after every third one.
+    if (tick % 3 === 0) expect(clock.renew([2], tick * 2_000 + 1)).toEqual([1_000]);
+  }
+  expect(expiredAt).toEqual([[1 + bounds.leaseStalledTicksMax, [1]]]);
+});
+
 test("nothing runs out on a node that does not lead", () => {
   const clock = started();
   clock.stop();

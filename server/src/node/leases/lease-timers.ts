@@ -93,7 +93,8 @@ const NOTHING_DUE: DueLeases = { expired: [], unrenewed: [] };
  * gone.
  *
  * Invariant: a lease that nobody renews expires, however often leaders change: each one that leads for
- * `bounds.leaseCheckpointFirstMs` or longer takes at least half of its time in office off the lease.
+ * `bounds.leaseCheckpointFirstMs` or longer takes at least half of its time in office off the lease. Stalls
+ * delay an expiry by at most `bounds.leaseStalledTicksMax` ticks, however many of them follow each other.
  */
 export class LeaseTimers {
   #timers = new IdTable<Timer>();
@@ -104,6 +105,8 @@ export class LeaseTimers {
   #running = false;
   #leaderTerm = 0;
   #lastTickMs = 0;
+  /** The times of the latest ticks, as long as each of them followed a stall. */
+  #stalledTicksMs: number[] = [];
   #expiryUnderWay = false;
   #checkpointUnderWay = false;
   readonly #renewals = new RenewalsUnderWay();
@@ -144,6 +147,7 @@ export class LeaseTimers {
   #clear(): void {
     this.#timers = new IdTable();
     this.#inherited = undefined;
+    this.#stalledTicksMs = [];
     this.#expiries = new TimerQueue();
     this.#checkpoints = new TimerQueue();
     this.#expiryUnderWay = false;
@@ -313,18 +317,35 @@ export class LeaseTimers {
    * way delay the expiry of a lease by at most `heldMsMax` milliseconds after its deadline, or after the
    * first of them came in if that was later.
    */
-  tick(nowMs: number, checkpoints: boolean, heldMsMax: number): DueLeases {
+  tick(tickMs: number, checkpoints: boolean, heldMsMax: number): DueLeases {
     if (!this.#running) return NOTHING_DUE;
     this.#inherit();
-    const stalled = nowMs - this.#lastTickMs > this.#stallMs;
-    this.#lastTickMs = nowMs;
-    if (stalled) return NOTHING_DUE;
+    const nowMs = this.#readUpTo(tickMs);
+    if (nowMs === undefined) return NOTHING_DUE;
     const due = new DueBatch();
     if (!this.#expiryUnderWay) this.#lookForExpired(nowMs, due, heldMsMax);
     if (checkpoints && !this.#checkpointUnderWay) this.#lookForUnrenewed(nowMs, due);
     if (due.expired.length > 0) this.#expiryUnderWay = true;
     if (due.unrenewed.length > 0) this.#checkpointUnderWay = true;
     return due;
+  }
+
+  /**
+   * The time up to which keepalives count as read at a tick. After a stall they may still be in the sockets.
+   * If stalls follow each other, as on a slow disk, the sockets are read between them, so time advances with
+   * a delay of a few ticks. Undefined until that many have passed.
+   */
+  #readUpTo(tickMs: number): number | undefined {
+    const stalled = tickMs - this.#lastTickMs > this.#stallMs;
+    this.#lastTickMs = tickMs;
+    if (!stalled) {
+      this.#stalledTicksMs = [];
+      return tickMs;
+    }
+    this.#stalledTicksMs.push(tickMs);
+    return this.#stalledTicksMs.length > bounds.leaseStalledTicksMax
+      ? this.#stalledTicksMs.shift()
+      : undefined;
   }
 
   #lookForExpired(nowMs: number, due: DueBatch, heldMsMax: number): void {
