@@ -1,6 +1,7 @@
-import { afterEach, expect, it, vi } from "vitest";
+import { MessageChannel } from "node:worker_threads";
+import { afterEach, expect, it, onTestFinished, vi } from "vitest";
 import { fakeCluster, until } from "../../session/fake-cluster.test-server.js";
-import type { LeaseThreadData } from "./lease-thread.js";
+import type { LeaseThreadData, LeaseThreadMessage } from "./lease-thread.js";
 import { SharedLease } from "./shared-lease.js";
 
 const { startNode, open } = fakeCluster();
@@ -9,12 +10,14 @@ afterEach(() => {
   vi.useRealTimers();
 });
 
-it("makes its first keepalive, which is slow, before it is needed", async () => {
+it("makes its first keepalive, which is slow, before it is needed, whatever its own clock shows", async () => {
   const node = await startNode();
   const ttlMs = 3_600_000;
   const { id } = await (await open(node)).grantLease(ttlMs);
   const lease = new SharedLease();
-  lease.extend(performance.now() + 0.9 * ttlMs);
+  // As under Bun and Deno, the clocks of the application's thread have run for longer.
+  const clockMs = (): number => performance.now() + 0.5 * ttlMs;
+  lease.extend(clockMs() + 0.9 * ttlMs);
   lease.lookAfter();
   const beforeMs = lease.validUntilMs;
   const workerData: LeaseThreadData = {
@@ -27,11 +30,19 @@ it("makes its first keepalive, which is slow, before it is needed", async () => 
     history: "",
     tls: undefined,
     token: undefined,
+    // The thread was slow to start.
+    clockMs: clockMs() - 0.2 * ttlMs,
   };
-  vi.doMock("node:worker_threads", () => ({ parentPort: null, workerData }));
+  const { port1: worker, port2: parentPort } = new MessageChannel();
+  onTestFinished(() => worker.close());
+  worker.on("message", (message: LeaseThreadMessage) => {
+    if (message === "clock") worker.postMessage({ clockMs: clockMs() });
+  });
+  vi.doMock("node:worker_threads", () => ({ parentPort, workerData }));
   // Its timer would outlive the test.
   vi.useFakeTimers({ toFake: ["setInterval"] });
   await import("./lease-thread-worker.js");
   await until(() => lease.validUntilMs > beforeMs);
   expect(lease.validUntilMs - beforeMs).toBeGreaterThan(0.05 * ttlMs);
+  expect(lease.validUntilMs).toBeLessThanOrEqual(clockMs() + ttlMs);
 });

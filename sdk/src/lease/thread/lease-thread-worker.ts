@@ -6,26 +6,24 @@ import { HistoryBinding } from "../../endpoints/history-binding.js";
 import { resolveOptions } from "../../options/options.js";
 import { KeepAlives } from "../keep-alives.js";
 import { patienceMsOf } from "../lease-keeper.js";
-import type { LeaseThreadData, LeaseThreadNews } from "./lease-thread.js";
+import type { ClockReading, LeaseThreadData, LeaseThreadMessage, LeaseThreadNews } from "./lease-thread.js";
 import { SharedLease } from "./shared-lease.js";
 
 // The thread of `LeaseThread`.
 
 /** How often per TTL the thread checks the lease. */
 const LOOKS_PER_TTL = 12;
+/** Clock readings that the thread requests when it starts: any one of them may be delayed. */
+const CLOCK_READINGS = 4;
 
 const data = workerData as LeaseThreadData;
 const { leaseId, secret, ttlMs, busyForMs } = data;
 let { token } = data;
 
-const lease = new SharedLease(data.memory);
+const lease = new SharedLease(data);
 const security = channelSecurity(data.tls, { token: () => token ?? "" });
 const history = new HistoryBinding(data.history);
 const pool = new EndpointPool(data.endpoints, breakerOptions, Math.random, true, history, security);
-parentPort?.on("message", (news: LeaseThreadNews) => {
-  token = news.token ?? token;
-  pool.learnMembers(news.endpoints);
-});
 const keepAlives = new KeepAlives(pool, resolveOptions({}).backoff, () => undefined, { secret });
 let renewing = false;
 /**
@@ -56,7 +54,22 @@ function look(): void {
     });
 }
 
-setInterval(look, ttlMs / LOOKS_PER_TTL);
-look();
+function send(message: LeaseThreadMessage): void {
+  parentPort?.postMessage(message);
+}
 
-parentPort?.postMessage("ready");
+let readings = 0;
+parentPort?.on("message", (message: ClockReading | (ClockReading & LeaseThreadNews)) => {
+  lease.synchronize(message.clockMs);
+  if ("endpoints" in message) {
+    token = message.token ?? token;
+    pool.learnMembers(message.endpoints);
+  } else if (++readings < CLOCK_READINGS) {
+    send("clock");
+  } else {
+    look();
+    send("ready");
+  }
+});
+setInterval(look, ttlMs / LOOKS_PER_TTL);
+send("clock");

@@ -13,8 +13,16 @@ export interface LeaseThreadNews {
   readonly token: string | undefined;
 }
 
+/** `performance.now()` of the application's thread, when it sent a message. */
+export interface ClockReading {
+  readonly clockMs: number;
+}
+
+/** What the thread sends: a request for a `ClockReading`, or that it runs. */
+export type LeaseThreadMessage = "clock" | "ready";
+
 /** What the thread is started with. */
-export interface LeaseThreadData extends LeaseThreadNews {
+export interface LeaseThreadData extends LeaseThreadNews, ClockReading {
   readonly memory: SharedArrayBuffer;
   /** The id of the session. */
   readonly leaseId: number;
@@ -78,6 +86,7 @@ export class LeaseThread {
       history: history.id,
       tls,
       token: await this.#token(),
+      clockMs: performance.now(),
     };
     await new Promise<void>((resolve, reject) => {
       const worker = new Worker(program(), {
@@ -89,7 +98,13 @@ export class LeaseThread {
       });
       this.#worker = worker;
       worker.unref();
-      worker.once("message", () => {
+      worker.on("message", (message: LeaseThreadMessage) => {
+        if (message === "clock") {
+          worker.postMessage({ clockMs: performance.now() } satisfies ClockReading);
+          return;
+        }
+        // A listener for messages would keep the process alive.
+        worker.removeAllListeners("message");
         resolve();
         worker.once("exit", () => this.#replace(leaseId, secret));
       });
@@ -121,7 +136,7 @@ export class LeaseThread {
     // Without a new token, the thread goes on with the last one.
     const token = await this.#token().catch(() => undefined);
     const news: LeaseThreadNews = { endpoints: this.#pool.endpoints, token };
-    worker.postMessage(news);
+    worker.postMessage({ ...news, clockMs: performance.now() });
   }
 
   close(): void {

@@ -1,9 +1,18 @@
-import { expect, it } from "vitest";
+import { afterEach, beforeEach, expect, it, vi } from "vitest";
 import { SharedLease } from "./shared-lease.js";
+
+beforeEach(() => {
+  vi.useFakeTimers({ toFake: ["performance", "hrtime"] });
+  vi.advanceTimersByTime(100);
+});
+
+afterEach(() => {
+  vi.useRealTimers();
+});
 
 it("is one lease to all who share its memory, and lives as long as the last of them knows", () => {
   const own = new SharedLease();
-  const other = new SharedLease(own.memory);
+  const other = new SharedLease({ memory: own.memory, clockMs: performance.now() });
   expect(own.validUntilMs).toBeLessThan(performance.now());
   own.extend(5_000_000);
   other.extend(4_000_000);
@@ -14,4 +23,17 @@ it("is one lease to all who share its memory, and lives as long as the last of t
   own.lookAfter();
   expect(other.lookedAfterAtMs).toBeGreaterThan(beforeMs - 1);
   expect(other.lookedAfterAtMs).toBeLessThan(performance.now() + 1);
+});
+
+it("converts times of a thread whose clocks started later, and never to a later expiry", () => {
+  const own = new SharedLease();
+  // The application's clock shows 10,100 now, this thread's 100. The first reading took 300 ms to arrive.
+  const other = new SharedLease({ memory: own.memory, clockMs: 9_800 });
+  other.extend(performance.now() + 1_000);
+  expect(own.validUntilMs).toBe(10_800);
+  other.synchronize(10_099);
+  other.synchronize(10_050);
+  other.extend(performance.now() + 1_000);
+  expect(own.validUntilMs).toBe(11_099);
+  expect(other.validUntilMs).toBe(1_100);
 });

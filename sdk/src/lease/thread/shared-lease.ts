@@ -5,18 +5,29 @@ const LOOKED_AFTER_AT = 1;
 /**
  * What the threads that keep a lease alive know about it, in shared memory. Times are in milliseconds of each
  * thread's own `performance.now()`.
+ *
+ * Threads have no clock in common: under Bun and Deno even `process.hrtime` starts anew in each. The memory
+ * holds times of the application's thread, and another thread converts them with readings that it is sent.
+ *
+ * Invariant: the offset is never too large, so a converted expiry is never later than the real one.
  */
 export class SharedLease {
   readonly memory: SharedArrayBuffer;
-  /** In microseconds of the process's monotonic clock, which all of its threads share. */
+  /** In microseconds of the clock of the application's thread. */
   readonly #times: BigInt64Array;
-  /** How far that clock is ahead of `performance.now()`, which starts anew in each thread. */
-  readonly #offsetMicros = offsetMicros();
+  /** How far that clock is ahead of this thread's, at least. */
+  #offsetMicros = 0;
 
-  /** Given the `memory` of another thread's instance, shares that lease. */
-  constructor(memory = new SharedArrayBuffer(2 * BigInt64Array.BYTES_PER_ELEMENT)) {
-    this.memory = memory;
-    this.#times = new BigInt64Array(memory);
+  /** Another thread passes the `memory` of the application's instance, and a reading of its clock. */
+  constructor(shared?: { readonly memory: SharedArrayBuffer; readonly clockMs: number }) {
+    this.memory = shared?.memory ?? new SharedArrayBuffer(2 * BigInt64Array.BYTES_PER_ELEMENT);
+    this.#times = new BigInt64Array(this.memory);
+    if (shared !== undefined) this.#offsetMicros = microsAhead(shared.clockMs);
+  }
+
+  /** Takes a past reading of the application thread's clock. The one that arrived fastest counts. */
+  synchronize(clockMs: number): void {
+    this.#offsetMicros = Math.max(this.#offsetMicros, microsAhead(clockMs));
   }
 
   /** Until when the lease is sure to live, as far as any thread knows. */
@@ -52,11 +63,6 @@ export class SharedLease {
   }
 }
 
-function offsetMicros(): number {
-  // An interruption between the two clock readings makes the difference too small.
-  const looks = Array.from(
-    { length: 8 },
-    () => Number(process.hrtime.bigint() / 1_000n) - performance.now() * 1_000,
-  );
-  return Math.max(...looks);
+function microsAhead(clockMs: number): number {
+  return (clockMs - performance.now()) * 1_000;
 }
