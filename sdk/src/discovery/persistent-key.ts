@@ -13,6 +13,7 @@ import { compare } from "../kv/compare.js";
 import { CompareFailed } from "../kv/compare-failed.js";
 import { op } from "../kv/op.js";
 import { deleteFromSession } from "../ownership/departure.js";
+import { nextSession } from "../ownership/next-session.js";
 import type { SessionClient, SessionSource } from "../ownership/queue-client.js";
 import { RefusalWarning } from "../process/refusal-warning.js";
 import { DISTURBED_PAUSE_MS, pause, RefusalPause } from "../process/retry.js";
@@ -157,9 +158,7 @@ export class PersistentKey {
     try {
       await before;
       while (!signal.aborted) {
-        const forever = { signal, timeoutMs: Number.POSITIVE_INFINITY };
-        const client = await this.#sessions.onSession(this.#action, forever);
-        await this.#keepOn(client);
+        await this.#keepOn(await nextSession(this.#sessions, this.#action, signal));
       }
       this.#end(signal.reason);
     } catch (error) {

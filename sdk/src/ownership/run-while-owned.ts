@@ -5,6 +5,7 @@ import { abortWith } from "../process/abort-listeners.js";
 import { lookingController } from "../process/looking-controller.js";
 import { DISTURBED_PAUSE_MS, pause, RestartPause } from "../process/retry.js";
 import type { Held } from "./held.js";
+import { nextSession } from "./next-session.js";
 import type { AcquireOptions, RunFailure, RunOptions } from "./options.js";
 import type { SessionClient, SessionSource } from "./queue-client.js";
 
@@ -111,7 +112,7 @@ async function acquireInTheEnd<Owned>(
   let wasQueued = hasRoom;
   while (!signal.aborted) {
     try {
-      const client = await sessions.onSession(action, { signal, timeoutMs: Number.POSITIVE_INFINITY });
+      const client = await nextSession(sessions, action, signal);
       try {
         return await acquire(client, { signal });
       } catch (error) {

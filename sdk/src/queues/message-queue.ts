@@ -18,7 +18,7 @@ import type { Departures } from "../process/departures.js";
 import { Handle } from "../process/handle.js";
 import { lookingController } from "../process/looking-controller.js";
 import { RefusalWarning } from "../process/refusal-warning.js";
-import { DISTURBED_PAUSE_MS, pause } from "../process/retry.js";
+import { DISTURBED_PAUSE_MS, patiently, pause } from "../process/retry.js";
 import { timeLeft } from "../process/time-left.js";
 import { within } from "../process/timeout.js";
 import type { SubtreeStat } from "../space/space.js";
@@ -346,10 +346,13 @@ async function deal(message: Message, consuming: Consuming): Promise<boolean> {
       const { path, value, attempt } = message;
       onFailure?.({ error, path, value, attempt });
       const delayMs = Math.min(RETRY_DELAY_MAX_MS, retryDelayMs * 2 ** (attempt - 1));
-      report = message.retry({ delayMs, reason: reasonOf(error), timeoutMs });
+      report = patiently(
+        () => message.retry({ delayMs, reason: reasonOf(error), timeoutMs }),
+        message.signal,
+      );
       return false;
     }
-    report = message.done({ timeoutMs });
+    report = patiently(() => message.done({ timeoutMs }), message.signal);
     return true;
   } finally {
     forget();

@@ -90,4 +90,18 @@ export const sessionMutations: readonly Mutation[] = [
       },
     ],
   },
+  {
+    name: "recipe-ends-when-calls-pile-up",
+    wrong: "a long-running recipe ends when too many calls wait for the next session",
+    trips: ["CODE"],
+    court: "unit tests",
+    tests: ["sdk/src/ownership/next-session.test.ts"],
+    edits: [
+      {
+        file: "sdk/src/ownership/next-session.ts",
+        find: "}), signal);",
+        replace: "}), AbortSignal.abort());",
+      },
+    ],
+  },
 ];
