@@ -7,6 +7,7 @@ import type { LogStore } from "../storage/log/log-store.js";
 import type { NodeStorage } from "../storage/node-storage.js";
 import { orderOf, type Parts } from "./event-order.js";
 import { Lessor } from "./leases/lessor.js";
+import { PendingRevocations } from "./leases/pending-revocations.js";
 import { DiskSpace } from "./maintenance/disk-space.js";
 import { HeldHistory } from "./maintenance/held-history.js";
 import { LowSpaceControl } from "./maintenance/low-space-control.js";
@@ -170,6 +171,7 @@ export function assemble(setting: NodeSetting): NodeAssembly {
     state,
     memberList,
     requests,
+    revocations: new PendingRevocations(raft, options.commandFormat),
     outbox,
     logger,
     stallMs: Math.max(STALL_MS_MIN, 3 * tickMs),

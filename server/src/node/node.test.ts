@@ -3,6 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { pino } from "pino";
 import { afterEach, beforeEach, expect, it } from "vitest";
+import { bounds } from "../bounds.js";
 import { COMMAND_FORMAT } from "../codec/command-format.js";
 import { readOptions } from "../options/read-options.js";
 import type { CommandBody, Result } from "../state-machine/index.js";
@@ -95,6 +96,31 @@ it("applies what it is asked for, answers with its result, and has it after a re
   expect(await submit(again, put("/a", "3"))).toMatchObject({ kind: "put" });
   expect(fatal).toEqual([]);
 });
+
+it("answers keepalives between the steps of a large delete, but not for a lease whose revocation is committed", async () => {
+  const node = await start();
+  await ready(node);
+  const keys = Array.from({ length: 16 * bounds.applyStepKeysMax }, (_, key) => `/big/${key}`);
+  while (keys.length > 0) await Promise.all(keys.splice(0, 1_024).map((key) => submit(node, put(key, ""))));
+  const [kept, revoked] = [1_001, 1_002];
+  for (const lease of [kept, revoked])
+    await submit(node, { kind: "grant", ttlMs: 600_000, lease, session: false });
+  const renew = (lease: number): Promise<unknown> =>
+    new Promise((resolve) =>
+      node.renewLeases([lease], false, (outcome) => resolve({ outcome, isWhole: node.machine.isWhole })),
+    );
+  const nextTurn = (): Promise<void> => new Promise((resolve) => setImmediate(resolve));
+
+  const deleted = submit(node, del("/big", { subtree: true }));
+  const revocation = submit(node, { kind: "revoke", lease: revoked });
+  while (node.machine.isWhole) await nextTurn();
+  expect(await Promise.all([renew(kept), renew(revoked)])).toMatchObject([
+    { outcome: [600_000], isWhole: false },
+    { outcome: [0] },
+  ]);
+  await Promise.all([deleted, revocation]);
+  expect(fatal).toEqual([]);
+}, 60_000);
 
 it("knows what the process before it noted of other members until it gave up the directory", async () => {
   const directory = {

@@ -109,6 +109,7 @@ export class Node {
     if (isBehind ? this.#isReadyWithoutEntries : this.#isReady) {
       this.#goOn(this.#work(this.#raft.ready(isBehind ? 0 : bounds.applyBytesMax)));
     }
+    if (isBehind) this.#renewAhead();
     outbox.flush();
     if (!wholeWaits.isWhole) return;
     this.#noticeLeader();
@@ -119,22 +120,31 @@ export class Node {
 
   /**
    * A turn between two steps of an entry. Heartbeats, votes and replication go on, which need nothing of the
-   * state. All else waits for the end of the entry: no part is told of anything meanwhile, not even of the
-   * time. So it is for them as if the process had stalled, and in particular no lease runs out before the
-   * keepalives of that time were read.
+   * state, and so do keepalives. All else waits for the end of the entry: no part is told of anything
+   * meanwhile, not even of the time. So it is for them as if the process had stalled, and in particular no
+   * lease runs out before the keepalives of that time were read.
    */
   #turnWhileApplying(): void {
     const raft = this.#raft;
+    const { reads } = this.#parts;
+    reads.requestUrgent(performance.now());
     // A snapshot replaces the state that the entry is applied to.
     if (raft.hasReadyWithoutEntries && !raft.hasSnapshotToInstall) {
       const ready = raft.ready(0);
       this.#send(ready.messages);
       if (ready.persist !== undefined) this.#persist(ready.persist);
       this.#send(ready.afterPersist);
+      reads.announce(ready.reads);
       // Only these: a Ready also holds the entries that it wrote.
       if (ready.reads.length > 0 || ready.snapshotsTo.length > 0) this.#unanswered.push(ready);
     }
+    this.#renewAhead();
     this.#parts.outbox.flush();
+  }
+
+  /** Answers the keepalives that need not wait for entries to be applied. */
+  #renewAhead(): void {
+    if (this.#parts.leases.renewAhead()) this.#turns.schedule();
   }
 
   /** Whether the next Ready may be taken: there is one, and the one before is done. */
@@ -159,6 +169,7 @@ export class Node {
     if (ready.messages.length > 0 && ready.persist !== undefined) yield;
     if (ready.persist !== undefined) this.#persist(ready.persist);
     this.#send(ready.afterPersist);
+    this.#parts.reads.announce(ready.reads);
     if (ready.afterPersist.length > 0 && ready.committed.length > 0) yield;
     this.machine.beginStep(bounds.applyStepKeysMax);
     for (const entry of ready.committed) yield* this.#applying(entry);

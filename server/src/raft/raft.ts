@@ -1,7 +1,7 @@
 import type { RaftConfig } from "./config.js";
 import { type ElectionCause, RaftCore, type Role } from "./core.js";
 import { campaign } from "./election.js";
-import type { LogPosition } from "./entry.js";
+import type { LogEntry, LogPosition } from "./entry.js";
 import type { LogStorage } from "./log-storage.js";
 import type { Configuration, ConfigurationAt, MembershipChange } from "./members/configuration.js";
 import {
@@ -385,6 +385,15 @@ export class Raft {
   persisted(position: LogPosition): void {
     this.#core.log.persistedTo(position);
     maybeCommit(this.#core);
+  }
+
+  /**
+   * Committed entries from `low` on, which must not be applied yet: at least one if there is any, then as
+   * many as fit in `bytesMax`.
+   */
+  unappliedEntries(low: number, bytesMax: number): readonly LogEntry[] {
+    const { log } = this.#core;
+    return log.entries(low, log.committed, bytesMax);
   }
 
   /** The state machine applied everything up to `index`. */

@@ -1,6 +1,7 @@
 import type { Mutation } from "./mutation.js";
 
 const node = "server/src/node/node.ts";
+const lessor = "server/src/node/leases/lessor.ts";
 
 /** What goes wrong between the steps in which a large change is applied and written. */
 export const stepMutations: readonly Mutation[] = [
@@ -51,5 +52,29 @@ export const stepMutations: readonly Mutation[] = [
         replace: "",
       },
     ],
+  },
+  {
+    name: "keepalives-wait-for-the-end",
+    wrong: "a keepalive is not answered while an entry is applied in steps",
+    trips: ["LEASE"],
+    court: "unit tests",
+    tests: ["server/src/node/node.test.ts"],
+    edits: [{ file: node, find: "    reads.requestUrgent(performance.now());\n", replace: "" }],
+  },
+  {
+    name: "revoked-lease-renewed-between-steps",
+    wrong: "a keepalive succeeds for a lease whose revocation is committed and not applied yet",
+    trips: ["LEASE"],
+    court: "unit tests",
+    tests: ["server/src/node/node.test.ts"],
+    edits: [{ file: lessor, find: "revocations.has(id) || ", replace: "" }],
+  },
+  {
+    name: "replaced-leader-renews-between-steps",
+    wrong: "a leader that was replaced in the middle of an entry renews leases on its old timers",
+    trips: ["LEASE"],
+    court: "unit tests",
+    tests: ["server/src/node/leases/lessor.test.ts"],
+    edits: [{ file: lessor, find: " || raft.leader !== self || raft.term !== clock.term", replace: "" }],
   },
 ];

@@ -275,6 +275,12 @@ export class LeaseTimers {
     return ids.some((id) => (this.#timers.get(id)?.expiry ?? "none") !== "none");
   }
 
+  /** Whether the lease has a timer, and neither an expiry under way nor a checkpoint to clear. */
+  isPlainlyAlive(id: number): boolean {
+    const timer = this.#timers.get(id);
+    return timer?.expiry === "none" && !timer.checkpointed;
+  }
+
   /**
    * Renews the leases for their full TTL. Returns the TTL of each in milliseconds, 0 for one that is gone;
    * undefined when one of them is undecided, since it can be reported neither as alive nor as gone (the

@@ -22,6 +22,7 @@ afterEach(() => vi.useRealTimers());
 function leading(
   t: TestMachine,
   read: LessorParts["requests"]["read"] = (fresh) => fresh(),
+  parts: Partial<LessorParts> = {},
 ): { keeper: Lessor; proposed: Proposed[] } {
   const proposed: Proposed[] = [];
   const keeper = new Lessor({
@@ -30,11 +31,13 @@ function leading(
     state: t,
     memberList: { understands: () => true },
     requests: { read, proposeOfLeases: (command, settled) => proposed.push({ command, settled }) },
+    revocations: { scan: () => 0, has: () => false },
     outbox: { queue: () => undefined },
     logger: pino({ level: "silent" }),
     stallMs: 500,
     patienceMs: 2_000,
     firstContext: 1,
+    ...parts,
   });
   keeper.lead();
   return { keeper, proposed };
@@ -225,4 +228,33 @@ test("a node that stops answers the keepalives that wait for others", () => {
   const answers = renew(keeper, [first + 1]);
   keeper.stop();
   expect([answers.length, vi.getTimerCount()]).toEqual([1, 0]);
+});
+
+test("a keepalive is answered ahead of the state once, when the log up to its read index was scanned", () => {
+  const { t, lease, other } = checkpointed();
+  const reads: Fresh[] = [];
+  let scannedIndex = 8;
+  const read: LessorParts["requests"]["read"] = (fresh, _, confirmed) => {
+    reads.push(fresh);
+    confirmed?.(10);
+  };
+  const { keeper } = leading(t, read, { revocations: { scan: () => ++scannedIndex, has: () => false } });
+  const answers = [renew(keeper, [other]), renew(keeper, [lease]), renew(keeper, [99])];
+  expect(keeper.renewAhead()).toBe(true);
+  expect(answers).toEqual([[], [], []]);
+  expect(keeper.renewAhead()).toBe(false);
+  // A checkpoint takes a log entry to clear, and an unknown lease may be granted by a pending entry.
+  expect(answers).toEqual([[[50_000]], [], []]);
+  for (const fresh of reads) fresh();
+  expect(answers).toEqual([[[50_000]], [], [[0]]]);
+});
+
+test("a leader that was replaced in the middle of an entry answers no keepalive ahead of the state", () => {
+  const { t, other } = checkpointed();
+  const raft = { leader: 1, term: 1, leadsUpToDate: true };
+  const { keeper } = leading(t, (_fresh, _ofLeases, confirmed) => confirmed?.(0), { raft });
+  const answers = renew(keeper, [other]);
+  Object.assign(raft, { leader: 2, term: 2, leadsUpToDate: false });
+  keeper.renewAhead();
+  expect(answers).toEqual([]);
 });

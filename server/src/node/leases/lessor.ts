@@ -8,12 +8,14 @@ import { expiryUndecided, type Failure, noQuorum, stopping } from "../failure.js
 import type { MemberList } from "../members/member-list.js";
 import type { Part } from "../part.js";
 import type { PeerOutbox } from "../peer-outbox.js";
+import type { Fresh } from "../requests/reads.js";
 import type { Requests } from "../requests/requests.js";
 import type { StateKeeper } from "../state/state-keeper.js";
 import { during } from "../turn-shares.js";
 import { ForwardedKeepAlives, type Renewed } from "./forwarded-keep-alives.js";
 import { GatheredKeepAlives } from "./gathered-keep-alives.js";
 import { LeaseTimers } from "./lease-timers.js";
+import type { PendingRevocations } from "./pending-revocations.js";
 
 type Message = Extract<PeerMessage["message"], { case: "renewLeases" | "renewLeasesResult" }>;
 
@@ -25,6 +27,7 @@ export interface LessorParts {
   readonly state: Pick<StateKeeper, "machine">;
   readonly memberList: Pick<MemberList, "understands">;
   readonly requests: Pick<Requests, "read" | "proposeOfLeases">;
+  readonly revocations: Pick<PendingRevocations, "scan" | "has">;
   readonly outbox: Pick<PeerOutbox, "queue">;
   readonly logger: Logger;
   /** Ticks more than this many milliseconds apart mean that the process stalled. */
@@ -33,6 +36,15 @@ export interface LessorParts {
   readonly patienceMs: number;
   /** For forwarded keepalives: random, so that an answer to an earlier run of the process matches none. */
   readonly firstContext: number;
+}
+
+/** A keepalive for which leadership is confirmed, and whose read index is not applied yet. */
+interface ConfirmedRenewal {
+  readonly ids: readonly number[];
+  /** The term in which it arrived. */
+  readonly term: number;
+  readonly index: number;
+  readonly answer: Renewed;
 }
 
 const CHECKPOINT_FORMAT = formatOf({ kind: "checkpoint", term: 0, leases: [], asOfIndex: 0 });
@@ -46,6 +58,7 @@ export class Lessor implements Part {
   readonly #clock: LeaseTimers;
   readonly #renewals: ForwardedKeepAlives;
   readonly #gathered = new GatheredKeepAlives();
+  readonly #confirmed = new Set<ConfirmedRenewal>();
 
   constructor(parts: LessorParts) {
     this.#parts = parts;
@@ -98,7 +111,20 @@ export class Lessor implements Part {
     const { raft, requests } = this.#parts;
     const { term } = raft;
     if (!peek) this.#clock.renewalBegins(ids, term, performance.now());
-    requests.read((failure) => {
+    let confirmed: ConfirmedRenewal | undefined;
+    let isAnswered = false;
+    const answer: Renewed = (outcome) => {
+      isAnswered = true;
+      this.#clock.renewalEnded(ids, term);
+      done(outcome);
+    };
+    const onConfirmed = (index: number): void => {
+      confirmed = { ids, term, index, answer };
+      this.#confirmed.add(confirmed);
+    };
+    const fresh: Fresh = (failure) => {
+      if (isAnswered) return;
+      if (confirmed !== undefined) this.#confirmed.delete(confirmed);
       if (!peek) this.#clock.renewalEnded(ids, term);
       // When the first renewals of a leadership are confirmed, this node may have become up to date by the
       // same read.
@@ -108,7 +134,32 @@ export class Lessor implements Part {
       else if (peek) done(ids.map((id) => this.#clock.remaining(id, performance.now())));
       else if (this.#mustReset(ids)) this.#resetAndRenew(ids, done);
       else done(this.#clock.renew(ids, performance.now()) ?? expiryUndecided);
-    }, !peek);
+    };
+    requests.read(fresh, !peek, peek ? undefined : onConfirmed);
+  }
+
+  /**
+   * Answers keepalives while applying lags behind the log, as during a large delete. Returns whether it must
+   * be called again to read more of the log.
+   *
+   * Invariant: the response is the one that the state at the read index would give. This node has led since
+   * the keepalive arrived and knows every expiry of its term, so only a revocation can have ended the lease.
+   * Any keepalive that is in doubt waits for its read index to be applied.
+   */
+  renewAhead(): boolean {
+    if (this.#confirmed.size === 0) return false;
+    const clock = this.#clock;
+    const { raft, self, revocations } = this.#parts;
+    if (!clock.isRunning || raft.leader !== self || raft.term !== clock.term) return false;
+    const scannedIndex = revocations.scan();
+    for (const renewal of [...this.#confirmed]) {
+      const { ids, term, index, answer } = renewal;
+      if (index > scannedIndex) continue;
+      this.#confirmed.delete(renewal);
+      if (term !== clock.term || ids.some((id) => revocations.has(id) || !clock.isPlainlyAlive(id))) continue;
+      answer(clock.renew(ids, performance.now()) ?? expiryUndecided);
+    }
+    return this.#confirmed.size > 0;
   }
 
   #mustReset(ids: readonly number[]): boolean {

@@ -6,8 +6,13 @@ import type { AppliedEntry, Part } from "../part.js";
 /** Called once: without an argument when this node's state is fresh enough to read. */
 export type Fresh = (failure?: Failure) => void;
 
+/** Called at most once, with the read index, as soon as it is known: it may not be applied yet. */
+export type Confirmed = (index: number) => void;
+
 interface ReadBatch {
   readonly callers: readonly Fresh[];
+  /** Those that have not been given the read index yet. */
+  readonly listeners: Confirmed[];
   readonly startedAtMs: number;
   /** When the last attempt was made. */
   attemptedAtMs: number;
@@ -36,6 +41,8 @@ export interface ReadsParts {
 export class Reads implements Part {
   readonly #parts: ReadsParts;
   #collected: Fresh[] = [];
+  /** The collected reads that can use their read index before it is applied. */
+  #urgent: { readonly fresh: Fresh; readonly confirmed: Confirmed }[] = [];
   /** Unanswered reads, by the context of each attempt. */
   readonly #attempts = new Map<number, ReadBatch>();
   /** Confirmed reads whose index is not applied yet, in no order: there are few. */
@@ -52,28 +59,47 @@ export class Reads implements Part {
    * Adds a read to this turn's batch. One for a keepalive is never refused for load: without it, a lease
    * would end.
    */
-  collect(fresh: Fresh, ofLeases = false): void {
+  collect(fresh: Fresh, ofLeases = false, confirmed?: Confirmed): void {
     if (!ofLeases && this.#count >= bounds.pendingReadsMax) {
       fresh(overloaded("pending reads of this node", bounds.pendingReadsMax));
       return;
     }
     this.#count++;
-    this.#collected.push(fresh);
+    if (confirmed === undefined) this.#collected.push(fresh);
+    else this.#urgent.push({ fresh, confirmed });
   }
 
   /** Requests one read index from Raft for all reads of this turn. */
   request(nowMs: number): void {
-    if (this.#collected.length === 0) return;
+    if (this.#collected.length > 0) this.#request(this.#collected.splice(0), nowMs);
+    else this.requestUrgent(nowMs);
+  }
+
+  /** The same for only the reads that have a `Confirmed`: the timeout of the others does not start yet. */
+  requestUrgent(nowMs: number): void {
+    if (this.#urgent.length > 0) this.#request([], nowMs);
+  }
+
+  #request(others: readonly Fresh[], nowMs: number): void {
+    const urgent = this.#urgent.splice(0);
     const context = this.#nextContext++;
     const contexts = [context];
     this.#attempts.set(context, {
-      callers: this.#collected,
+      callers: urgent.map(({ fresh }) => fresh).concat(others),
+      listeners: urgent.map(({ confirmed }) => confirmed),
       startedAtMs: nowMs,
       attemptedAtMs: nowMs,
       contexts,
     });
-    this.#collected = [];
     this.#parts.raft.readIndex(context);
+  }
+
+  /** Passes Raft's answers to the reads that have a `Confirmed`. It serves no read: `answered` must follow. */
+  announce(states: readonly ReadState[]): void {
+    for (const { context, index } of states) {
+      if (index === undefined) continue;
+      for (const confirmed of this.#attempts.get(context)?.listeners.splice(0) ?? []) confirmed(index);
+    }
   }
 
   /** Takes Raft's answers, and serves the reads that `appliedIndex` allows. */
@@ -161,6 +187,7 @@ export class Reads implements Part {
       ...this.#unanswered,
       ...this.#confirmed.map(({ batch }) => batch),
       { callers: this.#collected },
+      { callers: this.#urgent.splice(0).map(({ fresh }) => fresh) },
     ];
     this.#attempts.clear();
     this.#confirmed = [];

@@ -6,7 +6,7 @@ import type { OperationTrace } from "../traces/operation-trace.js";
 import type { Turns } from "../turns.js";
 import { withFirstLeaseId } from "./first-lease-id.js";
 import { type Done, type Proposals, sessionless } from "./proposals.js";
-import type { Fresh, Reads } from "./reads.js";
+import type { Confirmed, Fresh, Reads } from "./reads.js";
 import type { RevisionWaits } from "./revision-waits.js";
 import type { WholeWaits } from "./whole-waits.js";
 
@@ -73,16 +73,16 @@ export class Requests {
 
   /**
    * Calls `fresh` when this node's state reflects everything acknowledged anywhere before now. A read
-   * `ofLeases`, for a keepalive, is never refused for load.
+   * `ofLeases`, for a keepalive, is never refused for load. `confirmed` may be called before `fresh`.
    */
-  read(fresh: Fresh, ofLeases = false): void {
+  read(fresh: Fresh, ofLeases = false, confirmed?: Confirmed): void {
     const { turns, reads, unsafeSkipReadIndex } = this.#parts;
     if (turns.over) {
       fresh(stopping);
     } else if (unsafeSkipReadIndex) {
       fresh();
     } else {
-      reads.collect(fresh, ofLeases);
+      reads.collect(fresh, ofLeases, confirmed);
       turns.schedule();
     }
   }
