@@ -158,7 +158,8 @@ export class PersistentKey {
     try {
       await before;
       while (!signal.aborted) {
-        await this.#keepOn(await nextSession(this.#sessions, this.#action, signal));
+        const client = await nextSession(this.#sessions, this.#action, signal);
+        await this.#keepOn(client);
       }
       this.#end(signal.reason);
     } catch (error) {

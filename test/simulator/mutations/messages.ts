@@ -13,8 +13,8 @@ export const messageMutations: readonly Mutation[] = [
     edits: [
       {
         file: "sdk/src/queues/message-queue.ts",
-        find: "report = message.retry({ delayMs, reason: reasonOf(error), timeoutMs })",
-        replace: "report = message.done()",
+        find: "message.retry({ delayMs, reason: reasonOf(error), timeoutMs })",
+        replace: "message.done()",
       },
     ],
   },

@@ -27,9 +27,9 @@ export const readMutations: readonly Mutation[] = [
     edits: [
       {
         file: reads,
-        find: "    this.#collected.push(fresh);\n",
+        find: "    if (confirmed === undefined) this.#collected.push(fresh);\n",
         replace:
-          "    const asked = [...this.#attempts.values()].at(-1);\n    ((asked?.callers as Fresh[] | undefined) ?? this.#collected).push(fresh);\n",
+          "    const asked = [...this.#attempts.values()].at(-1);\n    if (confirmed === undefined) ((asked?.callers as Fresh[] | undefined) ?? this.#collected).push(fresh);\n",
       },
     ],
   },
