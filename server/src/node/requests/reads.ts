@@ -94,7 +94,7 @@ export class Reads implements Part {
     this.#parts.raft.readIndex(context);
   }
 
-  /** Passes Raft's answers to the reads that have a `Confirmed`. It serves no read: `answered` must follow. */
+  /** Passes Raft's answers to the reads that have a `Confirmed`. It serves none: `answered` must follow. */
   announce(states: readonly ReadState[]): void {
     for (const { context, index } of states) {
       if (index === undefined) continue;
