@@ -19,7 +19,7 @@ export const slowReaderMutations: readonly Mutation[] = [
       },
       {
         file: watch,
-        find: "if (!this.spec.progress || this.#sink.blocked || revision < this.#next - 1) return;",
+        find: "if (!this.#takesMark(revision)) return;",
         replace: "if (!this.spec.progress || revision < this.#next - 1) return;",
       },
     ],

@@ -160,6 +160,18 @@ it("tells a watch that wants marks as soon as it has all of history, and no othe
   expect([marked, plain, nothing].map(({ marks }) => marks)).toEqual([[3], [], [3]]);
 });
 
+it("sends neither marks nor changes from before a start revision in the future", async () => {
+  const { hub, apply } = hubOf();
+  apply(revisionOf(1, 1));
+  const sink = new Sink();
+  hub.add({ ...everything, progress: true }, 4, sink);
+  await turns();
+  apply([2, 3, 4].flatMap((revision) => revisionOf(revision, 1)));
+  await turns();
+  expect(sink.marks).toEqual([]);
+  expect(sink.keys).toEqual(["/4/0"]);
+});
+
 describe("a watch of a compacted history", () => {
   it("begins at the compacted revision, whose changes are all there, and not below it", async () => {
     const { history, hub, apply } = hubOf();

@@ -193,7 +193,7 @@ export class Watch {
   }
 
   progress(revision: number, nowMs: number): void {
-    if (!this.spec.progress || this.#sink.blocked || revision < this.#next - 1) return;
+    if (!this.#takesMark(revision)) return;
     if (this.#lastSentMs === 0) {
       this.#lastSentMs = nowMs;
     } else if (nowMs - this.#lastSentMs >= bounds.watchProgressIntervalMs) {
@@ -206,7 +206,12 @@ export class Watch {
    * once.
    */
   caughtUp(revision: number, nowMs: number): void {
-    if (this.spec.progress && !this.#sink.blocked) this.#mark(revision, nowMs);
+    if (this.#takesMark(revision)) this.#mark(revision, nowMs);
+  }
+
+  /** A watch that starts in the future gets no mark before its start, which would move it back. */
+  #takesMark(revision: number): boolean {
+    return this.spec.progress && !this.#sink.blocked && revision >= this.#next - 1;
   }
 
   #mark(revision: number, nowMs: number): void {
