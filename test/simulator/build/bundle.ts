@@ -32,13 +32,13 @@ const version = [join(root, "server/src/version.ts"), inSimulator("platform/vers
 const replacedFiles: ReadonlyMap<string, string> = new Map([
   [join(root, "server/src/ports/ports.ts"), inSimulator("network/ports.ts")],
   [join(root, "server/src/console/console.ts"), inSimulator("network/closed-doors.ts")],
-  [join(root, "server/src/etcd/etcd-services.ts"), inSimulator("network/closed-doors.ts")],
   version,
 ]);
 
 /** Workspaces, resolved to their source. */
 const workspaces: ReadonlyMap<string, string> = new Map([
   ["@quorate/proto", join(root, "proto/src/index.ts")],
+  ["@quorate/proto/etcd", join(root, "proto/src/etcd.ts")],
   ["@quorate/sdk", join(root, "sdk/src/index.ts")],
   ["@quorate/jepsen-style", join(root, "jepsen-style/src/index.ts")],
 ]);

@@ -1,10 +1,19 @@
 import { type Logger, pino } from "pino";
 import { optionValues } from "../../../server/src/options/option-values.js";
 import type { ServerOptions } from "../../../server/src/options/server-options.js";
+import { servesEtcd } from "../run/etcd-theme.js";
 import type { SimulationOptions } from "../run/options.js";
 import type { Process } from "../world/process.js";
 import type { World } from "../world/world.js";
-import { CLIENT_PORT, clientAddress, DATA_ROOT, HTTP_PORT, type SimulatedNode } from "./simulated-node.js";
+import {
+  CLIENT_PORT,
+  clientAddress,
+  DATA_ROOT,
+  ETCD_PORT,
+  etcdAddress,
+  HTTP_PORT,
+  type SimulatedNode,
+} from "./simulated-node.js";
 
 /** Bytes to keep free on a disk: a crowded one has none, any other has more than that. */
 const DISK_SPACE_MIN_BYTES = 1_000_000;
@@ -35,6 +44,9 @@ export function serverOptions(
         }
       : { join: [] }),
     ...listening(host, node),
+    ...(servesEtcd(options)
+      ? { etcdListen: { host, port: ETCD_PORT }, etcdAdvertise: etcdAddress(host) }
+      : {}),
     clusterToken: "simulation",
     heartbeatMs,
     electionTimeoutMs,

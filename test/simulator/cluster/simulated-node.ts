@@ -54,11 +54,16 @@ export const DATA_ROOT = "/data";
 export const CLIENT_PORT = 7_400;
 export const PEER_PORT = 7_401;
 export const HTTP_PORT = 7_402;
+export const ETCD_PORT = 2_379;
 /** A member that moves switches between the two ports. */
 const OTHER_PEER_PORT = 7_411;
 
 export function clientAddress(name: string): string {
   return `${name}:${CLIENT_PORT}`;
+}
+
+export function etcdAddress(name: string): string {
+  return `${name}:${ETCD_PORT}`;
 }
 
 export function peerAddress(name: string): string {

@@ -2,7 +2,7 @@ import type { LogEntry } from "../../../server/src/raft/index.js";
 import type { Applied, Command } from "../../../server/src/state-machine/index.js";
 import { RightsBook } from "../access/rights-book.js";
 import { SessionRights } from "../access/session-rights.js";
-import { effectsOf } from "./command-effect.js";
+import { effectsOf, raisedBy } from "./command-effect.js";
 import type { ElectionSafety } from "./election-safety.js";
 import { EqualState } from "./equal-state.js";
 import { ExactlyOnce } from "./exactly-once.js";
@@ -89,6 +89,7 @@ export class AppliedChecks {
         this.fencing.check(effect, trueMs);
         leases.applied(effect, entry, trueMs);
       }
+      history.raise(raisedBy(command, effect.result), trueMs);
       history.addChanges(effect.changes, trueMs);
       this.#leaseKeys.changed(effect.changes, alive);
       this.queueEntries.changed(effect.changes, trueMs);

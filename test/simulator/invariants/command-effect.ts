@@ -10,6 +10,11 @@ export interface CommandEffect {
   readonly changes: readonly Change[];
 }
 
+/** The revision to which a command raised the store without changing a key; 0 for other commands. */
+export function raisedBy({ body }: Command, result: Result): number {
+  return body.kind === "raise" && result.kind !== "error" ? body.revision : 0;
+}
+
 /**
  * Splits the outcome of an entry by command. A command that changes keys raises the revision by exactly one,
  * and its result has that revision; a change that no result accounts for was made by a command that claims to
@@ -31,6 +36,7 @@ export function effectsOf(
       revision += 1;
       while (changes[next]?.revision === revision) next += 1;
     }
+    revision = Math.max(revision, raisedBy(command, result));
     effects.push({ command, result, changes: changes.slice(first, next) });
   }
   const unclaimed = changes[next];

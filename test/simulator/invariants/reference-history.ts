@@ -54,6 +54,14 @@ export class ReferenceHistory {
     for (const change of changes) this.#addChange(change, trueMs);
   }
 
+  /** Records revisions without changes, up to this one. */
+  raise(revision: number, trueMs: number): void {
+    while (this.revision < revision) {
+      this.#firstChange.push(this.changes.length);
+      this.#appliedMs.push(trueMs);
+    }
+  }
+
   /** Records the next entry, whose changes were already recorded. */
   addEntry(entry: LogEntry, outcome: Applied, compactedRevision: number, trueMs: number): void {
     this.#compactedRevision = compactedRevision;

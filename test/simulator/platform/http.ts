@@ -1,5 +1,7 @@
 import { EventEmitter } from "node:events";
 
+export { STATUS_CODES } from "node:http";
+
 /** Replaces node:http's server: it gets no requests in a simulation. */
 export class Server extends EventEmitter {
   requestTimeout = 0;

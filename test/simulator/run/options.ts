@@ -133,12 +133,15 @@ const PRIORITIES_SALT = 9;
 const PROMOTION_SALT = 10;
 const REMOVAL_SALT = 11;
 const LARGE_SALT = 12;
+const ETCD_SALT = 20;
 const COPY_SALT = 13;
 
 /** Share of runs that concentrate on users and their rights, replacing the drawn theme. */
 const RIGHTS_SHARE = 0.05;
 /** The same for large values. */
 const LARGE_SHARE = 0.03;
+/** The same for clients of etcd's API. */
+const ETCD_SHARE = 0.1;
 /** Share of runs, over all kinds of faults, in which disks are sometimes low on space. */
 const LOW_SPACE_SHARE = 0.3;
 /** The same for resets of connections between running servers. */
@@ -213,7 +216,8 @@ export function drawOptions(seed: number, overrides: Overrides = {}): Simulation
   };
   const ofRights = random.fork(RIGHTS_SALT).chance(RIGHTS_SHARE);
   const ofLargeValues = random.fork(LARGE_SALT).chance(LARGE_SHARE);
-  const usual = ofLargeValues ? "largeValues" : drawn.theme;
+  const ofEtcd = random.fork(ETCD_SALT).chance(ETCD_SHARE);
+  const usual = ofLargeValues ? "largeValues" : ofEtcd ? "etcd" : drawn.theme;
   const theme = overrides.theme ?? (ofRights ? "rights" : usual);
   const concentrated = { ...drawn, theme, ...concentrate(theme, random) };
   const versions = overrides.versions ?? drawn.versions;

@@ -21,6 +21,7 @@ export const allThemes = [
   "identities",
   "history",
   "rights",
+  "etcd",
 ] as const;
 
 export type Theme = (typeof allThemes)[number];

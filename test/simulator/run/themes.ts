@@ -1,4 +1,5 @@
 import type { Random } from "../world/random.js";
+import { etcdClients } from "./etcd-theme.js";
 import type { SimulationOptions, WorkloadKind } from "./options.js";
 import { brokenQueues, contended, sharedWork, usersAndRights } from "./recipe-themes.js";
 import { drawBounds, drawReaderBounds, productionBounds } from "./server-bounds.js";
@@ -7,7 +8,7 @@ import { allNewest } from "./versions.js";
 
 export type { Theme } from "./theme-kinds.js";
 
-/** Relative frequency of each theme; "rights" and "largeValues" are drawn separately. */
+/** Relative frequency of each theme; "rights", "largeValues" and "etcd" are drawn separately. */
 const shares: readonly (readonly [Theme, number])[] = [
   ["everything", 5],
   ["elections", 2],
@@ -290,6 +291,7 @@ const settings: Readonly<Record<Theme, (random: Random) => Partial<SimulationOpt
     versions: allNewest,
   }),
   rights: usersAndRights,
+  etcd: etcdClients,
 };
 
 /** Late renewals of leases, with changing leaders and slow commits. */

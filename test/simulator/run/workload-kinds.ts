@@ -10,7 +10,15 @@ const lastingKinds = ["services", "partitions", "messages", "jobs"] as const;
 export type LastingKind = (typeof lastingKinds)[number];
 
 /** Workloads that only runs of certain themes have. */
-const themedWorkloads = ["bursts", "load", "transactions", "rounds"] as const;
+const themedWorkloads = [
+  "bursts",
+  "load",
+  "transactions",
+  "rounds",
+  "etcdRegisters",
+  "etcdWatches",
+  "etcdLeases",
+] as const;
 
 /**
  * Bursts and load only occur in runs that concentrate on them: continuous puts by several clients are too

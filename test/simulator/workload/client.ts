@@ -10,6 +10,9 @@ import { onAbort } from "./abort-signal.js";
 import { runBursts } from "./bursts.js";
 import { runCopies } from "./copies.js";
 import { runElections } from "./elections.js";
+import { runEtcdLeases } from "./etcd/etcd-leases.js";
+import { runEtcdRegisters } from "./etcd/etcd-registers.js";
+import { runEtcdWatches } from "./etcd/etcd-watches.js";
 import { runJobs } from "./jobs.js";
 import type { LastingSurroundings } from "./lasting-client.js";
 import { runLeases } from "./leases.js";
@@ -73,6 +76,9 @@ const loops: Readonly<Record<Exclude<WorkloadKind, LastingKind>, (context: Clien
     copies: runCopies,
     rounds: runRounds,
     load: runLoad,
+    etcdRegisters: runEtcdRegisters,
+    etcdWatches: runEtcdWatches,
+    etcdLeases: runEtcdLeases,
   };
 
 export interface ClientOptions {

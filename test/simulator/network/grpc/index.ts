@@ -4,6 +4,7 @@ import type { Metadata } from "@grpc/grpc-js";
 export { connectivityState, Metadata, status } from "@grpc/grpc-js";
 export { Client } from "./client.js";
 export { Server } from "./server.js";
+export { ServerInterceptingCall } from "./server-interceptors.js";
 
 export const credentials = { createInsecure: (): object => ({}) };
 export const ServerCredentials = { createInsecure: (): undefined => undefined };

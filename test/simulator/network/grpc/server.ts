@@ -13,6 +13,7 @@ import {
   type RemoteServerCall,
   type Status,
 } from "./frames.js";
+import { intercept, type ServerInterceptor } from "./server-interceptors.js";
 
 interface Method {
   readonly path: string;
@@ -25,6 +26,10 @@ interface Method {
 
 type Callback = (error: Partial<Status> | null, response?: unknown) => void;
 type Handler = (call: ServerCall, callback: Callback) => void;
+
+type Options = Readonly<Record<`grpc.${string}`, number>> & {
+  readonly interceptors?: readonly ServerInterceptor[];
+};
 
 const serverOf = new WeakMap<Connection, Server>();
 
@@ -44,14 +49,14 @@ export function acceptCall(
 /** A gRPC server at one or more addresses of its process. */
 export class Server {
   readonly #process: Process = currentProcess();
-  readonly #options: Readonly<Record<string, number>>;
+  readonly #options: Options;
   readonly #methods = new Map<string, { readonly method: Method; readonly handler: Handler }>();
   readonly #connections = new Set<Connection>();
   readonly #calls = new Set<ServerCall>();
   readonly #bound = new Map<string, Acceptor>();
   #whenIdle: (() => void) | undefined;
 
-  constructor(options: Readonly<Record<string, number>> = {}) {
+  constructor(options: Options = {}) {
     this.#options = options;
   }
 
@@ -115,6 +120,7 @@ export class Server {
       if (this.#calls.size === 0) this.#whenIdle?.();
     });
     this.#calls.add(call);
+    intercept(call, method, this.#options.interceptors);
     call.start(handler);
     return call;
   }

@@ -1,0 +1,45 @@
+import type { Random } from "../world/random.js";
+import type { SimulationOptions, WorkloadKind } from "./options.js";
+import { allNewest } from "./versions.js";
+
+/** Each mix has clients of both APIs on the same keys. */
+const mixes: readonly (readonly WorkloadKind[])[] = [
+  ["etcdRegisters", "etcdWatches", "registers"],
+  ["etcdRegisters", "etcdLeases", "watches"],
+];
+
+/** Share of these runs that keep the faults drawn for them, of whatever kinds. */
+const ANY_FAULTS_SHARE = 0.3;
+
+/** Whether the nodes of a run serve etcd's API. */
+export function servesEtcd({ workloads }: Pick<SimulationOptions, "workloads">): boolean {
+  return workloads.some((kind) => kind.startsWith("etcd"));
+}
+
+/**
+ * Clients of etcd's API beside those of the SDK. There are no calms, since these clients abandon calls on
+ * purpose and do not learn of new members.
+ */
+export function etcdClients(random: Random): Partial<SimulationOptions> {
+  const faults = {
+    slowLink: random.pick([800, 2_000]),
+    isolateLeader: random.pick([2_000, 5_000]),
+    ...(random.chance(0.5) ? { kill: 3_000 } : {}),
+    ...(random.chance(0.5) ? { pause: 2_000 } : {}),
+    ...(random.chance(0.5) ? { clientPause: 2_000 } : {}),
+    ...(random.chance(0.3) ? { partition: 3_000 } : {}),
+    ...(random.chance(0.3) ? { oneConnection: 2_000 } : {}),
+    ...(random.chance(0.3) ? { clientKill: 4_000 } : {}),
+  };
+  return {
+    clients: 3,
+    electionTimeoutMs: 500,
+    safetyMs: 15_000,
+    thinkMs: random.pick([100, 250]),
+    vandalMs: 0,
+    versions: allNewest,
+    ...(random.chance(ANY_FAULTS_SHARE) ? {} : { faults, tempo: random.pick([1, 0.4]) }),
+    workloads: random.pick(mixes),
+    calms: [],
+  };
+}

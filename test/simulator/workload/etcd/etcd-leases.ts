@@ -1,0 +1,100 @@
+import { KV, Lease } from "@quorate/proto/etcd";
+import type { ClientContext } from "../client.js";
+import { bytesOf, EtcdClient } from "./etcd-client.js";
+
+/** TTLs that clients request, in seconds. */
+const ttls = [1n, 2n, 3n];
+/** Keepalives sent in the time of one TTL. */
+const KEEPALIVES_PER_TTL = 4;
+
+/** A lease of etcd's API that is kept alive on a stream until `end` is called, like a session of clientv3. */
+export class EtcdLease {
+  readonly id: bigint;
+  /** Whether a keepalive has reported that the lease no longer exists. */
+  isGone = false;
+  readonly #context: ClientContext;
+  readonly #etcd: EtcdClient;
+  readonly #timer: NodeJS.Timeout;
+  /** When the keepalive that waits for a response was sent, in true time. */
+  #sentMs: number | undefined;
+  #stream;
+
+  /** Resolves with undefined when the grant fails. */
+  static async grant(context: ClientContext, etcd: EtcdClient): Promise<EtcdLease | undefined> {
+    const { recorder, random } = context;
+    const sentMs = recorder.trueMs;
+    try {
+      const { ID, TTL } = await etcd.call(Lease.method.leaseGrant, { TTL: random.pick(ttls) });
+      const ttlMs = Number(TTL) * 1_000;
+      recorder.tell({ kind: "leaseGranted", lease: Number(ID), ttlMs, sentMs });
+      return new EtcdLease(context, etcd, ID, ttlMs);
+    } catch (error) {
+      recorder.failed("lease", error);
+      return undefined;
+    }
+  }
+
+  private constructor(context: ClientContext, etcd: EtcdClient, id: bigint, ttlMs: number) {
+    this.#context = context;
+    this.#etcd = etcd;
+    this.id = id;
+    this.#stream = this.#open();
+    this.#timer = setInterval(() => this.#keepAlive(), ttlMs / KEEPALIVES_PER_TTL);
+  }
+
+  /** Stops the keepalives, and revokes the lease or lets it expire. */
+  async end(): Promise<void> {
+    const { recorder, random } = this.#context;
+    const lease = Number(this.id);
+    clearInterval(this.#timer);
+    this.#stream.cancel();
+    recorder.tell({ kind: "leaseLetGo", lease });
+    if (random.chance(0.3)) return;
+    try {
+      await this.#etcd.call(Lease.method.leaseRevoke, { ID: this.id });
+      recorder.tell({ kind: "leaseRevoked", lease });
+    } catch (error) {
+      recorder.failed("revoke", error);
+    }
+  }
+
+  /** Moves to another node if the previous keepalive has had no response. */
+  #keepAlive(): void {
+    if (this.#sentMs !== undefined) {
+      this.#stream.cancel();
+      this.#stream = this.#open();
+    }
+    this.#sentMs = this.#context.recorder.trueMs;
+    this.#stream.send({ ID: this.id });
+  }
+
+  #open() {
+    return this.#etcd.stream(Lease.method.leaseKeepAlive, ({ ID, TTL }) => {
+      const sentMs = this.#sentMs;
+      this.#sentMs = undefined;
+      if (sentMs === undefined) throw new Error(`a keepalive of lease ${ID} had two responses`);
+      const ttlMs = Number(TTL) * 1_000;
+      this.isGone ||= ttlMs <= 0;
+      this.#context.recorder.tell({ kind: "keepaliveAnswered", lease: Number(ID), sentMs, ttlMs, leases: 1 });
+    });
+  }
+}
+
+/** Leases with a key attached: kept alive for a while, then revoked or left to expire. */
+export async function runEtcdLeases(context: ClientContext): Promise<void> {
+  const { recorder, random, thinkMs, stopping, sleep } = context;
+  const etcd = new EtcdClient(context);
+  while (!stopping()) {
+    await sleep(random.exponential(thinkMs * 2));
+    const lease = await EtcdLease.grant(context, etcd);
+    if (lease === undefined) continue;
+    try {
+      await etcd.call(KV.method.put, { key: bytesOf(`/k/${recorder.freshValue()}`), lease: lease.id });
+    } catch (error) {
+      recorder.failed("lease", error);
+    }
+    await sleep(random.between(0, 4_000));
+    await lease.end();
+  }
+  etcd.close();
+}
