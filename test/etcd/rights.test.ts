@@ -1,3 +1,5 @@
+import { type IncomingMessage, request } from "node:http";
+import { createInterface } from "node:readline";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { LocalCluster } from "../cluster/local-cluster.js";
 
@@ -255,5 +257,43 @@ describe("the services for locks and elections", () => {
       message: "election: not leader",
     });
     expect((await post("/election/resign", {}, root)).body.message).toBe('"leader" field must be provided');
+  });
+});
+
+describe("a stream", () => {
+  async function user(name: string): Promise<string> {
+    await post("/auth/user/add", { name, password: `${name}-secret` }, root);
+    await post("/auth/user/grant", { user: name, role: "app" }, root);
+    return await login(name);
+  }
+
+  /** Opens a stream, calls `revoke` after its first response, and returns the last line before its end. */
+  async function lastLine(path: string, body: object, token: string, revoke: () => Promise<unknown>) {
+    const call = request(`${url}/v3${path}`, { method: "POST", headers: { authorization: token } });
+    // A keepalive stream stays open for as long as its request does.
+    if (path === "/lease/keepalive") call.write(`${JSON.stringify(body)}\n`);
+    else call.end(JSON.stringify(body));
+    const response = await new Promise<IncomingMessage>((resolve) => call.on("response", resolve));
+    const lines: string[] = [];
+    for await (const line of createInterface(response)) if (lines.push(line) === 1) await revoke();
+    call.destroy();
+    return JSON.parse(lines.at(-1) ?? "{}");
+  }
+
+  const rejected = { error: { code: 16, message: "etcdserver: invalid auth token" } };
+
+  it("of keepalives ends when its user is deleted", async () => {
+    const token = await user("bob");
+    const { ID } = (await post("/lease/grant", { TTL: 100 }, token)).body;
+    const remove = () => post("/auth/user/delete", { name: "bob" }, root);
+    expect(await lastLine("/lease/keepalive", { ID }, token, remove)).toMatchObject(rejected);
+  });
+
+  it("of leaders ends when its user's password changes", async () => {
+    const token = await user("eve");
+    const name = base64("/app/observed");
+    await post("/election/campaign", { name }, root);
+    const change = () => post("/auth/user/changepw", { name: "eve", password: "another-secret" }, root);
+    expect(await lastLine("/election/observe", { name }, token, change)).toMatchObject(rejected);
   });
 });

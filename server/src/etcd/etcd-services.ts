@@ -11,6 +11,7 @@ import type { ServerOptions } from "../options/server-options.js";
 import { sendingBatches } from "./answers/answer-batches.js";
 import { roleMethods } from "./auth/role-methods.js";
 import { userMethods } from "./auth/user-methods.js";
+import { whileAuthenticated } from "./authenticated-streams.js";
 import { maintenanceMethods } from "./cluster/maintenance-methods.js";
 import { MemberEndpoints } from "./cluster/member-endpoints.js";
 import { memberMethods } from "./cluster/member-methods.js";
@@ -59,7 +60,7 @@ export function createEtcdApi(settings: GrpcOptions, parts: EtcdParts): EtcdApi 
   const headers = new Headers(node, clusterId);
   const commands = new StoreCommands(node);
   const serving = new Serving(node, commands, operations.pace);
-  const methods: (UnaryMethod | StreamMethod)[] = [
+  const served: (UnaryMethod | StreamMethod)[] = [
     ...kvMethods(operations, headers, commands),
     ...leaseMethods(operations, headers, Math.ceil((1.5 * options.electionTimeoutMs) / 1_000)),
     keepAliveMethod(operations, headers),
@@ -73,8 +74,12 @@ export function createEtcdApi(settings: GrpcOptions, parts: EtcdParts): EtcdApi 
     ...userMethods(node, accounts, headers, options.clientTlsCa !== ""),
     ...roleMethods(accounts, headers),
     ...lockMethods(operations, headers, queue),
-    ...electionMethods(headers, queue),
+    ...electionMethods(operations, headers, queue),
   ];
+  // A watch stream checks its credentials itself, together with the permissions of each watch.
+  const methods = served.map((method) =>
+    "open" in method && method.call !== watchCall ? whileAuthenticated(method, guard.callers) : method,
+  );
   // Answers come whole, however large: the bound on a read is another.
   const grpc = new Server({
     ...settings,

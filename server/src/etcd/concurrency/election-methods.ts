@@ -10,6 +10,7 @@ import {
 } from "@quorate/proto/etcd";
 import { valueFromBytes } from "../../codec/bytes.js";
 import { operationCalls } from "../../operations/calls.js";
+import type { Operations } from "../../operations/operations.js";
 import { EtcdError, etcdError } from "../errors.js";
 import type { Headers } from "../header.js";
 import { keyFromEtcd, keyToEtcd } from "../keys.js";
@@ -24,27 +25,31 @@ import {
 } from "../method.js";
 import { numberOf } from "../numbers.js";
 import { toEtcdError } from "../serving.js";
+import { acquire } from "./acquisition.js";
 import { createdAt, deleteOf, type OwnerQueue, putOf } from "./owner-queue.js";
 
 const UNKNOWN = 2;
 
 /** The calls of etcd's Election service. */
-export function electionMethods(headers: Headers, queue: OwnerQueue): (UnaryMethod | StreamMethod)[] {
+export function electionMethods(
+  operations: Operations,
+  headers: Headers,
+  queue: OwnerQueue,
+): (UnaryMethod | StreamMethod)[] {
   return [
     unary(
       Election.method.campaign,
       operationCalls.txn,
       async ({ name, lease, value }, client): Promise<Written<CampaignResponse>> => {
         if (name.length === 0) throw etcdError("emptyKey");
-        if (lease === 0n) throw etcdError("leaseNotFound");
-        const proposed = valueFromBytes(value);
-        const entry = await queue.acquire(keyFromEtcd(name), numberOf(lease), proposed, client);
+        const request = { name: keyFromEtcd(name), lease: numberOf(lease), value: valueFromBytes(value) };
+        const entry = await acquire(operations, queue, { ...request, client });
         const rev = entry.createRevision;
         const key = keyToEtcd(entry.key);
         return {
           $typeName: "v3electionpb.CampaignResponse",
-          header: headers.now(),
-          leader: { $typeName: "v3electionpb.LeaderKey", name, key, rev, lease },
+          header: headers.at(entry.revision),
+          leader: { $typeName: "v3electionpb.LeaderKey", name, key, rev, lease: entry.lease },
         };
       },
     ),
@@ -64,9 +69,14 @@ export function electionMethods(headers: Headers, queue: OwnerQueue): (UnaryMeth
       operationCalls.list,
       async ({ name }, client): Promise<Written<LeaderResponse>> => {
         if (name.length === 0) throw etcdError("emptyKey");
-        const [leader] = await queue.entries(keyFromEtcd(name), client);
+        const { entries, revision } = await queue.read(keyFromEtcd(name), client);
+        const [leader] = entries;
         if (leader === undefined) throw new EtcdError(UNKNOWN, "election: no leader");
-        return { $typeName: "v3electionpb.LeaderResponse", header: headers.now(), kv: toKeyValue(leader) };
+        return {
+          $typeName: "v3electionpb.LeaderResponse",
+          header: headers.at(revision),
+          kv: toKeyValue(leader),
+        };
       },
     ),
     unary(

@@ -10,6 +10,7 @@ import { keyFromEtcd, keyToEtcd } from "../keys.js";
 import { originOf } from "../limits.js";
 import { type UnaryMethod, unary } from "../method.js";
 import { numberOf } from "../numbers.js";
+import { acquire } from "./acquisition.js";
 import { deleteOf, type OwnerQueue } from "./owner-queue.js";
 
 /** The calls of etcd's Lock service. */
@@ -20,9 +21,9 @@ export function lockMethods(operations: Operations, headers: Headers, queue: Own
       operationCalls.txn,
       async ({ name, lease }, client): Promise<Written<LockResponse>> => {
         if (name.length === 0) throw etcdError("emptyKey");
-        if (lease === 0n) throw etcdError("leaseNotFound");
-        const { key } = await queue.acquire(keyFromEtcd(name), numberOf(lease), "", client);
-        return { $typeName: "v3lockpb.LockResponse", header: headers.now(), key: keyToEtcd(key) };
+        const request = { name: keyFromEtcd(name), lease: numberOf(lease), value: undefined, client };
+        const { key, revision } = await acquire(operations, queue, request);
+        return { $typeName: "v3lockpb.LockResponse", header: headers.at(revision), key: keyToEtcd(key) };
       },
     ),
     unary(

@@ -6,7 +6,6 @@ import type { Client } from "../../operations/origin.js";
 import { keyRange } from "../../operations/ranges.js";
 import {
   type Compare,
-  compareValues,
   type DeleteRange,
   type Entry,
   type Key,
@@ -22,13 +21,13 @@ import { originOf } from "../limits.js";
 
 /** What a queue needs. */
 export interface OwnerQueueParts {
-  readonly node: Pick<Node, "watches">;
+  readonly node: Pick<Node, "watches" | "whenWhole">;
   readonly operations: Operations;
 }
 
 /**
- * The queue for a lock or an election, as etcd's clients make it: an entry for each that waits, below the
- * name, called after its lease. The one that was created first owns it.
+ * Reads and changes the queues of locks and elections. As in etcd, every key below the name is in the queue,
+ * so the entries of Quorate's own clients are too. The oldest key owns the lock.
  */
 export class OwnerQueue {
   readonly #parts: OwnerQueueParts;
@@ -37,43 +36,10 @@ export class OwnerQueue {
     this.#parts = parts;
   }
 
-  /**
-   * Enters the queue of `name`, unless the lease is in it, and resolves to the own entry once that is the
-   * first.
-   */
-  async acquire(name: Key, lease: number, value: Value, client: Client): Promise<Entry> {
-    const key = `${subtreeStart(name)}${lease.toString(16)}`;
-    const put = putOf(key, value, lease);
-    await this.transact(client, [createdAt(key, 0)], [put]);
-    const own = await this.#entryOf(key, client);
-    if (own === undefined) throw expired();
-    const isOwn = createdAt(key, own.createRevision);
-    // The lease was in the queue before, with another value.
-    if (compareValues(own.value, value) !== 0) await this.transact(client, [isOwn], [put]);
-    try {
-      await this.#turnOf(name, own, client);
-    } catch (thrown) {
-      // Whoever gives up leaves the queue, or would own it later without knowing.
-      await this.transact(client, [isOwn], [deleteOf(key)]);
-      throw thrown;
-    }
-    // The lease may have ended meanwhile.
-    const now = await this.#entryOf(key, client);
-    if (now?.createRevision !== own.createRevision) throw expired();
-    return now;
-  }
-
-  /** Resolves when an entry is the first. */
-  async #turnOf(name: Key, own: Entry, client: Client): Promise<void> {
-    for (;;) {
-      const { entries, revision } = await this.read(name, client);
-      const before = entries.filter((entry) => entry.createRevision < own.createRevision).at(-1);
-      if (before === undefined) return;
-      const { key } = before;
-      const deletes = { previous: false, puts: false, deletes: true, progress: false } as const;
-      // Not from when the entry was made: that may be compacted.
-      await this.#changed({ kind: "path", key, recursive: false, ...deletes }, revision + 1, client);
-    }
+  /** Resolves when a key that existed at `revision` has been deleted, or may have been. */
+  async deleted(key: Key, revision: number, client: Client): Promise<void> {
+    const deletes = { previous: false, puts: false, deletes: true, progress: false } as const;
+    await this.#changed({ kind: "path", key, recursive: false, ...deletes }, revision + 1, client);
   }
 
   /** Resolves when any entry of a queue has changed since a revision. */
@@ -83,18 +49,14 @@ export class OwnerQueue {
     await this.#changed({ kind: "range", ...range, ...all }, revision + 1, client);
   }
 
-  /** The entries of a queue, the owner's first. */
-  async entries(name: Key, client: Client): Promise<readonly Entry[]> {
-    return (await this.read(name, client)).entries;
-  }
-
-  /** The same, with the revision at which they were read. */
+  /** The entries of a queue, the owner's first, and the revision at which they were read. */
   async read(
     name: Key,
     client: Client,
+    keysOnly = false,
   ): Promise<{ readonly entries: readonly Entry[]; readonly revision: number }> {
     const start = subtreeStart(name);
-    const range = { ...keyRange(start), end: subtreeEnd(name), limit: 0 };
+    const range = { ...keyRange(start), end: subtreeEnd(name), limit: 0, keysOnly };
     const { entries, revision } = await outcomeOf<RangeResult>((done) =>
       this.#parts.operations.readWhole({ client }, range, done),
     );
@@ -109,25 +71,29 @@ export class OwnerQueue {
     client: Client,
     compares: readonly Compare[],
     then: readonly TxnOperation[],
+    otherwise: readonly TxnOperation[] = [],
   ): Promise<TxnResult> {
-    const txn = { kind: "txn", compares, then, otherwise: [] } as const;
+    const txn = { kind: "txn", compares, then, otherwise } as const;
     return await outcomeOf<TxnResult>((done) => this.#parts.operations.change(originOf(client), txn, done));
-  }
-
-  async #entryOf(key: Key, client: Client): Promise<Entry | undefined> {
-    const { entries } = await outcomeOf<RangeResult>((done) =>
-      this.#parts.operations.read({ client }, keyRange(key), done),
-    );
-    return entries[0]?.entry;
   }
 
   /**
    * Resolves at the first change from a revision on. Nothing of it is told: whoever waits reads again, and
    * needs the right to.
    */
-  async #changed(spec: WatchSpec, from: number, client: Client): Promise<void> {
+  #changed(spec: WatchSpec, from: number, client: Client): Promise<void> {
+    return new Promise<void>((resolve, reject) => {
+      // Adding a watch during a large delete would make the node finish that at once.
+      this.#parts.node.whenWhole((failure) => {
+        if (failure === undefined) this.#watch(spec, from, client).then(resolve, reject);
+        else reject(errorOf(failure));
+      });
+    });
+  }
+
+  #watch(spec: WatchSpec, from: number, client: Client): Promise<void> {
     const { watches } = this.#parts.node;
-    await new Promise<void>((resolve, reject) => {
+    return new Promise<void>((resolve, reject) => {
       const over = (): void => {
         clearInterval(looks);
         watches.remove(watch);
@@ -136,7 +102,7 @@ export class OwnerQueue {
       const looks = setInterval(() => {
         if (!client.isGone) return;
         over();
-        reject(new RequestError("CANCELLED", "nobody waits for this any more"));
+        reject(cancelled());
       }, 1_000).unref();
       const watch = watches.add(spec, from, {
         blocked: false,
@@ -171,6 +137,7 @@ export function deleteOf(key: Key): DeleteRange {
   return { kind: "delete", key, end: undefined, subtree: false, returnPrevious: false };
 }
 
-function expired(): RequestError {
-  return new RequestError("SESSION_EXPIRED", "the lease has ended");
+/** The error of a call whose client no longer waits for the response. */
+export function cancelled(): RequestError {
+  return new RequestError("CANCELLED", "the client cancelled the call");
 }
