@@ -30,9 +30,12 @@ const commandMain = "@quorate/cli/bundle/main.js";
 const serverRepair = "@quorate/server/repair";
 /** The API of etcd, from which the command line copies: nothing that the SDK would know. */
 const etcdProtocol = "@quorate/proto/etcd";
+/** The layout of the queues of locks, which every workspace reads in the same way. */
+const queueLayout = "@quorate/proto/queues";
 /** Entry points besides the main one, as listed in the packages' `exports`. */
 const sideDoors: ReadonlySet<string> = new Set([
   etcdProtocol,
+  queueLayout,
   "@quorate/sdk/grpc-resolver",
   "@quorate/sdk/openfeature",
   "@quorate/sdk/opentelemetry",
@@ -175,7 +178,7 @@ function packageProblem(
   }
   const [, target, inside] = /^@quorate\/([^/]+)(\/.*)?$/.exec(specifier) ?? [];
   if (target === undefined) return undefined;
-  if ((specifier === serverRepair || specifier === etcdProtocol) && workspace === "cli") return undefined;
+  if (workspace === "cli" && [serverRepair, etcdProtocol, queueLayout].includes(specifier)) return undefined;
   if (target === "server") {
     if (specifier !== serverMain)
       return `imports "${specifier}": nobody imports the server; start "${serverMain}" instead`;

@@ -182,7 +182,8 @@ export interface Quorate extends Cluster, Leases, AsyncDisposable {
   lockAll(keys: readonly string[], options?: LockOptions): Promise<MultiLock>;
   /**
    * Asks the owners of a lock, a leadership or permits of a semaphore to let go. They are told through
-   * `releaseRequested`, and decide for themselves. Resolves with whether there was any owner.
+   * `releaseRequested`, and decide for themselves. Resolves with whether there was any owner. An owner that
+   * uses etcd's API is not notified.
    */
   requestRelease(key: string, options?: ReleaseRequestOptions): Promise<boolean>;
   /**

@@ -1,7 +1,8 @@
 import { bounds } from "../bounds.js";
 import { Compacted } from "../errors/quorate-error.js";
 import type { Entry } from "../kv/entry.js";
-import { isQueued, ownerOf, queuePages } from "../ownership/queue.js";
+import { oldestFirst } from "../ownership/etcd-contenders.js";
+import { isContender, ownerOf, queuePages } from "../ownership/queue.js";
 import type { QueueClient } from "../ownership/queue-client.js";
 import type { CallOptions } from "../process/call-options.js";
 import { interruptible } from "../process/interruptible-generator.js";
@@ -69,7 +70,7 @@ async function* leaders(
       last = leader;
       const watch = client.watch(key, { ...options, recursive: true, fromRevision: revision + 1 });
       for await (const event of watch) {
-        if (isQueued(key, event.entry)) candidates.set(event.path, event.entry);
+        if (isContender(key, event.entry)) candidates.set(event.path, event.entry);
         else candidates.delete(event.path);
         // Wait for the whole revision: whoever is first in the middle of it never led.
         if ((watch.revision ?? 0) < event.revision) continue;
@@ -102,11 +103,11 @@ async function readCandidates(
   key: string,
   signal: AbortSignal | undefined,
 ): Promise<{ candidates: Map<string, Entry>; revision: number }> {
-  const candidates = new Map<string, Entry>();
+  const entries: Entry[] = [];
   let revision = 0;
   for await (const page of queuePages(client, key, { limit: bounds.listPageNodes, signal })) {
     revision ||= page.revision;
-    for (const { path, entry } of page.nodes) if (isQueued(key, entry)) candidates.set(path, entry);
+    for (const { entry } of page.nodes) if (isContender(key, entry)) entries.push(entry);
   }
-  return { candidates, revision };
+  return { candidates: new Map(entries.sort(oldestFirst).map((entry) => [entry.path, entry])), revision };
 }

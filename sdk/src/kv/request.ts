@@ -147,6 +147,7 @@ export function txnRequest(spec: RecipeTxn, fence: Ownership | undefined, sessio
     otherwise: (spec.otherwise ?? []).map((operation) => operationOf(operation, sessionId)),
     fence: fenceOf(fence),
     usesReserve: spec.usesReserve ?? false,
+    waitsForEtcd: spec.waitsForEtcd ?? false,
   };
 }
 

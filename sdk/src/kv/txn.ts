@@ -55,6 +55,8 @@ export interface RecipeTxn extends TxnSpec {
    * without which nothing could be deleted.
    */
   readonly usesReserve?: true;
+  /** Whether its sequential puts may queue behind etcd clients, because the caller waits for those. */
+  readonly waitsForEtcd?: boolean;
 }
 
 /** Whether a compare covers the key alone or, with `recursive`, the key and every key below it. */

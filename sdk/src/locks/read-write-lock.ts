@@ -6,14 +6,14 @@ import { Lock } from "./lock.js";
 
 // Readers and writers each have a queue below the key. Entries are named by the revision that created them,
 // so both queues share one order, and nobody overtakes: a reader that comes after a waiting writer waits for
-// it.
+// it. An etcd client that queues for the key itself counts as a writer.
 
 export const readersOf = (key: string): string => `${key}/read`;
 export const writersOf = (key: string): string => `${key}/write`;
 
 /** Waits for a read lock: until every writer that came before is gone. */
 export async function acquireReadLock(client: QueueClient, key: string, options: LockOptions): Promise<Lock> {
-  const turn: Turn = { shared: true, others: [writersOf(key)] };
+  const turn: Turn = { shared: true, others: [writersOf(key)], lock: key };
   return new Lock(await Contender.acquire(client, readersOf(key), options.value ?? "", options, turn));
 }
 
@@ -23,6 +23,6 @@ export async function acquireWriteLock(
   key: string,
   options: LockOptions,
 ): Promise<Lock> {
-  const turn: Turn = { shared: false, others: [readersOf(key)] };
+  const turn: Turn = { shared: false, others: [readersOf(key)], lock: key };
   return new Lock(await Contender.acquire(client, writersOf(key), options.value ?? "", options, turn));
 }

@@ -1,3 +1,4 @@
+import { isEtcdContender } from "@quorate/proto/queues";
 import { bounds } from "../bounds.js";
 import { InvalidArgument } from "../errors/quorate-error.js";
 import type { Entry } from "../kv/entry.js";
@@ -5,12 +6,13 @@ import type { ListOptions } from "../kv/options.js";
 import type { Listing } from "../kv/outcome.js";
 import type { TxnOp } from "../kv/txn.js";
 import type { CallOptions } from "../process/call-options.js";
+import { etcdContenders, oldestFirst } from "./etcd-contenders.js";
 import type { QueueClient } from "./queue-client.js";
 
 /**
- * The queue for a key: the entries that sequential puts made directly below it, in the order of the revisions
- * that name them. Other keys below it, a lock below this one for example, are not part of it. The servers'
- * fences see the same queue.
+ * The queue for a key: the entries that sequential puts made directly below it, and those of etcd clients
+ * (`etcd-contenders.ts`), in the order of their create revisions. Other keys below it, a lock below this one
+ * for example, are not part of it. The servers' fences see the same queue.
  *
  * What a contender reads does not grow with the queue. One among the first `frontNodes` finds its place in
  * the answer to its own put. One further back usually needs another round trip: it looks back from its own
@@ -61,6 +63,11 @@ export function isQueued(key: string, entry: Entry | undefined): entry is Entry 
   return entry !== undefined && entry.path === entryPath(key, entry.createRevision);
 }
 
+/** Whether a client of either API holds or waits for `key` with this entry. */
+export function isContender(key: string, entry: Entry | undefined): entry is Entry {
+  return entry !== undefined && (isEtcdContender(key, entry) || isQueued(key, entry));
+}
+
 /**
  * Whether an entry is an item of a sequence: those are stored in the same place. Contenders' entries are on a
  * session from the beginning; an item is not, and would never leave the queue.
@@ -99,8 +106,7 @@ export async function placeInQueue(
   since?: number,
   known?: Listing,
 ): Promise<QueuePlace> {
-  const fresh = since === undefined ? {} : ({ consistency: "serializable", minRevision: since } as const);
-  const options = { ...fresh, signal };
+  const options = { ...readSince(since), signal };
   // Recursive as in `frontOfQueue`, so that no children are counted.
   const first = { ...options, limit: FRONT_NODES, recursive: true };
   const front = await lookAt(client, entry, entryPath(entry.key, 0), first, known);
@@ -111,6 +117,11 @@ export async function placeInQueue(
     // All that stood before it at first may be gone by now.
     if (place.predecessor !== undefined || from === 0) return place;
   }
+}
+
+/** Options for a read that is at least as new as `since`; linearizable if no revision is known. */
+export function readSince(since: number | undefined): ListOptions {
+  return since === undefined ? {} : { consistency: "serializable", minRevision: since };
 }
 
 interface Look extends QueuePlace {
@@ -162,11 +173,19 @@ export async function ownerOf(
   key: string,
   options: CallOptions,
 ): Promise<Entry | undefined> {
-  for await (const { nodes } of queuePages(client, key, { ...options, limit: 1 })) {
-    const owner = nodes.find(({ entry }) => isQueued(key, entry) && !isItem(entry));
-    if (owner !== undefined) return owner.entry;
+  const found: Entry[] = [];
+  let asOf: number | undefined;
+  for await (const { nodes, more, revision } of queuePages(client, key, { ...options, limit: 1 })) {
+    asOf ??= revision;
+    for (const { entry } of nodes) if (isContender(key, entry) && !isItem(entry)) found.push(entry);
+    // Later sequential entries are younger, but the entry of an etcd client may be older.
+    if (more && found.some((entry) => isQueued(key, entry))) {
+      const { entries } = await etcdContenders(client, key, { ...options, revision: asOf });
+      found.push(...entries.slice(0, 1));
+      break;
+    }
   }
-  return undefined;
+  return found.sort(oldestFirst)[0];
 }
 
 /** Reads the queue with its values, as of one revision; the first page has `limit` nodes. */

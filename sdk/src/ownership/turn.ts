@@ -1,5 +1,12 @@
+import { isEtcdContender } from "@quorate/proto/queues";
 import { duration } from "../errors/duration.js";
-import { DeadlineExceeded, Internal, QuorateError } from "../errors/quorate-error.js";
+import {
+  Compacted,
+  DeadlineExceeded,
+  Internal,
+  InvalidArgument,
+  QuorateError,
+} from "../errors/quorate-error.js";
 import { op } from "../kv/op.js";
 import type { Ownership } from "../kv/options.js";
 import type { Listing } from "../kv/outcome.js";
@@ -7,8 +14,16 @@ import { patiently, pause } from "../process/retry.js";
 import { untilDeadline } from "../process/timeout.js";
 import type { WatchOptions } from "../watch/watch-event.js";
 import { leaveQueue } from "./departure.js";
+import { etcdContenders } from "./etcd-contenders.js";
 import { goneError } from "./own-entry.js";
-import { entryPath, frontOfQueue, placeInQueue, type QueueEntry, type QueuePlace } from "./queue.js";
+import {
+  entryPath,
+  frontOfQueue,
+  placeInQueue,
+  type QueueEntry,
+  type QueuePlace,
+  readSince,
+} from "./queue.js";
 import type { QueueClient } from "./queue-client.js";
 
 /** Pause before the session's own clock is checked again, in milliseconds. */
@@ -20,6 +35,8 @@ export interface Turn {
   readonly shared: boolean;
   /** Other queues, in which everybody who came before it must be gone. */
   readonly others: readonly string[];
+  /** The read-write lock that its queue belongs to: etcd clients that queue for that key count as writers. */
+  readonly lock?: string;
   /** false to give up with {@link Taken} instead of waiting for anybody. Default true. */
   readonly patient?: boolean;
   /** Called when it is seen that somebody is ahead. */
@@ -40,6 +57,8 @@ export class Taken extends Error {
 export interface Entered {
   readonly entry: QueueEntry;
   readonly front: Listing;
+  /** Whether an etcd client may be ahead of the entry. */
+  readonly isBehindEtcd: boolean;
 }
 
 /**
@@ -57,13 +76,22 @@ export async function enterQueue(
   // Without a deadline of its own, the put is repeated until its outcome is known or the session over: giving
   // it up half-way could leave an entry in the queue that blocks everyone behind it for as long as the
   // session lives.
-  const put = client.txn(
-    { then: [op.put(key, value, { sequential: true, lease: "session" }), frontOfQueue(key)] },
-    { ...(fence === undefined ? {} : { fence }), timeoutMs: Number.POSITIVE_INFINITY },
-  );
-  const entered = put.then(({ revision, results: [, front] }): Entered => {
+  const then = [op.put(key, value, { sequential: true, lease: "session" }), frontOfQueue(key)];
+  const options = { ...(fence === undefined ? {} : { fence }), timeoutMs: Number.POSITIVE_INFINITY };
+  const enter = async (waitsForEtcd: boolean): Promise<Entered> => {
+    const { revision, results } = await client.txn({ then, waitsForEtcd }, options);
+    const [, front] = results;
     if (front?.kind !== "list") throw new Internal(`${key}: the queue was not listed`);
-    return { entry: { key, path: entryPath(key, revision), token: revision }, front };
+    // A cluster with members of an older version does not reject the first put.
+    const isBehindEtcd =
+      waitsForEtcd || front.nodes.some(({ entry }) => entry && isEtcdContender(key, entry));
+    return { entry: { key, path: entryPath(key, revision), token: revision }, front, isBehindEtcd };
+  };
+  // The cluster rejects the first put if an etcd client is in the queue. Only then does the contender have to
+  // search the keys below the lock for such clients. Any other invalid argument is rejected again.
+  const entered = enter(false).catch((error: unknown) => {
+    if (error instanceof InvalidArgument && !signal.aborted) return enter(true);
+    throw error;
   });
   try {
     const timeoutMs = patient ? Number.POSITIVE_INFINITY : client.requestTimeoutMs;
@@ -86,7 +114,7 @@ export async function waitForTurn(
   client: QueueClient,
   entered: Entered,
   signal: AbortSignal,
-  { shared, others, patient, onWait }: Turn,
+  { shared, others, lock, patient, onWait }: Turn,
 ): Promise<void> {
   const { entry } = entered;
   const { token } = entry;
@@ -101,15 +129,27 @@ export async function waitForTurn(
     since = place.revision;
     return place;
   };
-  const step = async (at: QueueEntry): Promise<QueuePlace> => {
-    const place = await look(at);
-    const { predecessor } = place;
-    if (predecessor === undefined) return place;
+  const waitFor = async (predecessor: string, revision: number): Promise<void> => {
     if (!isPatient) throw new Taken();
     onWait?.();
-    since = await goneAfter(client, predecessor, place.revision, signal);
+    since = await goneAfter(client, predecessor, revision, signal);
+  };
+  const step = async (at: QueueEntry): Promise<QueuePlace> => {
+    const place = await look(at);
+    if (place.predecessor !== undefined) await waitFor(place.predecessor, place.revision);
     return place;
   };
+  const waitForEtcd = async (key: string): Promise<void> => {
+    for (;;) {
+      const options = { ...readSince(since), keysOnly: true, signal };
+      const seen = await latest(() => etcdContenders(client, key, options), signal);
+      const predecessor = seen.entries.findLast(({ createRevision }) => createRevision < token);
+      since = seen.revision;
+      if (predecessor === undefined) return;
+      await waitFor(predecessor.path, seen.revision);
+    }
+  };
+  const etcdQueues = entered.isBehindEtcd ? [entry.key, ...(lock === undefined ? [] : [lock])] : [];
   // Nobody can enter these queues ahead of the entry, so whoever has left them is gone for good.
   for (const key of others) {
     const place = { key, path: entryPath(key, token), token };
@@ -119,11 +159,28 @@ export async function waitForTurn(
     const place = shared ? await look(entry) : await step(entry);
     if (!place.present) throw goneError(client, entry);
     if (!shared && place.predecessor !== undefined) continue;
+    // After the sequential entries, so that only the first of those watches an etcd client.
+    const etcdQueue = etcdQueues.pop();
+    if (etcdQueue !== undefined) {
+      await waitForEtcd(etcdQueue);
+      continue;
+    }
     if (!client.lapsed) return;
     // It is the contender's turn, but its session may have expired: take the ownership only once a keepalive
     // was answered.
     await pause(LAPSED_PAUSE_MS);
     signal.throwIfAborted();
+  }
+}
+
+/** Repeats a read of several pages while compaction overtakes it, or the cluster is unavailable. */
+async function latest<T>(read: () => Promise<T>, signal: AbortSignal): Promise<T> {
+  for (;;) {
+    try {
+      return await patiently(read, signal);
+    } catch (error) {
+      if (!(error instanceof Compacted)) throw error;
+    }
   }
 }
 

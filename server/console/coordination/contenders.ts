@@ -1,3 +1,4 @@
+import { holdersAmong, type QueueKind, queuePositionOf } from "@quorate/proto/queues";
 import { type Entry, numberOf } from "../api/messages.js";
 import { bytesOf, textOf } from "../keys/value.js";
 
@@ -11,6 +12,8 @@ export interface Contender {
   readonly cameMs: number | undefined;
   /** What it wants of a read-write lock. */
   readonly mode: "read" | "write" | undefined;
+  /** Whether it is a client of etcd's API, which does not read release requests. */
+  readonly isEtcd: boolean;
   /** Asks it to release what it holds, and says why. */
   readonly request: { readonly entry: Entry; readonly why: string } | undefined;
 }
@@ -30,10 +33,6 @@ export interface Instance {
   readonly metadata: string;
 }
 
-/**
- * The queue of a lock or election, or one of those below a read-write lock or semaphore, and the place in it.
- */
-const queued = /^(.+?)(?:\/(read|write|held|turn))?\/(\d{16})$/;
 /** A message that somebody has received. */
 const claimed = /^(.+)\/messages\/(?:ready|later)-[^/]+\/\d{16}\/claim$/;
 
@@ -48,38 +47,46 @@ export function contendedIn(entries: readonly Entry[]): Contended[] {
       return place === undefined ? [] : [[place, { entry, why: told(entry) }] as const];
     }),
   );
-  const found = new Map<string, { readonly entry: Entry; readonly queue: string }[]>();
+  const found = new Map<string, { readonly entry: Entry; readonly kind: QueueKind }[]>();
   for (const entry of entries) {
-    const [, key, queue = "", revision] = queued.exec(entry.path) ?? [];
-    // A sequential entry is named by the revision that created it; everything else is data.
-    if (key === undefined || Number(revision) !== numberOf(entry.createRevision) || claimed.test(key))
-      continue;
+    const [createRevision, lease] = [numberOf(entry.createRevision), numberOf(entry.leaseId)];
+    const position = queuePositionOf({ path: entry.path, createRevision, lease });
+    if (position === undefined || claimed.test(position.key)) continue;
+    const { key, kind } = position;
     const others = found.get(key) ?? [];
-    others.push({ entry, queue });
+    others.push({ entry, kind });
     found.set(key, others);
   }
-  return [...found].map(([key, queue]) => ({ key, contenders: inOrder(queue, requests) })).sort(byKey);
+  return [...found]
+    .filter(([, queue]) => !queue.every(({ entry, kind }) => kind === "etcd" && isRegistration(entry)))
+    .map(([key, queue]) => ({ key, contenders: inOrder(queue, requests) }))
+    .sort(byKey);
+}
+
+/** etcd clients often name the instances of a service after their leases, too. */
+function isRegistration(entry: Entry): boolean {
+  const fields = fieldsOf(told(entry));
+  return "address" in fields || "Addr" in fields;
 }
 
 const byKey = (a: { readonly key: string }, b: { readonly key: string }): number => (a.key < b.key ? -1 : 1);
 
 function inOrder(
-  found: { readonly entry: Entry; readonly queue: string }[],
+  found: { readonly entry: Entry; readonly kind: QueueKind }[],
   requests: ReadonlyMap<string, Contender["request"]>,
 ): Contender[] {
   found.sort((a, b) => numberOf(a.entry.createRevision) - numberOf(b.entry.createRevision));
-  const firstWriter = found.findIndex(({ queue }) => queue === "write");
-  return found.map(({ entry, queue }, at) => {
-    const isReading = queue === "read" && (firstWriter < 0 || at < firstWriter);
-    const isFirst = at === 0 && queue !== "turn";
-    const isHolding = queue === "held" || isReading || isFirst;
+  const holds = holdersAmong(found.map(({ kind }) => kind));
+  return found.map(({ entry, kind }, at) => {
+    const isEtcd = kind === "etcd";
     const [, who = told(entry), came] = since.exec(told(entry)) ?? [];
     return {
       entry,
-      isHolding,
-      name: who || `session ${entry.leaseId ?? 0}`,
+      isHolding: holds[at] === true,
+      isEtcd,
+      name: who || `${isEtcd ? "etcd client, lease" : "session"} ${entry.leaseId ?? 0}`,
       cameMs: came === undefined ? undefined : Date.parse(came),
-      mode: queue === "read" || queue === "write" ? queue : undefined,
+      mode: kind === "read" || kind === "write" ? kind : undefined,
       request: requests.get(entry.path),
     };
   });

@@ -26,8 +26,8 @@ export function LockCard({ lock, me, held, times, acquired, changed }: LockCardP
   const { key, contenders } = lock;
   const waiting = contenders.filter(({ isHolding }) => !isHolding);
   // The request goes on the holder's session, which is closed to other users.
-  const mayAsk = ({ entry: { user } }: Contender): boolean =>
-    me.administrator === true || user === undefined || user === me.user;
+  const mayAsk = ({ entry: { user }, isEtcd }: Contender): boolean =>
+    !isEtcd && (me.administrator === true || user === undefined || user === me.user);
   return (
     <li class="card lock">
       <header>

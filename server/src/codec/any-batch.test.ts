@@ -25,7 +25,12 @@ const fence = fc.record(
   {
     key: latin1(9),
     token: number,
-    owner: fc.constantFrom("firstBelow" as const, "firstQueued" as const, "anyQueued" as const),
+    owner: fc.constantFrom(
+      "firstBelow" as const,
+      "firstContender" as const,
+      "firstQueued" as const,
+      "anyQueued" as const,
+    ),
   },
   plain,
 );
@@ -39,6 +44,7 @@ const put = fc.record(
     returnPrevious: fc.boolean(),
     ignoreValue: fc.boolean(),
     ignoreLease: fc.boolean(),
+    unlessEtcdQueued: fc.constantFrom(true as const, undefined),
   },
   plain,
 );

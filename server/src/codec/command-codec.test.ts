@@ -12,7 +12,7 @@ import {
   txn,
 } from "../state-machine/machine.test-support.js";
 import { decodeBatch, encodeBatch } from "./command-codec.js";
-import { asUnderstood, COMMAND_FORMAT, UnknownFormat } from "./command-format.js";
+import { asUnderstood, COMMAND_FORMAT, formatOfCommand, UnknownFormat } from "./command-format.js";
 
 function roundTrip(body: CommandBody): CommandBody | undefined {
   const command = { sessionId: 0, sequence: 0, lowestPending: 0, fence: undefined, body };
@@ -212,5 +212,19 @@ describe("command codec", () => {
   it("refuses a command of a kind it does not know", () => {
     const batch = create(CommandBatchSchema, { format: 1, commands: [{ sessionId: 1n }] });
     expect(() => decodeBatch(toBinary(CommandBatchSchema, batch))).toThrow(UnknownFormat);
+  });
+});
+
+describe("the queue that both APIs share", () => {
+  it("is checked only once every member knows it", () => {
+    const fence = { key: "/lock", token: 5, owner: "firstContender" } as const;
+    const entry = put("/lock", "", { sequential: true, lease: 1, unlessEtcdQueued: true });
+    const command = { sessionId: 0, sequence: 0, lowestPending: 0, fence, body: txn([], [txn([], [entry])]) };
+    const formatAt = (level: number) => {
+      const understood = asUnderstood(command, (format) => format <= level);
+      return understood && formatOfCommand(understood);
+    };
+    expect([formatAt(13), formatAt(12), formatAt(4)]).toEqual([13, 5, 1]);
+    expect(formatOfCommand({ ...command, fence: undefined })).toBe(13);
   });
 });

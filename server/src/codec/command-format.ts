@@ -1,6 +1,7 @@
 import { hasPartialRange } from "../state-machine/auth/needs.js";
 import type { Command, CommandBody } from "../state-machine/command.js";
 import { LEASE_ID_MAX } from "../state-machine/limits.js";
+import { checksEtcdQueue, withoutEtcdQueueChecks } from "./etcd-queue-checks.js";
 
 /**
  * The newest format of a CommandBatch that this version understands. It writes a batch in the oldest format
@@ -12,6 +13,9 @@ export const COMMAND_FORMAT = 13;
  * From this format on, a member can read configurations with changed addresses. The format adds no command.
  */
 export const READDRESSING_FORMAT = 3;
+
+/** From this format on, the queue of a lock or election includes the entries of etcd clients. */
+export const SHARED_QUEUE_FORMAT = 13;
 
 /**
  * From this format on, a fence checks only the lock's queue, not all keys below the lock, and ownership can
@@ -89,6 +93,7 @@ export function formatOfCommand({ body, fence, user, attributed, byOperator }: C
     byOperator === true ? OPERATOR_FORMAT : 1,
     user !== undefined && user !== "" ? (hasPartialRange(body) ? RANGE_RIGHTS_FORMAT : USER_FORMAT) : 1,
     fence === undefined || fence.owner === "firstBelow" ? 1 : QUEUED_FENCE_FORMAT,
+    fence?.owner === "firstContender" || checksEtcdQueue(body) ? SHARED_QUEUE_FORMAT : 1,
   );
 }
 
@@ -96,9 +101,9 @@ export function formatOfCommand({ body, fence, user, attributed, byOperator }: C
  * The command in a form that every member understands, including those of an older version. If one of them
  * does not store user names with changes, the command does not ask for it; if one does not check users, the
  * command does not name its user; if one does not know session secrets, the session begins without one; if
- * one does not know the reserve, a transaction does without; and a fence is checked in the way that all of
- * them know. Undefined when that is impossible, because the ownership is shared, or because a user's rights
- * to a part of a directory are asked for, or because a lease is restored.
+ * one does not know the reserve, a transaction does without; and queues and fences are checked in the way
+ * that all of them know. Undefined when that is impossible, because the ownership is shared, or because a
+ * user's rights to a part of a directory are asked for, or because a lease is restored.
  */
 export function asUnderstood(
   command: Command,
@@ -112,6 +117,12 @@ export function asUnderstood(
     // client detects another history by the history id.
     const lease = grant.session ? 0 : firstId - LEASE_ID_MAX;
     return asUnderstood({ ...command, body: { ...grant, lease } }, understands);
+  }
+  if (fence?.owner === "firstContender" && !understands(SHARED_QUEUE_FORMAT)) {
+    return asUnderstood({ ...command, fence: { ...fence, owner: "firstQueued" } }, understands);
+  }
+  if (checksEtcdQueue(body) && !understands(SHARED_QUEUE_FORMAT)) {
+    return asUnderstood({ ...command, body: withoutEtcdQueueChecks(body) }, understands);
   }
   if (body.kind === "grant" && body.secretHash !== undefined && !understands(SESSION_SECRET_FORMAT)) {
     const { secretHash: _, ...grant } = body;

@@ -28,11 +28,13 @@ export function fenceToMessage({ key, token, owner }: Fence): FenceCommand {
     token: BigInt(token),
     queued: owner !== "firstBelow",
     shared: owner === "anyQueued",
+    countsEtcd: owner === "firstContender",
   };
 }
 
-export function fenceFromMessage({ key, token, queued, shared }: FenceCommand): Fence {
-  const owner = !queued ? "firstBelow" : shared ? "anyQueued" : "firstQueued";
+export function fenceFromMessage({ key, token, queued, shared, countsEtcd }: FenceCommand): Fence {
+  const first = countsEtcd ? "firstContender" : "firstQueued";
+  const owner = !queued ? "firstBelow" : shared ? "anyQueued" : first;
   return { key: keyFromBytes(key), token: Number(token), owner };
 }
 
@@ -46,6 +48,7 @@ export function putToMessage(put: Put): PutCommand {
     returnPrevious: put.returnPrevious,
     ignoreValue: put.ignoreValue,
     ignoreLease: put.ignoreLease,
+    unlessEtcdQueued: put.unlessEtcdQueued === true,
   };
 }
 
@@ -59,6 +62,7 @@ export function putFromMessage(message: PutCommand): Put {
     returnPrevious: message.returnPrevious,
     ignoreValue: message.ignoreValue,
     ignoreLease: message.ignoreLease,
+    unlessEtcdQueued: message.unlessEtcdQueued || undefined,
   };
 }
 

@@ -1,5 +1,6 @@
 import type { JsonObject } from "@bufbuild/protobuf";
 import { type Ask, each, numberIn, objectsIn, textIn } from "./ask.js";
+import { hadEtcdContender } from "./held-entries.js";
 
 /** Holders in one answer: each takes up to some thirty short reads. */
 const HOLDERS_MAX = 200;
@@ -21,6 +22,8 @@ async function acquired(path: string, oldest: number, newest: number, ask: Ask):
   // A permit makes a place of its own. Readers and writers wait for the places of both their queues.
   if (queue.endsWith("/held")) return Number(created);
   if (/\/(?:read|write)$/.test(queue)) return 0;
+  // The search below compares names, and those of etcd clients do not show their order.
+  if (await hadEtcdContender(queue, Number(created), ask)) return 0;
   const isFirst = async (revision: number): Promise<boolean> => {
     const { nodes } = await ask("KV/list", { path: queue, revision, keysOnly: true, limit: 1 });
     return objectsIn(nodes)[0]?.path === path;

@@ -1,6 +1,6 @@
 import type { JsonObject } from "@bufbuild/protobuf";
 import { expect, it } from "vitest";
-import type { Ask } from "./ask.js";
+import { type Ask, directoryOf } from "./ask.js";
 import { type Clients, holdings } from "./holdings.js";
 
 const LOCK = "/locks/report";
@@ -50,7 +50,7 @@ function nodeWith(paths: readonly string[]) {
       }
       default: {
         const note = { path: `${path}/note`, entry: { path: `${path}/note` } };
-        const below = entries.filter((entry) => String(entry.path).startsWith(`${path}/`));
+        const below = entries.filter((entry) => directoryOf(String(entry.path)) === path);
         return { nodes: [note, ...below.map((entry) => ({ entry }))] };
       }
     }
@@ -76,7 +76,7 @@ it("reads both queues of a read-write lock, and takes neither messages nor parti
   const [message, worker] = [place("/q/messages/ready-9/0000000000000004/claim", 6), "/work/workers/a"];
   const { ask, asked } = nodeWith([read, message, worker, place("/work/partitions/3", 9)]);
   expect(pathsOf(await holdings({ of: "locks" }, ask, nobody))).toEqual([read]);
-  expect(asked.filter((call) => call === "KV/list")).toHaveLength(2);
+  expect(asked.filter((call) => call === "KV/list")).toHaveLength(3);
 });
 
 it("reads instances of a service together, however many there are", async () => {
@@ -110,4 +110,10 @@ it("finds what others hold below a path, for those who may not see their leases"
     "/bank/web/b",
   ]);
   expect(asked.some((call) => call.startsWith("Lease/"))).toBe(false);
+});
+
+it("finds the entries of etcd clients, and the readers that they wait for", async () => {
+  const contenders = ["/l/1", place("/l/read", 7)];
+  const { ask } = nodeWith([...contenders, "/l/abc"]);
+  expect(pathsOf(await holdings({ of: "locks" }, ask, nobody))).toEqual(contenders);
 });

@@ -11,6 +11,7 @@ import {
   Relation as WireRelation,
 } from "@quorate/proto";
 import { bounds } from "../bounds.js";
+import { withoutEtcdQueueChecks } from "../codec/etcd-queue-checks.js";
 import { BYTE_KEYS } from "../operations/byte-keys.js";
 import { RequestError } from "../operations/errors.js";
 import { directoryKeyOf, keyOf } from "../operations/path.js";
@@ -39,6 +40,7 @@ export function toPut(request: PutRequest): Put {
     returnPrevious: request.returnPrevious,
     ignoreValue: false,
     ignoreLease: false,
+    unlessEtcdQueued: (request.sequential && request.leaseId !== 0n) || undefined,
   };
 }
 
@@ -77,7 +79,8 @@ export function toList(request: ListRequest): Range {
 }
 
 export function toTxn(request: TxnRequest): Txn {
-  const txn = toNestedTxn(request, 0);
+  const checked = toNestedTxn(request, 0);
+  const txn = request.waitsForEtcd ? withoutEtcdQueueChecks(checked) : checked;
   return request.usesReserve ? { ...txn, usesReserve: true } : txn;
 }
 
@@ -160,7 +163,7 @@ export function toFence(request: FenceRequest | undefined): Fence | undefined {
   return {
     key: keyOf(request.key),
     token: wholeNumber(request.token, "a fencing token"),
-    owner: request.shared ? "anyQueued" : "firstQueued",
+    owner: request.shared ? "anyQueued" : "firstContender",
   };
 }
 

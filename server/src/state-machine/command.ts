@@ -39,18 +39,18 @@ export interface Fence {
   readonly key: Key;
   readonly token: number;
   /**
-   * Which of the keys below `key` owns it. While some member's version knows only `firstBelow`, commands
-   * carry that rule instead of `firstQueued`, so that every node applies the same one.
+   * Which of the keys below `key` owns it. A command carries the newest rule that every member knows, so that
+   * all nodes apply the same one.
    */
   readonly owner: OwnerRule;
 }
 
 /**
- * `firstQueued`: the first entry of the queue, which consists of the sequential entries directly below the
- * key. `anyQueued`: any entry of that queue, for shared ownership. `firstBelow`: the first key below,
- * whatever it is.
+ * `firstContender`: the oldest entry of the queue, which consists of the sequential entries and the entries
+ * of etcd clients directly below the key. `firstQueued`: the oldest sequential entry. `anyQueued`: any
+ * sequential entry, for shared ownership. `firstBelow`: the first key below, whatever it is.
  */
-export type OwnerRule = "firstQueued" | "anyQueued" | "firstBelow";
+export type OwnerRule = "firstContender" | "firstQueued" | "anyQueued" | "firstBelow";
 
 export type CommandBody =
   | Put
@@ -87,6 +87,11 @@ export interface Put {
   readonly returnPrevious: boolean;
   readonly ignoreValue: boolean;
   readonly ignoreLease: boolean;
+  /**
+   * With `sequential`: reject the put while an etcd client holds or waits for the lock at `key`. Set for
+   * clients that would not wait for it.
+   */
+  readonly unlessEtcdQueued?: true | undefined;
 }
 
 export interface DeleteRange extends KeyRange {

@@ -21,8 +21,27 @@ export function checkFence(mvcc: Mvcc, fence: Fence): ErrorResult | undefined {
   return refuse("FENCED", `"${shownKey(fence.key)}" is not held under token ${fence.token}`);
 }
 
+/**
+ * Rejects a new entry in the queue at `key` while an etcd client is in that queue or, for the queues of a
+ * read-write lock, in the queue of the lock above them.
+ *
+ * Invariant: a client that ignores the entries of etcd clients never has one ahead of it. Those that come
+ * later wait for it, because etcd clients wait for every older key below the lock.
+ */
+export function checkNoEtcdContender(mvcc: Mvcc, key: Key): ErrorResult | undefined {
+  const locks = [key, key.replace(/\/(?:read|write)$/, "")];
+  const lock = locks.find((each) => mvcc.etcdContenders.first(each) !== undefined);
+  if (lock === undefined) return undefined;
+  return refuse(
+    "INVALID_ARGUMENT",
+    `an etcd client holds or waits for "${shownKey(lock)}", and this client cannot queue behind it: upgrade the client`,
+  );
+}
+
 function ownerOf(mvcc: Mvcc, { key, token, owner }: Fence): Entry | undefined {
   switch (owner) {
+    case "firstContender":
+      return firstContender(mvcc, key);
     case "firstQueued":
       return firstQueued(mvcc, key);
     case "anyQueued":
@@ -33,9 +52,20 @@ function ownerOf(mvcc: Mvcc, { key, token, owner }: Fence): Entry | undefined {
 }
 
 /**
- * The entry that owns the lock or election at `key`. Contenders queue there with sequential puts, so the
- * first entry is that of the first to arrive; its create revision is the fencing token. Other keys below
- * `key` are not part of the queue: another lock, data, or an entry that somebody wrote by hand.
+ * The entry that owns the lock or election at `key`: the oldest of either API. Its create revision is the
+ * fencing token.
+ */
+function firstContender(mvcc: Mvcc, key: Key): Entry | undefined {
+  const native = firstQueued(mvcc, key);
+  const etcdKey = mvcc.etcdContenders.first(key);
+  const etcd = etcdKey === undefined ? undefined : mvcc.get(etcdKey);
+  if (native === undefined || etcd === undefined) return native ?? etcd;
+  return etcd.createRevision < native.createRevision ? etcd : native;
+}
+
+/**
+ * The oldest entry that a sequential put created directly below `key`. Other keys below it are skipped:
+ * another lock, data, or an entry written by hand.
  */
 function firstQueued(mvcc: Mvcc, key: Key): Entry | undefined {
   const last = lastSequentialKey(key);

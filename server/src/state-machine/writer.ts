@@ -1,6 +1,7 @@
 import type { Auth } from "./auth/auth.js";
 import { isAuthKey } from "./auth/auth-records.js";
 import type { DeleteRange, KeyRange, Put } from "./command.js";
+import { checkNoEtcdContender } from "./fence.js";
 import type { Entry } from "./keys/entry.js";
 import { type Key, sequentialKey, shownKey, subtreeEnd, subtreeStart } from "./keys/key.js";
 import type { Mvcc } from "./keys/mvcc.js";
@@ -47,7 +48,7 @@ export class Writer {
       // Somebody wrote that key by hand. Its create revision, the fencing token, would not match its name.
       return refuse("INVALID_ARGUMENT", "the key that the sequential put would create exists already");
     }
-    return undefined;
+    return put.unlessEtcdQueued === true ? checkNoEtcdContender(this.#mvcc, put.key) : undefined;
   }
 
   /** Applies a put that was checked. */

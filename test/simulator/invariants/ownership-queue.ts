@@ -15,9 +15,9 @@ export interface Owner {
 }
 
 /**
- * The queue for one lock or election, in log order: the entries that sequential puts created directly below
- * it, the first of which is the owner's. Entries created by hand are ignored, and so is everything further
- * below.
+ * The queue for one lock or election, in log order: the entries that sequential puts and etcd clients created
+ * directly below it, the oldest of which is the owner's. Entries created by hand are ignored, and so is
+ * everything further below.
  */
 class OwnershipQueue {
   readonly #key: string;
@@ -36,6 +36,7 @@ class OwnershipQueue {
   tokens(rule: OwnerRule): readonly number[] {
     const queued = this.#below.filter((entry) => isSequential(this.#key, entry));
     const owners = {
+      firstContender: this.#contenders().slice(0, 1),
       firstQueued: queued.slice(0, 1),
       anyQueued: queued,
       firstBelow: this.#below.slice(0, 1),
@@ -44,7 +45,15 @@ class OwnershipQueue {
   }
 
   get ownerLease(): number | undefined {
-    return this.#below.find((entry) => isSequential(this.#key, entry))?.lease;
+    return this.#contenders()[0]?.lease;
+  }
+
+  /** The entries of both APIs, oldest first. */
+  #contenders(): Entry[] {
+    const isEtcd = ({ key, lease }: Entry) => lease !== 0 && key === `${this.#key}/${lease.toString(16)}`;
+    return this.#below
+      .filter((entry) => isSequential(this.#key, entry) || isEtcd(entry))
+      .sort((left, right) => left.createRevision - right.createRevision);
   }
 
   owner(token: number): Owner | undefined {
@@ -64,7 +73,7 @@ class OwnershipQueue {
    * owners.
    */
   settle(trueMs: number): void {
-    const [token] = this.tokens("firstQueued");
+    const [token] = this.tokens("firstContender");
     const last = this.#owners.at(-1);
     if (last !== undefined && last.untilMs === undefined) {
       if (last.token === token) return;

@@ -16,7 +16,7 @@ export const ownershipMutations: readonly Mutation[] = [
     edits: [
       {
         file: "server/src/state-machine/fence.ts",
-        find: "return firstQueued(mvcc, key);",
+        find: "return firstContender(mvcc, key);",
         replace: "return firstBelow(mvcc, key);",
       },
     ],

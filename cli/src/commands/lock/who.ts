@@ -1,3 +1,4 @@
+import { holdersAmong, innerQueues, queuePositionOf } from "@quorate/proto/queues";
 import type { Entry } from "@quorate/sdk";
 import { readOptions } from "../../arguments/read-options.js";
 import { withClient } from "../../client/client.js";
@@ -6,11 +7,6 @@ import { CommandFailure } from "../../errors/command-failure.js";
 import { exitCode } from "../../errors/exit-code.js";
 import { tableLines } from "../../output/table.js";
 import { listAll } from "../keys/listing.js";
-
-/**
- * An entry in the queue of a lock or election, or of one of the queues below a read-write lock or semaphore.
- */
-const queued = /^(?:\/(read|write|held|turn))?\/(\d{16})$/;
 
 /** One who holds something, or waits for it. */
 export interface Contender {
@@ -23,20 +19,16 @@ export interface Contender {
 /** Who holds what is at `key`, and who waits, in the order of the queue. */
 export function contendersOf(key: string, entries: Iterable<Entry>): Contender[] {
   const found = [...entries].flatMap((entry) => {
-    const [, queue = "", revision] = queued.exec(entry.path.slice(key.length)) ?? [];
-    // A sequential entry is named by the revision that created it; everything else is data.
-    return entry.lease !== 0 && Number(revision) === entry.createRevision ? [{ entry, queue }] : [];
+    const position = queuePositionOf(entry);
+    if (position?.key === key) return [{ entry, kind: position.kind }];
+    // A plain lock whose own name is that of an inner queue, such as `/jobs/write`.
+    const isDirectlyBelow = entry.path.lastIndexOf("/") === key.length;
+    return position !== undefined && isDirectlyBelow ? [{ entry, kind: "exclusive" as const }] : [];
   });
   found.sort((a, b) => a.entry.createRevision - b.entry.createRevision);
-  const firstWriter = found.findIndex(({ queue }) => queue === "write");
-  const isHeld = (queue: string, at: number): boolean => {
-    if (queue === "held") return true;
-    if (queue === "turn") return false;
-    if (queue === "read") return firstWriter < 0 || at < firstWriter;
-    return at === 0;
-  };
-  return found.map(({ entry, queue }, at) => ({
-    state: isHeld(queue, at) ? "holds" : "waits",
+  const holds = holdersAmong(found.map(({ kind }) => kind));
+  return found.map(({ entry }, at) => ({
+    state: holds[at] ? "holds" : "waits",
     name: entry.text(),
     token: entry.createRevision,
   }));
@@ -47,7 +39,7 @@ export const who = defineCommand({
   name: "who",
   summary: "Show who holds a lock, permit or leadership, and who waits; exits 1 if nobody does",
   details:
-    "Of those that `quorate` holds: user, machine, process and time; of others the name that the program gave.",
+    "Lists clients of both APIs. For a `quorate` command it shows the user, machine, process and time; for an application, the name that it gave.",
   positionals: { key: { describe: "The lock, an absolute path", required: true, completes: "key" } },
   options: { consistency: readOptions.consistency },
   examples: [["quorate who /locks/backup", "Who keeps the backup waiting"]],
@@ -55,8 +47,8 @@ export const who = defineCommand({
     const contenders = await withClient(context, { session: "none" }, async (client) => {
       // Not everything below the key: data may lie there, too.
       const listings = await Promise.all(
-        ["", "/read", "/write", "/held", "/turn"].map((queue) =>
-          listAll(client, `${key}${queue}`, { consistency }),
+        [key, ...innerQueues.map((queue) => `${key}/${queue}`)].map((queue) =>
+          listAll(client, queue, { consistency }),
         ),
       );
       return contendersOf(

@@ -6,6 +6,7 @@ import type { StepBudget } from "../step-budget.js";
 import type { Steps } from "../steps.js";
 import type { ChangeLog } from "./change-log.js";
 import { attributed, type Change, type Entry, type HistoryReader } from "./entry.js";
+import { EtcdContenders } from "./etcd-contenders.js";
 import type { Key } from "./key.js";
 import type { KeyRecord } from "./key-record.js";
 import { KeyRecords } from "./key-records.js";
@@ -37,6 +38,7 @@ interface KeyOnLease {
 export class Mvcc {
   readonly live = new OrderedKeys();
   readonly deleted = new OrderedKeys();
+  readonly etcdContenders = new EtcdContenders();
   readonly #records = new KeyRecords();
   readonly #superseded = new SupersededVersions();
   readonly #changeLog: ChangeLog;
@@ -326,6 +328,7 @@ export class Mvcc {
     else this.#liveBytes += versionBytes(key, entry.value);
     if (entry !== undefined && entry.lease !== 0) onLease.add(record.id);
     this.#setCurrent(record, seq, revision, entry);
+    this.etcdContenders.changed(previous, entry);
     return previous;
   }
 
@@ -365,6 +368,7 @@ export class Mvcc {
     this.#lastSeq += 1;
     const seq = this.#lastSeq;
     this.#setCurrent(record, seq, revision, entry);
+    this.etcdContenders.changed(previous, entry);
     const change = { seq, revision, key: record.key, entry, previous };
     const isDelete = entry === undefined;
     this.#changeLog.push(isDelete && this.#user !== "" ? { ...change, deletedBy: this.#user } : change);

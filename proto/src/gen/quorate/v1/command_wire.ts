@@ -246,6 +246,9 @@ export function readCommand(r: WireReader, end: number): Command {
 
 export function writeFenceCommand(w: WireWriter, m: Written<FenceCommand>): void {
   if (m.$unknown !== undefined) w.unknown(m.$unknown);
+  if (m.countsEtcd !== false) {
+    w.bool(m.countsEtcd, 40);
+  }
   if (m.shared !== false) {
     w.bool(m.shared, 32);
   }
@@ -267,6 +270,7 @@ export function readFenceCommand(r: WireReader, end: number): FenceCommand {
     token: 0n,
     queued: false,
     shared: false,
+    countsEtcd: false,
   };
   while (r.at < end) {
     switch (r.tag()) {
@@ -282,6 +286,9 @@ export function readFenceCommand(r: WireReader, end: number): FenceCommand {
       case 32:
         m.shared = r.bool();
         break;
+      case 40:
+        m.countsEtcd = r.bool();
+        break;
       default:
         r.leave();
     }
@@ -292,6 +299,9 @@ export function readFenceCommand(r: WireReader, end: number): FenceCommand {
 
 export function writePutCommand(w: WireWriter, m: Written<PutCommand>): void {
   if (m.$unknown !== undefined) w.unknown(m.$unknown);
+  if (m.unlessEtcdQueued !== false) {
+    w.bool(m.unlessEtcdQueued, 64);
+  }
   if (m.ignoreLease !== false) {
     w.bool(m.ignoreLease, 56);
   }
@@ -325,6 +335,7 @@ export function readPutCommand(r: WireReader, end: number): PutCommand {
     returnPrevious: false,
     ignoreValue: false,
     ignoreLease: false,
+    unlessEtcdQueued: false,
   };
   while (r.at < end) {
     switch (r.tag()) {
@@ -348,6 +359,9 @@ export function readPutCommand(r: WireReader, end: number): PutCommand {
         break;
       case 56:
         m.ignoreLease = r.bool();
+        break;
+      case 64:
+        m.unlessEtcdQueued = r.bool();
         break;
       default:
         r.leave();

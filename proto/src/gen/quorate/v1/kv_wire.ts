@@ -463,6 +463,9 @@ export function readDeleteResponse(r: WireReader, end: number): DeleteResponse {
 
 export function writeTxnRequest(w: WireWriter, m: Written<TxnRequest>): void {
   if (m.$unknown !== undefined) w.unknown(m.$unknown);
+  if (m.waitsForEtcd !== false) {
+    w.bool(m.waitsForEtcd, 56);
+  }
   if (m.usesReserve !== false) {
     w.bool(m.usesReserve, 48);
   }
@@ -500,6 +503,7 @@ export function readTxnRequest(r: WireReader, end: number): TxnRequest {
     then: [],
     otherwise: [],
     usesReserve: false,
+    waitsForEtcd: false,
   };
   while (r.at < end) {
     switch (r.tag()) {
@@ -522,6 +526,9 @@ export function readTxnRequest(r: WireReader, end: number): TxnRequest {
         break;
       case 48:
         m.usesReserve = r.bool();
+        break;
+      case 56:
+        m.waitsForEtcd = r.bool();
         break;
       default:
         r.leave();

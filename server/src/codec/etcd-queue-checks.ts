@@ -1,0 +1,19 @@
+import type { CommandBody, TxnOperation } from "../state-machine/command.js";
+
+/** Whether a command has a put that is rejected while an etcd client is in its queue. */
+export function checksEtcdQueue(body: CommandBody | TxnOperation): boolean {
+  if (body.kind === "put") return body.unlessEtcdQueued === true;
+  return body.kind === "txn" && (body.then.some(checksEtcdQueue) || body.otherwise.some(checksEtcdQueue));
+}
+
+/** The command or operation without those checks. */
+export function withoutEtcdQueueChecks<Body extends CommandBody | TxnOperation>(body: Body): Body {
+  if (body.kind === "put") return { ...body, unlessEtcdQueued: undefined };
+  if (body.kind !== "txn") return body;
+  const { then, otherwise } = body;
+  return {
+    ...body,
+    then: then.map(withoutEtcdQueueChecks),
+    otherwise: otherwise.map(withoutEtcdQueueChecks),
+  };
+}

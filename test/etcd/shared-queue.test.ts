@@ -1,0 +1,163 @@
+import { connect, Fenced, type Quorate } from "@quorate/sdk";
+import { afterAll, beforeAll, describe, expect, it } from "vitest";
+import { cli } from "../cli/cli-run.js";
+import { LocalCluster } from "../cluster/local-cluster.js";
+
+let cluster: LocalCluster;
+let quorate: Quorate;
+
+beforeAll(async () => {
+  cluster = await LocalCluster.start({ nodes: 1, etcd: true });
+  quorate = await connect(cluster.endpoints, { sessionTtlMs: 60_000, requestTimeoutMs: 30_000 });
+});
+
+afterAll(async () => {
+  await quorate?.close();
+  await cluster?.[Symbol.asyncDispose]();
+});
+
+interface Response {
+  readonly ID?: string;
+  readonly key?: string;
+  readonly grantedTTL?: string;
+  readonly succeeded?: boolean;
+  readonly kv?: { readonly value: string };
+  readonly leader?: { readonly rev: string; readonly lease: string };
+}
+
+async function etcd(call: string, body: object, signal?: AbortSignal): Promise<Response> {
+  const request = { method: "POST", body: JSON.stringify(body), signal: signal ?? null };
+  const response = await fetch(`http://${cluster.etcdEndpoint(0)}/v3/${call}`, request);
+  expect(response.status).toBe(200);
+  return (await response.json()) as Response;
+}
+
+const newLease = async () => (await etcd("lease/grant", { TTL: 300 })).ID;
+
+/** Takes a lock by etcd's Lock service. */
+async function etcdLock(name: string, lease?: string, signal?: AbortSignal) {
+  const { key = "" } = await etcd(
+    "lock/lock",
+    { name: btoa(name), lease: lease ?? (await newLease()) },
+    signal,
+  );
+  const token = (await quorate.get(atob(key)))?.createRevision ?? 0;
+  return { key: name, token, release: async () => void (await etcd("lock/unlock", { key })) };
+}
+
+async function queued(key: string, count: number): Promise<void> {
+  const length = async () => (await quorate.list(key, { recursive: true })).nodes.length;
+  await expect.poll(length, { timeout: 60_000 }).toBe(count);
+}
+
+/** An `onWait` listener, and a promise that resolves when it is called. */
+function firstWait() {
+  let onWait = (): void => undefined;
+  const promise = new Promise<string>((resolve) => {
+    onWait = () => resolve("waits");
+  });
+  return { onWait, promise };
+}
+
+async function states(key: string): Promise<string[]> {
+  const { stdout } = await cli(["who", key, "--output", "json", "--endpoints", cluster.endpoints.join()]);
+  const { contenders } = JSON.parse(stdout) as { contenders: { state: string }[] };
+  return contenders.map(({ state }) => state);
+}
+
+describe("clients of both APIs", () => {
+  it("get a lock in the order of their requests, with rising tokens that work as fences", async () => {
+    const order: number[] = [];
+    const waiting = [];
+    for (const [at, api] of ["etcd", "sdk", "sdk", "etcd", "etcd", "sdk"].entries()) {
+      const lock = api === "sdk" ? quorate.lock("/fifo") : etcdLock("/fifo");
+      waiting.push(lock.finally(() => order.push(at)));
+      await queued("/fifo", at + 1);
+    }
+    expect(await states("/fifo")).toEqual(["holds", "waits", "waits", "waits", "waits", "waits"]);
+    let last = 0;
+    for (const [at, next] of waiting.entries()) {
+      const lock = await next;
+      const fence = { key: lock.key, token: lock.token };
+      expect(lock.token).toBeGreaterThan(last);
+      last = lock.token;
+      expect(await quorate.tryLock("/fifo")).toBeUndefined();
+      expect((await quorate.leader("/fifo"))?.token).toBe(lock.token);
+      await quorate.put("/fifo-data", "", { fence });
+      expect(order).toHaveLength(at + 1);
+      await lock.release();
+      await expect(quorate.put("/fifo-data", "", { fence })).rejects.toBeInstanceOf(Fenced);
+    }
+    expect(order).toEqual([0, 1, 2, 3, 4, 5]);
+  });
+
+  it("wait for an etcd holder whose entry sorts behind many other keys", async () => {
+    const holder = await etcdLock("/crowded");
+    await Promise.all(Array.from({ length: 1_200 }, (_, at) => quorate.put(`/crowded/1-${at}`, "")));
+    const waits = firstWait();
+    const next = quorate.lock("/crowded", { onWait: waits.onWait });
+    expect(await Promise.race([waits.promise, next])).toBe("waits");
+    expect((await quorate.leader("/crowded"))?.token).toBe(holder.token);
+    await holder.release();
+    await (await next).release();
+  });
+
+  it("treat an etcd contender as a writer of a read-write lock", async () => {
+    const first = await quorate.readLock("/rw");
+    const theirs = etcdLock("/rw");
+    await queued("/rw", 2);
+    const waits = firstWait();
+    const second = quorate.readLock("/rw", { onWait: waits.onWait });
+    expect(await Promise.race([waits.promise, second])).toBe("waits");
+    expect(await states("/rw")).toEqual(["holds", "waits", "waits"]);
+    await first.release();
+    const writer = await theirs;
+    expect(await states("/rw")).toEqual(["holds", "waits"]);
+    // A request below the entry of an etcd client would outlive it and block its successors.
+    await quorate.requestRelease("/rw");
+    await queued("/rw", 2);
+    await writer.release();
+    await (await second).release();
+  });
+
+  it("see the same leader", async () => {
+    const name = btoa("/election");
+    const { leader } = await etcd("election/campaign", { name, lease: await newLease(), value: btoa("go") });
+    const campaign = quorate.campaign("/election", "node");
+    await queued("/election", 2);
+    const leaders = quorate.observe("/election");
+    expect((await leaders.next()).value).toEqual({ name: "go", token: Number(leader?.rev) });
+    await etcd("election/resign", { leader });
+    await using leadership = await campaign;
+    expect((await leaders.next()).value).toEqual({ name: "node", token: leadership.token });
+    expect((await etcd("election/leader", { name })).kv?.value).toBe(btoa("node"));
+    await leaders.return();
+  });
+
+  it("never overtake an etcd holder with a plain sequential put, as released SDKs would", async () => {
+    const holder = await etcdLock("/old");
+    const enter = () => quorate.put("/old", "", { sequential: true, lease: "session" });
+    await expect(enter()).rejects.toThrow(/an etcd client holds or waits for "\/old".*upgrade the client/);
+    await holder.release();
+    await enter();
+  });
+});
+
+describe("etcd's Lock and Campaign", () => {
+  it("grant a lease of 60 seconds to a call without one", async () => {
+    await etcd("lock/lock", { name: btoa("/leaseless/lock") });
+    expect(await quorate.tryLock("/leaseless/lock")).toBeUndefined();
+    const { leader } = await etcd("election/campaign", { name: btoa("/leaseless/election") });
+    expect((await etcd("lease/timetolive", { ID: leader?.lease })).grantedTTL).toBe("60");
+  });
+
+  it("remove the entry of a cancelled call", async () => {
+    await etcdLock("/cancelled");
+    const cancel = new AbortController();
+    const call = etcdLock("/cancelled", await newLease(), cancel.signal).catch(() => undefined);
+    await queued("/cancelled", 2);
+    cancel.abort();
+    await call;
+    await queued("/cancelled", 1);
+  });
+});
