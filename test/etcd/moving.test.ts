@@ -192,6 +192,57 @@ describe("quorate mirror", () => {
     await eventually(async () => (await keysInEtcd())["app/mine"] === "2", "the key in etcd");
   });
 
+  it("leaves no copy of a leased key when it stops, copies them again when it resumes, and deletes no original", async () => {
+    const { ID } = await etcd.call("leaseGrant", { TTL: 600n });
+    for (const name of ["kept", "released"]) await put(`/there/${name}`, "1", ID);
+    const { header } = await put("/plain", "1");
+    const start = () => new CliProcess(["mirror", "--from", source.endpoint], cluster);
+    const paths = (keys: object): string =>
+      Object.keys(keys)
+        .filter((key) => key.startsWith("/"))
+        .join(" ");
+    const bothSides = async (): Promise<string[]> => [paths(await keysInEtcd()), paths(await keysHere())];
+    const bothHave = (keys: string): Promise<unknown> =>
+      eventually(async () => (await bothSides()).every((found) => found === keys), keys);
+    {
+      await using running = start();
+      await running.complains(/mirroring both ways/);
+      expect((await quorate.get("/plain"))?.modRevision).toBeGreaterThan(
+        Number(header?.revision) + 1_000_000,
+      );
+      await put("/there/later", "1", ID);
+      for (const name of ["kept", "settled"]) await quorate.put(`/here/${name}`, "1", { lease: "session" });
+      await bothHave("/here/kept /here/settled /plain /there/kept /there/later /there/released");
+
+      // The mirror's leases end while it runs, as after a long pause.
+      await quorate.revokeLease((await quorate.get("/there/kept"))?.lease ?? 0);
+      const { kvs } = await etcd.call("range", { key: bytes("/here/kept") });
+      await etcd.call("leaseRevoke", { ID: kvs[0]?.lease ?? 0n });
+      await bothHave("/here/kept /here/settled /plain /there/kept /there/later /there/released");
+
+      // A program's delete of a copy is mirrored.
+      await quorate.delete("/there/later");
+      await bothHave("/here/kept /here/settled /plain /there/kept /there/released");
+      running.signal("SIGINT");
+      expect(await running.end()).toMatchObject({ code: 0 });
+    }
+    expect(await bothSides()).toEqual([
+      "/plain /there/kept /there/released",
+      "/here/kept /here/settled /plain",
+    ]);
+    await del("/there/released");
+    await quorate.put("/here/settled", "without a lease");
+    await using again = start();
+    await again.complains(/going on where the mirror was/);
+    await bothHave("/here/kept /here/settled /plain /there/kept");
+    again.signal("SIGINT");
+    expect(await again.end()).toMatchObject({ code: 0 });
+    expect(await bothSides()).toEqual([
+      "/here/settled /plain /there/kept",
+      "/here/kept /here/settled /plain",
+    ]);
+  });
+
   it("keeps both sides the same, whoever changes what, also after it was away", async () => {
     await put("/app/a", "1");
     await put("plain", "1");

@@ -2,7 +2,7 @@ import type { Entry, Quorate } from "@quorate/sdk";
 import { bytesOfName, nameOfBytes, wholeStore } from "../keys/foreign-names.js";
 import type { EtcdClient } from "./etcd-client.js";
 import { rangeBelow } from "./key-range.js";
-import { placeKey } from "./mirror-side.js";
+import { isMirrorKey, mirrorKeys } from "./mirror-side.js";
 
 /** Keys in which two stores differ. */
 export interface Differing {
@@ -65,9 +65,9 @@ export async function compareWithEtcd(
 }
 
 async function* keysOf(etcd: EtcdClient, path: string | undefined, revision: number) {
-  const place = placeKey(path);
+  const own = mirrorKeys(path);
   for await (const { entries } of etcd.pages(rangeBelow(path), revision)) {
-    yield* entries.filter(({ key }) => !place.equals(key));
+    yield* entries.filter(({ key }) => !isMirrorKey(own, key));
   }
 }
 
@@ -75,9 +75,9 @@ async function* keysHere(
   client: Quorate,
   path: string | undefined,
 ): AsyncGenerator<{ readonly key: Buffer; readonly entry: Entry }, void, undefined> {
-  // A mirror's note of its place is no key of a program.
-  const place = nameOfBytes(placeKey(path));
+  const own = mirrorKeys(path);
   for await (const entry of client.walk(path ?? wholeStore)) {
-    if (entry.path !== path && entry.path !== place) yield { key: bytesOfName(entry.path), entry };
+    const key = bytesOfName(entry.path);
+    if (entry.path !== path && !isMirrorKey(own, key)) yield { key, entry };
   }
 }

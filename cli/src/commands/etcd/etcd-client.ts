@@ -22,7 +22,7 @@ import type { EtcdAccess } from "./etcd-options.js";
 import { type KeyRange, keyAfter } from "./key-range.js";
 
 const kv = etcdServiceDefinition(KV);
-const { leaseTimeToLive } = etcdServiceDefinition(Lease);
+const { leaseGrant, leaseKeepAlive, leaseRevoke, leaseTimeToLive } = etcdServiceDefinition(Lease);
 const { authenticate } = etcdServiceDefinition(Auth);
 const { watch } = etcdServiceDefinition(Watch);
 
@@ -86,9 +86,9 @@ export class EtcdClient implements Disposable {
     return Number(header?.revision ?? 0n);
   }
 
-  /** The value of a key. */
-  async valueOf(key: KeyRange): Promise<Uint8Array | undefined> {
-    return (await this.#call(kv.range, wholeRange(key))).kvs[0]?.value;
+  /** The entry of a key. */
+  async entryOf(key: KeyRange): Promise<KeyValue | undefined> {
+    return (await this.#call(kv.range, wholeRange(key))).kvs[0];
   }
 
   /** Reads a range in pages: as of `revision` or, without one, each page as of when it is read. */
@@ -112,6 +112,21 @@ export class EtcdClient implements Disposable {
   async grantedTtl(id: bigint): Promise<number> {
     const $typeName = "etcdserverpb.LeaseTimeToLiveRequest";
     return Number((await this.#call(leaseTimeToLive, { $typeName, ID: id, keys: false })).grantedTTL);
+  }
+
+  /** Returns the id of a new lease. */
+  async grantLease(ttlSeconds: number): Promise<bigint> {
+    const $typeName = "etcdserverpb.LeaseGrantRequest";
+    return (await this.#call(leaseGrant, { $typeName, ID: 0n, TTL: BigInt(ttlSeconds) })).ID;
+  }
+
+  /** Renews a lease once, on a stream of its own. */
+  async keepAlive(id: bigint): Promise<void> {
+    await this.#call(leaseKeepAlive, { $typeName: "etcdserverpb.LeaseKeepAliveRequest", ID: id });
+  }
+
+  async revokeLease(id: bigint): Promise<void> {
+    await this.#call(leaseRevoke, { $typeName: "etcdserverpb.LeaseRevokeRequest", ID: id });
   }
 
   /** May be made twice, if the first answer is lost. */

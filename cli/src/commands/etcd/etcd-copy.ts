@@ -1,4 +1,4 @@
-import type { Quorate, TxnOp } from "@quorate/sdk";
+import type { Lease, Quorate, TxnOp } from "@quorate/sdk";
 import { nameOfBytes } from "../keys/foreign-names.js";
 import { changeBatches } from "./change-batches.js";
 import { ChangeInbox } from "./change-inbox.js";
@@ -18,6 +18,11 @@ interface ReadPart {
   readonly revision: number;
 }
 
+/** Chooses the leases of the copies. */
+export interface CopyLeases extends Pick<LeaseCopies, "count" | "moved"> {
+  of(id: bigint): Promise<Lease | number | undefined>;
+}
+
 /**
  * Copies a range of etcd's keys while they change.
  *
@@ -30,7 +35,7 @@ export class EtcdCopy implements Disposable {
   readonly #etcd: EtcdClient;
   readonly #range: KeyRange;
   readonly #put: typeof import("@quorate/sdk").op;
-  readonly #leases: LeaseCopies;
+  readonly #leases: CopyLeases;
   #inbox: ChangeInbox<EtcdWatch> | undefined;
   #parts: ReadPart[] = [];
   /** Keys that were copied, and changes made since. */
@@ -39,19 +44,18 @@ export class EtcdCopy implements Disposable {
   /** Everything up to this revision of etcd is here. */
   revision = 0;
 
-  /** Without `withLeases`, keys on leases are copied as others are. */
   constructor(
     client: Quorate,
     etcd: EtcdClient,
     range: KeyRange,
     op: typeof import("@quorate/sdk").op,
-    withLeases = true,
+    leases: CopyLeases = new LeaseCopies(client, etcd),
   ) {
     this.#client = client;
     this.#etcd = etcd;
     this.#range = range;
     this.#put = op;
-    this.#leases = new LeaseCopies(client, withLeases ? etcd : { grantedTtl: async () => 0 });
+    this.#leases = leases;
   }
 
   get leases(): number {

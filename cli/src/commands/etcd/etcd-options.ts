@@ -95,3 +95,11 @@ async function userOf(
 function fileOf(variable: string, path: string | undefined, kind: PemKind): Buffer | undefined {
   return path === undefined || path === "" ? undefined : Buffer.from(readPem(path, kind, `${variable}: `));
 }
+
+/** Keeps revisions, and so fencing tokens, rising for programs that move from etcd. */
+export const raiseByOption = {
+  type: "string",
+  value: "REVISIONS",
+  default: "1000000000",
+  describe: "How far above etcd's revision to continue: more than are made until you cut over",
+} as const;

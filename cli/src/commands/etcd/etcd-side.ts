@@ -1,10 +1,11 @@
-import type { RangeRequest, RequestOp } from "@quorate/proto/etcd";
+import type { RangeRequest, RequestOp, TxnResponse } from "@quorate/proto/etcd";
 import { PARTS_MAX } from "../keys/bounds.js";
 import { ChangeInbox } from "./change-inbox.js";
+import type { CopyLease } from "./copy-lease.js";
 import { type EtcdClient, wholeRange } from "./etcd-client.js";
 import { type EtcdChange, EtcdWatch } from "./etcd-watch.js";
 import { type KeyRange, single } from "./key-range.js";
-import { LOOK_MS, type MirrorSide, type Place } from "./mirror-side.js";
+import { isLeased, LOOK_MS, type MirrorKeys, type MirrorSide, type Place } from "./mirror-side.js";
 
 /**
  * The side of etcd. A watch tells its revisions whole, so that those with the place in them are the mirror's
@@ -12,14 +13,16 @@ import { LOOK_MS, type MirrorSide, type Place } from "./mirror-side.js";
  */
 export class EtcdSide implements MirrorSide, Disposable {
   readonly #etcd: EtcdClient;
-  readonly #placeKey: Buffer;
+  readonly #keys: MirrorKeys;
+  readonly #lease: CopyLease;
   readonly #inbox: ChangeInbox<EtcdWatch>;
   #revision: number;
 
   /** Tells the changes in a range from the revision `from` on. */
-  constructor(etcd: EtcdClient, range: KeyRange, placeKey: Buffer, from: number) {
+  constructor(etcd: EtcdClient, range: KeyRange, keys: MirrorKeys, lease: CopyLease, from: number) {
     this.#etcd = etcd;
-    this.#placeKey = placeKey;
+    this.#keys = keys;
+    this.#lease = lease;
     this.#revision = from - 1;
     this.#inbox = new ChangeInbox(new EtcdWatch(etcd, range, from));
   }
@@ -28,7 +31,9 @@ export class EtcdSide implements MirrorSide, Disposable {
     const told = this.#inbox.take();
     const changes = told.flatMap((each) => each.changes);
     const own = new Set(
-      changes.flatMap(({ key, revision }) => (this.#placeKey.equals(key) ? [revision] : [])),
+      changes.flatMap(({ key, value, revision }) =>
+        this.#keys.place.equals(key) && value !== undefined ? [revision] : [],
+      ),
     );
     this.#revision = told.at(-1)?.revision ?? this.#revision;
     return { changes: changes.filter(({ revision }) => !own.has(revision)), revision: this.#revision };
@@ -38,31 +43,30 @@ export class EtcdSide implements MirrorSide, Disposable {
     await this.#inbox.any(LOOK_MS, signal);
   }
 
-  async newest(changes: readonly EtcdChange[]): Promise<readonly EtcdChange[]> {
-    const newest: EtcdChange[] = [];
-    for (let at = 0; at < changes.length; at += PARTS_MAX) {
-      const some = changes.slice(at, at + PARTS_MAX);
-      const success = some.map(({ key }) => rangeOf(wholeRange(single(key))));
-      const { responses } = await this.#etcd.txn({
-        $typeName: "etcdserverpb.TxnRequest",
-        compare: [],
-        success,
-        failure: [],
-      });
-      for (const [index, change] of some.entries()) {
-        const response = responses[index]?.response;
-        const entry = response?.case === "responseRange" ? response.value.kvs[0] : undefined;
-        const isNewest =
-          entry === undefined ? change.value === undefined : Number(entry.modRevision) === change.revision;
-        if (isNewest) newest.push(change);
+  async read(keys: readonly Uint8Array[]): Promise<readonly (EtcdChange | undefined)[]> {
+    const present: (EtcdChange | undefined)[] = [];
+    for (let at = 0; at < keys.length; at += PARTS_MAX) {
+      const success = keys.slice(at, at + PARTS_MAX).map((key) => rangeOf(wholeRange(single(key))));
+      for (const { response } of (await this.#txn(success)).responses) {
+        const entry = response.case === "responseRange" ? response.value.kvs[0] : undefined;
+        present.push(entry && { ...entry, revision: Number(entry.modRevision) });
       }
     }
-    return newest;
+    return present;
   }
 
   async write(changes: readonly EtcdChange[], place: Place): Promise<void> {
-    const success = [put(this.#placeKey, Buffer.from(JSON.stringify(place))), ...changes.map(operationOf)];
-    await this.#etcd.txn({ $typeName: "etcdserverpb.TxnRequest", compare: [], success, failure: [] });
+    await this.#lease.use(changes.some(isLeased), async (lease) => {
+      await this.#txn([
+        put(this.#keys.place, Buffer.from(JSON.stringify(place)), 0n),
+        ...(lease === 0n ? [] : [put(this.#keys.marker, new Uint8Array(0), lease)]),
+        ...changes.map((change) => operationOf(change, lease)),
+      ]);
+    });
+  }
+
+  #txn(success: RequestOp[]): Promise<TxnResponse> {
+    return this.#etcd.txn({ $typeName: "etcdserverpb.TxnRequest", compare: [], success, failure: [] });
   }
 
   [Symbol.dispose](): void {
@@ -70,17 +74,17 @@ export class EtcdSide implements MirrorSide, Disposable {
   }
 }
 
-function operationOf({ key, value }: EtcdChange): RequestOp {
-  if (value !== undefined) return put(key, value);
+function operationOf({ key, value, lease }: EtcdChange, copyLease: bigint): RequestOp {
+  if (value !== undefined) return put(key, value, lease === 0n ? 0n : copyLease);
   const $typeName = "etcdserverpb.DeleteRangeRequest";
   const request = { $typeName, key, rangeEnd: new Uint8Array(0), prevKv: false } as const;
   return { $typeName: "etcdserverpb.RequestOp", request: { case: "requestDeleteRange", value: request } };
 }
 
-function put(key: Uint8Array, value: Uint8Array): RequestOp {
+function put(key: Uint8Array, value: Uint8Array, lease: bigint): RequestOp {
   const request = {
     $typeName: "etcdserverpb.PutRequest",
-    ...{ key, value, lease: 0n, prevKv: false, ignoreValue: false, ignoreLease: false },
+    ...{ key, value, lease, prevKv: false, ignoreValue: false, ignoreLease: false },
   } as const;
   return { $typeName: "etcdserverpb.RequestOp", request: { case: "requestPut", value: request } };
 }

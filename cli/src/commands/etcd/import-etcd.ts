@@ -8,7 +8,7 @@ import { count } from "../../output/quantity.js";
 import { untilInterrupted } from "../../signals/until-interrupted.js";
 import type { Comparison } from "./comparison.js";
 import type { EtcdCopy } from "./etcd-copy.js";
-import { bothSides, etcdOptions } from "./etcd-options.js";
+import { bothSides, etcdOptions, raiseByOption } from "./etcd-options.js";
 import { compared, someOf } from "./final-comparison.js";
 import { directoryOf, rangeBelow } from "./key-range.js";
 import { checkEmpty, checkOther } from "./target-checks.js";
@@ -29,12 +29,7 @@ export const importEtcd = defineCommand({
       type: "boolean",
       describe: "Also write over keys that are here",
     },
-    raiseBy: {
-      type: "string",
-      value: "REVISIONS",
-      default: "1000000000",
-      describe: "How far above etcd's revision to continue: more than are made until you cut over",
-    },
+    raiseBy: raiseByOption,
   },
   examples: [
     ["quorate import etcd --from http://10.0.0.1:2379 --endpoints 10.0.0.4:7400", "Move a cluster of etcd"],

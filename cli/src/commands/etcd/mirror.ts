@@ -1,4 +1,5 @@
 import type { op, Quorate } from "@quorate/sdk";
+import { wholeNumber } from "../../arguments/whole-number.js";
 import { withClient } from "../../client/client.js";
 import { type CommandContext, defineCommand } from "../../command.js";
 import { CommandFailure } from "../../errors/command-failure.js";
@@ -8,12 +9,16 @@ import { keyProgress } from "../../output/key-progress.js";
 import { count } from "../../output/quantity.js";
 import { untilInterrupted } from "../../signals/until-interrupted.js";
 import { nameOfBytes } from "../keys/foreign-names.js";
+import { CopyLease } from "./copy-lease.js";
 import type { EtcdClient } from "./etcd-client.js";
-import { bothSides, etcdOptions } from "./etcd-options.js";
+import type { CopyLeases } from "./etcd-copy.js";
+import { bothSides, etcdOptions, raiseByOption } from "./etcd-options.js";
 import { someOf } from "./final-comparison.js";
 import { directoryOf, rangeBelow, single } from "./key-range.js";
-import { placeKey, placeOf } from "./mirror-side.js";
+import { clusterLeases, etcdLeases } from "./lease-stores.js";
+import { type MirrorKeys, mirrorKeys, placeOf } from "./mirror-side.js";
 import type { Direction } from "./mirroring.js";
+import { patiently } from "./patience.js";
 import { checkEmpty, checkOther } from "./target-checks.js";
 
 /** `quorate mirror`: keeps etcd and this cluster the same, whichever of them programs use. */
@@ -21,7 +26,7 @@ export const mirror = defineCommand({
   name: "mirror",
   summary: "Keep etcd and this cluster the same, for a trial",
   details:
-    "Copies everything from etcd, then each change from either side to the other, until you press Ctrl-C. Started again, it goes on where it was; run one at a time. Of two changes of a key that cross each other, the one that the mirror reads first wins on both sides. Keys on leases are copied without them, and go when the originals go. Locks are safe only among programs on the same side. Delete the key `quorate-mirror` on both sides after the trial.",
+    "Copies everything from etcd, then each change from either side to the other, until you press Ctrl-C. Started again, it goes on where it was; run one at a time. Of two changes of a key that cross each other, the one that the mirror reads first wins on both sides. The copy of a key on a lease is deleted with its original, and whenever the mirror is not running. Locks are safe only among programs on the same side. Delete the key `quorate-mirror` on both sides after the trial.",
   positionals: {
     path: { describe: "Only the keys below it", completes: "key" },
   },
@@ -31,12 +36,14 @@ export const mirror = defineCommand({
       type: "boolean",
       describe: "Begin anew, and write over keys that are here; those that are only here stay only here",
     },
+    raiseBy: raiseByOption,
   },
   examples: [
     ["quorate mirror --from http://10.0.0.1:2379 --endpoints 10.0.0.4:7400", "Everything, both ways"],
   ],
-  async run({ path: below, force, ...given }, context) {
+  async run({ path: below, force, raiseBy, ...given }, context) {
     const path = directoryOf(below);
+    const raisedBy = wholeNumber("raise-by", raiseBy, 0) ?? 0;
     const { access, to } = await bothSides(given, context);
     const [{ EtcdClient }, { op: operations }] = await Promise.all([
       import("./etcd-client.js"),
@@ -44,8 +51,11 @@ export const mirror = defineCommand({
     ]);
     await withClient(to, { session: "lasting" }, async (client) => {
       using etcd = new EtcdClient(access, to.options.timeoutMs);
-      const start = await startOf({ client, etcd, path, force, operations }, to);
-      const [toStore, toEtcd] = await run({ client, etcd, path, operations, ...start }, to);
+      const keys = mirrorKeys(path);
+      await using lease = new CopyLease(clusterLeases(client, keys.marker));
+      const mirrored = { client, etcd, path, keys, lease, operations };
+      const start = await startOf({ ...mirrored, force, raisedBy }, to);
+      const [toStore, toEtcd] = await run({ ...mirrored, ...start }, to);
       context.output.document(
         { toEtcd, toCluster: toStore },
         () => `${count(toStore, "change")} came from etcd, and ${toEtcd} went there\n`,
@@ -58,6 +68,9 @@ interface Mirrored {
   readonly client: Quorate;
   readonly etcd: EtcdClient;
   readonly path: string | undefined;
+  readonly keys: MirrorKeys;
+  /** The mirror's lease in this cluster. */
+  readonly lease: CopyLease;
   readonly operations: typeof op;
 }
 
@@ -69,24 +82,31 @@ interface Start {
 
 /** Where an earlier mirror stopped or, once everything was copied, the present revisions. */
 async function startOf(
-  { client, etcd, path, force, operations }: Mirrored & { readonly force: boolean },
+  mirrored: Mirrored & { readonly force: boolean; readonly raisedBy: number },
   { terminal }: CommandContext,
 ): Promise<Start> {
-  const key = placeKey(path);
-  await etcd.revision(rangeBelow(path));
+  const { client, etcd, path, keys, force, raisedBy, operations } = mirrored;
+  const first = await etcd.revision(rangeBelow(path));
   await checkOther(client, etcd);
   if (!force) {
-    const ofEtcd = placeOf((await client.get(nameOfBytes(key)))?.value);
-    const ofStore = placeOf(await etcd.valueOf(single(key)));
+    const ofEtcd = placeOf((await client.get(nameOfBytes(keys.place)))?.value);
+    const ofStore = placeOf((await etcd.entryOf(single(keys.place)))?.value);
     if (ofEtcd?.of === etcd.clusterId && ofStore !== undefined && ofStore.of === client.historyId) {
       terminal.error("quorate: going on where the mirror was");
       return { etcdFrom: ofEtcd.revision + 1, storeFrom: ofStore.revision + 1 };
     }
     await checkEmpty(client, path);
   }
+  if (raisedBy > 0) {
+    await client.raiseRevision(first + raisedBy).catch((error: unknown) => {
+      if (!hasCode(error, "PERMISSION_DENIED")) throw error;
+      terminal.error(
+        "quorate: only an administrator can raise the revision: fencing tokens here may be lower than those of etcd",
+      );
+    });
+  }
   const { EtcdCopy } = await import("./etcd-copy.js");
-  // Leases stay where programs keep them alive.
-  using copy = new EtcdCopy(client, etcd, rangeBelow(path), operations, false);
+  using copy = new EtcdCopy(client, etcd, rangeBelow(path), operations, onOneLease(mirrored));
   await copy.all(keyProgress(terminal, "copied"));
   const present = await etcd.revision(rangeBelow(path));
   await copy.follow(() => present);
@@ -111,9 +131,33 @@ async function startOf(
   return { etcdFrom: copy.revision + 1, storeFrom: revision + 1 };
 }
 
+/** Puts the first copies of all leased keys on the mirror's lease. */
+function onOneLease({ client, keys, lease }: Mirrored): CopyLeases {
+  let marked: Promise<number> | undefined;
+  const mark = async (): Promise<number> => {
+    let id = 0;
+    await lease.use(true, async (granted) => {
+      id = Number(granted);
+      await patiently(() => client.put(nameOfBytes(keys.marker), "", { lease: id }));
+    });
+    return id;
+  };
+  return {
+    async of(original) {
+      if (original === 0n) return undefined;
+      marked ??= mark();
+      return await marked;
+    },
+    moved: () => Promise.resolve(),
+    get count() {
+      return marked === undefined ? 0 : 1;
+    },
+  };
+}
+
 /** Mirrors until a signal comes. Returns how many changes went to this cluster, and to etcd. */
 async function run(
-  { client, etcd, path, operations, etcdFrom, storeFrom }: Mirrored & Start,
+  { client, etcd, path, keys, lease, operations, etcdFrom, storeFrom }: Mirrored & Start,
   { terminal }: CommandContext,
 ): Promise<readonly [toStore: number, toEtcd: number]> {
   const [{ EtcdSide }, { StoreSide }, { mirrorBothWays }] = await Promise.all([
@@ -121,16 +165,28 @@ async function run(
     import("./store-side.js"),
     import("./mirroring.js"),
   ]);
-  const key = placeKey(path);
   try {
-    using ofEtcd = new EtcdSide(etcd, rangeBelow(path), key, etcdFrom);
-    await using ofStore = await StoreSide.open(client, operations, { path, placeKey: key, from: storeFrom });
-    const toStore: Direction = { from: ofEtcd, of: etcd.clusterId, to: ofStore, copied: 0 };
-    const toEtcd: Direction = { from: ofStore, of: client.historyId ?? "", to: ofEtcd, copied: 0 };
+    await using etcdLease = new CopyLease(etcdLeases(etcd, keys.marker));
+    using ofEtcd = new EtcdSide(etcd, rangeBelow(path), keys, etcdLease, etcdFrom);
+    await using ofStore = await StoreSide.open(client, operations, { path, keys, lease, from: storeFrom });
+    const toStore: Direction = {
+      from: ofEtcd,
+      of: etcd.clusterId,
+      to: ofStore,
+      revision: etcdFrom - 1,
+      copied: 0,
+    };
+    const toEtcd: Direction = {
+      from: ofStore,
+      of: client.historyId ?? "",
+      to: ofEtcd,
+      revision: storeFrom - 1,
+      copied: 0,
+    };
     const told = keyProgress(terminal, "mirrored changes of");
     await untilInterrupted(terminal, (signal) => {
       terminal.error("quorate: mirroring both ways until you press Ctrl-C");
-      return mirrorBothWays([toStore, toEtcd], () => told(toStore.copied + toEtcd.copied), signal);
+      return mirrorBothWays([toStore, toEtcd], keys, () => told(toStore.copied + toEtcd.copied), signal);
     });
     return [toStore.copied, toEtcd.copied];
   } catch (error) {

@@ -1,6 +1,6 @@
 import { changeBatches } from "./change-batches.js";
 import type { EtcdChange } from "./etcd-watch.js";
-import type { MirrorSide, Place } from "./mirror-side.js";
+import { isMirrorKey, type MirrorKeys, type MirrorSide } from "./mirror-side.js";
 
 /**
  * Milliseconds after which the place is noted though nothing was copied, so that a mirror that was away finds
@@ -8,12 +8,17 @@ import type { MirrorSide, Place } from "./mirror-side.js";
  */
 const NOTE_MS = 30_000;
 
+/** Operations that the mirror adds to each transaction: its place and its marker. */
+const OWN_PARTS = 2;
+
 /** One direction: where changes come from, and where they go. */
 export interface Direction {
   readonly from: MirrorSide;
   /** Identifies the store of `from`. */
   readonly of: string;
   readonly to: MirrorSide;
+  /** Everything up to this revision of `from` was copied. */
+  revision: number;
   /** Changes that were copied. */
   copied: number;
 }
@@ -23,20 +28,23 @@ export interface Direction {
  *
  * Invariants: one transaction at a time, whichever way; a change is copied only while it is the newest one of
  * its key, and never if the mirror made it. So of two changes of one key that cross each other, both sides
- * end with the same one, and none comes back.
+ * end with the same one, and none comes back. The end of the mirror's own lease deletes no original.
  */
 export async function mirrorBothWays(
-  directions: readonly Direction[],
+  directions: readonly [Direction, Direction],
+  keys: MirrorKeys,
   told: () => void,
   signal: AbortSignal,
 ): Promise<void> {
+  const [one, other] = directions;
   let notedMs = Number.NEGATIVE_INFINITY;
   for (let isLast = false; !isLast; ) {
     // Once more after the signal, so that the places are noted.
     isLast = signal.aborted;
     const isNoteDue = isLast || performance.now() - notedMs > NOTE_MS;
     if (isNoteDue) notedMs = performance.now();
-    for (const direction of directions) await copy(direction, isNoteDue);
+    await copy(one, other, keys, isNoteDue);
+    await copy(other, one, keys, isNoteDue);
     told();
     if (isLast) return;
     const either = new AbortController();
@@ -46,21 +54,70 @@ export async function mirrorBothWays(
   }
 }
 
-async function copy(direction: Direction, isNoteDue: boolean): Promise<void> {
+async function copy(
+  direction: Direction,
+  back: Direction,
+  keys: MirrorKeys,
+  isNoteDue: boolean,
+): Promise<void> {
   const { from, of, to } = direction;
   const { changes, revision } = from.take();
-  const batches = changeBatches(await from.newest(lastOfKeys(changes)), 1);
+  const newest = await newestOf(from, lastOfKeys(changes.filter(({ key }) => !isMirrorKey(keys, key))));
+  const ends = leaseEnds(changes, keys);
+  const lapsed = newest.filter((change) => ends.has(change.revision));
+  const { originals, deletes } = await sortOutLapsed(lapsed, to, keys);
+  for (const batch of changeBatches(originals, OWN_PARTS)) {
+    await from.write(batch, { of: back.of, revision: back.revision });
+  }
+  const due = newest.filter((change) => !ends.has(change.revision) || deletes.has(change));
+  const batches = changeBatches(due, OWN_PARTS);
   for (const [at, batch] of batches.entries()) {
     // Until the last one is written, the mirror would have to begin before the first.
-    const isLast = at === batches.length - 1;
-    const place: Place = {
-      of,
-      revision: isLast ? revision : Math.min(revision, (changes[0]?.revision ?? 1) - 1),
-    };
-    await to.write(batch, place);
+    await to.write(batch, { of, revision: at === batches.length - 1 ? revision : direction.revision });
     direction.copied += batch.length;
   }
   if (batches.length === 0 && isNoteDue) await to.write([], { of, revision });
+  direction.revision = revision;
+}
+
+/** Of these changes, those that are the newest ones of their keys. */
+async function newestOf(side: MirrorSide, changes: readonly EtcdChange[]): Promise<EtcdChange[]> {
+  const present = await side.read(changes.map(({ key }) => key));
+  return changes.filter(({ value, revision }, at) => {
+    const entry = present[at];
+    return entry === undefined ? value === undefined : entry.revision === revision;
+  });
+}
+
+/** The revisions in which the mirror's lease ended. A delete of the whole range removes the place as well. */
+function leaseEnds(changes: readonly EtcdChange[], { place, marker }: MirrorKeys): ReadonlySet<number> {
+  const deletesOf = (own: Buffer): number[] =>
+    changes.flatMap(({ key, value, revision }) => (value === undefined && own.equals(key) ? [revision] : []));
+  const cleared = new Set(deletesOf(place));
+  return new Set(deletesOf(marker).filter((revision) => !cleared.has(revision)));
+}
+
+/**
+ * Sorts out the keys that were deleted when the mirror's lease ended. Their `originals` on the other side are
+ * copied again. Leases of programs may have expired in the same revision: the other side has only copies of
+ * their keys, and those `deletes` are mirrored.
+ */
+async function sortOutLapsed(
+  lapsed: readonly EtcdChange[],
+  other: MirrorSide,
+  { marker }: MirrorKeys,
+): Promise<{ readonly originals: readonly EtcdChange[]; readonly deletes: ReadonlySet<EtcdChange> }> {
+  const originals: EtcdChange[] = [];
+  const deletes = new Set<EtcdChange>();
+  if (lapsed.length === 0) return { originals, deletes };
+  const [marked, ...present] = await other.read([marker, ...lapsed.map(({ key }) => key)]);
+  for (const [at, change] of lapsed.entries()) {
+    const entry = present[at];
+    if (entry === undefined) continue;
+    if (entry.lease === marked?.lease) deletes.add(change);
+    else originals.push(entry);
+  }
+  return { originals, deletes };
 }
 
 function lastOfKeys(changes: readonly EtcdChange[]): EtcdChange[] {

@@ -1,15 +1,17 @@
 import type { op, Quorate, Watch, WatchEvent, WatchProgress } from "@quorate/sdk";
 import { bytesOfName, nameOfBytes, wholeStore } from "../keys/foreign-names.js";
 import { ChangeInbox } from "./change-inbox.js";
+import type { CopyLease } from "./copy-lease.js";
 import type { EtcdChange, EtcdChanges } from "./etcd-watch.js";
-import { LOOK_MS, type MirrorSide, type Place } from "./mirror-side.js";
+import { isLeased, LOOK_MS, type MirrorKeys, type MirrorSide, type Place } from "./mirror-side.js";
 import { patiently } from "./patience.js";
 
 /** The side of this cluster. The mirror's own transactions are those that the place was written by. */
 export class StoreSide implements MirrorSide, AsyncDisposable {
   readonly #client: Quorate;
   readonly #op: typeof op;
-  readonly #placeName: string;
+  readonly #keys: MirrorKeys;
+  readonly #lease: CopyLease;
   readonly #watch: Watch<WatchEvent | WatchProgress>;
   /** Revisions of its own that the watch has yet to tell. */
   readonly #own: Set<number>;
@@ -19,12 +21,13 @@ export class StoreSide implements MirrorSide, AsyncDisposable {
   private constructor(
     client: Quorate,
     operations: typeof op,
-    { path, placeKey, from }: Watched,
+    { path, keys, lease, from }: Watched,
     own: ReadonlySet<number>,
   ) {
     this.#client = client;
     this.#op = operations;
-    this.#placeName = nameOfBytes(placeKey);
+    this.#keys = keys;
+    this.#lease = lease;
     this.#own = new Set(own);
     this.#revision = from - 1;
     const options = { recursive: true, fromRevision: from, progress: true } as const;
@@ -35,8 +38,8 @@ export class StoreSide implements MirrorSide, AsyncDisposable {
   /** Tells the changes below a path, or all, from the revision `from` on. */
   static async open(client: Quorate, operations: typeof op, watched: Watched): Promise<StoreSide> {
     const own = new Set<number>();
-    const versions = client.history(nameOfBytes(watched.placeKey), { fromRevision: watched.from });
-    for await (const { revision } of versions) own.add(revision);
+    const versions = client.history(nameOfBytes(watched.keys.place), { fromRevision: watched.from });
+    for await (const { kind, revision } of versions) if (kind === "put") own.add(revision);
     return new StoreSide(client, operations, watched, own);
   }
 
@@ -53,24 +56,32 @@ export class StoreSide implements MirrorSide, AsyncDisposable {
     await this.#inbox.any(LOOK_MS, signal);
   }
 
-  async newest(changes: readonly EtcdChange[]): Promise<readonly EtcdChange[]> {
-    const present = await Promise.all(
-      changes.map(({ key }) => patiently(() => this.#client.get(nameOfBytes(Buffer.from(key))))),
+  async read(keys: readonly Uint8Array[]): Promise<readonly (EtcdChange | undefined)[]> {
+    return await Promise.all(
+      keys.map(async (key) => {
+        const entry = await patiently(() => this.#client.get(nameOfBytes(Buffer.from(key))));
+        return entry && { key, value: entry.value, lease: BigInt(entry.lease), revision: entry.modRevision };
+      }),
     );
-    return changes.filter(({ value, revision }, at) => {
-      const entry = present[at];
-      return entry === undefined ? value === undefined : entry.modRevision === revision;
-    });
   }
 
   async write(changes: readonly EtcdChange[], place: Place): Promise<void> {
-    const operations = changes.map(({ key, value }) => {
-      const name = nameOfBytes(Buffer.from(key));
-      return value === undefined ? this.#op.delete(name) : this.#op.put(name, value);
+    await this.#lease.use(changes.some(isLeased), async (id) => {
+      const leased = { lease: Number(id) };
+      const operations = changes.map(({ key, value, lease }) => {
+        const name = nameOfBytes(Buffer.from(key));
+        return value === undefined
+          ? this.#op.delete(name)
+          : this.#op.put(name, value, lease === 0n ? {} : leased);
+      });
+      const then = [
+        this.#op.put(nameOfBytes(this.#keys.place), JSON.stringify(place)),
+        ...(id === 0n ? [] : [this.#op.put(nameOfBytes(this.#keys.marker), "", leased)]),
+        ...operations,
+      ];
+      const { revision } = await patiently(() => this.#client.txn({ then }));
+      this.#own.add(revision);
     });
-    const then = [this.#op.put(this.#placeName, JSON.stringify(place)), ...operations];
-    const { revision } = await patiently(() => this.#client.txn({ then }));
-    this.#own.add(revision);
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
@@ -80,18 +91,28 @@ export class StoreSide implements MirrorSide, AsyncDisposable {
 
 /** What a watch delivers below a path, as the watch of etcd tells it. */
 async function* changesIn(
-  watch: AsyncIterable<WatchEvent | WatchProgress>,
+  watch: Watch<WatchEvent | WatchProgress>,
   path: string | undefined,
 ): AsyncGenerator<EtcdChanges, void, undefined> {
+  let changes: EtcdChange[] = [];
   for await (const event of watch) {
     if (event.kind === "progress") {
       yield { changes: [], revision: event.revision };
       continue;
     }
-    const value = event.kind === "put" ? event.entry.value : undefined;
-    const change = { key: bytesOfName(event.path), value, lease: 0n, revision: event.revision };
-    // Others of the same revision may follow.
-    yield { changes: event.path === path ? [] : [change], revision: event.revision - 1 };
+    const { entry, revision } = event;
+    if (event.path !== path) {
+      changes.push({
+        key: bytesOfName(event.path),
+        value: entry?.value,
+        lease: BigInt(entry?.lease ?? 0),
+        revision,
+      });
+    }
+    // More events of this revision follow.
+    if ((watch.revision ?? 0) < revision) continue;
+    yield { changes, revision };
+    changes = [];
   }
 }
 
@@ -99,6 +120,7 @@ async function* changesIn(
 export interface Watched {
   /** Undefined for everything. */
   readonly path: string | undefined;
-  readonly placeKey: Buffer;
+  readonly keys: MirrorKeys;
+  readonly lease: CopyLease;
   readonly from: number;
 }

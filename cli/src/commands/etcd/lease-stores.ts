@@ -1,0 +1,47 @@
+import type { Quorate } from "@quorate/sdk";
+import { hasCode } from "../../errors/has-code.js";
+import { nameOfBytes } from "../keys/foreign-names.js";
+import { COPY_LEASE_TTL_MS, type LeaseStore } from "./copy-lease.js";
+import type { EtcdClient } from "./etcd-client.js";
+import { single } from "./key-range.js";
+import { patiently } from "./patience.js";
+
+/** The leases of this cluster. */
+export function clusterLeases(client: Quorate, markerKey: Buffer): LeaseStore {
+  const isLeaseNotFound = (error: unknown): boolean => hasCode(error, "LEASE_NOT_FOUND");
+  return {
+    isLeaseNotFound,
+    async grant() {
+      const lease = await patiently(() => client.lease(COPY_LEASE_TTL_MS));
+      // The SDK keeps it alive until it finds it revoked, or the client is closed.
+      return { id: BigInt(lease.id), isLost: () => lease.signal.aborted, stop: () => undefined };
+    },
+    async revoke(id) {
+      await patiently(() => client.revokeLease(Number(id))).catch((error: unknown) => {
+        if (!isLeaseNotFound(error)) throw error;
+      });
+    },
+    marked: async () => BigInt((await patiently(() => client.get(nameOfBytes(markerKey))))?.lease ?? 0),
+  };
+}
+
+/** The leases of etcd. */
+export function etcdLeases(etcd: EtcdClient, markerKey: Buffer): LeaseStore {
+  const isLeaseNotFound = (error: unknown): boolean => /requested lease not found/.test(String(error));
+  return {
+    isLeaseNotFound,
+    async grant() {
+      const id = await etcd.grantLease(COPY_LEASE_TTL_MS / 1_000);
+      // After a failure the next keepalive follows, and the next write finds out if the lease has expired.
+      const renew = (): void => void etcd.keepAlive(id).catch(() => undefined);
+      const timer = setInterval(renew, COPY_LEASE_TTL_MS / 5);
+      return { id, isLost: () => false, stop: () => clearInterval(timer) };
+    },
+    async revoke(id) {
+      await etcd.revokeLease(id).catch((error: unknown) => {
+        if (!isLeaseNotFound(error)) throw error;
+      });
+    },
+    marked: async () => (await etcd.entryOf(single(markerKey)))?.lease ?? 0n,
+  };
+}
