@@ -9,7 +9,6 @@ import type { AcquireOptions } from "../ownership/options.js";
 import { goneError } from "../ownership/own-entry.js";
 import { isQueued, type QueueEntry } from "../ownership/queue.js";
 import type { SessionClient } from "../ownership/queue-client.js";
-import { enterQueue } from "../ownership/turn.js";
 import { whileWaiting } from "../ownership/waiting.js";
 import { onAbort } from "../process/abort-listeners.js";
 import { Handle } from "../process/handle.js";
@@ -17,6 +16,7 @@ import { lookingController } from "../process/looking-controller.js";
 import { DISTURBED_PAUSE_MS, pause } from "../process/retry.js";
 import { within } from "../process/timeout.js";
 import { barrierCalls } from "./arguments.js";
+import { arrive, withdraw } from "./arrival.js";
 
 /**
  * One party's place in a round of a double barrier: a given number of parties enter together, and go on
@@ -71,7 +71,7 @@ export class Barrier extends Handle implements AsyncDisposable {
     options: AcquireOptions,
   ): Promise<Barrier> {
     return whileWaiting(client, key, options, async ({ signal }) => {
-      const { entry } = await enterQueue(client, key, "", signal);
+      const entry = await arrive(client, key, signal);
       let cache: Cache | undefined;
       try {
         cache = await Cache.open(source, key, { unservedTimeoutMs: Number.POSITIVE_INFINITY, signal });
@@ -80,7 +80,7 @@ export class Barrier extends Handle implements AsyncDisposable {
         return new Barrier(client, cache, entry, round);
       } catch (error) {
         void cache?.close();
-        void leaveQueue(client, entry);
+        withdraw(client, key, Promise.resolve(entry));
         throw error;
       }
     });

@@ -64,6 +64,8 @@ export class PersistentKey {
   #goneRevision = 0;
   /** Whether the client that keeps it has begun to keep it anew. */
   #isReplaced = false;
+  /** The last session on which the key may have been put, by this instance or by one that it replaces. */
+  #session: SessionClient | undefined;
   #wake: () => void = () => undefined;
 
   /** `action` is the call that needs the key. */
@@ -144,19 +146,22 @@ export class PersistentKey {
 
   /**
    * Called when the same client starts to keep the key anew. Resolves once this instance does nothing with it
-   * any more: within one session, a mod revision does not tell which of the two made a put.
+   * any more: within one session, a mod revision does not tell which of the two made a put. The key
+   * stays, on the session that this resolves with, and the new instance must delete it if it fails.
    */
-  #giveWay(): Promise<void> {
+  async #giveWay(): Promise<SessionClient | undefined> {
     this.#isReplaced = true;
     this.#leaving.abort(new Fenced(`${this.path}: this client has put it anew`));
     this.#wake();
-    return this.#ended;
+    await this.#ended;
+    return this.#session;
   }
 
-  async #keep(before: Promise<void> | undefined): Promise<void> {
+  async #keep(before: Promise<SessionClient | undefined> | undefined): Promise<void> {
     const { signal } = this.#leaving;
+    const inherited = await before;
     try {
-      await before;
+      if (inherited !== undefined) await this.#keepOn(inherited);
       while (!signal.aborted) {
         const client = await nextSession(this.#sessions, this.#action, signal);
         await this.#keepOn(client);
@@ -164,6 +169,7 @@ export class PersistentKey {
       this.#end(signal.reason);
     } catch (error) {
       this.#end(signal.aborted ? signal.reason : error);
+      if (inherited !== undefined) await this.#deleteFrom(inherited);
     }
   }
 
@@ -175,6 +181,7 @@ export class PersistentKey {
 
   /** Keeps the key on one session, until that is over or the key is given up. */
   async #keepOn(client: SessionClient): Promise<void> {
+    this.#session = client;
     const unsubscribe = client.onLapse(() => this.#wake());
     const watching = new AbortController();
     let watched = false;
@@ -182,8 +189,7 @@ export class PersistentKey {
       while (isLive(client)) {
         if (this.#isReplaced) return;
         if (this.#leaving.signal.aborted) {
-          const own = compare.lease(this.path).equals(client.sessionId);
-          await deleteFromSession(client, own, [op.delete(this.path)]);
+          await this.#deleteFrom(client);
           return;
         }
         if (this.#writtenVersion < this.#version) {
@@ -204,6 +210,12 @@ export class PersistentKey {
     // The key has ended with the session.
     this.#writtenVersion = 0;
     if (this.#modRevision !== undefined) this.#modRevision = 0;
+  }
+
+  #deleteFrom(client: SessionClient): Promise<void> {
+    return deleteFromSession(client, compare.lease(this.path).equals(client.sessionId), [
+      op.delete(this.path),
+    ]);
   }
 
   /** Puts the present value. Throws when somebody else has taken the key, or when it can never be put. */

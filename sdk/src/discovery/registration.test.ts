@@ -239,6 +239,39 @@ describe("a registration", () => {
     await two.leave();
   });
 
+  it("leaves nothing registered when a call and its retry both give up before the first put is answered", async () => {
+    const node = await startNode();
+    const client = await open(node);
+    let puts = 0;
+    node.onOperation = (asked) => {
+      if (!isPut(asked)) return { kind: "serve" };
+      puts += 1;
+      return { kind: "apply-silently" };
+    };
+    const first = new AbortController();
+    const failed = client.register(service, "a:1", { id: "1", signal: first.signal });
+    await until(() => puts > 0);
+    first.abort();
+    await expect(failed).rejects.toMatchObject({ code: "CANCELLED" });
+    const retry = client.register(service, "a:1", { id: "1", timeoutMs: 20 });
+    await expect(retry).rejects.toMatchObject({ code: "DEADLINE_EXCEEDED" });
+    expect(registered(node)).toEqual([`${service}/1`]);
+    node.onOperation = () => ({ kind: "serve" });
+    node.breakSessions();
+    await until(() => registered(node).length === 0);
+  });
+
+  it("leaves nothing registered when the call that replaces it is rejected", async () => {
+    const node = await startNode();
+    const client = await open(node);
+    const replaced = await client.register(service, "a:1", { id: "1" });
+    node.onOperation = ({ operation }) =>
+      operation.case === "put" ? { kind: "answer", code: ErrorCode.TOO_LARGE } : { kind: "serve" };
+    await expect(client.register(service, "a:2", { id: "1" })).rejects.toMatchObject({ code: "TOO_LARGE" });
+    expect(replaced.signal.aborted).toBe(true);
+    await until(() => registered(node).length === 0);
+  });
+
   it("tells its health: a check that says no, fails or hangs takes it out of the choice", async () => {
     const node = await startNode();
     const client = await open(node);

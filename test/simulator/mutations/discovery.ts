@@ -54,4 +54,12 @@ export const discoveryMutations: readonly Mutation[] = [
       },
     ],
   },
+  {
+    name: "failed-retry-leaves-registration",
+    wrong: "a registration that replaces another one and then fails leaves the other's key on the session",
+    trips: ["DISCOVERY"],
+    court: "unit tests",
+    tests: ["sdk/src/discovery/registration.test.ts"],
+    edits: [{ file: persistentKey, find: "    return this.#session;\n", replace: "    return undefined;\n" }],
+  },
 ];

@@ -39,7 +39,7 @@ export const roundMutations: readonly Mutation[] = [
     wrong: "who gives up waiting before a barrier leaves its entry, and others wait for one who is not there",
     trips: ["BARRIER"],
     court: "simulator",
-    edits: [{ file: barrier, find: "        void leaveQueue(client, entry);\n", replace: "" }],
+    edits: [{ file: barrier, find: "        withdraw(client, key, Promise.resolve(entry));\n", replace: "" }],
   },
   {
     name: "barrier-left-early",
@@ -64,6 +64,20 @@ export const roundMutations: readonly Mutation[] = [
         file: "sdk/src/stm/id-allocator.ts",
         find: "this.#end = first + this.#block;",
         replace: "this.#end = first + this.#block + 1;",
+      },
+    ],
+  },
+  {
+    name: "retrying-party-counts-twice",
+    wrong: "a party enters a barrier again while the entry of its failed call is still there",
+    trips: ["BARRIER"],
+    court: "unit tests",
+    tests: ["sdk/src/barriers/arrival.test.ts"],
+    edits: [
+      {
+        file: "sdk/src/barriers/arrival.ts",
+        find: "  if (earlier !== undefined) await unlessAborted(earlier);\n",
+        replace: "",
       },
     ],
   },
