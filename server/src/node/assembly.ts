@@ -124,7 +124,12 @@ export function assemble(setting: NodeSetting): NodeAssembly {
   // Read only now that the directory is locked: until then, another process may have written to the file.
   const knownPeers = new KnownPeers(directory.peersFile);
   log.belongTo(identity.incarnation, identity.standing === "formed");
-  const state = new StateKeeper({ directory, storage, onDamage: (error) => turns.fail(error) });
+  const state = new StateKeeper({
+    directory,
+    storage,
+    heap: options.heap,
+    onDamage: (error) => turns.fail(error),
+  });
   alignLog(log, state.machine);
   const memberList = new MemberList({ identity, state, addressBook, knownPeers });
   const raft = new Raft(raftConfigOf(options, memberList.applied), log, state.machine.appliedIndex);

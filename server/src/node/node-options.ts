@@ -2,10 +2,15 @@ import { LEADER_PRIORITY_USUAL, type ServerOptions } from "../options/server-opt
 import type { Placement } from "../state-machine/index.js";
 import type { Identity } from "../storage/identity/identity-file.js";
 
-/** The heap of the process, which holds the state. */
+/** The memory of the process, which holds the state. */
 export interface WatchedHeap {
-  /** The share of it that live objects take, from 0 to 1; undefined while unknown. */
+  /**
+   * The share that live objects take of the heap or, if that is more, of the container's memory limit: from 0
+   * to 1; undefined while unknown.
+   */
   readonly share: number | undefined;
+  /** Bytes that the process can still allocate, in the heap and in its container; garbage counts as used. */
+  readonly freeBytes: number;
   /** Collects the garbage to find out, which is slow. */
   collect(): void;
 }

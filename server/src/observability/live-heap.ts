@@ -11,20 +11,44 @@ const YOUNG_BYTES = 3 * 16 * 1024 * 1024;
 /** Below this share of the heap, it does not matter how much of it is garbage. */
 const AMPLE_SHARE = 0.6;
 
+/** Bytes in use under one limit. */
+interface Usage {
+  readonly usedBytes: number;
+  readonly limitBytes: number;
+}
+
 /**
- * How much of the heap live objects use. V8 knows that only right after a full garbage collection, so
- * collections are observed once the heap is fuller than {@link AMPLE_SHARE}; before that, this costs nothing.
+ * How much memory live objects use: of V8's heap and, together with the buffers outside it, which hold long
+ * values, of the container's limit. V8 knows that only right after a full garbage collection, so collections
+ * are observed once either is fuller than {@link AMPLE_SHARE}; before that, this costs nothing.
+ *
+ * The resident size would not do: it does not fall when keys are deleted.
  */
 export class LiveHeap {
+  readonly #containerBytes: number;
+  /** What the process takes besides heap and buffers: its code, stacks and libraries. */
+  readonly #fixedBytes: number;
   readonly #observer = new PerformanceObserver((list) => {
-    if (list.getEntries().some(isOfWholeHeap)) this.#afterCollection = usedShare();
+    if (list.getEntries().some(isOfWholeHeap)) this.#afterCollection = this.#usedShare();
   });
   #observing = false;
   #afterCollection: number | undefined;
 
+  /** `containerBytes` is the memory limit of the process; 0 for none. */
+  constructor(containerBytes: number = process.constrainedMemory() ?? 0) {
+    this.#containerBytes = containerBytes || Number.POSITIVE_INFINITY;
+    const { rss, heapTotal, external } = process.memoryUsage();
+    this.#fixedBytes = Math.max(0, rss - heapTotal - external);
+  }
+
+  /** Bytes left under the nearer limit. */
+  get freeBytes(): number {
+    return Math.min(...this.#usages().map(({ usedBytes, limitBytes }) => limitBytes - usedBytes));
+  }
+
   /** The share, from 0 to 1; undefined while it is not known. */
   get share(): number | undefined {
-    const used = usedShare();
+    const used = this.#usedShare();
     if (used < AMPLE_SHARE) {
       this.#observer.disconnect();
       this.#observing = false;
@@ -33,6 +57,8 @@ export class LiveHeap {
     }
     if (!this.#observing) this.#observer.observe({ entryTypes: ["gc"] });
     this.#observing = true;
+    // Buffers are freed only some time after the collection that found them dead.
+    if (this.#afterCollection !== undefined) this.#afterCollection = Math.min(this.#afterCollection, used);
     return this.#afterCollection;
   }
 
@@ -42,6 +68,18 @@ export class LiveHeap {
    */
   collect(): void {
     collectGarbage();
+  }
+
+  #usedShare(): number {
+    return Math.max(...this.#usages().map(({ usedBytes, limitBytes }) => usedBytes / limitBytes));
+  }
+
+  #usages(): Usage[] {
+    const { used_heap_size: heapBytes, heap_size_limit, external_memory } = getHeapStatistics();
+    return [
+      { usedBytes: heapBytes, limitBytes: heap_size_limit - YOUNG_BYTES },
+      { usedBytes: this.#fixedBytes + heapBytes + external_memory, limitBytes: this.#containerBytes },
+    ];
   }
 }
 
@@ -56,9 +94,4 @@ export function collectGarbage(): void {
 
 function isOfWholeHeap(entry: PerformanceEntry & { readonly detail?: { readonly kind?: number } }): boolean {
   return entry.detail?.kind === constants.NODE_PERFORMANCE_GC_MAJOR;
-}
-
-function usedShare(): number {
-  const { used_heap_size: usedBytes, heap_size_limit: limitBytes } = getHeapStatistics();
-  return usedBytes / (limitBytes - YOUNG_BYTES);
 }

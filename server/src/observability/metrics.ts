@@ -164,7 +164,7 @@ export const metricDefinitions = {
   },
   memory_low: {
     type: "gauge",
-    help: "1 while the state takes four fifths of the heap of Node.js",
+    help: "1 while the state takes four fifths of the heap of Node.js or of the container's memory",
     read: ({ node }) => flag(node.memory.isLow),
   },
   leases: { type: "gauge", help: "Leases, sessions among them", read: ({ node }) => node.machine.leaseCount },

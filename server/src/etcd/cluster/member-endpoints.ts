@@ -48,11 +48,11 @@ export class MemberEndpoints {
 
   /** Returns whether the cluster knows. */
   async #publishOnce(): Promise<boolean> {
-    const { machine, memberList, status } = this.#node;
+    const { memberList, status } = this.#node;
     const key = keyFor(status.id);
     const known = await freshly(this.#node, () => this.#stored(key));
     if (known === this.#own) return true;
-    const isOn = machine.auth.isOn;
+    const { isOn } = this.#node.machine.auth;
     if (isOn && !memberList.understands(OPERATOR_FORMAT)) return false;
     const put: Put = {
       kind: "put",

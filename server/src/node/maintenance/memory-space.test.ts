@@ -8,6 +8,7 @@ function watched() {
   const logger = pino({ messageKey: "msg" }, { write: (line) => lines.push(JSON.parse(line).msg) });
   const heap = {
     share: undefined as number | undefined,
+    freeBytes: 0,
     collections: 0,
     collect: () => void heap.collections++,
   };

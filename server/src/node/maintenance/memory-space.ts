@@ -5,7 +5,7 @@ import type { WatchedHeap } from "../node-options.js";
 import type { Part } from "../part.js";
 
 /**
- * The shares of the heap at which a node becomes low on memory, and below which it no longer is. The rest is
+ * The shares of the memory limit at which a node becomes low on memory, and below which it no longer is. The rest is
  * for work and garbage.
  */
 const LOW_SHARE = 0.8;
@@ -24,7 +24,7 @@ export interface MemorySpaceParts {
 
 /**
  * Watches how much memory is left for the state, to act before it runs out: the node would crash, and could
- * not load its state again either. The heap is measured because the counted bytes of the state do not tell
+ * not load its state again either. The memory is measured because the counted bytes of the state do not tell
  * how much memory it takes.
  */
 export class MemorySpace implements Part {
@@ -52,7 +52,7 @@ export class MemorySpace implements Part {
   /** The problem, for people; undefined when there is none. */
   get trouble(): string | undefined {
     return this.#low
-      ? "low on memory: the state fills the heap of Node.js, whose limit is --max-old-space-size"
+      ? "low on memory: the state fills the heap of Node.js, whose limit is --max-old-space-size, or the memory limit of the container"
       : undefined;
   }
 

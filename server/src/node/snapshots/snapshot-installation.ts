@@ -1,11 +1,11 @@
 import type { SendSnapshotRequest } from "@quorate/proto";
 import type { Logger } from "pino";
 import { type ConfigurationAt, decodeConfiguration, type LogPosition, type Raft } from "../../raft/index.js";
-import type { StateMachine } from "../../state-machine/index.js";
+import type { StateMeta } from "../../state-machine/index.js";
 import type { LogStore } from "../../storage/log/log-store.js";
 import type { SnapshotProgress } from "../../transport/snapshot-service.js";
 import type { PartEvents } from "../part.js";
-import type { StateKeeper } from "../state/state-keeper.js";
+import type { ReceivedState, StateKeeper } from "../state/state-keeper.js";
 import type { Turns } from "../turns.js";
 import type { ReceivedSnapshot, SnapshotReceiver } from "./snapshot-receiver.js";
 
@@ -14,7 +14,11 @@ export interface SnapshotInstallationParts {
   readonly receiver: SnapshotReceiver;
   readonly raft: Raft;
   readonly log: Pick<LogStore, "announceInstall" | "reset">;
-  readonly state: Pick<StateKeeper, "machine" | "verify" | "install">;
+  /**
+   * Its `machine` is not read before the installation: a reference in a running function would keep the old
+   * state in memory while the new one is built.
+   */
+  readonly state: Pick<StateKeeper, "appliedIndex" | "historyId" | "machine" | "verify" | "install">;
   /** Notifies the parts of the node. */
   readonly order: Pick<PartEvents, "installed">;
   readonly turns: Turns;
@@ -24,7 +28,7 @@ export interface SnapshotInstallationParts {
 /** A snapshot that Raft wants. */
 interface Offered {
   /** The state in the received file. */
-  readonly machine: StateMachine;
+  readonly received: ReceivedState;
   /** Called when the file is no longer needed. */
   readonly done: () => void;
 }
@@ -61,13 +65,13 @@ export class SnapshotInstallation {
     const { receiver, raft, state, turns } = this.#parts;
     const { term, lastIndex, lastTerm } = snapshot;
     // Read completely before it replaces anything: a damaged state must not replace a good one.
-    const machine = await state.verify(receiver.file);
-    checkHistory(state.machine.historyId, machine.historyId);
-    const configuration = configurationOf(machine, snapshot);
+    const received = await state.verify(receiver.file);
+    checkHistory(state.historyId, received.historyId);
+    const configuration = configurationOf(received.meta, snapshot);
     await new Promise<void>((done) => {
       turns.guard(() => {
         raft.step(from, { kind: "installSnapshot", term, lastIndex, lastTerm, configuration });
-        if (raft.hasSnapshotToInstall) this.#offered = { machine, done };
+        if (raft.hasSnapshotToInstall) this.#offered = { received, done };
         else done();
       });
       turns.schedule();
@@ -84,9 +88,9 @@ export class SnapshotInstallation {
     const offered = this.#offered;
     if (offered === undefined) throw new Error("no snapshot was received");
     this.#offered = undefined;
-    const { appliedIndex } = state.machine;
+    const { appliedIndex } = state;
     log.announceInstall(snapshot);
-    state.install(receiver.file, offered.machine);
+    state.install(receiver.file, offered.received);
     log.reset(snapshot);
     const { revision, hash } = state.machine;
     order.installed({ index: snapshot.index, revision, hash });
@@ -103,7 +107,7 @@ export class SnapshotInstallation {
  * entries bring one.
  */
 function configurationOf(
-  { appliedIndex, appliedTerm, configurationIndex, configuration }: StateMachine,
+  { appliedIndex, appliedTerm, configurationIndex, configuration }: StateMeta,
   { lastIndex, lastTerm }: ReceivedSnapshot,
 ): ConfigurationAt {
   if (appliedIndex !== lastIndex || appliedTerm !== lastTerm) {

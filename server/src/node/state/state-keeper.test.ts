@@ -46,7 +46,7 @@ it("gives other work its turns while it checks a large state", async () => {
   const verified = await state.verify(directory.incomingFile);
   checking = false;
   expect(turns).toBeGreaterThanOrEqual(3);
-  expect(verified.hash).toBe(state.machine.hash);
+  expect(verified.machine?.hash).toBe(state.machine.hash);
 });
 
 it("counts as durable what a sync that began later has made so, and nothing before", async () => {
@@ -129,7 +129,7 @@ it("copies only what is written whole, while a large write is under way", async 
   const { hash } = state.machine;
   expect(state.change(1)?.key).toBe("key-0");
   await state.copyTo(directory.incomingFile);
-  expect(await state.verify(directory.incomingFile)).toMatchObject({ appliedIndex: 1, hash });
+  expect((await state.verify(directory.incomingFile)).machine).toMatchObject({ appliedIndex: 1, hash });
 });
 
 it("is copied though entries come so fast that each write takes several steps", async () => {
@@ -145,7 +145,7 @@ it("is copied though entries come so fast that each write takes several steps", 
   }
   expect(isCopied).toBe(true);
   await copying;
-  expect((await state.verify(directory.incomingFile)).appliedIndex).toBeGreaterThanOrEqual(1);
+  expect((await state.verify(directory.incomingFile)).meta.appliedIndex).toBeGreaterThanOrEqual(1);
 });
 
 it("has everything after a stop in the middle of a large write", () => {
@@ -167,4 +167,30 @@ it("leaves an entry that is applied in part to the log when the node stops", () 
   state.close();
   state = new StateKeeper({ directory, storage: diskStorage, onDamage: () => undefined });
   expect([state.machine.appliedIndex, state.machine.hash]).toEqual([1, hash]);
+});
+
+it("drops its state before it builds a received one that does not fit beside it", async () => {
+  const command = { sessionId: 0, sequence: 0, lowestPending: 0, fence: undefined, body: put("key", "v") };
+  state.machine.apply(1, 1, [command]);
+  state.machine.apply(2, 1, [command]);
+  const own = openDataDirectory(join(dir, "member"));
+  const keysAtCollections: number[] = [];
+  const heap = { freeBytes: 0, collect: () => void keysAtCollections.push(member.machine.keyCount) };
+  const member: StateKeeper = new StateKeeper({
+    directory: own,
+    storage: diskStorage,
+    heap,
+    onDamage: () => undefined,
+  });
+  try {
+    member.machine.apply(1, 1, [command]);
+    await state.copyTo(own.incomingFile);
+    const received = await member.verify(own.incomingFile);
+    expect(received).toMatchObject({ machine: undefined, meta: { appliedIndex: 2 } });
+    member.install(own.incomingFile, received);
+    expect(keysAtCollections).toEqual([0]);
+    expect(member.machine.hash).toBe(state.machine.hash);
+  } finally {
+    member.close();
+  }
 });

@@ -5,9 +5,11 @@ import {
   type ChangeLog,
   type HistoryReader,
   type Key,
+  type StateImage,
   StateMachine,
   type StateMeta,
   type StateStorage,
+  StepBudget,
   type Steps,
 } from "../../state-machine/index.js";
 import { freeingInBackground } from "../../storage/background-freeing.js";
@@ -17,12 +19,30 @@ import { syncDirectory } from "../../storage/durable-file.js";
 import type { NodeStorage } from "../../storage/node-storage.js";
 import { Durations } from "../durations.js";
 import { nextTurn } from "../next-turn.js";
+import type { WatchedHeap } from "../node-options.js";
 import { during } from "../turn-shares.js";
+
+/**
+ * Bytes of memory that must be free for each byte of a received file, to build its state beside the current
+ * one: small keys take three, and the rest is left for the node's work.
+ */
+const MEMORY_PER_FILE_BYTE = 5;
+
+/** The state in a received file. */
+export interface ReceivedState {
+  readonly meta: StateMeta;
+  /** "" for none. */
+  readonly historyId: string;
+  /** Undefined if there was no memory to build it beside the current state. */
+  readonly machine: StateMachine | undefined;
+}
 
 /** What keeping the state needs. */
 export interface StateKeeperParts {
   readonly directory: DataDirectory;
   readonly storage: Pick<NodeStorage, "openState">;
+  /** Undefined when memory is not watched. */
+  readonly heap?: Pick<WatchedHeap, "freeBytes" | "collect"> | undefined;
   /** Called when data on the disk cannot be read; the reader gets the error as well. */
   readonly onDamage: (error: unknown) => void;
 }
@@ -46,6 +66,7 @@ export class StateKeeper implements HistoryReader {
   readonly writes = new Durations();
   readonly #directory: DataDirectory;
   readonly #storage: Pick<NodeStorage, "openState">;
+  readonly #heap: StateKeeperParts["heap"];
   readonly #onDamage: (error: unknown) => void;
   #store: StateStorage;
   #current: StateMachine;
@@ -57,7 +78,8 @@ export class StateKeeper implements HistoryReader {
   /** Why the copy on disk can no longer be updated. */
   #failure: { readonly error: unknown } | undefined;
 
-  constructor({ directory, storage, onDamage }: StateKeeperParts) {
+  constructor({ directory, storage, heap, onDamage }: StateKeeperParts) {
+    this.#heap = heap;
     this.#directory = directory;
     this.#storage = storage;
     this.#onDamage = onDamage;
@@ -82,6 +104,14 @@ export class StateKeeper implements HistoryReader {
    */
   get durableIndex(): number {
     return this.#durable;
+  }
+
+  get appliedIndex(): number {
+    return this.#current.appliedIndex;
+  }
+
+  get historyId(): string {
+    return this.#current.historyId;
   }
 
   get isWhole(): boolean {
@@ -229,20 +259,45 @@ export class StateKeeper implements HistoryReader {
 
   /**
    * Reads and verifies the state in a received file, in steps: a large one takes seconds, and a node that was
-   * blocked for so long would seem dead to its peers, and could not vote.
-   * @throws Error when the file does not hold a state, or one that does not match its hash.
+   * blocked for so long would seem dead to its peers, and could not vote. If memory does not hold that state
+   * beside the current one, its records are only read, and `install` builds it and checks its hash.
+   * @throws Error when the file does not hold a state, or a damaged one.
    */
-  async verify(file: string): Promise<StateMachine> {
+  async verify(file: string): Promise<ReceivedState> {
     const store = this.#storage.openState(file);
     try {
       const image = store.load();
       if (image === undefined) throw new Error(`${file} holds no state`);
-      const steps = StateMachine.restoring(image, this, bounds.snapshotVerifiedChangesMax);
+      const fits =
+        this.#heap === undefined || MEMORY_PER_FILE_BYTE * statSync(file).size < this.#heap.freeBytes;
+      const steps: Steps<StateMachine | undefined> = fits
+        ? StateMachine.restoring(image, this, bounds.snapshotVerifiedChangesMax)
+        : readingRecords(image);
       for (;;) {
         const step = during("snapshots", () => steps.next());
-        if (step.done) return step.value;
+        if (step.done) return { meta: image.meta, historyId: image.historyId ?? "", machine: step.value };
         await nextTurn();
       }
+    } finally {
+      store.close();
+    }
+  }
+
+  /**
+   * Drops the current state from memory, then builds the one in a file. That blocks the node as long as a
+   * start does. If it throws, the node must stop; its copy on disk is unchanged.
+   */
+  #loadInstead(file: string): StateMachine {
+    this.#current = new StateMachine(this);
+    this.#heap?.collect();
+    const store = this.#storage.openState(file);
+    try {
+      const image = store.load();
+      if (image === undefined) throw new Error(`${file} holds no state`);
+      return StateMachine.restore(image, this);
+    } catch (error) {
+      this.#failure = { error };
+      throw error;
     } finally {
       store.close();
     }
@@ -261,8 +316,9 @@ export class StateKeeper implements HistoryReader {
   }
 
   /** Replaces the copy on disk with a received one, and the state machine with the one read from it. */
-  install(file: string, verified: StateMachine): void {
+  install(file: string, received: ReceivedState): void {
     this.#write = undefined;
+    const verified = received.machine ?? this.#loadInstead(file);
     const { stateFile, path } = this.#directory;
     freeingInBackground([stateFile, `${stateFile}-wal`], () => {
       this.#store.close();
@@ -288,6 +344,14 @@ export class StateKeeper implements HistoryReader {
     }
     this.#store.close();
   }
+}
+
+/** Reads the changes and leases of an image without keeping them: the storage throws for a damaged one. */
+function* readingRecords({ changes, leases }: StateImage): Steps<undefined> {
+  const budget = new StepBudget(bounds.snapshotVerifiedChangesMax);
+  for (const { entry } of changes) if (budget.ends(1 + ((entry?.value.length ?? 0) >>> 10))) yield;
+  for (const _ of leases) if (budget.ends(1)) yield;
+  return undefined;
 }
 
 /** Removes a SQLite file and SQLite's files beside it. */

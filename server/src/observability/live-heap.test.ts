@@ -1,0 +1,22 @@
+import { expect, it } from "vitest";
+import { collectGarbage, LiveHeap } from "./live-heap.js";
+
+const MIB = 1024 * 1024;
+
+it("counts buffers outside the heap against the memory limit of the container", () => {
+  collectGarbage();
+  const { rss, heapUsed, external } = process.memoryUsage();
+  const limitBytes = 4 * (rss + heapUsed + external);
+  const contained = new LiveHeap(limitBytes);
+  const free = contained.freeBytes;
+  expect(free).toBeLessThan(limitBytes);
+  // Their pages are never touched, so they take no real memory.
+  const values = Array.from(
+    { length: Math.ceil(limitBytes / (64 * MIB)) + 1 },
+    () => new Uint8Array(64 * MIB),
+  );
+  expect(contained.freeBytes).toBeLessThan(0);
+  expect(new LiveHeap(0).freeBytes).toBeGreaterThan(0);
+  // Keeps the buffers alive until here.
+  values.length = 0;
+});
