@@ -33,6 +33,12 @@ const values = {
    */
   wholeAnswerBytesMax: 67_108_864,
   /**
+   * Bytes of such responses that a node builds or has yet to send, and the size up to which a response needs
+   * no reservation. Building one briefly takes three times its size.
+   */
+  largeResponsesBytesMax: 268_435_456,
+  unreservedBytesMax: 1_048_576,
+  /**
    * Bytes of lists that are kept to be answered again, and about as many of them as they were sent: some
    * dozens of large directories.
    */
@@ -122,6 +128,11 @@ const values = {
 
   /** Bytes and commands of one log entry: small enough to copy and fsync without a stall. */
   batchBytesMax: 1_048_576,
+  /**
+   * Bytes of an encoded log entry, checked before it is proposed: several times the largest request, and half
+   * of what one message between peers can carry.
+   */
+  entryBytesMax: 8_388_608,
   // With 128, 0.9 of the throughput at 100 puts in flight.
   batchCommandsMax: 512,
   /** Commands waiting at one node to be applied; beyond that, callers get OVERLOADED. */

@@ -1,6 +1,7 @@
 import { hasPartialRange } from "../state-machine/auth/needs.js";
 import type { Command, CommandBody } from "../state-machine/command.js";
 import { LEASE_ID_MAX } from "../state-machine/limits.js";
+import { readsPast } from "../state-machine/txn/txn-kind.js";
 import { checksEtcdQueue, withoutEtcdQueueChecks } from "./etcd-queue-checks.js";
 
 /**
@@ -59,6 +60,9 @@ export const RESERVE_FORMAT = 12;
 /** From this format on, generated lease ids start at random, and a lease can be restored from a backup. */
 export const LEASE_IDS_FORMAT = 13;
 
+/** From this format on, members reject a transaction that reads too many bytes at past revisions. */
+export const PAST_READS_FORMAT = 13;
+
 /**
  * The oldest format that has such a command. One of a later format than 1 must not be proposed before every
  * member understands it: a member that does not would stop.
@@ -79,6 +83,7 @@ export function formatOf(body: CommandBody): number {
       if (body.firstId !== undefined || body.restored !== undefined) return LEASE_IDS_FORMAT;
       return body.secretHash === undefined ? 1 : SESSION_SECRET_FORMAT;
     case "txn":
+      if (body.limitsPastReads === true) return PAST_READS_FORMAT;
       return body.usesReserve === true ? RESERVE_FORMAT : 1;
     default:
       return 1;
@@ -101,9 +106,10 @@ export function formatOfCommand({ body, fence, user, attributed, byOperator }: C
  * The command in a form that every member understands, including those of an older version. If one of them
  * does not store user names with changes, the command does not ask for it; if one does not check users, the
  * command does not name its user; if one does not know session secrets, the session begins without one; if
- * one does not know the reserve, a transaction does without; and queues and fences are checked in the way
- * that all of them know. Undefined when that is impossible, because the ownership is shared, or because a
- * user's rights to a part of a directory are asked for, or because a lease is restored.
+ * one does not know the reserve, a transaction does without; if one does not limit reads of past revisions,
+ * none does; and queues and fences are checked in the way that all of them know. Undefined when that is
+ * impossible, because the ownership is shared, or because a user's rights to a part of a directory are asked
+ * for, or because a lease is restored.
  */
 export function asUnderstood(
   command: Command,
@@ -130,6 +136,14 @@ export function asUnderstood(
   }
   if (body.kind === "txn" && body.usesReserve === true && !understands(RESERVE_FORMAT)) {
     return asUnderstood({ ...command, body: { ...body, usesReserve: undefined } }, understands);
+  }
+  if (
+    body.kind === "txn" &&
+    body.limitsPastReads !== true &&
+    readsPast(body) &&
+    understands(PAST_READS_FORMAT)
+  ) {
+    return asUnderstood({ ...command, body: { ...body, limitsPastReads: true } }, understands);
   }
   if (user !== undefined && user !== "") {
     if (!understands(RANGE_RIGHTS_FORMAT) && hasPartialRange(body)) return undefined;

@@ -23,6 +23,7 @@ export function txnToMessage(txn: Txn): TxnCommand {
     then: txn.then.map(operationToMessage),
     otherwise: txn.otherwise.map(operationToMessage),
     usesReserve: txn.usesReserve === true,
+    limitsPastReads: txn.limitsPastReads === true,
   };
 }
 
@@ -33,6 +34,7 @@ export function txnFromMessage(message: TxnCommand): Txn {
     then: message.then.map(operationFromMessage),
     otherwise: message.otherwise.map(operationFromMessage),
     usesReserve: message.usesReserve || undefined,
+    limitsPastReads: message.limitsPastReads || undefined,
   };
 }
 

@@ -9,6 +9,7 @@ const limits: MutationLimits = {
   // Counted as etcd does when a request is translated.
   txnOperationsMax: Number.POSITIVE_INFINITY,
   leaseTtlMaxMs: bounds.etcdLeaseTtlMaxMs,
+  readsWhole: true,
 };
 
 /** The origin of a request by etcd's API, which has bounds of its own. */

@@ -157,7 +157,12 @@ class GuardedCalls {
         }
         const { user } = caller;
         const limiter = row.isLimited ? this.#guard.callers.limiters.of(user, address) : unlimited;
-        admitted(call.metadata, caller, new RequestClient(user, address, limiter, () => call.cancelled));
+        const onEnd = (ended: () => void): void => void call.once("cancelled", ended);
+        admitted(
+          call.metadata,
+          caller,
+          new RequestClient(user, address, limiter, () => call.cancelled, onEnd),
+        );
         const told: typeof callback = (error, ...answer) => callback(this.#told(call, error), ...answer);
         if (row.isLimited) this.#inShare(call, row, method, limiter, told, serve);
         else serve(call, told);
@@ -244,7 +249,8 @@ class GuardedCalls {
       callback(this.#toError(problemOf(thrown)));
       return;
     }
-    const { length } = bytes;
+    // A large response is counted by its reservation.
+    const length = clientOf(call).memory?.isReserved === true ? 0 : bytes.length;
     const refusal = limiter.refusalOfAnswer(length);
     if (refusal !== undefined) {
       callback(this.#toError(row.changes ? answerUntold : refusal));

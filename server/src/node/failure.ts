@@ -5,6 +5,7 @@ export interface Failure {
     | "NO_QUORUM"
     | "OUTCOME_UNKNOWN"
     | "OVERLOADED"
+    | "TOO_LARGE"
     | "UNAVAILABLE"
     | "FUTURE_REVISION"
     | "MEMBERSHIP_REFUSED"

@@ -3,6 +3,7 @@ import type { Failure } from "../node/failure.js";
 import type { Node } from "../node/node.js";
 import {
   type Fence,
+  isReadOnly,
   isWithdrawn,
   type Result,
   type Revoke,
@@ -15,8 +16,10 @@ import { checkEnd } from "./leases/ownerless-leases.js";
 import { checked } from "./limits/mutation-bounds.js";
 import { TxnRoom } from "./limits/txn-room.js";
 import type { Mutation, MutationResults } from "./question.js";
+import { readTxn } from "./reads/read-only-txns.js";
 import type { ReadPace } from "./reads/read-pace.js";
 import { checkSession, refusalOfSecret } from "./session-secret.js";
+import { SessionWrites } from "./session-writes.js";
 import type { Underway } from "./underway.js";
 
 /** The parts of a node that mutations need. */
@@ -39,11 +42,12 @@ const withdrawn = new RequestError(
   "not applied, since its client had already asked for the outcome: make the change again, under a new sequence number",
 );
 
-/** Submits clients' mutations to the cluster. */
+/** Submits clients' mutations to the cluster, and serves read-only transactions itself. */
 export class Mutations {
   readonly #node: ChangingNode;
   readonly #pace: ReadPace;
   readonly #txnRoom = new TxnRoom();
+  readonly #sessionWrites = new SessionWrites();
 
   constructor(node: ChangingNode, pace: ReadPace) {
     this.#node = node;
@@ -95,6 +99,13 @@ export class Mutations {
       reach > bounds.txnKeysFree &&
       machine.auth.refusalOf(underway.origin.client.user, txn, fence) !== undefined;
     const keys = isRefused ? 0 : reach;
+    if (keys <= bounds.txnKeysMax && isReadOnly(txn)) {
+      const { origin } = underway;
+      this.#sessionWrites.after(origin.sessionId ?? 0, () =>
+        readTxn(this.#node, this.#pace, { origin, txn, fence }, (outcome) => underway.end(outcome)),
+      );
+      return;
+    }
     const refusal = this.#txnRoom.begin(keys);
     if (refusal === undefined) this.#submit(underway, txn, fence, keys);
     else underway.end(refusal);
@@ -111,7 +122,9 @@ export class Mutations {
     const isNumbered = sessionId !== 0;
     const { auth, limits } = this.#node.machine;
     const tooMuch = auth.refusalOfMore(user, body, isNumbered) ?? refusalOfLease(body, limits);
+    if (isNumbered) this.#sessionWrites.begin(sessionId);
     const done = (outcome: Result | Failure): void => {
+      if (isNumbered) this.#sessionWrites.end(sessionId);
       if (keys > 0) this.#txnRoom.end(keys);
       const isItself = body.kind === "revoke" && body.lease === 0;
       if (outcome.kind === "error" && isWithdrawn(outcome) && !isItself) underway.end(tooMuch ?? withdrawn);

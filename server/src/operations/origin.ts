@@ -1,4 +1,5 @@
 import type { TraceParent } from "../node/traces/tracer.js";
+import { CallMemory } from "./limits/call-memory.js";
 import type { Limiter } from "./limits/limiters.js";
 import type { MutationLimits } from "./limits/mutation-limits.js";
 import type { ShownSecret } from "./session-secret.js";
@@ -17,6 +18,8 @@ export interface Client {
    * do so before it returns.
    */
   whenRoom(read: () => void): void;
+  /** Absent for a stream, whose flow control limits its responses. */
+  readonly memory?: CallMemory | undefined;
 }
 
 /** Where an operation comes from. A mutation with a session and a sequence number is applied only once. */
@@ -42,9 +45,18 @@ export class RequestClient implements Client {
   readonly user: string;
   readonly address: string;
   readonly limiter: Limiter;
+  readonly memory: CallMemory | undefined;
   readonly #isGone: () => boolean;
 
-  constructor(user: string, address: string, limiter: Limiter, isGone: () => boolean = () => false) {
+  /** `onEnd` subscribes to the end of a call with a single response. */
+  constructor(
+    user: string,
+    address: string,
+    limiter: Limiter,
+    isGone: () => boolean = () => false,
+    onEnd?: (ended: () => void) => void,
+  ) {
+    this.memory = onEnd && new CallMemory(limiter, (ended) => (isGone() ? ended() : onEnd(ended)));
     this.user = user;
     this.address = address;
     this.limiter = limiter;

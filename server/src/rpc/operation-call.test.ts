@@ -188,6 +188,7 @@ it("transactions that go over many keys are few at a time, and others go on", ()
         recursive: true,
         target: { case: "leaseId" as const, value: 0n },
       })),
+      then: [{ operation: { case: "put" as const, value: { path: "/b" } } }],
     }),
   });
   const waiting: (() => void)[] = [];
@@ -321,10 +322,13 @@ it("answers a transaction that came under the number of another one with an erro
   const session = t.run({ kind: "grant", ttlMs: 10_000, lease: 0, session: true });
   if (session.kind !== "grant") throw new Error("no session");
   const number = { sessionId: session.lease, sequence: 1, lowestPending: 1 };
-  t.command({ user: "", ...number, fence: undefined, body: { ...kept, then: [kept] } });
+  t.command({ user: "", ...number, fence: undefined, body: { ...kept, then: [kept, kept] } });
   execute(
     operations,
-    { case: "txn", value: create(TxnRequestSchema, {}) },
+    {
+      case: "txn",
+      value: create(TxnRequestSchema, { then: [{ operation: { case: "put", value: { path: "/b" } } }] }),
+    },
     { ...unnumbered, ...number },
     (answer) => answers.push(answer),
   );

@@ -116,6 +116,10 @@ export interface Range extends KeyRange {
    */
   readonly uncounted?: true;
   /**
+   * End the page after the entry with which its keys and values exceed this many bytes. Never in the log.
+   */
+  readonly bytesMax?: number;
+  /**
    * Return the direct children of a directory. This field is then "<directory>/", `end` is "<directory>0"
    * (for the root "/" and "0"), and `key` is "<directory>/" or, to continue after a page, the last child's
    * key and a zero byte.
@@ -133,6 +137,11 @@ export interface Txn {
    * only for the outermost transaction.
    */
   readonly usesReserve?: true | undefined;
+  /**
+   * Whether it is rejected if it reads more than `TXN_PAST_BYTES_MAX` at past revisions; undefined if some
+   * member's version would not reject it. Counts only for the outermost transaction.
+   */
+  readonly limitsPastReads?: true | undefined;
 }
 
 export type TxnOperation = Range | Put | DeleteRange | Txn;

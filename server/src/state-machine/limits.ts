@@ -70,6 +70,12 @@ export const FIRST_LEASE_ID_MAX = 2 ** 53 - 2 ** 48;
 export const TXN_OPERATIONS_MAX_DEFAULT = 128;
 
 /**
+ * Bytes of keys and values that a transaction in the log may read at past revisions: every node copies them
+ * from its disk into memory, and again when it replays the entry. Replicated.
+ */
+export const TXN_PAST_BYTES_MAX = 64 * 1024 * 1024;
+
+/**
  * How deep transactions may nest, in levels: their records nest with them, and protobuf decoders stop at a
  * depth of 100.
  */

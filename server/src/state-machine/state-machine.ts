@@ -3,7 +3,8 @@ import { AppliedConfiguration } from "./applied-configuration.js";
 import { Applier } from "./applier.js";
 import { Auth } from "./auth/auth.js";
 import { noPath } from "./auth/auth-records.js";
-import type { Command, Range, SetMember, Txn } from "./command.js";
+import type { Command, Fence, Range, SetMember, Txn } from "./command.js";
+import { checkFence } from "./fence.js";
 import { Digest, hexOf, STATE_TAG, StateHash } from "./hash.js";
 import { HistoryId } from "./history-id.js";
 import { invariant } from "./invariant.js";
@@ -281,6 +282,11 @@ export class StateMachine {
     if (refusal !== undefined) return refusal;
     const outcome = readRange(mvcc, range, atOnce);
     return "kind" in outcome ? outcome : finish(outcome);
+  }
+
+  /** FENCED unless the ownership is held in the current state of this node. */
+  checkFence(fence: Fence): ErrorResult | undefined {
+    return checkFence(this.#whole(this.#mvcc), fence);
   }
 
   /**

@@ -6,6 +6,34 @@ const reads = "server/src/node/requests/reads.ts";
 /** Reads that are confirmed by what was said before they began, or at less than was committed then. */
 export const readMutations: readonly Mutation[] = [
   {
+    name: "read-only-txn-reads-the-present",
+    wrong: "each step of a read-only transaction reads the current state, not the revision of its first step",
+    trips: ["READ"],
+    court: "unit tests",
+    tests: ["server/src/operations/large-requests.test.ts"],
+    edits: [
+      {
+        file: "server/src/operations/reads/txn-read.ts",
+        find: "asked.revision === 0 ? { ...asked, revision } : asked",
+        replace: "asked",
+      },
+    ],
+  },
+  {
+    name: "read-only-txn-skips-read-index",
+    wrong: "a read-only transaction reads the state of its node without a read index",
+    trips: ["READ"],
+    court: "unit tests",
+    tests: ["server/src/operations/large-requests.test.ts"],
+    edits: [
+      {
+        file: "server/src/operations/reads/read-only-txns.ts",
+        find: "node.read((failure) => {",
+        replace: "((fresh) => fresh())((failure) => {",
+      },
+    ],
+  },
+  {
     name: "read-joins-round-under-way",
     wrong: "a read joins a round of heartbeats already under way",
     trips: ["READ"],

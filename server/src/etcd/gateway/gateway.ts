@@ -193,7 +193,8 @@ class Door {
             },
           );
     const limiter = this.#guard.callers.limiters.of(caller.user, address);
-    const client = new RequestClient(caller.user, address, limiter, () => response.destroyed);
+    const onEnd = lasts ? undefined : (ended: () => void): void => void response.once("close", ended);
+    const client = new RequestClient(caller.user, address, limiter, () => response.destroyed, onEnd);
     const needsLeader = request.headers["grpc-metadata-hasleader"] === "true";
     return this.serving.begin(needsLeader, () => serve({ caller, client }));
   }

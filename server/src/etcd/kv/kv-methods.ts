@@ -1,10 +1,20 @@
 import type { Written } from "@quorate/proto";
 import { type CompactionResponse, KV } from "@quorate/proto/etcd";
 import { changes, operationCalls } from "../../operations/calls.js";
-import { outcomeOf, RequestError } from "../../operations/errors.js";
+import { outcomeOf } from "../../operations/errors.js";
 import type { Operations } from "../../operations/operations.js";
 import { inTurns } from "../../operations/reads/paced-steps.js";
-import type { DeleteResult, PutResult, RangeResult, TxnResult } from "../../state-machine/index.js";
+import { ResponseTooLarge } from "../../operations/reads/whole-read.js";
+import {
+  type DeleteResult,
+  isReadOnly,
+  type PutResult,
+  type RangeResult,
+  readsPast,
+  TXN_PAST_BYTES_MAX,
+  type TxnResult,
+} from "../../state-machine/index.js";
+import { reserved, reservedFor } from "../answers/reserving.js";
 import type { StoreCommands } from "../commands.js";
 import { answerTooLarge } from "../errors.js";
 import type { Headers } from "../header.js";
@@ -25,9 +35,8 @@ export function kvMethods(operations: Operations, headers: Headers, commands: St
       const result = await outcomeOf<RangeResult>((done) => {
         if (range.end === undefined) operations.read({ client }, range, done, freshness);
         else operations.readWhole({ client }, range, done, freshness);
-      }).catch((thrown: unknown) => {
-        throw thrown instanceof RequestError && thrown.code === "TOO_LARGE" ? answerTooLarge(thrown) : thrown;
-      });
+      }).catch(explained);
+      if (range.end !== undefined) await reservedFor(client, result);
       return await inTurns(
         answeringRange(request, result, headers.at(result.revision)),
         operations.pace,
@@ -44,11 +53,16 @@ export function kvMethods(operations: Operations, headers: Headers, commands: St
       const result = await outcomeOf<DeleteResult>((done) =>
         operations.change(originOf(client), command, done),
       );
+      await reservedFor(client, result);
       return toDeleteResponse(result, headers.at(result.revision));
     }),
     unary(KV.method.txn, operationCalls.txn, async (request, client) => {
       const txn = translated(operations, "txn", client, request, toTxn);
-      const result = await outcomeOf<TxnResult>((done) => operations.change(originOf(client), txn, done));
+      if (readsPast(txn) && !isReadOnly(txn)) await reserved(client, TXN_PAST_BYTES_MAX);
+      const result = await outcomeOf<TxnResult>((done) =>
+        operations.change(originOf(client), txn, done),
+      ).catch(explained);
+      await reservedFor(client, result);
       return await inTurns(
         answeringTxn(request, result, headers.at(result.revision)),
         operations.pace,
@@ -65,4 +79,9 @@ export function kvMethods(operations: Operations, headers: Headers, commands: St
       }),
     ),
   ];
+}
+
+/** etcd's text for TOO_LARGE would blame the request. */
+function explained(thrown: unknown): never {
+  throw thrown instanceof ResponseTooLarge ? answerTooLarge(thrown) : thrown;
 }

@@ -5,8 +5,8 @@ import type { WatchedHeap } from "../node-options.js";
 import type { Part } from "../part.js";
 
 /**
- * The shares of the memory limit at which a node becomes low on memory, and below which it no longer is. The rest is
- * for work and garbage.
+ * The shares of the memory limit at which a node becomes low on memory, and below which it no longer is. The
+ * rest is for work and garbage.
  */
 const LOW_SHARE = 0.8;
 const AMPLE_SHARE = 0.7;

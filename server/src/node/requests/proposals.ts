@@ -1,6 +1,6 @@
 import { bounds } from "../../bounds.js";
 import { encodeBatch } from "../../codec/command-codec.js";
-import type { Command, CommandBody, Fence, Result } from "../../state-machine/index.js";
+import type { Command, CommandBody, Fence, KeyRange, Range, Result } from "../../state-machine/index.js";
 import { type Failure, leaderLost, overloaded, stopping } from "../failure.js";
 import type { AppliedEntry, Part } from "../part.js";
 import type { OperationTrace } from "../traces/operation-trace.js";
@@ -97,12 +97,22 @@ export class Proposals implements Part {
       done(overloaded("pending mutations of this node", bounds.pendingCommandsMax));
       return;
     }
+    const { body } = command;
+    const bytes = weight(body);
+    // A large command gets an entry of its own, so that it fails alone if the entry is too large. So does a
+    // transaction that reads old versions: a node holds the results of a whole entry in memory.
+    const isAlone = bytes >= bounds.batchBytesMax || (body.kind === "txn" && body.limitsPastReads === true);
+    if (isAlone) this.#close();
     this.#pendingCount++;
     this.#collected.push(command);
     this.#callers.push(done);
     if (trace !== undefined) this.#trace(trace);
-    this.#collectedBytes += weight(command.body);
-    if (this.#collectedBytes >= bounds.batchBytesMax || this.#collected.length >= bounds.batchCommandsMax)
+    this.#collectedBytes += bytes;
+    if (
+      isAlone ||
+      this.#collectedBytes >= bounds.batchBytesMax ||
+      this.#collected.length >= bounds.batchCommandsMax
+    )
       this.#close();
   }
 
@@ -145,10 +155,17 @@ export class Proposals implements Part {
     return [taken];
   }
 
-  /** A batch that cannot be encoded only fails itself: a bad command must not stop the node. */
+  /**
+   * A batch that cannot be encoded, or is too large to replicate, only fails itself: a bad command must not
+   * stop the node, or block the log.
+   */
   #encode(id: number, commands: readonly Command[]): Uint8Array | undefined {
     try {
-      return encodeBatch({ origin: this.#origin, batchId: id, commands });
+      const bytes = encodeBatch({ origin: this.#origin, batchId: id, commands });
+      if (bytes.length <= bounds.entryBytesMax) return bytes;
+      const message = `a log entry may have ${bounds.entryBytesMax} bytes, and this request needs ${bytes.length}: split it`;
+      this.fail(id, { kind: "failure", code: "TOO_LARGE", message });
+      return undefined;
     } catch (error) {
       this.fail(id, { kind: "failure", code: "INTERNAL", message: `cannot be encoded: ${String(error)}` });
       return undefined;
@@ -255,25 +272,29 @@ interface WaitingBatch {
 }
 
 /** The approximate size of a command in the log, in bytes. */
-function weight(body: CommandBody): number {
+function weight(body: CommandBody | Range): number {
   switch (body.kind) {
     case "put":
       return body.key.length + body.value.length + 32;
     case "txn":
       return [...body.then, ...body.otherwise].reduce(
-        (sum, operation) =>
-          sum + (operation.kind === "range" ? 64 + operation.key.length : weight(operation)),
+        (sum, operation) => sum + weight(operation),
         body.compares.reduce(
-          (sum, { key, target }) =>
-            sum + 64 + key.length + (target.kind === "value" ? target.value.length : 0),
+          (sum, compare) =>
+            sum + rangeWeight(compare) + (compare.target.kind === "value" ? compare.target.value.length : 0),
           64,
         ),
       );
     case "delete":
-      return 64 + body.key.length;
+    case "range":
+      return rangeWeight(body);
     default:
       return 64;
   }
+}
+
+function rangeWeight({ key, end }: KeyRange): number {
+  return 64 + key.length + (end?.length ?? 0);
 }
 
 /** A command outside any session, for a user or for nobody. */

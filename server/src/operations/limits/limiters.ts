@@ -2,6 +2,7 @@ import { bounds } from "../../bounds.js";
 import type { Failure } from "../../node/failure.js";
 import type { Node } from "../../node/node.js";
 import { networkOf } from "../../options/addresses.js";
+import { type Reservation, ResponseMemory } from "./response-memory.js";
 
 /** The limits of each user at a node; 0 for none. Callers without a user are limited by address. */
 export interface LimiterBounds {
@@ -16,6 +17,8 @@ export type LimitedBy = "rate" | "in flight" | "answers";
 /** Bytes of answers that clients have yet to read. */
 interface Untaken {
   bytes: number;
+  /** Large responses are counted here instead. */
+  readonly large: ResponseMemory;
 }
 
 /** Once there are this many limiters, those that were idle for a second are forgotten. */
@@ -37,7 +40,7 @@ export class Limiters {
   readonly #limits: LimiterBounds;
   readonly #node: Pick<Node, "machine">;
   readonly #limiters = new Map<string, Limiter>();
-  readonly #untaken: Untaken = { bytes: 0 };
+  readonly #untaken: Untaken = { bytes: 0, large: new ResponseMemory() };
 
   constructor(limits: LimiterBounds, node: Pick<Node, "machine">) {
     this.#limits = limits;
@@ -155,6 +158,11 @@ export class Limiter {
     return this.#refusal("answers", "no more answers from this node until it reads those that wait for it");
   }
 
+  /** Reserves memory for a large response: see {@link ResponseMemory.reserve}. */
+  reserve(bytes: number, granted: () => void): Reservation {
+    return this.#untaken.large.reserve(this, bytes, granted);
+  }
+
   /** An answer of this many bytes waits for its client. It counts as in flight until it is read. */
   hold(bytes: number): void {
     this.#inFlight += 1;
@@ -219,4 +227,4 @@ export class Limiter {
 }
 
 /** For a client that no limits apply to. */
-export const unlimited = new Limiter("", () => 0, 0, new Map(), { bytes: 0 });
+export const unlimited = new Limiter("", () => 0, 0, new Map(), { bytes: 0, large: new ResponseMemory() });

@@ -117,7 +117,8 @@ function bytesOf(operation: TxnOperation): number {
       return (
         sum(
           operation.compares,
-          ({ key, target }) => key.length + (target.kind === "value" ? target.value.length : 0),
+          ({ key, end, target }) =>
+            key.length + (end?.length ?? 0) + (target.kind === "value" ? target.value.length : 0),
         ) +
         sum(operation.then, bytesOf) +
         sum(operation.otherwise, bytesOf)

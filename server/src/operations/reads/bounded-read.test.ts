@@ -76,7 +76,7 @@ describe("a bounded read", () => {
       },
     };
     readBounded(counting, whole, 10_000);
-    expect(fetched).toBe(16);
+    expect(fetched).toBe(10);
   });
 });
 

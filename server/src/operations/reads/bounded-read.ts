@@ -71,7 +71,14 @@ function* readingAt(machine: () => Read, range: Range, bytesMax: number, step: S
   let result: RangeResult | undefined;
   for (let fetch = FIRST_FETCH; ; fetch = Math.min(fetch * FETCH_GROWTH, STEP_ENTRIES)) {
     const limit = Math.min(fetch, range.limit - entries.length);
-    const page = machine().read({ ...range, key, revision, limit, uncounted: true });
+    const page = machine().read({
+      ...range,
+      key,
+      revision,
+      limit,
+      uncounted: true,
+      bytesMax: Math.max(0, bytesMax - bytes),
+    });
     if (page.kind === "error") return page;
     result = { ...page, revision: result?.revision ?? page.revision, entries };
     if (revision === 0) revision = page.revision;

@@ -2,7 +2,7 @@ import { bounds } from "../../bounds.js";
 import type { Range, RangeResult, StateMachine } from "../../state-machine/index.js";
 import { bytesOf } from "./bounded-read.js";
 
-/** What a list takes besides its entries, in bytes. */
+/** What a list takes besides its key in the cache and its entries, in bytes. */
 const OVERHEAD_BYTES = 1_024;
 
 interface KeptList {
@@ -26,8 +26,8 @@ export class KeptLists {
   readonly #lists = new Map<string, KeptList>();
   readonly #bytesMax: number;
   #bytes = 0;
-  /** Whose lists these are: a snapshot replaces it. */
-  #machine: StateMachine | undefined;
+  /** Whose lists these are: a snapshot replaces it, and this cache must not keep the old one in memory. */
+  #machine: WeakRef<StateMachine> | undefined;
 
   constructor(bytesMax: number = bounds.keptListsBytesMax) {
     this.#bytesMax = bytesMax;
@@ -35,7 +35,7 @@ export class KeptLists {
 
   /** The answer to a read of at most `answerBytesMax` bytes; undefined if it is not known. */
   find(machine: StateMachine, range: Range, answerBytesMax: number): RangeResult | undefined {
-    if (range.revision !== 0 || machine !== this.#machine) return undefined;
+    if (range.revision !== 0 || machine !== this.#machine?.deref()) return undefined;
     const question = questionOf(range, answerBytesMax);
     const list = this.#lists.get(question);
     if (list === undefined) return undefined;
@@ -53,14 +53,15 @@ export class KeptLists {
   /** Keeps the answer to a read. */
   keep(machine: StateMachine, range: Range, answerBytesMax: number, result: RangeResult): void {
     if (range.revision !== 0) return;
-    if (machine !== this.#machine) {
+    if (machine !== this.#machine?.deref()) {
       this.#lists.clear();
       this.#bytes = 0;
-      this.#machine = machine;
+      this.#machine = new WeakRef(machine);
     }
     const question = questionOf(range, answerBytesMax);
     this.#drop(question);
-    const bytes = result.entries.reduce((sum, entry) => sum + bytesOf(entry), OVERHEAD_BYTES);
+    const ownBytes = OVERHEAD_BYTES + question.length;
+    const bytes = result.entries.reduce((sum, entry) => sum + bytesOf(entry), ownBytes);
     if (bytes > this.#bytesMax) return;
     this.#lists.set(question, { result, bytes, revision: result.revision });
     this.#bytes += bytes;

@@ -8,6 +8,7 @@ import type { Underway } from "../underway.js";
 import { readingBounded } from "./bounded-read.js";
 import { KeptLists } from "./kept-lists.js";
 import type { ReadPace } from "./read-pace.js";
+import { readInSteps } from "./reserved-steps.js";
 
 /**
  * How new the state must be that a read is answered from. `linearizable`: it has everything that was
@@ -73,21 +74,16 @@ export class KeyReads {
         underway.end(kept);
         return;
       }
-      const steps = reading(() => node.machine, range, bytesMax);
-      const go = (): void => {
-        const step = steps.next();
-        if (!step.done) {
-          pace.makeLater(go, refuse, client);
-          return;
-        }
+      const done = (outcome: RangeResult | Problem): void => {
         // A client that lists as of a revision, and gets only part of the list, will ask for the rest as of
         // the same revision.
-        const hasRest = step.value.kind === "range" && step.value.more && range.revision !== 0;
+        const hasRest = outcome.kind === "range" && outcome.more && range.revision !== 0;
         if (hasRest) node.heldHistory.readOn(range.revision, performance.now());
-        if (step.value.kind === "range") this.#kept.keep(node.machine, range, bytesMax, step.value);
-        underway.end(advised(step.value, freshness));
+        if (outcome.kind === "range") this.#kept.keep(node.machine, range, bytesMax, outcome);
+        underway.end(advised(outcome, freshness));
       };
-      go();
+      const begin = () => reading(() => node.machine, range, bytesMax);
+      readInSteps<RangeResult>(pace, { client, bytesMax, begin, done });
     };
     this.#whenFresh(underway, freshness, () =>
       pace.make(() => this.#whenWhole(underway, list), refuse, client),

@@ -1,3 +1,4 @@
+import { bounds } from "../../bounds.js";
 import type { Key, Range, RangeEntry, RangeResult, StateMachine, Steps } from "../../state-machine/index.js";
 import { type Problem, RequestError } from "../errors.js";
 import { bytesOf, readingAnew, STEP_ENTRIES } from "./bounded-read.js";
@@ -39,17 +40,25 @@ function* readingAt(machine: () => Read, range: Range, bytesMax: number): Readin
   let more = true;
   while (more && entries.length < limit) {
     const wanted = Math.min(STEP_ENTRIES, limit - entries.length);
-    const page = machine().read({ ...range, key, revision, limit: wanted, uncounted: true });
+    const page = machine().read({
+      ...range,
+      key,
+      revision,
+      limit: wanted,
+      uncounted: true,
+      bytesMax: bounds.unreservedBytesMax,
+    });
     if (page.kind === "error") return page;
     for (const entry of page.entries) {
       bytes += bytesOf(entry);
       entries.push(entry);
     }
-    if (bytes > bytesMax) return new RequestError("TOO_LARGE", tooMuch(bytesMax));
+    if (bytes > bytesMax) return new ResponseTooLarge();
     more = page.more;
     const last = page.entries.at(-1);
     if (last !== undefined) key = `${last.key}\0`;
-    if (more) yield;
+    // Only a small result is complete after the first step.
+    if ((more && entries.length < limit) || bytes > bounds.unreservedBytesMax) yield;
   }
   if (count === undefined) {
     const rest = more ? yield* counting(machine, { ...range, key, revision }) : 0;
@@ -80,6 +89,12 @@ function* counting(machine: () => Read, range: Range): Reading<number> {
   }
 }
 
-function tooMuch(bytesMax: number): string {
-  return `an answer may have ${bytesMax} bytes of keys and values: read fewer keys at a time`;
+/** A read would return more than a response without pages may have. */
+export class ResponseTooLarge extends RequestError {
+  constructor() {
+    super(
+      "TOO_LARGE",
+      `an answer may have ${bounds.wholeAnswerBytesMax} bytes of keys and values: read fewer keys at a time`,
+    );
+  }
 }

@@ -5,6 +5,7 @@ import { subtreeEnd, subtreeStart } from "../keys/key.js";
 import { cursorAt, type KeyCursor } from "../keys/key-cursor.js";
 import type { Mvcc } from "../keys/mvcc.js";
 import type { RangeEntry, RangeResult } from "../results/result.js";
+import { nodeBytes } from "../results/result-bytes.js";
 import type { StepBudget } from "../step-budget.js";
 import type { Steps } from "../steps.js";
 import { countChildren } from "./child-count.js";
@@ -30,8 +31,9 @@ export function* readingChildren(
   const entries: RangeEntry[] = [];
   let count = 0;
   let more = false;
+  let leftBytes = range.bytesMax ?? Number.POSITIVE_INFINITY;
   for (let key = children.next(); key !== undefined; key = children.next()) {
-    if (range.limit !== 0 && count === range.limit) {
+    if (leftBytes < 0 || (range.limit !== 0 && count === range.limit)) {
       more = !range.countOnly;
       break;
     }
@@ -44,11 +46,9 @@ export function* readingChildren(
     const isCounted = !isLeaf && range.uncounted !== true;
     const uncounted = isLeaf ? 0 : undefined;
     const childCount = isCounted ? yield* countingChildren(mvcc, key, revision, budget) : uncounted;
-    entries.push({
-      key,
-      entry: entry === undefined || !range.keysOnly ? entry : listed(entry),
-      childCount,
-    });
+    const found = { key, entry: entry === undefined || !range.keysOnly ? entry : listed(entry), childCount };
+    entries.push(found);
+    leftBytes -= nodeBytes(found);
   }
   return { kind: "range", revision: mvcc.revision, entries, more, count };
 }

@@ -5,6 +5,7 @@ import { cursorAt } from "../keys/key-cursor.js";
 import type { Mvcc } from "../keys/mvcc.js";
 import { refuse } from "../results/refusal.js";
 import type { ErrorResult, RangeEntry, RangeResult } from "../results/result.js";
+import { nodeBytes } from "../results/result-bytes.js";
 import type { StepBudget } from "../step-budget.js";
 import type { Steps } from "../steps.js";
 import { readingChildren } from "./children-read.js";
@@ -51,6 +52,7 @@ function* readingFlat(
   const entries: RangeEntry[] = [];
   let count = 0;
   let cut = false;
+  let leftBytes = range.bytesMax ?? Number.POSITIVE_INFINITY;
   if (current && range.countOnly) {
     count = mvcc.live.count(range.key, end);
   } else {
@@ -58,9 +60,15 @@ function* readingFlat(
     cursor.seek(range.key);
     for (let key = cursor.key; key !== undefined && (end === "" || key < end); key = cursor.key) {
       if (budget.ends(1)) yield;
-      if (!range.countOnly && (range.limit === 0 || count < range.limit)) {
+      if (!range.countOnly && leftBytes >= 0 && (range.limit === 0 || count < range.limit)) {
         const entry = cursor.entry(key);
-        if (entry !== undefined) entries.push(rangeEntry(entry, range.keysOnly));
+        if (entry !== undefined) {
+          const found = rangeEntry(entry, range.keysOnly);
+          entries.push(found);
+          leftBytes -= nodeBytes(found);
+          // An old version is copied from disk: every KiB takes as long as a small key.
+          if (!current && budget.ends(entry.value.length >>> 10)) yield;
+        }
       } else if (range.uncounted === true && !range.countOnly) {
         cut = true;
         break;

@@ -35,11 +35,13 @@ export function boundedResult(result: Result, bytesMax: number = RESULT_BYTES_MA
   return resultBytes(result) <= bytesMax ? result : cut(result, { leftBytes: bytesMax });
 }
 
-interface Room {
+/** The bytes left in a response. */
+export interface Room {
   leftBytes: number;
 }
 
-function cut(result: Result, room: Room): Result {
+/** The part of a result that fits in `room`, which shrinks by its size. */
+export function cut(result: Result, room: Room): Result {
   switch (result.kind) {
     case "put":
       return { ...result, previous: result.previous && cutEntry(result.previous, room) };
@@ -97,6 +99,6 @@ function entryBytes(entry: Entry | undefined): number {
 }
 
 /** The key counts twice: it is sent with the node and in its entry. */
-function nodeBytes({ key, entry }: RangeEntry): number {
+export function nodeBytes({ key, entry }: RangeEntry): number {
   return OVERHEAD_BYTES + 2 * key.length + (entry === undefined ? 0 : entry.value.length);
 }

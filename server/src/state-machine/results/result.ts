@@ -28,6 +28,7 @@ export const refusalCodes = [
   "LEASES_EXCEEDED",
   "KEY_NOT_FOUND",
   "PERMISSION_DENIED",
+  "TOO_LARGE",
 ] as const;
 
 /** Why the state machine refused. */

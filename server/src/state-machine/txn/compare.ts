@@ -53,7 +53,8 @@ function* comparingAll(
   return found;
 }
 
-function holdsFor(entry: Entry | undefined, compare: Compare): boolean {
+/** Whether a compare holds for one entry; undefined stands for a missing key. */
+export function holdsFor(entry: Entry | undefined, compare: Compare): boolean {
   const target = compare.target;
   switch (target.kind) {
     case "value":

@@ -1,8 +1,10 @@
 import type { DeleteRange, Put, Txn, TxnOperation } from "../command.js";
 import type { Mvcc } from "../keys/mvcc.js";
+import { TXN_PAST_BYTES_MAX } from "../limits.js";
 import { checkRevision, readRange } from "../reads/range-read.js";
 import { refuse } from "../results/refusal.js";
 import type { ErrorResult, Result, TxnResult } from "../results/result.js";
+import { resultBytes } from "../results/result-bytes.js";
 import type { SpaceGuard } from "../space/space-guard.js";
 import type { StepBudget } from "../step-budget.js";
 import type { Steps } from "../steps.js";
@@ -30,6 +32,7 @@ export function* applyingTxn(
   const run = new TxnRun(mvcc, writer, path, budget);
   const refusal =
     run.check(txn) ??
+    (txn.limitsPastReads === true ? yield* run.rewound().measuringPastReads(txn) : undefined) ??
     (spaceGuard.isLimited
       ? yield* spaceGuard.checkingAll(run.rewound().writes(txn), txn.usesReserve === true, budget)
       : undefined);
@@ -59,6 +62,7 @@ class TxnRun {
   readonly #path: readonly boolean[];
   readonly #budget: StepBudget;
   #at = 0;
+  #pastBytesLeft = TXN_PAST_BYTES_MAX;
 
   constructor(mvcc: Mvcc, writer: Writer, path: readonly boolean[], budget: StepBudget) {
     this.#budget = budget;
@@ -77,6 +81,29 @@ class TxnRun {
     for (const operation of this.#branch(this.#decision(), txn)) {
       const refusal = this.#checkOne(operation);
       if (refusal !== undefined) return refusal;
+    }
+    return undefined;
+  }
+
+  /**
+   * Rejects the transaction if it reads too many bytes at past revisions. Its own writes cannot change those
+   * reads, so they are measured before anything is written.
+   */
+  *measuringPastReads(txn: Txn): Steps<ErrorResult | undefined> {
+    for (const operation of this.#branch(this.#decision(), txn)) {
+      if (operation.kind === "txn") {
+        const refusal = yield* this.measuringPastReads(operation);
+        if (refusal !== undefined) return refusal;
+      } else if (operation.kind === "range" && operation.revision !== 0) {
+        const read = readRange(this.#mvcc, { ...operation, bytesMax: this.#pastBytesLeft }, this.#budget);
+        this.#pastBytesLeft -= resultBytes("kind" in read ? read : yield* read);
+        if (this.#pastBytesLeft < 0) {
+          return refuse(
+            "TOO_LARGE",
+            `a transaction that writes may read ${TXN_PAST_BYTES_MAX} bytes at past revisions: read them outside it`,
+          );
+        }
+      }
     }
     return undefined;
   }

@@ -486,6 +486,9 @@ export function readRangeCommand(r: WireReader, end: number): RangeCommand {
 
 export function writeTxnCommand(w: WireWriter, m: Written<TxnCommand>): void {
   if (m.$unknown !== undefined) w.unknown(m.$unknown);
+  if (m.limitsPastReads !== false) {
+    w.bool(m.limitsPastReads, 40);
+  }
   if (m.usesReserve !== false) {
     w.bool(m.usesReserve, 32);
   }
@@ -513,6 +516,7 @@ export function readTxnCommand(r: WireReader, end: number): TxnCommand {
     then: [],
     otherwise: [],
     usesReserve: false,
+    limitsPastReads: false,
   };
   while (r.at < end) {
     switch (r.tag()) {
@@ -527,6 +531,9 @@ export function readTxnCommand(r: WireReader, end: number): TxnCommand {
         break;
       case 32:
         m.usesReserve = r.bool();
+        break;
+      case 40:
+        m.limitsPastReads = r.bool();
         break;
       default:
         r.leave();

@@ -1,0 +1,44 @@
+import type { Limiter } from "./limiters.js";
+import type { Reservation } from "./response-memory.js";
+
+/** The memory reserved for the response to one call. It is freed when the call ends. */
+export class CallMemory {
+  readonly #limiter: Limiter;
+  readonly #onEnd: (ended: () => void) => void;
+  #reservation: Reservation | undefined;
+
+  /** `onEnd` calls its argument when the response was sent or the client is gone; at once if it is. */
+  constructor(limiter: Limiter, onEnd: (ended: () => void) => void) {
+    this.#limiter = limiter;
+    this.#onEnd = onEnd;
+  }
+
+  get isReserved(): boolean {
+    return this.#reservation !== undefined;
+  }
+
+  /**
+   * Calls `ready` once `bytes` are reserved, or the call has ended. A call that has a reservation resizes it
+   * and does not wait: two calls that waited for each other's memory would never end.
+   */
+  reserve(bytes: number, ready: () => void): void {
+    if (this.#reservation !== undefined) {
+      this.#reservation.resize(bytes);
+      ready();
+      return;
+    }
+    let isWaiting = true;
+    const proceed = (): void => {
+      if (!isWaiting) return;
+      isWaiting = false;
+      ready();
+    };
+    const reservation = this.#limiter.reserve(bytes, proceed);
+    this.#reservation = reservation;
+    this.#onEnd(() => {
+      reservation.release();
+      this.#reservation = undefined;
+      proceed();
+    });
+  }
+}

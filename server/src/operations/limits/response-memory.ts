@@ -1,0 +1,80 @@
+import { bounds } from "../../bounds.js";
+
+/** The memory of one large response, from before it is built until its call ends. */
+export interface Reservation {
+  /** Sets the reserved bytes to the response's real size, without waiting. */
+  resize(bytes: number): void;
+  /** Frees the memory, or stops waiting for it. */
+  release(): void;
+}
+
+interface Claim {
+  readonly owner: object;
+  readonly granted: () => void;
+  bytes: number;
+}
+
+/**
+ * The memory of a node for responses that are not paged. A request reserves its share before it allocates
+ * anything, and waits while there is none.
+ *
+ * Invariant: a reservation is granted only if its owner then has no more than was free, so a user who does
+ * not read responses leaves memory for the others. Only a response that grows after that exceeds the limit.
+ */
+export class ResponseMemory {
+  #freeBytes: number = bounds.largeResponsesBytesMax;
+  readonly #owned = new Map<object, number>();
+  /** In order of arrival. */
+  readonly #waiting = new Set<Claim>();
+  #isScheduled = false;
+
+  /** Calls `granted`, never before this returns, once `bytes` are reserved; at most the whole limit. */
+  reserve(owner: object, bytes: number, granted: () => void): Reservation {
+    const claim = { owner, bytes: Math.min(bytes, bounds.largeResponsesBytesMax), granted };
+    this.#waiting.add(claim);
+    this.#schedule();
+    const resize = (to: number): void => {
+      if (!this.#waiting.has(claim)) this.#add(owner, to - claim.bytes);
+      claim.bytes = to;
+      this.#schedule();
+    };
+    return {
+      resize,
+      release: () => {
+        resize(0);
+        this.#waiting.delete(claim);
+      },
+    };
+  }
+
+  #schedule(): void {
+    if (this.#isScheduled || this.#waiting.size === 0) return;
+    this.#isScheduled = true;
+    setImmediate(() => {
+      this.#isScheduled = false;
+      this.#grant();
+    });
+  }
+
+  #grant(): void {
+    // An owner's requests keep their order, so that its smaller ones cannot starve a larger one.
+    const blocked = new Set<object>();
+    for (const claim of this.#waiting) {
+      const { owner, bytes } = claim;
+      if (blocked.has(owner) || (this.#owned.get(owner) ?? 0) + bytes > this.#freeBytes) {
+        blocked.add(owner);
+        continue;
+      }
+      this.#waiting.delete(claim);
+      this.#add(owner, bytes);
+      claim.granted();
+    }
+  }
+
+  #add(owner: object, bytes: number): void {
+    const owned = (this.#owned.get(owner) ?? 0) + bytes;
+    if (owned === 0) this.#owned.delete(owner);
+    else this.#owned.set(owner, owned);
+    this.#freeBytes -= bytes;
+  }
+}

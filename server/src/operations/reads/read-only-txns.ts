@@ -1,0 +1,56 @@
+import { bounds } from "../../bounds.js";
+import type { Node } from "../../node/node.js";
+import type { Fence, Result, Steps, Txn, TxnResult } from "../../state-machine/index.js";
+import { type Problem, RequestError } from "../errors.js";
+import type { Origin } from "../origin.js";
+import { expired } from "../session-secret.js";
+import type { ReadPace } from "./read-pace.js";
+import { readInSteps } from "./reserved-steps.js";
+import { readingTxn, txnBytesMax } from "./txn-read.js";
+
+type ReadingNode = Pick<Node, "machine" | "read">;
+
+const overtaken = new RequestError(
+  "OVERLOADED",
+  "the history was compacted during every attempt to read the transaction: retry after a pause",
+);
+
+/**
+ * Serves a transaction that cannot write as a linearizable read: only this node does the work, and nothing
+ * enters the log.
+ *
+ * Invariant: session, permissions, fence, compares and reads are all evaluated on one state, which includes
+ * everything that was acknowledged before the request.
+ */
+export function readTxn(
+  node: ReadingNode,
+  pace: ReadPace,
+  { origin, txn, fence }: { readonly origin: Origin; readonly txn: Txn; readonly fence: Fence | undefined },
+  done: (outcome: Result | Problem) => void,
+): void {
+  const { client, sessionId = 0, limits } = origin;
+  const readsWhole = limits?.readsWhole === true;
+  function* begin(): Steps<TxnResult | Problem> {
+    for (let attempt = 0; attempt < bounds.statAttemptsMax; attempt += 1) {
+      const outcome =
+        refusalOfSession(node, client.user, sessionId) ??
+        node.machine.auth.refusalOf(client.user, txn, fence) ??
+        (fence && node.machine.checkFence(fence)) ??
+        (yield* readingTxn(() => node.machine, txn, readsWhole));
+      if (outcome !== undefined) return outcome;
+    }
+    return overtaken;
+  }
+  const read = { client, bytesMax: txnBytesMax(readsWhole), begin, done };
+  node.read((failure) => {
+    if (failure === undefined) pace.make(() => readInSteps<TxnResult>(pace, read), done, client);
+    else done(failure);
+  });
+}
+
+/** To other users than its owner, a session does not exist. */
+function refusalOfSession({ machine }: ReadingNode, user: string, id: number): Problem | undefined {
+  if (id === 0) return undefined;
+  const exists = machine.leaseWithoutKeys(id)?.session !== undefined;
+  return exists && machine.auth.refusalOfLease(user, id) === undefined ? undefined : expired(id);
+}

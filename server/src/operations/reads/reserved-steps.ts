@@ -1,0 +1,43 @@
+import { bounds } from "../../bounds.js";
+import type { Failure } from "../../node/failure.js";
+import { type RangeResult, resultBytes, type Steps, type TxnResult } from "../../state-machine/index.js";
+import { isProblem, type Problem } from "../errors.js";
+import type { Client } from "../origin.js";
+import type { ReadPace } from "./read-pace.js";
+
+/** A read in steps, of which the first reads little. */
+export interface SteppedRead<Found> {
+  readonly client: Client;
+  /** The most bytes that it reads. */
+  readonly bytesMax: number;
+  /** Begins the read; may be called twice. */
+  readonly begin: () => Steps<Found | Problem>;
+  readonly done: (outcome: Found | Problem) => void;
+}
+
+/**
+ * Takes the first step of a read at once, and the others in later turns. An unpaged read that needs more than
+ * one step drops what it has, waits until `bytesMax` is reserved, and begins again. So a waiting read holds
+ * no data, and a small one never waits for large ones.
+ */
+export function readInSteps<Found extends RangeResult | TxnResult>(
+  pace: Pick<ReadPace, "makeLater">,
+  { client, bytesMax, begin, done }: SteppedRead<Found>,
+): void {
+  const memory = bytesMax > bounds.answerBytesMax ? client.memory : undefined;
+  const refuse = (failure: Failure): void => done(failure);
+  const later = (read: () => void): void => pace.makeLater(read, refuse, client);
+  const restart = (): void => later(() => go(begin()));
+  const go = (steps: Steps<Found | Problem>): void => {
+    const step = steps.next();
+    if (!step.done) {
+      if (memory?.isReserved === false) memory.reserve(bytesMax, restart);
+      else later(() => go(steps));
+      return;
+    }
+    const outcome = step.value;
+    if (memory?.isReserved !== true) done(outcome);
+    else memory.reserve(isProblem(outcome) ? 0 : resultBytes(outcome), () => done(outcome));
+  };
+  go(begin());
+}

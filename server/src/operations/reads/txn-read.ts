@@ -1,0 +1,156 @@
+import { bounds } from "../../bounds.js";
+import {
+  type Compare,
+  cut,
+  type ErrorResult,
+  holdsFor,
+  type KeyRange,
+  type Range,
+  type RangeResult,
+  type Result,
+  type Room,
+  resultBytes,
+  type StateMachine,
+  type Steps,
+  subtreeEnd,
+  subtreeStart,
+  type Txn,
+  type TxnResult,
+} from "../../state-machine/index.js";
+import { isProblem, type Problem, RequestError } from "../errors.js";
+import { readingBounded, STEP_ENTRIES } from "./bounded-read.js";
+import { ResponseTooLarge, readingWhole } from "./whole-read.js";
+
+type Read = Pick<StateMachine, "read" | "revision" | "countChildren">;
+
+/** Bytes that count as much towards a step as one entry. */
+const ENTRY_BYTES = bounds.unreservedBytesMax / STEP_ENTRIES;
+
+/** The most bytes that a read-only transaction returns, in a protocol without pages or with them. */
+export function txnBytesMax(readsWhole: boolean): number {
+  return readsWhole ? bounds.wholeAnswerBytesMax : bounds.answerBytesMax;
+}
+
+/**
+ * Evaluates a read-only transaction in steps, between which the state may change. Beyond its limit of bytes,
+ * it fails if `readsWhole`, and is otherwise cut as any response of Quorate's own API.
+ *
+ * Invariant: the result is what applying the transaction would have returned at the revision of the first
+ * step. Returns undefined if that revision was compacted meanwhile.
+ */
+export function* readingTxn(
+  machine: () => Read,
+  txn: Txn,
+  readsWhole: boolean,
+): Steps<TxnResult | Problem | undefined> {
+  const read = new TxnRead(machine, readsWhole);
+  const outcome = yield* read.evaluating(txn);
+  const isOvertaken =
+    outcome.kind === "error" && outcome.code === "COMPACTED" && outcome.revision > read.revision;
+  return isOvertaken ? undefined : outcome;
+}
+
+class TxnRead {
+  readonly revision: number;
+  readonly #machine: () => Read;
+  readonly #readsWhole: boolean;
+  readonly #room: Room;
+  /** The entries that this step may still read. */
+  #stepLeft = STEP_ENTRIES;
+
+  constructor(machine: () => Read, readsWhole: boolean) {
+    this.revision = machine().revision;
+    this.#machine = machine;
+    this.#readsWhole = readsWhole;
+    this.#room = { leftBytes: txnBytesMax(readsWhole) };
+  }
+
+  *evaluating(txn: Txn): Steps<TxnResult | Problem> {
+    let succeeded = true;
+    for (const compare of txn.compares) {
+      const held = yield* this.#comparing(compare);
+      if (typeof held !== "boolean") return held;
+      succeeded = held;
+      if (!held) break;
+    }
+    const results: Result[] = [];
+    for (const operation of succeeded ? txn.then : txn.otherwise) {
+      if (operation.kind === "put" || operation.kind === "delete") {
+        return new RequestError("INTERNAL", "a transaction that writes was taken for a read");
+      }
+      const outcome = yield* operation.kind === "txn" ? this.evaluating(operation) : this.#reading(operation);
+      if (isProblem(outcome)) return outcome;
+      results.push(outcome);
+    }
+    return { kind: "txn", succeeded, revision: this.revision, results };
+  }
+
+  *#comparing(compare: Compare): Steps<boolean | ErrorResult> {
+    let isFound = false;
+    for (const { key: first, end } of rangesOf(compare)) {
+      for (let key: string | undefined = first; key !== undefined; ) {
+        const page = this.#machine().read({
+          kind: "range",
+          key,
+          end,
+          limit: STEP_ENTRIES,
+          revision: this.revision,
+          keysOnly: compare.target.kind !== "value",
+          countOnly: false,
+          childrenOf: undefined,
+          uncounted: true,
+          bytesMax: bounds.unreservedBytesMax,
+        });
+        if (page.kind === "error") return page;
+        const holds = page.entries.every(({ entry }) => holdsFor(entry, compare));
+        const last = page.entries.at(-1);
+        isFound ||= last !== undefined;
+        key = page.more && last !== undefined ? `${last.key}\0` : undefined;
+        if (this.#endsStep(page)) yield;
+        if (!holds) return false;
+      }
+    }
+    return isFound || holdsFor(undefined, compare);
+  }
+
+  *#reading(asked: Range): Steps<Result | Problem> {
+    const { revision } = this;
+    if (asked.revision > revision) {
+      const message = `revision ${asked.revision} has not happened yet`;
+      return { kind: "error", code: "FUTURE_REVISION", message, revision };
+    }
+    const outcome = yield* this.#fetching(asked.revision === 0 ? { ...asked, revision } : asked);
+    if (isProblem(outcome)) return outcome;
+    const found = { ...outcome, revision };
+    if (this.#endsStep(found)) yield;
+    if (!this.#readsWhole) return cut(found, this.#room);
+    this.#room.leftBytes -= resultBytes(found);
+    return this.#room.leftBytes < 0 ? new ResponseTooLarge() : found;
+  }
+
+  *#fetching(range: Range): Steps<RangeResult | Problem> {
+    if (range.end === undefined) return this.#machine().read(range);
+    const { leftBytes } = this.#room;
+    if (this.#readsWhole) return yield* readingWhole(this.#machine, range, leftBytes);
+    return yield* readingBounded(
+      this.#machine,
+      { ...range, limit: range.limit || bounds.answerItemsMax },
+      leftBytes,
+    );
+  }
+
+  /** Counts what was read; true if the step ends with it. */
+  #endsStep(read: RangeResult): boolean {
+    // Revision 0 stands for the current one in a read, so an empty store is read in a single step.
+    if (this.revision === 0) return false;
+    this.#stepLeft -= Math.max(1, read.entries.length, resultBytes(read) / ENTRY_BYTES);
+    if (this.#stepLeft > 0) return false;
+    this.#stepLeft = STEP_ENTRIES;
+    return true;
+  }
+}
+
+function rangesOf({ key, end, subtree }: Compare): KeyRange[] {
+  const own = { key, end };
+  return subtree && end === undefined ? [own, { key: subtreeStart(key), end: subtreeEnd(key) }] : [own];
+}
