@@ -57,10 +57,13 @@ function linkImports(folder) {
     if (!/\.(js|d\.ts)$/.test(file.name)) continue;
     const path = join(file.parentPath, file.name);
     const text = readFileSync(path, "utf8");
-    const linked = text.replace(/(?<=\bfrom )"@quorate\/(\w+)"/g, (_, name) => {
-      const place = relative(file.parentPath, join(target, name, "dist/index.js"));
-      return JSON.stringify(place.replaceAll("\\", "/"));
-    });
+    const linked = text.replace(
+      /(?<=\bfrom )"@quorate\/(\w+)(?:(?<=proto)\/(\w+))?"/g,
+      (_, name, entry = "index") => {
+        const place = relative(file.parentPath, join(target, name, `dist/${entry}.js`));
+        return JSON.stringify(place.replaceAll("\\", "/"));
+      },
+    );
     if (linked !== text) writeFileSync(path, linked);
   }
 }

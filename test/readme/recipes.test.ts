@@ -88,6 +88,9 @@ it.each(released)("runs the recipes of $version unchanged", async ({ version, fo
   unpack(join(release, "interface.tar.gz"), unpacked);
   const folder = join(dir, version);
   mkdirSync(folder);
-  symlinkSync(join(root, "node_modules"), join(folder, "node_modules"));
-  await runExamples(join(unpacked, "docs/recipes.md"), folder, "@quorate/sdk");
+  // The recipes of later versions import the package `quorate`.
+  const sdk = version === "019a62ce" ? "@quorate/sdk" : "quorate";
+  if (sdk === "quorate") await installQuorate(folder, others);
+  else symlinkSync(join(root, "node_modules"), join(folder, "node_modules"));
+  await runExamples(join(unpacked, "docs/recipes.md"), folder, sdk);
 });
