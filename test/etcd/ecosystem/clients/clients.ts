@@ -3,7 +3,7 @@ import { existsSync } from "node:fs";
 import { fileURLToPath } from "node:url";
 import { promisify } from "node:util";
 import type { Checks } from "../checks.js";
-import type { Needed } from "../programs.js";
+import { isInstalled, type Needed } from "../programs.js";
 import type { Store } from "../store.js";
 import { tryNodeClient } from "./by-node.js";
 
@@ -40,9 +40,18 @@ export async function tryGateway(url: string): Promise<void> {
   await run("sh", [source("gateway.sh"), url]);
 }
 
+/** Whether Go and Debian's sources of etcd's client are installed. */
+export function hasGoClient(): boolean {
+  return isInstalled("go") && existsSync(`${GO_PATH}/src/go.etcd.io/etcd/clientv3`);
+}
+
+/** The environment in which Go finds those sources. */
+export function goEnvironment(): NodeJS.ProcessEnv {
+  return { ...process.env, GO111MODULE: "off", GOPATH: GO_PATH };
+}
+
 async function tryGoClient(endpoints: readonly string[]): Promise<void> {
-  const env = { ...process.env, GO111MODULE: "off", GOPATH: GO_PATH };
-  await run("go", ["run", source("go/main.go"), endpoints.join(",")], { env });
+  await run("go", ["run", source("go/main.go"), endpoints.join(",")], { env: goEnvironment() });
 }
 
 /** Clients of etcd in four languages use the store as their documentation says. */
@@ -50,7 +59,7 @@ export async function tryClients(store: Store, checks: Checks): Promise<void> {
   const python = pythonWithEtcd();
   if (python === undefined)
     throw new Error("The package etcd3 of Python is not installed: apt-get install python3-etcd3");
-  if (!existsSync(`${GO_PATH}/src/go.etcd.io/etcd/clientv3`))
+  if (!hasGoClient())
     throw new Error("etcd's client for Go is not installed: apt-get install golang-etcd-server-dev");
   const [endpoint = ""] = store.endpoints;
   const done = async (trial: Promise<void>): Promise<undefined> => {
