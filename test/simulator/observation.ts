@@ -366,6 +366,27 @@ export type ClientEvent =
   | (OfLock & { readonly kind: "proclaimed"; readonly token: number; readonly sentMs: number })
   /** The wait ended without the lock. */
   | (OfLock & { readonly kind: "lockFailed"; readonly code: string })
+  /** An etcd client is about to use this lock or election. */
+  | (AtClient & { readonly kind: "etcdContending"; readonly path: string })
+  /** An etcd client's call, sent at `sentMs` in true time, was granted a lock or leadership. */
+  | (AtClient & {
+      readonly kind: "etcdGranted";
+      readonly path: string;
+      /** The key of its entry. */
+      readonly key: string;
+      /** Undefined if the response has none. */
+      readonly token: number | undefined;
+      readonly sentMs: number;
+    })
+  /** An etcd client is about to release what it was granted with the entry at this key. */
+  | (AtClient & { readonly kind: "etcdReleasing"; readonly key: string })
+  /** A request of an etcd client, sent at `sentMs` in true time, returned the leader with this token. */
+  | (AtClient & {
+      readonly kind: "etcdLeaderSeen";
+      readonly path: string;
+      readonly token: number;
+      readonly sentMs: number;
+    })
   /** The client was told that it still owns this, exclusively. */
   | (AtClient & { readonly kind: "stillOwned"; readonly path: string; readonly token: number })
   /** A shared ownership was granted: the path of its queue, and its token. */

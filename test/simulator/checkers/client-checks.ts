@@ -1,5 +1,6 @@
 import type { RightsBook } from "../access/rights-book.js";
 import type { AppliedChecks } from "../invariants/applied-checks.js";
+import { EtcdHolders } from "../invariants/etcd-holders.js";
 import { HeldOwnerships } from "../invariants/held-ownerships.js";
 import type { Jobs } from "../invariants/jobs.js";
 import type { LeaseTimes } from "../invariants/lease-times.js";
@@ -35,6 +36,8 @@ export interface ClientSummary {
   /** How often caches and configurations were checked. */
   readonly copiesSeen: number;
   readonly locksGranted: number;
+  /** Locks and leaderships granted to etcd clients. */
+  readonly etcdGranted: number;
   /** Waits that ended with FENCED because their entries were deleted. */
   readonly lockWaitsFenced: number;
   /** How often a client was told, while it worked, that it still owned something. */
@@ -76,6 +79,7 @@ export class ClientChecks {
   readonly #watches = new Map<number, WatchCheck>();
   readonly #mutualExclusion: MutualExclusion;
   readonly #lockWaits: LockWaits;
+  readonly #etcdHolders: EtcdHolders;
   readonly #shared: SharedOwnership;
   readonly #registrations: Registrations;
   readonly #partitions: Partitions;
@@ -111,12 +115,16 @@ export class ClientChecks {
     this.#revisionOrder = new RevisionOrder(history);
     this.#mutualExclusion = new MutualExclusion(queues, (revision) => history.appliedMs(revision));
     this.#lockWaits = new LockWaits(queues, queueEntries);
+    this.#etcdHolders = new EtcdHolders(history, queues, leases);
   }
 
   event(event: ClientEvent): void {
     checkCode(event, this.#rights.wasOn);
     switch (event.kind) {
       case "invoked":
+        if (event.call.f === "delete") this.#etcdHolders.deleteRequested(event.call.path);
+        this.#operations.event(event, this.#history.revision);
+        return;
       case "failed":
       case "unknown":
         this.#operations.event(event, this.#history.revision);
@@ -171,6 +179,12 @@ export class ClientChecks {
       case "proclaimed":
         this.#mutualExclusion.event(event);
         this.#lockWaits.event(event);
+        return;
+      case "etcdContending":
+      case "etcdGranted":
+      case "etcdReleasing":
+      case "etcdLeaderSeen":
+        this.#etcdHolders.event(event);
         return;
       case "stillOwned":
         this.#held.event(event);
@@ -271,6 +285,7 @@ export class ClientChecks {
       watchMarks: this.#markCount,
       copiesSeen: this.#copies.count,
       locksGranted: this.#mutualExclusion.granted,
+      etcdGranted: this.#etcdHolders.granted,
       lockWaitsFenced: this.#lockWaits.fenced,
       stillOwned: this.#held.count,
       sharedGranted: this.#shared.granted,

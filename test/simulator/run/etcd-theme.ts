@@ -6,6 +6,9 @@ import { allNewest } from "./versions.js";
 const mixes: readonly (readonly WorkloadKind[])[] = [
   ["etcdRegisters", "etcdWatches", "registers"],
   ["etcdRegisters", "etcdLeases", "watches"],
+  ["etcdLocks", "locks", "etcdWatches"],
+  ["etcdLocks", "etcdElections", "etcdRegisters"],
+  ["etcdElections", "elections", "etcdRegisters"],
 ];
 
 /** Share of these runs that keep the faults drawn for them, of whatever kinds. */

@@ -35,6 +35,7 @@ const rareCounts = [
   "leadersRotated",
   "leasesRenewedTogether",
   "lockWaitsFenced",
+  "etcdGranted",
   "sharedGranted",
   "instancesRestored",
   "transactions",

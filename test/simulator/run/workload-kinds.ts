@@ -18,6 +18,8 @@ const themedWorkloads = [
   "etcdRegisters",
   "etcdWatches",
   "etcdLeases",
+  "etcdLocks",
+  "etcdElections",
 ] as const;
 
 /**

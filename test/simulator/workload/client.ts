@@ -11,6 +11,7 @@ import { runBursts } from "./bursts.js";
 import { runCopies } from "./copies.js";
 import { runElections } from "./elections.js";
 import { runEtcdLeases } from "./etcd/etcd-leases.js";
+import { runEtcdElections, runEtcdLocks } from "./etcd/etcd-locks.js";
 import { runEtcdRegisters } from "./etcd/etcd-registers.js";
 import { runEtcdWatches } from "./etcd/etcd-watches.js";
 import { runJobs } from "./jobs.js";
@@ -79,6 +80,8 @@ const loops: Readonly<Record<Exclude<WorkloadKind, LastingKind>, (context: Clien
     etcdRegisters: runEtcdRegisters,
     etcdWatches: runEtcdWatches,
     etcdLeases: runEtcdLeases,
+    etcdLocks: runEtcdLocks,
+    etcdElections: runEtcdElections,
   };
 
 export interface ClientOptions {

@@ -1,0 +1,95 @@
+import type { Entry } from "../../../server/src/state-machine/index.js";
+import type { ClientEvent } from "../observation.js";
+import type { LeaseTimes } from "./lease-times.js";
+import type { OwnershipQueues } from "./ownership-queue.js";
+import type { ReferenceHistory } from "./reference-history.js";
+import { violated } from "./violation.js";
+
+type EtcdEvent = Extract<ClientEvent, { kind: `etcd${string}` }>;
+type Granted = Extract<EtcdEvent, { kind: "etcdGranted" }>;
+
+/**
+ * MUTEX, for clients of etcd's API. A client that is granted a lock or leadership owned it, in the queue of
+ * both APIs, at some moment during its call. It then keeps its entry until it releases it, its lease ends or
+ * another client deletes it: in particular, no earlier call that was cancelled removes the entry. A leader
+ * that `Leader` or `Observe` reports led at some moment after the request was sent.
+ */
+export class EtcdHolders {
+  readonly #history: ReferenceHistory;
+  readonly #queues: OwnershipQueues;
+  readonly #leases: Pick<LeaseTimes, "alive">;
+  /** By key: the entry of its latest grant. */
+  readonly #held = new Map<string, Entry>();
+  /** Keys that some client asked to delete. Such a request may take effect at any later time. */
+  readonly #broken = new Set<string>();
+  #granted = 0;
+
+  constructor(history: ReferenceHistory, queues: OwnershipQueues, leases: Pick<LeaseTimes, "alive">) {
+    this.#history = history;
+    this.#queues = queues;
+    this.#leases = leases;
+  }
+
+  /** Number of locks and leaderships granted. */
+  get granted(): number {
+    return this.#granted;
+  }
+
+  /** A client asked to delete a key, other than by releasing its own lock. */
+  deleteRequested(key: string): void {
+    this.#broken.add(key);
+  }
+
+  event(event: EtcdEvent): void {
+    switch (event.kind) {
+      case "etcdContending":
+        this.#queues.follow(event.path, event.trueMs);
+        return;
+      case "etcdGranted":
+        this.#grant(event);
+        return;
+      case "etcdReleasing":
+        this.#checkKept(event.client, event.key);
+        return;
+      case "etcdLeaderSeen":
+        if (this.#ownedSince(event.path, event.token, event.sentMs)) return;
+        violated("MUTEX", `${event.path}: ${event.client} saw leader ${event.token}, which did not lead`, {
+          ...event,
+        });
+    }
+  }
+
+  #grant(granted: Granted): void {
+    const { client, path, key, token, sentMs } = granted;
+    const entry = this.#history
+      .versions(key)
+      .flatMap((change) => change.entry ?? [])
+      .filter(({ createRevision }) => token === undefined || createRevision === token)
+      .findLast(({ createRevision }) => this.#ownedSince(path, createRevision, sentMs));
+    if (entry === undefined) {
+      violated("MUTEX", `${path}: ${client} was granted it with ${key}, which did not own it`, {
+        ...granted,
+        owners: this.#queues.tokensOf(path, "firstContender"),
+      });
+    }
+    this.#granted += 1;
+    this.#held.set(key, entry);
+    this.#checkKept(client, key);
+  }
+
+  #ownedSince(path: string, token: number, sinceMs: number): boolean {
+    const owner = this.#queues.owner(path, token);
+    return owner !== undefined && (owner.untilMs ?? sinceMs) >= sinceMs;
+  }
+
+  #checkKept(client: string, key: string): void {
+    const held = this.#held.get(key);
+    if (held === undefined || this.#broken.has(key) || !this.#leases.alive(held.lease)) return;
+    if (this.#history.live.get(key)?.createRevision === held.createRevision) return;
+    violated("MUTEX", `${client} lost its entry ${key}, which nobody released and whose lease exists`, {
+      client,
+      key,
+      token: held.createRevision,
+    });
+  }
+}

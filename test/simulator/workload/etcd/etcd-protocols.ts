@@ -1,0 +1,106 @@
+import {
+  Compare_CompareTarget as CompareTarget,
+  Election,
+  Event_EventType as EventType,
+  KV,
+  Lock,
+  RangeRequest_SortOrder as SortOrder,
+  RangeRequest_SortTarget as SortTarget,
+  Watch,
+} from "@quorate/proto/etcd";
+import { DeadlineExceeded, SessionExpired } from "@quorate/sdk";
+import { bytesOf, type EtcdClient, prefixOf, revisionOf, textOf } from "./etcd-client.js";
+
+/** A lease that queues for a lock or election. */
+export interface Contender {
+  readonly etcd: EtcdClient;
+  readonly path: string;
+  readonly lease: bigint;
+}
+
+/** What a contender knows about the lock or leadership that it was granted. */
+export interface Grant {
+  readonly key: string;
+  /** The create revision of the key; undefined where the response does not contain it. */
+  readonly token: number | undefined;
+  /** Releases it. After a failure, the release may still take effect. */
+  readonly release: () => Promise<unknown>;
+  /** Announces a new value, if it is a leadership. */
+  readonly proclaim?: () => Promise<unknown>;
+}
+
+/** One way to acquire a lock or leadership. It rejects after about `withinMs`, and may be called again. */
+export type Protocol = (contender: Contender, withinMs: number) => Promise<Grant>;
+
+/** The Lock service. */
+export const lockService: Protocol = async ({ etcd, path, lease }, withinMs) => {
+  const { key } = await etcd.call(Lock.method.lock, { name: bytesOf(path), lease }, withinMs);
+  return { key: textOf(key), token: undefined, release: () => etcd.call(Lock.method.unlock, { key }) };
+};
+
+/** The Election service. */
+export const electionService: Protocol = async ({ etcd, path, lease }, withinMs) => {
+  const request = { name: bytesOf(path), lease, value: bytesOf("candidate") };
+  const { leader } = await etcd.call(Election.method.campaign, request, withinMs);
+  if (leader === undefined) throw new Error("a campaign succeeded without a leader");
+  return {
+    key: textOf(leader.key),
+    token: Number(leader.rev),
+    release: () => etcd.call(Election.method.resign, { leader }),
+    proclaim: () => etcd.call(Election.method.proclaim, { leader, value: bytesOf("leader") }),
+  };
+};
+
+/**
+ * The protocol of clientv3's `concurrency` package, which uses only KV and Watch: create `<path>/<lease in
+ * hex>` unless it exists, wait until every older key below the path is deleted, and check that the own key
+ * still exists.
+ */
+export const clientSide: Protocol = async ({ etcd, path, lease }, withinMs) => {
+  const untilMs = performance.now() + withinMs;
+  const key = bytesOf(`${path}/${lease.toString(16)}`);
+  const token = await enter(etcd, key, lease);
+  // A bound of 0 would mean none, and nothing is older than revision 1.
+  while (token > 1n) {
+    const older = await etcd.call(KV.method.range, {
+      ...prefixOf(path),
+      maxCreateRevision: token - 1n,
+      sortTarget: SortTarget.CREATE,
+      sortOrder: SortOrder.DESCEND,
+      limit: 1n,
+    });
+    const [predecessor] = older.kvs;
+    if (predecessor === undefined) break;
+    await waitForDelete(etcd, predecessor.key, revisionOf(older), untilMs - performance.now());
+  }
+  const { kvs } = await etcd.call(KV.method.range, { key });
+  if (kvs[0]?.createRevision !== token) throw new SessionExpired("the entry was deleted during the wait");
+  return { key: textOf(key), token: Number(token), release: () => etcd.call(KV.method.deleteRange, { key }) };
+};
+
+/** Resolves with the create revision of the entry. */
+async function enter(etcd: EtcdClient, key: Uint8Array, lease: bigint): Promise<bigint> {
+  const response = await etcd.call(KV.method.txn, {
+    compare: [{ key, target: CompareTarget.CREATE, targetUnion: { case: "createRevision", value: 0n } }],
+    success: [{ request: { case: "requestPut", value: { key, lease } } }],
+    failure: [{ request: { case: "requestRange", value: { key } } }],
+  });
+  if (response.succeeded) return BigInt(revisionOf(response));
+  const result = response.responses[0]?.response;
+  const existing = result?.case === "responseRange" ? result.value.kvs[0] : undefined;
+  if (existing === undefined) throw new Error("a transaction did not find the key that failed its compare");
+  return existing.createRevision;
+}
+
+async function waitForDelete(etcd: EtcdClient, key: Uint8Array, from: number, withinMs: number) {
+  let isDeleted = false;
+  const stream = etcd.stream(Watch.method.watch, ({ events, canceled }) => {
+    isDeleted ||= events.some(({ type }) => type === EventType.DELETE);
+    if (isDeleted || canceled) stream.cancel();
+  });
+  stream.send({ requestUnion: { case: "createRequest", value: { key, startRevision: BigInt(from) } } });
+  const timer = setTimeout(() => stream.cancel(), withinMs);
+  await stream.ended;
+  clearTimeout(timer);
+  if (!isDeleted) throw new DeadlineExceeded("the predecessor was not deleted in time");
+}
