@@ -4,7 +4,7 @@ const semantics = ["server/src/etcd/semantics.test.ts"];
 const watches = ["server/src/etcd/watch/watch-stream.test.ts"];
 const answers = ["server/src/etcd/answers/long-answer.test.ts"];
 
-/** Simulated clients speak Quorate's own protocol: tests of the adapter catch these. */
+/** Tests of the adapter catch these. The simulator catches those in `etcd-guarantees.ts`. */
 function wrongAnswer(name: string, wrong: string, tests: readonly string[], edit: Edit): Mutation {
   return { name: `etcd-${name}`, wrong, trips: ["ASSERT"], court: "unit tests", tests, edits: [edit] };
 }

@@ -7,6 +7,7 @@ import { diskSpaceMutations } from "./disk-space.js";
 import { durabilityMutations } from "./durability.js";
 import { electionMutations } from "./elections.js";
 import { etcdMutations } from "./etcd.js";
+import { etcdGuaranteeMutations } from "./etcd-guarantees.js";
 import { hearingMutations } from "./hearing.js";
 import { historyMutations } from "./histories.js";
 import { jobMutations } from "./jobs.js";
@@ -50,6 +51,7 @@ export const mutations: readonly Mutation[] = [
   ...partitionMutations,
   ...messageMutations,
   ...etcdMutations,
+  ...etcdGuaranteeMutations,
   ...jobMutations,
   ...hearingMutations,
   ...clientCallMutations,

@@ -1,0 +1,126 @@
+import type { WorkloadKind } from "../run/options.js";
+import type { Edit, Mutation, Promised } from "./mutation.js";
+
+/** A bug that the simulated etcd clients find, soonest with these workloads. */
+function bug(
+  name: string,
+  wrong: string,
+  trips: readonly Promised[],
+  workloads: readonly WorkloadKind[],
+  ...edits: readonly Edit[]
+): Mutation {
+  return { name, wrong, trips, court: "simulator", theme: "etcd", options: { workloads }, edits };
+}
+
+const acquisition = "server/src/etcd/concurrency/acquisition.ts";
+const kvMethods = "server/src/etcd/kv/kv-methods.ts";
+const watchStream = "server/src/etcd/watch/watch-stream.ts";
+
+/** Bugs of the etcd adapter that violate an invariant. Those in `etcd.ts` only differ from etcd. */
+export const etcdGuaranteeMutations: readonly Mutation[] = [
+  bug(
+    "etcd-entries-not-in-queue",
+    "the SDK and the fences ignore the entries of etcd clients, so each API has a holder of its own",
+    ["MUTEX", "FENCE"],
+    ["etcdLocks", "locks"],
+    {
+      file: "server/src/state-machine/keys/etcd-contenders.ts",
+      find: "if (entered !== undefined) this.#positions.add(entered);",
+      replace: "",
+    },
+    {
+      file: "sdk/src/ownership/turn.ts",
+      find: "const etcdQueues = entered.isBehindEtcd ?",
+      replace: "const etcdQueues = false ?",
+    },
+  ),
+  bug(
+    "cancelled-lock-removes-retry",
+    "a cancelled Lock or Campaign deletes the entry that its retry has taken over",
+    ["MUTEX"],
+    ["etcdLocks", "etcdElections"],
+    {
+      file: acquisition,
+      find: "[writtenAt(this.#key, this.#claim)], [deleteOf(this.#key)]",
+      replace: "[], [deleteOf(this.#key)]",
+    },
+  ),
+  bug("etcd-lock-without-waiting", "Lock is granted while an older entry exists", ["MUTEX"], ["etcdLocks"], {
+    file: acquisition,
+    find: "} else if (predecessor !== undefined) {",
+    replace: "} else if (false) {",
+  }),
+  bug("etcd-former-leader-proclaims", "Proclaim succeeds after Resign", ["MUTEX"], ["etcdElections"], {
+    file: "server/src/etcd/concurrency/election-methods.ts",
+    find: 'if (!succeeded) throw new EtcdError(UNKNOWN, "election: not leader");',
+    replace: "",
+  }),
+  bug("etcd-range-served-locally", "a linearizable Range is served locally", ["LIN"], ["etcdRegisters"], {
+    file: kvMethods,
+    find: 'request.serializable ? 0 : "linearizable"',
+    replace: "0",
+  }),
+  bug(
+    "etcd-put-with-latest-revision",
+    "the header of a put has the node's latest revision, not that of the put",
+    ["LIN", "DUR"],
+    ["etcdRegisters", "registers"],
+    {
+      file: kvMethods,
+      find: "toPutResponse(result, headers.at(result.revision))",
+      replace: "toPutResponse(result, headers.now())",
+    },
+  ),
+  bug("etcd-less-is-not-equal", "a compare with LESS also holds for greater", ["LIN"], ["etcdRegisters"], {
+    file: "server/src/etcd/kv/compares.ts",
+    find: '[CompareResult.LESS]: "less",',
+    replace: '[CompareResult.LESS]: "notEqual",',
+  }),
+  bug(
+    "etcd-watch-starts-late",
+    "a watch skips the events of its start revision",
+    ["WATCH"],
+    ["etcdWatches", "etcdRegisters"],
+    { file: watchStream, find: "startRevision: start,", replace: "startRevision: start && start + 1," },
+  ),
+  bug(
+    "etcd-watch-repeats-revision",
+    "a watch that is resumed repeats the revision before its start",
+    ["WATCH"],
+    ["etcdWatches", "etcdRegisters"],
+    {
+      file: watchStream,
+      find: "startRevision: start,",
+      replace: "startRevision: start > 1 ? start - 1 : start,",
+    },
+  ),
+  bug(
+    "etcd-watch-marked-before-start",
+    "a progress mark moves a watch from a future revision back to the present",
+    ["WATCH"],
+    ["etcdWatches", "etcdRegisters"],
+    { file: "server/src/node/watches/watch.ts", find: " && revision >= this.#next - 1;", replace: ";" },
+  ),
+  bug(
+    "etcd-keepalive-without-renewal",
+    "a keepalive succeeds without renewing the lease",
+    ["LEASE"],
+    ["etcdLeases"],
+    {
+      file: "server/src/etcd/lease/lease-methods.ts",
+      find: "    this.#isRenewing = true;\n",
+      replace: "    this.#answer(ids, { ttlsMs: ids.map(() => 1_000) });\n    return;\n",
+    },
+  ),
+  bug(
+    "etcd-timeout-as-no-leader",
+    "a write whose outcome is unknown is reported as rejected",
+    ["LIN"],
+    ["etcdRegisters"],
+    {
+      file: "server/src/etcd/errors.ts",
+      find: 'OUTCOME_UNKNOWN: "timeout",',
+      replace: 'OUTCOME_UNKNOWN: "noLeader",',
+    },
+  ),
+];
