@@ -39,6 +39,7 @@ const replacedFiles: ReadonlyMap<string, string> = new Map([
 const workspaces: ReadonlyMap<string, string> = new Map([
   ["@quorate/proto", join(root, "proto/src/index.ts")],
   ["@quorate/proto/etcd", join(root, "proto/src/etcd.ts")],
+  ["@quorate/proto/queues", join(root, "proto/src/queues.ts")],
   ["@quorate/sdk", join(root, "sdk/src/index.ts")],
   ["@quorate/jepsen-style", join(root, "jepsen-style/src/index.ts")],
 ]);
