@@ -40,6 +40,7 @@ import type { NodeStorage } from "./storage/node-storage.js";
 import { refusalBehind } from "./storage/refusal-kind.js";
 import { addAcquaintanceService } from "./transport/acquaint-call.js";
 import { addAdministrationService } from "./transport/administration.js";
+import { withoutFrames } from "./transport/dialling.js";
 import type { FramedService } from "./transport/frames/framed-service.js";
 import { peerChannelOptions } from "./transport/peer-link.js";
 import { addPeerService } from "./transport/peer-service.js";
@@ -178,7 +179,8 @@ export async function startServer(
     names.term = () => opened.status.term;
     noteStart(directory, read, identity);
     if (known === undefined) made = identity;
-    const frames = addPeerServices(peerServer, node, logger);
+    const usesFrames = options.peerFrames === "on";
+    const frames = addPeerServices(peerServer, node, logger, usesFrames);
     framed = frames;
     const audit = auditSink === undefined ? undefined : new Audit(auditSink, () => opened.name);
     const requestLog = requestLogOf(options, opened, logger);
@@ -230,7 +232,7 @@ export async function startServer(
       backups,
     };
     await listenGrpc(peerServer, ports.peers, options.peerListen, "--peer-listen", {
-      frames: (socket) => frames.serve(socket),
+      frames: (socket) => (usesFrames ? frames.serve(socket) : socket.destroy()),
     });
     await listenGrpc(clientServer, ports.clients, options.clientListen, "--client-listen");
     if (options.etcdListen !== undefined) {
@@ -240,7 +242,8 @@ export async function startServer(
       await listenGrpc(etcd.grpc, ports.clients, options.etcdListen, "--etcd-listen", { http: etcd.gateway });
     }
     warnOfOpenPorts(options, logger, node.machine.auth.isOn);
-    membership = new NodeStartup(node, identity, directory, logger, ports.peers.dialling);
+    const dialling = usesFrames ? ports.peers.dialling : withoutFrames(ports.peers.dialling);
+    membership = new NodeStartup(node, identity, directory, logger, dialling);
     membership.begin().catch(async (error: unknown) => {
       // Refused before it took part: the directory is left as it was found, for whatever the operator does
       // next.
@@ -300,10 +303,10 @@ function requestLogOf({ slowRequestMs: thresholdMs }: ServerOptions, node: Node,
   return new RequestLog({ thresholdMs: bound, logger, settling: () => node.settling });
 }
 
-function addPeerServices(server: GrpcServer, node: Node, logger: Logger): FramedService {
+function addPeerServices(server: GrpcServer, node: Node, logger: Logger, usesFrames: boolean): FramedService {
   const { peerCalls, memberList } = node;
   const { admission } = peerCalls;
-  const frames = addPeerService(server, peerCalls, admission, logger);
+  const frames = addPeerService(server, peerCalls, admission, logger, usesFrames);
   addAcquaintanceService(server, admission, logger, (id, incarnation) =>
     memberList.acquaint(id, incarnation),
   );

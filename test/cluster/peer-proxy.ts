@@ -29,6 +29,7 @@ export class PeerProxy implements Disposable {
   readonly #server: Server;
   readonly #sockets = new Set<Socket>();
   #blocked = false;
+  #chunkBytesMax = Number.POSITIVE_INFINITY;
 
   /**
    * Listens on `port` of this machine, 0 for any, and forwards everything to `targetPort`, each way `delayMs`
@@ -47,7 +48,7 @@ export class PeerProxy implements Disposable {
       dialer.on("close", () => target.destroy());
       target.on("close", () => dialer.destroy());
       if (delayMs === 0) {
-        dialer.pipe(target);
+        dialer.pipe(this.#narrowing()).pipe(target);
         target.pipe(dialer);
         return;
       }
@@ -63,6 +64,22 @@ export class PeerProxy implements Disposable {
     if (!this.#server.listening) await once(this.#server, "listening");
     const address = this.#server.address();
     return typeof address === "object" && address !== null ? address.port : 0;
+  }
+
+  /** Forwards chunks until one is too large, and none after that. */
+  #narrowing(): Transform {
+    let hangs = false;
+    return new Transform({
+      transform: (chunk: Buffer, _encoding, taken) => {
+        hangs ||= chunk.length > this.#chunkBytesMax;
+        taken(null, hangs ? undefined : chunk);
+      },
+    });
+  }
+
+  /** Like a wrong MTU, until `open`: a connection hangs once its dialer sends more than this at once. */
+  narrow(chunkBytesMax: number): void {
+    this.#chunkBytesMax = chunkBytesMax;
   }
 
   #keep(socket: Socket): void {
@@ -89,6 +106,7 @@ export class PeerProxy implements Disposable {
   /** Forwards new connections again. Whatever was swallowed is lost. */
   open(): void {
     this.#blocked = false;
+    this.#chunkBytesMax = Number.POSITIVE_INFINITY;
     this.#reset();
   }
 

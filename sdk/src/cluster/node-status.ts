@@ -43,6 +43,8 @@ export interface NodeStatus {
   readonly watchCount: number;
   /** The leader does not hear it, though it hears the leader: it serves nothing that needs the leader. */
   readonly unheard: boolean;
+  /** It receives the leader's heartbeats but not its log entries: it serves nothing that needs the leader. */
+  readonly stalled?: boolean;
   /** Too little space is left on the disk of its data directory: free some, or puts will soon be refused. */
   readonly diskLow: boolean;
   /**
@@ -87,6 +89,7 @@ export function nodeStatus(response: StatusResponse): NodeStatus {
     logFirstIndex: Number(response.logFirstIndex),
     watchCount: Number(response.watchCount),
     unheard: response.unheard,
+    stalled: response.stalled,
     diskLow: response.diskLow,
     memoryLow: response.memoryLow,
   };

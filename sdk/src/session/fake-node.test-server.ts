@@ -392,6 +392,7 @@ export class FakeNode {
       logFirstIndex: 1n,
       watchCount: 0n,
       unheard: false,
+      stalled: false,
       diskLow: false,
       memoryLow: false,
       historyId: this.historyId,

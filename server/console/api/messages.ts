@@ -68,6 +68,7 @@ export interface Status {
   readonly leaseCount?: string;
   readonly watchCount?: string;
   readonly unheard?: boolean;
+  readonly stalled?: boolean;
   readonly diskLow?: boolean;
   readonly memoryLow?: boolean;
 }

@@ -50,7 +50,11 @@ function leader(members: readonly Member[]): Finding[] {
 function margin(members: readonly Member[]): Finding[] {
   const voters = votersOf(members);
   const running = voters.filter(
-    (voter) => voter.status !== undefined && voter.status.unheard !== true && !isCutOff(voter, members),
+    (voter) =>
+      voter.status !== undefined &&
+      voter.status.unheard !== true &&
+      voter.status.stalled !== true &&
+      !isCutOff(voter, members),
   ).length;
   if (voters.length === 1) {
     return [

@@ -34,6 +34,11 @@ export function nodeFindings(member: Member, members: readonly Member[]): Findin
       "the leader does not hear it, though it hears the leader",
       "Look at the network from it to the leader.",
     ],
+    status.stalled === true && [
+      "wrong",
+      "it receives the leader's heartbeats, but no log entries",
+      "Check that large packets get from the leader to it (MTU, proxies).",
+    ],
     isCutOff(member, members) && [
       "wrong",
       "it runs, but does not hear the leader",

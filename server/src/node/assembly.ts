@@ -231,7 +231,12 @@ export function assemble(setting: NodeSetting): NodeAssembly {
   });
 
   // Snapshots and periodic work.
-  const sender = new SnapshotSender({ state, file: directory.outgoingFile, logger });
+  const sender = new SnapshotSender({
+    state,
+    file: directory.outgoingFile,
+    logger,
+    onProgress: (peer) => raft.reportSnapshotProgress(peer),
+  });
   const outgoingSnapshots = new OutgoingSnapshots({ raft, sender, outbox, turns, logger });
   const lowSpace = new LowSpaceControl({ self, raft, memberList, room, logger });
   const hasRoom = (id: number): boolean => lowSpace.hasRoom(id);

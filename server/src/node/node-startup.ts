@@ -65,6 +65,7 @@ export class NodeStartup {
         logger,
         dialling,
         onLost: (peer) => node.peerCalls.lost(peer),
+        onBroken: (peer) => node.peerCalls.broken(peer),
         onDisconnected: (peer) => node.peerCalls.disconnected(peer),
         onRemoved: (details) => node.peerCalls.removed(details),
         onEstranged: (details) => node.peerCalls.disowned(details),

@@ -52,6 +52,11 @@ export class PeerCalls implements PeerReceiver {
     if (peer === raft.leader) order.leaderUnreachable();
   }
 
+  /** The connection that carries entries to a peer broke. */
+  broken(peer: number): void {
+    this.#parts.raft.reportBroken(peer);
+  }
+
   /**
    * Both connections with a peer closed: a follower need not wait for an election timeout to notice that the
    * leader's process is gone.

@@ -3,13 +3,13 @@ import { noQuorum } from "./failure.js";
 import { Readiness } from "./readiness.js";
 import type { Fresh } from "./requests/reads.js";
 
-let status: { leader: number; unheard: boolean; commitIndex: number; appliedIndex: number };
+let status: { leader: number; unheard: boolean; stalled: boolean; commitIndex: number; appliedIndex: number };
 let questions: Fresh[];
 let readiness: Readiness;
 let nowMs: number;
 
 beforeEach(() => {
-  status = { leader: 0, unheard: false, commitIndex: 7, appliedIndex: 7 };
+  status = { leader: 0, unheard: false, stalled: false, commitIndex: 7, appliedIndex: 7 };
   questions = [];
   nowMs = 0;
   readiness = new Readiness({ stallMs: 1_000, status: () => status, read: (fresh) => questions.push(fresh) });

@@ -11,7 +11,7 @@ export interface ReadinessState {
 
 /** What readiness needs from its node. */
 export interface ReadinessParts {
-  readonly status: () => Pick<RaftStatus, "leader" | "unheard" | "commitIndex" | "appliedIndex">;
+  readonly status: () => Pick<RaftStatus, "leader" | "unheard" | "stalled" | "commitIndex" | "appliedIndex">;
   /** Calls back when this node has applied everything acknowledged anywhere before now. */
   readonly read: (fresh: Fresh) => void;
   /** Gap between two ticks, in milliseconds, that counts as a stall: the others may be far ahead by then. */
@@ -72,9 +72,10 @@ export class Readiness implements Part {
   }
 
   get state(): ReadinessState {
-    const { leader, unheard, commitIndex, appliedIndex } = this.#parts.status();
+    const { leader, unheard, stalled, commitIndex, appliedIndex } = this.#parts.status();
     if (leader === 0) return { ready: false, reason: "no leader" };
     if (unheard) return { ready: false, reason: "the leader does not hear this node" };
+    if (stalled) return { ready: false, reason: "the leader's log entries do not reach this node" };
     if (commitIndex > appliedIndex + bounds.readyEntriesMax) {
       return { ready: false, reason: `applying entry ${appliedIndex} of ${commitIndex}` };
     }

@@ -75,6 +75,11 @@ export const metricDefinitions = {
     help: "1 while the node knows a leader",
     read: ({ node }) => flag(node.leader !== 0),
   },
+  replication_stalled: {
+    type: "gauge",
+    help: "1 while the node receives the leader's heartbeats but not its log entries",
+    read: ({ node }) => flag(node.status.stalled),
+  },
   is_leader: {
     type: "gauge",
     help: "1 while it leads",

@@ -132,6 +132,12 @@ export const optionDefinitions = {
     allowed: "host:port",
     read: parseListenAddress,
   }),
+  peerFrames: choice(["on", "off"], {
+    help: "Whether this node exchanges messages with other nodes in plain frames, which cost less than gRPC",
+    advice:
+      "With `off`, all links to and from this node use gRPC, as for a proxy that passes only HTTP/2. Nodes may differ",
+    default: "on",
+  }),
   clientTlsCert: path({
     help: "Certificate (PEM) of the client port",
     advice:

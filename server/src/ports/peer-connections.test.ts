@@ -66,7 +66,13 @@ async function peerPort(proxy?: (frames: Socket) => void) {
     server.forceShutdown();
   });
   const link = () => {
-    const listener = { onLost: vi.fn(), onEnded: vi.fn(), onRemoved: vi.fn(), onEstranged: vi.fn() };
+    const listener = {
+      onLost: vi.fn(),
+      onBroken: vi.fn(),
+      onEnded: vi.fn(),
+      onRemoved: vi.fn(),
+      onEstranged: vi.fn(),
+    };
     const options = { dialling: port.dialling, dialTimeoutMs: 60_000 };
     const made = new PeerLink([`127.0.0.1:${at}`], handshake, logger, listener, options);
     ends.unshift(() => made.close());

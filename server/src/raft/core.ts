@@ -25,10 +25,17 @@ export type Role = "follower" | "preCandidate" | "candidate" | "leader";
  * Why the last leadership known to this node ended, as far as the node can tell. `start`: it has just started
  * and knew no leader. `silence`: it heard nothing from the leader for an election timeout. `disconnection`:
  * the leader's connections were closed. `transfer`: leadership was handed over. `isolation`: this node was
- * the leader and lost contact with a majority. `rival`: another node stood for election for reasons of its
- * own.
+ * the leader and lost contact with a majority. `stall`: this node was the leader, and its entries did not
+ * reach a majority. `rival`: another node stood for election for reasons of its own.
  */
-export type ElectionCause = "start" | "silence" | "disconnection" | "transfer" | "isolation" | "rival";
+export type ElectionCause =
+  | "start"
+  | "silence"
+  | "disconnection"
+  | "transfer"
+  | "isolation"
+  | "stall"
+  | "rival";
 
 /**
  * The state of one Raft node and its role transitions; the message handlers in the other files operate on it.
@@ -83,6 +90,8 @@ export class RaftCore {
   readonly hearing: Hearing;
   /** Follower or candidate: whether the leader's connections were closed, and what follows from that. */
   readonly early: EarlyCampaigns;
+  /** Follower: the tick before which it does not campaign, after it stepped down because of a stall. */
+  standsBackUntilTick = 0;
   /** Scratch array for majorityReached(). */
   readonly tally: number[] = [];
 
@@ -179,13 +188,16 @@ export class RaftCore {
 
   broadcastHeartbeat(): void {
     for (const [to, progress] of this.progress) {
+      const { isStalled } = progress.stall;
       this.send(to, {
         kind: "heartbeat",
         term: this.term,
         // Never beyond the follower's match index: its log may differ from there on.
         commitIndex: Math.min(progress.matchIndex, this.log.committed),
         readRound: this.reads.newestRound,
-        heardTick: progress.heardTick,
+        // Without an echo, a follower whose version does not know `stalled` stops serving, too.
+        heardTick: isStalled ? 0 : progress.heardTick,
+        stalled: isStalled,
       });
     }
   }
@@ -196,12 +208,18 @@ export class RaftCore {
     this.send(to, { kind: "heartbeatResult", term: this.term, readRound, tick });
   }
 
-  /**
-   * Whether this node follows a leader that no longer receives its messages: requests that need the leader
-   * cannot be answered.
-   */
+  /** Whether this node follows a leader that no longer receives its messages. */
   get isUnheard(): boolean {
-    return this.role === "follower" && this.leader !== 0 && this.hearing.isLost(this.ticks);
+    return this.#follows && !this.hearing.isStalled && this.hearing.isLost(this.ticks);
+  }
+
+  /** Whether this node follows a leader whose entries do not reach it. */
+  get isStalled(): boolean {
+    return this.#follows && this.hearing.isStalled;
+  }
+
+  get #follows(): boolean {
+    return this.role === "follower" && this.leader !== 0;
   }
 
   get #isTermDurable(): boolean {
@@ -220,6 +238,7 @@ export class RaftCore {
   becomeFollower(term: number, leader: number): void {
     this.#enterRole("follower", term);
     this.leader = leader;
+    if (leader !== 0) this.standsBackUntilTick = 0;
     this.hearing.follows(this.ticks);
   }
 
@@ -260,8 +279,7 @@ export class RaftCore {
   }
 
   newProgress(): Progress {
-    const { inflightMessagesMax, inflightBytesMax } = this.config;
-    return new Progress(this.log.lastIndex + 1, inflightMessagesMax, inflightBytesMax);
+    return new Progress(this.log.lastIndex + 1, this.config);
   }
 
   /**
@@ -318,7 +336,7 @@ export class RaftCore {
   }
 
   get electionTimedOut(): boolean {
-    return this.ticksSinceElection >= this.#electionTimeoutTicks;
+    return this.ticksSinceElection >= this.#electionTimeoutTicks && this.ticks >= this.standsBackUntilTick;
   }
 
   /** One tick of the leader's heartbeat clock; true when a heartbeat is due. */

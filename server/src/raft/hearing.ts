@@ -37,6 +37,8 @@ export class Hearing {
   #echoes = false;
   /** Whether this leader echoed a tick of this run, or has a version that cannot. */
   #confirmed = false;
+  /** Whether the last heartbeat reported that the entries of the leader do not reach this node. */
+  isStalled = false;
 
   constructor({ electionTicks, heartbeatTicks, random }: HearingConfig) {
     this.#patienceTicks = electionTicks + ECHO_HEARTBEATS * heartbeatTicks;
@@ -48,6 +50,7 @@ export class Hearing {
     this.#heardTick = nowTick;
     this.#echoes = false;
     this.#confirmed = false;
+    this.isStalled = false;
   }
 
   /** The number to send for the leader to echo. */

@@ -46,6 +46,8 @@ export interface Heartbeat {
    * undefined from a leader whose version does not send it.
    */
   readonly heardTick: number | undefined;
+  /** The entries of the leader do not reach this follower. */
+  readonly stalled?: boolean;
 }
 
 export interface HeartbeatResult {

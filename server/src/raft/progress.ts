@@ -1,8 +1,13 @@
+import type { RaftConfig } from "./config.js";
+import { Stall } from "./stall.js";
+
 /**
  * Longest pause before a failed snapshot is retried, in ticks: some seconds. A follower may have no room for
  * it for days, and both nodes log every attempt.
  */
 const SNAPSHOT_PAUSE_TICKS_MAX = 255;
+
+type ProgressConfig = Pick<RaftConfig, "inflightMessagesMax" | "inflightBytesMax" | "electionTicks">;
 
 /**
  * What a leader knows about one follower. `probe`: one message at a time until the match is found.
@@ -35,6 +40,8 @@ export class Progress {
   readRound = 0;
   /** Whether a periodic heartbeat was due since resume() last returned true. */
   mayResume = false;
+  /** Whether entries fail to reach the follower although heartbeats do. */
+  readonly stall: Stall;
   /** In `probe`: a message is out and not yet answered. */
   #probeSent = false;
   /** In `probe`, after a failed snapshot: the leader's tick before which no other is attempted. */
@@ -47,9 +54,10 @@ export class Progress {
   readonly #inflightMax: number;
   readonly #inflightBytesMax: number;
 
-  constructor(nextIndex: number, inflightMax: number, inflightBytesMax: number) {
+  constructor(nextIndex: number, { inflightMessagesMax, inflightBytesMax, electionTicks }: ProgressConfig) {
     this.nextIndex = nextIndex;
-    this.#inflightMax = inflightMax;
+    this.#inflightMax = inflightMessagesMax;
+    this.stall = new Stall(electionTicks);
     this.#inflightBytesMax = inflightBytesMax;
   }
 
@@ -85,6 +93,7 @@ export class Progress {
    * and less often while it keeps failing.
    */
   snapshotFailed(): void {
+    this.stall.failed();
     this.becomeProbe();
     this.#probeSent = true;
     this.#snapshotAtTick = this.heardAtTick + this.#snapshotPauseTicks;
@@ -134,6 +143,7 @@ export class Progress {
     this.nextIndex = Math.max(this.nextIndex, index + 1);
     if (index <= this.matchIndex) return false;
     this.matchIndex = index;
+    this.stall.progressed();
     return true;
   }
 

@@ -35,9 +35,18 @@ function insert(sorted: number[], count: number, value: number): number {
 
 /** Whether a majority of the voters was heard from within the last election timeout (thesis, section 6.2). */
 export function hearsFromMajority(raft: RaftCore): boolean {
-  let active = raft.membership.isVoter ? 1 : 0;
+  return isMajority(raft, (progress) => raft.isActive(progress));
+}
+
+/** Whether a majority of the voters was heard from and is not stalled, so that entries can be committed. */
+export function replicatesToMajority(raft: RaftCore): boolean {
+  return isMajority(raft, (progress) => raft.isActive(progress) && !progress.stall.isStalled);
+}
+
+function isMajority(raft: RaftCore, counts: (progress: Progress) => boolean): boolean {
+  let count = raft.membership.isVoter ? 1 : 0;
   for (const progress of raft.progress.values()) {
-    if (progress.standing === "voter" && raft.isActive(progress)) active++;
+    if (progress.standing === "voter" && counts(progress)) count++;
   }
-  return active >= raft.membership.quorum;
+  return count >= raft.membership.quorum;
 }

@@ -11,10 +11,11 @@ import {
   releaseSilent,
 } from "./members/membership-change.js";
 import type { Message } from "./message.js";
-import { hearsFromMajority } from "./quorum.js";
+import { hearsFromMajority, replicatesToMajority } from "./quorum.js";
 import { requestRead, sendReadRound } from "./read-index.js";
 import type { Persist, Ready } from "./ready.js";
 import { broadcastAppend, maybeCommit, sendEntries } from "./replication.js";
+import { STAND_BACK_TIMEOUTS } from "./stall.js";
 import { step } from "./step.js";
 import { cannotTakeOver, type TransferResult, tickTransfer, transferLeadership } from "./transfer.js";
 
@@ -27,6 +28,8 @@ export interface RaftStatus {
   readonly leader: number;
   /** Whether that leader no longer receives this node's messages. */
   readonly unheard: boolean;
+  /** Whether the entries of that leader do not reach this node, although its heartbeats do. */
+  readonly stalled: boolean;
   readonly commitIndex: number;
   readonly appliedIndex: number;
   readonly firstIndex: number;
@@ -81,6 +84,7 @@ export class Raft {
       term: core.term,
       leader: core.leader,
       unheard: core.isUnheard,
+      stalled: core.isStalled,
       commitIndex: core.log.committed,
       appliedIndex: core.log.applied,
       firstIndex: core.log.start.index + 1,
@@ -113,18 +117,28 @@ export class Raft {
     return this.#core.isUnheard;
   }
 
-  /** Whether this node leads, or follows a leader that, as far as it knows, receives its messages. */
+  /** Whether the leader that this node follows reports that its entries do not reach this node. */
+  get isStalled(): boolean {
+    return this.#core.isStalled;
+  }
+
+  /** Whether this node is unheard or stalled: it has a leader, but cannot serve requests that need one. */
+  get isDetached(): boolean {
+    return this.#core.isUnheard || this.#core.isStalled;
+  }
+
+  /** Whether this node leads, or follows a leader and, as far as it knows, is not detached from it. */
   get isLed(): boolean {
-    return this.#core.leader !== 0 && !this.#core.isUnheard;
+    return this.#core.leader !== 0 && !this.isDetached;
   }
 
   /**
-   * Whether this node leads, or follows a leader that has confirmed that it receives this node's messages. A
-   * leader whose version cannot confirm it counts as confirmed.
+   * Whether this node leads, or follows a leader that has confirmed that it receives this node's messages and
+   * reports no stall. A leader whose version cannot confirm it counts as confirmed.
    */
   get isHeard(): boolean {
     const core = this.#core;
-    return core.role === "leader" || (core.leader !== 0 && core.hearing.isConfirmed(core.ticks));
+    return core.role === "leader" || (this.isLed && core.hearing.isConfirmed(core.ticks));
   }
 
   /**
@@ -195,7 +209,17 @@ export class Raft {
         core.becomeFollower(core.term, 0);
         return;
       }
+      if (!replicatesToMajority(core)) {
+        core.cause = "stall";
+        core.becomeFollower(core.term, 0);
+        // This node has the longest log and its vote requests are small, so it would be elected again.
+        core.standsBackUntilTick = core.ticks + STAND_BACK_TIMEOUTS * core.config.electionTicks;
+        return;
+      }
       releaseSilent(core);
+    }
+    for (const progress of core.progress.values()) {
+      if (progress.matchIndex < core.log.lastIndex && core.isActive(progress)) progress.stall.waited();
     }
     tickTransfer(core);
     if (core.heartbeatDue()) core.broadcastHeartbeat();
@@ -268,6 +292,16 @@ export class Raft {
   reportUnreachable(peer: number): void {
     const progress = this.#core.progress.get(peer);
     if (progress?.state === "replicate") progress.becomeProbe();
+  }
+
+  /** The connection that carries entries to `peer` broke. */
+  reportBroken(peer: number): void {
+    this.#core.progress.get(peer)?.stall.failed();
+  }
+
+  /** `peer` acknowledged a piece of a snapshot. */
+  reportSnapshotProgress(peer: number): void {
+    this.#core.progress.get(peer)?.stall.progressed();
   }
 
   /**

@@ -13,7 +13,7 @@ test("a follower that lacks much is sent some of it at a time, the next part wit
   };
   const send = (_to: number, { previousIndex }: { previousIndex: number }) => sent.push(previousIndex + 1);
   const raft = { log, send, term: 1, config: { appendBytesMax: 1 } } as unknown as RaftCore;
-  const progress = new Progress(1, 256, 1_000);
+  const progress = new Progress(1, { inflightMessagesMax: 256, inflightBytesMax: 1_000, electionTicks: 10 });
   progress.becomeReplicate();
   sendEntries(raft, 2, progress);
   const first = sent.length;

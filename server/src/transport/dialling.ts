@@ -9,5 +9,10 @@ export type Dialling = (address: string) => {
   readonly connect?: (() => Duplex) | undefined;
 };
 
+/** The same dialling, for a node that sends no frames. */
+export function withoutFrames(dialling: Dialling): Dialling {
+  return (address) => ({ ...dialling(address), connect: undefined });
+}
+
 /** Without TLS: the server is not verified. */
 export const plainDialling: Dialling = () => ({ credentials: credentials.createInsecure(), options: {} });

@@ -61,6 +61,7 @@ function toWire(
           readRound: BigInt(message.readRound),
           ...(message.heardTick === undefined ? {} : { heardTick: BigInt(message.heardTick) }),
           heldRevision: heldToWire(heldRevision),
+          stalled: message.stalled === true,
         },
       };
     case "heartbeatResult":
@@ -148,6 +149,7 @@ export function toRaftMessage(wire: Wire): Message | undefined {
         commitIndex: Number(wire.value.commitIndex),
         readRound: Number(wire.value.readRound),
         heardTick: wire.value.heardTick === undefined ? undefined : Number(wire.value.heardTick),
+        stalled: wire.value.stalled,
       };
     case "heartbeatResult":
       return {

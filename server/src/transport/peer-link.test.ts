@@ -102,6 +102,7 @@ async function silent(): Promise<{ address: string; connected: Promise<unknown>;
 const handshake = { clusterId: 9, from: 1, to: 2, incarnation: "aa", address: "", readdressed: false };
 const unheard = {
   onLost: () => undefined,
+  onBroken: () => undefined,
   onEnded: () => undefined,
   onRemoved: () => undefined,
   onEstranged: () => undefined,

@@ -69,6 +69,8 @@ export type Addresses = readonly [string, ...string[]];
 export interface LinkListener {
   /** Messages were or may have been lost. */
   readonly onLost: () => void;
+  /** The connection that carries entries broke, or could not be opened. `onLost` is called as well. */
+  readonly onBroken: () => void;
   /** A call that the peer had accepted ended, and not by this node. */
   readonly onEnded: () => void;
   /** The peer refused the call because this node was removed from the cluster. */
@@ -321,18 +323,23 @@ export class PeerLink {
       made.set(SIDE_KEY, "1");
       return made;
     };
-    const open = (...ways: Way[]): SideStream =>
-      new SideStream({ ways, dialTimeoutMs: this.#dialTimeoutMs, onLost: () => this.#listener.onLost() });
+    const open = (onLost: () => void, ...ways: Way[]): SideStream =>
+      new SideStream({ ways, dialTimeoutMs: this.#dialTimeoutMs, onLost });
+    const lost = (): void => this.#listener.onLost();
+    const broken = (): void => {
+      this.#listener.onBroken();
+      lost();
+    };
     const byGrpc: Way = (listener) => grpcCall(this.#channelTo(dialled), metadata(), listener);
     const connect = takesFrames ? this.#dialling(dialled).connect : undefined;
     if (connect === undefined) {
-      this.#urgent = open(byGrpc);
+      this.#urgent = open(lost, byGrpc);
       return;
     }
     const inFrames: Way = (listener) => new FramedCall(connect(), metadata(), listener);
     // A proxy between the nodes may pass nothing but gRPC.
-    this.#urgent = open(inFrames, byGrpc);
-    this.#framed = open(inFrames, ({ onAccepted, onEnded }) =>
+    this.#urgent = open(lost, inFrames, byGrpc);
+    this.#framed = open(broken, inFrames, ({ onAccepted, onEnded }) =>
       byGrpc({
         onAccepted: () => {
           this.#logger.info("frames do not reach this peer: using gRPC");
@@ -360,6 +367,7 @@ export class PeerLink {
       this.#lastProblems.set(this.#dialled, problem);
       this.#logger.warn({ problem }, "the link to a peer is down");
     }
+    this.#listener.onBroken();
     this.#listener.onLost();
     if (wasTaken) {
       this.#ended = true;

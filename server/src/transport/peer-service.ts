@@ -84,12 +84,16 @@ function beginExchange(
   };
 }
 
-/** Adds the incoming half of the peers' protocol to a gRPC server. Returns what serves it in frames. */
+/**
+ * Adds the incoming half of the peers' protocol to a gRPC server. Returns what serves it in frames; callers
+ * are offered those only if `offersFrames`.
+ */
 export function addPeerService(
   server: Server,
   receiver: PeerReceiver,
   admission: Admission,
   logger: Logger,
+  offersFrames = true,
 ): FramedService {
   const begin = (call: IncomingExchange): Exchange | undefined =>
     beginExchange(call, receiver, admission, logger);
@@ -102,7 +106,7 @@ export function addPeerService(
     });
     if (accepted === undefined) return;
     const answer = call.metadata.clone();
-    answer.set(FRAMES_KEY, "1");
+    if (offersFrames) answer.set(FRAMES_KEY, "1");
     call.sendMetadata(answer);
     call.on("data", accepted.receive);
     call.on("error", () => undefined);

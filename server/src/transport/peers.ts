@@ -24,6 +24,8 @@ export interface PeersOptions {
   readonly dialling: Dialling;
   /** Messages to the peer were or may have been lost. */
   readonly onLost: (peer: number) => void;
+  /** The connection that carries entries to the peer broke, or could not be opened. */
+  readonly onBroken: (peer: number) => void;
   /** The connections in both directions ended. Either the peer's process has ended, or they were cut. */
   readonly onDisconnected: (peer: number) => void;
   /** A peer says that this node was removed from the cluster. */
@@ -168,11 +170,17 @@ export class Peers {
   }
 
   #dial(id: number, addresses: Addresses, reached?: string): void {
-    const { self, logger, dialling, onLost, onRemoved, onEstranged } = this.#options;
+    const { self, logger, dialling, onLost, onBroken, onRemoved, onEstranged } = this.#options;
     const address = this.#ownAddress;
     const readdressed = this.#readdressed;
     const handshake = { ...self, to: id, address, readdressed };
-    const listener = { onLost: () => onLost(id), onEnded: () => this.#ended(id), onRemoved, onEstranged };
+    const listener = {
+      onLost: () => onLost(id),
+      onBroken: () => onBroken(id),
+      onEnded: () => this.#ended(id),
+      onRemoved,
+      onEstranged,
+    };
     const link = new PeerLink(addresses, handshake, logger, listener, { reached, dialling });
     this.#links.set(id, link);
   }

@@ -29,7 +29,7 @@ export const serviceMutations: readonly Mutation[] = [
     edits: [
       {
         file: "server/src/transport/peer-link.ts",
-        find: "      this.#urgent = open(byGrpc);\n",
+        find: "      this.#urgent = open(lost, byGrpc);\n",
         replace: "",
       },
     ],
@@ -151,8 +151,8 @@ export const serviceMutations: readonly Mutation[] = [
     edits: [
       {
         file: "server/src/raft/quorum.ts",
-        find: "  return active >= raft.membership.quorum;",
-        replace: "  return active >= 0;",
+        find: "  return count >= raft.membership.quorum;",
+        replace: "  return count >= 0;",
       },
     ],
   },

@@ -170,6 +170,11 @@ describe("a doctor", () => {
     ["lag", [{}, {}, { status: { appliedIndex: 20_000 } }], ["risky lag n3"]],
     ["one that is not heard", [{}, {}, { role: "unheard" }], ["wrong network n3", "risky margin"]],
     [
+      "one that gets no entries",
+      [{}, {}, { status: { stalled: true } }],
+      ["wrong network n3", "risky margin"],
+    ],
+    [
       "one that is cut off",
       [{}, {}, { status: { leaderId: undefined } }],
       ["wrong network n3", "risky margin"],

@@ -70,7 +70,9 @@ export function clusterFindings(survey: Survey): Finding[] {
   const isLed = leadership.state === "led";
   const [waiting, joined] = [answering.filter(isWaiting), answering.filter((node) => !isWaiting(node))];
   const cutOff = isLed ? joined.filter(({ status }) => status?.leaderId === undefined) : [];
-  const working = joined.filter((node) => !cutOff.includes(node) && node.role !== "unheard");
+  const working = joined.filter(
+    (node) => !cutOff.includes(node) && node.role !== "unheard" && node.status?.stalled !== true,
+  );
   return [
     ...leaderless(survey),
     ...silentNodes.map((node) => silent(node, isLed)),
@@ -294,6 +296,18 @@ function lagging(answering: readonly SurveyedNode[]): Finding[] {
           problem: "it hears from the leader, but its own messages do not reach the leader",
           advice:
             "Look at firewalls, and at the leader's peer address as `quorate member list` has it: this node must reach it.",
+        },
+      ];
+    }
+    if (node.status?.stalled === true) {
+      return [
+        {
+          severity: "wrong",
+          check: "network",
+          node: nameOf(node),
+          problem: "it receives the leader's heartbeats, but no log entries",
+          advice:
+            "Check that large packets get from the leader to this node (MTU, proxies). The leader's log names any other reason, such as a snapshot that fails.",
         },
       ];
     }

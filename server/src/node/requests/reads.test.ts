@@ -6,7 +6,7 @@ import { Reads } from "./reads.js";
 /** Reads, and a Raft that notes the contexts in which it is asked for an index. */
 function asking(): { reads: Reads; contexts: number[]; begin: () => number } {
   const contexts: number[] = [];
-  const raft = { isUnheard: false, isLed: true, readIndex: (context: number) => contexts.push(context) };
+  const raft = { isDetached: false, isLed: true, readIndex: (context: number) => contexts.push(context) };
   const reads = new Reads({ raft, firstContext: 100, retryMs: 500, giveUpMs: 2_000 });
   const begin = (): number => {
     reads.request(0);

@@ -22,7 +22,7 @@ interface ReadBatch {
 
 /** What linearizable reads need. */
 export interface ReadsParts {
-  readonly raft: Pick<Raft, "readIndex" | "isUnheard" | "isLed">;
+  readonly raft: Pick<Raft, "readIndex" | "isDetached" | "isLed">;
   /** Contexts count from it: random, so that an answer to an earlier run of the process matches none. */
   readonly firstContext: number;
   /** Milliseconds after which an unanswered attempt is repeated. */
@@ -129,8 +129,8 @@ export class Reads implements Part {
   }
 
   leaderChanged(): void {
-    const { isUnheard, isLed } = this.#parts.raft;
-    if (isUnheard) this.leaderUnreachable();
+    const { isDetached, isLed } = this.#parts.raft;
+    if (isDetached) this.leaderUnreachable();
     // The previous leader may never answer.
     else if (isLed) this.#askAgain(performance.now(), 0);
   }

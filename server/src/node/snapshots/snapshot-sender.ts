@@ -40,6 +40,8 @@ export interface SnapshotSenderParts {
   /** The path for the copy to send. */
   readonly file: string;
   readonly logger: Logger;
+  /** Called whenever a follower has acknowledged a piece. */
+  readonly onProgress?: (peer: number) => void;
   /** By default, those in config.ts. */
   readonly limits?: SnapshotLimits;
 }
@@ -68,6 +70,7 @@ export class SnapshotSender {
   readonly #file: string;
   readonly #logger: Logger;
   readonly #limits: SnapshotLimits;
+  readonly #onProgress: SnapshotSenderParts["onProgress"];
   /** The first one is being served. */
   readonly #jobs: Job[] = [];
   #copy: SnapshotCopy | undefined;
@@ -81,11 +84,12 @@ export class SnapshotSender {
   #delivered = { index: Number.POSITIVE_INFINITY, untilMs: 0 };
   #logStart = 0;
 
-  constructor({ state, file, logger, limits = bounds }: SnapshotSenderParts) {
+  constructor({ state, file, logger, onProgress, limits = bounds }: SnapshotSenderParts) {
     this.#state = state;
     this.#file = file;
     this.#logger = logger;
     this.#limits = limits;
+    this.#onProgress = onProgress;
   }
 
   /**
@@ -231,6 +235,7 @@ export class SnapshotSender {
       if (!installed && Number(nextOffset) !== offset + data.length) {
         throw new Error(`the peer wants offset ${nextOffset} after ${offset + data.length}`);
       }
+      this.#onProgress?.(job.link.peer);
     }
   }
 

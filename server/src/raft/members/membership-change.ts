@@ -63,6 +63,7 @@ export function hasCaughtUp(raft: RaftCore, progress: Progress | undefined): boo
   return (
     progress?.state === "replicate" &&
     raft.isActive(progress) &&
+    !progress.stall.isStalled &&
     progress.matchIndex + PROMOTION_LAG_ENTRIES_MAX >= raft.log.committed
   );
 }

@@ -60,6 +60,7 @@ export function addClusterService(
       term: BigInt(raft.term),
       leaderId: BigInt(raft.leader),
       unheard: raft.unheard,
+      stalled: raft.stalled,
       revision: BigInt(machine.revision),
       compactedRevision: BigInt(machine.compactedRevision),
       appliedIndex: BigInt(machine.appliedIndex),

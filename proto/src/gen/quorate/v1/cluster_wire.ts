@@ -27,6 +27,9 @@ export function readStatusRequest(r: WireReader, end: number): StatusRequest {
 
 export function writeStatusResponse(w: WireWriter, m: Written<StatusResponse>): void {
   if (m.$unknown !== undefined) w.unknown(m.$unknown);
+  if (m.stalled !== false) {
+    w.bool(m.stalled, 184);
+  }
   if (m.timeMs != 0) {
     w.int64(m.timeMs, 176);
   }
@@ -120,6 +123,7 @@ export function readStatusResponse(r: WireReader, end: number): StatusResponse {
     diskLow: false,
     memoryLow: false,
     timeMs: 0n,
+    stalled: false,
   };
   while (r.at < end) {
     switch (r.tag()) {
@@ -188,6 +192,9 @@ export function readStatusResponse(r: WireReader, end: number): StatusResponse {
         break;
       case 176:
         m.timeMs = r.int64();
+        break;
+      case 184:
+        m.stalled = r.bool();
         break;
       default:
         r.leave();

@@ -676,6 +676,9 @@ export function readAppendEntriesResult(r: WireReader, end: number): AppendEntri
 
 export function writeHeartbeat(w: WireWriter, m: Written<Heartbeat>): void {
   if (m.$unknown !== undefined) w.unknown(m.$unknown);
+  if (m.stalled !== false) {
+    w.bool(m.stalled, 48);
+  }
   if (m.heldRevision != 0) {
     w.uint64(m.heldRevision, 40);
   }
@@ -700,6 +703,7 @@ export function readHeartbeat(r: WireReader, end: number): Heartbeat {
     commitIndex: 0n,
     readRound: 0n,
     heldRevision: 0n,
+    stalled: false,
   };
   while (r.at < end) {
     switch (r.tag()) {
@@ -717,6 +721,9 @@ export function readHeartbeat(r: WireReader, end: number): Heartbeat {
         break;
       case 40:
         m.heldRevision = r.uint64();
+        break;
+      case 48:
+        m.stalled = r.bool();
         break;
       default:
         r.leave();

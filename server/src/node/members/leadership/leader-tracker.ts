@@ -32,6 +32,7 @@ const reasons: Readonly<Record<ElectionCause, string>> = {
   disconnection: "the leader closed its connections",
   transfer: "leadership was handed over",
   isolation: "this node led, and heard from no majority for an election timeout",
+  stall: "this node led, and its log entries did not reach a majority",
   rival: "another node was elected: it had not heard the leader",
 };
 
@@ -47,7 +48,7 @@ export class LeaderTracker implements Part {
   readonly #listeners = new Set<() => void>();
   #seenTerm = 0;
   #seenLeader = 0;
-  #seenUnheard = false;
+  #seenDetached = false;
   /** The last known leader, and how often it was a different one from before. */
   #lastLeader = 0;
   #leaderChanges = 0;
@@ -93,13 +94,14 @@ export class LeaderTracker implements Part {
   }
 
   /**
-   * Checks Raft for changes. Calls `changed` when there is another leader or term, or the leader began or
-   * ceased to hear this node; and the listeners then, or when an endpoint changed.
+   * Checks Raft for changes. Calls `changed` when there is another leader or term, or this node became or
+   * ceased to be detached from the leader; and the listeners then, or when an endpoint changed.
    */
   notice(changed: () => void): void {
-    const { term, leader, isUnheard } = this.#raft;
+    const { term, leader, isDetached } = this.#raft;
     const { endpoint } = this;
-    const another = term !== this.#seenTerm || leader !== this.#seenLeader || isUnheard !== this.#seenUnheard;
+    const another =
+      term !== this.#seenTerm || leader !== this.#seenLeader || isDetached !== this.#seenDetached;
     if (!another && endpoint === this.#seenEndpoint && this.#members === this.#seenMembers) return;
     if (leader !== 0 && leader !== this.#lastLeader) {
       this.#lastLeader = leader;
@@ -107,7 +109,7 @@ export class LeaderTracker implements Part {
     }
     this.#seenTerm = term;
     this.#seenLeader = leader;
-    this.#seenUnheard = isUnheard;
+    this.#seenDetached = isDetached;
     this.#seenEndpoint = endpoint;
     this.#seenMembers = this.#members;
     if (another) {
@@ -118,11 +120,12 @@ export class LeaderTracker implements Part {
   }
 
   #log(): void {
-    const { term, leader, isUnheard, electionCause } = this.#raft;
+    const { term, leader, isUnheard, isStalled, electionCause } = this.#raft;
     const name = this.#memberList.nameOf(leader);
     const reason = reasons[electionCause];
     const facts = { term, leader: name, self: leader === this.#self };
     if (isUnheard) this.#logger.warn(facts, "the leader does not hear this node");
+    else if (isStalled) this.#logger.warn(facts, "the leader's log entries do not reach this node");
     else this.#logger.info({ ...facts, reason }, "leadership changed");
     const note = { timeMs: Date.now(), term, leader: leader === 0 ? "" : name, reason };
     if (this.#latest[0]?.term === term && this.#latest[0]?.leader === note.leader) return;

@@ -1,0 +1,124 @@
+import { beforeEach, describe, expect, test } from "vitest";
+import { Network } from "./network.test-support.js";
+
+const ALL = [1, 2, 3];
+/** The election timeout of the test network, in ticks. */
+const TIMEOUT = 10;
+
+describe("a leader whose heartbeats arrive while its entries do not", () => {
+  let network: Network;
+  const raft = (id: number) => network.node(id).raft;
+
+  beforeEach(() => {
+    network = new Network(3);
+    network.elect(1);
+    network.tick(ALL, TIMEOUT);
+  });
+
+  /** Holds up what node 1 sends on the connections for entries, from a new entry on. */
+  const holdUp = (...followers: number[]): void => {
+    network.lost = ({ from, to, message }) =>
+      from === 1 && followers.includes(to) && message.kind === "appendEntries";
+    network.propose(1, "large");
+  };
+  const stall = (...followers: number[]): void => {
+    holdUp(...followers);
+    network.tick(ALL, 3 * TIMEOUT);
+    for (const id of followers) raft(1).reportBroken(id);
+    network.tick(ALL, 2 * TIMEOUT);
+  };
+
+  test("tells the follower, which stops serving until entries arrive again", () => {
+    const { term } = raft(1);
+    stall(2);
+    expect(raft(2)).toMatchObject({ leader: 1, isStalled: true, isLed: false, isHeard: false });
+    expect(
+      raft(1)
+        .followers()
+        .map(({ caughtUp }) => caughtUp),
+    ).toEqual([false, true]);
+    network.tick(ALL, 10 * TIMEOUT);
+    expect(raft(2).status()).toMatchObject({ stalled: true, unheard: false });
+    expect(raft(3)).toMatchObject({ isLed: true, term });
+    network.heal();
+    network.tick(ALL, TIMEOUT);
+    expect(raft(2)).toMatchObject({ isStalled: false, isLed: true, isHeard: true, term });
+  });
+
+  test("stops a follower of an older version from serving, too", () => {
+    const deliver = network.deliver.bind(network);
+    network.deliver = ({ message, ...envelope }) =>
+      deliver({
+        ...envelope,
+        message: message.kind === "heartbeat" ? { ...message, stalled: false } : message,
+      });
+    stall(2);
+    network.tick(ALL, TIMEOUT);
+    expect(raft(2)).toMatchObject({ leader: 1, isUnheard: true, isLed: false });
+  });
+
+  test("steps down without a majority, and lets another node win", () => {
+    const { term } = raft(1);
+    stall(2, 3);
+    expect(raft(1)).toMatchObject({ isLeader: false, electionCause: "stall" });
+    // Alone, it would campaign within two timeouts.
+    network.tick([1], 2 * TIMEOUT);
+    expect(raft(1).status()).toMatchObject({ role: "follower", term });
+    network.tick(ALL, 2 * TIMEOUT);
+    expect([2, 3]).toContain(raft(1).leader);
+    network.propose(raft(1).leader, "next");
+    network.tick(ALL, TIMEOUT);
+    for (const id of ALL) expect(network.commands(id)).toEqual(["next"]);
+  });
+
+  test("is elected again in the end if no other node can be", () => {
+    network.crash(3);
+    stall(2);
+    expect(raft(1).isLeader).toBe(false);
+    network.heal();
+    network.tick(ALL, 7 * TIMEOUT);
+    expect(network.commands(2)).toEqual(["large"]);
+  });
+
+  test("stays while the entries are only slow, even after an early reset of the connections", () => {
+    const { term } = raft(1);
+    holdUp(2, 3);
+    network.tick(ALL, TIMEOUT);
+    for (const id of [2, 3]) raft(1).reportBroken(id);
+    network.tick(ALL, 50 * TIMEOUT);
+    for (const id of ALL) expect(raft(id)).toMatchObject({ leader: 1, term, isLed: true });
+  });
+
+  test("stays if the next connection delivers them", () => {
+    const { term } = raft(1);
+    holdUp(2, 3);
+    network.tick(ALL, 5 * TIMEOUT);
+    for (const id of [2, 3]) raft(1).reportBroken(id);
+    network.tick(ALL, TIMEOUT / 2);
+    network.heal();
+    network.tick(ALL, 5 * TIMEOUT);
+    for (const id of ALL) expect(raft(id)).toMatchObject({ leader: 1, term, isLed: true });
+  });
+
+  test("stays while a snapshot makes progress over connections that keep breaking", () => {
+    const { term } = raft(1);
+    network.crash(3);
+    holdUp(2);
+    for (let piece = 0; piece < 20; piece++) {
+      network.tick(ALL, TIMEOUT);
+      raft(1).reportBroken(2);
+      raft(1).reportSnapshotProgress(2);
+    }
+    expect(raft(1)).toMatchObject({ isLeader: true, term });
+  });
+
+  test("does not take the time in which a follower was down for a stall", () => {
+    network.crash(2);
+    holdUp(2);
+    network.tick(ALL, 10 * TIMEOUT);
+    raft(1).reportBroken(2);
+    network.restart(2);
+    network.tick(ALL, 10 * TIMEOUT);
+    expect(raft(2)).toMatchObject({ leader: 1, isStalled: false });
+  });
+});

@@ -1,0 +1,45 @@
+import { ErrorCode } from "@quorate/proto";
+import { expect, it } from "vitest";
+import { BareWatch } from "./bare-watch.js";
+import { eventually, PATIENCE_MS } from "./eventually.js";
+import { LocalCluster } from "./local-cluster.js";
+
+/** More than heartbeats take, even those that pile up on a busy machine. */
+const CHUNK_BYTES_MAX = 8_000;
+const LARGE = "large".repeat(10_000);
+
+async function page(cluster: LocalCluster, index: number, path: string): Promise<string> {
+  const response = await fetch(`http://127.0.0.1:${cluster.node(index).httpPort}${path}`);
+  return `${response.status} ${await response.text()}`;
+}
+
+// The nodes differ in their use of frames. Long timeouts keep a busy machine from changing the leader.
+it("a follower that gets heartbeats but no entries stops serving, and a leader without a majority is replaced", async () => {
+  await using cluster = await LocalCluster.start({
+    proxied: true,
+    flags: (name) => ["--election-timeout-ms", "1500", "--peer-frames", name === "n1" ? "off" : "on"],
+  });
+  const leader = await cluster.waitForLeader();
+  const [one, other] = [(leader + 1) % 3, (leader + 2) % 3];
+  await using atLeader = await cluster.connectTo(leader, { session: false });
+  await atLeader.put("/w", "small");
+  await eventually(async () => (await page(cluster, one, "/readyz")).startsWith("200"), "the follower");
+  using watch = new BareWatch(cluster.endpoints[one] ?? "", "/w");
+  await eventually(() => watch.replies.length > 0, "the watch");
+
+  cluster.proxy(leader, one).narrow(CHUNK_BYTES_MAX);
+  await atLeader.put("/w", LARGE);
+  await eventually(() => watch.endedWith !== undefined, "the watch to end");
+  expect(watch.endedWith).toBe(ErrorCode.NO_QUORUM);
+  expect(await page(cluster, one, "/readyz")).toMatch(/^503 /);
+  await eventually(
+    async () => (await page(cluster, one, "/metrics")).includes("\nquorate_replication_stalled 1"),
+    "the metric",
+  );
+
+  cluster.proxy(leader, other).narrow(CHUNK_BYTES_MAX);
+  await using atOther = await cluster.connectTo(other, { sessionTtlMs: 2 * PATIENCE_MS });
+  await atOther.put("/w", `${LARGE}!`, { timeoutMs: PATIENCE_MS });
+  expect(await cluster.waitForLeader()).not.toBe(leader);
+  await eventually(async () => (await page(cluster, one, "/readyz")).startsWith("200"), "the follower");
+}, 180_000);
