@@ -18,6 +18,11 @@ const nodes = new WeakMap<Process, Node>();
 /** Called when a leader's process receives a message from a member. */
 let heard: (from: number, process: Process) => void = () => undefined;
 
+/** The node in a server's process, once it takes part in its cluster. */
+export function nodeOf(process: Process): Node | undefined {
+  return nodes.get(process);
+}
+
 const plainStart = Node.prototype.start;
 Node.prototype.start = function (this: Node, peers): void {
   nodes.set(currentProcess(), this);

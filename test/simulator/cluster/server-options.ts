@@ -51,6 +51,7 @@ export function serverOptions(
     heartbeatMs,
     electionTimeoutMs,
     logEntriesKept: node.logEntriesKept,
+    peerFrames: options.peerFrames[Number(node.name.replace(/\D/g, "")) % options.peerFrames.length] ?? "on",
     zone: node.zone,
     leaderPriority: node.leaderPriority,
     promotion: options.promotion,

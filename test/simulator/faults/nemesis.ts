@@ -12,6 +12,7 @@ import {
 } from "./links.js";
 import { rotLog } from "./log-rot.js";
 import { cutOffMinority } from "./minority.js";
+import { narrowLinks } from "./narrow-links.js";
 import { forgetConnections, oneConnection, resetConnections } from "./one-connection.js";
 import {
   changeClockRate,
@@ -69,6 +70,7 @@ const injections: Readonly<Record<FaultKind, Inject>> = {
   hang: hangOne,
   minority: cutOffMinority,
   lowSpace: crowdDisks,
+  narrow: narrowLinks,
 };
 
 /** Injects faults, each kind on its own schedule, several at the same time. */

@@ -56,6 +56,10 @@ export type InvariantName =
   | "CALM"
   /** During faults, clients that see a majority are served, and hopeless calls end. */
   | "PROGRESS"
+  /** A node that entries do not reach stops serving, and one that cannot replicate stops leading. */
+  | "HEALTH"
+  /** A node reads exactly the frames that its peer sent. */
+  | "FRAMES"
   /** Clients get documented errors only, and none that only a defect explains. */
   | "CODE"
   /** Nothing from one history is continued in another. */

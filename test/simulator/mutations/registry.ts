@@ -8,6 +8,7 @@ import { durabilityMutations } from "./durability.js";
 import { electionMutations } from "./elections.js";
 import { etcdMutations } from "./etcd.js";
 import { etcdGuaranteeMutations } from "./etcd-guarantees.js";
+import { frameMutations } from "./frames.js";
 import { hearingMutations } from "./hearing.js";
 import { historyMutations } from "./histories.js";
 import { jobMutations } from "./jobs.js";
@@ -24,6 +25,7 @@ import { roundMutations } from "./rounds.js";
 import { serviceMutations } from "./service.js";
 import { sessionMutations } from "./sessions.js";
 import { slowReaderMutations } from "./slow-readers.js";
+import { stallMutations } from "./stalls.js";
 import { stateMutations } from "./state.js";
 import { stepMutations } from "./steps.js";
 import { storageMutations } from "./storage.js";
@@ -54,6 +56,8 @@ export const mutations: readonly Mutation[] = [
   ...etcdGuaranteeMutations,
   ...jobMutations,
   ...hearingMutations,
+  ...stallMutations,
+  ...frameMutations,
   ...clientCallMutations,
   ...serviceMutations,
   ...historyMutations,

@@ -19,11 +19,14 @@ interface Segment {
   readonly detail: (() => string) | undefined;
   /** Milliseconds that its bytes take: later segments of the same side wait for as long. */
   readonly bytesMs: number;
+  /** Its size, as far as a narrow link cares. */
+  readonly bytes: number;
 }
 
 interface Side {
   readonly process: Process;
-  readonly keepalive: Keepalive;
+  /** Undefined for a side that sends no HTTP/2 pings. */
+  readonly keepalive: Keepalive | undefined;
   handler: ConnectionHandler | undefined;
   open: boolean;
   /** When all bytes sent so far have left. */
@@ -35,7 +38,8 @@ interface Side {
 }
 
 /**
- * A TCP connection with HTTP/2 pings: ordered, lossless while it is open, and slow to notice a silent peer.
+ * A TCP connection, usually with HTTP/2 pings: ordered, lossless while it is open, and slow to notice a
+ * silent peer.
  */
 export class Connection {
   readonly #network: Network;
@@ -55,11 +59,11 @@ export class Connection {
     network: Network,
     client: Process,
     server: Process,
-    clientKeepalive: Keepalive,
-    serverKeepalive: Keepalive,
+    clientKeepalive: Keepalive | undefined,
+    serverKeepalive: Keepalive | undefined,
   ) {
     this.#network = network;
-    const side = (process: Process, keepalive: Keepalive): Side => ({
+    const side = (process: Process, keepalive: Keepalive | undefined): Side => ({
       process,
       keepalive,
       handler: undefined,
@@ -118,7 +122,18 @@ export class Connection {
 
   /** Whether anything that `process` sends now is held back. */
   holds(process: Process): boolean {
-    return this.#forgotten || isBlocked(this.#linksFrom(process));
+    return this.#forgotten || isBlocked(this.#linksFrom(process)) || this.#hangs(this.#sideOf(process));
+  }
+
+  /** The largest write of `process` that gets through. */
+  bytesMax(process: Process): number {
+    return this.#linksFrom(process)[0].bytesMax;
+  }
+
+  /** Whether a segment is too large for the link: TCP sends it again and again, and later ones wait. */
+  #hangs({ process, held }: Side): boolean {
+    const bytesMax = this.bytesMax(process);
+    return bytesMax < Number.POSITIVE_INFINITY && held.some(({ bytes }) => bytes > bytesMax);
   }
 
   #latencyMs(process: Process): number {
@@ -142,13 +157,16 @@ export class Connection {
     lossy = false,
     detail?: () => string,
     bytesMs = 0,
+    bytes = 0,
   ): void {
     const side = this.#sideOf(process);
     if (!side.open) return;
     this.#network.messages++;
-    const segment: Segment = { label, deliver, detail, bytesMs };
-    if (this.holds(process)) {
+    const segment: Segment = { label, deliver, detail, bytesMs, bytes };
+    const isTooLarge = bytes > this.bytesMax(process);
+    if (isTooLarge || this.holds(process)) {
       side.held.push(segment);
+      if (isTooLarge) this.stalled();
       return;
     }
     if (!lossy) {
@@ -208,6 +226,7 @@ export class Connection {
       deliver: () => this.#lose(other, reason),
       detail: undefined,
       bytesMs: 0,
+      bytes: 0,
     };
     if (this.holds(process)) {
       side.held.push(segment);
@@ -234,6 +253,7 @@ export class Connection {
     this.#stallCheck = true;
     const { world, random } = this.#network;
     for (const side of [this.#client, this.#server]) {
+      if (side.keepalive === undefined) continue;
       const { everyMs, timeoutMs } = side.keepalive;
       world.after(timeoutMs + random.between(0, everyMs), side.process, "keepalive", () => {
         this.#stallCheck = false;
@@ -251,6 +271,8 @@ export class Connection {
       this.#forgotten ||
       isBlocked(this.#there) ||
       isBlocked(this.#back) ||
+      this.#hangs(this.#client) ||
+      this.#hangs(this.#server) ||
       !other.alive ||
       other.blockedUntilMs === Number.POSITIVE_INFINITY
     );

@@ -20,7 +20,7 @@ const noFaults: MessageFaults = { lossRate: 0, duplicationRate: 0, reorderingRat
 /** A process that accepts connections at an address. */
 export interface Acceptor {
   readonly process: Process;
-  readonly keepalive: Keepalive;
+  readonly keepalive: Keepalive | undefined;
   accept(connection: Connection): void;
 }
 
@@ -37,6 +37,8 @@ export interface Link {
   /** Summary of the two fields above, since it is needed for every message. */
   blocked: boolean;
   extraMs: number;
+  /** The largest write that gets through. */
+  bytesMax: number;
   readonly connections: Set<Connection>;
 }
 
@@ -58,6 +60,7 @@ export class Network {
   readonly random: Random;
   readonly #links = new Map<string, Map<string, Link>>();
   readonly #lanes = new Map<string, Link>();
+  #narrow: readonly Link[] = [];
   readonly #acceptors = new Map<string, Acceptor>();
   /** Hosts without power: they do not answer at all, not even with a refusal. */
   readonly #dark = new Set<string>();
@@ -70,6 +73,10 @@ export class Network {
   readonly encoding: boolean;
   /** Milliseconds that the bytes of a large log entry take on a connection between servers. */
   readonly largeEntryMs: number;
+  /** Whether a proxy in front of every peer port passes only gRPC. */
+  readonly grpcOnlyProxy: boolean;
+  /** Called when a check of the bytes on the wire fails. */
+  onViolation: (violation: Error) => void = () => undefined;
   /** Called for each message written to a call. `stream` identifies the call. */
   onWrite: (
     from: Process,
@@ -89,6 +96,7 @@ export class Network {
   readonly replays: Replays;
   readonly slowReaders = new SlowReaders();
   messages = 0;
+  framesRead = 0;
   lost = 0;
   duplicated = 0;
   reordered = 0;
@@ -101,6 +109,7 @@ export class Network {
       readonly jitterMs: number;
       readonly encoding: boolean;
       readonly largeEntryMs?: number;
+      readonly grpcOnlyProxy?: boolean;
     },
   ) {
     this.world = world;
@@ -110,6 +119,7 @@ export class Network {
     this.#jitterMs = options.jitterMs;
     this.encoding = options.encoding;
     this.largeEntryMs = options.largeEntryMs ?? 0;
+    this.grpcOnlyProxy = options.grpcOnlyProxy ?? false;
   }
 
   link(from: string, to: string): Link {
@@ -127,6 +137,7 @@ export class Network {
         delays: new Map(),
         blocked: false,
         extraMs: 0,
+        bytesMax: Number.POSITIVE_INFINITY,
         connections: new Set(),
       };
       row.set(to, link);
@@ -149,6 +160,7 @@ export class Network {
         delays: new Map(),
         blocked: false,
         extraMs: 0,
+        bytesMax: Number.POSITIVE_INFINITY,
         connections: new Set(),
       };
       this.#lanes.set(key, lane);
@@ -169,7 +181,32 @@ export class Network {
   /** Whether everything gets from one host to the other without extra delay. */
   isClear(from: string, to: string): boolean {
     const link = this.#links.get(from)?.get(to);
-    return link === undefined || (!link.blocked && link.extraMs === 0);
+    return link === undefined || (!link.blocked && link.extraMs === 0 && !this.isNarrow(from, to));
+  }
+
+  /** Whether large writes are lost on the way from one host to the other. */
+  isNarrow(from: string, to: string): boolean {
+    return this.#narrow.some((link) => link === this.#links.get(from)?.get(to));
+  }
+
+  get hasNarrowLinks(): boolean {
+    return this.#narrow.length > 0;
+  }
+
+  /** Until `widen`, a connection over these links hangs from its first write of more than `bytesMax` on. */
+  narrow(pairs: readonly Pair[], bytesMax: number): void {
+    const links = pairs.map(([from, to]) => this.link(from, to));
+    for (const link of links) link.bytesMax = bytesMax;
+    this.#narrow = [...this.#narrow, ...links];
+  }
+
+  /** Every link passes writes of any size again. */
+  widen(): void {
+    for (const link of this.#narrow) {
+      link.bytesMax = Number.POSITIVE_INFINITY;
+      for (const connection of [...link.connections]) connection.flowing();
+    }
+    this.#narrow = [];
   }
 
   /**
@@ -259,6 +296,7 @@ export class Network {
   heal(): void {
     this.messageFaults = noFaults;
     this.slowReaders.heal();
+    this.widen();
     const links = [...this.#links.values()].flatMap((row) => [...row.values()]);
     for (const link of [...links, ...this.#lanes.values()]) {
       link.delays.clear();
@@ -294,7 +332,7 @@ export class Network {
   dial(
     client: Process,
     address: string,
-    keepalive: Keepalive,
+    keepalive: Keepalive | undefined,
     done: (connection: Connection | undefined, problem: string) => void,
   ): void {
     const { world } = this;

@@ -2,18 +2,36 @@ import { ServerCredentials } from "@grpc/grpc-js";
 import type { Ports } from "../../../server/src/ports/ports.js";
 import { plainDialling } from "../../../server/src/transport/dialling.js";
 import type { Port } from "../../../server/src/transport/port.js";
+import { currentProcess } from "../world/world.js";
+import { currentNetwork } from "./ambient.js";
+import { CalledSocket } from "./frames/called-socket.js";
+import { CallingSocket } from "./frames/calling-socket.js";
 
 // Replaces the server's tls/ports.ts: the simulated network has no certificates.
 
+/** A real port tells frames from gRPC by their first byte. Here they have a listener of their own. */
+const forFrames = (address: string): string => `${address}/frames`;
+
 const plainPort: Port = {
-  listen: (server, host, port) =>
+  listen: (server, host, port, besides) =>
     new Promise((resolve, reject) => {
+      const network = currentNetwork();
+      if (besides !== undefined && "frames" in besides && !network.grpcOnlyProxy) {
+        network.listen(forFrames(`${host}:${port}`), {
+          process: currentProcess(),
+          keepalive: undefined,
+          accept: (connection) => besides.frames(new CalledSocket().attach(connection)),
+        });
+      }
       server.bindAsync(`${host}:${port}`, ServerCredentials.createInsecure(), (error) => {
         if (error === null) resolve();
         else reject(error);
       });
     }),
-  dialling: plainDialling,
+  dialling: (address) => ({
+    ...plainDialling(address),
+    connect: () => new CallingSocket().dial(forFrames(address)),
+  }),
   close: () => undefined,
 };
 

@@ -32,9 +32,17 @@ export const swarmFaultKinds = [
 
 /**
  * All kinds of faults. Upgrades only occur where nodes start with an older version, hanging nodes only
- * without other faults, and long partitions of a minority only with few others. Low disk space and connection
- * resets are drawn separately.
+ * without other faults, and long partitions of a minority only with few others. Low disk space, connection
+ * resets and narrow links are drawn separately.
  */
-export const faultKinds = [...swarmFaultKinds, "upgrade", "hang", "minority", "lowSpace", "reset"] as const;
+export const faultKinds = [
+  ...swarmFaultKinds,
+  "upgrade",
+  "hang",
+  "minority",
+  "lowSpace",
+  "reset",
+  "narrow",
+] as const;
 
 export type FaultKind = (typeof faultKinds)[number];

@@ -32,6 +32,10 @@ export interface SimulationOptions {
    * waits; 0 if none is large.
    */
   readonly largeEntryMs: number;
+  /** The `--peer-frames` of the nodes, in turn. */
+  readonly peerFrames: readonly ("on" | "off")[];
+  /** Whether connections for frames are refused, so that nodes fall back to gRPC. */
+  readonly grpcOnlyProxy: boolean;
   /** Rates at which Raft messages are lost, duplicated and reordered. */
   readonly lossRate: number;
   readonly duplicationRate: number;
@@ -134,6 +138,8 @@ const PROMOTION_SALT = 10;
 const REMOVAL_SALT = 11;
 const LARGE_SALT = 12;
 const ETCD_SALT = 20;
+const FRAMES_SALT = 21;
+const NARROW_SALT = 22;
 const COPY_SALT = 13;
 
 /** Share of runs that concentrate on users and their rights, replacing the drawn theme. */
@@ -142,10 +148,16 @@ const RIGHTS_SHARE = 0.05;
 const LARGE_SHARE = 0.03;
 /** The same for clients of etcd's API. */
 const ETCD_SHARE = 0.1;
+/** The same for links that lose large writes. */
+const NARROW_THEME_SHARE = 0.03;
 /** Share of runs, over all kinds of faults, in which disks are sometimes low on space. */
 const LOW_SPACE_SHARE = 0.3;
 /** The same for resets of connections between running servers. */
 const RESET_SHARE = 0.4;
+/** The same for links that lose large writes. */
+const NARROW_SHARE = 0.25;
+/** Most clusters use frames, as in production; some nodes or clusters do not. */
+const framings = [["on"], ["on"], ["on"], ["on"], ["on", "on", "off"], ["off"]] as const;
 
 /** Draws a run's options from its seed: kinds and rates of faults, network, disks and so on. */
 export function drawOptions(seed: number, overrides: Overrides = {}): SimulationOptions {
@@ -160,6 +172,9 @@ export function drawOptions(seed: number, overrides: Overrides = {}): Simulation
   }
   if (random.fork(SPACE_SALT).chance(LOW_SPACE_SHARE)) faults.lowSpace = 5_000;
   if (random.fork(RESET_SALT).chance(RESET_SHARE)) faults.reset = 3_000 * tempo;
+  const narrow = random.fork(NARROW_SALT);
+  if (narrow.chance(NARROW_SHARE)) faults.narrow = 4_000 * tempo;
+  const frames = random.fork(FRAMES_SALT);
   const workloads: WorkloadKind[] = workloadKinds.filter(() => random.chance(0.5));
   const aside = random.fork(WORKLOADS_SALT);
   const rare = Object.entries(rareWorkloads).flatMap(([kind, share]) =>
@@ -178,6 +193,8 @@ export function drawOptions(seed: number, overrides: Overrides = {}): Simulation
     latencyMs: random.pick([0.3, 1, 5]),
     jitterMs: random.pick([0.1, 1, 10]),
     largeEntryMs: 0,
+    peerFrames: frames.pick(framings),
+    grpcOnlyProxy: frames.chance(0.08),
     lossRate: messy ? random.pick([0, 0.01, 0.1]) : 0,
     duplicationRate: messy ? random.pick([0, 0.02, 0.1]) : 0,
     reorderingRate: messy ? random.pick([0, 0.05, 0.2]) : 0,
@@ -217,7 +234,8 @@ export function drawOptions(seed: number, overrides: Overrides = {}): Simulation
   const ofRights = random.fork(RIGHTS_SALT).chance(RIGHTS_SHARE);
   const ofLargeValues = random.fork(LARGE_SALT).chance(LARGE_SHARE);
   const ofEtcd = random.fork(ETCD_SALT).chance(ETCD_SHARE);
-  const usual = ofLargeValues ? "largeValues" : ofEtcd ? "etcd" : drawn.theme;
+  const common = narrow.chance(NARROW_THEME_SHARE) ? "narrowLinks" : drawn.theme;
+  const usual = ofLargeValues ? "largeValues" : ofEtcd ? "etcd" : common;
   const theme = overrides.theme ?? (ofRights ? "rights" : usual);
   const concentrated = { ...drawn, theme, ...concentrate(theme, random) };
   const versions = overrides.versions ?? drawn.versions;

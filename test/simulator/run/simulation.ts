@@ -4,6 +4,7 @@ import { AccessCheck } from "../access/access-check.js";
 import { Administrator } from "../cluster/administrator.js";
 import { SimulatedCluster } from "../cluster/cluster.js";
 import { Reach } from "../cluster/reach.js";
+import { ReplicationCheck } from "../cluster/replication-check.js";
 import { peerAddress } from "../cluster/simulated-node.js";
 import { revisionAt } from "../cluster/state-machine-taps.js";
 import { Unexpected } from "../cluster/unexpected.js";
@@ -12,6 +13,7 @@ import { Nemesis } from "../faults/nemesis.js";
 import { createObserver, InvariantViolated } from "../invariants/index.js";
 import { Lives } from "../invariants/lives.js";
 import { setCurrentNetwork } from "../network/ambient.js";
+import { EXCHANGE } from "../network/frames/frame-stream.js";
 import { Network } from "../network/network.js";
 import { WatchDeliveries } from "../network/wire-taps.js";
 import { Random } from "../world/random.js";
@@ -26,7 +28,6 @@ import type { RunParts } from "./run-parts.js";
 import { shortly } from "./shortly.js";
 import { keepsLeases } from "./themes.js";
 
-const EXCHANGE = "/quorate.v1.PeerService/Exchange";
 const WATCH = "/quorate.v1.WatchService/Watch";
 
 /** Milliseconds without faults at the start, while the cluster forms. */
@@ -54,6 +55,7 @@ export class Simulation {
   readonly #administrator: Administrator;
   readonly #nemesis: Nemesis;
   readonly #reach: Reach;
+  readonly #replication: ReplicationCheck;
   readonly #observer: ReturnType<typeof createObserver>;
   readonly #clients: Clients;
   readonly #convergence: Convergence;
@@ -66,8 +68,8 @@ export class Simulation {
   constructor(options: SimulationOptions) {
     this.#options = options;
     this.#random = new Random(options.seed);
-    const { latencyMs, jitterMs, encoding, largeEntryMs } = options;
-    const links = { baseMs: latencyMs, jitterMs, encoding, largeEntryMs };
+    const { latencyMs, jitterMs, encoding, largeEntryMs, grpcOnlyProxy } = options;
+    const links = { baseMs: latencyMs, jitterMs, encoding, largeEntryMs, grpcOnlyProxy };
     this.#network = new Network(this.#world, this.#random.fork(1), links);
     setCurrentWorld(this.#world);
     setCurrentNetwork(this.#network);
@@ -107,6 +109,8 @@ export class Simulation {
       if (path === WATCH) this.#deliveries.requested(stream, message as WatchRequest);
       this.#access?.requested(currentProcess(), path, message, stream, metadata, this.#world.nowMs);
     };
+    this.#network.onViolation = (violation) => this.#fail(violation);
+    this.#replication = new ReplicationCheck(this.#network, options);
     this.#network.onClosed = (stream) => this.#access?.closed(stream);
     this.#cluster = new SimulatedCluster(
       this.#world,
@@ -213,6 +217,7 @@ export class Simulation {
   #look(): void {
     const { workloads, rightsMs } = this.#options;
     this.#access?.looked(this.#world.nowMs);
+    this.#replication.look(this.#cluster.live, this.#world.nowMs);
     // Without a valid token, a client is not served.
     const busy = rightsMs === 0 && workloads.some((kind) => kind === "registers" || kind === "strings");
     const stranded = this.#clients.strandedFrom(this.#cluster.liveMembers);
@@ -310,6 +315,8 @@ export class Simulation {
         ...numbersOf(this.#observer.summary),
         leadersRotated: this.#convergence.leadersRotated,
         nodesUnheard: this.#cluster.hearing.unheard,
+        nodesStalled: this.#replication.stalled,
+        framesRead: this.#network.framesRead,
         decisionsJudged: this.#cluster.decisions.judged,
         accessAllowed: this.#access?.allowed ?? 0,
         accessDenied: this.#access?.denied ?? 0,

@@ -32,6 +32,8 @@ const rareCounts = [
   "watchMarks",
   "copiesSeen",
   "nodesUnheard",
+  "nodesStalled",
+  "framesRead",
   "leadersRotated",
   "leasesRenewedTogether",
   "lockWaitsFenced",

@@ -18,6 +18,7 @@ export const allThemes = [
   "load",
   "minorities",
   "largeValues",
+  "narrowLinks",
   "identities",
   "history",
   "rights",

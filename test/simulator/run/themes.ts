@@ -280,6 +280,18 @@ const settings: Readonly<Record<Theme, (random: Random) => Partial<SimulationOpt
     workloads: ["registers"],
     calms: [{ afterMs: 8_000, judgedMs: 8_000 }],
   }),
+  /** Links that lose large writes for a long time, and no other faults. */
+  narrowLinks: (random) => ({
+    clients: 3,
+    electionTimeoutMs: 500,
+    safetyMs: 28_000,
+    lossRate: 0,
+    appendBytesMax: productionBounds.appendBytesMax,
+    thinkMs: 250,
+    faults: { narrow: 1_000 },
+    workloads: random.chance(0.5) ? ["registers", "sentinels"] : ["registers", "watches"],
+    calms: [],
+  }),
   identities: (random) => identities(random),
   /**
    * Clusters that lose all their data while their clients live on. Older versions do not support histories.

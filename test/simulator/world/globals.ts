@@ -6,6 +6,14 @@ import { type Cancellable, currentProcess, currentWorld } from "./world.js";
 /** A pending timer, with the part of Node's API that is used. */
 export class Timer {
   scheduled: Cancellable | undefined;
+  /** Schedules a timeout, from now. */
+  start: (() => void) | undefined;
+
+  refresh(): this {
+    clearTimeout(this);
+    this.start?.();
+    return this;
+  }
 
   ref(): this {
     return this;
@@ -28,7 +36,7 @@ export function setTimeout<Arguments extends unknown[]>(
   const process = currentProcess();
   const world = currentWorld();
   const timer = new Timer();
-  const deadlineMs = process.monotonicMs(world.nowMs) + Math.max(1, delayMs);
+  let deadlineMs = 0;
   const arm = (): void => {
     const leftMs = (deadlineMs - process.monotonicMs(world.nowMs)) / process.clockRate;
     timer.scheduled = world.after(leftMs, process, "timeout", () => {
@@ -41,7 +49,11 @@ export function setTimeout<Arguments extends unknown[]>(
     });
   };
   // Above some 24 days, Node's timers fire at once. None of ours is that long.
-  arm();
+  timer.start = () => {
+    deadlineMs = process.monotonicMs(world.nowMs) + Math.max(1, delayMs);
+    arm();
+  };
+  timer.start();
   return timer;
 }
 

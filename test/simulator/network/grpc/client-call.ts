@@ -110,11 +110,14 @@ export class ClientCall extends EventEmitter {
     lossy: boolean,
     detail?: () => string,
     bytesMs = 0,
+    measure?: () => number,
   ): void {
     const send = (): void => {
       const remote = this.#remote;
       if (remote === undefined || this.#connection === undefined) return;
-      this.#connection.send(this.#process, label, () => deliver(remote), lossy, detail, bytesMs);
+      const isNarrow = this.#connection.bytesMax(this.#process) < Number.POSITIVE_INFINITY;
+      const bytes = isNarrow ? measure?.() : 0;
+      this.#connection.send(this.#process, label, () => deliver(remote), lossy, detail, bytesMs, bytes);
     };
     if (this.#connection === undefined) this.#early.push(send);
     else send();
@@ -140,6 +143,7 @@ export class ClientCall extends EventEmitter {
       lossy,
       () => describe(message),
       currentNetwork().largeEntryMs * largeEntriesIn(this.#path, message),
+      () => (encoded ?? this.#serialize(message as never)).length,
     );
     if (lossy && this.#connection !== undefined) {
       const to = this.#connection.otherHost(this.#process);

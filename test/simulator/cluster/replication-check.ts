@@ -1,0 +1,79 @@
+import { violated } from "../invariants/violation.js";
+import type { Network } from "../network/network.js";
+import type { SimulationOptions } from "../run/options.js";
+import { nodeOf } from "./hearing-check.js";
+import { coreOf } from "./raft-view.js";
+import type { SimulatedNode } from "./simulated-node.js";
+
+/** Milliseconds until a new connection that hangs is closed: the pause before it is opened, and two pings. */
+const CLOSED_MS = 11_000;
+/** Election timeouts: two before a broken connection counts, one for the retry, and two until watches end. */
+const TIMEOUTS = 5;
+/** Tolerance for clock drift and delayed turns. */
+const SLACK = 1.25;
+
+/**
+ * HEALTH: a follower that has acknowledged none of the entries that it lacks, on a link that loses large
+ * writes, for longer than it takes to notice this, is not ready and serves no watches. A node does not keep
+ * leading if its other followers are no majority.
+ */
+export class ReplicationCheck {
+  readonly #network: Network;
+  readonly #stuckMsMax: number;
+  /** Since when each follower has been stuck, by leader, term, follower and match index. */
+  #since = new Map<string, number>();
+  /** The checks at which a follower knew that it was stalled: shows whether a run tested this at all. */
+  stalled = 0;
+
+  constructor(network: Network, { electionTimeoutMs }: Pick<SimulationOptions, "electionTimeoutMs">) {
+    this.#network = network;
+    this.#stuckMsMax = (CLOSED_MS + TIMEOUTS * electionTimeoutMs) * SLACK;
+  }
+
+  look(live: readonly SimulatedNode[], nowMs: number): void {
+    const before = this.#since;
+    this.#since = new Map();
+    if (!this.#network.hasNarrowLinks) return;
+    for (const leader of live) {
+      const stuck = live.filter((follower) => {
+        const key = this.#waitOf(leader, follower);
+        if (key === undefined) return false;
+        const sinceMs = before.get(key) ?? nowMs;
+        this.#since.set(key, sinceMs);
+        return nowMs - sinceMs > this.#stuckMsMax;
+      });
+      for (const follower of stuck) this.#checkFollower(follower);
+      if (stuck.length > 0) this.#checkLeader(leader, stuck);
+    }
+    this.stalled += live.filter(({ process }) => process && coreOf(process)?.isStalled).length;
+  }
+
+  /** Identifies the follower's wait for entries; undefined unless it waits behind a narrow link. */
+  #waitOf(leader: SimulatedNode, { name, boots, view }: SimulatedNode): string | undefined {
+    const core = leader.process && coreOf(leader.process);
+    const progress = view && core?.progress.get(view.id);
+    if (core === undefined || view === undefined || progress === undefined) return undefined;
+    const follows = view.term === core.term && view.leader === core.config.id && core.isActive(progress);
+    if (!follows || !this.#network.isNarrow(leader.name, name)) return undefined;
+    const { matchIndex } = progress;
+    return matchIndex < core.log.lastIndex ? `${core.term} ${name} ${boots} ${matchIndex}` : undefined;
+  }
+
+  #checkFollower({ name, process }: SimulatedNode): void {
+    const node = process && nodeOf(process);
+    if (node === undefined || (!node.readiness.ready && node.watches.count === 0)) return;
+    violated("HEALTH", `${name} still serves, and has received no entries for ${this.#stuckMsMax} ms`, {
+      ready: node.readiness.ready,
+      watches: node.watches.count,
+    });
+  }
+
+  #checkLeader({ name, view }: SimulatedNode, stuck: readonly SimulatedNode[]): void {
+    const voters = view?.configuration().voters ?? [];
+    const reached = voters.filter((voter) => !stuck.some(({ id }) => id === voter));
+    if (2 * reached.length > voters.length) return;
+    violated("HEALTH", `${name} still leads, and has replicated to no majority for ${this.#stuckMsMax} ms`, {
+      stuck: stuck.map((node) => node.name),
+    });
+  }
+}

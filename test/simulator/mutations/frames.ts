@@ -1,0 +1,84 @@
+import type { Mutation } from "./mutation.js";
+
+const frames = "server/src/transport/frames/frames.ts";
+const service = "server/src/transport/frames/framed-service.ts";
+const call = "server/src/transport/frames/framed-call.ts";
+const options = { peerFrames: ["on"], grpcOnlyProxy: false } as const;
+
+/** The framed transport between nodes. */
+export const frameMutations: readonly Mutation[] = [
+  {
+    name: "bytes-after-joined-frame-dropped",
+    wrong: "after a frame that spans chunks, the rest of the last chunk is dropped",
+    trips: ["FRAMES"],
+    court: "simulator",
+    options,
+    edits: [
+      {
+        file: frames,
+        find: "    this.#bytes -= count;\n    this.#chunks = this.#bytes === 0 ? [] : [joined.subarray(count)];\n",
+        replace: "    this.#bytes = 0;\n    this.#chunks = [];\n",
+      },
+    ],
+  },
+  {
+    name: "frame-length-forgotten",
+    wrong: "the length of a frame is forgotten while its payload is incomplete",
+    trips: ["FRAMES"],
+    court: "simulator",
+    options,
+    edits: [
+      {
+        file: frames,
+        find: "    if (payload !== undefined) this.#length = undefined;",
+        replace: "    this.#length = undefined;",
+      },
+    ],
+  },
+  {
+    name: "one-frame-per-chunk",
+    wrong: "only the first frame of a chunk is read, and the others wait for more bytes",
+    trips: ["FRAMES"],
+    court: "simulator",
+    options,
+    edits: [
+      {
+        file: service,
+        find: "next !== undefined; next = read(request))",
+        replace: "next !== undefined; next = undefined)",
+      },
+    ],
+  },
+  {
+    name: "preface-expected-again",
+    wrong: "the preface is expected again when the first frame arrives in a later chunk",
+    trips: ["FRAMES"],
+    court: "simulator",
+    options,
+    edits: [{ file: service, find: "      hasPreface = true;\n", replace: "" }],
+  },
+  {
+    name: "first-response-counts-for-ever",
+    wrong: "one response counts for all later pings, so a hanging call in frames is never closed",
+    trips: ["HEALTH", "PROGRESS"],
+    court: "simulator",
+    theme: "narrowLinks",
+    options,
+    edits: [{ file: call, find: "    this.#wasHeard = false;\n", replace: "" }],
+  },
+  {
+    name: "slow-frame-taken-for-silence",
+    wrong: "a node responds only to pings, which may be far behind the bytes of large entries",
+    trips: ["CALM"],
+    court: "simulator",
+    theme: "largeValues",
+    options,
+    edits: [
+      {
+        file: service,
+        find: "      if (performance.now() - answeredMs >= ANSWER_MS) answer();",
+        replace: "      if (answeredMs === Number.NEGATIVE_INFINITY) answer();",
+      },
+    ],
+  },
+];

@@ -1,0 +1,53 @@
+import type { Mutation } from "./mutation.js";
+
+const raft = "server/src/raft/raft.ts";
+
+/** Links that pass heartbeats and no entries. */
+export const stallMutations: readonly Mutation[] = [
+  {
+    name: "stalled-follower-not-told",
+    wrong: "a follower that receives heartbeats but no entries stays ready and keeps its watches",
+    trips: ["HEALTH", "PROGRESS"],
+    court: "simulator",
+    theme: "narrowLinks",
+    edits: [
+      {
+        file: "server/src/raft/core.ts",
+        find: "      const { isStalled } = progress.stall;",
+        replace: "      const isStalled = false;",
+      },
+    ],
+  },
+  {
+    name: "stalled-leader-stays",
+    wrong: "a leader whose entries reach no majority keeps leading while its heartbeats do",
+    trips: ["HEALTH", "PROGRESS"],
+    court: "simulator",
+    theme: "narrowLinks",
+    edits: [{ file: raft, find: "if (!replicatesToMajority(core)) {", replace: "if (false) {" }],
+  },
+  {
+    name: "slow-link-taken-for-stall",
+    wrong: "a follower counts as stalled when its entries take long, although no connection broke",
+    trips: ["CALM"],
+    court: "simulator",
+    theme: "largeValues",
+    edits: [
+      {
+        file: "server/src/raft/stall.ts",
+        find: "    this.#waitedTicks++;\n",
+        replace: "    this.#waitedTicks++;\n    this.failed();\n",
+      },
+    ],
+  },
+  {
+    name: "stalled-leader-campaigns-at-once",
+    wrong: "a leader that stepped down because of a stall competes in the next election",
+    trips: ["PROGRESS"],
+    court: "unit tests",
+    tests: ["server/src/raft/stall.test.ts"],
+    edits: [
+      { file: raft, find: "core.ticks + STAND_BACK_TIMEOUTS * core.config.electionTicks", replace: "0" },
+    ],
+  },
+];

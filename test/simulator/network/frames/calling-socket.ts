@@ -1,0 +1,53 @@
+import { isMessage } from "@bufbuild/protobuf";
+import type { Metadata } from "@grpc/grpc-js";
+import { codecOf, ExchangeRequestSchema } from "@quorate/proto";
+import { InvariantViolated } from "../../invariants/violation.js";
+import { currentNetwork } from "../ambient.js";
+import { describe, isEncoded, isLossy, largeEntriesIn } from "../grpc/frames.js";
+import { type Passage, SimulatedSocket } from "../socket.js";
+import { EXCHANGE, FrameStream, LENGTH_BYTES, metadataIn } from "./frame-stream.js";
+
+const codec = codecOf(ExchangeRequestSchema);
+
+/**
+ * The socket of a node that sends frames. Its requests are observed like those of gRPC, and whole frames of
+ * Raft messages are lost, duplicated, reordered and replayed like them: TCP does none of that, but Raft must
+ * tolerate it.
+ */
+export class CallingSocket extends SimulatedSocket {
+  readonly #stream = new FrameStream();
+  #metadata: Metadata | undefined;
+
+  protected override written(bytes: Buffer): Passage {
+    const network = currentNetwork();
+    const [payload, ...more] = this.#stream.add(bytes);
+    if (payload === undefined || more.length > 0) {
+      const details = { bytes: bytes.length };
+      network.onViolation(
+        new InvariantViolated("FRAMES", `${this.owner.host} writes no single frame`, details),
+      );
+      return super.written(bytes);
+    }
+    if (this.#metadata === undefined || payload.length === 0) {
+      this.#metadata ??= metadataIn(payload);
+      return super.written(bytes);
+    }
+    const request = codec.decode(payload);
+    network.onWrite(this.owner, EXCHANGE, request, this.#metadata, this);
+    const lossy = isLossy(EXCHANGE, request);
+    const to = this.connection?.otherHost(this.owner);
+    if (lossy && to !== undefined)
+      network.replays.sent(this.owner.host, to, request, (old) => this.#replay(old));
+    const bytesMs = network.largeEntryMs * largeEntriesIn(EXCHANGE, request);
+    return { lossy, bytesMs, bytes: bytes.length, detail: () => describe(request) };
+  }
+
+  /** `message` may come from an earlier call, also one by gRPC. */
+  #replay(message: unknown): void {
+    const request = isEncoded(message) ? codec.decode(message.encoded) : message;
+    if (this.destroyed || !isMessage(request, ExchangeRequestSchema)) return;
+    const frame = Buffer.concat([Buffer.alloc(LENGTH_BYTES), codec.encode(request)]);
+    frame.writeUInt32BE(frame.length - LENGTH_BYTES);
+    this.transmit(frame, { lossy: false, bytesMs: 0, bytes: 0, detail: () => `again ${describe(request)}` });
+  }
+}
