@@ -10,7 +10,7 @@ export const workspaces: ReadonlyMap<string, readonly string[]> = new Map([
   ["sdk", ["proto"]],
   ["sdk/testing", ["sdk"]],
   ["cli", ["sdk"]],
-  ["jepsen-style", ["sdk"]],
+  ["jepsen-style", ["proto", "sdk"]],
   ["test", ["proto", "sdk", "sdk/testing", "cli", "jepsen-style"]],
 ]);
 
@@ -92,7 +92,18 @@ export const floors: ReadonlyMap<string, readonly string[]> = new Map([
     "jepsen-style",
     [
       ...["models", "processes", "random", "checkers", "history", "transactions", "checks", "soundness"],
-      ...["index", "workloads", "clients", "reports", "cluster", "nemeses", "runs", "commands", "main"],
+      ...[
+        "index",
+        "apis",
+        "workloads",
+        "clients",
+        "reports",
+        "cluster",
+        "nemeses",
+        "runs",
+        "commands",
+        "main",
+      ],
     ],
   ],
 ]);

@@ -40,7 +40,7 @@ export const MODELS = {
   counter: "add and read of whole numbers; starts 0",
   queue: "enqueue, and dequeue of what went in first, null when empty; starts empty",
   mutex: "acquire and release, by the holder in value where there is one; starts free",
-  lock: "acquire of a fencing token, and write and release under it; a write that was refused is ok with result false",
+  lock: "acquire of a fencing token, and write and release under it; a write that was refused is ok with result false; confirm says that the lease of a token is alive, so it must hold the lock",
   permits:
     "the same of a semaphore, whose --initial permits several have at a time; each has a token of its own",
   semaphore: "acquire and release of permits, 1 without a value; --initial says how many there are",

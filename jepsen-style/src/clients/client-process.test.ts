@@ -11,8 +11,11 @@ test("clients that end although nobody killed them are a failure of the suite, n
   const main = join(folder, "main.mjs");
   await writeFile(main, "process.exit(1);");
   const opened = new ClientProcess(main).open(registerWorkload, {
+    api: "native",
+    interrupts: false,
+    seed: 1,
     endpoints: [],
-    connect: {},
+    connect: { sessionTtlMs: 1 },
     operationTimeoutMs: 1,
   });
   await expect(opened).rejects.toThrow("clients of the suite failed: their process ended with 1");

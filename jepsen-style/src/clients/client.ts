@@ -1,5 +1,10 @@
-import { type ConnectOptions, connect, type Quorate } from "@quorate/sdk";
-import type { Completion, Invoke, Workload } from "../workloads/workload.js";
+import { type ConnectOptions, connect } from "@quorate/sdk";
+import type { Api } from "../apis/api.js";
+import { EtcdConnection } from "../apis/etcd-connection.js";
+import { EtcdSession } from "../apis/etcd-session.js";
+import { Interruptions } from "../apis/interruptions.js";
+import { seededRandom } from "../random/seeded-random.js";
+import type { CallContext, Completion, Invoke, Workload } from "../workloads/workload.js";
 
 /** Performs the operations of a workload, one at a time. */
 export interface Client {
@@ -13,51 +18,58 @@ export interface Client {
 
 /** Where and how a client works. */
 export interface ClientOptions {
+  readonly api: Api;
+  /** The endpoints of that API. */
   readonly endpoints: readonly string[];
-  readonly connect: Pick<
-    ConnectOptions,
-    "tls" | "token" | "connectTimeoutMs" | "sessionTtlMs" | "followLeader"
-  >;
+  readonly connect: Pick<ConnectOptions, "tls" | "token" | "connectTimeoutMs" | "followLeader"> & {
+    readonly sessionTtlMs: number;
+  };
   /** How long an operation may take, in milliseconds. */
   readonly operationTimeoutMs: number;
+  /** Whether some calls time out early or are cancelled. */
+  readonly interrupts: boolean;
+  /** The seed of its random choices. */
+  readonly seed: number;
 }
 
-/** A client in this process. */
-export class LocalClient implements Client, AsyncDisposable {
-  readonly #quorate: Quorate;
-  readonly #workload: Workload;
-  readonly #options: ClientOptions;
+/**
+ * Opens a client in this process. A native one rejects with the SDK's error when it gets no session in time,
+ * or with the signal's reason.
+ */
+export async function openLocalClient(
+  workload: Workload,
+  options: ClientOptions,
+  signal?: AbortSignal,
+): Promise<Client> {
+  const random = seededRandom(options.seed);
+  const interruptions = new Interruptions(options.interrupts ? random : undefined);
+  const context = { timeoutMs: options.operationTimeoutMs, interruptions, random };
+  if (options.api === "etcd") return etcdClient(workload, options, context);
+  const endpoints = [...options.endpoints];
+  // One session per client, so that its operations stay apart from those of its successor.
+  const quorate = await connect(endpoints, { ...options.connect, reopenSession: false, signal });
+  const openAs = (token: string) => connect(endpoints, { ...options.connect, token });
+  return {
+    get isOver() {
+      return quorate.state === "expired" || quorate.state === "closed";
+    },
+    perform: (invoke) => workload.client(quorate, invoke, { ...context, openAs }),
+    close: () => quorate.close(),
+  };
+}
 
-  private constructor(quorate: Quorate, workload: Workload, options: ClientOptions) {
-    this.#quorate = quorate;
-    this.#workload = workload;
-    this.#options = options;
-  }
-
-  /** Opens a session. Rejects with the SDK's error when it gets none in time, or with the signal's reason. */
-  static async open(workload: Workload, options: ClientOptions, signal?: AbortSignal): Promise<LocalClient> {
-    // One session per client, so that its operations stay apart from those of its successor.
-    const own = { reopenSession: false, signal } as const;
-    const quorate = await connect([...options.endpoints], { ...options.connect, ...own });
-    return new LocalClient(quorate, workload, options);
-  }
-
-  get isOver(): boolean {
-    return this.#quorate.state === "expired" || this.#quorate.state === "closed";
-  }
-
-  perform(invoke: Invoke): Promise<Completion> {
-    const { endpoints, connect: shown, operationTimeoutMs } = this.#options;
-    return this.#workload.client(this.#quorate, invoke, operationTimeoutMs, (token) =>
-      connect([...endpoints], { ...shown, token }),
-    );
-  }
-
-  close(): Promise<void> {
-    return this.#quorate.close();
-  }
-
-  [Symbol.asyncDispose](): Promise<void> {
-    return this.close();
-  }
+function etcdClient(
+  { name, etcdClient: perform }: Workload,
+  options: ClientOptions,
+  context: CallContext,
+): Client {
+  if (perform === undefined) throw new TypeError(`the ${name} workload has no etcd client`);
+  const connection = new EtcdConnection(options.endpoints, options.connect);
+  const session = new EtcdSession(connection, options.connect.sessionTtlMs);
+  return {
+    // The session replaces a lease that has expired.
+    isOver: false,
+    perform: (invoke) => perform(session, invoke, context),
+    close: () => session.close(),
+  };
 }

@@ -1,11 +1,11 @@
 import { QuorateError } from "@quorate/sdk";
 import { WORKLOADS } from "../workloads/workloads.js";
-import { LocalClient } from "./client.js";
+import { type Client, openLocalClient } from "./client.js";
 import type { Answer, Order } from "./messages.js";
 
 // A process that runs some clients, started and controlled by a ClientProcess.
 
-const clients = new Map<number, LocalClient>();
+const clients = new Map<number, Client>();
 
 async function obey(order: Order): Promise<Answer> {
   const { client } = order;
@@ -15,7 +15,7 @@ async function obey(order: Order): Promise<Answer> {
       const workload = WORKLOADS.find(({ name }) => name === order.workload);
       if (workload === undefined) throw new Error(`no workload ${order.workload}`);
       try {
-        clients.set(client, await LocalClient.open(workload, order.options));
+        clients.set(client, await openLocalClient(workload, order.options));
         return { client, kind: "opened" };
       } catch (error) {
         if (!(error instanceof QuorateError)) throw error;

@@ -1,6 +1,7 @@
 import { mkdirSync } from "node:fs";
 import { join } from "node:path";
 import { connect } from "@quorate/sdk";
+import type { Api } from "../apis/api.js";
 import type { Random } from "../random/seeded-random.js";
 import { drawPorts, endpointAt, type Ports } from "./free-ports.js";
 import { Network } from "./network.js";
@@ -29,6 +30,8 @@ export interface ClusterOptions {
   readonly losesPower?: boolean;
   /** Whether to use mutual TLS, and tokens for clients; default no. */
   readonly secure?: boolean;
+  /** Whether the initial nodes serve the etcd API; default no. */
+  readonly servesEtcd?: boolean;
 }
 
 /** What a cluster is made of. */
@@ -72,7 +75,7 @@ export class Cluster extends StartedCluster {
   /** Starts the servers; use `waitUntilReady` before the first request. */
   static async start(options: ClusterOptions): Promise<Cluster> {
     const { directory, random, unsafeTest, program } = options;
-    const { setsClocks = false, losesPower = false, secure = false } = options;
+    const { setsClocks = false, losesPower = false, secure = false, servesEtcd = false } = options;
     const names = Array.from({ length: options.nodes }, (_, index) => `n${index + 1}`);
     for (const part of ["data", "logs"]) mkdirSync(join(directory, part), { recursive: true });
     const clocks = setsClocks ? new WallClocks(directory) : undefined;
@@ -84,6 +87,7 @@ export class Cluster extends StartedCluster {
     const network = await Network.open(
       new Map([...ports].map(([name, { peer }]) => [name, peer])),
       new Map([...ports].map(([name, { client }]) => [name, client])),
+      new Map(servesEtcd ? [...ports].map(([name, { etcd }]) => [name, etcd]) : []),
     );
     const servers: ServerProcess[] = [];
     try {
@@ -93,6 +97,7 @@ export class Cluster extends StartedCluster {
           return `${other}=${address}`;
         });
         const flags = ["--initial-cluster", members.join(","), ...listenFlags(own)];
+        if (servesEtcd) flags.push("--etcd-listen", `127.0.0.1:${own.etcd}`);
         servers.push(await factory.make(name, [...flags, "--client-advertise", network.clientAddress(name)]));
       }
       for (const server of servers) server.start();
@@ -132,8 +137,8 @@ export class Cluster extends StartedCluster {
   }
 
   /** Where clients dial the node, through its proxy. */
-  endpointOf(name: string): string {
-    return this.network.clientAddress(name);
+  endpointOf(name: string, api: Api): string {
+    return this.network.clientAddress(name, api);
   }
 
   /** The data directory of the node. */

@@ -1,5 +1,9 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { connect, InvalidArgument, type NodeStatus, type Quorate } from "@quorate/sdk";
+import type { Api } from "../apis/api.js";
+import { EtcdError } from "../apis/call-error.js";
+import { EtcdConnection } from "../apis/etcd-connection.js";
+import { etcdStore } from "../apis/etcd-store.js";
 import { InputError } from "../checks/input-error.js";
 import { ClientProcesses } from "../clients/client-processes.js";
 import type { Credentials } from "./security.js";
@@ -11,56 +15,88 @@ const STATUS_TIMEOUT_MS = 2_000;
 /** Interval between polls of a cluster that is not ready, in milliseconds. */
 const READY_POLL_MS = 500;
 
+/** The endpoints of each API, in the same order of nodes; empty for an API that the run does not use. */
+export type Endpoints = Readonly<Record<Api, readonly string[]>>;
+
 /** A cluster that runs already. The suite is only its client, and starts and stops nothing. */
 export class ExistingCluster implements Subject {
   /** The endpoints, which are all that is known of the nodes. */
   readonly names: readonly string[];
-  readonly problems: readonly string[] = [];
+  readonly problems: string[] = [];
   readonly credentials: Credentials;
   readonly clientProcesses = new ClientProcesses();
-  readonly #observer: Quorate;
+  readonly #endpoints: Endpoints;
+  /** Undefined if the run uses only the etcd API: the store need not be Quorate then. */
+  readonly #observer: Quorate | undefined;
 
-  private constructor(endpoints: readonly string[], credentials: Credentials, observer: Quorate) {
-    this.names = endpoints;
+  private constructor(endpoints: Endpoints, credentials: Credentials, observer: Quorate | undefined) {
+    this.names = observer === undefined ? endpoints.etcd : endpoints.native;
     this.credentials = credentials;
+    this.#endpoints = endpoints;
     this.#observer = observer;
   }
 
   /** Connects to the nodes at these endpoints. Rejects with InputError for an invalid one. */
-  static async open(endpoints: readonly string[], credentials: Credentials): Promise<ExistingCluster> {
+  static async open(endpoints: Endpoints, credentials: Credentials): Promise<ExistingCluster> {
+    if (endpoints.etcd.length > 0 && endpoints.native.length === 0) {
+      return new ExistingCluster(endpoints, credentials, undefined);
+    }
     try {
-      const observer = await connect([...endpoints], { ...credentials, session: false });
+      const observer = await connect([...endpoints.native], { ...credentials, session: false });
       return new ExistingCluster(endpoints, credentials, observer);
     } catch (error) {
       throw error instanceof InvalidArgument ? new InputError(`--endpoints: ${error.message}`) : error;
     }
   }
 
-  endpointOf(name: string): string {
-    return name;
+  endpointOf(name: string, api: Api): string {
+    const endpoint = this.#endpoints[api][this.names.indexOf(name)];
+    if (endpoint === undefined) throw new Error(`no node ${name} with the ${api} API`);
+    return endpoint;
   }
 
   restart(): void {}
 
   async waitUntilReady(timeoutMs: number, signal: AbortSignal): Promise<boolean> {
     const deadline = performance.now() + timeoutMs;
-    while ((await this.statuses()).length < this.names.length) {
-      if (performance.now() > deadline) return false;
+    for (;;) {
+      const [statuses, etcdProblems] = await Promise.all([this.statuses(), this.#etcdProblems()]);
+      if (statuses.length === this.#endpoints.native.length && etcdProblems.length === 0) return true;
+      if (performance.now() > deadline) {
+        this.problems.push(...etcdProblems);
+        return false;
+      }
       await sleep(READY_POLL_MS, undefined, { signal });
     }
-    return true;
   }
 
   async statuses(): Promise<NodeStatus[]> {
-    const asked = this.names.map((endpoint) =>
-      this.#observer.status(endpoint, { timeoutMs: STATUS_TIMEOUT_MS }),
-    );
+    const observer = this.#observer;
+    if (observer === undefined) return [];
+    const asked = this.names.map((endpoint) => observer.status(endpoint, { timeoutMs: STATUS_TIMEOUT_MS }));
     return (await Promise.allSettled(asked)).flatMap((result) =>
       result.status === "fulfilled" ? result.value : [],
     );
   }
 
-  close(): Promise<void> {
-    return this.#observer.close();
+  async close(): Promise<void> {
+    await this.#observer?.close();
+  }
+
+  /** Why etcd endpoints do not serve a linearizable read. */
+  async #etcdProblems(): Promise<string[]> {
+    const problems = this.#endpoints.etcd.map(async (endpoint) => {
+      const connection = new EtcdConnection([endpoint], this.credentials);
+      try {
+        await etcdStore(connection).get("/jepsen/ready", { timeoutMs: STATUS_TIMEOUT_MS });
+        return [];
+      } catch (error) {
+        if (!(error instanceof EtcdError)) throw error;
+        return [`${endpoint} does not serve the etcd API: ${error.code}: ${error.message}`];
+      } finally {
+        connection.close();
+      }
+    });
+    return (await Promise.all(problems)).flat();
   }
 }

@@ -42,6 +42,8 @@ export interface Ports {
   readonly client: number;
   readonly peer: number;
   readonly http: number;
+  /** Used only if the node serves the etcd API. */
+  readonly etcd: number;
 }
 
 /** Where clients on this machine reach that node. */
@@ -51,11 +53,11 @@ export function endpointAt({ client }: Ports): string {
 
 /** Draws free ports for each of these nodes. */
 export async function drawPorts(names: readonly string[], random: Random): Promise<Map<string, Ports>> {
-  const free = await freePorts(3 * names.length, random);
+  const free = await freePorts(4 * names.length, random);
   return new Map(
     names.map((name, index) => {
-      const [client = 0, peer = 0, http = 0] = free.slice(3 * index);
-      return [name, { client, peer, http }];
+      const [client = 0, peer = 0, http = 0, etcd = 0] = free.slice(4 * index);
+      return [name, { client, peer, http, etcd }];
     }),
   );
 }

@@ -1,3 +1,4 @@
+import type { Api } from "../apis/api.js";
 import { type Direction, type Disturbance, TcpProxy } from "./tcp-proxy.js";
 
 /** A link between two nodes, in the direction of the messages. */
@@ -10,18 +11,19 @@ export interface Link {
 
 /**
  * Every connection of a cluster, each through a proxy of its own: one per directed pair of nodes, one per
- * node for clients.
+ * node and API for clients.
  */
 export class Network {
   readonly #names: readonly string[];
   /** By "from to": the proxy through which `from` dials `to`. */
   readonly #peers: ReadonlyMap<string, TcpProxy>;
-  readonly #clients: ReadonlyMap<string, TcpProxy>;
+  /** By node and API. */
+  readonly #clients: ReadonlyMap<string, ReadonlyMap<Api, TcpProxy>>;
 
   private constructor(
     names: readonly string[],
     peers: ReadonlyMap<string, TcpProxy>,
-    clients: ReadonlyMap<string, TcpProxy>,
+    clients: ReadonlyMap<string, ReadonlyMap<Api, TcpProxy>>,
   ) {
     this.#names = names;
     this.#peers = peers;
@@ -32,16 +34,19 @@ export class Network {
   static async open(
     peerPorts: ReadonlyMap<string, number>,
     clientPorts: ReadonlyMap<string, number>,
+    etcdPorts: ReadonlyMap<string, number> = new Map(),
   ): Promise<Network> {
     const names = [...peerPorts.keys()];
     const peers = new Map<string, TcpProxy>();
-    const clients = new Map<string, TcpProxy>();
+    const clients = new Map<string, Map<Api, TcpProxy>>();
     for (const [to, port] of peerPorts) {
       for (const from of names) {
         if (from !== to) peers.set(`${from} ${to}`, await TcpProxy.open(port));
       }
     }
-    for (const [name, port] of clientPorts) clients.set(name, await TcpProxy.open(port));
+    for (const [name, port] of clientPorts)
+      clients.set(name, new Map([["native", await TcpProxy.open(port)]]));
+    for (const [name, port] of etcdPorts) clients.get(name)?.set("etcd", await TcpProxy.open(port));
     return new Network(names, peers, clients);
   }
 
@@ -56,8 +61,10 @@ export class Network {
   }
 
   /** Where clients dial the node. */
-  clientAddress(name: string): string {
-    return this.#client(name).address;
+  clientAddress(name: string, api: Api = "native"): string {
+    const proxy = this.#clients.get(name)?.get(api);
+    if (proxy === undefined) throw new Error(`no node ${name} with the ${api} API`);
+    return proxy.address;
   }
 
   /**
@@ -101,7 +108,7 @@ export class Network {
     const links = this.links.filter(({ from, to }) => names.includes(from) || names.includes(to));
     const proxies = [
       ...links.map(({ from, to }) => this.#peer(from, to)),
-      ...(withClients ? names.map((name) => this.#client(name)) : []),
+      ...(withClients ? names.flatMap((name) => this.#clientsOf(name)) : []),
     ];
     const ends = proxies.map((proxy) => proxy.disturb(disturbance));
     return () => {
@@ -111,24 +118,29 @@ export class Network {
 
   /** Cuts the node off from its clients, both ways, until `unblockClients`. */
   blockClients(name: string): void {
-    this.#client(name).hold("outbound");
-    this.#client(name).hold("inbound");
+    for (const proxy of this.#clientsOf(name)) {
+      proxy.hold("outbound");
+      proxy.hold("inbound");
+    }
   }
 
   /** Ends one `blockClients`. */
   unblockClients(name: string): void {
-    this.#client(name).release("outbound");
-    this.#client(name).release("inbound");
+    for (const proxy of this.#clientsOf(name)) {
+      proxy.release("outbound");
+      proxy.release("inbound");
+    }
   }
 
   /** Resets the connections of the node's clients. */
   severClients(name: string): void {
-    this.#client(name).sever();
+    for (const proxy of this.#clientsOf(name)) proxy.sever();
   }
 
   /** Closes every proxy. */
   close(): void {
-    for (const proxy of [...this.#peers.values(), ...this.#clients.values()]) proxy.close();
+    const clients = [...this.#clients.keys()].flatMap((name) => this.#clientsOf(name));
+    for (const proxy of [...this.#peers.values(), ...clients]) proxy.close();
   }
 
   #peer(from: string, to: string): TcpProxy {
@@ -137,9 +149,9 @@ export class Network {
     return proxy;
   }
 
-  #client(name: string): TcpProxy {
-    const proxy = this.#clients.get(name);
-    if (proxy === undefined) throw new Error(`no node ${name}`);
-    return proxy;
+  #clientsOf(name: string): TcpProxy[] {
+    const proxies = this.#clients.get(name);
+    if (proxies === undefined) throw new Error(`no node ${name}`);
+    return [...proxies.values()];
   }
 }

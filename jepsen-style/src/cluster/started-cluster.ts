@@ -1,5 +1,6 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { type NodeStatus, type Quorate, QuorateError } from "@quorate/sdk";
+import type { Api } from "../apis/api.js";
 import { ClientProcesses } from "../clients/client-processes.js";
 import type { Random } from "../random/seeded-random.js";
 import { drawPorts, endpointAt, type Ports } from "./free-ports.js";
@@ -62,7 +63,7 @@ export abstract class StartedCluster implements Subject {
   }
 
   /** Where clients dial the node. */
-  abstract endpointOf(name: string): string;
+  abstract endpointOf(name: string, api: Api): string;
 
   /** The node's endpoint that network faults do not affect. */
   protected directEndpointOf(name: string): string {
@@ -77,7 +78,10 @@ export abstract class StartedCluster implements Subject {
   /** Creates a further server, on its own ports. */
   async newcomer(): Promise<Newcomer> {
     const name = `n${this.servers.length + this.#newcomers.length + 1}`;
-    const [[, own] = [name, { client: 0, peer: 0, http: 0 }]] = await drawPorts([name], this.#random);
+    const [[, own] = [name, { client: 0, peer: 0, http: 0, etcd: 0 }]] = await drawPorts(
+      [name],
+      this.#random,
+    );
     const newcomer = await this.makeNewcomer(name, own);
     this.#newcomers.push(newcomer.server);
     return newcomer;

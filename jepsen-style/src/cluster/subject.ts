@@ -1,4 +1,5 @@
 import type { NodeStatus } from "@quorate/sdk";
+import type { Api } from "../apis/api.js";
 import type { ClientProcesses } from "../clients/client-processes.js";
 import type { Credentials } from "./security.js";
 
@@ -12,13 +13,13 @@ export interface Subject {
   readonly administrator?: Credentials;
   /** Its clients that run in processes of their own. */
   readonly clientProcesses: ClientProcesses;
-  /** Where clients dial the node. */
-  endpointOf(name: string): string;
+  /** Where clients dial the node, for that API. */
+  endpointOf(name: string, api: Api): string;
   /** Starts the servers that are not running, if the suite manages them. */
   restart(): void;
   /** Resolves to true once every node is ready, or to false when a server is gone or the timeout passes. */
   waitUntilReady(timeoutMs: number, signal: AbortSignal): Promise<boolean>;
-  /** What each node that answers says about itself. */
+  /** What each node that answers through the native API says about itself. */
   statuses(): Promise<NodeStatus[]>;
   /**
    * What went wrong with servers, for people: unexpected exits, a member that could not be added or removed.

@@ -27,6 +27,12 @@ describe("the lists of a run", () => {
     expect(namesFor(false)).not.toContain("rights");
     expect(namesFor(true)).toContain("rights");
     expect(() => parseWorkloads("bank,rights", false)).toThrow("no rights here: it needs --secure");
+    expect(
+      parseWorkloads("all", false, "etcd")
+        .map(({ name }) => name)
+        .sort(),
+    ).toEqual(["election", "lease", "list-append", "lock", "register", "subtree", "watch"]);
+    expect(() => parseWorkloads("lock,bank", false, "mixed")).toThrow("no bank here: it needs --api native");
   });
 
   test("have what can be done to the cluster, and say what cannot", () => {

@@ -1,4 +1,5 @@
 import type { Argv } from "yargs";
+import type { ApiChoice } from "../apis/api.js";
 import { InputError } from "../checks/input-error.js";
 import { ContainerEngine, wordsOf } from "../cluster/container-engine.js";
 import { CONTAINER_NEMESES, NEMESES } from "../nemeses/nemeses.js";
@@ -139,11 +140,20 @@ export function partsOf(value: string): string[] {
  * The workloads in a list; `all` means every one that is possible there. Throws {@link InputError} for an
  * unknown name, and for a workload that is not possible.
  */
-export function parseWorkloads(value: string, secure: boolean): [Workload, ...Workload[]] {
-  const possible = WORKLOADS.filter(({ secureOnly }) => secure || secureOnly !== true);
+export function parseWorkloads(
+  value: string,
+  secure: boolean,
+  api: ApiChoice = "native",
+): [Workload, ...Workload[]] {
+  const missingOf = ({ secureOnly, etcdClient }: Workload): string | undefined => {
+    if (api !== "native" && etcdClient === undefined) return "it needs --api native";
+    return secureOnly === true && !secure ? "it needs --secure" : undefined;
+  };
+  const possible = WORKLOADS.filter((workload) => missingOf(workload) === undefined);
   const chosen = value.trim() === "all" ? possible : select("workload", value, WORKLOADS);
   const lacking = chosen.find((workload) => !possible.includes(workload));
-  if (lacking !== undefined) throw new InputError(`--workload: no ${lacking.name} here: it needs --secure`);
+  if (lacking !== undefined)
+    throw new InputError(`--workload: no ${lacking.name} here: ${missingOf(lacking)}`);
   const [first, ...others] = chosen;
   if (first === undefined) throw new InputError(`--workload: expected some of ${namesOf(WORKLOADS)}, or all`);
   return [first, ...others];

@@ -1,12 +1,14 @@
 import { existsSync, readFileSync } from "node:fs";
 import { resolve } from "node:path";
 import type { CommandModule } from "yargs";
+import { API_CHOICES, type ApiChoice } from "../apis/api.js";
 import { InputError } from "../checks/input-error.js";
 import type { Credentials } from "../cluster/security.js";
 import { NEMESES } from "../nemeses/nemeses.js";
 import type { RunResults } from "../runs/results.js";
 import type { RunOptions } from "../runs/run.js";
 import { WORKLOADS } from "../workloads/workloads.js";
+import { endpointsOf } from "./endpoint-arguments.js";
 import { directoryOf, drawSeed, execute } from "./execution.js";
 import {
   clientsOf,
@@ -16,12 +18,14 @@ import {
   ownClusterOf,
   parseNemeses,
   parseWorkloads,
-  partsOf,
   withLoadOptions,
 } from "./run-arguments.js";
 
 interface RunArguments extends LoadArguments {
   readonly workload: string;
+  readonly api: ApiChoice;
+  readonly interruptions: boolean;
+  readonly "etcd-endpoints": string | undefined;
   readonly nemesis: string | undefined;
   readonly endpoints: string | undefined;
   readonly "tls-ca": string | undefined;
@@ -48,13 +52,29 @@ export const runCommand: CommandModule<object, RunArguments> = {
         default: "register",
         describe: `What clients do, several at the same time: ${namesOf(WORKLOADS)}; or all`,
       })
+      .option("api", {
+        choices: API_CHOICES,
+        default: "native" as const,
+        describe: `The API that clients use; with mixed, clients of both share the keys. The etcd API runs ${namesOf(WORKLOADS.filter(({ etcdClient }) => etcdClient !== undefined))}`,
+      })
+      .option("interruptions", {
+        type: "boolean",
+        default: true,
+        describe:
+          "In those workloads, some calls time out early or are cancelled, and are retried; --no-interruptions turns that off",
+      })
       .option("nemesis", {
         type: "string",
         describe: `Faults: ${namesOf(NEMESES)}; all or none. Default ${NEMESIS_STANDARD}, or none with --endpoints, where only clients can be hurt`,
       })
       .option("endpoints", {
         type: "string",
-        describe: "Judge a cluster that runs already, at these client endpoints",
+        describe:
+          "Judge a cluster that runs already, at these client endpoints; with --api etcd, any store that serves the etcd v3 API",
+      })
+      .option("etcd-endpoints", {
+        type: "string",
+        describe: "With --endpoints and --api mixed: the etcd endpoints of the same nodes",
       })
       .option("tls-ca", { type: "string", describe: "With --endpoints: who signed its certificates, a file" })
       .option("tls-cert", { type: "string", describe: "With --endpoints: the clients' certificate, a file" })
@@ -88,6 +108,8 @@ export const runCommand: CommandModule<object, RunArguments> = {
       })
       .example("$0 run --nemesis kill,partition --nodes 5 --time-limit 120", "two minutes, five nodes")
       .example("$0 run --workload all --nemesis all", "everything at once")
+      .example("$0 run --api mixed --workload lock,election --keys 2", "both APIs contend for the same locks")
+      .example("$0 run --api etcd --endpoints 10.0.0.1:2379,10.0.0.2:2379", "an etcd cluster of yours")
       .example("$0 run --workload bank --endpoints 10.0.0.1:7400,10.0.0.2:7400", "a cluster of yours")
       .example(
         "$0 run --secure --nemesis kill,certificates,corruption",
@@ -153,19 +175,21 @@ function optionsOf(args: RunArguments): RunOptions {
         : "--server: containers run what is in their image; --image names another one",
     );
   }
-  const isOwn = endpoints === undefined;
-  const workloads = parseWorkloads(args.workload, args.secure);
+  if (inContainers && args.api !== "native")
+    throw new InputError(`--api ${args.api}: only for --with processes`);
+  const running = endpointsOf(args.api, endpoints, args["etcd-endpoints"]);
+  const isOwn = running === undefined;
+  const workloads = parseWorkloads(args.workload, args.secure, args.api);
   return {
     workloads,
+    api: args.api,
+    interrupts: args.interruptions,
     nemeses: parseNemeses(nemesis ?? (isOwn ? NEMESIS_STANDARD : "none"), {
       isOwn,
       secure: args.secure,
       inContainers,
     }),
-    cluster:
-      endpoints === undefined
-        ? ownClusterOf(args)
-        : { endpoints: partsOf(endpoints), credentials: credentialsOf(args) },
+    cluster: isOwn ? ownClusterOf(args) : { endpoints: running, credentials: credentialsOf(args) },
     timeLimitS: args["time-limit"],
     rate: args.rate,
     keys: args.keys,
@@ -199,7 +223,7 @@ function summary(results: RunResults): string {
   );
   const faults = Object.entries(results.faults).map(([name, count]) => `${count} ${name}`);
   return [
-    `${results.workloads.join(", ")} on ${results.nodes} nodes, ${results.timeLimitS} s, seed ${results.seed}`,
+    `${results.workloads.join(", ")} on ${results.nodes} nodes, ${results.timeLimitS} s, seed ${results.seed}${results.api === "native" ? "" : `, API ${results.api}`}`,
     ...operations,
     `  faults: ${faults.join(", ") || "none"}`,
     `  recovery: ${results.recoveryMs === null ? "none" : `${results.recoveryMs} ms`}, states: ${results.convergence.kind}`,

@@ -23,6 +23,8 @@ export interface HistoryEvent {
   readonly result?: boolean;
   /** For a failed operation or an unknown outcome: why. Checkers ignore it. */
   readonly error?: unknown;
+  /** How the operation was performed, for people. Checkers ignore it. */
+  readonly note?: string;
   /**
    * The time, as any number that never decreases from line to line; a run writes nanoseconds since its start.
    */

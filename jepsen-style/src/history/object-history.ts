@@ -97,14 +97,16 @@ export function decodeLockCall(invocation: Invocation, outcome: Outcome): LockCa
         token: token === undefined ? undefined : wholeNumber(token, completion?.line ?? line),
       };
     }
-    case "write": {
+    case "write":
+    case "confirm": {
       const accepted = outcome === "ok" && completion?.event.result !== false ? true : undefined;
-      return { f: "write", key, token: wholeNumber(argumentOf(invocation), line), accepted };
+      const kind = invoke.f === "confirm" ? ({ byLease: true } as const) : {};
+      return { f: "write", key, token: wholeNumber(argumentOf(invocation), line), accepted, ...kind };
     }
     case "release":
       return { f: "release", key, token: wholeNumber(argumentOf(invocation), line) };
     default:
-      throw unknownFunction(invocation, "acquire, write or release");
+      throw unknownFunction(invocation, "acquire, write, confirm or release");
   }
 }
 

@@ -9,7 +9,14 @@ export type LockCall =
    * A write that the token protects. `accepted` is undefined when it was refused or the outcome is unknown: a
    * lock can end at any time, say when its lease expires, so a refusal proves nothing.
    */
-  | { readonly f: "write"; readonly key: string; readonly token: number; readonly accepted: true | undefined }
+  | {
+      readonly f: "write";
+      readonly key: string;
+      readonly token: number;
+      readonly accepted: true | undefined;
+      /** Whether the write depends on the owner's lease instead of its token. An owner with a live lease keeps the lock. */
+      readonly byLease?: true;
+    }
   | { readonly f: "release"; readonly key: string; readonly token: number };
 
 /** The state of a lock that last issued this token. */
@@ -46,6 +53,8 @@ export const lockModel: Model<LockCall> = modelOf<LockCall>({
   describe: (call) => {
     if (call.f === "acquire") return `acquire -> token ${call.token ?? "unknown"}`;
     if (call.f === "release") return `release token ${call.token}`;
+    if (call.byLease)
+      return `confirm the lease of token ${call.token} -> ${call.accepted === true ? "alive" : "expired or unknown"}`;
     return `write under token ${call.token} -> ${call.accepted === true ? "accepted" : "refused or unknown"}`;
   },
   describeStateAfter: (calls) => {

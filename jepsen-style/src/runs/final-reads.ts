@@ -1,5 +1,6 @@
 import { QuorateError } from "@quorate/sdk";
-import { type ClientOptions, LocalClient } from "../clients/client.js";
+import type { Api } from "../apis/api.js";
+import { type Client, type ClientOptions, openLocalClient } from "../clients/client.js";
 import type { Subject } from "../cluster/subject.js";
 import { pauseFor } from "../processes/pause-for.js";
 import { FINAL_TIMEOUT_MS, OPERATION_TIMEOUT_MS, RETRY_PAUSE_MS } from "./bounds.js";
@@ -7,11 +8,12 @@ import type { Recording } from "./recording.js";
 import { recordOperation } from "./worker.js";
 
 /**
- * Performs the workload's final operations at all nodes in parallel. Returns what did not succeed, for
- * people.
+ * Performs the workload's final operations at all nodes in parallel, through one API. Returns what did not
+ * succeed, for people.
  */
 export async function finalReads(
   cluster: Subject,
+  api: Api,
   { workload, history }: Recording,
   keys: readonly string[],
   signal: AbortSignal,
@@ -20,18 +22,29 @@ export async function finalReads(
   const undone = await Promise.all(
     cluster.names.map(async (name): Promise<string[]> => {
       const options: ClientOptions = {
-        endpoints: [cluster.endpointOf(name)],
-        connect: { ...cluster.credentials, followLeader: false, connectTimeoutMs: FINAL_TIMEOUT_MS },
+        api,
+        interrupts: false,
+        seed: 0,
+        endpoints: [cluster.endpointOf(name, api)],
+        connect: {
+          ...cluster.credentials,
+          followLeader: false,
+          connectTimeoutMs: FINAL_TIMEOUT_MS,
+          sessionTtlMs: FINAL_TIMEOUT_MS,
+        },
         operationTimeoutMs: OPERATION_TIMEOUT_MS,
       };
+      let opened: Client | undefined;
       try {
-        await using client = await LocalClient.open(workload, options, signal);
+        const client = await openLocalClient(workload, options, signal);
+        opened = client;
         const operations = workload.finalGenerator(keys);
+        const process = api === "native" ? `final-${name}` : `final-${api}-${name}`;
         let undone = 0;
         for (const invoke of operations) {
           let type: string = "fail";
           while (type !== "ok" && performance.now() < deadline && !signal.aborted) {
-            const completion = await recordOperation(`final-${name}`, invoke, history, () =>
+            const completion = await recordOperation(process, api, invoke, history, () =>
               client.perform(invoke),
             );
             type = completion.type;
@@ -46,6 +59,8 @@ export async function finalReads(
       } catch (error) {
         if (!(error instanceof QuorateError)) throw error;
         return [`no session for final operations at ${name}: ${error.message}`];
+      } finally {
+        await opened?.close();
       }
     }),
   );

@@ -55,6 +55,14 @@ describe("a run", () => {
     });
   });
 
+  test("proves nothing about two APIs if the calls of only one succeeded", () => {
+    const byApi = { native: workload().tally, etcd: refused() };
+    expect(judge(evidence({ workloads: [workload({ byApi })] }))).toEqual({
+      verdict: "unknown",
+      reasons: ["vacuous: no write of register succeeded through the etcd API"],
+    });
+  });
+
   test("is illegal when nodes at one index have different states", () => {
     const hashes = { n1: "a", n2: "b" };
     expect(judge(evidence({ convergence: { kind: "diverged", appliedIndex: 9, hashes } })).verdict).toBe(

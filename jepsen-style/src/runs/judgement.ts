@@ -7,6 +7,8 @@ import type { Convergence } from "./convergence.js";
 export interface WorkloadActivity {
   readonly name: string;
   readonly tally: Tally;
+  /** In a mixed run, the counts of each API: the functions must have succeeded through both. */
+  readonly byApi?: Readonly<Record<string, Tally>> | undefined;
   /** The functions that must have succeeded. */
   readonly functions: readonly string[];
   /** How many operations each one counts as; default 1. */
@@ -50,6 +52,13 @@ export function vacuities({ workloads, faults, nemeses, asked }: Activity): stri
     ...(ok < floor ? [`vacuous: ${ok} operations succeeded, of at least ${floor} expected`] : []),
     ...workloads.flatMap(({ name, tally, functions }) =>
       functions.filter((f) => tally.of(f, "ok") === 0).map((f) => `vacuous: no ${f} of ${name} succeeded`),
+    ),
+    ...workloads.flatMap(({ name, tally, byApi = {}, functions }) =>
+      Object.entries(byApi).flatMap(([api, own]) =>
+        functions
+          .filter((f) => tally.of(f, "ok") > 0 && own.of(f, "ok") === 0)
+          .map((f) => `vacuous: no ${f} of ${name} succeeded through the ${api} API`),
+      ),
     ),
     ...nemeses.filter((name) => (faults[name] ?? 0) === 0).map((name) => `vacuous: no ${name} happened`),
   ];

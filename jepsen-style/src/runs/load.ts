@@ -1,6 +1,7 @@
 import { setMaxListeners } from "node:events";
 import { appendFileSync, writeFileSync } from "node:fs";
-import { LocalClient } from "../clients/client.js";
+import type { Api, ApiChoice } from "../apis/api.js";
+import { openLocalClient } from "../clients/client.js";
 import type { Subject } from "../cluster/subject.js";
 import type { NemesisEvent } from "../nemeses/schedule.js";
 import { pauseFor } from "../processes/pause-for.js";
@@ -17,6 +18,10 @@ export interface LoadOptions {
   readonly rate: number;
   /** Clients, which the workloads share. */
   readonly concurrency: number;
+  /** The APIs that clients use; default native. */
+  readonly api?: ApiChoice;
+  /** Whether some calls time out early or are cancelled; default yes. */
+  readonly interrupts?: boolean;
   /** Whether clients run in separate processes, so that they can be attacked; default no. */
   readonly clientProcesses?: boolean;
 }
@@ -49,9 +54,25 @@ function endpointsOf(worker: number, workloads: number, endpoints: readonly stri
   return worker % 2 === 0 ? rotated.slice(0, 1) : rotated;
 }
 
+/**
+ * The API of a worker. In a mixed run each pair has one client of each API, and the pairs of a workload
+ * alternate in which of the two is pinned.
+ */
+function apiOf(worker: number, workloads: number, choice: ApiChoice): Api {
+  if (choice !== "mixed") return choice;
+  return (Math.floor((worker >>> 1) / workloads) + worker) % 2 === 0 ? "native" : "etcd";
+}
+
 /** Loads and attacks the cluster until the time limit has passed and enough was done, within bounds. */
 export async function loadAndHurt(
-  { timeLimitS, rate, concurrency, clientProcesses = false }: LoadOptions,
+  {
+    timeLimitS,
+    rate,
+    concurrency,
+    api: choice = "native",
+    interrupts = true,
+    clientProcesses = false,
+  }: LoadOptions,
   subject: Subject,
   { random, recordings, faults, keys, nemesisLog, hurt, isEnough, report, signal }: Experiment,
 ): Promise<void> {
@@ -77,12 +98,15 @@ export async function loadAndHurt(
   };
   // Seeds are drawn up front: how fast workers go must not change what the nemesis does.
   const nemesisRandom = seededRandom(random.below(2 ** 32));
-  const endpoints = subject.names.map((name) => subject.endpointOf(name));
   const workers = Array.from({ length: concurrency }, (_, worker) => {
     // Workers share a workload in pairs, so that each workload has both pinned and other clients.
     const recording = recordings[(worker >>> 1) % recordings.length] ?? recordings[0];
+    const api = apiOf(worker, recordings.length, choice);
+    const endpoints = subject.names.map((name) => subject.endpointOf(name, api));
     return new Worker({
       worker,
+      api,
+      interrupts,
       concurrency,
       rate: rate / concurrency,
       recording,
@@ -91,7 +115,7 @@ export async function loadAndHurt(
       credentials: (recording.workload.asAdministrator && subject.administrator) || subject.credentials,
       open: clientProcesses
         ? (workload, options) => subject.clientProcesses.open(worker, workload, options)
-        : LocalClient.open,
+        : openLocalClient,
       random: seededRandom(random.below(2 ** 32)),
     });
   });

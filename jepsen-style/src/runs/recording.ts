@@ -1,4 +1,5 @@
 import { join } from "node:path";
+import type { Api } from "../apis/api.js";
 import { HistoryWriter } from "../history/writer.js";
 import { Tally } from "../reports/tally.js";
 import type { Workload } from "../workloads/workload.js";
@@ -8,6 +9,8 @@ export class Recording {
   readonly workload: Workload;
   readonly history: HistoryWriter;
   readonly tally = new Tally();
+  /** The same counts for the clients of each API. */
+  readonly byApi: Readonly<Record<Api, Tally>> = { native: new Tally(), etcd: new Tally() };
 
   /** Writes the history to a file in the directory, named after the workload. */
   constructor(workload: Workload, directory: string) {

@@ -1,3 +1,4 @@
+import type { ApiChoice } from "../apis/api.js";
 import type { OutcomeCounts } from "../reports/tally.js";
 import type { Convergence } from "./convergence.js";
 import type { Judgement } from "./judgement.js";
@@ -5,6 +6,7 @@ import type { Judgement } from "./judgement.js";
 /** The results of a run, as in results.json. */
 export interface RunResults extends Judgement {
   readonly workloads: readonly string[];
+  readonly api: ApiChoice;
   readonly nemeses: readonly string[];
   readonly nodes: number;
   readonly timeLimitS: number;

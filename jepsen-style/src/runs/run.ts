@@ -1,12 +1,13 @@
 import { rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { apisOf } from "../apis/api.js";
 import { checkFile } from "../checks/check-file.js";
 import { InputError } from "../checks/input-error.js";
 import type { CheckReport } from "../checks/report.js";
 import { Cluster } from "../cluster/cluster.js";
 import { ContainerCluster } from "../cluster/container-cluster.js";
 import type { ContainerOptions } from "../cluster/container-factory.js";
-import { ExistingCluster } from "../cluster/existing-cluster.js";
+import { type Endpoints, ExistingCluster } from "../cluster/existing-cluster.js";
 import type { Credentials } from "../cluster/security.js";
 import type { Subject } from "../cluster/subject.js";
 import { clientFaults } from "../nemeses/clients.js";
@@ -39,7 +40,7 @@ export interface OwnCluster {
 
 /** A cluster that runs already. */
 export interface RunningCluster {
-  readonly endpoints: readonly string[];
+  readonly endpoints: Endpoints;
   /** The credentials of clients. */
   readonly credentials: Credentials;
 }
@@ -76,7 +77,7 @@ export async function run(
   signal: AbortSignal,
 ): Promise<RunResults> {
   signal.throwIfAborted();
-  const { directory, nemeses, workloads, seed, keys: keyCount } = options;
+  const { directory, nemeses, workloads, seed, keys: keyCount, api = "native" } = options;
   makeFolder(directory);
   const [first, ...others] = workloads;
   const recordings: Experiment["recordings"] = [
@@ -89,7 +90,8 @@ export async function run(
   const faults: Record<string, number> = Object.fromEntries(names.map((name) => [name, 0]));
   const keys = Array.from({ length: keyCount }, (_, key) => `${keyPrefix(options)}${key}`);
   const activity: Activity = {
-    workloads: recordings.map(({ workload: { name, functions, weight }, tally }) => ({
+    workloads: recordings.map(({ workload: { name, functions, weight }, tally, byApi }) => ({
+      byApi: api === "mixed" ? byApi : undefined,
       name,
       functions,
       weight,
@@ -133,7 +135,8 @@ export async function run(
       recoveryMs = Math.round(performance.now() - healedAt);
       report(`healed, ready again after ${recoveryMs} ms; final reads`);
       for (const recording of recordings) {
-        problems.push(...(await finalReads(subject, recording, keys, signal)));
+        const reads = apisOf(api).map((each) => finalReads(subject, each, recording, keys, signal));
+        problems.push(...(await Promise.all(reads)).flat());
         // If nodes do not answer, the final reads of every other workload would wait just as long.
         if (problems.length > 0) break;
       }
@@ -153,7 +156,7 @@ export async function run(
   }
 
   const evidence: WorkloadEvidence[] = [];
-  for (const { workload, history, tally } of recordings) {
+  for (const { workload, history, tally, byApi } of recordings) {
     signal.throwIfAborted();
     report(`checking ${workload.name}`);
     const check = await checkHistory(workload, history.path);
@@ -161,6 +164,7 @@ export async function run(
       name: workload.name,
       check,
       tally,
+      byApi: api === "mixed" ? byApi : undefined,
       functions: workload.functions,
       weight: workload.weight,
     });
@@ -168,6 +172,7 @@ export async function run(
   const results: RunResults = {
     ...judge({ ...activity, workloads: evidence, convergence, problems }),
     workloads: workloads.map(({ name }) => name),
+    api,
     nemeses: names,
     nodes: subject.names.length,
     timeLimitS: options.timeLimitS,
@@ -230,6 +235,7 @@ async function subjectOf(
   const cluster = await Cluster.start({
     ...common,
     secure,
+    servesEtcd: apisOf(options.api ?? "native").includes("etcd"),
     ...(options.program === undefined ? {} : { program: options.program }),
     setsClocks: options.nemeses.includes(clock),
     losesPower: options.nemeses.includes(powerLoss),

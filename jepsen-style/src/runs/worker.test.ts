@@ -20,6 +20,8 @@ async function callsAfter(failures: number): Promise<Invoke[]> {
     worker: 0,
     concurrency: 1,
     rate: 10_000,
+    api: "native",
+    interrupts: false,
     endpoints: ["a"],
     credentials: {},
     recording,

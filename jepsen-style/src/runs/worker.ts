@@ -1,4 +1,5 @@
 import { QuorateError } from "@quorate/sdk";
+import type { Api } from "../apis/api.js";
 import type { Client, ClientOptions } from "../clients/client.js";
 import type { Credentials } from "../cluster/security.js";
 import type { HistoryWriter } from "../history/writer.js";
@@ -16,6 +17,9 @@ export interface WorkerOptions {
   readonly concurrency: number;
   /** Operations per second of this worker. */
   readonly rate: number;
+  readonly api: Api;
+  /** Whether some of its calls time out early or are cancelled. */
+  readonly interrupts: boolean;
   /** The endpoints to connect to. A single one pins it to that node, leader or not. */
   readonly endpoints: readonly string[];
   /** Its credentials. */
@@ -31,18 +35,20 @@ export interface WorkerOptions {
 /** Performs one operation, and records its invocation and completion. */
 export async function recordOperation(
   process: number | string,
+  api: Api,
   invoke: Invoke,
   history: HistoryWriter,
   call: () => Promise<Completion>,
 ): Promise<Completion> {
-  history.append({ process, type: "invoke", ...invoke });
+  history.append({ process, type: "invoke", ...invoke, note: api });
   const completion = await call();
   const { f } = invoke;
   const object = invoke.key === undefined ? {} : { key: invoke.key };
   switch (completion.type) {
     case "ok": {
       const result = completion.result === undefined ? {} : { result: completion.result };
-      history.append({ process, type: "ok", f, ...object, value: completion.value, ...result });
+      const note = completion.note === undefined ? {} : { note: completion.note };
+      history.append({ process, type: "ok", f, ...object, value: completion.value, ...result, ...note });
       break;
     }
     case "fail":
@@ -89,11 +95,14 @@ export class Worker {
   }
 
   async #operate(client: Client): Promise<void> {
-    const { recording, concurrency } = this.#options;
-    const { history, tally } = recording;
+    const { recording, concurrency, api } = this.#options;
+    const { history, tally, byApi } = recording;
     const invoke = this.#generator.next();
-    const completion = await recordOperation(this.#process, invoke, history, () => client.perform(invoke));
+    const completion = await recordOperation(this.#process, api, invoke, history, () =>
+      client.perform(invoke),
+    );
     tally.add(invoke.f, completion);
+    byApi[api].add(invoke.f, completion);
     this.#generator.completed(invoke, completion);
     // The operation may still take effect, so its process must not call again: the worker continues as a new
     // process.
@@ -101,7 +110,7 @@ export class Worker {
   }
 
   async #connected(signal: AbortSignal): Promise<Client | undefined> {
-    const { endpoints, credentials, open, recording } = this.#options;
+    const { api, interrupts, endpoints, credentials, open, recording, random } = this.#options;
     if (this.#client?.isOver === false) return this.#client;
     await this.#client?.close();
     this.#client = undefined;
@@ -110,6 +119,9 @@ export class Worker {
       this.#client = await open(
         recording.workload,
         {
+          api,
+          interrupts,
+          seed: random.below(2 ** 32),
           endpoints,
           connect: {
             ...credentials,

@@ -42,7 +42,7 @@ async function append(quorate: Quorate, path: string, added: string, timeoutMs: 
 export const appendWorkload: Workload = {
   name: "append",
   functions: ["append", "get"],
-  client: clientOf(["get"], async (quorate, invoke, timeoutMs) => {
+  client: clientOf(["get"], async (quorate, invoke, { timeoutMs }) => {
     const path = PREFIX + invoke.key;
     switch (invoke.f) {
       case "append":

@@ -80,7 +80,7 @@ async function transfer(
 export const bankWorkload: Workload = {
   name: "bank",
   functions: ["transfer", "read"],
-  client: clientOf(["read"], async (quorate, invoke, timeoutMs) => {
+  client: clientOf(["read"], async (quorate, invoke, { timeoutMs }) => {
     const bank = PREFIX + invoke.key;
     switch (invoke.f) {
       case "transfer":

@@ -62,7 +62,7 @@ async function read(quorate: Quorate, key: string, timeoutMs: number): Promise<C
 export const configWorkload: Workload = {
   name: "config",
   functions: ["write", "read"],
-  client: clientOf(["read"], (quorate, invoke, timeoutMs) => {
+  client: clientOf(["read"], (quorate, invoke, { timeoutMs }) => {
     const { f, key = "", value } = invoke;
     switch (f) {
       case "write":

@@ -31,7 +31,7 @@ async function add(quorate: Quorate, path: string, timeoutMs: number): Promise<C
 export const counterWorkload: Workload = {
   name: "counter",
   functions: ["add", "read"],
-  client: clientOf(["read"], async (quorate, invoke, timeoutMs) => {
+  client: clientOf(["read"], async (quorate, invoke, { timeoutMs }) => {
     const path = PREFIX + invoke.key;
     switch (invoke.f) {
       case "add":

@@ -1,10 +1,13 @@
+import { clientSideQueue, electionService } from "../apis/etcd-queue-protocols.js";
+import { etcdOwnership } from "./etcd-ownership.js";
 import { ownershipWorkload } from "./ownership.js";
 
 /** Leaders of elections. */
 export const electionWorkload = ownershipWorkload({
   name: "election",
-  acquire: async (quorate, key, timeoutMs) => {
-    const leadership = await quorate.campaign(key, "candidate", { timeoutMs });
-    return { token: leadership.token, release: () => leadership.resign() };
+  acquire: async (quorate, key, limits) => {
+    const leadership = await quorate.campaign(key, "candidate", limits);
+    return { token: leadership.token, lost: leadership.signal, release: () => leadership.resign() };
   },
+  etcdClient: etcdOwnership("election", [electionService, clientSideQueue]),
 });

@@ -29,7 +29,7 @@ export function forbiddenWorkload<Attempt>(
     name,
     functions: ["read"],
     secureOnly: true,
-    client: clientOf(["read"], async (quorate, invoke, timeoutMs, openAs) => {
+    client: clientOf(["read"], async (quorate, invoke, { timeoutMs, openAs }) => {
       const attempt = attempts[invoke.key ?? ""];
       if (invoke.f !== "read" || attempt === undefined) throw noSuchFunction(name, invoke);
       return { type: "ok", value: await letThrough(attempt, quorate, timeoutMs, openAs) };

@@ -1,6 +1,6 @@
-import { op, type Quorate } from "@quorate/sdk";
+import type { Store, Write } from "../apis/store.js";
 import type { Workload } from "./workload.js";
-import { clientOf, noSuchFunction } from "./workload-client.js";
+import { noSuchFunction, storeClients } from "./workload-client.js";
 
 /** The path of the keys. */
 const PREFIX = "/jepsen/lease/";
@@ -16,9 +16,9 @@ const WRITE_SHARE = 0.1;
 
 /** The lease of a client's last write. */
 interface Living {
-  readonly id: number;
+  readonly id: bigint;
   /** Another lease, which is renewed at the same time. */
-  readonly beside: number;
+  readonly beside: bigint;
   /**
    * Until when it lives at least, by this process's clock: the cluster starts the TTL only after the request
    * was sent.
@@ -27,7 +27,7 @@ interface Living {
   readonly reads: number;
 }
 
-const leases = new WeakMap<Quorate, Map<string, Living>>();
+const leases = new WeakMap<Store, Map<string, Living>>();
 
 /**
  * Keys under `/jepsen/lease`, each of one client, on leases that are renewed now and then. Judged as a
@@ -37,20 +37,20 @@ const leases = new WeakMap<Quorate, Map<string, Living>>();
 export const leaseWorkload: Workload = {
   name: "lease",
   functions: ["write", "read"],
-  client: clientOf(["read"], async (quorate, invoke, timeoutMs) => {
+  ...storeClients(["read"], async (store, invoke, limits) => {
     const { f, key = "", value } = invoke;
-    const mine = leases.get(quorate) ?? new Map<string, Living>();
-    leases.set(quorate, mine);
+    const mine = leases.get(store) ?? new Map<string, Living>();
+    leases.set(store, mine);
     const path = PREFIX + key;
     const untilMs = performance.now() + TTL_MS;
     switch (f) {
       case "write": {
         mine.delete(key);
-        const { id: beside } = await quorate.grantLease(TTL_MS, { timeoutMs });
-        const { id } = await quorate.grantLease(TTL_MS, { timeoutMs });
+        const beside = await store.grantLease(TTL_MS, limits);
+        const id = await store.grantLease(TTL_MS, limits);
+        const put = (at: string, text: string): Write => ({ kind: "put", path: at, text, lease: id });
         // Several keys expire with it, which were not written in path order.
-        const others = ["b", "a"].map((name) => op.put(`${path}/${name}`, "", { lease: id }));
-        await quorate.txn({ then: [...others, op.put(path, String(value), { lease: id })] }, { timeoutMs });
+        await store.txn([], [put(`${path}/b`, ""), put(`${path}/a`, ""), put(path, String(value))], limits);
         mine.set(key, { id, beside, untilMs, reads: 0 });
         return { type: "ok", value };
       }
@@ -60,14 +60,14 @@ export const leaseWorkload: Workload = {
         living = { ...living, reads: living.reads + 1 };
         if (living.reads % READS_PER_RENEWAL === 0) {
           // If the cluster says that it has expired, the read shows whether that was possible.
-          const renewals = [living.beside, living.id].map((id) => quorate.keepLeaseAlive(id, { timeoutMs }));
+          const renewals = [living.beside, living.id].map((id) => store.renewLease(id, limits));
           const isRenewed = (await Promise.allSettled(renewals)).at(-1)?.status === "fulfilled";
           if (isRenewed) living = { ...living, untilMs };
         }
         mine.set(key, living);
-        const entry = await quorate.get(path, { timeoutMs });
+        const entry = await store.get(path, limits);
         if (performance.now() >= living.untilMs) return { type: "fail", error: "its lease may have ended" };
-        return { type: "ok", value: entry?.text() ?? null };
+        return { type: "ok", value: entry?.text ?? null };
       }
       default:
         throw noSuchFunction("lease", invoke);

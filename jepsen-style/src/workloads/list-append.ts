@@ -1,6 +1,7 @@
-import { compare, op, type Quorate } from "@quorate/sdk";
+import type { Limits } from "../apis/limits.js";
+import type { Store } from "../apis/store.js";
 import type { Completion, Workload } from "./workload.js";
-import { clientOf, noSuchFunction } from "./workload-client.js";
+import { noSuchFunction, storeClients } from "./workload-client.js";
 
 /** The path of the lists: each is a key with a JSON array. */
 const PREFIX = "/jepsen/list/";
@@ -18,11 +19,11 @@ const TRANSACTIONS_PER_LIST = 60;
 type Step = readonly ["append", string, number] | readonly ["r", string, readonly number[] | null];
 
 /** Reads the lists, and writes the appends if none of the lists changed meanwhile. */
-async function transact(quorate: Quorate, steps: readonly Step[], timeoutMs: number): Promise<Completion> {
+async function transact(store: Store, steps: readonly Step[], limits: Limits): Promise<Completion> {
   const names = [...new Set(steps.map(([, name]) => name))];
-  const entries = await Promise.all(names.map((name) => quorate.get(PREFIX + name, { timeoutMs })));
+  const entries = await Promise.all(names.map((name) => store.get(PREFIX + name, limits)));
   const lists = new Map(
-    names.map((name, at) => [name, JSON.parse(entries[at]?.text() ?? "[]") as readonly number[]]),
+    names.map((name, at) => [name, JSON.parse(entries[at]?.text ?? "[]") as readonly number[]]),
   );
   const changed = new Set<string>();
   const value = steps.map((step): Step => {
@@ -33,14 +34,14 @@ async function transact(quorate: Quorate, steps: readonly Step[], timeoutMs: num
     changed.add(name);
     return step;
   });
-  const { succeeded } = await quorate.txn(
-    {
-      compares: names.map((name, at) =>
-        compare.modRevision(PREFIX + name).equals(entries[at]?.modRevision ?? 0),
-      ),
-      then: [...changed].map((name) => op.put(PREFIX + name, JSON.stringify(lists.get(name)))),
-    },
-    { timeoutMs },
+  const succeeded = await store.txn(
+    names.map((name, at) => ({
+      kind: "modRevision",
+      path: PREFIX + name,
+      revision: entries[at]?.modRevision ?? 0,
+    })),
+    [...changed].map((name) => ({ kind: "put", path: PREFIX + name, text: JSON.stringify(lists.get(name)) })),
+    limits,
   );
   return succeeded ? { type: "ok", value } : { type: "fail", error: "somebody else changed a list" };
 }
@@ -52,9 +53,9 @@ async function transact(quorate: Quorate, steps: readonly Step[], timeoutMs: num
 export const listAppendWorkload: Workload = {
   name: "list-append",
   functions: ["txn"],
-  client: clientOf([], (quorate, invoke, timeoutMs) => {
+  ...storeClients([], (store, invoke, limits) => {
     if (invoke.f !== "txn") throw noSuchFunction("list-append", invoke);
-    return transact(quorate, invoke.value as readonly Step[], timeoutMs);
+    return transact(store, invoke.value as readonly Step[], limits);
   }),
   generator: (worker, keys, random) => {
     let transactions = 0;

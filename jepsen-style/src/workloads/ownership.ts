@@ -1,14 +1,33 @@
 import { Fenced, type Ownership, type Quorate } from "@quorate/sdk";
+import type { Odds } from "../apis/interruptions.js";
+import type { Limits } from "../apis/limits.js";
 import type { ModelChoice } from "../checks/model-choice.js";
-import type { Workload } from "./workload.js";
+import type { EtcdPerform, Workload } from "./workload.js";
 import { clientOf, noSuchFunction } from "./workload-client.js";
 
 /** How often an owner writes before releasing, on average. */
 const WRITES_PER_HOLD = 4;
 
+/** Share of an owner's operations, other than its release, that confirm its lease. */
+const CONFIRM_SHARE = 0.4;
+
+/** Interruptions of acquisitions: frequent, and mostly while the client waits for another owner. */
+export const ACQUIRE_ODDS: Odds = { share: 0.3, afterMsMax: 150 };
+
+/** The keys of an object of an ownership workload, the same for both APIs. */
+export function ownershipPaths(name: string, key: string) {
+  return {
+    queue: `/jepsen/${name}/of/${key}`,
+    guarded: `/jepsen/${name}/protected/${key}`,
+    confirmed: `/jepsen/${name}/confirmed/${key}`,
+  };
+}
+
 /** The ownership of a key by a client. */
 export interface Owned {
   readonly token: number;
+  /** Aborted when the SDK reports the ownership as lost. Needed for `confirm`. */
+  readonly lost?: AbortSignal;
   readonly release: () => Promise<void>;
 }
 
@@ -19,7 +38,12 @@ export interface Recipe {
    * Waits until the client owns the key. Rejects with the SDK's error when that takes longer than the
    * timeout.
    */
-  readonly acquire: (quorate: Quorate, key: string, timeoutMs: number) => Promise<Owned>;
+  readonly acquire: (quorate: Quorate, key: string, limits: Limits) => Promise<Owned>;
+  /**
+   * The client for the etcd API. A recipe that has one is tested further, through both APIs: acquisitions are
+   * interrupted and retried, and owners confirm their leases.
+   */
+  readonly etcdClient?: EtcdPerform;
   /** The fence for writes by the key's owner, from the token; by default that of the key. */
   readonly fenceOf?: (key: string, token: number) => Ownership;
   /** The model to judge the history by; by default a lock. */
@@ -31,24 +55,34 @@ export interface Recipe {
  * never be sure to be the only owner, so only the cluster's promises are judged: tokens increase from owner
  * to owner, and a write with a token is accepted only while its owner owns the key. A client that lost the
  * key does not know it at once, and keeps writing for a while.
+ *
+ * A refused write proves nothing, since the lease may have expired. `confirm` is a write that is attached to
+ * the owner's lease and has no fence: if it succeeds, the lease is alive, so the client must still own the key.
  */
 export function ownershipWorkload({
   name,
   acquire,
+  etcdClient,
   fenceOf = (key, token) => ({ key, token }),
   model = { name: "lock" },
 }: Recipe): Workload {
   /** What each client owns, by key; forgotten together with the client. */
   const owned = new WeakMap<Quorate, Map<string, Owned>>();
+  const confirms = etcdClient !== undefined;
   return {
     name,
-    functions: ["acquire", "write", "release"],
-    client: clientOf([], async (quorate, invoke, timeoutMs) => {
+    functions: ["acquire", "write", "release", ...(confirms ? ["confirm"] : [])],
+    etcdClient,
+    client: clientOf([], async (quorate, invoke, { timeoutMs, interruptions }) => {
       const { f, key = "" } = invoke;
+      const paths = ownershipPaths(name, key);
       const mine = owned.get(quorate) ?? new Map<string, Owned>();
       owned.set(quorate, mine);
       if (f === "acquire") {
-        const got = await acquire(quorate, `/jepsen/${name}/of/${key}`, timeoutMs);
+        const attempt = (limits: Limits): Promise<Owned> => acquire(quorate, paths.queue, limits);
+        const got = await (confirms
+          ? interruptions.retrying(ACQUIRE_ODDS, { timeoutMs }, attempt)
+          : attempt({ timeoutMs }));
         mine.set(key, got);
         return { type: "ok", value: got.token };
       }
@@ -56,13 +90,19 @@ export function ownershipWorkload({
       switch (f) {
         case "write":
           try {
-            const fence = fenceOf(`/jepsen/${name}/of/${key}`, Number(value));
-            await quorate.put(`/jepsen/${name}/protected/${key}`, String(value), { fence, timeoutMs });
+            const fence = fenceOf(paths.queue, Number(value));
+            await quorate.put(paths.guarded, String(value), { fence, timeoutMs });
             return { type: "ok", value };
           } catch (error) {
             if (!(error instanceof Fenced)) throw error;
             return { type: "ok", value, result: false };
           }
+        case "confirm":
+          await quorate.put(paths.confirmed, "", { lease: "session", timeoutMs });
+          // The SDK gives an ownership up when it cannot tell whether its session is alive.
+          if (mine.get(key)?.lost?.aborted !== false)
+            return { type: "fail", error: "the SDK reported it as lost" };
+          return { type: "ok", value };
         case "release": {
           const present = mine.get(key);
           // The session that acquired it is over, and another client has replaced the worker's.
@@ -81,8 +121,8 @@ export function ownershipWorkload({
         next: () => {
           if (holding === undefined) return { f: "acquire", key: random.pick(keys), value: null };
           const { key, token } = holding;
-          const f = random.chance(1 / WRITES_PER_HOLD) ? "release" : "write";
-          return { f, key, value: token };
+          if (random.chance(1 / WRITES_PER_HOLD)) return { f: "release", key, value: token };
+          return { f: confirms && random.chance(CONFIRM_SHARE) ? "confirm" : "write", key, value: token };
         },
         completed: ({ f, key = "" }, completion) => {
           // Release even after a refused write: the client may still be in the queue, and has to leave that

@@ -1,6 +1,7 @@
 import { once } from "node:events";
 import { setTimeout as sleep } from "node:timers/promises";
 import { DeadlineExceeded, type Partition, type Quorate } from "@quorate/sdk";
+import type { Limits } from "../apis/limits.js";
 import { type Owned, ownershipWorkload } from "./ownership.js";
 
 /**
@@ -13,7 +14,7 @@ const SETTLE_MS = 100;
 const DRAIN_MS = 1_000;
 
 /** Joins the workers of a group and waits for its partition. */
-async function acquire(quorate: Quorate, key: string, timeoutMs: number): Promise<Owned> {
+async function acquire(quorate: Quorate, key: string, { timeoutMs }: Limits): Promise<Owned> {
   const startedAt = performance.now();
   let own: (partition: Partition) => void = () => undefined;
   const owned = new Promise<Partition>((resolve) => {

@@ -32,7 +32,7 @@ async function dequeue(quorate: Quorate, path: string, timeoutMs: number): Promi
 export const queueWorkload: Workload = {
   name: "queue",
   functions: ["enqueue", "dequeue"],
-  client: clientOf([], async (quorate, invoke, timeoutMs) => {
+  client: clientOf([], async (quorate, invoke, { timeoutMs }) => {
     const path = PREFIX + invoke.key;
     switch (invoke.f) {
       case "enqueue":

@@ -1,7 +1,8 @@
-import { compare, op, type Quorate } from "@quorate/sdk";
+import type { Limits } from "../apis/limits.js";
+import type { Store } from "../apis/store.js";
 import type { Random } from "../random/seeded-random.js";
 import type { Completion, Generator, Invoke, Workload } from "./workload.js";
-import { clientOf, noSuchFunction } from "./workload-client.js";
+import { noSuchFunction, storeClients } from "./workload-client.js";
 
 /** The path of the registers. */
 const PREFIX = "/jepsen/register/";
@@ -10,7 +11,8 @@ const PREFIX = "/jepsen/register/";
 const READ_SHARE = 0.45;
 const WRITE_SHARE = 0.3;
 
-function pair(value: unknown): [from: string | null, to: string] {
+/** The argument of a `cas`. */
+export function pairOf(value: unknown): [from: string | null, to: string] {
   if (Array.isArray(value)) {
     const [from, to]: unknown[] = value;
     if ((from === null || typeof from === "string") && typeof to === "string") return [from, to];
@@ -18,22 +20,23 @@ function pair(value: unknown): [from: string | null, to: string] {
   throw new TypeError(`cas of ${JSON.stringify(value)}`);
 }
 
-async function perform(quorate: Quorate, invoke: Invoke, timeoutMs: number): Promise<Completion> {
+async function perform(store: Store, invoke: Invoke, limits: Limits): Promise<Completion> {
   const { f, key = "", value } = invoke;
   const path = PREFIX + key;
   switch (f) {
-    case "read": {
-      const entry = await quorate.get(path, { timeoutMs });
-      return { type: "ok", value: entry?.text() ?? null };
-    }
+    case "read":
+      return { type: "ok", value: (await store.get(path, limits))?.text ?? null };
     case "write":
-      await quorate.put(path, String(value), { timeoutMs });
+      await store.put(path, String(value), limits);
       return { type: "ok", value };
     case "cas": {
-      const [from, to] = pair(value);
-      const holds = from === null ? compare.missing(path) : compare.value(path).equals(from);
-      const outcome = await quorate.txn({ compares: [holds], then: [op.put(path, to)] }, { timeoutMs });
-      return { type: "ok", value, result: outcome.succeeded };
+      const [from, to] = pairOf(value);
+      const holds = { kind: "text", path, text: from } as const;
+      return {
+        type: "ok",
+        value,
+        result: await store.txn([holds], [{ kind: "put", path, text: to }], limits),
+      };
     }
     default:
       throw noSuchFunction("register", invoke);
@@ -56,7 +59,7 @@ function generator(worker: number, keys: readonly string[], random: Random): Gen
     completed: ({ f, key = "", value }, completion) => {
       if (completion.type !== "ok") return;
       if (f === "cas") {
-        if (completion.result === true) seen.set(key, pair(value)[1]);
+        if (completion.result === true) seen.set(key, pairOf(value)[1]);
       } else if (typeof completion.value === "string") {
         seen.set(key, completion.value);
       }
@@ -68,7 +71,7 @@ function generator(worker: number, keys: readonly string[], random: Random): Gen
 export const registerWorkload: Workload = {
   name: "register",
   functions: ["read", "write", "cas"],
-  client: clientOf(["read"], perform),
+  ...storeClients(["read"], perform),
   generator,
   finalGenerator: (keys) => keys.map((key) => ({ f: "read", key, value: null })),
   model: { name: "register" },

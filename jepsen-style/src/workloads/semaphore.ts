@@ -6,8 +6,8 @@ const PERMITS = 2;
 /** Permits of semaphores. */
 export const semaphoreWorkload = ownershipWorkload({
   name: "semaphore",
-  acquire: async (quorate, key, timeoutMs) => {
-    const permit = await quorate.semaphore(key, PERMITS, { timeoutMs });
+  acquire: async (quorate, key, limits) => {
+    const permit = await quorate.semaphore(key, PERMITS, limits);
     return { token: permit.token, release: () => permit.release() };
   },
   fenceOf: (key, token) => ({ key: `${key}/held`, token, shared: true }),

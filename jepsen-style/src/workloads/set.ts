@@ -37,7 +37,7 @@ async function readAll(quorate: Quorate, directory: string, timeoutMs: number): 
 export const setWorkload: Workload = {
   name: "set",
   functions: ["add", "read"],
-  client: clientOf(["read"], async (quorate, invoke, timeoutMs) => {
+  client: clientOf(["read"], async (quorate, invoke, { timeoutMs }) => {
     const directory = PREFIX + invoke.key;
     switch (invoke.f) {
       case "add":

@@ -1,6 +1,7 @@
-import type { Quorate } from "@quorate/sdk";
+import type { Limits } from "../apis/limits.js";
+import type { Store } from "../apis/store.js";
 import type { Workload } from "./workload.js";
-import { clientOf, noSuchFunction } from "./workload-client.js";
+import { noSuchFunction, storeClients } from "./workload-client.js";
 
 /** The path of the watched keys. */
 const PREFIX = "/jepsen/watch/";
@@ -17,14 +18,13 @@ const OPERATIONS_PER_KEY = 30;
 type Step = readonly ["append", string, number] | readonly ["r", string, readonly number[] | null];
 
 /** Every value that the key has had, as reported by a watch from its first revision to its present one. */
-async function watchedValues(quorate: Quorate, path: string, timeoutMs: number): Promise<number[]> {
-  const entry = await quorate.get(path, { timeoutMs });
+async function watchedValues(store: Store, path: string, limits: Limits): Promise<number[]> {
+  const entry = await store.get(path, limits);
   if (entry === undefined) return [];
   const values: number[] = [];
-  const signal = AbortSignal.timeout(timeoutMs);
-  for await (const event of quorate.watch(path, { fromRevision: entry.createRevision, signal })) {
+  for await (const event of store.watch({ path, below: false, fromRevision: entry.createRevision }, limits)) {
     if (event.revision > entry.modRevision) break;
-    if (event.entry !== undefined) values.push(Number(event.entry.text()));
+    if (event.text !== null) values.push(Number(event.text));
     if (event.revision === entry.modRevision) break;
   }
   return values;
@@ -38,14 +38,14 @@ async function watchedValues(quorate: Quorate, path: string, timeoutMs: number):
 export const watchWorkload: Workload = {
   name: "watch",
   functions: ["txn"],
-  client: clientOf([], async (quorate, invoke, timeoutMs) => {
+  ...storeClients([], async (store, invoke, limits) => {
     const [step] = invoke.value as readonly Step[];
     if (invoke.f !== "txn" || step === undefined) throw noSuchFunction("watch", invoke);
     const [f, key, element] = step;
     if (f === "r") {
-      return { type: "ok", value: [["r", key, await watchedValues(quorate, PREFIX + key, timeoutMs)]] };
+      return { type: "ok", value: [["r", key, await watchedValues(store, PREFIX + key, limits)]] };
     }
-    await quorate.put(PREFIX + key, String(element), { timeoutMs });
+    await store.put(PREFIX + key, String(element), limits);
     return { type: "ok", value: invoke.value };
   }),
   generator: (worker, keys, random) => {

@@ -1,23 +1,51 @@
-import { QuorateError } from "@quorate/sdk";
-import type { Invoke, Workload } from "./workload.js";
+import { isCallError } from "../apis/call-error.js";
+import { interrupted } from "../apis/interruptions.js";
+import type { Limits } from "../apis/limits.js";
+import { nativeStore } from "../apis/native-store.js";
+import type { Store } from "../apis/store.js";
+import type { CallContext, Completion, EtcdPerform, Invoke, NativePerform } from "./workload.js";
 
-/** Performs one operation; rejects with the SDK's error if it did not succeed. */
-export type Perform = Workload["client"];
+/** Performs one operation; rejects with the API's error if it did not succeed. */
+type Perform<Client, Context> = (client: Client, invoke: Invoke, context: Context) => Promise<Completion>;
 
 /**
- * The client of a workload. The SDK promises that every error but an unknown outcome means that the operation
+ * The client of a workload. Every error of a call but an unknown outcome means that the operation
  * did not happen. The history relies on this: if such an operation shows up after all, the history is
  * illegal. A failed read (one of the functions in `reads`) always counts as failed, never as unknown.
  */
-export function clientOf(reads: readonly string[], perform: Perform): Workload["client"] {
-  return async (quorate, invoke, timeoutMs, openAs) => {
+export function clientOf<Client, Context>(
+  reads: readonly string[],
+  perform: Perform<Client, Context>,
+): Perform<Client, Context> {
+  return async (client, invoke, context) => {
     try {
-      return await perform(quorate, invoke, timeoutMs, openAs);
+      return await perform(client, invoke, context);
     } catch (error) {
-      if (!(error instanceof QuorateError)) throw error;
+      if (!isCallError(error)) throw error;
       const unknown = error.outcome === "unknown" && !reads.includes(invoke.f);
       return { type: unknown ? "info" : "fail", error: `${error.code}: ${error.message}` };
     }
+  };
+}
+
+/**
+ * The clients of a workload that runs through both APIs. Some of their calls are interrupted. `perform` gets
+ * the same store for every operation of a client.
+ */
+export function storeClients(
+  reads: readonly string[],
+  perform: Perform<Store, Limits>,
+): { readonly client: NativePerform; readonly etcdClient: EtcdPerform } {
+  const client = clientOf(reads, perform);
+  const stores = new WeakMap<object, Store>();
+  const through = (owner: object, plain: () => Store, invoke: Invoke, context: CallContext) => {
+    const store = stores.get(owner) ?? interrupted(plain(), context.interruptions);
+    stores.set(owner, store);
+    return client(store, invoke, { timeoutMs: context.timeoutMs });
+  };
+  return {
+    client: (quorate, invoke, context) => through(quorate, () => nativeStore(quorate), invoke, context),
+    etcdClient: (session, invoke, context) => through(session, () => session.store, invoke, context),
   };
 }
 

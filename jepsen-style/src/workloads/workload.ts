@@ -1,4 +1,6 @@
 import type { Quorate } from "@quorate/sdk";
+import type { EtcdSession } from "../apis/etcd-session.js";
+import type { Interruptions } from "../apis/interruptions.js";
 import type { ModelChoice } from "../checks/model-choice.js";
 import type { Random } from "../random/seeded-random.js";
 
@@ -14,7 +16,7 @@ export interface Invoke {
 
 /** How an operation ended, as recorded in the history. */
 export type Completion =
-  | { readonly type: "ok"; readonly value: unknown; readonly result?: boolean }
+  | { readonly type: "ok"; readonly value: unknown; readonly result?: boolean; readonly note?: string }
   | { readonly type: "fail" | "info"; readonly error: unknown };
 
 /** The operations of one worker, one after the other. */
@@ -31,6 +33,25 @@ export interface Generator {
  */
 export type OpenAs = (token: string) => Promise<Quorate>;
 
+/** What an operation needs besides its client. */
+export interface CallContext {
+  /** How long a call may take, in milliseconds. */
+  readonly timeoutMs: number;
+  readonly interruptions: Interruptions;
+  /** For choices that the history does not depend on. */
+  readonly random: Random;
+}
+
+/** Performs one operation through the SDK. */
+export type NativePerform = (
+  quorate: Quorate,
+  invoke: Invoke,
+  context: CallContext & { readonly openAs: OpenAs },
+) => Promise<Completion>;
+
+/** Performs one operation through the etcd API. */
+export type EtcdPerform = (session: EtcdSession, invoke: Invoke, context: CallContext) => Promise<Completion>;
+
 /** What clients do, and how to judge it. */
 export interface Workload {
   /** The name people choose it by. */
@@ -43,13 +64,10 @@ export interface Workload {
   readonly secureOnly?: boolean;
   /** Whether its clients are the cluster's administrator; default no. */
   readonly asAdministrator?: boolean;
-  /** Performs one operation, within the timeout in milliseconds. Never rejects. */
-  readonly client: (
-    quorate: Quorate,
-    invoke: Invoke,
-    timeoutMs: number,
-    openAs: OpenAs,
-  ) => Promise<Completion>;
+  /** Performs one operation. Never rejects. */
+  readonly client: NativePerform;
+  /** The same through the etcd API; undefined if the workload needs the SDK. */
+  readonly etcdClient?: EtcdPerform | undefined;
   /** The operations of the worker. */
   readonly generator: (worker: number, keys: readonly string[], random: Random) => Generator;
   /** The operations to perform at every node once the cluster has recovered. */

@@ -1,5 +1,6 @@
 import type { ListOptions, Quorate } from "@quorate/sdk";
 import { describe, expect, test } from "vitest";
+import { Interruptions } from "../apis/interruptions.js";
 import { seededRandom } from "../random/seeded-random.js";
 import { lockWorkload } from "./lock.js";
 import { setWorkload } from "./set.js";
@@ -29,7 +30,7 @@ test("a worker that lost its lock goes on writing, and leaves the queue before i
   completed(acquire, { type: "ok", value: 7 });
   let call = next();
   const written: unknown[] = [];
-  for (; call.f === "write"; call = next()) {
+  for (; call.f === "write" || call.f === "confirm"; call = next()) {
     written.push(call.value);
     completed(call, { type: "ok", value: 7, result: false });
   }
@@ -54,8 +55,12 @@ test("a set that grows while it is read is read as of one revision", async () =>
   const read = await setWorkload.client(
     { list } as unknown as Quorate,
     { f: "read", key: "x", value: null },
-    1,
-    () => Promise.reject(new Error("not needed")),
+    {
+      timeoutMs: 1,
+      interruptions: new Interruptions(undefined),
+      random: seededRandom(1),
+      openAs: () => Promise.reject(new Error("not needed")),
+    },
   );
   expect(read.type === "ok" && read.value).toHaveLength(350);
 });

@@ -13,6 +13,7 @@ import { registerWorkload } from "./register.js";
 import { rightsWorkload } from "./rights.js";
 import { semaphoreWorkload } from "./semaphore.js";
 import { setWorkload } from "./set.js";
+import { subtreeWorkload } from "./subtree.js";
 import { watchWorkload } from "./watch.js";
 import type { Workload } from "./workload.js";
 
@@ -32,6 +33,7 @@ export const WORKLOADS: readonly Workload[] = [
   bankWorkload,
   configWorkload,
   watchWorkload,
+  subtreeWorkload,
   rightsWorkload,
   guestsWorkload,
 ];

@@ -36,6 +36,11 @@ const given = await yargs(hideBin(process.argv))
     type: "number",
     describe: "have real servers with the bug judged by quorate-jepsen, for so many seconds each",
   })
+  .option("api", {
+    choices: ["native", "etcd", "mixed"] as const,
+    implies: "servers",
+    describe: "with --servers: the API that clients use; by default the mutation's own, or native",
+  })
   .option("list", { type: "boolean", default: false, describe: "only list the mutations" })
   .example("$0 vote-counted-twice", "one mutation")
   .example("$0 stale-token-accepted --servers 60", "the same bug in real servers")
@@ -69,7 +74,9 @@ function surprise({ trips, court }: Mutation, { by }: Caught): string {
 }
 
 async function huntOne(mutation: Mutation, folder: string): Promise<Caught | undefined> {
-  if (given.servers !== undefined) return huntOnServers(mutation, given.servers);
+  if (given.servers !== undefined) {
+    return huntOnServers(given.api === undefined ? mutation : { ...mutation, api: given.api }, given.servers);
+  }
   if (mutation.court !== "simulator") return huntInTests(mutation);
   const pool = new Pool(await bundleSimulation(folder, mutation), given.workers);
   return huntInSimulation(pool, given.first, given.seeds, mutation);

@@ -39,6 +39,8 @@ export interface Mutation {
    * `quorate-jepsen`.
    */
   readonly nemesis?: string;
+  /** The API through which `quorate-jepsen` must call real servers so that it shows; default native. */
+  readonly api?: "native" | "etcd" | "mixed";
   /** Those tests. */
   readonly tests?: readonly string[];
 }

@@ -62,6 +62,7 @@ export async function huntOnServers(mutation: Mutation, seconds: number): Promis
     const { verdict, reasons } = await judge(await bundleServer(folder, mutation), [
       // Few keys, so that clients are in each other's way.
       ...["--workload", workloadsFor(mutation), "--nemesis", faultsFor(mutation), "--keys", "2"],
+      ...["--api", mutation.api ?? "native"],
       ...(isOfRights(mutation) ? ["--secure"] : []),
       ...["--time-limit", String(seconds), "--seed", "1", "--out", out],
     ]);

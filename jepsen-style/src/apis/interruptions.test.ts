@@ -1,0 +1,59 @@
+import { status } from "@grpc/grpc-js";
+import { describe, expect, test } from "vitest";
+import { seededRandom } from "../random/seeded-random.js";
+import { EtcdError } from "./call-error.js";
+import { Interruptions, interrupted } from "./interruptions.js";
+import type { Limits } from "./limits.js";
+import type { Store } from "./store.js";
+
+const limits = { timeoutMs: 1_000 };
+const unknown = new EtcdError(status.DEADLINE_EXCEEDED, "too late");
+const rejected = new EtcdError(status.NOT_FOUND, "no such lease");
+const condition = { kind: "text", path: "/a", text: null } as const;
+
+/** A store that interrupts every call, whose transactions end with these results in turn. */
+function storeWith(...results: (boolean | EtcdError)[]): { store: Store; calls: Limits[] } {
+  const calls: Limits[] = [];
+  const unused = (): never => {
+    throw new Error("not called");
+  };
+  const txn: Store["txn"] = async (_conditions, _writes, own) => {
+    const result = results[calls.push(own) - 1];
+    if (typeof result !== "boolean") throw result;
+    return result;
+  };
+  const others = { get: unused, getBelow: unused, put: unused, watch: unused };
+  const always = new Interruptions({ ...seededRandom(1), chance: () => true });
+  return { store: interrupted({ ...others, grantLease: unused, renewLease: unused, txn }, always), calls };
+}
+
+describe("an interrupted transaction", () => {
+  test("is retried with the full timeout if it has a condition", async () => {
+    const { store, calls } = storeWith(unknown, true);
+    expect(await store.txn([condition], [], limits)).toBe(true);
+    expect(calls[0]?.timeoutMs).toBeLessThan(limits.timeoutMs);
+    expect(calls[1]).toEqual(limits);
+  });
+
+  test.each([false, rejected])("keeps its unknown outcome when the retry ends with %s", async (second) => {
+    await expect(storeWith(unknown, second).store.txn([condition], [], limits)).rejects.toBe(unknown);
+  });
+
+  test("has the outcome of its retry if it was never sent", async () => {
+    const unsent = new EtcdError(status.UNAVAILABLE, "no node is connected", false);
+    expect(await storeWith(unsent, false).store.txn([condition], [], limits)).toBe(false);
+  });
+
+  test("is not retried without a condition, since it could be applied twice", async () => {
+    await expect(storeWith(unknown, true).store.txn([], [], limits)).rejects.toBe(unknown);
+  });
+});
+
+test("some calls get a short deadline, some are cancelled, and the others are left alone", () => {
+  const kindsOf = (interruptions: Interruptions): Set<string> => {
+    const drawn = Array.from({ length: 50 }, () => interruptions.draw({ share: 0.5, afterMsMax: 5 }, limits));
+    return new Set(drawn.map((own) => (own === undefined ? "none" : own.signal ? "cancel" : "deadline")));
+  };
+  expect(kindsOf(new Interruptions(seededRandom(1)))).toEqual(new Set(["none", "cancel", "deadline"]));
+  expect(kindsOf(new Interruptions(undefined))).toEqual(new Set(["none"]));
+});

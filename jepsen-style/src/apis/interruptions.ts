@@ -1,0 +1,75 @@
+import type { Random } from "../random/seeded-random.js";
+import { ignoreCallError, isCallError } from "./call-error.js";
+import type { Limits } from "./limits.js";
+import type { Store } from "./store.js";
+
+/** How often and how soon calls of one kind are interrupted. */
+export interface Odds {
+  /** The share of calls that get a short deadline or are cancelled. */
+  readonly share: number;
+  /** The longest time until then, in milliseconds. */
+  readonly afterMsMax: number;
+}
+
+/**
+ * Interruptions of reads and writes: about when a response is due, and rare, because each write with an
+ * unknown outcome makes the history harder to check.
+ */
+const STORE_ODDS: Odds = { share: 0.05, afterMsMax: 10 };
+
+/** Makes some calls of a client time out early, and cancels others. */
+export class Interruptions {
+  readonly #random: Random | undefined;
+
+  /** Without a source of randomness, no call is interrupted. */
+  constructor(random: Random | undefined) {
+    this.#random = random;
+  }
+
+  /** The limits with which to interrupt the next call; undefined if it is to be left alone. */
+  draw({ share, afterMsMax }: Odds, { timeoutMs }: Limits): Limits | undefined {
+    const random = this.#random;
+    if (random === undefined || !random.chance(share)) return undefined;
+    const afterMs = 1 + random.below(afterMsMax);
+    return random.chance(0.5) ? { timeoutMs: afterMs } : { timeoutMs, signal: AbortSignal.timeout(afterMs) };
+  }
+
+  /** Makes a call that is safe to repeat. If it is interrupted, it is retried at once. */
+  async retrying<T>(odds: Odds, limits: Limits, call: (limits: Limits) => Promise<T>): Promise<T> {
+    const short = this.draw(odds, limits);
+    const first = short && (await call(short).then((result) => ({ result }), ignoreCallError));
+    return first === undefined ? await call(limits) : first.result;
+  }
+}
+
+/**
+ * A store whose calls are sometimes interrupted. Reads, lease calls and conditional transactions are then
+ * retried, so the writes of such a transaction must falsify its conditions for good. Unconditional writes are
+ * not retried, since they could be applied twice.
+ */
+export function interrupted(store: Store, interruptions: Interruptions): Store {
+  const draw = (limits: Limits): Limits | undefined => interruptions.draw(STORE_ODDS, limits);
+  const retrying = <T>(limits: Limits, call: (limits: Limits) => Promise<T>): Promise<T> =>
+    interruptions.retrying(STORE_ODDS, limits, call);
+  return {
+    get: (path, limits, revision) => retrying(limits, (own) => store.get(path, own, revision)),
+    getBelow: (path, limits) => retrying(limits, (own) => store.getBelow(path, own)),
+    grantLease: (ttlMs, limits) => retrying(limits, (own) => store.grantLease(ttlMs, own)),
+    renewLease: (lease, limits) => retrying(limits, (own) => store.renewLease(lease, own)),
+    put: (path, text, limits) => store.put(path, text, draw(limits) ?? limits),
+    watch: (watched, limits) => store.watch(watched, draw(limits) ?? limits),
+    txn: async (conditions, writes, limits) => {
+      const short = draw(limits);
+      try {
+        return await store.txn(conditions, writes, short ?? limits);
+      } catch (error) {
+        if (short === undefined || conditions.length === 0 || !isCallError(error)) throw error;
+        const retry = store.txn(conditions, writes, limits);
+        if (error.outcome !== "unknown") return await retry;
+        // Only a success settles the outcome: the first attempt may be why the retry failed.
+        if (await retry.catch(ignoreCallError)) return true;
+        throw error;
+      }
+    },
+  };
+}

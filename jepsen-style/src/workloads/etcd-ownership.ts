@@ -1,0 +1,87 @@
+import { status } from "@grpc/grpc-js";
+import { EtcdError, ignoreCallError } from "../apis/call-error.js";
+import type { Contender, Granted, QueueProtocol } from "../apis/etcd-queue-protocols.js";
+import type { EtcdSession } from "../apis/etcd-session.js";
+import type { Limits } from "../apis/limits.js";
+import { ACQUIRE_ODDS, ownershipPaths } from "./ownership.js";
+import type { CallContext, Completion, EtcdPerform } from "./workload.js";
+import { clientOf, noSuchFunction } from "./workload-client.js";
+
+/** What a client believes it holds. */
+interface Held extends Granted {
+  readonly lease: bigint;
+}
+
+/**
+ * Waits for the lock. An interrupted attempt is retried at once with the same lease, while the server may
+ * still be cleaning up after it.
+ */
+async function acquire(
+  protocol: QueueProtocol,
+  contender: Contender,
+  { timeoutMs, interruptions }: CallContext,
+): Promise<{ readonly granted: Granted; readonly isRetry: boolean }> {
+  const limits = { timeoutMs };
+  const short = interruptions.draw(ACQUIRE_ODDS, limits);
+  if (short !== undefined) {
+    const granted = await protocol.acquire(contender, short).catch(ignoreCallError);
+    if (granted !== undefined) return { granted, isRetry: false };
+    // There is no retry unless this succeeds: a delayed delete would remove the retry's entry.
+    await protocol.withdraw?.(contender, limits);
+  }
+  return { granted: await protocol.acquire(contender, limits), isRetry: short !== undefined };
+}
+
+/** After a failure the lease may still have an entry in the queue, or a request in flight that deletes one. */
+async function abandoningOnFailure<T>(session: EtcdSession, call: () => Promise<T>): Promise<T> {
+  try {
+    return await call();
+  } catch (error) {
+    await session.abandonLease();
+    throw error;
+  }
+}
+
+/** The etcd client of an ownership workload. Each acquisition uses one of the protocols. */
+export function etcdOwnership(name: string, protocols: readonly QueueProtocol[]): EtcdPerform {
+  const holdings = new WeakMap<EtcdSession, Held>();
+  return clientOf([], async (session, invoke, context): Promise<Completion> => {
+    const { f, key = "", value } = invoke;
+    const paths = ownershipPaths(name, key);
+    const limits: Limits = { timeoutMs: context.timeoutMs };
+    /** Succeeds only while the lease exists. Unlike a keepalive, a write is linearizable in every store. */
+    const confirm = (lease: bigint): Promise<boolean> =>
+      session.store.txn([], [{ kind: "put", path: paths.confirmed, text: "", lease }], limits);
+    if (f === "acquire") {
+      const protocol = context.random.pick(protocols);
+      return await abandoningOnFailure(session, async () => {
+        const lease = await session.lease(limits);
+        const { granted, isRetry } = await acquire(protocol, { session, name: paths.queue, lease }, context);
+        // A grant without an entry is legal only if the lease has expired. Otherwise the history gets the
+        // token 0, which cannot follow any other token.
+        if (granted.token === 0) await confirm(lease);
+        holdings.set(session, { ...granted, lease });
+        const note = `${protocol.name}${isRetry ? ", retried" : ""}, entry ${granted.path}`;
+        return { type: "ok", value: granted.token, note };
+      });
+    }
+    const held = holdings.get(session);
+    if (held === undefined) throw new EtcdError(status.NOT_FOUND, "it went with its session");
+    switch (f) {
+      case "write": {
+        const fence = { kind: "createRevision", path: held.path, revision: held.token } as const;
+        const write = { kind: "put", path: paths.guarded, text: String(value) } as const;
+        return { type: "ok", value, result: await session.store.txn([fence], [write], limits) };
+      }
+      case "confirm":
+        await confirm(held.lease);
+        return { type: "ok", value };
+      case "release":
+        holdings.delete(session);
+        await abandoningOnFailure(session, () => held.release(limits));
+        return { type: "ok", value };
+      default:
+        throw noSuchFunction(name, invoke);
+    }
+  });
+}

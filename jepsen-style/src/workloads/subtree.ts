@@ -1,0 +1,159 @@
+import { ignoreCallError } from "../apis/call-error.js";
+import type { Limits } from "../apis/limits.js";
+import type { Store, Write } from "../apis/store.js";
+import type { Random } from "../random/seeded-random.js";
+import { pairOf } from "./register.js";
+import type { Completion, Generator, Invoke, Workload } from "./workload.js";
+import { noSuchFunction, storeClients } from "./workload-client.js";
+
+/** The path of the subtrees. */
+const PREFIX = "/jepsen/subtree/";
+
+/** Keys added by one transaction, which may have 128 operations. */
+const BATCH_KEYS = 120;
+/** Keys of a full subtree: the server applies their delete in three steps of at most 1,024 keys. */
+const FULL_KEYS = 20 * BATCH_KEYS;
+
+/** Shares of reads of a whole subtree and of watches. Both transfer thousands of keys. */
+const LIST_SHARE = 0.1;
+const WATCH_SHARE = 0.05;
+
+/** How long a watch waits for the delete of a nearly full subtree, in milliseconds. */
+const WATCH_WAIT_MS = 500;
+
+function pathsOf(key: string) {
+  const root = PREFIX + key;
+  return {
+    root,
+    tree: `${root}/tree`,
+    /** Written by every delete, so that a watch can start there. */
+    deleted: `${root}/deleted`,
+    /** `<unique name>:<number of keys>`. It is last in each transaction and in key order. */
+    version: `${root}/version`,
+  };
+}
+
+function sizeOf(version: string | null | undefined): number {
+  return Number(version?.split(":")[1] ?? 0);
+}
+
+/** The version if the subtree has the size that it states, and otherwise a value that no client writes. */
+function observed(version: string | null, size: number): string | null {
+  return size === sizeOf(version) ? version : `${size} keys at version ${version}`;
+}
+
+async function list(store: Store, key: string, limits: Limits): Promise<string | null> {
+  const { root, tree, version } = pathsOf(key);
+  const all = await store.getBelow(root, limits);
+  const size = all.filter(({ path }) => path.startsWith(tree)).length;
+  return observed(all.find(({ path }) => path === version)?.text ?? null, size);
+}
+
+/**
+ * Replays the changes from the last delete to the present, and counts the keys after each transaction. If the
+ * next delete is near, the watch waits for it, to see one while it is being applied.
+ */
+async function watch(store: Store, key: string, limits: Limits): Promise<string | null> {
+  const paths = pathsOf(key);
+  const deleted = await store.get(paths.deleted, limits);
+  const current = await store.get(paths.version, limits);
+  if (current === undefined) return null;
+  const fromRevision = deleted?.modRevision ?? current.createRevision;
+  let size =
+    deleted === undefined ? 0 : sizeOf((await store.get(paths.version, limits, fromRevision - 1))?.text);
+  let latest: string | null | undefined;
+  const waiting = new AbortController();
+  let timer: NodeJS.Timeout | undefined;
+  try {
+    const watched = { path: paths.root, below: true, fromRevision };
+    for await (const { path, text, revision } of store.watch(watched, {
+      ...limits,
+      signal: waiting.signal,
+    })) {
+      if (path.startsWith(paths.tree)) size += text === null ? -1 : 1;
+      if (path !== paths.version) continue;
+      if (size !== sizeOf(text)) return observed(text, size);
+      if (revision < current.modRevision) continue;
+      latest = text;
+      if (size < FULL_KEYS - 2 * BATCH_KEYS) break;
+      timer ??= setTimeout(() => waiting.abort(), WATCH_WAIT_MS);
+    }
+  } catch (error) {
+    if (latest === undefined) throw error;
+    ignoreCallError(error);
+  } finally {
+    clearTimeout(timer);
+  }
+  return latest ?? null;
+}
+
+/** Performs one operation of the workload. */
+export async function performOnSubtree(store: Store, invoke: Invoke, limits: Limits): Promise<Completion> {
+  const { f, key = "", value } = invoke;
+  const { tree, deleted, version } = pathsOf(key);
+  const put = (path: string, text: string): Write => ({ kind: "put", path, text });
+  switch (f) {
+    case "read":
+      if (value === "list") return { type: "ok", value: await list(store, key, limits) };
+      if (value === "watch") return { type: "ok", value: await watch(store, key, limits) };
+      return { type: "ok", value: (await store.get(version, limits))?.text ?? null };
+    case "cas": {
+      const [from, to] = pairOf(value);
+      const batch = Array.from({ length: BATCH_KEYS }, (_, at) => put(`${tree}/${sizeOf(from) + at}`, ""));
+      const isCurrent = { kind: "text", path: version, text: from } as const;
+      return {
+        type: "ok",
+        value,
+        result: await store.txn([isCurrent], [...batch, put(version, to)], limits),
+      };
+    }
+    case "write": {
+      const deleteTree = { kind: "deleteBelow", path: tree } as const;
+      await store.txn([], [put(deleted, ""), deleteTree, put(version, String(value))], limits);
+      return { type: "ok", value };
+    }
+    default:
+      throw noSuchFunction("subtree", invoke);
+  }
+}
+
+function generator(worker: number, keys: readonly string[], random: Random): Generator {
+  // Each worker fills one subtree, so that some are full soon, and reads all of them.
+  const key = keys[worker % keys.length] ?? "";
+  /** The version of that subtree; undefined when it has to be read first. */
+  let seen: string | null | undefined;
+  let written = 0;
+  return {
+    next: () => {
+      const kind = random.next();
+      if (kind < LIST_SHARE) return { f: "read", key: random.pick(keys), value: "list" };
+      if (kind < LIST_SHARE + WATCH_SHARE) return { f: "read", key: random.pick(keys), value: "watch" };
+      if (seen === undefined) return { f: "read", key, value: null };
+      const name = `${worker}.${++written}`;
+      if (sizeOf(seen) >= FULL_KEYS) return { f: "write", key, value: `${name}:0` };
+      return { f: "cas", key, value: [seen, `${name}:${sizeOf(seen) + BATCH_KEYS}`] };
+    },
+    completed: ({ f, value }, completion) => {
+      if (value === "list" || value === "watch") return;
+      if (completion.type !== "ok" || completion.result === false) seen = undefined;
+      else if (f === "cas") seen = pairOf(value)[1];
+      else seen = typeof completion.value === "string" ? completion.value : null;
+    },
+  };
+}
+
+/**
+ * Subtrees under `/jepsen/subtree` that grow by a batch at a time (`cas`) and are deleted whole (`write`).
+ * Each such transaction also writes a version that states the size, and the versions are judged as a register.
+ * A list or a watch that sees part of a delete reads a version that was never written.
+ */
+export const subtreeWorkload: Workload = {
+  name: "subtree",
+  functions: ["read", "write", "cas"],
+  weight: 10,
+  ...storeClients(["read"], performOnSubtree),
+  generator,
+  // The last delete may be compacted by then, so there is no final watch.
+  finalGenerator: (keys) => keys.map((key) => ({ f: "read", key, value: "list" })),
+  model: { name: "register" },
+};
