@@ -51,7 +51,7 @@ describe("an interrupted transaction", () => {
 
 test("some calls get a short deadline, some are cancelled, and the others are left alone", () => {
   const kindsOf = (interruptions: Interruptions): Set<string> => {
-    const drawn = Array.from({ length: 50 }, () => interruptions.draw({ share: 0.5, afterMsMax: 5 }, limits));
+    const drawn = Array.from({ length: 50 }, () => interruptions.draw({ share: 0.5, withinMs: [5] }, limits));
     return new Set(drawn.map((own) => (own === undefined ? "none" : own.signal ? "cancel" : "deadline")));
   };
   expect(kindsOf(new Interruptions(seededRandom(1)))).toEqual(new Set(["none", "cancel", "deadline"]));

@@ -7,15 +7,15 @@ import type { Store } from "./store.js";
 export interface Odds {
   /** The share of calls that get a short deadline or are cancelled. */
   readonly share: number;
-  /** The longest time until then, in milliseconds. */
-  readonly afterMsMax: number;
+  /** Upper bounds of the time until then, in milliseconds. Each interruption picks one. */
+  readonly withinMs: readonly number[];
 }
 
 /**
  * Interruptions of reads and writes: about when a response is due, and rare, because each write with an
  * unknown outcome makes the history harder to check.
  */
-const STORE_ODDS: Odds = { share: 0.05, afterMsMax: 10 };
+const STORE_ODDS: Odds = { share: 0.05, withinMs: [10] };
 
 /** Makes some calls of a client time out early, and cancels others. */
 export class Interruptions {
@@ -27,10 +27,10 @@ export class Interruptions {
   }
 
   /** The limits with which to interrupt the next call; undefined if it is to be left alone. */
-  draw({ share, afterMsMax }: Odds, { timeoutMs }: Limits): Limits | undefined {
+  draw({ share, withinMs }: Odds, { timeoutMs }: Limits): Limits | undefined {
     const random = this.#random;
     if (random === undefined || !random.chance(share)) return undefined;
-    const afterMs = 1 + random.below(afterMsMax);
+    const afterMs = 1 + random.below(random.pick(withinMs));
     return random.chance(0.5) ? { timeoutMs: afterMs } : { timeoutMs, signal: AbortSignal.timeout(afterMs) };
   }
 

@@ -11,8 +11,11 @@ const WRITES_PER_HOLD = 4;
 /** Share of an owner's operations, other than its release, that confirm its lease. */
 const CONFIRM_SHARE = 0.4;
 
-/** Interruptions of acquisitions: frequent, and mostly while the client waits for another owner. */
-export const ACQUIRE_ODDS: Odds = { share: 0.3, afterMsMax: 150 };
+/**
+ * Interruptions of acquisitions: frequent, and spread so widely that on fast and slow machines alike some come
+ * while the entry is written and some while it waits.
+ */
+export const ACQUIRE_ODDS: Odds = { share: 0.6, withinMs: [50, 300, 1_000] };
 
 /** The keys of an object of an ownership workload, the same for both APIs. */
 export function ownershipPaths(name: string, key: string) {
