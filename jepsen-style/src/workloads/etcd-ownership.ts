@@ -7,6 +7,9 @@ import { ACQUIRE_ODDS, ownershipPaths } from "./ownership.js";
 import type { CallContext, Completion, EtcdPerform } from "./workload.js";
 import { clientOf, noSuchFunction } from "./workload-client.js";
 
+/** Share of acquisitions before which a client picks its protocol anew. */
+const SWITCH_SHARE = 0.25;
+
 /** What a client believes it holds. */
 interface Held extends Granted {
   readonly lease: bigint;
@@ -42,9 +45,18 @@ async function abandoningOnFailure<T>(session: EtcdSession, call: () => Promise<
   }
 }
 
-/** The etcd client of an ownership workload. Each acquisition uses one of the protocols. */
+/** The etcd client of an ownership workload. Each of its leases is used with one of the protocols. */
 export function etcdOwnership(name: string, protocols: readonly QueueProtocol[]): EtcdPerform {
   const holdings = new WeakMap<EtcdSession, Held>();
+  const chosen = new WeakMap<EtcdSession, QueueProtocol>();
+  const protocolOf = async (session: EtcdSession, { random }: CallContext): Promise<QueueProtocol> => {
+    const last = chosen.get(session);
+    const next = last === undefined || random.chance(SWITCH_SHARE) ? random.pick(protocols) : last;
+    // A service cannot know that an entry is also in use by the client-side protocol.
+    if (next !== last) await session.abandonLease();
+    chosen.set(session, next);
+    return next;
+  };
   return clientOf([], async (session, invoke, context): Promise<Completion> => {
     const { f, key = "", value } = invoke;
     const paths = ownershipPaths(name, key);
@@ -53,7 +65,7 @@ export function etcdOwnership(name: string, protocols: readonly QueueProtocol[])
     const confirm = (lease: bigint): Promise<boolean> =>
       session.store.txn([], [{ kind: "put", path: paths.confirmed, text: "", lease }], limits);
     if (f === "acquire") {
-      const protocol = context.random.pick(protocols);
+      const protocol = await protocolOf(session, context);
       return await abandoningOnFailure(session, async () => {
         const lease = await session.lease(limits);
         const { granted, isRetry } = await acquire(protocol, { session, name: paths.queue, lease }, context);

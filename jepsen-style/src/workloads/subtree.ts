@@ -150,7 +150,6 @@ function generator(worker: number, keys: readonly string[], random: Random): Gen
 export const subtreeWorkload: Workload = {
   name: "subtree",
   functions: ["read", "write", "cas"],
-  weight: 10,
   ...storeClients(["read"], performOnSubtree),
   generator,
   // The last delete may be compacted by then, so there is no final watch.
