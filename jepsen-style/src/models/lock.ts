@@ -14,7 +14,7 @@ export type LockCall =
       readonly key: string;
       readonly token: number;
       readonly accepted: true | undefined;
-      /** Whether the write depends on the owner's lease instead of its token. An owner with a live lease keeps the lock. */
+      /** Whether the write depends on the owner's lease, which must keep the lock while it lives. */
       readonly byLease?: true;
     }
   | { readonly f: "release"; readonly key: string; readonly token: number };

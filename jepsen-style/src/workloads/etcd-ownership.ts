@@ -35,7 +35,7 @@ async function acquire(
   return { granted: await protocol.acquire(contender, limits), isRetry: short !== undefined };
 }
 
-/** After a failure the lease may still have an entry in the queue, or a request in flight that deletes one. */
+/** After a failure the lease may have an entry in the queue, or a request in flight that deletes one. */
 async function abandoningOnFailure<T>(session: EtcdSession, call: () => Promise<T>): Promise<T> {
   try {
     return await call();

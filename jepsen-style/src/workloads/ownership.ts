@@ -12,8 +12,8 @@ const WRITES_PER_HOLD = 4;
 const CONFIRM_SHARE = 0.4;
 
 /**
- * Interruptions of acquisitions: frequent, and spread so widely that on fast and slow machines alike some come
- * while the entry is written and some while it waits.
+ * Interruptions of acquisitions: frequent, and spread so widely that on fast and slow machines alike some
+ * come while the entry is written and some while it waits.
  */
 export const ACQUIRE_ODDS: Odds = { share: 0.6, withinMs: [50, 300, 1_000] };
 
@@ -60,7 +60,8 @@ export interface Recipe {
  * key does not know it at once, and keeps writing for a while.
  *
  * A refused write proves nothing, since the lease may have expired. `confirm` is a write that is attached to
- * the owner's lease and has no fence: if it succeeds, the lease is alive, so the client must still own the key.
+ * the owner's lease and has no fence: if it succeeds, the lease is alive, so the client must
+ * still own the key.
  */
 export function ownershipWorkload({
   name,
@@ -100,12 +101,15 @@ export function ownershipWorkload({
             if (!(error instanceof Fenced)) throw error;
             return { type: "ok", value, result: false };
           }
-        case "confirm":
+        case "confirm": {
           await quorate.put(paths.confirmed, "", { lease: "session", timeoutMs });
           // The SDK gives an ownership up when it cannot tell whether its session is alive.
-          if (mine.get(key)?.lost?.aborted !== false)
-            return { type: "fail", error: "the SDK reported it as lost" };
-          return { type: "ok", value };
+          const lost = mine.get(key)?.lost;
+          if (lost === undefined) return { type: "fail", error: "it went with its session" };
+          return lost.aborted
+            ? { type: "fail", error: `reported as lost: ${lost.reason}` }
+            : { type: "ok", value };
+        }
         case "release": {
           const present = mine.get(key);
           // The session that acquired it is over, and another client has replaced the worker's.

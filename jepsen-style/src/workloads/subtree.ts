@@ -144,8 +144,8 @@ function generator(worker: number, keys: readonly string[], random: Random): Gen
 
 /**
  * Subtrees under `/jepsen/subtree` that grow by a batch at a time (`cas`) and are deleted whole (`write`).
- * Each such transaction also writes a version that states the size, and the versions are judged as a register.
- * A list or a watch that sees part of a delete reads a version that was never written.
+ * Each such transaction also writes a version that states the size, and the versions are judged as a
+ * register. A list or a watch that sees part of a delete reads a version that was never written.
  */
 export const subtreeWorkload: Workload = {
   name: "subtree",
