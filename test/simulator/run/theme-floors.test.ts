@@ -20,6 +20,7 @@ const enough = {
   leasesRenewedTogether: 1,
   leasesRenewedOverdue: 1,
   lockWaitsFenced: 1,
+  etcdGranted: 1,
   sharedGranted: 1,
   instancesRestored: 1,
   transactions: 1,

@@ -13,7 +13,7 @@ it("names the options that never varied, and the kinds that never occurred", () 
   unused.add(run);
   unused.add({ ...run, workloads: ["load"], seed: 2, copyMs: run.copyMs + 1 });
   const [themes, workloads, faults, fixed, ...rest] = unused.text();
-  expect(themes).toMatch(/^unused themes: everything, staleLeaders, .*rights$/);
+  expect(themes).toMatch(/^unused themes: everything, staleLeaders, .*rights, etcd$/);
   expect(workloads).toContain("strings");
   expect(workloads).not.toMatch(/registers| load/);
   expect(faults).toContain("power");
