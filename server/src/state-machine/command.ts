@@ -115,6 +115,8 @@ export interface Range extends KeyRange {
    * walks the whole range. Never in the log.
    */
   readonly uncounted?: true;
+  /** Set by the state machine on a read of children that is not part of a log entry. */
+  readonly isUnlogged?: true;
   /**
    * End the page after the entry with which its keys and values exceed this many bytes. Never in the log.
    */

@@ -280,7 +280,11 @@ export class StateMachine {
     const mvcc = this.#whole(this.#mvcc);
     const refusal = checkRevision(mvcc, range.revision);
     if (refusal !== undefined) return refusal;
-    const outcome = readRange(mvcc, range, atOnce);
+    const outcome = readRange(
+      mvcc,
+      range.childrenOf === undefined ? range : { ...range, isUnlogged: true },
+      atOnce,
+    );
     return "kind" in outcome ? outcome : finish(outcome);
   }
 

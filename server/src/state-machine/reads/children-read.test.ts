@@ -37,6 +37,14 @@ describe("children of a directory", () => {
     expect(listed(t, "/b/one/two")).toEqual([]);
   });
 
+  it("include a directory with the empty name, also behind a sibling that sorts before the slash", () => {
+    const t = machineWith(["/c/-x", "/c//d", "/c/e"]);
+    const keys = (after?: string) =>
+      listed(t, "/c", after === undefined ? {} : { after }).map(([key]) => key);
+    expect(keys()).toEqual(["/c/", "/c/-x", "/c/e"]);
+    expect(keys("/c/")).toEqual(["/c/-x", "/c/e"]);
+  });
+
   it("come in the order of their names, where keys would put a subtree behind its siblings", () => {
     const t = machineWith(["/d/a", "/d/a-b", "/d/a/c", "/d/p-q", "/d/p/r", "/d/p.s"]);
     expect(listed(t, "/d")).toEqual([

@@ -27,7 +27,12 @@ export function* readingChildren(
   budget: StepBudget,
 ): Steps<RangeResult> {
   const cursor = cursorAt(mvcc, revision);
-  const children = new Children(cursor, directory, range.key.slice(directory.length));
+  const children = new Children(
+    cursor,
+    directory,
+    range.key.slice(directory.length),
+    range.isUnlogged ? 0 : 1,
+  );
   const entries: RangeEntry[] = [];
   let count = 0;
   let more = false;
@@ -65,8 +70,14 @@ class Children {
   // Names below this one are done: they were returned, or belong to an earlier page.
   #lowest: string;
   #atLeaf = false;
+  /**
+   * Length of the shortest name that is looked for behind other keys. "/c//d" has the empty name, which a
+   * logged read does not look for: its result is replicated, and must be that of older versions.
+   */
+  readonly #shortestName: number;
 
-  constructor(cursor: KeyCursor, directory: Key, lowest: string) {
+  constructor(cursor: KeyCursor, directory: Key, lowest: string, shortestName: number) {
+    this.#shortestName = shortestName;
     this.#cursor = cursor;
     this.#directory = directory;
     this.#end = subtreeEnd(directory.slice(0, -1));
@@ -105,7 +116,7 @@ class Children {
 
   /** The first pure directory that sorts before `name` and not before the lowest name still due. */
   #hiddenBefore(name: string): string | undefined {
-    for (let length = 1; length < name.length; length += 1) {
+    for (let length = this.#shortestName; length < name.length; length += 1) {
       if (name.charCodeAt(length) >= SLASH) continue;
       const prefix = name.slice(0, length);
       if (prefix < this.#lowest) continue;
