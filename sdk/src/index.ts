@@ -1,5 +1,6 @@
 // The public API. Everything else is internal.
 export { type ErrorDefinition, errorDefinitions } from "@quorate/proto";
+export { wholeStore } from "./arguments/whole-store.js";
 export type {
   Auth,
   CheckOptions,
@@ -79,7 +80,7 @@ export type {
 export type { TxnBranches, TxnCompare, TxnOp, TxnSpec } from "./kv/txn.js";
 export type { Walk, WalkOptions } from "./kv/walk.js";
 export type { Lease } from "./lease/lease.js";
-export type { LeaseInfo, LeaseStatus, Leases } from "./lease/leases.js";
+export type { LeaseInfo, LeaseStatus, Leases, SavedLease } from "./lease/leases.js";
 export { fenceGate } from "./locks/fence-gate.js";
 export type { Lock } from "./locks/lock.js";
 export type { MultiLock } from "./locks/multi-lock.js";

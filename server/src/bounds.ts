@@ -500,6 +500,8 @@ const values = {
    * Keys that a backup reads at once: even if all values are large and come from disk, they fit in memory.
    */
   backupPageKeys: 32,
+  /** Leases that a backup reads at once: about a millisecond. */
+  backupPageLeases: 1_024,
   /** Characters of a backup after which other work gets a turn: a millisecond or so. */
   backupPieceLength: 65_536,
   /** Pieces of a backup between two checks of the free space on its disk: some MB. */

@@ -32,10 +32,13 @@ const serverRepair = "@quorate/server/repair";
 const etcdProtocol = "@quorate/proto/etcd";
 /** The layout of the queues of locks, which every workspace reads in the same way. */
 const queueLayout = "@quorate/proto/queues";
+/** The checks of a backup's users, which the command line runs without a server. */
+const backupRecords = "@quorate/proto/backup";
 /** Entry points besides the main one, as listed in the packages' `exports`. */
 const sideDoors: ReadonlySet<string> = new Set([
   etcdProtocol,
   queueLayout,
+  backupRecords,
   "@quorate/sdk/grpc-resolver",
   "@quorate/sdk/openfeature",
   "@quorate/sdk/opentelemetry",
@@ -189,7 +192,8 @@ function packageProblem(
   }
   const [, target, inside] = /^@quorate\/([^/]+)(\/.*)?$/.exec(specifier) ?? [];
   if (target === undefined) return undefined;
-  if (workspace === "cli" && [serverRepair, etcdProtocol, queueLayout].includes(specifier)) return undefined;
+  if (workspace === "cli" && [serverRepair, etcdProtocol, queueLayout, backupRecords].includes(specifier))
+    return undefined;
   if (target === "server") {
     if (specifier !== serverMain)
       return `imports "${specifier}": nobody imports the server; start "${serverMain}" instead`;

@@ -4,6 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, it } from "vitest";
 import { CliProcess, cli } from "../cli/cli-run.js";
+import { eventually } from "../cluster/eventually.js";
 import { LocalCluster } from "../cluster/local-cluster.js";
 import { EtcdClient } from "./etcd-client.js";
 
@@ -67,7 +68,7 @@ it("a backup has what clients of etcd stored, and brings it back", async () => {
 });
 
 it.each(["jsonl", "yaml"])("an export as %s has it, and an import writes it", async (format) => {
-  const exported = await cli(["export", "etcd:", "--output", format], from().cluster);
+  const exported = await cli(["export", "--output", format], from().cluster);
   expect(exported).toMatchObject({ code: 0, stderr: "" });
   const imported = await cli(["import", "--leased"], {
     endpoints: to().cluster.endpoints,
@@ -115,4 +116,41 @@ it("a subtree of a backup has the keys that an export has, also those that are n
     expect(saved).toEqual(await names("export", root));
     expect(saved).toHaveLength(count);
   }
+});
+
+it("a restore refuses a cluster whose keys have no leading slash, and an export prints them", async () => {
+  await to().etcd.call("deleteRange", { key: bytes("\0"), rangeEnd: bytes("\0") });
+  await to().etcd.call("put", { key: bytes("service/primary"), value: bytes("old") });
+  const file = join(dir, "slashless.quorate");
+  await cli(["backup", "create", file], to().cluster);
+  await to().etcd.call("put", { key: bytes("service/primary"), value: bytes("new") });
+  const restored = await cli(["backup", "restore", file], to().cluster);
+  expect(restored).toMatchObject({ code: 1, stderr: expect.stringContaining("holds keys already") });
+  const key = "etcd:service/primary";
+  expect(JSON.parse((await cli(["export"], to().cluster)).stdout)).toMatchObject({ key, value: "new" });
+  expect(JSON.parse((await cli(["backup", "export", file])).stdout)).toMatchObject({ key, value: "old" });
+});
+
+it("a restored lease has the time that it had left, and its full TTL after a keepalive", async () => {
+  await using quorate = await to().cluster.connect();
+  const lease = { id: 2 ** 53 - 2, ttlMs: 3_600_000, remainingMs: 600_000, user: "" };
+  await quorate.restoreLease(lease);
+  const remainingMs = async () => (await quorate.saveLeases()).find(({ id }) => id === lease.id)?.remainingMs;
+  expect(await remainingMs()).toBeLessThanOrEqual(600_000);
+  expect(await to().etcd.keepAlive(BigInt(lease.id))).toBe(3_600);
+  expect(await remainingMs()).toBeGreaterThan(600_000);
+  await quorate.restoreLease({ ...lease, id: 5, remainingMs: 1 });
+  await eventually(async () => (await quorate.leaseStatus(5)) === undefined, "the lease to expire");
+});
+
+it("only an administrator restores a lease, since it names its owner", async () => {
+  await using open = await to().cluster.connect();
+  await using root = await to().cluster.connect({ token: (await open.auth.enable("root")).token });
+  await root.auth.setUser("anna", []);
+  await using anna = await to().cluster.connect({ token: (await root.auth.createToken("anna")).secret });
+  const lease = { id: 6, ttlMs: 600_000, remainingMs: 600_000, user: "anna" };
+  await expect(anna.restoreLease(lease)).rejects.toMatchObject({ code: "PERMISSION_DENIED" });
+  await root.restoreLease(lease);
+  expect(await anna.keepLeaseAlive(6)).toBe(600_000);
+  await root.auth.disable();
 });

@@ -35,6 +35,7 @@ import {
   walkOptions,
 } from "../kv/option-readers.js";
 import { txnCall } from "../kv/txn-reader.js";
+import { savedLease } from "../lease/arguments.js";
 import { distinctKeys } from "../locks/arguments.js";
 import {
   acquireOptions,
@@ -88,6 +89,8 @@ export const clientCalls = {
   grantLease: call("grantLease", argument("ttlMs", duration), options(mutationOptions)),
   keepLeaseAlive: call("keepLeaseAlive", id, options(callOptions)),
   revokeLease: call("revokeLease", id, options(mutationOptions)),
+  saveLeases: call("saveLeases", options(callOptions)),
+  restoreLease: call("restoreLease", argument("lease", savedLease), options(mutationOptions)),
   lock: call("lock", key, options(lockOptions)),
   tryLock: call("tryLock", key, options(lockOptions)),
   readLock: call("readLock", key, options(lockOptions)),

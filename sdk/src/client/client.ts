@@ -25,9 +25,9 @@ import type { DeleteOutcome, Listing, PutOutcome, TxnOutcome } from "../kv/outco
 import { type Walk, walkSubtree } from "../kv/walk.js";
 import { KeepAlives } from "../lease/keep-alives.js";
 import { Lease } from "../lease/lease.js";
-import { grantLease, keepLeaseAlive, revokeLease } from "../lease/lease-calls.js";
-import { allLeases, leaseKeys, leaseStatus } from "../lease/lease-pages.js";
-import type { LeaseInfo, LeaseStatus } from "../lease/leases.js";
+import { grantLease, keepLeaseAlive, restoreLease, revokeLease } from "../lease/lease-calls.js";
+import { allLeases, leaseKeys, leaseStatus, saveLeases } from "../lease/lease-pages.js";
+import type { LeaseInfo, LeaseStatus, SavedLease } from "../lease/leases.js";
 import { requestRelease } from "../locks/request-release.js";
 import type { ClientOptions, ConnectionState } from "../options/options.js";
 import { FencedWrites } from "../ownership/fenced-writes.js";
@@ -291,6 +291,14 @@ export class QuorateClient extends SessionRecipes implements Quorate, ConfigClie
     ...given: Parameters<Quorate["grantLease"]>
   ): Promise<{ readonly id: number; readonly ttlMs: number }> {
     return attempt(() => grantLease(this.#routes.runner, ...clientCalls.grantLease(...given)));
+  }
+
+  saveLeases(...given: Parameters<Quorate["saveLeases"]>): Promise<SavedLease[]> {
+    return attempt(() => saveLeases(this.#unary, ...clientCalls.saveLeases(...given)));
+  }
+
+  restoreLease(...given: Parameters<Quorate["restoreLease"]>): Promise<void> {
+    return attempt(() => restoreLease(this.#routes.runner, ...clientCalls.restoreLease(...given)));
   }
 
   keepLeaseAlive(...given: Parameters<Quorate["keepLeaseAlive"]>): Promise<number> {

@@ -1,3 +1,4 @@
+import { wholeStore } from "../arguments/whole-store.js";
 import { bounds } from "../bounds.js";
 import { Compacted } from "../errors/quorate-error.js";
 import { Handle } from "../process/handle.js";
@@ -87,7 +88,7 @@ class SubtreeWalk extends Handle implements Walk {
    */
   async #root(revision: number): Promise<Entry | undefined> {
     // At revision 0 nothing had been written yet, and a request for it would read the current revision.
-    if (this.#path === "/" || this.#path === "etcd:" || revision === 0) return undefined;
+    if (this.#path === "/" || this.#path === wholeStore || revision === 0) return undefined;
     return this.#at(this.#path, () =>
       this.#client.get(this.#path, { ...this.#options, ...this.#asOf(revision) }),
     );

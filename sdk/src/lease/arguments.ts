@@ -1,5 +1,16 @@
 import { call, options } from "../arguments/call.js";
+import { fieldsOf } from "../arguments/option-reader.js";
+import { positiveNumber, text } from "../arguments/readers.js";
 import { mutationOptions } from "../kv/option-readers.js";
+import type { SavedLease } from "./leases.js";
+
+/** A lease of a backup. */
+export const savedLease = fieldsOf<SavedLease>({
+  id: positiveNumber,
+  ttlMs: positiveNumber,
+  remainingMs: positiveNumber,
+  user: text,
+});
 
 /** Calls of a `Lease`. */
 export const leaseCalls = { revoke: call("revoke", options(mutationOptions)) };

@@ -4,6 +4,7 @@ import { type OperationRunner, unexpectedResponse } from "../calls/operation.js"
 import { InvalidArgument, LeaseNotFound } from "../errors/quorate-error.js";
 import type { MutationOptions } from "../kv/options.js";
 import { fenceOf, int64 } from "../kv/request.js";
+import type { SavedLease } from "./leases.js";
 import type { Renewer, RenewOptions } from "./renewer.js";
 
 /** A lease as a server granted it. */
@@ -34,6 +35,32 @@ export async function grantLease(
     (response) => {
       if (response.case !== "grant") throw unexpectedResponse("grant", response);
       return { id: Number(response.value.leaseId), ttlMs: Number(response.value.ttlMs) };
+    },
+    options,
+  );
+}
+
+/** Recreates a lease of a backup. */
+export async function restoreLease(
+  runner: OperationRunner,
+  { id, ttlMs, remainingMs, user }: SavedLease,
+  options: MutationOptions,
+): Promise<void> {
+  const value = {
+    $typeName: "quorate.v1.GrantRequest" as const,
+    ttlMs: int64("ttlMs", ttlMs),
+    leaseId: leaseId(id),
+    restored: {
+      $typeName: "quorate.v1.RestoredLease" as const,
+      remainingMs: int64("remainingMs", remainingMs),
+      user,
+    },
+    ...fencePart(options),
+  };
+  await runner.run(
+    { case: "grant", value },
+    (response) => {
+      if (response.case !== "grant") throw unexpectedResponse("grant", response);
     },
     options,
   );

@@ -1,4 +1,9 @@
-import { grpcServiceDefinition, LeaseService, type TimeToLiveResponse } from "@quorate/proto";
+import {
+  grpcServiceDefinition,
+  type LeaseInfo as LeaseMessage,
+  LeaseService,
+  type TimeToLiveResponse,
+} from "@quorate/proto";
 import { bounds } from "../bounds.js";
 import { type OperationRunner, unexpectedResponse } from "../calls/operation.js";
 import type { UnaryRunner } from "../calls/unary-runner.js";
@@ -6,7 +11,7 @@ import { int64, wirePath } from "../kv/request.js";
 import type { CallOptions } from "../process/call-options.js";
 import { interruptible } from "../process/interruptible-generator.js";
 import { leaseId } from "./lease-calls.js";
-import type { LeaseInfo, LeaseStatus } from "./leases.js";
+import type { LeaseInfo, LeaseStatus, SavedLease } from "./leases.js";
 
 const { leases: method } = grpcServiceDefinition(LeaseService);
 
@@ -19,13 +24,40 @@ export function allLeases(
 }
 
 async function* leases(unary: UnaryRunner, options: CallOptions): AsyncGenerator<LeaseInfo, void, undefined> {
+  for await (const { leaseId: id, grantedTtlMs, session, keyCount } of listed(unary, false, options)) {
+    yield { id: Number(id), ttlMs: Number(grantedTtlMs), session, keyCount: Number(keyCount) };
+  }
+}
+
+/** Every lease that is not a session, with its remaining time. */
+export async function saveLeases(unary: UnaryRunner, options: CallOptions): Promise<SavedLease[]> {
+  const saved: SavedLease[] = [];
+  for await (const { leaseId: id, grantedTtlMs, remainingMs, session, user } of listed(
+    unary,
+    true,
+    options,
+  )) {
+    if (session) continue;
+    saved.push({
+      id: Number(id),
+      ttlMs: Number(grantedTtlMs),
+      remainingMs: Number(remainingMs || grantedTtlMs),
+      user,
+    });
+  }
+  return saved;
+}
+
+async function* listed(
+  unary: UnaryRunner,
+  remaining: boolean,
+  options: CallOptions,
+): AsyncGenerator<LeaseMessage> {
   for (let after = 0n; ; ) {
     const limit = BigInt(bounds.listPageNodes);
-    const request = { $typeName: "quorate.v1.LeasesRequest" as const, after, limit, remaining: false };
+    const request = { $typeName: "quorate.v1.LeasesRequest" as const, after, limit, remaining };
     const page = await unary.call({ method, request, mutation: false }, options);
-    for (const { leaseId: id, grantedTtlMs, session, keyCount } of page.leases) {
-      yield { id: Number(id), ttlMs: Number(grantedTtlMs), session, keyCount: Number(keyCount) };
-    }
+    yield* page.leases;
     const last = page.leases.at(-1);
     if (!page.more || last === undefined) return;
     after = last.leaseId;

@@ -18,6 +18,17 @@ export interface LeaseStatus extends LeaseInfo {
   readonly remainingMs: number;
 }
 
+/** A lease as a backup stores it. */
+export interface SavedLease {
+  readonly id: number;
+  /** Granted time to live, in milliseconds. */
+  readonly ttlMs: number;
+  /** Milliseconds until it expires without a keepalive. */
+  readonly remainingMs: number;
+  /** The user it was granted to; "" for none. */
+  readonly user: string;
+}
+
 /**
  * Leases by their ids, whoever granted them. Unlike `Quorate.lease`, these calls keep nothing alive: whoever
  * grants a lease renews it or lets it end.
@@ -40,4 +51,14 @@ export interface Leases {
   keepLeaseAlive(id: number, options?: CallOptions): Promise<number>;
   /** Ends a lease and deletes its keys. Throws LeaseNotFound when it does not exist. */
   revokeLease(id: number, options?: MutationOptions): Promise<void>;
+  /**
+   * The leases that the caller may use, without sessions, for a backup. Servers below feature level 13 report
+   * the full TTL as the remaining time.
+   */
+  saveLeases(options?: CallOptions): Promise<SavedLease[]>;
+  /**
+   * Recreates a saved lease, unless it exists. Requires an administrator and feature level 13. Throws
+   * LeaseExists if a session, or a lease with another TTL or user, has the id.
+   */
+  restoreLease(lease: SavedLease, options?: MutationOptions): Promise<void>;
 }

@@ -11,7 +11,7 @@ export interface QuotaLimits {
 
 /** The quota of a subtree, and what the subtree holds. */
 export interface Quota {
-  /** The subtree: this key and everything below it; "/" for everything. */
+  /** The subtree: this key and everything below it; "/" for all keys that begin with a slash. */
   readonly path: string;
   /** 0 for no limit. */
   readonly keysMax: number;

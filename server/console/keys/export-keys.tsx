@@ -9,8 +9,11 @@ import { lineOf } from "./exported-key.js";
 const PAGE_KEYS = 250;
 const FILE_CHARACTERS_MAX = 67_108_864;
 
-/** Paths that stand for all keys, and are none themselves. */
-const wholes: ReadonlySet<string> = new Set(["/", "etcd:"]);
+/** As the root of a subtree, this name stands for all keys; "/" only for those with a leading slash. */
+export const wholeStore = "etcd:";
+
+/** Roots that are not keys themselves. */
+const wholes: ReadonlySet<string> = new Set(["/", wholeStore]);
 
 interface List {
   readonly nodes?: readonly { readonly path: string; readonly entry?: Entry }[];

@@ -6,7 +6,7 @@ import { Icon } from "../parts/icon.js";
 import { count } from "../parts/quantity.js";
 import { useLoaded } from "../parts/use-loaded.js";
 import { useDrafts } from "./drafts.js";
-import { ExportKeys } from "./export-keys.js";
+import { ExportKeys, wholeStore } from "./export-keys.js";
 import { FoundKeys } from "./found-keys.js";
 import { ImportKeys } from "./import-keys.js";
 import { KeyPanel, type KeyTab } from "./key-panel.js";
@@ -29,7 +29,7 @@ const NOWHERE: readonly string[] = [];
  * Stands for all keys, those of etcd's clients among them, which need not be paths. Only administrators may
  * read all.
  */
-const WHOLE_STORE: readonly string[] = ["etcd:"];
+const WHOLE_STORE: readonly string[] = [wholeStore];
 
 /** All keys as a tree, and one of them. */
 export function KeysPage({ path, me }: KeysPageProps) {

@@ -1,7 +1,9 @@
 import { createHash } from "node:crypto";
 import { setTimeout as sleep } from "node:timers/promises";
 import { bounds } from "../bounds.js";
+import type { Node } from "../node/node.js";
 import { firstKey } from "../operations/byte-keys.js";
+import { remainingTimes } from "../operations/leases/remaining-times.js";
 import { directoryPathOf, pathOf } from "../operations/path.js";
 import {
   authOnKey,
@@ -24,7 +26,8 @@ const FORMAT_VERSION_WITHOUT_USERS = 1;
 
 /** What a backup is made of. */
 export interface ArchiveSource {
-  readonly machine: Pick<StateMachine, "read" | "historyId" | "quotas">;
+  /** Its `machine` is read anew after every wait: an installed snapshot replaces that object. */
+  readonly node: Pick<Node, "machine" | "renewLeases">;
   /** The revision at which everything is read. */
   readonly revision: number;
   /** In ISO 8601. */
@@ -44,21 +47,22 @@ export interface ArchiveCount {
 }
 
 /**
- * The text of a backup, piece by piece: its head, users and the like, one key per line, and a checksum of all
- * that.
+ * The text of a backup, piece by piece: its head with quotas and leases, users and the like, one key per
+ * line, and a checksum of all that.
  *
  * After each piece it pauses three times as long as it worked, so that the node's clients hardly notice.
  *
  * @throws Error when the revision is compacted before the end.
  */
 export async function* archiveOf(source: ArchiveSource, count: ArchiveCount): AsyncGenerator<string> {
-  const { machine, revision, created, goOn, withUsers } = source;
+  const { node, revision, created, goOn, withUsers } = source;
   const hash = createHash("sha256");
   const summed = (text: string): string => {
     hash.update(text);
     return text;
   };
   await goOn();
+  const { machine } = node;
   const quotas = machine
     .quotas()
     .map(({ key, keysMax, bytesMax }) => ({ path: directoryPathOf(key), keysMax, bytesMax }));
@@ -71,12 +75,15 @@ export async function* archiveOf(source: ArchiveSource, count: ArchiveCount): As
   const quorateBackup = hasAuth ? FORMAT_VERSION : FORMAT_VERSION_WITHOUT_USERS;
   const auth = { enabled, isSaved: withUsers };
   const head = { created, revision, history: machine.historyId, quotas, auth };
-  yield summed(`${JSON.stringify({ quorateBackup, ...head })}\n`);
+  // The leases are the last field of the head, where versions that do not know them ignore them.
+  yield summed(`${JSON.stringify({ quorateBackup, ...head }).slice(0, -1)},"leases":[`);
+  for await (const text of leasesOf(source)) yield summed(text);
+  yield summed("]}\n");
   for (const { key, end } of ranges) {
     for (let from: Key | undefined = key; from !== undefined; ) {
       await goOn();
       const beganMs = performance.now();
-      const piece = pieceOf(machine, revision, { key: from, end });
+      const piece = pieceOf(node.machine, revision, { key: from, end });
       from = piece.next;
       count.keys += piece.keys;
       const text = summed(piece.text);
@@ -86,6 +93,32 @@ export async function* archiveOf(source: ArchiveSource, count: ArchiveCount): As
     }
   }
   yield `${JSON.stringify({ keys: count.keys, sha256: hash.digest("hex") })}\n`;
+}
+
+/**
+ * The leases without the sessions, as the elements of a JSON array. Leases have no history, so these are the
+ * current ones: a restore omits the keys of a lease that ended after the revision.
+ */
+async function* leasesOf({ node, goOn }: ArchiveSource): AsyncGenerator<string> {
+  let separator = "";
+  for (let after: number | undefined = 0; after !== undefined; ) {
+    await goOn();
+    const page = node.machine.leasesAfter(after, bounds.backupPageLeases);
+    after = page[bounds.backupPageLeases - 1]?.id;
+    const leases = page.filter(({ isSession }) => !isSession);
+    const times = await remainingTimes(node, leases);
+    const saved = leases.map(({ id, ttlMs, owner }, at) => ({
+      id,
+      ttlMs,
+      remainingMs: times[at],
+      user: owner,
+    }));
+    if (saved.length > 0) {
+      yield separator + JSON.stringify(saved).slice(1, -1);
+      separator = ",";
+    }
+    if (after !== undefined) await sleep(1);
+  }
 }
 
 /** All keys of clients. */
@@ -100,7 +133,7 @@ interface Piece {
 }
 
 /** About a millisecond's worth, or one long value. */
-function pieceOf(machine: ArchiveSource["machine"], revision: number, { key, end }: KeyRange): Piece {
+function pieceOf(machine: StateMachine, revision: number, { key, end }: KeyRange): Piece {
   let text = "";
   let keys = 0;
   for (let next = key; ; ) {
@@ -119,7 +152,7 @@ function pieceOf(machine: ArchiveSource["machine"], revision: number, { key, end
   }
 }
 
-function read(machine: ArchiveSource["machine"], range: KeyRange, revision: number): RangeResult {
+function read(machine: StateMachine, range: KeyRange, revision: number): RangeResult {
   const plain = { keysOnly: false, countOnly: false, uncounted: true, childrenOf: undefined } as const;
   const page = machine.read({ kind: "range", ...range, ...plain, limit: bounds.backupPageKeys, revision });
   if (page.kind === "error") throw new Error(page.message);

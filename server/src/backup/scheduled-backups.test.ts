@@ -42,6 +42,8 @@ function start(name: string, options: Partial<ScheduledBackupsParts> = {}): Sche
     },
     read: (fresh: () => void) => fresh(),
     whole: () => whole(),
+    renewLeases: (ids: readonly number[], _peek: boolean, done: (timesMs: number[]) => void) =>
+      done(ids.map(() => 1_500)),
     heldHistory: {
       readOn: () => undefined,
       hold(revision: number) {

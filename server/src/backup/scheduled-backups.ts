@@ -11,7 +11,7 @@ import { BackupFolder, type KeptBackup, sizeOf } from "./backup-folder.js";
 
 /** What scheduled backups need. */
 export interface ScheduledBackupsParts {
-  readonly node: Pick<Node, "name" | "machine" | "status" | "read" | "whole" | "heldHistory">;
+  readonly node: Pick<Node, "name" | "machine" | "status" | "read" | "whole" | "heldHistory" | "renewLeases">;
   readonly directory: string;
   /** Milliseconds from one backup to the next. */
   readonly everyMs: number;
@@ -123,8 +123,7 @@ export class ScheduledBackups {
     const beganMs = Date.now();
     await this.#confirmLeadership();
     await node.whole();
-    const { machine } = node;
-    const { revision } = machine;
+    const { revision } = node.machine;
     const release = node.heldHistory.hold(revision);
     const count = { keys: 0 };
     let pieces = 0;
@@ -138,7 +137,7 @@ export class ScheduledBackups {
     try {
       const made = await folder.add(historyId, beganMs, node.name, (draft) =>
         pipeline(
-          Readable.from(archiveOf({ machine, revision, created, goOn, withUsers: true }, count)),
+          Readable.from(archiveOf({ node, revision, created, goOn, withUsers: true }, count)),
           // The node needs the processor more.
           createGzip({ level: constants.Z_BEST_SPEED }),
           createWriteStream(draft, { mode: 0o600, flush: true }),

@@ -1,4 +1,5 @@
 import type { JsonObject } from "@bufbuild/protobuf";
+import { BYTE_KEYS } from "../operations/byte-keys.js";
 import { RequestError } from "../operations/errors.js";
 import { type Ask, numberIn, objectIn, objectsIn, textIn } from "./ask.js";
 
@@ -11,8 +12,6 @@ const PAGE_KEYS = 1_000;
 /** Keys found in one answer. */
 const FOUND_KEYS_MAX = 200;
 const TEXT_CHARACTERS_MAX = 256;
-/** The path that stands for all keys, those of etcd's clients among them, which need not be paths. */
-const WHOLE_STORE = "etcd:";
 
 /**
  * Finds the keys below `path` whose path contains `text`, whatever its case, or begins with it if that is a
@@ -24,9 +23,9 @@ export async function search(request: JsonObject, ask: Ask): Promise<JsonObject>
   if (text === "" || text.length > TEXT_CHARACTERS_MAX) {
     throw new RequestError("INVALID_ARGUMENT", `search for 1 to ${TEXT_CHARACTERS_MAX} characters`);
   }
-  if (text.startsWith("/")) return beginning(path === WHOLE_STORE ? "/" : path, text, request, ask);
+  if (text.startsWith("/")) return beginning(path === BYTE_KEYS ? "/" : path, text, request, ask);
   const wanted = text.toLowerCase();
-  const from = path === WHOLE_STORE ? 0 : path.length;
+  const from = path === BYTE_KEYS ? 0 : path.length;
   const revision = numberIn(request.revision, "revision");
   const found: string[] = [];
   let after = textIn(request.after, "after");

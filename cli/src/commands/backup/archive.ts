@@ -2,12 +2,12 @@ import { createHash } from "node:crypto";
 import { createReadStream } from "node:fs";
 import { Readable } from "node:stream";
 import { createGunzip } from "node:zlib";
-import type { Entry, Quota } from "@quorate/sdk";
+import type { Entry, Quota, SavedLease } from "@quorate/sdk";
 import { CommandFailure } from "../../errors/command-failure.js";
 import { exitCode } from "../../errors/exit-code.js";
 import { entryJson } from "../../output/entry.js";
 import type { Terminal } from "../../terminal.js";
-import { type ExportedKey, exportedKey } from "../keys/exported-key.js";
+import { type ExportedKey, exportedRecord, parsedLine } from "../keys/exported-key.js";
 
 /**
  * Versions of the format: with users, and without. A program that knows only the older one must not restore a
@@ -25,6 +25,8 @@ export interface BackupHead {
   readonly revision: number;
   readonly history: string | null;
   readonly quotas: readonly Pick<Quota, "path" | "keysMax" | "bytesMax">[];
+  /** All leases except sessions. Undefined in backups of versions that did not save them. */
+  readonly leases?: readonly SavedLease[];
   /** Undefined in the older version of the format. */
   readonly auth?: {
     /** Whether authentication was on. */
@@ -86,6 +88,9 @@ export interface OpenBackup {
 /** A key in a backup, with its line, which is that of `quorate export`. */
 export interface SavedKey extends ExportedKey {
   readonly line: string;
+  /** The id of its lease; 0 for none. */
+  readonly lease: number;
+  readonly createRevision: number;
 }
 
 /**
@@ -169,7 +174,9 @@ async function* keysOf(
 
 function keyOf(line: string, number: number, broken: (why: string) => CommandFailure): SavedKey {
   try {
-    return { ...exportedKey(line, number), line };
+    const record = parsedLine(line, number);
+    const { lease, createRevision } = Object.assign({ lease: 0, createRevision: 0 }, record);
+    return { ...exportedRecord(record, number), line, lease, createRevision };
   } catch {
     throw broken(`its line ${number} is damaged`);
   }

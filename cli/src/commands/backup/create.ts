@@ -15,7 +15,7 @@ import { keyProgress } from "../../output/key-progress.js";
 import { count } from "../../output/quantity.js";
 import type { Terminal } from "../../terminal.js";
 import { hasFeature } from "../cluster/feature-level.js";
-import { wholeStore } from "../keys/foreign-names.js";
+import { allKeys } from "../keys/all-keys.js";
 import { backupLines } from "./archive.js";
 import { usersIn, withUsers } from "./users.js";
 
@@ -24,7 +24,7 @@ export const backupCreate = defineCommand({
   name: "backup create",
   summary: "Save every key, as of one revision, with users, roles and tokens",
   details:
-    "The cluster keeps working meanwhile. The file is compressed, ends in a checksum, and gets its name when it is complete. It contains quotas, but not members or settings of nodes; `backup restore` leaves out keys on leases. If an administrator makes it, it includes users, roles, and hashes of passwords and tokens: keep it secret. Other users who may read all keys get a backup without these, and it says so.",
+    "The cluster keeps working meanwhile. The file is compressed, ends in a checksum, and gets its name when it is complete. It contains quotas, and leases with their remaining time, but not sessions, members or settings of nodes. If an administrator makes it, it includes users, roles, and hashes of passwords and tokens: keep it secret. Other users who may read all keys get a backup without these, and it says so.",
   positionals: { file: { describe: "The file to make; - for stdout", required: true, completes: "file" } },
   options: {
     withoutUsers: { type: "boolean", describe: "Leave out users, roles, passwords and tokens" },
@@ -58,27 +58,13 @@ interface Saved {
   readonly users: number | null;
 }
 
-/**
- * All keys, with those of etcd's clients that are no paths, if the cluster is new enough and the user may
- * read them; else all paths. `now` is the present revision.
- */
-async function rootOf(client: Quorate): Promise<{ readonly root: string; readonly now: number }> {
-  const at = async (root: string) => ({ root, now: (await client.list(root, oneKey)).revision });
-  try {
-    return await at(wholeStore);
-  } catch (error) {
-    if (hasCode(error, "INVALID_ARGUMENT") || hasCode(error, "PERMISSION_DENIED")) return await at("/");
-    throw error;
-  }
-}
-
 async function save(
   client: Quorate,
   file: string,
   as: { readonly withoutUsers: boolean; readonly revision: number | undefined },
   context: CommandContext,
 ): Promise<Saved> {
-  const { root, now } = await rootOf(client);
+  const { root, revision: now } = await allKeys(client, context.terminal);
   // Name the revision from the first page on: the cluster keeps a named revision while there is more to read.
   const walk = client.walk(root, { revision: as.revision ?? now });
   const first = await walk.next();
@@ -109,7 +95,15 @@ async function saveAll(
     bytesMax,
   }));
   const auth = await savedAuth(client, as.withoutUsers, as.usersAsOf, terminal);
-  const head = { created: new Date().toISOString(), revision, history: client.historyId ?? null, quotas };
+  // Leases have no history. Read after the revision was chosen, they include all that its keys still have.
+  const leases = await client.saveLeases();
+  const head = {
+    created: new Date().toISOString(),
+    revision,
+    history: client.historyId ?? null,
+    quotas,
+    leases,
+  };
   let keys = 0;
   const told = keyProgress(terminal, "saved");
   const onKey = (): void => {
@@ -124,8 +118,6 @@ async function saveAll(
     );
   return { revision, keys, users: auth.records === undefined ? null : usersIn(auth.records) };
 }
-
-const oneKey = { limit: 1, keysOnly: true, recursive: true } as const;
 
 async function savedAuth(
   client: Quorate,

@@ -1,7 +1,7 @@
 import { defineCommand } from "../../command.js";
 import { CommandFailure } from "../../errors/command-failure.js";
 import { exitCode } from "../../errors/exit-code.js";
-import { subtreeOf } from "../keys/foreign-names.js";
+import { subtreeOf, wholeStore } from "../keys/foreign-names.js";
 import { openBackup } from "./archive.js";
 
 /** `quorate backup export FILE PATH`: a subtree as a backup has it, without a cluster to restore it into. */
@@ -14,14 +14,14 @@ export const backupExport = defineCommand({
   formats: ["jsonl", "json", "yaml"],
   positionals: {
     file: { describe: "The backup; - for stdin", required: true, completes: "file" },
-    path: { describe: "The root of the subtree", default: "/" },
+    path: { describe: "The root of the subtree; all keys by default, also those without a leading /" },
   },
   examples: [
     ["quorate backup export nightly.quorate /app > app.jsonl", "What a subtree was when the backup was made"],
   ],
   async run({ file, path }, { terminal, output }) {
     const { keys } = await openBackup(file, terminal);
-    const isWithin = subtreeOf(path);
+    const isWithin = subtreeOf(path ?? wholeStore);
     let exported = 0;
     for await (const { key, line } of keys) {
       if (!isWithin(key)) continue;
@@ -33,6 +33,6 @@ export const backupExport = defineCommand({
       await terminal.flush();
     }
     if (exported === 0)
-      throw new CommandFailure(exitCode.failed, `${path}: nothing at or below it in ${file}`);
+      throw new CommandFailure(exitCode.failed, `${path ?? "/"}: nothing at or below it in ${file}`);
   },
 });

@@ -1,4 +1,4 @@
-import type { Quorate } from "@quorate/sdk";
+import type { Quorate, SavedLease } from "@quorate/sdk";
 import { wholeNumber } from "../../arguments/whole-number.js";
 import { withClient } from "../../client/client.js";
 import type { CommandContext } from "../../command.js";
@@ -9,9 +9,12 @@ import { keyProgress } from "../../output/key-progress.js";
 import { count } from "../../output/quantity.js";
 import type { Terminal } from "../../terminal.js";
 import { hasFeature } from "../cluster/feature-level.js";
+import { allKeys } from "../keys/all-keys.js";
 import { batches } from "../keys/batches.js";
 import type { ExportedKey } from "../keys/exported-key.js";
-import { type OpenBackup, openBackup } from "./archive.js";
+import { type BackupHead, type OpenBackup, openBackup } from "./archive.js";
+import { checkBackup } from "./checks.js";
+import { type LeasedKey, restoreLeases } from "./leases.js";
 import { beginUsers, restoresUsers, usersIn, withUsers } from "./users.js";
 
 /** `quorate backup restore FILE`: writes a backup into a new cluster. */
@@ -19,7 +22,7 @@ export const backupRestore = defineCommand({
   name: "backup restore",
   summary: "Write a backup into a new cluster",
   details:
-    "The cluster must hold no keys, except with --force: then the backup's keys overwrite those of the same name, and others stay. The file is checked before anything is written. Users, roles, passwords and tokens come first and replace those of the cluster, with authentication on if it was on then: those revoked or changed since are valid again, and everybody has to `quorate login` again. Where authentication is on, only an administrator can restore. The cluster gets a new history, and higher fencing tokens than ever before. If the restore fails half-way, start again with --force, as an administrator from the backup.",
+    "The cluster must hold no keys, except with --force: then the backup's keys overwrite those of the same name, and others stay. The file is checked before anything is written. Users, roles, passwords and tokens come first and replace those of the cluster, with authentication on if it was on then: those revoked or changed since are valid again, and everybody has to `quorate login` again. Where authentication is on, only an administrator can restore. Leases return with their ids, keys and remaining time; sessions and their keys do not. Keep clients away until the restore has ended. The cluster gets a new history, and higher fencing tokens than ever before. If the restore fails half-way, start again with --force, as an administrator from the backup.",
   positionals: { file: { describe: "The backup", required: true, completes: "file" } },
   options: {
     force: { type: "boolean", describe: "Also into a cluster that holds keys, or has other users" },
@@ -28,7 +31,11 @@ export const backupRestore = defineCommand({
       describe:
         "Keep the cluster's own users, roles and tokens; the backup of a secured cluster then needs authentication on",
     },
-    leased: { type: "boolean", describe: "Also write keys that lived on a lease, without one" },
+    leased: {
+      type: "boolean",
+      describe:
+        "Restore no leases, and write all keys of leases and sessions without one, so that they never expire",
+    },
     raiseBy: {
       type: "string",
       value: "REVISIONS",
@@ -48,11 +55,10 @@ export const backupRestore = defineCommand({
         "backup restore: give a file: it is read twice, to be checked first",
       );
     }
-    const checked = await openBackup(file, context.terminal);
-    for await (const _ of checked.keys);
+    await checkBackup(file, context.terminal);
     const backup = await openBackup(file, context.terminal);
     const users = await withClient(context, { session: "none" }, async (client) => {
-      if (!force && (await client.list("/", { limit: 1, keysOnly: true })).nodes.length > 0) {
+      if (!force && !(await allKeys(client, context.terminal)).isEmpty) {
         throw new CommandFailure(
           exitCode.failed,
           "the cluster holds keys already; --force writes those of the backup over them",
@@ -107,28 +113,54 @@ async function write(
   { head, keys }: OpenBackup,
   leased: boolean,
   { terminal }: CommandContext,
-): Promise<{ readonly keys: number; readonly leftOut: number; readonly revision: number }> {
+): Promise<{
+  readonly keys: number;
+  readonly leftOut: number;
+  readonly revision: number;
+  readonly leases: number;
+}> {
   const { op } = await import("@quorate/sdk");
-  const done = { keys: 0, leftOut: 0, revision: head.revision };
+  const leases = leased ? [] : await restorableLeases(client, head, terminal);
+  const leaseIds = new Set(leases.map(({ id }) => id));
+  const onLeases: LeasedKey[] = [];
+  let read = 0;
+  let written = 0;
   const told = keyProgress(terminal, "restored");
   async function* lasting(): AsyncGenerator<ExportedKey> {
-    for await (const key of keys) {
-      if (key.leased && !leased) done.leftOut += 1;
-      else {
-        done.keys += 1;
-        told(done.keys);
+    for await (const { line: _, ...key } of keys) {
+      read += 1;
+      if (leaseIds.has(key.lease)) onLeases.push(key);
+      else if (leased || !key.leased) {
+        written += 1;
+        told(written);
         yield key;
       }
     }
   }
+  // A cluster accepts a new quota only for a subtree that is still small, and a subtree may exceed its quota.
+  // So the quotas come before the keys, and their limits after them.
+  for (const { path } of head.quotas) await client.quota.set(path, { keysMax: Number.MAX_SAFE_INTEGER });
   for await (const batch of batches(lasting())) {
     await client.txn({ then: batch.map(({ key, value }) => op.put(key, value)) });
   }
-  for (const { path, keysMax, bytesMax } of head.quotas) {
-    await client.quota.set(path, {
-      ...(keysMax === 0 ? {} : { keysMax }),
-      ...(bytesMax === 0 ? {} : { bytesMax }),
-    });
+  // Last, because their time runs from now on.
+  const restored = await restoreLeases(client, leases, onLeases);
+  if (restored.leases < leases.length) {
+    terminal.error(
+      `quorate: left out ${count(leases.length - restored.leases, "lease")}: other leases have their ids here, or you are not an administrator`,
+    );
   }
-  return done;
+  for (const { path, keysMax, bytesMax } of head.quotas) await client.quota.set(path, { keysMax, bytesMax });
+  written += restored.keys;
+  return { keys: written, leftOut: read - written, revision: head.revision, leases: restored.leases };
+}
+
+async function restorableLeases(
+  client: Quorate,
+  { leases = [] }: BackupHead,
+  terminal: Terminal,
+): Promise<readonly SavedLease[]> {
+  if (leases.length === 0 || (await hasFeature(client, "restoredLeases"))) return leases;
+  terminal.error("quorate: this cluster is of an older version, which cannot restore leases");
+  return [];
 }

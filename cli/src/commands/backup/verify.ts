@@ -1,25 +1,33 @@
 import { defineCommand } from "../../command.js";
 import { ago, count } from "../../output/quantity.js";
-import { openBackup } from "./archive.js";
+import { checkBackup } from "./checks.js";
 import { usersIn, withUsers } from "./users.js";
 
 /** `quorate backup verify FILE`: whether a backup is complete and undamaged. */
 export const backupVerify = defineCommand({
   name: "backup verify",
   summary: "Check that a backup is whole, and say what is in it",
-  details: "Exits with 1 when it is cut off or damaged.",
+  details:
+    "Makes the same checks of the file as `backup restore`. Exits with 1 when it is cut off or damaged, or cannot be restored.",
   local: "prints",
   positionals: { file: { describe: "The backup; - for stdin", required: true, completes: "file" } },
   examples: [["quorate backup verify nightly.quorate", "Its date, and the number of keys and users"]],
   async run({ file }, { terminal, output }) {
-    const { head, authRecords, keys } = await openBackup(file, terminal);
-    let number = 0;
-    for await (const _ of keys) number += 1;
+    const { head, authRecords, keys: number } = await checkBackup(file, terminal);
     const { created, revision, history } = head;
     const users = authRecords === undefined ? null : usersIn(authRecords);
     const authentication = head.auth?.enabled ?? null;
     output.document(
-      { file, created, revision, history, keys: number, users, authentication },
+      {
+        file,
+        created,
+        revision,
+        history,
+        keys: number,
+        leases: head.leases?.length ?? null,
+        users,
+        authentication,
+      },
       () =>
         `${file} is whole: ${count(number, "key")}${withUsers(users)} as of revision ${revision}, made ${created}, ${ago(created)}\n`,
     );

@@ -5,8 +5,10 @@ import type { ExportedKey } from "./exported-key.js";
  * Groups keys into as few batches as a transaction's limits allow. A repeated key starts a new batch, so that
  * its last value wins.
  */
-export async function* batches(keys: AsyncIterable<ExportedKey>): AsyncGenerator<ExportedKey[]> {
-  let batch: ExportedKey[] = [];
+export async function* batches<Key extends ExportedKey>(
+  keys: AsyncIterable<Key> | Iterable<Key>,
+): AsyncGenerator<Key[]> {
+  let batch: Key[] = [];
   let bytes = 0;
   const inBatch = new Set<string>();
   for await (const key of keys) {

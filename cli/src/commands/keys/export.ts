@@ -4,6 +4,7 @@ import { defineCommand } from "../../command.js";
 import { CommandFailure } from "../../errors/command-failure.js";
 import { exitCode } from "../../errors/exit-code.js";
 import { entryJson, valueJson } from "../../output/entry.js";
+import { allKeys } from "./all-keys.js";
 
 /** `quorate export [PATH]`: a subtree with its values, however large it is, all as of one revision. */
 export const exportCommand = defineCommand({
@@ -12,7 +13,12 @@ export const exportCommand = defineCommand({
   details:
     "For `quorate import`: a line of JSON for each key, also with -o json, or a document with -o yaml. Without keys it prints nothing but a note on stderr; with -o yaml it exits with 1.",
   formats: ["jsonl", "json", "yaml"],
-  positionals: { path: { describe: "The root of the subtree", default: "/", completes: "key" } },
+  positionals: {
+    path: {
+      describe: "The root of the subtree; all keys by default, also those without a leading /",
+      completes: "key",
+    },
+  },
   options: {
     bare: {
       type: "boolean",
@@ -26,8 +32,9 @@ export const exportCommand = defineCommand({
   ],
   async run(argv, context) {
     const exported = await withClient(context, { session: "none" }, async (client) => {
+      const root = argv.path ?? (await allKeys(client, context.terminal, readOf(argv))).root;
       let keys = 0;
-      for await (const entry of client.walk(argv.path, readOf(argv))) {
+      for await (const entry of client.walk(root, readOf(argv))) {
         context.output.event(
           () => (argv.bare ? { key: entry.path, ...valueJson(entry.value) } : entryJson(entry)),
           () => "",
@@ -37,7 +44,7 @@ export const exportCommand = defineCommand({
       return keys;
     });
     // A typo must not pass for an empty export.
-    if (exported > 0 || argv.path === "/") return;
+    if (exported > 0 || argv.path === undefined || argv.path === "/") return;
     const nothing = `${argv.path}: nothing at or below it`;
     if (context.output.format === "yaml") throw new CommandFailure(exitCode.failed, nothing);
     context.terminal.error(`quorate: ${nothing}`);

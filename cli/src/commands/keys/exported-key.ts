@@ -11,15 +11,6 @@ export interface ExportedKey {
 }
 
 /**
- * Parses a line of an export.
- *
- * @throws CommandFailure (usage) that names the line.
- */
-export function exportedKey(line: string, number: number): ExportedKey {
-  return exportedRecord(parsedLine(line, number), number);
-}
-
-/**
  * What a line of an export says as JSON.
  *
  * @throws CommandFailure (usage) that names the line.

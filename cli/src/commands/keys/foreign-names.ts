@@ -1,8 +1,10 @@
+import type * as sdk from "@quorate/sdk";
+
 /** Begins the names of keys that are no paths. */
 const byteKeys = "etcd:";
 
-/** As the root of a subtree, it stands for every key: paths and others. */
-export const wholeStore = byteKeys;
+/** The SDK's name for all keys, paths and others, repeated here so that help does not load the SDK. */
+export const wholeStore: typeof sdk.wholeStore = byteKeys;
 
 /**
  * What every server takes as a path: up to 64 parts, none of them empty, "." or "..", without control
@@ -22,6 +24,12 @@ export function nameOfBytes(bytes: Buffer): string {
     .toString("latin1")
     .replace(/[^ -$&-~]/g, (byte) => `%${byte.charCodeAt(0).toString(16).padStart(2, "0")}`);
   return byteKeys + escaped;
+}
+
+/** Whether a server accepts this as the name of a key. */
+export function isKeyName(name: string): boolean {
+  if (!name.startsWith(byteKeys)) return nameOfBytes(Buffer.from(name)) === name;
+  return name !== wholeStore && !/[^ -~]|%(?![0-9a-f]{2})/i.test(name);
 }
 
 /** The path that a key becomes by a "/" in front; undefined if it begins with one, or becomes no path. */

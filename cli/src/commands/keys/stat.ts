@@ -10,7 +10,7 @@ export const stat = defineCommand({
   positionals: { path: { describe: "The subtree's root", default: "/", completes: "key" } },
   examples: [
     ["quorate stat /app", "Keys, bytes of keys and values, and the quota if it has one"],
-    ["quorate stat --output json", "The whole store, and how much of its space is used"],
+    ["quorate stat --output json", "All keys below /, and how much of the store's space is used"],
   ],
   async run({ path }, context) {
     const found = await withClient(context, { session: "none" }, (client) => client.stat(path));

@@ -1,7 +1,9 @@
 import * as sdk from "@quorate/sdk";
 import { describe, expect, it } from "vitest";
-import { exportedKey } from "../keys/exported-key.js";
+import { exportedRecord, parsedLine } from "../keys/exported-key.js";
 import { clausesOf, compareOf, operationOf } from "./clause.js";
+
+const exportedKey = (line: string, number: number) => exportedRecord(parsedLine(line, number), number);
 
 const { compare, op } = sdk;
 

@@ -3,13 +3,15 @@ import { constants, createGzip } from "node:zlib";
 import type { Written } from "@quorate/proto";
 import type { SnapshotResponse } from "@quorate/proto/etcd";
 import { archiveOf } from "../../backup/archive.js";
+import { bounds } from "../../bounds.js";
 import type { Node } from "../../node/node.js";
+import { RequestError } from "../../operations/errors.js";
 import { freshly } from "../../operations/fresh-state.js";
 import type { Headers } from "../header.js";
 import type { EtcdStream, StreamHandler } from "../method.js";
 import { toEtcdError } from "../serving.js";
 
-type SavedNode = Pick<Node, "machine" | "read" | "whole" | "heldHistory">;
+type SavedNode = Pick<Node, "machine" | "read" | "whole" | "heldHistory" | "renewLeases">;
 
 /** Bytes of a piece. */
 const PIECE_BYTES = 65_536;
@@ -22,7 +24,10 @@ export class SnapshotStream implements StreamHandler<unknown> {
   readonly #stream: EtcdStream<Written<SnapshotResponse>>;
   readonly #node: SavedNode;
   readonly #headers: Headers;
+  #isBegun = false;
   #isOver = false;
+  /** Ends the wait for the client to read a piece. */
+  #interrupt: (() => void) | undefined;
 
   constructor(stream: EtcdStream<Written<SnapshotResponse>>, node: SavedNode, headers: Headers) {
     this.#stream = stream;
@@ -31,6 +36,9 @@ export class SnapshotStream implements StreamHandler<unknown> {
   }
 
   request(): void {
+    // The JSON gateway passes on every document of a request's body.
+    if (this.#isBegun) return;
+    this.#isBegun = true;
     this.#send().then(
       () => this.#stream.end(),
       (thrown: unknown) => this.#isOver || this.#stream.end(toEtcdError(thrown)),
@@ -41,24 +49,24 @@ export class SnapshotStream implements StreamHandler<unknown> {
 
   closed(): void {
     this.#isOver = true;
+    this.#interrupt?.();
   }
 
   async #send(): Promise<void> {
-    const { machine, heldHistory } = this.#node;
-    await freshly(this.#node, () => undefined);
-    await this.#node.whole();
-    const { revision, auth, spaceBytes } = machine;
-    const release = heldHistory.hold(revision);
+    const node = this.#node;
+    await freshly(node, () => undefined);
+    await node.whole();
+    // Only now: the wait may have installed a snapshot, which replaces the state machine.
+    const { revision, auth, spaceBytes } = node.machine;
+    const release = node.heldHistory.hold(revision);
     const goOn = async (): Promise<void> => {
-      if (this.#isOver) throw new Error("the client is gone");
-      // A follower has its leader keep the revision by that.
-      heldHistory.readOn(revision, performance.now());
-      await this.#node.whole();
+      if (this.#isOver) throw gone();
+      await node.whole();
     };
     // While authentication is off, everybody may ask, but not for what passwords can be guessed from.
     const withUsers = auth.person(this.#stream.client.user)?.isAdministrator === true;
     const created = new Date().toISOString();
-    const lines = archiveOf({ machine, revision, created, goOn, withUsers }, { keys: 0 });
+    const lines = archiveOf({ node, revision, created, goOn, withUsers }, { keys: 0 });
     const packed = createGzip({ level: constants.Z_BEST_SPEED, chunkSize: PIECE_BYTES });
     const source = Readable.from(lines).on("error", (error) => packed.destroy(error));
     let bytes = 0;
@@ -75,12 +83,24 @@ export class SnapshotStream implements StreamHandler<unknown> {
     }
   }
 
-  /** Resolves when the client can have read the piece. `left`: about how many bytes follow. */
+  /**
+   * Resolves when the client can have read the piece. Rejects when the client disconnects or stops reading,
+   * so that the held revision is released. `left`: about how many bytes follow.
+   */
   async #sendPiece(blob: Buffer, left: number): Promise<void> {
+    if (this.#isOver) throw gone();
     const header = this.#headers.now();
     const piece = { $typeName: "etcdserverpb.SnapshotResponse", header, remainingBytes: left, blob } as const;
-    await new Promise<void>((resolve) => this.#stream.write(piece, resolve));
+    const stalled = setTimeout(() => this.#interrupt?.(), bounds.historyHeldMs);
+    await new Promise<void>((resolve, reject) => {
+      this.#interrupt = () => reject(gone());
+      this.#stream.write(piece, resolve);
+    }).finally(() => clearTimeout(stalled));
   }
+}
+
+function gone(): RequestError {
+  return new RequestError("CANCELLED", "the client stopped reading the snapshot: request a new one");
 }
 
 /**

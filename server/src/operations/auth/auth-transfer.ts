@@ -1,8 +1,8 @@
 import { randomBytes } from "node:crypto";
+import { administratorsIn, savedAuthRecord } from "@quorate/proto/backup";
 import { bounds } from "../../bounds.js";
 import { freshToken } from "../../node/tokens/fresh-token.js";
 import {
-  administratorsIn,
   authKey,
   authOnKey,
   authRange,
@@ -14,7 +14,6 @@ import {
   type RangeResult,
   type SavedRecord,
   savedLine,
-  savedRecord,
 } from "../../state-machine/index.js";
 import { RequestError } from "../errors.js";
 import { type AuthNode, type AuthStore, deleteOf, putOf, turnedOn } from "./auth-store.js";
@@ -98,7 +97,7 @@ export class AuthTransfer {
       throw new RequestError("TOO_LARGE", `${bounds.authRestoredMax} records are restored at a time`);
     }
     const saved = records.map((line) => {
-      const record = savedRecord(line);
+      const record = savedAuthRecord(line);
       if (record !== undefined) return record;
       throw new RequestError("INVALID_ARGUMENT", "what was saved is damaged, or of a newer version");
     });

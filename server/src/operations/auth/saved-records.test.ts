@@ -1,7 +1,14 @@
-import { describe, expect, it } from "vitest";
-import { put, TestMachine } from "../machine.test-support.js";
-import { authKey, authOnKey, authRange, authValue } from "./auth-records.js";
-import { savedLine, savedRecord } from "./saved-auth.js";
+import { type SavedAuthRecord, savedAuthRecord } from "@quorate/proto/backup";
+import { describe, expect, expectTypeOf, it } from "vitest";
+import {
+  authKey,
+  authOnKey,
+  authRange,
+  authValue,
+  type SavedRecord,
+  savedLine,
+} from "../../state-machine/index.js";
+import { put, TestMachine } from "../../state-machine/machine.test-support.js";
 
 const hash = "ab".repeat(32);
 
@@ -30,7 +37,7 @@ function populated(): TestMachine {
 it("users are saved after their roles, and no secret but as a hash", () => {
   const { entries } = populated().range(authRange.key, { end: authRange.end });
   const lines = entries.flatMap(({ entry }) => (entry === undefined ? [] : (savedLine(entry) ?? [])));
-  const order = lines.map(savedRecord).map((each) => `${each?.kind} ${each?.name.slice(0, 4)}`);
+  const order = lines.map(savedAuthRecord).map((each) => `${each?.kind} ${each?.name.slice(0, 4)}`);
   const secrets = ["password anna", "role all", "role some", "token abab", "token cdcd"];
   expect(order).toEqual([...secrets, "user anna", "user root"]);
   expect(lines.join()).not.toContain("secret");
@@ -51,7 +58,30 @@ describe("a record that is no such one", () => {
     ],
     ["a token that is not under its hash", { ...user, auth: "token" }],
   ])("is not taken: %s", (_, given) => {
-    expect(savedRecord(JSON.stringify(user))).toMatchObject({ kind: "user", name: "anna" });
-    expect(savedRecord(typeof given === "string" ? given : JSON.stringify(given))).toBeUndefined();
+    expect(savedAuthRecord(JSON.stringify(user))).toMatchObject({ kind: "user", name: "anna" });
+    expect(savedAuthRecord(typeof given === "string" ? given : JSON.stringify(given))).toBeUndefined();
   });
+});
+
+it("the check knows every field that the state has", () => {
+  type Fields<Saved> = Saved extends { kind: infer Kind; record: infer Record }
+    ? [Kind, keyof Record]
+    : never;
+  expectTypeOf<Fields<SavedAuthRecord>>().toEqualTypeOf<Fields<SavedRecord>>();
+  expectTypeOf<SavedRecord>().toExtend<SavedAuthRecord>();
+  expect(savedAuthRecord('{"auth":"role","name":"r","record":{"rules":[]}}')).toBeUndefined();
+});
+
+it("a rule may be about any key of a client, but not about those of the cluster", () => {
+  const isAccepted = (key: string): boolean => {
+    const record = { administrator: false, rules: [{ deny: false, rights: ["read"], key, recursive: true }] };
+    return savedAuthRecord(JSON.stringify({ auth: "role", name: "r", record })) !== undefined;
+  };
+  expect(["", "/app", "app", "\x01\x01\xff", "\0auth"].map(isAccepted)).toEqual([
+    true,
+    true,
+    true,
+    true,
+    false,
+  ]);
 });

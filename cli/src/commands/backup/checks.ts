@@ -1,0 +1,69 @@
+import { administratorsIn, savedAuthRecord } from "@quorate/proto/backup";
+import { CommandFailure } from "../../errors/command-failure.js";
+import { exitCode } from "../../errors/exit-code.js";
+import type { Terminal } from "../../terminal.js";
+import { isKeyName } from "../keys/foreign-names.js";
+import { type BackupHead, type OpenBackup, openBackup } from "./archive.js";
+
+/** A backup that passed the checks, and the number of its keys. */
+export interface CheckedBackup extends Omit<OpenBackup, "keys"> {
+  readonly keys: number;
+}
+
+/**
+ * Reads a backup to its end, and makes every check that does not depend on the target cluster. Both `backup
+ * verify` and `backup restore` call this, so a backup that verifies can be restored.
+ *
+ * @throws CommandFailure when it is truncated or damaged, or holds something that a cluster would reject.
+ */
+export async function checkBackup(file: string, terminal: Terminal): Promise<CheckedBackup> {
+  const { op } = await import("@quorate/sdk");
+  const backup = await openBackup(file, terminal);
+  let problem: string | undefined;
+  let keys = 0;
+  for await (const { key, value } of backup.keys) {
+    keys += 1;
+    if (!isKeyName(key)) problem ??= `key ${keys} has an invalid name`;
+    try {
+      op.put(key, value);
+    } catch (error) {
+      problem ??= `key ${keys}: ${error instanceof Error ? error.message : String(error)}`;
+    }
+  }
+  // Only after the checksum, which explains damage better.
+  problem ??= problemOfHead(backup.head) ?? problemOfUsers(backup);
+  if (problem === undefined) return { ...backup, keys };
+  throw new CommandFailure(
+    exitCode.failed,
+    `${file} cannot be restored: ${problem}. If a newer version made it, use that version; \`quorate backup export\` prints its keys`,
+  );
+}
+
+function problemOfHead({ revision, quotas, leases = [] }: BackupHead): string | undefined {
+  if (!isFrom(0, revision)) return "its revision is invalid";
+  const isQuota = ({ path, keysMax, bytesMax }: BackupHead["quotas"][number]): boolean =>
+    typeof path === "string" && (path === "/" || isKeyName(path)) && isFrom(0, keysMax, bytesMax);
+  if (!isListOf(quotas, isQuota)) return "a quota is invalid";
+  const areLeases = isListOf(
+    leases,
+    ({ id, ttlMs, remainingMs, user }) => typeof user === "string" && isFrom(1, id, ttlMs, remainingMs),
+  );
+  return areLeases ? undefined : "a lease is invalid";
+}
+
+function problemOfUsers({ head, authRecords = [] }: OpenBackup): string | undefined {
+  const records = authRecords.map(savedAuthRecord);
+  const invalid = records.indexOf(undefined);
+  if (invalid >= 0) return `the user, role, password or token on line ${invalid + 2} is invalid`;
+  if (head.auth?.enabled !== true || records.length === 0) return undefined;
+  const administrators = administratorsIn(records.filter((record) => record !== undefined));
+  return administrators.size > 0 ? undefined : "authentication is on, but no user is an administrator";
+}
+
+function isFrom(least: number, ...numbers: readonly number[]): boolean {
+  return numbers.every((number) => Number.isSafeInteger(number) && number >= least);
+}
+
+function isListOf<Item>(items: readonly Item[], isValid: (item: Item) => boolean): boolean {
+  return Array.isArray(items) && items.every((item) => item !== null && isValid(item));
+}

@@ -1,0 +1,44 @@
+import type { ListOptions, Quorate } from "@quorate/sdk";
+import { hasCode } from "../../errors/has-code.js";
+import type { Terminal } from "../../terminal.js";
+import { wholeStore } from "./foreign-names.js";
+
+/** Where a command that is about all keys starts. */
+export interface AllKeys {
+  /** The root to walk. */
+  readonly root: string;
+  /** The current revision. */
+  readonly revision: number;
+  readonly isEmpty: boolean;
+}
+
+/**
+ * Finds the root of all keys. That is "/" on a server from before the etcd API, which has only paths, and for
+ * a user who is not an administrator, who gets a warning.
+ */
+export async function allKeys(
+  client: Quorate,
+  terminal: Terminal,
+  options: ListOptions = {},
+): Promise<AllKeys> {
+  const at = async (root: string): Promise<AllKeys> => {
+    const { revision, nodes } = await client.list(root, {
+      ...options,
+      limit: 1,
+      keysOnly: true,
+      recursive: true,
+    });
+    return { root, revision, isEmpty: nodes.length === 0 };
+  };
+  try {
+    return await at(wholeStore);
+  } catch (error) {
+    if (hasCode(error, "INVALID_ARGUMENT")) return await at("/");
+    if (!hasCode(error, "PERMISSION_DENIED")) throw error;
+    const paths = await at("/");
+    terminal.error(
+      'quorate: keys without a leading "/", if there are any, are left out: only an administrator can read all keys',
+    );
+    return paths;
+  }
+}

@@ -1,0 +1,136 @@
+// The users, roles, passwords and tokens in a backup, one line of JSON each. A server checks them with this
+// code before it restores them, and so does `quorate backup verify`, which has no server.
+
+const kinds = ["role", "user", "password", "token"] as const;
+const rights = ["list", "read", "watch", "write", "delete", "quota"] as const;
+
+/** The fields of each kind, which `server/src/state-machine/auth/auth-records.ts` describes. */
+interface Records {
+  readonly role: {
+    readonly administrator: boolean;
+    readonly rules: readonly {
+      readonly deny: boolean;
+      readonly rights: readonly (typeof rights)[number][];
+      readonly key: string;
+      readonly recursive: boolean;
+    }[];
+  };
+  readonly user: {
+    readonly id: string;
+    readonly roles: readonly string[];
+    readonly requestsPerSecondMax?: number;
+  };
+  readonly password: {
+    readonly userId: string;
+    readonly salt: string;
+    readonly hash: string;
+    readonly cost: number;
+    readonly blockSize: number;
+    readonly parallelization: number;
+  };
+  readonly token: {
+    readonly id: string;
+    readonly user: string;
+    readonly userId: string;
+    readonly note: string;
+    readonly createdMs: number;
+    readonly expiresMs: number;
+  };
+}
+
+/** A saved record. The name of a token is its SHA-256; that of a password is its user's. */
+export type SavedAuthRecord = {
+  [Kind in keyof Records]: { readonly kind: Kind; readonly name: string; readonly record: Records[Kind] };
+}[keyof Records];
+
+/** The names of the saved users whom the saved roles make administrators. */
+export function administratorsIn(saved: readonly SavedAuthRecord[]): ReadonlySet<string> {
+  const roles = new Set(
+    saved.flatMap((each) => (each.kind === "role" && each.record.administrator ? each.name : [])),
+  );
+  return new Set(
+    saved.flatMap((each) =>
+      each.kind === "user" && each.record.roles.some((role) => roles.has(role)) ? each.name : [],
+    ),
+  );
+}
+
+type Check = (given: unknown) => boolean;
+
+const matching =
+  (pattern: RegExp): Check =>
+  (given) =>
+    typeof given === "string" && pattern.test(given);
+const listOf =
+  (check: Check): Check =>
+  (given) =>
+    Array.isArray(given) && given.every(check);
+const fieldsOf =
+  (fields: Readonly<Record<string, Check>>): Check =>
+  (given) => {
+    if (typeof given !== "object" || given === null) return false;
+    // A field that this version does not know may take a right away.
+    const isKnown = Object.keys(given).every((field) => Object.hasOwn(fields, field));
+    return isKnown && Object.entries(fields).every(([field, check]) => check(Reflect.get(given, field)));
+  };
+
+const flag: Check = (given) => typeof given === "boolean";
+const whole: Check = (given) => Number.isSafeInteger(given) && Number(given) >= 0;
+const hexadecimal = matching(/^(?:[0-9a-f]{2})+$/);
+const name = matching(/^(?!\.+$)[\w.-]{1,64}$/);
+const bytes = matching(/^[\0-\xff]*$/);
+
+/** The valid fields of each kind: an invalid record would stop every node that reads it. */
+const shapes: {
+  readonly [Kind in keyof Records]: { readonly [Field in keyof Required<Records[Kind]>]: Check };
+} = {
+  role: {
+    administrator: flag,
+    rules: listOf(
+      fieldsOf({
+        deny: flag,
+        rights: listOf((given) => rights.some((each) => each === given)),
+        // Any key of a client, also one that is not a path. Those of the cluster begin with a zero byte.
+        key: matching(/^(?!\0)[\0-\xff]*$/),
+        recursive: flag,
+      }),
+    ),
+  },
+  user: {
+    id: hexadecimal,
+    roles: listOf(name),
+    requestsPerSecondMax: (given) => given === undefined || whole(given),
+  },
+  password: {
+    userId: hexadecimal,
+    salt: hexadecimal,
+    hash: matching(/^[0-9a-f]{64}$/),
+    cost: whole,
+    blockSize: whole,
+    parallelization: whole,
+  },
+  token: {
+    id: hexadecimal,
+    user: name,
+    userId: hexadecimal,
+    note: bytes,
+    createdMs: whole,
+    expiresMs: whole,
+  },
+};
+
+/** The record in a line that a server saved; undefined for anything else. */
+export function savedAuthRecord(line: string): SavedAuthRecord | undefined {
+  let given: unknown;
+  try {
+    given = JSON.parse(line);
+  } catch {
+    return undefined;
+  }
+  if (typeof given !== "object" || given === null) return undefined;
+  const { auth, name: called, record }: Readonly<Record<string, unknown>> = { ...given };
+  const kind = kinds.find((each) => each === auth);
+  if (kind === undefined || typeof called !== "string" || !fieldsOf(shapes[kind])(record)) return undefined;
+  const isName = kind === "token" ? /^[0-9a-f]{64}$/.test(called) : name(called);
+  return isName ? ({ kind, name: called, record } as SavedAuthRecord) : undefined;
+}
