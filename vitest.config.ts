@@ -9,6 +9,7 @@ const first = {
     "test/cluster/{auth-matrix,failover,txn}.test.ts",
     "test/cli/{data,keys}.test.ts",
     "test/etcd/differential/recording.test.ts",
+    "test/etcd/round-trip/round-trip.test.ts",
     "test/packages/root-package.test.ts",
     "test/readme/readme.test.ts",
   ],

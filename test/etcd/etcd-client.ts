@@ -13,6 +13,8 @@ import {
   KV,
   Lease,
   type LeaseKeepAliveResponse,
+  Maintenance,
+  type SnapshotResponse,
   Watch,
   type WatchRequest,
   WatchRequestSchema,
@@ -26,6 +28,7 @@ const services = {
   ...etcdServiceDefinition(Auth),
 };
 const { watch } = etcdServiceDefinition(Watch);
+const { snapshot } = etcdServiceDefinition(Maintenance);
 
 const methods = { ...KV.method, ...Lease.method, ...Auth.method };
 type Methods = typeof methods;
@@ -72,6 +75,15 @@ export class EtcdClient {
     } finally {
       stream.cancel();
     }
+  }
+
+  /** The backup that `etcdctl snapshot save` would write. */
+  async snapshot(): Promise<Buffer> {
+    const stream = this.#client.stream(snapshot, this.#metadata);
+    stream.end({ $typeName: "etcdserverpb.SnapshotRequest" });
+    const blobs: Uint8Array[] = [];
+    for await (const { blob } of stream as AsyncIterable<SnapshotResponse>) blobs.push(blob);
+    return Buffer.concat(blobs);
   }
 
   watch(): WatchCall {
