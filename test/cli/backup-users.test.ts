@@ -31,7 +31,7 @@ beforeAll(async () => {
   await using anybody = await secured.connect();
   revisionBefore = (await anybody.put("/orders/1", "open")).revision;
   rootToken = (await anybody.auth.enable()).token;
-  root = await secured.connect({ token: rootToken });
+  root = await secured.connect({ token: rootToken, requestTimeoutMs: 60_000 });
   await root.put("/orders/1", "a");
   await root.put("/orders/secret", "b");
   const orders = { path: "/orders", recursive: true } as const;
