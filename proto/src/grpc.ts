@@ -1,4 +1,4 @@
-import type { DescService, Message, MessageShape } from "@bufbuild/protobuf";
+import type { DescMessage, DescService, Message, MessageShape } from "@bufbuild/protobuf";
 import { codecOf } from "./wire/codec.js";
 import type { WireFunctions } from "./wire/functions.js";
 import type { Written } from "./wire/written.js";
@@ -8,6 +8,8 @@ export interface GrpcMethod<Request extends Message = Message, Response extends 
   readonly path: string;
   readonly requestStream: boolean;
   readonly responseStream: boolean;
+  /** The descriptor of its requests. */
+  readonly requestType: DescMessage;
   readonly requestSerialize: (message: Written<Request>) => Buffer;
   readonly requestDeserialize: (bytes: Buffer) => Request;
   /** Like `Codec.lend`: grpc-js copies the bytes into its frame at once. */
@@ -40,6 +42,7 @@ export function grpcServiceDefinition<Service extends DescService>(
       path: `/${service.typeName}/${method.name}`,
       requestStream: streams === "client_streaming" || streams === "bidi_streaming",
       responseStream: streams === "server_streaming" || streams === "bidi_streaming",
+      requestType: method.input,
       requestSerialize: request.encode,
       requestDeserialize: request.decode,
       responseSerialize: response.lend,

@@ -61,6 +61,11 @@ const values = {
   /** Bytes of one gRPC message in either direction, above every other bound. */
   grpcMessageBytesMax: 16_777_216,
   /**
+   * Fields and list items of one request, nested ones included. Each takes two bytes to send and up to two
+   * hundred once decoded. The SDK's largest batch of small transactions has about half as many.
+   */
+  requestFieldsMax: 400_000,
+  /**
    * Bytes that may be on their way on one connection to a port, so per round trip. A client's is the largest
    * value, since thousands of them may send while this node is busy; a peer's fills 160 Mbit/s over 200 ms.
    */

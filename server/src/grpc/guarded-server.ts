@@ -21,6 +21,7 @@ import { type Limiter, unlimited } from "../operations/limits/limiters.js";
 import { type Client, RequestClient } from "../operations/origin.js";
 import { namesIn, rightsIn } from "./audited-request.js";
 import type { ShowingCall } from "./credentials.js";
+import { tooManyFields, withFieldLimit } from "./field-limit.js";
 
 /** The part of a gRPC server that adds services. */
 export type ServiceServer = Pick<Server, "addService">;
@@ -85,8 +86,10 @@ export function guardedServer(server: ServiceServer, guard: Guard, protocol: Gua
         const call = calls.get(method?.path ?? "");
         if (method === undefined || call === undefined)
           throw new Error(`nothing is known of the call ${name}`);
+        const limited = withFieldLimit(method);
+        methods[name] = limited;
         if (method.responseStream) return [name, guarding.stream(handler, call)];
-        if (call.isLimited) methods[name] = { ...method, responseSerialize: handOver };
+        if (call.isLimited) methods[name] = { ...limited, responseSerialize: handOver };
         return [name, guarding.unary(handler, method, call)];
       });
       server.addService(methods, Object.fromEntries(guarded));
@@ -132,7 +135,8 @@ class GuardedCalls {
     // nobody else would catch it.
     const serve: Unary = (call, callback) => {
       try {
-        audited(call, callback);
+        if (call.request === tooManyFields) callback(this.#toError(tooManyFields));
+        else audited(call, callback);
       } catch (thrown) {
         callback(this.#toError(problemOf(thrown)));
       }
@@ -265,6 +269,25 @@ class GuardedCalls {
     callback(null, { bytes, held } satisfies WrittenAnswer);
   }
 
+  /**
+   * Ends a stream at a request with too many fields; its handler sees neither that one nor a later one.
+   * Returns false if the call's only request is such.
+   */
+  #limitFields(call: ServerDuplexStream<unknown, unknown>): boolean {
+    const reject = (): boolean => {
+      call.emit("error", this.#toError(tooManyFields));
+      return false;
+    };
+    if ("request" in call) return call.request !== tooManyFields || reject();
+    const push = call.push.bind(call);
+    call.push = (request: unknown) => {
+      if (request !== tooManyFields) return push(request);
+      call.push = () => false;
+      return reject();
+    };
+    return true;
+  }
+
   stream(handler: unknown, row: Call): Stream {
     const serve: Stream = (call) => {
       try {
@@ -274,6 +297,7 @@ class GuardedCalls {
       }
     };
     return (call: ServerDuplexStream<unknown, unknown>) => {
+      if (!this.#limitFields(call)) return;
       const done = (caller: Caller | Problem): void => {
         if (!isCaller(caller)) {
           call.emit("error", this.#toError(caller));
