@@ -28,7 +28,7 @@ export function printAndExit(
     .option("config", { describe: "File with these options, by name, in YAML or JSON" })
     .epilogue(examples)
     .epilogue(
-      "Every option can also be given as QUORATE_<NAME>, for example QUORATE_DATA_DIR, or in the file of --config. A flag goes before the environment, and that before the file.\nExit codes: 0 stopped by SIGTERM or SIGINT, or removed from the cluster; 1 a fatal error; 2 bad options, an unusable data directory or a port in use; 3 the system refuses what the data directory needs, such as room on its disk: start again when that is mended.",
+      "Every option can also be given as QUORATE_<NAME>, for example QUORATE_DATA_DIR, or in the file of --config. A flag goes before the environment, and that before the file.\nExit codes: 0 stopped by SIGTERM or SIGINT, or removed from the cluster; 1 a fatal error; 2 invalid options or an unusable data directory; 3 a resource is unavailable, such as disk space or a port in use: start the node again when it is available.",
     )
     .version(VERSION)
     .wrap(110);
