@@ -61,6 +61,11 @@ const values = {
   /** Bytes of one gRPC message in either direction, above every other bound. */
   grpcMessageBytesMax: 16_777_216,
   /**
+   * Bytes of the text of a gRPC status. Percent-encoded, it still fits in the 8 KiB of headers that gRPC's C
+   * library accepts.
+   */
+  statusDetailsBytesMax: 2_400,
+  /**
    * Fields and list items of one request, nested ones included. Each takes two bytes to send and up to two
    * hundred once decoded. The SDK's largest batch of small transactions has about half as many.
    */

@@ -12,6 +12,7 @@ import { type GrpcMethod, metadataNames } from "@quorate/proto";
 import { etcdServiceDefinition } from "@quorate/proto/etcd";
 import { certificateNameOf, type ShowingCall } from "../grpc/credentials.js";
 import { callerOf, clientOf, type GuardedProtocol, guardedServer } from "../grpc/guarded-server.js";
+import { statusDetails } from "../grpc/status-details.js";
 import { bearerToken, type Credentials } from "../operations/auth/credentials.js";
 import type { Guard } from "../operations/auth/guard.js";
 import type { Problem } from "../operations/errors.js";
@@ -156,5 +157,5 @@ function toStatus({ code, message, outcome }: EtcdError): StatusObject {
   const metadata = new Metadata();
   // The audit log has it as the outcome.
   metadata.set(metadataNames.error, outcome);
-  return { code, details: message, metadata };
+  return { code, details: statusDetails(message), metadata };
 }

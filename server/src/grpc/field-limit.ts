@@ -30,6 +30,22 @@ export function withFieldLimit(method: DescribedMethod): DescribedMethod {
   };
 }
 
+/**
+ * The same limit for health checks and reflection, whose handlers have no typed errors. The decoder throws,
+ * and grpc-js rejects the call with the message.
+ */
+export function withThrowingFieldLimit<Request, Response>(
+  method: MethodDefinition<Request, Response> & { readonly requestType: DescMessage },
+): MethodDefinition<Request, Response> {
+  return {
+    ...method,
+    requestDeserialize: (bytes) => {
+      if (hasTooManyFields(method.requestType, bytes)) throw tooManyFields;
+      return method.requestDeserialize(bytes);
+    },
+  };
+}
+
 /** @throws Error if a large message is malformed. */
 export function hasTooManyFields(type: DescMessage, bytes: Uint8Array): boolean {
   return bytes.length > bounds.requestFieldsMax && spend(type, bytes, bounds.requestFieldsMax, 1) < 0;

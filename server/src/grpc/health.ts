@@ -9,7 +9,9 @@ import {
   HealthCheckResponse_ServingStatus as Serving,
 } from "@quorate/proto";
 import { bounds } from "../bounds.js";
+import { withThrowingFieldLimit } from "./field-limit.js";
 import type { ServiceServer } from "./guarded-server.js";
+import { statusDetails } from "./status-details.js";
 
 /**
  * The service to ask about whether the process works, as `/livez` says it: a node that waits for its peers
@@ -46,7 +48,7 @@ export function addHealthService(server: ServiceServer, { services, isReady }: H
   ) => {
     const said = statusOf(service);
     if (said !== Serving.SERVICE_UNKNOWN) callback(null, answer(said));
-    else callback({ code: status.NOT_FOUND, details: `there is no service ${service}` });
+    else callback({ code: status.NOT_FOUND, details: statusDetails(`there is no service ${service}`) });
   };
 
   const watch: handleServerStreamingCall<HealthCheckRequest, HealthCheckResponse> = (call) => {
@@ -78,7 +80,11 @@ export function addHealthService(server: ServiceServer, { services, isReady }: H
     tell();
   };
 
-  server.addService({ ...grpcServiceDefinition(Health) }, { check, watch });
+  const methods = grpcServiceDefinition(Health);
+  server.addService(
+    { check: withThrowingFieldLimit(methods.check), watch: withThrowingFieldLimit(methods.watch) },
+    { check, watch },
+  );
   return () => {
     isStopping = true;
     for (const stop of followers) stop();

@@ -15,6 +15,7 @@ import {
   type ServerReflectionResponse,
   ServerReflectionResponseSchema,
 } from "@quorate/proto";
+import { withThrowingFieldLimit } from "./field-limit.js";
 import type { ServiceServer } from "./guarded-server.js";
 
 type Answer = NonNullable<MessageInitShape<typeof ServerReflectionResponseSchema>["messageResponse"]>;
@@ -37,14 +38,11 @@ export function addReflectionService(server: ServiceServer, services: readonly D
     });
     call.once("end", () => call.end());
   };
-  const methods = grpcServiceDefinition(ServerReflection);
-  server.addService({ ...methods }, { serverReflectionInfo });
+  const method = withThrowingFieldLimit(grpcServiceDefinition(ServerReflection).serverReflectionInfo);
+  server.addService({ serverReflectionInfo: method }, { serverReflectionInfo });
   // Older tools know the same service by its first name only.
-  const path = methods.serverReflectionInfo.path.replace(".v1.", ".v1alpha.");
-  server.addService(
-    { serverReflectionInfo: { ...methods.serverReflectionInfo, path } },
-    { serverReflectionInfo },
-  );
+  const path = method.path.replace(".v1.", ".v1alpha.");
+  server.addService({ serverReflectionInfo: { ...method, path } }, { serverReflectionInfo });
 }
 
 /** What is to be said of some services. */

@@ -1,5 +1,6 @@
 import { Metadata, status } from "@grpc/grpc-js";
 import { ErrorCode, errorDefinitions, metadataNames, type Error as WireError } from "@quorate/proto";
+import { statusDetails } from "../grpc/status-details.js";
 import type { Problem } from "../operations/errors.js";
 
 function retryAfterMsOf(problem: Problem): number | undefined {
@@ -11,7 +12,7 @@ export function toWireError(problem: Problem): WireError {
   return {
     $typeName: "quorate.v1.Error",
     code: ErrorCode[problem.code],
-    message: problem.message,
+    message: statusDetails(problem.message),
     revision: BigInt(problem.revision ?? 0),
     retryAfterMs: BigInt(retryAfterMsOf(problem) ?? 0),
   };
@@ -27,5 +28,6 @@ export function toGrpcError(problem: Problem): { code: status; details: string; 
   const retryAfterMs = retryAfterMsOf(problem);
   // gRPC's own retries respect this field, so it works for other clients, too.
   if (retryAfterMs !== undefined) metadata.set("grpc-retry-pushback-ms", String(retryAfterMs));
-  return { code: status[errorDefinitions[problem.code].grpcStatus], details: problem.message, metadata };
+  const details = statusDetails(problem.message);
+  return { code: status[errorDefinitions[problem.code].grpcStatus], details, metadata };
 }
