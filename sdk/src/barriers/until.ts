@@ -1,5 +1,6 @@
 import { duration } from "../errors/duration.js";
-import { Cancelled, Compacted, DeadlineExceeded, InvalidArgument } from "../errors/quorate-error.js";
+import { Cancelled, Compacted, type DeadlineExceeded, InvalidArgument } from "../errors/quorate-error.js";
+import { waitTimeout } from "../errors/wait-timeout.js";
 import type { Entry } from "../kv/entry.js";
 import type { ReadOptions } from "../kv/options.js";
 import type { GetOutcome } from "../kv/outcome.js";
@@ -38,7 +39,7 @@ export async function untilHolds(
   if (signal?.aborted) abort();
   const forget = signal === undefined ? undefined : onAbort(signal, abort);
   const late = (): DeadlineExceeded =>
-    new DeadlineExceeded(`until ${path}: the condition did not hold within ${duration(timeoutMs)}`);
+    waitTimeout(`until ${path}: the condition did not hold within ${duration(timeoutMs)}`);
   try {
     stop.signal.throwIfAborted();
     return await untilDeadline(follow(client, path, holds, stop.signal), timeoutMs, late, stop.signal);

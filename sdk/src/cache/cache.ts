@@ -1,6 +1,7 @@
 import { bounds } from "../bounds.js";
 import { duration } from "../errors/duration.js";
-import { Cancelled, Closed, DeadlineExceeded, HistoryChanged } from "../errors/quorate-error.js";
+import { Cancelled, Closed, HistoryChanged } from "../errors/quorate-error.js";
+import { waitTimeout } from "../errors/wait-timeout.js";
 import type { Entry } from "../kv/entry.js";
 import { onAbort } from "../process/abort-listeners.js";
 import type { CallOptions } from "../process/call-options.js";
@@ -154,8 +155,7 @@ export class Cache extends Handle implements AsyncDisposable {
       this.#waiters.add(waiter);
     });
     try {
-      const late = () =>
-        new DeadlineExceeded(`${what}: it is at ${this.revision} after ${duration(timeoutMs)}`);
+      const late = () => waitTimeout(`${what}: it is at ${this.revision} after ${duration(timeoutMs)}`);
       await untilDeadline(reached, timeoutMs, late, signal);
     } catch (error) {
       throw signal?.aborted ? new Cancelled(`${what}: aborted`, { cause: signal.reason }) : error;

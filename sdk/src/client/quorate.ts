@@ -215,10 +215,11 @@ export interface Quorate extends Cluster, Leases, AsyncDisposable {
    * Runs `work` whenever this client leads under `name`. When the leadership is lost, the client stands for
    * election again, on a new session if need be, and runs `work` anew after winning. This goes on until
    * `signal` is aborted or `work` ends by itself. To stop `work`, the client aborts the signal it was given
-   * and waits for it to end; somebody else may lead soon after that signal. If `work` throws an error that
-   * passes, such as NoQuorum, OutcomeUnknown or Fenced, it begins again after a pause, and `onFailure` is
-   * told. Resolves with what `work` returned, or undefined when it was stopped before; rejects with any other
-   * error of `work`, or with Closed, HistoryChanged or, with `reopenSession: false`, SessionExpired.
+   * and waits for it to end; somebody else may lead soon after that signal. If an outage fails `work`, with
+   * NoQuorum or OutcomeUnknown for example, it runs again after a pause, and `onFailure` is called. Resolves
+   * with what `work` returned, or undefined when it was stopped before. Rejects with any other error of `work`,
+   * including its own `until` or `lock` timeout and another lock's stale fence, or with Closed, HistoryChanged
+   * or, with `reopenSession: false`, SessionExpired.
    */
   runWhileLeading<Result>(
     key: string,

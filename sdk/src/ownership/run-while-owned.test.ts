@@ -3,6 +3,7 @@ import { describe, expect, it, vi } from "vitest";
 import {
   Closed,
   DeadlineExceeded,
+  Fenced,
   InvalidArgument,
   OutcomeUnknown,
   PermissionDenied,
@@ -255,8 +256,7 @@ describe("what runs while something is owned", () => {
         });
         await client.put("/done", "1").finally(serve);
       },
-      ({ key }) => client.put("/done", "2", { fence: { key, token: 1 } }),
-      () => client.lock("/l", { timeoutMs: 10 }),
+      () => Promise.reject(new DeadlineExceeded("no response")),
       () => Promise.resolve("done"),
     ];
     const work = (_: AbortSignal, lock: Lock): unknown => {
@@ -270,10 +270,39 @@ describe("what runs while something is owned", () => {
       ["NO_QUORUM", "/l", 1],
       ["SPACE_EXCEEDED", "/l", 2],
       ["OUTCOME_UNKNOWN", "/l", 3],
-      ["FENCED", "/l", 4],
-      ["DEADLINE_EXCEEDED", "/l", 5],
+      ["DEADLINE_EXCEEDED", "/l", 4],
     ]);
     expect(runs).toEqual([...new Set(runs)].sort((a, b) => a - b));
+  });
+
+  it("fails after one run with the work's own timeout or stale fence on a healthy cluster", async () => {
+    const client = await open(await startNode());
+    const failing: [string, () => Promise<unknown>][] = [
+      ["DEADLINE_EXCEEDED", () => client.until("/reply", (entry) => entry !== undefined, { timeoutMs: 10 })],
+      ["DEADLINE_EXCEEDED", () => client.lock("/taken", { timeoutMs: 10 })],
+      ["DEADLINE_EXCEEDED", () => client.transact(() => new Promise(() => undefined), { timeoutMs: 10 })],
+      ["FENCED", () => client.put("/done", "1", { fence: { key: "/stale", token: 1 } })],
+    ];
+    await client.lock("/taken");
+    for (const [code, step] of failing) {
+      const work = vi.fn(step);
+      await expect(client.runWhileLocked("/l", work)).rejects.toMatchObject({ code });
+      await expect(client.runWhileLeading("/e", "me", work)).rejects.toMatchObject({ code });
+      expect(work).toHaveBeenCalledTimes(2);
+    }
+  });
+
+  it("runs again when a fence rejects a write because the lock itself was lost", async () => {
+    const client = await open(await startNode());
+    let runs = 0;
+    const work = async (_: AbortSignal, lock: Lock): Promise<number> => {
+      runs += 1;
+      if (runs > 1) return runs;
+      // The error arrives before the client has seen the deletion.
+      void client.delete(lock.path);
+      throw new Fenced("lost");
+    };
+    expect(await client.runWhileLocked("/l", work)).toBe(2);
   });
 
   it("outlives a block that fails and cannot release what it held either, as in an outage", async () => {

@@ -7,6 +7,7 @@ import { DISTURBED_PAUSE_MS, pause, RestartPause } from "../process/retry.js";
 import type { Held } from "./held.js";
 import { nextSession } from "./next-session.js";
 import type { AcquireOptions, RunFailure, RunOptions } from "./options.js";
+import { comesOfOutage } from "./outage.js";
 import type { SessionClient, SessionSource } from "./queue-client.js";
 
 /**
@@ -35,7 +36,7 @@ interface RunWhileOwnedOptions extends RunOptions {
  * of a right or of space.
  *
  * Invariants: only one run of the work is under way at a time, each with its own ownership and token. It has
- * ended before the next begins, and before this call settles. What passes ends a run at most: the work begins
+ * ended before the next begins, and before this call settles. An outage ends a run at most: the work begins
  * again.
  */
 export async function runWhileOwned<Owned extends Held, Result>(
@@ -49,8 +50,9 @@ export async function runWhileOwned<Owned extends Held, Result>(
   const restart = new RestartPause();
   for (let hasOwned = false; !signal.aborted; hasOwned = true) {
     const begun = { hasOwned, hasRoom: hasRoom || hasOwned };
-    const owned = await acquireInTheEnd(sessions, action, acquire, signal, begun);
-    if (owned === undefined) break;
+    const acquired = await acquireInTheEnd(sessions, action, acquire, signal, begun);
+    if (acquired === undefined) break;
+    const { owned, client } = acquired;
     const stop = lookingController(() => owned.signal.aborted);
     const forget = abortWith(stop, [owned.signal, signal]);
     const begunAtMs = performance.now();
@@ -67,6 +69,7 @@ export async function runWhileOwned<Owned extends Held, Result>(
       // Who has released it meant to end.
       if (wasTold || owned.isReleased || !errors.every(isOvercome)) throw error;
       [failure] = errors;
+      if (failure !== undefined && !(await comesOfOutage(failure, client, owned))) throw error;
     } finally {
       forget();
       // If this takes too long, it goes on in the background until the entry is gone.
@@ -108,13 +111,13 @@ async function acquireInTheEnd<Owned>(
   acquire: Acquire<Owned>,
   signal: AbortSignal,
   { hasOwned, hasRoom }: { readonly hasOwned: boolean; readonly hasRoom: boolean },
-): Promise<Owned | undefined> {
+): Promise<{ readonly owned: Owned; readonly client: SessionClient } | undefined> {
   let wasQueued = hasRoom;
   while (!signal.aborted) {
     try {
       const client = await nextSession(sessions, action, signal);
       try {
-        return await acquire(client, { signal });
+        return { owned: await acquire(client, { signal }), client };
       } catch (error) {
         if (isFinal(error, !wasQueued) || (!hasOwned && lacksRight(error))) throw error;
         // A contender that lost its place in the queue had one, and so there is room for it.

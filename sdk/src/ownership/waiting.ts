@@ -1,6 +1,7 @@
 import { withCallers } from "../errors/callers.js";
 import { duration } from "../errors/duration.js";
-import { Cancelled, DeadlineExceeded } from "../errors/quorate-error.js";
+import { Cancelled } from "../errors/quorate-error.js";
+import { waitTimeout } from "../errors/wait-timeout.js";
 import { onAbort } from "../process/abort-listeners.js";
 import { Deadline } from "../process/deadline.js";
 import type { AcquireOptions } from "./options.js";
@@ -44,7 +45,7 @@ export async function whileWaiting<T>(
   const deadline = new Deadline(timeoutMs, () => {
     const message = `${key}: not acquired within ${duration(timeoutMs)}`;
     const own = "; this client owns it itself, and who owns a key does not get it a second time";
-    const late = new DeadlineExceeded(ownsAny(client, awaited) ? message + own : message);
+    const late = waitTimeout(ownsAny(client, awaited) ? message + own : message);
     stop.abort(client.trouble(message) ?? late);
   });
   try {

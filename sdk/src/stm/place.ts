@@ -47,6 +47,11 @@ export class Place {
     return !isFirst;
   }
 
+  /** Whether other transactions that want the same key wait for this one. */
+  get hasTurn(): boolean {
+    return this.#turn?.isOver() === false;
+  }
+
   /** The state that the transaction before it has left, if it has just waited for one. */
   get left(): Snapshot | undefined {
     return this.#left;

@@ -1,10 +1,11 @@
 import { ErrorCode } from "@quorate/proto";
-import { afterEach, beforeEach, describe, expect, it } from "vitest";
+import { afterEach, beforeEach, describe, expect, it, onTestFinished, vi } from "vitest";
 import { bounds } from "../bounds.js";
 import { connect } from "../client/connect.js";
 import type { Quorate } from "../client/quorate.js";
 import { FakeNode } from "../session/fake-node.test-server.js";
 import type { Transaction } from "./transaction.js";
+import { Turns } from "./turns.js";
 
 let node: FakeNode;
 let client: Quorate;
@@ -59,6 +60,23 @@ describe("a transaction that reads first", () => {
     expect(new Set(counted).size).toBe(50);
     // All try at first, and then one after the other.
     expect(transactions()).toBeLessThanOrEqual(100);
+  });
+
+  it("does not queue an inner transaction behind the transaction that waits for it", async () => {
+    const join = vi.spyOn(Turns.prototype, "join");
+    onTestFinished(() => join.mockRestore());
+    let runs = 0;
+    await client.transact(async (tx) => {
+      await increment("/count")(tx);
+      runs += 1;
+      // After this conflict, the outer transaction has the turn for the key.
+      if (runs === 1) await other.put("/count", "5");
+      else
+        await client.transact(async (inner) => inner.put("/seen", (await inner.get("/count"))?.text() ?? ""));
+    });
+    expect(join).toHaveBeenCalledTimes(1);
+    expect((await client.get("/seen"))?.text()).toBe("5");
+    expect((await client.get("/count"))?.text()).toBe("6");
   });
 
   it("succeeds for every caller however many clients want the same key", async () => {

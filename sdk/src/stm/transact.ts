@@ -1,6 +1,7 @@
 import { bounds } from "../bounds.js";
 import { duration } from "../errors/duration.js";
 import { Cancelled, Closed, DeadlineExceeded } from "../errors/quorate-error.js";
+import { waitTimeout } from "../errors/wait-timeout.js";
 import { CompareFailed } from "../kv/compare-failed.js";
 import { op } from "../kv/op.js";
 import type { MutationOptions } from "../kv/options.js";
@@ -8,10 +9,12 @@ import { onceAborted } from "../process/abort-listeners.js";
 import type { CallOptions } from "../process/call-options.js";
 import { pause } from "../process/retry.js";
 import { untilDeadline } from "../process/timeout.js";
+import { holdingTurn, isInsideTurn } from "./nesting.js";
 import { Patience } from "./patience.js";
 import { Place } from "./place.js";
 import { lastRead, type Snapshot, snapshotOf } from "./snapshot.js";
 import { changedKey, Transaction, type TransactionClient } from "./transaction.js";
+import { Turns } from "./turns.js";
 
 /**
  * The function of a transaction. It may be called several times, and only the writes of the last call count,
@@ -46,9 +49,9 @@ export async function transact<Result>(
 ): Promise<Result> {
   const patience = new Patience(timeoutMs, client.requestTimeoutMs);
   const within = `within ${duration(patience.timeoutMs)}`;
-  const late = (): DeadlineExceeded => new DeadlineExceeded(`transact: its function had not ended ${within}`);
+  const late = (): DeadlineExceeded => waitTimeout(`transact: its function had not ended ${within}`);
   const { stop, forget } = stopOf(client, signal);
-  const place = new Place(client.turns, patience, stop);
+  const place = new Place(isInsideTurn() ? new Turns() : client.turns, patience, stop);
   const left = (): CallOptions => ({ timeoutMs: patience.leftMs, signal });
   const fenced = fence === undefined ? {} : { fence };
   let snapshot: Snapshot | undefined;
@@ -60,7 +63,8 @@ export async function transact<Result>(
       let pauseMs = 0;
       try {
         stop.throwIfAborted();
-        const result = await untilDeadline(resultOf(work, tx), patience.leftMs + LAST_WORDS_MS, late, stop);
+        const running = place.hasTurn ? holdingTurn(() => resultOf(work, tx)) : resultOf(work, tx);
+        const result = await untilDeadline(running, patience.leftMs + LAST_WORDS_MS, late, stop);
         tx.end();
         const spec = await tx.spec();
         if (spec === undefined) return result;
