@@ -34,11 +34,14 @@ const etcdProtocol = "@quorate/proto/etcd";
 const queueLayout = "@quorate/proto/queues";
 /** The checks of a backup's users, which the command line runs without a server. */
 const backupRecords = "@quorate/proto/backup";
+/** The reader of TLS files, which the server and the command line share. */
+const pemReader = "@quorate/proto/pem";
 /** Entry points besides the main one, as listed in the packages' `exports`. */
 const sideDoors: ReadonlySet<string> = new Set([
   etcdProtocol,
   queueLayout,
   backupRecords,
+  pemReader,
   "@quorate/sdk/grpc-resolver",
   "@quorate/sdk/openfeature",
   "@quorate/sdk/opentelemetry",
@@ -192,7 +195,10 @@ function packageProblem(
   }
   const [, target, inside] = /^@quorate\/([^/]+)(\/.*)?$/.exec(specifier) ?? [];
   if (target === undefined) return undefined;
-  if (workspace === "cli" && [serverRepair, etcdProtocol, queueLayout, backupRecords].includes(specifier))
+  if (
+    workspace === "cli" &&
+    [serverRepair, etcdProtocol, queueLayout, backupRecords, pemReader].includes(specifier)
+  )
     return undefined;
   if (target === "server") {
     if (specifier !== serverMain)

@@ -1,6 +1,6 @@
 import { generateKeyPairSync, X509Certificate } from "node:crypto";
+import { pemOf } from "@quorate/proto/pem";
 import { expect, it } from "vitest";
-import { pemOf } from "./pem-file.js";
 import { one, two } from "./revoked.test-support.js";
 
 const der = (pem: string): Buffer => Buffer.from(pem.replace(/-----[^-]+-----/g, ""), "base64");
@@ -11,10 +11,10 @@ const { privateKey } = generateKeyPairSync("ed25519", {
 
 it("certificates, keys and lists are read in every spelling of PEM", () => {
   for (const [text, kind] of [
-    [one.ann, "ca"],
-    [`${one.ann}${two.ann}`, "cert"],
-    [privateKey, "key"],
-    [one.list, "crl"],
+    [one.ann, "certificate"],
+    [`${one.ann}${two.ann}`, "certificate"],
+    [privateKey, "private key"],
+    [one.list, "revocation list"],
   ] as const) {
     const remarked = `# signé\n${text}`;
     expect(pemOf(Buffer.from(text), kind)).toBe(text);
@@ -28,27 +28,29 @@ it("certificates, keys and lists are read in every spelling of PEM", () => {
 });
 
 it("certificates and lists in DER are read as those in PEM", () => {
-  const read = new X509Certificate(pemOf(der(one.ann), "ca"));
+  const read = new X509Certificate(pemOf(der(one.ann), "certificate"));
   expect(read.fingerprint256).toBe(new X509Certificate(one.ann).fingerprint256);
-  expect(der(pemOf(der(one.list), "crl"))).toEqual(der(one.list));
+  expect(der(pemOf(der(one.list), "revocation list"))).toEqual(der(one.list));
 });
 
 it("a file without what it is for is refused, rather than taken for no restriction", () => {
   const cut = one.ann.slice(0, 200);
   const refused = [
-    ["", "ca", "the file is empty"],
-    ["", "crl", "the file is empty"],
-    ["\n", "ca", "it holds no certificate in PEM"],
-    [privateKey, "ca", "it holds no certificate in PEM"],
-    [one.ann, "key", "it holds no private key in PEM"],
-    [one.ann, "crl", "it holds no revocation list in PEM"],
-    [cut, "cert", "a certificate in it is cut off"],
-    [`${two.ann}${cut}`, "ca", "a certificate in it is cut off"],
+    ["", "certificate", "the file is empty"],
+    ["", "revocation list", "the file is empty"],
+    ["\n", "certificate", "it holds no certificate in PEM"],
+    [privateKey, "certificate", "it holds a private key, and no certificate"],
+    [one.ann, "private key", "it holds a certificate, and no private key"],
+    [one.ann, "revocation list", "it holds a certificate, and no revocation list"],
+    [cut, "certificate", "a certificate in it is cut off"],
+    [`${two.ann}${cut}`, "certificate", "a certificate in it is cut off"],
   ] as const;
   for (const [text, kind, reason] of refused) {
     expect(() => pemOf(Buffer.from(text), kind), `${kind} ${text}`).toThrow(reason);
   }
-  expect(() => pemOf(Buffer.of(0x30, 0x03, 1, 2, 3), "ca")).toThrow("it holds no certificate in PEM");
+  expect(() => pemOf(Buffer.of(0x30, 0x03, 1, 2, 3), "certificate")).toThrow(
+    "it holds no certificate in PEM",
+  );
 });
 
 it("every certificate of a file counts, however they were put together", () => {
@@ -59,17 +61,34 @@ it("every certificate of a file counts, however they were put together", () => {
     `${one.ann}${two.ann.replace(/^/gm, "    ")}`,
     both.replaceAll("\n", "\u00a0\n\n"),
   ]) {
-    expect(pemOf(Buffer.from(text), "ca")).toBe(both);
+    expect(pemOf(Buffer.from(text), "certificate")).toBe(both);
   }
 });
 
 it.each(["pkcs8", "sec1"] as const)("a key with a passphrase is called that, in %s", (type) => {
   const key = generateKeyPairSync("ec", { namedCurve: "P-256" }).privateKey;
   const locked = key.export({ type, format: "pem", cipher: "aes-128-cbc", passphrase: "secret" });
-  expect(() => pemOf(Buffer.from(locked), "key")).toThrow("the key has a passphrase");
+  expect(() => pemOf(Buffer.from(locked), "private key")).toThrow("the key has a passphrase");
 });
 
 it("a certificate that is commented out stays so", () => {
   const text = `${one.ann}# ${two.ann}`;
-  expect(pemOf(Buffer.from(text), "ca")).toBe(text);
+  expect(pemOf(Buffer.from(text), "certificate")).toBe(text);
+});
+
+it("a bundle that starts with the character 0 is not taken for DER", () => {
+  const text = `0: Certificate\n${one.ann}1: Certificate\n${two.ann}`;
+  expect(pemOf(Buffer.from(text), "certificate")).toBe(text);
+});
+
+it("every item of concatenated DER files is read", () => {
+  const both = Buffer.concat([der(one.ann), der(two.ann)]);
+  expect(pemOf(both, "certificate")).toBe(`${one.ann}${two.ann}`);
+  const lists = Buffer.concat([der(one.list), der(one.list)]);
+  expect(pemOf(lists, "revocation list")).toBe(`${one.list}${one.list}`);
+});
+
+it("a bundle that mixes encodings is rejected instead of losing a certificate", () => {
+  const parts = [Buffer.from(one.ann), Buffer.from(`\ufeff${two.ann}`, "utf16le")];
+  expect(() => pemOf(Buffer.concat(parts), "certificate")).toThrow("it mixes UTF-16");
 });

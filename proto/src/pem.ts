@@ -1,0 +1,101 @@
+// The one reader of TLS files, for the server and the command line.
+
+/** What a file may hold, and its label in PEM. */
+const labels = {
+  certificate: "(?:X509 |TRUSTED )?CERTIFICATE",
+  "private key": "(?:[A-Z]+ )*PRIVATE KEY",
+  "revocation list": "X509 CRL",
+} as const;
+
+/** What a file must hold. */
+export type PemKind = keyof typeof labels;
+
+/** The first byte of every certificate, key and revocation list in DER. It is also the character "0". */
+const DER_SEQUENCE = 0x30;
+
+/**
+ * Converts a file to PEM as OpenSSL needs it, from PEM in any usual text encoding, or from certificates or
+ * revocation lists in DER.
+ *
+ * Invariant: the result holds at least one item of that kind, and every such item of the file. OpenSSL treats
+ * a CA file without certificates as absent and trusts the public CAs; it also skips items that it cannot read.
+ * @throws Error that says what is wrong with the file.
+ */
+export function pemOf(bytes: Buffer, kind: PemKind): string {
+  if (bytes.length === 0) throw new Error("the file is empty");
+  const isDer = bytes[0] === DER_SEQUENCE && !bytes.includes("-----BEGIN ");
+  const text = normalized(isDer ? fromDer(bytes, kind) : decoded(bytes));
+  const count = (pattern: string, within = text): number =>
+    within.match(new RegExp(pattern, "gm"))?.length ?? 0;
+  const begin = `-----BEGIN ${labels[kind]}-----`;
+  if (count(begin) === 0) {
+    const [other] = Object.entries(labels).find(([, label]) => count(`-----BEGIN ${label}-----`) > 0) ?? [];
+    throw new Error(
+      other === undefined ? `it holds no ${kind} in PEM` : `it holds a ${other}, and no ${kind}`,
+    );
+  }
+  if (kind === "private key" && /BEGIN ENCRYPTED PRIVATE KEY|^Proc-Type: 4,ENCRYPTED/m.test(text)) {
+    throw new Error("the key has a passphrase: `openssl pkey -in FILE -out NEW` writes it without");
+  }
+  if (count(`-----BEGIN (${labels[kind]})-----[^-]+-----END \\1-----`) < count(begin)) {
+    throw new Error(`a ${kind} in it is cut off`);
+  }
+  if (count(begin, bytes.toString("latin1").replaceAll("\0", "")) > count(begin)) {
+    throw new Error("it mixes UTF-16 with another encoding: save all its parts in UTF-8");
+  }
+  return text;
+}
+
+/**
+ * OpenSSL silently skips an item that does not begin a line: one that is indented, or that `cat` has put after
+ * a byte-order mark or after a file without a final newline.
+ */
+function normalized(text: string): string {
+  return text
+    .replace(/(-----END [A-Z\d ]+-----)\s*(?=-----BEGIN )/g, "$1\n")
+    .split(/[\r\n]/)
+    .map((line) => line.trim())
+    .flatMap((line) => (line === "" ? [] : `${line}\n`))
+    .join("");
+}
+
+function decoded(bytes: Buffer): string {
+  const mark = bytes.toString("hex", 0, 2);
+  const encoding = mark === "fffe" ? "utf-16le" : mark === "feff" ? "utf-16be" : "utf-8";
+  try {
+    return new TextDecoder(encoding, { fatal: true }).decode(bytes);
+  } catch {
+    // Comments between the items may be in any encoding.
+    return bytes.toString("latin1");
+  }
+}
+
+/** Converts DER items that follow each other. Returns "" if the file holds anything else. */
+function fromDer(bytes: Buffer, kind: PemKind): string {
+  if (kind === "private key") return "";
+  // Not imported: every command would wait for the module to load.
+  const { X509Certificate } = process.getBuiltinModule("node:crypto");
+  let text = "";
+  try {
+    for (let at = 0; bytes[at] === DER_SEQUENCE; ) {
+      const item = bytes.subarray(at, derEnd(bytes, at));
+      at += item.length;
+      const lines = item.toString("base64").replace(/.{64}(?=.)/g, "$&\n");
+      text +=
+        kind === "certificate"
+          ? new X509Certificate(item).toString()
+          : `-----BEGIN X509 CRL-----\n${lines}\n-----END X509 CRL-----\n`;
+    }
+  } catch {
+    return "";
+  }
+  return text;
+}
+
+/** The offset after the DER item at `at`. Its length is one byte below 128, or 128 plus a count of bytes. */
+function derEnd(bytes: Buffer, at: number): number {
+  const first = bytes.readUInt8(at + 1);
+  if (first < 0x80) return at + 2 + first;
+  const lengthBytes = first - 0x80;
+  return at + 2 + lengthBytes + bytes.readUIntBE(at + 2, lengthBytes);
+}
