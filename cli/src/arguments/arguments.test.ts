@@ -177,6 +177,17 @@ describe("a context", () => {
     });
   });
 
+  it("gives its token to any endpoint if it names none, and to localhost for 127.0.0.1", async () => {
+    await writeContexts(env, { current: "me", contexts: { me: { token: "secret" } } });
+    expect(readGlobalOptions({}, { ...env, QUORATE_ENDPOINTS: "far" }).token).toBe("secret");
+    await writeContexts(env, {
+      current: "me",
+      contexts: { me: { token: "secret", endpoints: "127.0.0.1:1" } },
+    });
+    expect(readGlobalOptions({ endpoints: "localhost:1" }, env).token).toBe("secret");
+    expect(readGlobalOptions({ endpoints: "localhost:2" }, env).token).toBeUndefined();
+  });
+
   it("is said when something in it is wrong, as is a file that is none", async () => {
     await writeContexts(env, { current: "near", contexts: { near: { timeout: "soon" } } });
     expect(() => readGlobalOptions({}, env)).toThrow(/--timeout.*\(from the context near\)$/);

@@ -201,17 +201,16 @@ export function readGlobalOptions(
   });
   const endpoints = read("endpoints", endpointsOf) ?? [...defaultEndpoints];
   const own = inContext("endpoints").flatMap(({ text }) => endpointsOf(text));
-  const ownOrUsual = own.length > 0 ? own : defaultEndpoints;
   const flags = reservedOptions.flatMap((name) =>
     typeof given[name] !== "string" && inEnvironment(name).length === 0 && inContext(name).length > 0
       ? [`--${flagOf(name)}`]
       : [],
   );
-  const isElsewhere =
-    named === undefined && flags.length > 0 && endpoints.some((each) => !ownOrUsual.includes(each));
+  // A context without endpoints belongs to no cluster, so its credentials apply to any.
+  const isElsewhere = named === undefined && flags.length > 0 && own.length > 0 && !areAmong(endpoints, own);
   const reserved =
     context !== undefined && isElsewhere
-      ? { context: context.name, flags, endpoints: [...ownOrUsual], ...identity(inContext) }
+      ? { context: context.name, flags, endpoints: own, ...identity(inContext) }
       : undefined;
   const who = identity(reserved === undefined ? inContext : () => []);
   return {
@@ -228,6 +227,13 @@ export function readGlobalOptions(
     context: context?.name,
     reserved,
   };
+}
+
+/** Whether every endpoint is one of `known`. `localhost` and the loopback addresses count as one host. */
+export function areAmong(endpoints: readonly string[], known: readonly string[]): boolean {
+  const canonical = (endpoint: string): string =>
+    endpoint.toLowerCase().replace(/^(?:localhost|\[::1\]):/, "127.0.0.1:");
+  return endpoints.every((endpoint) => known.map(canonical).includes(canonical(endpoint)));
 }
 
 function endpointsOf(text: string): string[] {

@@ -1,4 +1,4 @@
-import type { GlobalOptions, Reserved } from "../arguments/global-options.js";
+import { areAmong, type GlobalOptions, type Reserved } from "../arguments/global-options.js";
 
 /** How long to ask who the members of a context's cluster are, in milliseconds: it may be out of reach. */
 const ASK_MS = 1_000;
@@ -28,7 +28,7 @@ async function areMembers(endpoints: readonly string[], reserved: Reserved): Pro
   const client = await connect(reserved.endpoints, { session: false, token, tls, ...limits });
   try {
     const members = (await client.members()).map(({ clientEndpoint }) => clientEndpoint);
-    return endpoints.every((each) => members.includes(each) || reserved.endpoints.includes(each));
+    return areAmong(endpoints, [...members, ...reserved.endpoints]);
   } catch {
     return false;
   } finally {

@@ -28,6 +28,8 @@ export function jsonOfYaml(text: string): string {
   if (problem !== undefined) throw problem;
   // A number that is too long for JavaScript is shown as text, not rounded.
   const exact = (_: string, value: unknown): unknown => {
+    // JSON.stringify would show NaN and Infinity as null.
+    if (typeof value === "number" && !Number.isFinite(value)) throw new Error(`JSON has no number ${value}`);
     if (typeof value !== "bigint") return value;
     return Number.isSafeInteger(Number(value)) ? Number(value) : String(value);
   };

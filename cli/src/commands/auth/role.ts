@@ -4,7 +4,7 @@ import { type CommandGroup, defineCommand } from "../../command.js";
 import { CommandFailure } from "../../errors/command-failure.js";
 import { exitCode } from "../../errors/exit-code.js";
 import { tableLines } from "../../output/table.js";
-import { parseRules, ruleSyntax, ruleText } from "./rules.js";
+import { parseRules, patternWarning, ruleSyntax, ruleText } from "./rules.js";
 
 const single = { session: "none" } as const;
 const name = { describe: 'Letters, digits, "_", "." and "-"', required: true } as const;
@@ -33,7 +33,7 @@ const set = defineCommand({
     const administrator = argv.administrator ?? false;
     const notes = await withClient(context, single, async (client) => {
       await client.auth.setRole(argv.name, { administrator, rules });
-      return await Promise.all(rules.map((rule) => noteOnReach(client, rule)));
+      return await Promise.all(rules.map((rule) => patternWarning(rule) ?? noteOnReach(client, rule)));
     });
     for (const note of notes) if (note !== undefined) context.terminal.error(note);
     context.output.document({ name: argv.name, administrator, rules }, () => "");

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { parseRules } from "./rules.js";
+import { parseRules, patternWarning } from "./rules.js";
 
 it("a rule is about a key, or with a slash at its end about everything below it, too", () => {
   expect(parseRules("deny", ["read,watch:/orders", `write:/home/\${user}/`, "list:/"])).toEqual([
@@ -10,9 +10,14 @@ it("a rule is about a key, or with a slash at its end about everything below it,
   ]);
 });
 
-it("patterns of other services are refused, since as names of keys they would reach nothing", () => {
+it("patterns of other services get a warning, because they match only the literal path", () => {
   for (const path of ["/secrets/*", "/secrets*", "/secrets/**", "/a/*/b", "/secrets/*/"]) {
-    expect(() => parseRules("deny", [`read:${path}`]), path).toThrow("a star stands for itself");
+    expect(
+      parseRules("deny", [`read:${path}`])
+        .map(patternWarning)
+        .join(),
+      path,
+    ).toContain("a star stands for itself");
   }
   for (const path of [
     `/home/\${USER}/`,
@@ -20,9 +25,19 @@ it("patterns of other services are refused, since as names of keys they would re
     "/home/{{identity.entity.name}}/",
     "/home/%{user}",
   ]) {
-    expect(() => parseRules("allow", [`read:${path}`]), path).toThrow("the name of the user");
+    expect(
+      parseRules("allow", [`read:${path}`])
+        .map(patternWarning)
+        .join(),
+      path,
+    ).toContain("the name of the user");
   }
   for (const path of ["/a/,/b/", "/a/ /b/", "/a;/b", "/a/,"]) {
-    expect(() => parseRules("allow", [`read:${path}`]), path).toThrow("a rule has one path");
+    expect(
+      parseRules("allow", [`read:${path}`])
+        .map(patternWarning)
+        .join(),
+      path,
+    ).toContain("a rule has one path");
   }
 });

@@ -32,8 +32,6 @@ const slips: readonly (readonly [pattern: RegExp, why: string])[] = [
 export function parseRules(option: "allow" | "deny", texts: readonly string[] = []): Required<RoleRule>[] {
   return texts.map((text) => {
     const [, names = "", path = ""] = /^([^:]*):(\/.*)$/s.exec(text) ?? [];
-    const slip = slips.find(([pattern]) => pattern.test(path));
-    if (slip !== undefined) throw new CommandFailure(exitCode.usage, `--${option}: "${text}": ${slip[1]}`);
     const rights = names === "all" ? rightNames : names.split(",").map((name) => rightOf(option, text, name));
     const recursive = path.endsWith("/");
     return {
@@ -43,6 +41,13 @@ export function parseRules(option: "allow" | "deny", texts: readonly string[] = 
       deny: option === "deny",
     };
   });
+}
+
+/** A warning for a rule whose path looks like a pattern of another service; undefined for any other rule. */
+export function patternWarning(rule: Required<RoleRule>): string | undefined {
+  const [, why] = slips.find(([pattern]) => pattern.test(rule.path)) ?? [];
+  if (why === undefined) return undefined;
+  return `quorate: warning: --${rule.deny ? "deny" : "allow"} "${ruleText(rule)}" matches only that literal path: ${why}`;
 }
 
 function rightOf(option: string, text: string, name: string): Right {

@@ -1,7 +1,8 @@
 import { expect, it } from "vitest";
 import { parseDocument } from "./documents.js";
 
-const parsed = (text: string): Promise<unknown> => parseDocument("VALUE", text);
+const parsed = (text: string, what = "VALUE", warnings: string[] = []): Promise<unknown> =>
+  parseDocument(what, text, (line) => warnings.push(line));
 
 it("a document is read from JSON and YAML", async () => {
   expect(await parsed("requests: 100\nratio: 0.50\nfactor: 1.0\nzip: '01234'")).toEqual({
@@ -13,11 +14,43 @@ it("a document is read from JSON and YAML", async () => {
   expect(await parsed('{"version": 1.10, "many": 1e5}')).toEqual({ version: 1.1, many: 100_000 });
 });
 
-it("digits that would lose characters as a number are refused, with what to write", async () => {
-  for (const text of ["0041791234567", "+4930123456", "01234", "1.10", "1e5", "0x1F"]) {
-    await expect(parsed(text), text).rejects.toThrow(`${text} would become the number`);
-    await expect(parsed(`phones: [${text}]`), text).rejects.toThrow("write it in quotes");
-  }
+it.each([
+  ["0041791234567", 41_791_234_567],
+  ["+4930123456", 4_930_123_456],
+  ["0644", 644],
+  ["9.90", 9.9],
+  ["1e5", 100_000],
+  ["0xFF", 255],
+  ["NaN", "NaN"],
+])("%s is read as YAML defines it, with a warning", async (text, value) => {
+  const warnings: string[] = [];
+  expect(await parsed(`a: ${text}`, "a.yaml", warnings)).toEqual({ a: value });
+  expect(warnings).toEqual([expect.stringContaining(`a.yaml: ${text} is read as`)]);
+});
+
+it.each([
+  ['{\n // per second\n "requests": 100\n}', /comment with a slash/],
+  ['{"open": false // until Monday\n}', /comment with a slash/],
+  ['{"open": false /* until Monday */}', /comment with a slash/],
+  ["open: false // until Monday", /comment with a slash/],
+  ["{requests:100}", /field without a value/],
+  ['{"requests": 1,500}', /field without a value/],
+  ["{“requests”: 100}", /curly quotes/],
+  ['{"ratio": NaN}', /no number NaN/],
+  ["[-Infinity]", /no number -Infinity/],
+  ["Infinity", /no number Infinity/],
+])("mistyped JSON is rejected whatever the file is called: %s", async (text, reason) => {
+  for (const what of ["a.json", "stdin"]) await expect(parsed(text, what)).rejects.toThrow(reason);
+});
+
+it("a .json file needs quotes around strings, but may use YAML that has only one meaning", async () => {
+  await expect(parsed('{"a": None}', "a.json")).rejects.toThrow("None is not a JSON value");
+  expect(await parsed("{a: 1, 'b': [true,],}", "a.json")).toEqual({ a: 1, b: [true] });
+  expect(await parsed("{a: None, b: [http://x/y, /api/*, //cdn/z], c: }")).toEqual({
+    a: "None",
+    b: ["http://x/y", "/api/*", "//cdn/z"],
+    c: null,
+  });
 });
 
 it("a no-break space does not turn a field or an element into a text", async () => {

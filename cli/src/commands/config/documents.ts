@@ -1,6 +1,7 @@
 import type { Config, ConfigVersion, Quorate, Schemas } from "@quorate/sdk";
 import { CommandFailure } from "../../errors/command-failure.js";
 import { exitCode } from "../../errors/exit-code.js";
+import { misreadJson, nonFinite } from "../../files/near-json.js";
 import { slipsIn } from "../../files/text.js";
 import { listAll } from "../keys/listing.js";
 
@@ -56,20 +57,27 @@ export function presentStateOf(config: AnyConfig, path: string): ConfigVersion {
 const losesDigits = /^(?:[-+]?0\d|\+|[-+]?0[xo]|.*e|[1-9]\d*\.\d*[1-9]0+$)/i;
 
 /**
- * Parses YAML, which includes JSON. Merge keys (`<<`) are resolved, as in most programs.
+ * Parses YAML, which includes JSON. Merge keys (`<<`) are resolved, as in most programs. `what` names the
+ * source and ends with the file name, if there is one. `warn` receives a line for each valid but doubtful value.
  *
- * @throws CommandFailure (usage) when it is neither, is empty, or has no equivalent in JSON.
+ * @throws CommandFailure (usage) when it is neither, is empty, is mistyped JSON, or has no equivalent in JSON.
  */
-export async function parseDocument(what: string, text: string): Promise<unknown> {
+export async function parseDocument(
+  what: string,
+  text: string,
+  warn: (line: string) => void,
+): Promise<unknown> {
   const yaml = await import("yaml");
   try {
     const document = yaml.parseDocument(text, { merge: true, intAsBigInt: true });
     const [problem] = [...document.errors, ...document.warnings];
     if (problem !== undefined) throw problem;
+    const misread = misreadJson(yaml, document, /\.json[c5]?$/i.test(what));
+    if (misread !== undefined) throw new CommandFailure(exitCode.usage, `${what}: ${misread}`);
     // In a JSON object or list numbers are written by programs.
     const byProgram = /^\s*[[{]/.test(text) && isJson(text);
     yaml.visit(document, {
-      Scalar(_, { value, source, type }) {
+      Scalar(place, { value, source, type }) {
         // YAML takes the whole line for one text.
         if (type === "PLAIN" && /^(?:[\w.-]+:|-)\u00a0/.test(source ?? "")) {
           const message = `${what}: "${source}" would become a text${slipsIn("\u00a0")}, or put it in quotes`;
@@ -77,10 +85,11 @@ export async function parseDocument(what: string, text: string): Promise<unknown
         }
         const isNumber = typeof value === "number" || typeof value === "bigint";
         if (!byProgram && isNumber && source !== undefined && losesDigits.test(source)) {
-          throw new CommandFailure(
-            exitCode.usage,
-            `${what}: ${source} would become the number ${value}: write it in quotes if it is a text, or write ${value}`,
+          warn(
+            `quorate: ${what}: ${source} is read as the number ${value}: write it in quotes if it is a text`,
           );
+        } else if (place !== "key" && type === "PLAIN" && nonFinite.test(source ?? "")) {
+          warn(`quorate: ${what}: ${source} is read as a text, because JSON has no such number`);
         }
       },
     });

@@ -4,6 +4,7 @@ import { CommandFailure } from "../../errors/command-failure.js";
 import { exitCode } from "../../errors/exit-code.js";
 import { slipsIn, textIn } from "../../files/text.js";
 import { wholeFile } from "../../files/whole-input.js";
+import type { Terminal } from "../../terminal.js";
 import { parseDocument } from "./documents.js";
 
 /** The option for validating documents. */
@@ -25,8 +26,10 @@ export type DocumentCheck = (documents: Readonly<Record<string, unknown>>) => re
  *
  * @throws CommandFailure (usage) when the file cannot be read or is not a JSON Schema.
  */
-export async function readSchema(file: string | undefined): Promise<DocumentCheck> {
-  return file === undefined ? () => [] : checkOf(await schemaIn(file, "--schema"), `--schema: ${file}`);
+export async function readSchema(file: string | undefined, terminal: Terminal): Promise<DocumentCheck> {
+  return file === undefined
+    ? () => []
+    : checkOf(await schemaIn(file, "--schema", terminal), `--schema: ${file}`);
 }
 
 /**
@@ -34,9 +37,9 @@ export async function readSchema(file: string | undefined): Promise<DocumentChec
  *
  * @throws CommandFailure (usage) when the file cannot be read or holds no object.
  */
-export async function schemaIn(file: string, what: string): Promise<JsonSchema> {
+export async function schemaIn(file: string, what: string, terminal: Terminal): Promise<JsonSchema> {
   const text = textIn(await wholeFile(file, what), `${what}: ${file}`);
-  const schema = await parseDocument(`${what}: ${file}`, text);
+  const schema = await parseDocument(`${what}: ${file}`, text, (line) => terminal.error(line));
   if (typeof schema === "object" && schema !== null) return Object.fromEntries(Object.entries(schema));
   throw new CommandFailure(
     exitCode.usage,

@@ -32,7 +32,7 @@ export interface Publication {
 export async function publish(context: CommandContext, publication: Publication): Promise<void> {
   const { path, note, fenced } = publication;
   const given = wholeNumber("if-revision", publication.ifRevision, 0);
-  const check = await readSchema(publication.schema);
+  const check = await readSchema(publication.schema, context.terminal);
   const { revision, names } = await withClient(context, { session: "brief" }, async (client) => {
     const config = await openConfig(client, path, Object.keys(publication.change([])));
     const [present] = config.versions();

@@ -32,7 +32,7 @@ export const configPublish = defineCommand({
     const bytes =
       argv.file === "-" ? await context.terminal.readInput() : await wholeFile(argv.file, "config publish");
     const text = textIn(bytes, argv.file);
-    const documents = await parseDocument(argv.file, text);
+    const documents = await parseDocument(argv.file, text, (line) => context.terminal.error(line));
     if (typeof documents !== "object" || documents === null || Array.isArray(documents)) {
       throw new CommandFailure(
         exitCode.usage,

@@ -38,7 +38,7 @@ export const configSchema = defineCommand({
       context.output.document(schema, () => `${JSON.stringify(schema, undefined, 2)}\n`);
       return;
     }
-    const schema = file === undefined ? undefined : await schemaIn(file, "config schema");
+    const schema = file === undefined ? undefined : await schemaIn(file, "config schema", context.terminal);
     const { revision } = await withClient(context, { session: "brief" }, async (client) =>
       (await openConfig(client, path)).keepSchema(schema, fenced),
     );

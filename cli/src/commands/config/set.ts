@@ -23,7 +23,8 @@ export const configSet = defineCommand({
   async run(argv, context) {
     const fenced = readFence(argv.fenceKey, argv.fenceToken);
     const text = argv.value === "-" ? textIn(await context.terminal.readInput(), "stdin") : argv.value;
-    const change = { [argv.name]: await parseDocument(argv.value === "-" ? "stdin" : "VALUE", text) };
+    const what = argv.value === "-" ? "stdin" : "VALUE";
+    const change = { [argv.name]: await parseDocument(what, text, (line) => context.terminal.error(line)) };
     await publish(context, { ...argv, fenced, change: () => change });
   },
 });

@@ -15,7 +15,7 @@ export const configValidate = defineCommand({
   options: schemaOptions,
   examples: [["quorate config validate /config/shop --schema shop.schema.json", "Before a release"]],
   async run({ path, schema }, context) {
-    const check = await readSchema(schema);
+    const check = await readSchema(schema, context.terminal);
     const { kept, state } = await withClient(context, { session: "none" }, async (client) => {
       const config = await openConfig(client, path);
       return { kept: config.schema, state: presentStateOf(config, path) };

@@ -1,3 +1,4 @@
+import { misreadJson } from "../../files/near-json.js";
 import { slipsIn } from "../../files/text.js";
 import { INPUT_BYTES_MAX, tooLong } from "../../files/whole-input.js";
 import { type ExportedKey, exportedRecord, parsedLine, refused } from "./exported-key.js";
@@ -94,10 +95,15 @@ function parsedJson(text: string): unknown {
 }
 
 async function parsedYaml(text: string, line: number): Promise<unknown> {
-  const { parseDocument } = await import("yaml");
-  const document = parseDocument(text.replace(/^\.\.\./, "---"));
+  const yaml = await import("yaml");
+  const document = yaml.parseDocument(text.replace(/^\.\.\./, "---"));
   const [problem] = [...document.errors, ...document.warnings];
-  if (problem === undefined) return document.toJS();
+  if (problem === undefined) {
+    // Values are texts, so only a document in the syntax of JSON can be misread.
+    const misread = /^\s*[[{]/.test(text) ? misreadJson(yaml, document, false) : undefined;
+    if (misread !== undefined) throw refused(line, `begins a document in which ${misread}`);
+    return document.toJS();
+  }
   const [reason] = problem.message.split("\n");
   throw refused(line, `begins what is neither JSON Lines nor YAML: ${reason}${slipsIn(text)}`, problem);
 }

@@ -73,7 +73,7 @@ export const importCommand = defineCommand({
       );
     }
     if (read.keys + read.leftOut === 0) {
-      throw new CommandFailure(exitCode.failed, "import: the input holds no keys, so nothing was imported");
+      context.terminal.error("quorate: the input holds no keys, so nothing was imported");
     }
     const verb = dryRun ? "would import" : "imported";
     const { keys: taken, leftOut } = read;

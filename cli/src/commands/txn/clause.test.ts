@@ -15,7 +15,7 @@ describe("a transaction in writing", () => {
       then: ["put /owner you", "get /a"],
       else: ["get /owner"],
     });
-    expect(() => clausesOf("# nothing\n")).toThrow("no clause");
+    expect(clausesOf("# nothing\n")).toEqual({ if: [], then: [], else: [] });
     expect(() => clausesOf("if /a exists\nwhen /b exists")).toThrow(
       /line 2 starts with none of if, then, else/,
     );

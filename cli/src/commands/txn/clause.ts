@@ -28,9 +28,6 @@ export function clausesOf(text: string): Clauses {
     // Blanks behind a text cannot be seen; a text that has some is written as a JSON string.
     clauses[word].push(clause.replace(/^(\S+\s+\S+\s+\S.*?)\s+$/, "$1"));
   }
-  if (clauses.if.length + clauses.then.length + clauses.else.length === 0) {
-    throw new CommandFailure(exitCode.usage, "txn: the text has no clause: if, then or else");
-  }
   return clauses;
 }
 

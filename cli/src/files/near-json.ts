@@ -1,0 +1,48 @@
+import type { Document, Scalar } from "yaml";
+
+type Yaml = Pick<typeof import("yaml"), "visit" | "isScalar" | "isCollection">;
+
+/** Numbers that JavaScript and Python print, but JSON does not have. */
+export const nonFinite = /^[-+]?(?:NaN|Infinity)$/;
+
+/** A comment after a JSON literal: YAML reads both as one string. */
+const commentedLiteral = /^(?:true|false|null|-?\d[\d.eE+-]*)\s*\/(?:\/|\*.*\*\/$)/;
+
+/**
+ * YAML accepts most mistakes in JSON, and reads something that the author did not mean. Describes the first
+ * such place, or returns undefined. Forms that YAML reads as intended, such as `{requests: 100,}`, pass.
+ * `isJson`: the file's name says that it is JSON, so a string value needs quotes.
+ */
+export function misreadJson(yaml: Yaml, document: Document, isJson: boolean): string | undefined {
+  const isPlainString = (node: unknown): node is Scalar<string> =>
+    yaml.isScalar(node) && node.type === "PLAIN" && typeof node.value === "string";
+  const isFlow = (node: unknown): boolean => yaml.isCollection(node) && node.flow === true;
+  let problem: string | undefined;
+  yaml.visit(document, {
+    Pair(_, { key, value }, path) {
+      const map = path.at(-1);
+      // A tag such as `!!set` says that the author meant YAML.
+      if (value !== null || !yaml.isCollection(map) || map.flow !== true || map.tag !== undefined) return;
+      problem ??= `${JSON.stringify(String(key))} would become a field without a value: put a colon and a space after a name, and no comma inside a number`;
+    },
+    Scalar(place, node, path) {
+      if (!isPlainString(node)) return;
+      const inFlow = path.some(isFlow);
+      const shown = JSON.stringify(node.value);
+      if (
+        commentedLiteral.test(node.value) ||
+        (inFlow && /^\/[/*].*\s|\s\/\/|\s\/\*.*\*\//.test(node.value))
+      ) {
+        problem ??= `${shown} has a comment with a slash, which JSON does not allow: remove it, or quote the text`;
+      } else if (inFlow && /^[“”„‘’].*[“”‘’]$/.test(node.value)) {
+        problem ??= `${node.value} has curly quotes, which would become part of the text: write "straight" ones`;
+      } else if (place === "key") return;
+      else if (nonFinite.test(node.value) && (inFlow || path.length === 1)) {
+        problem ??= `JSON has no number ${node.value}: write null, or ${shown} for a text`;
+      } else if (inFlow && isJson) {
+        problem ??= `${node.value} is not a JSON value: write ${shown} for a text`;
+      }
+    },
+  });
+  return problem;
+}
