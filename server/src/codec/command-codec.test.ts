@@ -143,6 +143,20 @@ describe("command codec", () => {
     expect(asUnderstood(command, (format) => format <= 4)).toBeUndefined();
   });
 
+  it("holds back a value over 1 MiB until every member supports it", () => {
+    const accepted = (body: CommandBody, known: number): boolean =>
+      asUnderstood(
+        { sessionId: 0, sequence: 0, lowestPending: 0, fence: undefined, body },
+        (format) => format <= known,
+      ) !== undefined;
+    const sized = (bytes: number) => ({ ...put("/a"), value: new Uint8Array(bytes) });
+    const large = sized(1_048_577);
+    expect(accepted(sized(1_048_576), 10)).toBe(true);
+    for (const body of [large, txn([], [large], []), txn([], [], [txn([], [large], [])])]) {
+      expect([accepted(body, 10), accepted(body, 12)]).toEqual([false, true]);
+    }
+  });
+
   it("keeps the name of a user once every member does, and tells it once every member asks for it", () => {
     const command = { sessionId: 0, sequence: 0, lowestPending: 0, fence: undefined, body: put("/a") };
     const proposed = (known: number) => {

@@ -1,5 +1,6 @@
 import { hasPartialRange } from "../state-machine/auth/needs.js";
 import type { Command, CommandBody } from "../state-machine/command.js";
+import type { TxnOperation } from "../state-machine/index.js";
 import { LEASE_ID_MAX } from "../state-machine/limits.js";
 import { readsPast } from "../state-machine/txn/txn-kind.js";
 import { checksEtcdQueue, withoutEtcdQueueChecks } from "./etcd-queue-checks.js";
@@ -64,6 +65,23 @@ export const LEASE_IDS_FORMAT = 13;
 export const PAST_READS_FORMAT = 13;
 
 /**
+ * From this format on, a value may be larger than 1 MiB. An older member would store such a value, but could
+ * not restore it from its own backup.
+ */
+export const LARGE_VALUE_FORMAT = 12;
+
+/** The largest value that members before {@link LARGE_VALUE_FORMAT} accept. */
+const SMALL_VALUE_BYTES_MAX = 1_048_576;
+
+function hasLargeValue(operation: CommandBody | TxnOperation): boolean {
+  if (operation.kind === "put") return operation.value.length > SMALL_VALUE_BYTES_MAX;
+  return (
+    operation.kind === "txn" &&
+    (operation.then.some(hasLargeValue) || operation.otherwise.some(hasLargeValue))
+  );
+}
+
+/**
  * The oldest format that has such a command. One of a later format than 1 must not be proposed before every
  * member understands it: a member that does not would stop.
  */
@@ -109,13 +127,14 @@ export function formatOfCommand({ body, fence, user, attributed, byOperator }: C
  * one does not know the reserve, a transaction does without; if one does not limit reads of past revisions,
  * none does; and queues and fences are checked in the way that all of them know. Undefined when that is
  * impossible, because the ownership is shared, or because a user's rights to a part of a directory are asked
- * for, or because a lease is restored.
+ * for, a lease is restored, or a value exceeds 1 MiB.
  */
 export function asUnderstood(
   command: Command,
   understands: (format: number) => boolean,
 ): Command | undefined {
   const { user, fence, body } = command;
+  if (hasLargeValue(body) && !understands(LARGE_VALUE_FORMAT)) return undefined;
   if (body.kind === "grant" && formatOf(body) === LEASE_IDS_FORMAT && !understands(LEASE_IDS_FORMAT)) {
     const { firstId, ...grant } = body;
     if (firstId === undefined || grant.restored !== undefined) return undefined;

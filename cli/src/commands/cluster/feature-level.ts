@@ -17,7 +17,7 @@ export const features: readonly { readonly level: number; readonly feature: stri
   { level: 9, feature: "`--zone`, `--leader-priority` and `--promotion` of the server" },
   { level: 10, feature: "secrets of sessions, without which nobody goes on with one" },
   { level: 11, feature: "rights to a part of a directory, as clients of etcd ask for it" },
-  { level: 12, feature: "taking messages from a queue whose quota is used up" },
+  { level: 12, feature: "values over 1 MiB, and taking messages from a queue whose quota is used up" },
   {
     level: 13,
     feature: "one lock queue for both APIs, lease ids that never repeat, and restoring leases from a backup",
