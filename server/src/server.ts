@@ -4,6 +4,7 @@ import type { Logger } from "pino";
 import { bounds } from "./bounds.js";
 import { addClientServices, addPublicServices, alsoInProcess } from "./client-services.js";
 import { COMMAND_FORMAT } from "./codec/command-format.js";
+import { clientRestrictions, exposesKeys } from "./console/exposure.js";
 import { hostOf, isLoopback } from "./console/guard.js";
 import { InProcessCalls } from "./console/in-process-calls.js";
 import { ConsoleOpening } from "./console/opening.js";
@@ -210,8 +211,8 @@ export async function startServer(
       clusterId: identity.clusterId,
       auditLog: options.auditLog,
       dialling: ports.clients.dialling,
-      clientsNeedCertificates: options.clientTlsCa !== "" && options.httpTlsCa === "",
-      clientsAreLocal: isLoopback(options.clientListen.host),
+      mode: options.console,
+      ...clientRestrictions(options),
       hosts: new Set([hostOf(options.clientAdvertise), options.httpListen.host, ...options.consoleHosts]),
     });
     measured = {
@@ -225,6 +226,7 @@ export async function startServer(
       sessions: () => open.count,
       certificateExpiries: () => ports.expiries(),
       auditSink,
+      isConsoleExposed: () => exposesKeys(options, opened.machine.auth.isOn),
       filesOf: (port: string) => ports.filesOf(port),
       streamWatches,
       tracer,
@@ -364,6 +366,13 @@ function warnOfOpenPorts(options: ServerOptions, logger: Logger, asksWhoCalls: b
     );
   } else if (isOpen(options.clientListen) && options.clientTlsCert === "") {
     logger.warn(`whoever sees the traffic of ${client} can take the tokens in it: see --client-tls-cert`);
+  }
+  if (exposesKeys(options, asksWhoCalls)) {
+    const address = `${options.httpListen.host}:${options.httpListen.port}`;
+    const access = options.console === "on" ? "read and write" : "read";
+    logger.warn(
+      `the console lets anyone who reaches ${address} ${access} all keys: use --console off, --http-tls-ca or \`quorate auth enable\``,
+    );
   }
   if (isOpen(options.peerListen) && options.peerTlsCa === "") {
     const address = `${options.peerListen.host}:${options.peerListen.port}`;

@@ -26,3 +26,11 @@ it("sets options that there are, in every file", () => {
     lists.filter((list) => !set.some(({ file, name }) => file === list.file && name === list.name)),
   ).toEqual([]);
 });
+
+it.each([
+  "systemd/quorate.env",
+  "kubernetes/base/configuration.yaml",
+  "helm/quorate/templates/configuration.yaml",
+])("turns the console off in %s, because the HTTP port is open to monitoring", (file) => {
+  expect(readFileSync(deployed(file), "utf8")).toMatch(/^ *QUORATE_CONSOLE(?:=off|: "off")$/m);
+});

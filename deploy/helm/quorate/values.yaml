@@ -14,6 +14,7 @@ clusterToken: quorate
 
 # Options of the server beside those that are made here, by their environment variables, in quotes: for large numbers Helm has a spelling
 # of its own. QUORATE_HISTORY_KEPT_MS: "3600000". Those of OpenTelemetry have the nodes send traces.
+# The console is off, because its port is open to probes and Prometheus. After `quorate auth enable`, set QUORATE_CONSOLE: "on" here.
 options: {}
 
 # Mebibytes of each node. An eighth is for what the store counts of keys, values and history, since small keys take up to seven times that.

@@ -8,6 +8,8 @@ data:
   # Who founds the cluster. It is its identity: leave it as it is when nodes are added or removed later.
   QUORATE_INITIAL_CLUSTER: quorate-0=quorate-0.quorate-peers:7401,quorate-1=quorate-1.quorate-peers:7401,quorate-2=quorate-2.quorate-peers:7401
   QUORATE_CLUSTER_TOKEN: quorate
+  # The HTTP port is open to probes and Prometheus, so it must not serve keys. Set "on" or "read-only" after `quorate auth enable`.
+  QUORATE_CONSOLE: "off"
   # For `kubectl exec quorate-0 -- quorate status`.
   QUORATE_ENDPOINTS: quorate-0.quorate-peers:7400,quorate-1.quorate-peers:7400,quorate-2.quorate-peers:7400
   # These two follow the memory limit of nodes.yaml. Small keys take up to seven times the space that they count, so that gets an

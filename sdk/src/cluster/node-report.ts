@@ -66,6 +66,8 @@ export interface NodeReport {
   readonly clientWatchesMax: number;
   /** Audit records that it has lost since it last wrote any; absent if none. */
   readonly auditRecordsLost?: number;
+  /** True if its console serves keys to other machines without authentication; otherwise absent. */
+  readonly consoleExposed?: boolean;
   /** Its certificates, by port: client, peer or http. */
   readonly certificates: readonly {
     readonly port: string;
@@ -123,6 +125,7 @@ export function nodeReport(response: ReportResponse): NodeReport {
     sessionStreams: Number(response.sessionStreams),
     clientWatches: Number(response.clientWatches),
     clientWatchesMax: Number(response.clientWatchesMax),
+    ...(response.consoleExposed === true ? { consoleExposed: true } : {}),
     ...(response.auditRecordsLost === undefined
       ? {}
       : { auditRecordsLost: Number(response.auditRecordsLost) }),

@@ -38,6 +38,8 @@ export interface Me {
   readonly user?: string;
   readonly roles?: readonly string[];
   readonly administrator?: boolean;
+  /** Whether the node runs with `--console read-only`. */
+  readonly readOnly?: boolean;
   /** Where the user can begin to look at keys. */
   readonly places?: readonly string[];
   /** Keys that the user may see without what is below them. */
@@ -98,6 +100,7 @@ export interface Report {
   readonly logWrites?: Durations;
   readonly turns?: readonly { readonly cause: string; readonly cpuUs?: string }[];
   readonly auditRecordsLost?: string;
+  readonly consoleExposed?: boolean;
   readonly certificates?: readonly {
     readonly port: string;
     readonly expiresMs?: string;

@@ -19,7 +19,7 @@ export function ClusterPage({ me }: { readonly me: Me }) {
   const { value: survey, problem, reload } = useLoaded(() => ask<Survey>("survey"), [], LOOK_MS);
   const [action, setAction] = useState<MemberAction | undefined>();
   const rates = useRates(survey);
-  const mayChange = me.administrator === true;
+  const mayChange = me.administrator === true && me.readOnly !== true;
   if (survey === undefined) {
     return <p class={problem === undefined ? "hint" : "problem"}>{problem ?? "Asking all nodes…"}</p>;
   }

@@ -142,6 +142,11 @@ function ofReport(report: Report, { role, leaseCount }: Status): (Told | false)[
       `its audit log cannot be written, and has lost ${counted(numberOf(report.auditRecordsLost), "record")}`,
       "Its log says why. It goes on writing once that is set right.",
     ],
+    report.consoleExposed === true && [
+      "risky",
+      "its console exposes all keys on the HTTP port without authentication",
+      "Start the node with --console off or --http-tls-ca, or run `quorate auth enable`.",
+    ],
     ...certificates(report),
     ...certificateFiles(report),
     ...(isLeader ? backups(report) : []),

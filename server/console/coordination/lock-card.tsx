@@ -1,6 +1,7 @@
 import { useState } from "preact/hooks";
 import type { Me } from "../api/messages.js";
 import { addressOf } from "../frame/route.js";
+import { ChangeButton } from "../parts/change-button.js";
 import { count, span } from "../parts/quantity.js";
 import type { TimeOf } from "../parts/use-times.js";
 import type { Contended, Contender } from "./contenders.js";
@@ -51,13 +52,13 @@ export function LockCard({ lock, me, held, times, acquired, changed }: LockCardP
               )}
               <span class="actions">
                 {mayAsk(holder) && (
-                  <button type="button" onClick={() => setReleased({ holder, isForced: false })}>
+                  <ChangeButton onClick={() => setReleased({ holder, isForced: false })}>
                     Ask for it…
-                  </button>
+                  </ChangeButton>
                 )}
-                <button type="button" onClick={() => setReleased({ holder, isForced: true })}>
+                <ChangeButton onClick={() => setReleased({ holder, isForced: true })}>
                   Take away…
-                </button>
+                </ChangeButton>
               </span>
             </li>
           ))}

@@ -2,6 +2,7 @@ import { useState } from "preact/hooks";
 import { type Lease, type Me, numberOf } from "../api/messages.js";
 import { ask } from "../api/request.js";
 import { addressOf } from "../frame/route.js";
+import { ChangeButton } from "../parts/change-button.js";
 import { Confirm } from "../parts/dialog.js";
 import { count, counted, span } from "../parts/quantity.js";
 import { Table } from "../parts/table.js";
@@ -52,9 +53,7 @@ export function Sessions({ me }: { readonly me: Me }) {
                 </details>
               </td>
               <td class="actions">
-                <button type="button" onClick={() => setEnded(lease)}>
-                  End…
-                </button>
+                <ChangeButton onClick={() => setEnded(lease)}>End…</ChangeButton>
               </td>
             </tr>
           );

@@ -5,6 +5,7 @@ import { ClusterPage } from "../cluster/cluster-page.js";
 import { CoordinationPage } from "../coordination/coordination-page.js";
 import { forgetDrafts, hasDrafts } from "../keys/drafts.js";
 import { KeysPage } from "../keys/keys-page.js";
+import { ReadOnly } from "../parts/change-button.js";
 import { Icon } from "../parts/icon.js";
 import { SecurityPage } from "../security/security-page.js";
 import { Pulse } from "./pulse.js";
@@ -83,7 +84,14 @@ export function Frame() {
       </header>
       <main id="content" tabIndex={-1}>
         <Pulse me={me} />
-        <Shown route={route} me={me} />
+        {me.readOnly === true && (
+          <p class="banner fine">
+            This console is read-only. Make changes with the <code>quorate</code> command.
+          </p>
+        )}
+        <ReadOnly.Provider value={me.readOnly === true}>
+          <Shown route={route} me={me} />
+        </ReadOnly.Provider>
       </main>
     </div>
   );
@@ -124,7 +132,9 @@ function Person({ me, signedOut }: { readonly me: Me; readonly signedOut: (me: M
   };
   return (
     <div class="person">
-      <p title={me.secured ? (me.roles ?? []).join(", ") : "Whoever reaches this port may do everything"}>
+      <p
+        title={me.secured ? (me.roles ?? []).join(", ") : "Anyone who reaches this port can use the console"}
+      >
         {me.secured ? me.user : "Authentication is off"}
       </p>
       <button type="button" class="quiet" onClick={() => setTheme(next)} title={`Colors: ${theme}`}>

@@ -2,6 +2,7 @@ import { useCallback, useEffect, useLayoutEffect, useMemo, useRef, useState } fr
 import { type ChildrenAnswer, type Me, numberOf, type Status } from "../api/messages.js";
 import { ask, messageOf } from "../api/request.js";
 import { addressOf } from "../frame/route.js";
+import { ChangeButton } from "../parts/change-button.js";
 import { Icon } from "../parts/icon.js";
 import { count } from "../parts/quantity.js";
 import { useLoaded } from "../parts/use-loaded.js";
@@ -109,10 +110,10 @@ export function KeysPage({ path, me }: KeysPageProps) {
       <section class="list" aria-label="All keys">
         <header class="title">
           <h1>Keys</h1>
-          <button type="button" class="main" onClick={() => setMaking(true)} disabled={revision !== 0}>
+          <ChangeButton class="main" onClick={() => setMaking(true)} disabled={revision !== 0}>
             <Icon name="plus" />
             New key
-          </button>
+          </ChangeButton>
         </header>
         <form class="search" onSubmit={search}>
           <Icon name="search" />
@@ -187,9 +188,9 @@ export function KeysPage({ path, me }: KeysPageProps) {
           )}
           <p class="actions">
             <ExportKeys paths={readable} revision={revision} title="Export all keys" />
-            <button type="button" onClick={() => setImporting(true)} disabled={revision !== 0}>
+            <ChangeButton onClick={() => setImporting(true)} disabled={revision !== 0}>
               Import keys…
-            </button>
+            </ChangeButton>
             {tab !== "sizes" && places.includes("/") && (
               <button type="button" onClick={() => setTab("sizes")}>
                 Sizes

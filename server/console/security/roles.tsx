@@ -1,5 +1,6 @@
 import { useState } from "preact/hooks";
 import { ask } from "../api/request.js";
+import { ChangeButton } from "../parts/change-button.js";
 import { Confirm } from "../parts/dialog.js";
 import { useLoaded } from "../parts/use-loaded.js";
 import { changedMeanwhile, LOOK_MS } from "./look.js";
@@ -27,9 +28,7 @@ export function Roles() {
   return (
     <section aria-label="Roles">
       <p class="actions">
-        <button type="button" onClick={() => setSet({ role: undefined })}>
-          New role…
-        </button>
+        <ChangeButton onClick={() => setSet({ role: undefined })}>New role…</ChangeButton>
       </p>
       {roles.length === 0 && <p class="nothing">There are no roles.</p>}
       <ul class="lines">
@@ -44,12 +43,8 @@ export function Roles() {
               </ul>
             </div>
             <span class="actions">
-              <button type="button" onClick={() => setSet({ role })}>
-                Edit…
-              </button>
-              <button type="button" onClick={() => setDeleted(role.name)}>
-                Delete…
-              </button>
+              <ChangeButton onClick={() => setSet({ role })}>Edit…</ChangeButton>
+              <ChangeButton onClick={() => setDeleted(role.name)}>Delete…</ChangeButton>
             </span>
           </li>
         ))}

@@ -1,6 +1,7 @@
 import { useState } from "preact/hooks";
 import { numberOf } from "../api/messages.js";
 import { ask } from "../api/request.js";
+import { ChangeButton } from "../parts/change-button.js";
 import { Confirm, Dialog } from "../parts/dialog.js";
 import { moment } from "../parts/quantity.js";
 import { useLoaded } from "../parts/use-loaded.js";
@@ -36,9 +37,7 @@ export function Tokens() {
   return (
     <section aria-label="Tokens">
       <p class="actions">
-        <button type="button" onClick={() => setMaking(true)}>
-          New token…
-        </button>
+        <ChangeButton onClick={() => setMaking(true)}>New token…</ChangeButton>
       </p>
       {tokens.length === 0 && <p class="nothing">There are no tokens.</p>}
       <ul class="lines">
@@ -56,9 +55,7 @@ export function Tokens() {
                 </span>
               </span>
               <span class="actions">
-                <button type="button" onClick={() => setDeleted(token)}>
-                  Take back…
-                </button>
+                <ChangeButton onClick={() => setDeleted(token)}>Take back…</ChangeButton>
               </span>
             </li>
           );

@@ -1,5 +1,6 @@
 import { useState } from "preact/hooks";
 import { ask } from "../api/request.js";
+import { ChangeButton } from "../parts/change-button.js";
 import { Confirm } from "../parts/dialog.js";
 import { useLoaded } from "../parts/use-loaded.js";
 import { changedMeanwhile, LOOK_MS } from "./look.js";
@@ -35,9 +36,7 @@ export function Users() {
   return (
     <section aria-label="Users">
       <p class="actions">
-        <button type="button" onClick={() => setDialog({ kind: "set", user: undefined })}>
-          New user…
-        </button>
+        <ChangeButton onClick={() => setDialog({ kind: "set", user: undefined })}>New user…</ChangeButton>
       </p>
       {value.users.length === 0 ? (
         <p class="nothing">There are no users.</p>
@@ -54,15 +53,9 @@ export function Users() {
                 ))}
               </span>
               <span class="actions">
-                <button type="button" onClick={() => setDialog({ kind: "set", user })}>
-                  Roles…
-                </button>
-                <button type="button" onClick={() => setDialog({ kind: "password", user })}>
-                  Password…
-                </button>
-                <button type="button" onClick={() => setDialog({ kind: "delete", user })}>
-                  Delete…
-                </button>
+                <ChangeButton onClick={() => setDialog({ kind: "set", user })}>Roles…</ChangeButton>
+                <ChangeButton onClick={() => setDialog({ kind: "password", user })}>Password…</ChangeButton>
+                <ChangeButton onClick={() => setDialog({ kind: "delete", user })}>Delete…</ChangeButton>
               </span>
             </li>
           ))}

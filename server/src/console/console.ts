@@ -13,13 +13,14 @@ import { children, type ListingNode } from "./children.js";
 import { configurations } from "./configurations.js";
 import { TokenCookie } from "./cookie.js";
 import { deletionBelow } from "./deletions.js";
+import type { ConsoleMode } from "./exposure.js";
 import { admit, type GuardSettings } from "./guard.js";
 import { holdings } from "./holdings.js";
 import type { Asker, InProcessCalls } from "./in-process-calls.js";
 import { answer, answerProblem, readJson, readShortJson } from "./json-request.js";
 import { PageFiles } from "./page-files.js";
 import { placesOf, rightsAt } from "./places.js";
-import { bounded, protocolCall } from "./protocol-calls.js";
+import { bounded, isChange, protocolCall } from "./protocol-calls.js";
 import { queues } from "./queues.js";
 import type { RevisionTimes } from "./revision-times.js";
 import { search } from "./search.js";
@@ -33,6 +34,7 @@ export interface ConsoleSettings
   extends ListingNode,
     Pick<GuardSettings, "clientsNeedCertificates" | "clientsAreLocal" | "hosts"> {
   readonly node: Pick<Node, "machine" | "name" | "readiness" | "read" | "watches">;
+  readonly mode: ConsoleMode;
   readonly clusterId: number;
   readonly calls: InProcessCalls;
   /** How other members are dialled at their client endpoints. */
@@ -92,6 +94,7 @@ export class Console {
     deletion: (given, { ask }) => deletionBelow(given, ask, this.#settings.node),
     rights: async ({ path }, { ask }) => {
       const { auth } = this.#settings.node.machine;
+      if (this.#isReadOnly) return { write: false, delete: false, quota: false };
       if (!auth.isOn) return { write: true, delete: true, quota: true };
       return rightsAt(auth.person(textIn((await ask("Auth/whoAmI", {})).user)), textIn(path));
     },
@@ -162,6 +165,10 @@ export class Console {
     this.#survey.close();
   }
 
+  get #isReadOnly(): boolean {
+    return this.#settings.mode === "read-only";
+  }
+
   async #answer(name: string, request: IncomingMessage, response: ServerResponse): Promise<void> {
     admit(request, this.#guard);
     const asker = { token: this.#cookie.read(request), ...connectionOf(request) };
@@ -177,6 +184,13 @@ export class Console {
     // Some calls are open to whoever reaches the client port. Others may reach this one: what they send is
     // not even read, and no name that they make up is recorded.
     const caller = await this.#admitted(isKnown ? name : "", asker);
+    // The routes only read, so every change arrives as a call of the protocol.
+    if (this.#isReadOnly && isChange(name)) {
+      throw new RequestError(
+        "PERMISSION_DENIED",
+        "this node runs with --console read-only: make changes with the quorate command",
+      );
+    }
     if (!withoutQuorum.has(name)) await ask("Auth/whoAmI", {});
     const given = await readJson(request);
     answer(
@@ -212,7 +226,15 @@ export class Console {
     try {
       const { user = "", roles, administrator = false } = await this.#who(asker);
       const seen = auth.isOn ? placesOf(auth.person(String(user))) : { places: ["/"] };
-      const me = { secured: auth.isOn, signedIn: true, user, administrator, ...seen, node: node.name };
+      const me = {
+        secured: auth.isOn,
+        signedIn: true,
+        user,
+        administrator,
+        ...seen,
+        node: node.name,
+        ...(this.#isReadOnly ? { readOnly: true } : {}),
+      };
       return roles === undefined ? me : { ...me, roles };
     } catch (thrown) {
       if (thrown instanceof RequestError && thrown.code === "UNAUTHENTICATED") {

@@ -24,6 +24,11 @@ export class ConsoleOpening {
   }
 
   readonly serve = (request: IncomingMessage, response: ServerResponse): void => {
+    if (this.#settings.mode === "off") {
+      const error = "not found: this node runs with --console off, and has only /livez, /readyz and /metrics";
+      response.writeHead(404, { "content-type": "application/json" }).end(`${JSON.stringify({ error })}\n`);
+      return;
+    }
     this.#console ??= import("./console.js").then(
       ({ Console }) => new Console({ ...this.#settings, times: this.#times }),
     );

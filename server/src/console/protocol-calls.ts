@@ -51,3 +51,23 @@ export function bounded({ input }: DescribedCall, request: JsonObject): JsonObje
 export function protocolCall(name: string): DescribedCall | undefined {
   return calls.get(name);
 }
+
+/** The calls that a read-only console permits. Signing in needs `Auth/login`. */
+const reading: ReadonlySet<string> = new Set([
+  ...[
+    "KV/get",
+    "KV/list",
+    "KV/history",
+    "Lease/leases",
+    "Lease/timeToLive",
+    "Space/stat",
+    "Space/listQuotas",
+  ],
+  ...["Cluster/status", "Cluster/report", "Cluster/members"],
+  ...["Auth/whoAmI", "Auth/login", "Auth/check", "Auth/listUsers", "Auth/listRoles", "Auth/listTokens"],
+]);
+
+/** Whether `name` is a call of the protocol that can change the cluster. */
+export function isChange(name: string): boolean {
+  return calls.has(name) && !reading.has(name);
+}

@@ -37,6 +37,8 @@ export interface Measured {
   readonly sessions: () => number;
   /** When the certificates in use expire, in milliseconds since 1970, by their port. */
   readonly certificateExpiries: () => ReadonlyMap<string, number>;
+  /** Whether the console serves keys to other machines without authentication. */
+  readonly isConsoleExposed?: () => boolean;
   /** Undefined if there is no tracing. */
   readonly tracer?: Pick<Tracer, "dropped"> | undefined;
   /** Undefined where turns are not measured. */
@@ -161,6 +163,11 @@ export const metricDefinitions = {
     type: "gauge",
     help: "Limit of these bytes, beyond which puts are refused; 0 for none",
     read: ({ node }) => node.machine.limits.spaceBytesMax,
+  },
+  console_exposed: {
+    type: "gauge",
+    help: "1 while the console serves keys to other machines without authentication",
+    read: ({ isConsoleExposed }) => flag(isConsoleExposed?.() === true),
   },
   disk_low: {
     type: "gauge",

@@ -226,6 +226,12 @@ export const optionDefinitions = {
     allowed: "host:port",
     read: parseListenAddress,
   }),
+  console: choice(["on", "read-only", "off"] as const, {
+    help: "Whether the HTTP port serves the console, and whether the console may change anything",
+    advice:
+      "While authentication is off, `on` and `read-only` show all keys to anyone who reaches the port. See [Console](console.md#who-may-use-it)",
+    default: "on",
+  }),
   consoleHosts: structured({
     help: "Names by which browsers may reach the console while authentication is off",
     advice:

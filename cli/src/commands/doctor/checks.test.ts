@@ -129,6 +129,10 @@ describe("a doctor", () => {
     expect(found(survey([{ report: { leaderships: planned } }, {}, {}]))).toEqual([]);
   });
 
+  it("warns of a console that exposes keys", () => {
+    expect(found(survey([{}, { report: { consoleExposed: true } }, {}]))).toEqual(["risky console n2"]);
+  });
+
   it("finds nothing in a cluster that is well", () => {
     expect(found(survey())).toEqual([]);
     expect(found(survey([{}, {}, {}], ["a", "b", "c"]))).toEqual([]);

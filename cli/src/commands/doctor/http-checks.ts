@@ -4,6 +4,7 @@ import type { TlsOptions } from "@quorate/sdk";
 import { CommandFailure } from "../../errors/command-failure.js";
 import { exitCode } from "../../errors/exit-code.js";
 import { certificateProblem } from "./certificate-problem.js";
+import { exposedConsole } from "./exposed-console.js";
 import type { Finding, Severity } from "./finding.js";
 import { standstills } from "./standstill.js";
 
@@ -64,6 +65,7 @@ export async function httpFindings(url: URL, tls: TlsOptions | undefined): Promi
       found("wrong", "disk", "its disk is short of room", "Make some: `quorate runbook full-disk` says how."),
     );
   }
+  if (metric("quorate_console_exposed") === 1) findings.push({ ...exposedConsole, node: url.host });
   if (metric("quorate_memory_low") === 1) {
     const advice = "Delete keys, or give Node.js a larger heap: --max-old-space-size.";
     findings.push(found("wrong", "memory", "its state fills its memory", advice));

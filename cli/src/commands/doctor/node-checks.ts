@@ -3,6 +3,7 @@ import { quantileMs } from "../../cluster/quantile.js";
 import type { Survey, SurveyedNode } from "../../cluster/survey.js";
 import { bytes, count, span } from "../../output/quantity.js";
 import { certificateProblem } from "./certificate-problem.js";
+import { exposedConsole } from "./exposed-console.js";
 import type { Finding } from "./finding.js";
 import { standstills } from "./standstill.js";
 import { tlsFileProblems } from "./tls-files.js";
@@ -26,6 +27,7 @@ export function nodeFindings({ nodes }: Survey): Finding[] {
       ...certificates(report),
       ...tlsFileProblems(report, nodes),
       ...auditLog(report),
+      ...(report.consoleExposed === true ? [exposedConsole] : []),
       ...slowDisk(report),
       ...standstills(report.turns),
       ...watches(report),

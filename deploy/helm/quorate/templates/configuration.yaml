@@ -7,6 +7,9 @@ data:
   QUORATE_INITIAL_CLUSTER: {{ include "quorate.founders" (dict "root" . "format" "NODE=NODE.RELEASE-peers:7401") }}
   QUORATE_ENDPOINTS: {{ include "quorate.founders" (dict "root" . "format" "NODE.RELEASE-peers:7400") }}
   QUORATE_CLUSTER_TOKEN: {{ .Values.clusterToken | quote }}
+  {{- if not (hasKey .Values.options "QUORATE_CONSOLE") }}
+  QUORATE_CONSOLE: "off"
+  {{- end }}
   QUORATE_SPACE_BYTES_MAX: {{ mul .Values.memoryMebibytes 131072 | quote }}
   NODE_OPTIONS: --max-old-space-size={{ div (mul .Values.memoryMebibytes 3) 4 }}
   {{- if .Values.tlsSecret }}

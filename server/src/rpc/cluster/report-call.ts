@@ -34,6 +34,8 @@ export interface Reported {
   readonly certificateExpiries: () => ReadonlyMap<string, number>;
   /** Undefined if there is no audit log. */
   readonly auditSink?: { readonly lost?: number } | undefined;
+  /** Whether the console serves keys to other machines without authentication. */
+  readonly isConsoleExposed: () => boolean;
   /** The condition of the TLS files of a port. */
   readonly filesOf: (
     port: string,
@@ -89,6 +91,7 @@ function reportOf(reported: Reported): MessageInitShape<typeof ReportResponseSch
       ...reported.filesOf(port),
     })),
     ...(reported.auditSink?.lost ? { auditRecordsLost: whole(reported.auditSink.lost) } : {}),
+    ...(reported.isConsoleExposed() ? { consoleExposed: true } : {}),
     ...(backups === undefined ? {} : { backups: backupsReport(backups.report) }),
     operations: [...operations.counts].map(([name, count]) => {
       const durations = operations.durations.get(name);

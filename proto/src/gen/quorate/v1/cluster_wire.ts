@@ -678,6 +678,9 @@ export function readReportRequest(r: WireReader, end: number): ReportRequest {
 
 export function writeReportResponse(w: WireWriter, m: Written<ReportResponse>): void {
   if (m.$unknown !== undefined) w.unknown(m.$unknown);
+  if (m.consoleExposed !== undefined) {
+    w.bool(m.consoleExposed, 208);
+  }
   if (m.auditRecordsLost !== undefined) {
     w.int64(m.auditRecordsLost, 200);
   }
@@ -874,6 +877,9 @@ export function readReportResponse(r: WireReader, end: number): ReportResponse {
         break;
       case 200:
         m.auditRecordsLost = r.int64();
+        break;
+      case 208:
+        m.consoleExposed = r.bool();
         break;
       default:
         r.leave();

@@ -1,0 +1,30 @@
+import { type GuardSettings, isLoopback } from "./guard.js";
+
+/** What the console permits: everything, only reading, or nothing. */
+export type ConsoleMode = "on" | "read-only" | "off";
+
+/** The options that decide who can reach the console. */
+interface ExposureOptions {
+  readonly console: ConsoleMode;
+  readonly httpListen: { readonly host: string };
+  readonly clientListen: { readonly host: string };
+  readonly httpTlsCa: string;
+  readonly clientTlsCa: string;
+}
+
+/** The restrictions of the client port, which the console also applies while authentication is off. */
+export function clientRestrictions(
+  options: ExposureOptions,
+): Pick<GuardSettings, "clientsNeedCertificates" | "clientsAreLocal"> {
+  return {
+    clientsNeedCertificates: options.clientTlsCa !== "" && options.httpTlsCa === "",
+    clientsAreLocal: isLoopback(options.clientListen.host),
+  };
+}
+
+/** Whether other machines can read keys on the HTTP port without a token or a certificate. */
+export function exposesKeys(options: ExposureOptions, isAuthenticationOn: boolean): boolean {
+  if (options.console === "off" || isAuthenticationOn || options.httpTlsCa !== "") return false;
+  const { clientsNeedCertificates, clientsAreLocal } = clientRestrictions(options);
+  return !clientsNeedCertificates && !clientsAreLocal && !isLoopback(options.httpListen.host);
+}
