@@ -1,4 +1,5 @@
 import { describe, expect, it } from "vitest";
+import { brokenBehaviour } from "./behaviour.js";
 import { linesOf } from "./released.js";
 import { brokenSurface, type Surface } from "./surface.js";
 import { causesIn } from "./types.js";
@@ -71,4 +72,17 @@ it("says on one line what several versions promised", () => {
       { what, promised: "v2.json" },
     ]),
   ).toEqual(["the command stat is gone (promised in v1.json, v2.json)"]);
+});
+
+it("reports recorded behaviour that changed or is no longer probed, except where releases disagree", () => {
+  const known = { listed: { except: { version: "v1", because: "v2 differs" } } };
+  const recorded = { same: [1], changed: { runs: 1 }, dropped: 0, listed: "old" };
+  const now = { same: [1], changed: { runs: 2 }, listed: "new" };
+  const broken = (version: string): string[] =>
+    brokenBehaviour(version, recorded, now, known).map(({ what }) => what);
+  expect(broken("v1")).toEqual([
+    'changed: {"runs":2} instead of {"runs":1}',
+    "dropped: undefined instead of 0",
+  ]);
+  expect(broken("v2")).toContain('listed: "new" instead of "old"');
 });

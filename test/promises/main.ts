@@ -1,17 +1,19 @@
-import { mkdtempSync, readdirSync, readFileSync, rmSync } from "node:fs";
+import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
-import { join } from "node:path";
+import { join, resolve } from "node:path";
 import { root } from "../cli/cli-run.js";
+import { BEHAVIOUR_FILE, type Behaviour, behaviourOf, brokenBehaviour } from "./behaviour.js";
 import { brokenData } from "./data.js";
 import { SingleNode } from "./node.js";
 import { record } from "./record.js";
-import { type Broken, linesOf, type Released, releasedVersions, unpack } from "./released.js";
+import { type Broken, linesOf, placeOf, type Released, releasedVersions, unpack } from "./released.js";
 import { brokenSurface, type Surface, surfaceOf } from "./surface.js";
 import { brokenTypes } from "./types.js";
 import { brokenWire } from "./wire.js";
 
 // Says on a line each what users of released versions would lose, and where it was promised. `--record
-// VERSION LAST` keeps what the present code promises, with the data of the version LAST.
+// VERSION LAST` keeps what the present code promises, with the data of the version LAST. `--record-behaviour
+// VERSION CHECKOUT` runs the probes in a built checkout of that version, and keeps their results.
 
 const work = mkdtempSync(join(tmpdir(), "quorate-promises-"));
 
@@ -24,7 +26,11 @@ async function presentSurface(): Promise<Surface> {
   }
 }
 
-async function brokenOf({ version, folder }: Released, surface: Surface): Promise<Broken[]> {
+async function brokenOf(
+  { version, folder }: Released,
+  surface: Surface,
+  behaviour: Behaviour,
+): Promise<Broken[]> {
   const released = join(work, version);
   unpack(join(folder, "interface.tar.gz"), released);
   const broken = [
@@ -32,21 +38,37 @@ async function brokenOf({ version, folder }: Released, surface: Surface): Promis
     ...(await brokenTypes(version, released)),
     ...brokenSurface(version, JSON.parse(readFileSync(join(folder, "surface.json"), "utf8")), surface),
   ];
+  const recorded = join(folder, BEHAVIOUR_FILE);
+  if (existsSync(recorded)) {
+    broken.push(...brokenBehaviour(version, JSON.parse(readFileSync(recorded, "utf8")), behaviour));
+  }
   for (const file of readdirSync(folder).filter((name) => name.startsWith("data"))) {
     broken.push(...(await brokenData(version, file, join(folder, file), join(released, file))));
   }
   return broken;
 }
 
+async function recordBehaviour(version: string, checkout: string): Promise<void> {
+  const behaviour = await behaviourOf(checkout, join(work, "behaviour"));
+  writeFileSync(join(root, placeOf(version, BEHAVIOUR_FILE)), `${JSON.stringify(behaviour, undefined, 1)}\n`);
+}
+
 try {
-  const surface = await presentSurface();
   const [, , option, version, last] = process.argv;
   if (option === "--record" && version !== undefined && last !== undefined) {
-    await record(version, last, surface, work);
-  } else if (option !== undefined) throw new Error("usage: npm run promises [-- --record VERSION LAST]");
-  else {
+    await record(version, last, await presentSurface(), work);
+    await recordBehaviour(version, root);
+  } else if (option === "--record-behaviour" && version !== undefined && last !== undefined) {
+    await recordBehaviour(version, resolve(last));
+  } else if (option !== undefined) {
+    throw new Error(
+      "usage: npm run promises [-- --record VERSION LAST | --record-behaviour VERSION CHECKOUT]",
+    );
+  } else {
+    const surface = await presentSurface();
+    const behaviour = await behaviourOf(root, join(work, "behaviour"));
     const versions = releasedVersions();
-    const broken = (await Promise.all(versions.map((each) => brokenOf(each, surface)))).flat();
+    const broken = (await Promise.all(versions.map((each) => brokenOf(each, surface, behaviour)))).flat();
     for (const line of linesOf(broken)) console.error(`broken promise: ${line}`);
     if (broken.length > 0) process.exitCode = 1;
     else

@@ -1,6 +1,6 @@
 import { eventually } from "../cluster/eventually.js";
 import { freePorts } from "../cluster/free-ports.js";
-import { ServerRun } from "../cluster/server-run.js";
+import { SERVER, ServerRun } from "../cluster/server-run.js";
 
 /**
  * How long a node may take until it serves, in milliseconds: far longer than it does, as machines of tests
@@ -21,13 +21,13 @@ export class SingleNode {
   }
 
   /** Starts a node named `one`. Throws with the end of its log if it does not serve. */
-  static async start(dataDir: string, flags: readonly string[]): Promise<SingleNode> {
+  static async start(dataDir: string, flags: readonly string[], program = SERVER): Promise<SingleNode> {
     const [client, peer, http] = (await freePorts(3)).map((port) => `127.0.0.1:${port}`);
     const args = [
       ...["--name", "one", "--data-dir", dataDir, "--initial-cluster", `one=${peer}`],
       ...["--client-listen", `${client}`, "--peer-listen", `${peer}`, "--http-listen", `${http}`, ...flags],
     ];
-    const run = new ServerRun(args, { env: { PATH: process.env.PATH } });
+    const run = new ServerRun(args, { program, env: { PATH: process.env.PATH } });
     const node = new SingleNode(run, `${client}`, `http://${http}`);
     try {
       await eventually(() => node.#isReady(), "the server to be ready", START_MS);

@@ -1,0 +1,72 @@
+import { mkdirSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { pathToFileURL } from "node:url";
+import { isDeepStrictEqual } from "node:util";
+import type * as Sdk from "@quorate/sdk";
+import type * as Program from "../../cli/src/program.js";
+import type * as Terminals from "../../cli/src/testing/memory-terminal.js";
+import { SingleNode } from "./node.js";
+import { type Probe, probes, type Subject } from "./probes.js";
+import { type Broken, placeOf } from "./released.js";
+
+/** The file of a released version with the results of the probes. */
+export const BEHAVIOUR_FILE = "behaviour.json";
+
+/** The result of each probe, by its name. */
+export type Behaviour = Readonly<Record<string, unknown>>;
+
+/** The timeout of every request, far above what a busy test machine needs. */
+const TIMEOUT_MS = 60_000;
+
+/** Runs the probes on the server, SDK and command line that are built in `root`. `work` is a new folder. */
+export async function behaviourOf(root: string, work: string): Promise<Behaviour> {
+  const load = <Module>(file: string): Promise<Module> => import(pathToFileURL(join(root, file)).href);
+  const { connect } = await load<typeof Sdk>("sdk/dist/index.js");
+  const { runCli } = await load<typeof Program>("cli/dist/program.js");
+  const { memoryTerminal } = await load<typeof Terminals>("cli/dist/testing/memory-terminal.js");
+  mkdirSync(work);
+  const node = await SingleNode.start(join(work, "data"), [], join(root, "server", "bundle", "main.js"));
+  try {
+    await using client = await connect(node.endpoint, {
+      requestTimeoutMs: TIMEOUT_MS,
+      connectTimeoutMs: TIMEOUT_MS,
+    });
+    const subject: Subject = {
+      client,
+      run: async (...args) => {
+        const terminal = memoryTerminal({
+          QUORATE_ENDPOINTS: node.endpoint,
+          QUORATE_TIMEOUT: `${TIMEOUT_MS}ms`,
+          QUORATE_CONTEXTS: join(work, "contexts.json"),
+        });
+        return { code: await runCli(args, terminal), stdout: terminal.stdout() };
+      },
+      file: (name, text) => {
+        writeFileSync(join(work, name), text);
+        return join(work, name);
+      },
+    };
+    const results: Record<string, unknown> = {};
+    for (const [name, { observe }] of Object.entries(probes)) results[name] = await observe(subject);
+    return JSON.parse(JSON.stringify(results));
+  } finally {
+    await node.stop();
+  }
+}
+
+/** The recorded results of a version that the present code no longer gives. */
+export function brokenBehaviour(
+  version: string,
+  before: Behaviour,
+  now: Behaviour,
+  known: Readonly<Record<string, Pick<Probe, "except">>> = probes,
+): Broken[] {
+  return Object.entries(before)
+    .filter(
+      ([name, result]) => known[name]?.except?.version !== version && !isDeepStrictEqual(now[name], result),
+    )
+    .map(([name, result]) => ({
+      what: `${name}: ${JSON.stringify(now[name])} instead of ${JSON.stringify(result)}`,
+      promised: placeOf(version, BEHAVIOUR_FILE),
+    }));
+}

@@ -1,0 +1,160 @@
+import type { Quorate } from "@quorate/sdk";
+
+/** The SDK and the command line of one version, connected to a server of that version. */
+export interface Subject {
+  readonly client: Quorate;
+  /** Runs the command line, and returns its exit code and stdout. */
+  run(...args: string[]): Promise<{ readonly code: number; readonly stdout: string }>;
+  /** Writes a temporary file, and returns its path. */
+  file(name: string, text: string): string;
+}
+
+/** A short program whose result must stay what the released versions recorded. It must not depend on time. */
+export interface Probe {
+  readonly observe: (subject: Subject) => Promise<unknown>;
+  /** A release whose result is not kept because another release contradicts it, and why that one loses. */
+  readonly except?: { readonly version: string; readonly because: string };
+}
+
+const regression = { version: "c312833f", because: "it broke what worked in 019a62ce" };
+const documented = { version: "019a62ce", because: "docs/migration.md lists the change" };
+
+/** The code of the error that a call fails with, or "ok". */
+function outcome(call: () => Promise<unknown>): Promise<unknown> {
+  return (async () => await call())().then(
+    () => "ok",
+    (error: unknown) => (error instanceof Error && "code" in error ? error.code : String(error)),
+  );
+}
+
+/** How `runWhileLocked` ends when its work fails. A second run ends it at once. */
+function afterFailingWork(fail: (client: Quorate) => Promise<unknown>): Probe["observe"] {
+  return async ({ client }) => {
+    let runs = 0;
+    const end = await outcome(() =>
+      client.runWhileLocked("/job", () => (runs++ === 0 ? fail(client) : undefined)),
+    );
+    return { runs, end };
+  };
+}
+
+/** The exit code of `config publish` for a file, and the document `shop` that it stored. */
+function published(name: string, text: string): Probe["observe"] {
+  return async ({ client, run, file }) => {
+    const { code } = await run("config", "publish", `/${name}`, file(name, text));
+    return { code, stored: JSON.parse((await client.get(`/${name}/shop`))?.text() ?? "null") };
+  };
+}
+
+/** The probes, by name. They run in this order on one new cluster. */
+export const probes: Readonly<Record<string, Probe>> = {
+  "runWhileLocked, when the work throws": {
+    observe: afterFailingWork(() => Promise.reject(new Error("own"))),
+  },
+  "runWhileLocked, when the work's until times out": {
+    observe: afterFailingWork((client) =>
+      client.until("/never", (entry) => entry !== undefined, { timeoutMs: 50 }),
+    ),
+    except: regression,
+  },
+  "runWhileLocked, when the work uses a stale fence": {
+    observe: afterFailingWork((client) => client.put("/a", "1", { fence: { key: "/stale", token: 1 } })),
+    except: regression,
+  },
+  "errors of the SDK": {
+    observe: async ({ client }) => [
+      await outcome(() => client.put("/exists", "1", { ifModRevision: 0 })),
+      await outcome(() => client.put("/exists", "2", { ifModRevision: 0 })),
+      await outcome(() => client.put("/leased", "1", { lease: 123_456 })),
+      await outcome(() => client.put("/large", new Uint8Array(1_048_576))),
+      await outcome(() => client.put("/larger", new Uint8Array(2_000_000))),
+      await outcome(() => client.get("/a//b")),
+      await outcome(() => client.delete("/missing")),
+    ],
+  },
+  "tryLock, when the lock is taken": {
+    observe: async ({ client }) => {
+      const lock = await client.lock("/taken");
+      const second = await client.tryLock("/taken");
+      await lock.release();
+      return second === undefined;
+    },
+  },
+  "the events of a watch from a past revision": {
+    observe: async ({ client }) => {
+      const { revision } = await client.put("/events/a", "1");
+      await client.put("/events/a", "2");
+      await client.delete("/events/a");
+      const events: unknown[] = [];
+      for await (const event of client.watch("/events", { recursive: true, fromRevision: revision })) {
+        if (events.push([event.kind, event.entry?.text(), event.revision - revision]) === 3) break;
+      }
+      return events;
+    },
+  },
+  "the first event of a watch from revision 0": {
+    observe: async ({ client }) => {
+      await client.put("/zero", "old");
+      const writer = setInterval(() => client.put("/zero", "new").catch(() => undefined), 100);
+      try {
+        for await (const event of client.watch("/zero", { fromRevision: 0 })) return event.entry?.text();
+        return undefined;
+      } finally {
+        clearInterval(writer);
+      }
+    },
+    except: documented,
+  },
+  "config publish of JSON": { observe: published("plain.json", '{"shop": {"price": 9.90, "tags": ["a"]}}') },
+  "config publish of JSON with a trailing comma": {
+    observe: published("comma.json", '{"shop": {"a": 1,},}'),
+  },
+  "config publish of YAML": {
+    observe: published("plain.yaml", "shop:\n  open: no\n  urls: [http://a/b, /c/*]\n"),
+  },
+  "config publish of YAML numbers": {
+    observe: published("numbers.yaml", "shop:\n  price: 9.90\n  mask: 0xFF\n  mode: 0644\n"),
+    except: regression,
+  },
+  "import of an empty file": {
+    observe: ({ run, file }) => run("import", file("empty", "")),
+    except: regression,
+  },
+  "txn of an empty file": {
+    observe: async ({ run, file }) => (await run("txn", file("empty", ""))).code,
+    except: regression,
+  },
+  "txn of a value that ends in blanks": {
+    observe: async ({ client, run, file }) => {
+      await run("txn", file("blanks", "then put /blanks text  \n"));
+      return (await client.get("/blanks"))?.text();
+    },
+    except: documented,
+  },
+  "ls as text": {
+    observe: async ({ client, run }) => {
+      await client.put("/listed/a", "1");
+      await client.put("/listed/b/c", "2");
+      return [
+        await run("ls", "/listed"),
+        await run("ls", "/listed", "--recursive"),
+        await run("get", "/listed/a"),
+      ];
+    },
+  },
+  "ls --values as text": { observe: ({ run }) => run("ls", "/listed", "--values"), except: documented },
+  "role set with a star in the path": {
+    observe: ({ run }) => run("role", "set", "starred", "--allow", "read:/a/*"),
+    except: regression,
+  },
+  // Last, because it enables authentication.
+  "a context with only a token, and QUORATE_ENDPOINTS": {
+    observe: async ({ client, run }) => {
+      const { token } = await client.auth.enable();
+      await run("context", "set", "me", "--token", token);
+      await run("context", "use", "me");
+      return (await run("get", "/listed/a")).code;
+    },
+    except: regression,
+  },
+};
