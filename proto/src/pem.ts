@@ -18,7 +18,8 @@ const DER_SEQUENCE = 0x30;
  * revocation lists in DER.
  *
  * Invariant: the result holds at least one item of that kind, and every such item of the file. OpenSSL treats
- * a CA file without certificates as absent and trusts the public CAs; it also skips items that it cannot read.
+ * a CA file without certificates as absent and trusts the public CAs; it also skips items that it cannot
+ * read.
  * @throws Error that says what is wrong with the file.
  */
 export function pemOf(bytes: Buffer, kind: PemKind): string {
@@ -47,8 +48,8 @@ export function pemOf(bytes: Buffer, kind: PemKind): string {
 }
 
 /**
- * OpenSSL silently skips an item that does not begin a line: one that is indented, or that `cat` has put after
- * a byte-order mark or after a file without a final newline.
+ * OpenSSL silently skips an item that does not begin a line: one that is indented, or that `cat` has put
+ * after a byte-order mark or after a file without a final newline.
  */
 function normalized(text: string): string {
   return text

@@ -217,9 +217,9 @@ export interface Quorate extends Cluster, Leases, AsyncDisposable {
    * `signal` is aborted or `work` ends by itself. To stop `work`, the client aborts the signal it was given
    * and waits for it to end; somebody else may lead soon after that signal. If an outage fails `work`, with
    * NoQuorum or OutcomeUnknown for example, it runs again after a pause, and `onFailure` is called. Resolves
-   * with what `work` returned, or undefined when it was stopped before. Rejects with any other error of `work`,
-   * including its own `until` or `lock` timeout and another lock's stale fence, or with Closed, HistoryChanged
-   * or, with `reopenSession: false`, SessionExpired.
+   * with what `work` returned, or undefined when it was stopped before. Rejects with any other error of
+   * `work`, including its own `until` or `lock` timeout and another lock's stale fence, or with Closed,
+   * HistoryChanged or, with `reopenSession: false`, SessionExpired.
    */
   runWhileLeading<Result>(
     key: string,

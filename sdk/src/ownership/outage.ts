@@ -6,7 +6,8 @@ import type { SessionClient } from "./queue-client.js";
 
 /**
  * Whether a transient error of owned work comes from an outage or from the loss of its ownership, so that
- * another run can succeed. The work's own timeout, or a stale fence, would fail every run of a healthy cluster.
+ * another run can succeed. The work's own timeout, or a stale fence, would fail every run of a healthy
+ * cluster.
  */
 export async function comesOfOutage(
   error: QuorateError,

@@ -19,7 +19,9 @@ export async function holdingTurn<Result>(work: () => Promise<Result>): Promise<
   }
 }
 
-/** Whether the caller runs inside a transaction that has a turn: it must not queue behind that transaction. */
+/**
+ * Whether the caller runs inside a transaction that has a turn: it must not queue behind that transaction.
+ */
 export function isInsideTurn(): boolean {
   return holders.getStore()?.isRunning === true;
 }

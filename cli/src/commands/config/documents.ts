@@ -58,9 +58,11 @@ const losesDigits = /^(?:[-+]?0\d|\+|[-+]?0[xo]|.*e|[1-9]\d*\.\d*[1-9]0+$)/i;
 
 /**
  * Parses YAML, which includes JSON. Merge keys (`<<`) are resolved, as in most programs. `what` names the
- * source and ends with the file name, if there is one. `warn` receives a line for each valid but doubtful value.
+ * source and ends with the file name, if there is one. `warn` receives a line for each valid but doubtful
+ * value.
  *
- * @throws CommandFailure (usage) when it is neither, is empty, is mistyped JSON, or has no equivalent in JSON.
+ * @throws CommandFailure (usage) when it is neither, is empty, is mistyped JSON, or has no equivalent in
+ * JSON.
  */
 export async function parseDocument(
   what: string,
