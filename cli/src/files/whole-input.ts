@@ -6,7 +6,7 @@ import { exitCode } from "../errors/exit-code.js";
 export const INPUT_BYTES_MAX = 8_388_608;
 
 /** The most bytes of a value: the server's limit, for messages about input that is never sent. */
-const VALUE_BYTES_MAX = 1_572_864;
+export const VALUE_BYTES_MAX = 1_572_864;
 
 /**
  * Reads an input to its end.

@@ -1,6 +1,7 @@
 import { administratorsIn, savedAuthRecord } from "@quorate/proto/backup";
 import { CommandFailure } from "../../errors/command-failure.js";
 import { exitCode } from "../../errors/exit-code.js";
+import { VALUE_BYTES_MAX } from "../../files/whole-input.js";
 import type { Terminal } from "../../terminal.js";
 import { isKeyName } from "../keys/foreign-names.js";
 import { type BackupHead, type OpenBackup, openBackup } from "./archive.js";
@@ -24,6 +25,7 @@ export async function checkBackup(file: string, terminal: Terminal): Promise<Che
   for await (const { key, value } of backup.keys) {
     keys += 1;
     if (!isKeyName(key)) problem ??= `key ${keys} has an invalid name`;
+    if (value.length > VALUE_BYTES_MAX) problem ??= `key ${keys}: its value exceeds ${VALUE_BYTES_MAX} bytes`;
     try {
       op.put(key, value);
     } catch (error) {
