@@ -68,6 +68,7 @@ it("a stream whose client goes while the node finds out who he is is not begun: 
     metadata: new Metadata(),
     cancelled,
     getPeer: () => "",
+    push: () => true,
   }));
   const begin = handlers.watch as (call: unknown) => void;
   for (const call of calls) begin(call);

@@ -11,7 +11,10 @@ it("reads that waited for a slow client are made in several turns, though their 
     resume: () => undefined,
   };
   const replies = new SessionReplies(stream, { machine: { historyId: "h" } }, () => undefined);
-  replies.answer(1n, new RequestError("INTERNAL", "x".repeat(bounds.streamUnsentBytesMax)));
+  const long = new RequestError("INTERNAL", "x".repeat(1_024));
+  for (let sequence = 1n; sequence <= bounds.streamUnsentBytesMax / 1_024; sequence += 1n) {
+    replies.answer(sequence, long);
+  }
   replies.flush();
 
   let nowMs = 0;

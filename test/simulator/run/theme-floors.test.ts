@@ -16,6 +16,8 @@ const enough = {
   watchMarks: 1,
   copiesSeen: 1,
   nodesUnheard: 1,
+  nodesStalled: 1,
+  framesRead: 1,
   leadersRotated: 1,
   leasesRenewedTogether: 1,
   leasesRenewedOverdue: 1,

@@ -67,7 +67,8 @@ export async function httpFindings(url: URL, tls: TlsOptions | undefined): Promi
   }
   if (metric("quorate_console_exposed") === 1) findings.push({ ...exposedConsole, node: url.host });
   if (metric("quorate_memory_low") === 1) {
-    const advice = "Delete keys, or give Node.js a larger heap: --max-old-space-size.";
+    const advice =
+      "Delete keys, or raise the container's memory limit and the heap limit, --max-old-space-size.";
     findings.push(found("wrong", "memory", "its state fills its memory", advice));
   }
   for (const [, port = "", left] of metrics.text.matchAll(

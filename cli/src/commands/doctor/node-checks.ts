@@ -56,14 +56,14 @@ function room(
         "Make room on the disk of its data directory: a node that is short of room does not lead, and puts are refused when too few nodes have enough. `quorate runbook full-disk`.",
     });
   }
-  const used = heapShare === undefined ? "" : `: ${percent(heapShare)} of the heap of Node.js is needed`;
+  const used = heapShare === undefined ? "" : `: ${percent(heapShare)} of its limit is in use`;
   if (memoryLow || (heapShare ?? 0) >= HEAP_NEARLY_FULL) {
     problems.push({
       severity: memoryLow ? "wrong" : "risky",
       check: "memory",
       problem: `its state ${memoryLow ? "fills" : "nearly fills"} its memory${used}`,
       advice:
-        "Delete keys, or give Node.js a larger heap (--max-old-space-size) and the machine as much memory: puts are refused otherwise.",
+        "Delete keys, or raise the container's memory limit and the heap limit (--max-old-space-size). Otherwise the cluster rejects puts.",
     });
   }
   return problems;

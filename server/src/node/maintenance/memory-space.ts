@@ -52,7 +52,7 @@ export class MemorySpace implements Part {
   /** The problem, for people; undefined when there is none. */
   get trouble(): string | undefined {
     return this.#low
-      ? "low on memory: the state fills the heap of Node.js, whose limit is --max-old-space-size, or the memory limit of the container"
+      ? "low on memory: the state nearly fills the memory limit of the container or the heap limit, --max-old-space-size"
       : undefined;
   }
 
