@@ -61,8 +61,8 @@ describe("a leader whose heartbeats arrive while its entries do not", () => {
     const { term } = raft(1);
     stall(2, 3);
     expect(raft(1)).toMatchObject({ isLeader: false, electionCause: "stall" });
-    // Alone, it would campaign within two timeouts.
-    network.tick([1], 2 * TIMEOUT);
+    // Any other follower would campaign within two timeouts.
+    for (let tick = 0; tick < 2 * TIMEOUT; tick++) raft(1).tick();
     expect(raft(1).status()).toMatchObject({ role: "follower", term });
     network.tick(ALL, 2 * TIMEOUT);
     expect([2, 3]).toContain(raft(1).leader);
