@@ -153,7 +153,7 @@ describe("command codec", () => {
     const large = sized(1_048_577);
     expect(accepted(sized(1_048_576), 10)).toBe(true);
     for (const body of [large, txn([], [large], []), txn([], [], [txn([], [large], [])])]) {
-      expect([accepted(body, 10), accepted(body, 12)]).toEqual([false, true]);
+      expect([accepted(body, 0), accepted(body, 10), accepted(body, 12)]).toEqual([true, false, true]);
     }
   });
 

@@ -134,7 +134,8 @@ export function asUnderstood(
   understands: (format: number) => boolean,
 ): Command | undefined {
   const { user, fence, body } = command;
-  if (hasLargeValue(body) && !understands(LARGE_VALUE_FORMAT)) return undefined;
+  // While a voter of a new cluster has not announced any format, no member is known to be too old.
+  if (hasLargeValue(body) && understands(1) && !understands(LARGE_VALUE_FORMAT)) return undefined;
   if (body.kind === "grant" && formatOf(body) === LEASE_IDS_FORMAT && !understands(LEASE_IDS_FORMAT)) {
     const { firstId, ...grant } = body;
     if (firstId === undefined || grant.restored !== undefined) return undefined;
