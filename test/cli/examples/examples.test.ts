@@ -22,6 +22,8 @@ let moved: LocalCluster;
 let client: Quorate;
 let workshop: Workshop;
 let furnished = 0;
+/** Stands in for lease 42 of the examples: generated ids are random. */
+let lease = 0;
 let runs: Readonly<Record<string, ExampleRun>>;
 const startedIn = process.cwd();
 
@@ -64,9 +66,9 @@ afterAll(async () => {
   await Promise.all([cluster, newCluster, stopped, etcd, moved].map((each) => each[Symbol.asyncDispose]()));
 });
 
-/** The examples speak of lease 42, and of revisions 42, 51 and 120. */
+/** The examples speak of a lease, and of revisions 42, 51 and 120. */
 async function numberedAsPrinted(): Promise<void> {
-  for (let id = 0; id < 42; ) id = (await client.grantLease(600_000)).id;
+  lease = (await client.grantLease(600_000)).id;
   for (let revision = 0; revision < 121; ) {
     const isVersion = revision === 41 || revision === 50;
     if (isVersion) await workshop.run(`quorate config set /config/shop limits '{requests: ${revision}}'`);
@@ -105,7 +107,9 @@ async function shown(line: string, run: ExampleRun): Promise<void> {
   await furnish();
   const others = beside.map((other) => workshop.start(other));
   await eventually(() => others.every(({ output }) => besidePrinted.test(output)), `${beside} to print`);
-  const here = instead.reduce((text, [printed, replacement]) => text.replace(printed, replacement), line);
+  const here = instead
+    .reduce((text, [printed, replacement]) => text.replace(printed, replacement), line)
+    .replace(/(?<=lease(?: [a-z-]+)? )42\b/, String(lease));
   const changing = until === undefined ? undefined : setInterval(change, 200);
   try {
     const end =
