@@ -1,4 +1,4 @@
-import { beforeEach, expect, it } from "vitest";
+import { beforeEach, expect, it, vi } from "vitest";
 import { bounds } from "../../bounds.js";
 import { type CommandBody, GROWTH_STOPPED_BYTES } from "../../state-machine/index.js";
 import { del, put, TestMachine } from "../../state-machine/machine.test-support.js";
@@ -85,6 +85,17 @@ it("proposes again, with the next interval, a compaction for want of space that 
   t.run(put("/d"));
   maintenance.tick(3 * bounds.flushIntervalMs);
   expect(submitted).toHaveLength(2);
+});
+
+it("does not read the state when a compaction fails, since another entry may be partly applied", () => {
+  refuseForHistory();
+  const maintenance = leader();
+  maintenance.tick(0);
+  maintenance.tick(bounds.flushIntervalMs);
+  expect(submitted).toHaveLength(1);
+  const read = vi.spyOn(t.machine, "compactedRevision", "get");
+  submitted[0]?.ended();
+  expect(read).not.toHaveBeenCalled();
 });
 
 it("forgets history between two intervals where puts use up the space, and not again before the next when that was lost", () => {

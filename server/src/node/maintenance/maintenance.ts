@@ -49,8 +49,8 @@ export class Maintenance implements Part {
    */
   readonly #historyId: RepeatedProposal;
   #compactionProposed = false;
-  /** The last compaction failed: the next is left to the regular check. */
-  #compactionFailed = false;
+  /** The revision of the last proposed compaction. The state stays below it if that proposal failed. */
+  #compactionTarget = 0;
 
   constructor(parts: MaintenanceParts) {
     this.#parts = parts;
@@ -95,8 +95,10 @@ export class Maintenance implements Part {
 
   /** Compacts early if history takes much of the space and a few more puts could use up the rest. */
   makeRoomIfDue(nowMs: number): void {
-    if (this.#compactionProposed || this.#compactionFailed || this.#growthStopped) return;
+    if (this.#compactionProposed || this.#growthStopped) return;
     const { machine } = this.#parts.state;
+    // A failed compaction is retried with the next interval, not in every turn.
+    if (machine.compactedRevision < this.#compactionTarget) return;
     const { spaceBytes, historyBytes, limits } = machine;
     const { spaceBytesMax } = limits;
     const isTight = spaceBytesMax > 0 && spaceBytes >= bounds.spaceTightRatio * spaceBytesMax;
@@ -159,9 +161,10 @@ export class Maintenance implements Part {
     });
     if (due === undefined) return;
     this.#compactionProposed = true;
+    this.#compactionTarget = due;
+    // A proposal can fail while another entry is partly applied, so the callback must not read the state.
     this.#parts.submit({ kind: "compact", revision: due }, () => {
       this.#compactionProposed = false;
-      this.#compactionFailed = this.#parts.state.machine.compactedRevision < due;
     });
   }
 }
