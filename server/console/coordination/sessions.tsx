@@ -35,7 +35,7 @@ export function Sessions({ me }: { readonly me: Me }) {
           const left = numberOf(lease.remainingMs);
           return (
             <tr key={lease.leaseId}>
-              <td>{lease.leaseId}</td>
+              <td class="who">{lease.leaseId}</td>
               {hasUsers && <td>{lease.user}</td>}
               <td>{lease.session === true ? lease.address || "away" : "a lease without one"}</td>
               <td class="left">
