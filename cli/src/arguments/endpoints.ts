@@ -50,3 +50,10 @@ function endpointOf(given: string, option: EndpointOption): string {
   if (number < 1 || number > 65_535) throw refused(`has no port from 1 to 65535`);
   return `${host}:${number}`;
 }
+
+/** Whether every endpoint is one of `known`. `localhost` and the loopback addresses count as one host. */
+export function areAmong(endpoints: readonly string[], known: readonly string[]): boolean {
+  const canonical = (endpoint: string): string =>
+    endpoint.toLowerCase().replace(/^(?:localhost|\[::1\]):/, "127.0.0.1:");
+  return endpoints.every((endpoint) => known.map(canonical).includes(canonical(endpoint)));
+}

@@ -8,7 +8,7 @@ import { type OutputFormat, outputFormats } from "../output/output.js";
 import type { Terminal } from "../terminal.js";
 import { readContexts, type Settings } from "./contexts.js";
 import { parseDurationMs } from "./duration.js";
-import { askForTls, defaultEndpoints, parseEndpoints } from "./endpoints.js";
+import { areAmong, askForTls, defaultEndpoints, parseEndpoints } from "./endpoints.js";
 import { type ArgumentValue, flagOf, type Options } from "./option.js";
 
 /**
@@ -227,13 +227,6 @@ export function readGlobalOptions(
     context: context?.name,
     reserved,
   };
-}
-
-/** Whether every endpoint is one of `known`. `localhost` and the loopback addresses count as one host. */
-export function areAmong(endpoints: readonly string[], known: readonly string[]): boolean {
-  const canonical = (endpoint: string): string =>
-    endpoint.toLowerCase().replace(/^(?:localhost|\[::1\]):/, "127.0.0.1:");
-  return endpoints.every((endpoint) => known.map(canonical).includes(canonical(endpoint)));
 }
 
 function endpointsOf(text: string): string[] {

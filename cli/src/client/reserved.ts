@@ -1,4 +1,5 @@
-import { areAmong, type GlobalOptions, type Reserved } from "../arguments/global-options.js";
+import { areAmong } from "../arguments/endpoints.js";
+import type { GlobalOptions, Reserved } from "../arguments/global-options.js";
 
 /** How long to ask who the members of a context's cluster are, in milliseconds: it may be out of reach. */
 const ASK_MS = 1_000;
