@@ -10,7 +10,7 @@ const described = readFileSync(join(root, "cli/src/commands/cluster/feature-leve
 it("tells the level that the servers have, and knows what each brought", async () => {
   await using cluster = await LocalCluster.start({ nodes: 1 });
   const newest = Math.max(
-    ...[...described.matchAll(/\{ level: (\d+), feature/g)].map(([, level]) => Number(level)),
+    ...[...described.matchAll(/\{\s+level: (\d+),\s+feature/g)].map(([, level]) => Number(level)),
   );
   expect((await cli(["cluster", "level"], cluster)).stdout).toBe(
     `level ${newest}, which all of 1 member understand\n`,
