@@ -29,7 +29,12 @@ it("are named differently only if they are no paths", () => {
   ]);
 });
 
+it("keep their names at the largest size", () => {
+  const key = keyOfBytes("\xff".repeat(1_500_000));
+  expect(keyOf(pathOf(key)) === key).toBe(true);
+});
+
 it("are refused if what follows is no key", () => {
-  for (const name of ["etcd:", "etcd:%", "etcd:%0", "etcd:ä", "etcd:\n"])
+  for (const name of ["etcd:", "etcd:%", "etcd:%0", "etcd:%0g", "etcd:\n00", "etcd:ä", "etcd:\n"])
     expect(() => keyOf(name)).toThrow(/bytes of a key/);
 });

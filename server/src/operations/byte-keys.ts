@@ -26,21 +26,51 @@ export function bytesOfKey(key: Key): string {
 /** Begins the names of keys that are no paths. By itself, it stands for the whole store. */
 export const BYTE_KEYS = "etcd:";
 
-/** The name of a key that is no path. All but printable ASCII is written as %XX, and so is "%". */
+const PERCENT = 0x25;
+const HEX_DIGITS = Buffer.from("0123456789abcdef", "latin1");
+
+/** Whether a byte stands for itself in a name: printable ASCII except "%". */
+const isLiteral = (byte: number): boolean => byte >= 0x20 && byte < 0x7f && byte !== PERCENT;
+
+/** The value of each hexadecimal digit by its character code; undefined for other characters. */
+const digitValues = Array.from({ length: 0x80 }, (_, code) => {
+  const value = Number.parseInt(String.fromCharCode(code), 16);
+  return Number.isNaN(value) ? undefined : value;
+});
+
+// A key can have a megabyte. These loops convert one in milliseconds, whereas `replace` with a callback
+// blocks the event loop for longer than an election timeout.
+
+/** The name of a key that is not a path. Other bytes than printable ASCII are written as %XX, as is "%". */
 export function nameOfBytes(key: Key): string {
-  const escaped = bytesOfKey(key).replace(
-    /[^ -$&-~]/g,
-    (byte) => `%${byte.charCodeAt(0).toString(16).padStart(2, "0")}`,
-  );
-  return BYTE_KEYS + escaped;
+  const bytes = bytesOfKey(key);
+  const name = Buffer.allocUnsafe(3 * bytes.length);
+  let length = 0;
+  for (let at = 0; at < bytes.length; at++) {
+    const byte = bytes.charCodeAt(at);
+    if (isLiteral(byte)) name[length++] = byte;
+    else {
+      name[length++] = PERCENT;
+      name[length++] = HEX_DIGITS[byte >> 4] ?? 0;
+      name[length++] = HEX_DIGITS[byte & 0xf] ?? 0;
+    }
+  }
+  return BYTE_KEYS + name.toString("latin1", 0, length);
 }
 
-/** The key of such a name; undefined if it is none. */
+/** The key with such a name; undefined if the name is malformed. */
 export function keyOfName(name: string): Key | undefined {
-  const escaped = name.slice(BYTE_KEYS.length);
-  if (!/^(?:[ -$&-~]|%[0-9a-fA-F]{2})+$/.test(escaped)) return undefined;
-  const bytes = escaped.replace(/%(..)/g, (_, digits: string) =>
-    String.fromCharCode(Number.parseInt(digits, 16)),
-  );
-  return keyOfBytes(bytes);
+  const bytes = Buffer.allocUnsafe(name.length);
+  let length = 0;
+  for (let at = BYTE_KEYS.length; at < name.length; at++) {
+    const code = name.charCodeAt(at);
+    if (isLiteral(code)) bytes[length++] = code;
+    else {
+      const high = digitValues[name.charCodeAt(++at)];
+      const low = digitValues[name.charCodeAt(++at)];
+      if (code !== PERCENT || high === undefined || low === undefined) return undefined;
+      bytes[length++] = (high << 4) | low;
+    }
+  }
+  return length === 0 ? undefined : keyOfBytes(bytes.toString("latin1", 0, length));
 }

@@ -14,7 +14,7 @@ export function keyOf(path: string): Key {
   if (path.startsWith(BYTE_KEYS)) {
     const key = keyOfName(path);
     if (key === undefined)
-      throw invalid(`after "${BYTE_KEYS}" stand the bytes of a key, as text or %XX`, path);
+      throw invalid(`"${BYTE_KEYS}" must be followed by the bytes of a key, as text or %XX`, path);
     return key;
   }
   if (path.length > bounds.pathBytesMax) {
@@ -79,6 +79,7 @@ const SHORT_PATH = 2 * bounds.pathDepthMax;
 /** The path of a key. One that is no path has a name instead, by which it can be asked for as well. */
 export function pathOf(key: Key): string {
   if (key.length <= SHORT_PATH && ASCII_PATH.test(key) && !key.includes("/.")) return key;
+  if (key.length > bounds.pathBytesMax) return nameOfBytes(key);
   const text = Buffer.from(key, "latin1").toString("utf8");
   return isPathOf(text, key) ? text : nameOfBytes(key);
 }

@@ -18,7 +18,8 @@ export function subtreeEnd(key: Key): Key {
 
 /** The key as messages show it: decoded, if its bytes are valid UTF-8. */
 export function shownKey(key: Key): string {
-  const escaped = key.replace(/[%\x80-\xff]/g, (byte) => `%${byte.charCodeAt(0).toString(16)}`);
+  // `escape` writes bytes from 0x80 on as %XX, and is fast enough for a key of a megabyte.
+  const escaped = escape(key);
   try {
     return decodeURIComponent(escaped);
   } catch {
