@@ -21,6 +21,10 @@ export function misreadJson(yaml: Yaml, document: Document, isJson: boolean): st
   yaml.visit(document, {
     Pair(_, { key, value }, path) {
       const map = path.at(-1);
+      const isEmpty = yaml.isScalar(value) && value.value === null && value.source === "";
+      if (isEmpty && isFlow(map) && (isJson || (yaml.isScalar(key) && key.type === "QUOTE_DOUBLE"))) {
+        problem ??= `${JSON.stringify(String(key))} has no value after its colon: write null if that is intended`;
+      }
       // A tag such as `!!set` says that the author meant YAML.
       if (value !== null || !yaml.isCollection(map) || map.flow !== true || map.tag !== undefined) return;
       problem ??= `${JSON.stringify(String(key))} would become a field without a value: put a colon and a space after a name, and no comma inside a number`;

@@ -35,6 +35,7 @@ it.each([
   ["open: false // until Monday", /comment with a slash/],
   ["{requests:100}", /field without a value/],
   ['{"requests": 1,500}', /field without a value/],
+  ['{"a":{"n":}}', /"n" has no value after its colon/],
   ["{“requests”: 100}", /curly quotes/],
   ['{"ratio": NaN}', /no number NaN/],
   ["[-Infinity]", /no number -Infinity/],
@@ -51,6 +52,12 @@ it("a .json file needs quotes around strings, but may use YAML that has only one
     b: ["http://x/y", "/api/*", "//cdn/z"],
     c: null,
   });
+});
+
+it("an unquoted word in JSON from stdin is read as a string, with a warning", async () => {
+  const warnings: string[] = [];
+  expect(await parsed('{"on": tru}', "stdin", warnings)).toEqual({ on: "tru" });
+  expect(warnings).toEqual([expect.stringContaining("tru is not a JSON value")]);
 });
 
 it("a no-break space does not turn a field or an element into a text", async () => {

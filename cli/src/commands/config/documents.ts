@@ -79,6 +79,18 @@ export async function parseDocument(
     // In a JSON object or list numbers are written by programs.
     const byProgram = /^\s*[[{]/.test(text) && isJson(text);
     yaml.visit(document, {
+      Pair(_, { key, value }, path) {
+        const map = path.at(-1);
+        const looksLikeJson =
+          yaml.isMap(map) && map.flow && yaml.isScalar(key) && key.type === "QUOTE_DOUBLE";
+        if (
+          looksLikeJson &&
+          yaml.isScalar(value) &&
+          value.type === "PLAIN" &&
+          typeof value.value === "string"
+        )
+          warn(`quorate: ${what}: ${value.value} is not a JSON value, and is read as a string`);
+      },
       Scalar(place, { value, source, type }) {
         // YAML takes the whole line for one text.
         if (type === "PLAIN" && /^(?:[\w.-]+:|-)\u00a0/.test(source ?? "")) {
