@@ -75,7 +75,7 @@ const testing = {
     [
       ...["performance", "setTimeout", "setInterval", "setImmediate"],
       ...["clearTimeout", "clearInterval", "clearImmediate"],
-    ].map((name) => [name, [join(root, "server/dist/virtual-clock.js"), name]]),
+    ].map((name) => [name, [join(root, "server/dist/process/virtual-clock.js"), name]]),
   ),
   output: { format: "esm" },
 };

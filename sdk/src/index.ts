@@ -21,12 +21,6 @@ export type {
   UserOptions,
   UserRole,
 } from "./auth/auth.js";
-export type { Barrier } from "./barriers/barrier.js";
-export type { Condition } from "./barriers/until.js";
-export type { Cache } from "./cache/cache.js";
-export type { CacheIndex, KeysOf } from "./cache/cache-index.js";
-export type { CacheOptions } from "./cache/cache-options.js";
-export type { CacheChange, CacheUpdate } from "./cache/cache-update.js";
 export { connect } from "./client/connect.js";
 export type { Quorate } from "./client/quorate.js";
 export type { Cluster, LogLevel } from "./cluster/cluster.js";
@@ -38,19 +32,6 @@ export type {
   NodeReport,
 } from "./cluster/node-report.js";
 export type { NodeRole, NodeStatus } from "./cluster/node-status.js";
-export type { Config, ConfigDifference, ConfigState } from "./config/config.js";
-export type { ConfigOptions, PublishOptions } from "./config/config-options.js";
-export type { JsonSchema } from "./config/kept-schema.js";
-export type { Documents, PublishedDocuments, Schemas } from "./config/schemas.js";
-export type { ConfigVersion } from "./config/stored-state.js";
-export type { DiscoveredService, DiscoverOptions } from "./discovery/discovered-service.js";
-export type { Check } from "./discovery/health-check.js";
-export type { InstanceStatus, ServiceInstance } from "./discovery/instance.js";
-export type { InstanceUpdate, LeaveOptions, RegisterOptions } from "./discovery/options.js";
-export type { PickOptions } from "./discovery/pick.js";
-export type { Registration } from "./discovery/registration.js";
-export type { CampaignOptions, Leadership } from "./election/leadership.js";
-export type { Leader, ObserveOptions } from "./election/observe.js";
 export type { TlsOptions } from "./endpoints/channel-security.js";
 export * from "./errors/quorate-error.js";
 export { compare } from "./kv/compare.js";
@@ -81,27 +62,46 @@ export type { TxnBranches, TxnCompare, TxnOp, TxnSpec } from "./kv/txn.js";
 export type { Walk, WalkOptions } from "./kv/walk.js";
 export type { Lease } from "./lease/lease.js";
 export type { LeaseInfo, LeaseStatus, Leases, SavedLease } from "./lease/leases.js";
-export { fenceGate } from "./locks/fence-gate.js";
-export type { Lock } from "./locks/lock.js";
-export type { MultiLock } from "./locks/multi-lock.js";
-export type { Permit } from "./locks/semaphore.js";
 export type { ConnectionState, ConnectOptions, StateChange } from "./options/options.js";
-export type { FencedWrites } from "./ownership/fenced-writes.js";
+export type { BackoffOptions } from "./process/backoff.js";
+export type { CallOptions } from "./process/call-options.js";
+export type { Barrier } from "./recipes/barriers/barrier.js";
+export type { Condition } from "./recipes/barriers/until.js";
+export type { Cache } from "./recipes/cache/cache.js";
+export type { CacheIndex, KeysOf } from "./recipes/cache/cache-index.js";
+export type { CacheOptions } from "./recipes/cache/cache-options.js";
+export type { CacheChange, CacheUpdate } from "./recipes/cache/cache-update.js";
+export type { Config, ConfigDifference, ConfigState } from "./recipes/config/config.js";
+export type { ConfigOptions, PublishOptions } from "./recipes/config/config-options.js";
+export type { JsonSchema } from "./recipes/config/kept-schema.js";
+export type { Documents, PublishedDocuments, Schemas } from "./recipes/config/schemas.js";
+export type { ConfigVersion } from "./recipes/config/stored-state.js";
+export type { DiscoveredService, DiscoverOptions } from "./recipes/discovery/discovered-service.js";
+export type { Check } from "./recipes/discovery/health-check.js";
+export type { InstanceStatus, ServiceInstance } from "./recipes/discovery/instance.js";
+export type { InstanceUpdate, LeaveOptions, RegisterOptions } from "./recipes/discovery/options.js";
+export type { PickOptions } from "./recipes/discovery/pick.js";
+export type { Registration } from "./recipes/discovery/registration.js";
+export type { CampaignOptions, Leadership } from "./recipes/election/leadership.js";
+export type { Leader, ObserveOptions } from "./recipes/election/observe.js";
+export { fenceGate } from "./recipes/locks/fence-gate.js";
+export type { Lock } from "./recipes/locks/lock.js";
+export type { MultiLock } from "./recipes/locks/multi-lock.js";
+export type { Permit } from "./recipes/locks/semaphore.js";
+export type { FencedWrites } from "./recipes/ownership/fenced-writes.js";
 export type {
   AcquireOptions,
   LockOptions,
   ReleaseRequestOptions,
   RunLockedOptions,
   RunOptions,
-} from "./ownership/options.js";
-export type { OwnedWork } from "./ownership/run-while-owned.js";
-export type { PartitionsOptions } from "./partitions/options.js";
-export type { Partition } from "./partitions/partition.js";
-export type { PartitionWorker } from "./partitions/partition-worker.js";
-export type { BackoffOptions } from "./process/backoff.js";
-export type { CallOptions } from "./process/call-options.js";
-export type { Message } from "./queues/message.js";
-export type { MessageQueue } from "./queues/message-queue.js";
+} from "./recipes/ownership/options.js";
+export type { OwnedWork } from "./recipes/ownership/run-while-owned.js";
+export type { PartitionsOptions } from "./recipes/partitions/options.js";
+export type { Partition } from "./recipes/partitions/partition.js";
+export type { PartitionWorker } from "./recipes/partitions/partition-worker.js";
+export type { Message } from "./recipes/queues/message.js";
+export type { MessageQueue } from "./recipes/queues/message-queue.js";
 export type {
   ConsumeFailure,
   ConsumeOptions,
@@ -110,15 +110,15 @@ export type {
   QueueOptions,
   RetryOptions,
   SendOptions,
-} from "./queues/options.js";
-export type { CronRun, CronWork } from "./schedule/every-cron.js";
-export type { CronOptions } from "./schedule/options.js";
+} from "./recipes/queues/options.js";
+export type { CronRun, CronWork } from "./recipes/schedule/every-cron.js";
+export type { CronOptions } from "./recipes/schedule/options.js";
+export type { IdAllocator } from "./recipes/stm/id-allocator.js";
+export type { IdOptions, TransactionPutOptions } from "./recipes/stm/options.js";
+export type { TransactionWork } from "./recipes/stm/transact.js";
+export type { Transaction } from "./recipes/stm/transaction.js";
 export type { MutationOutcome, MutationResult } from "./session/mutation-outcome.js";
 export type { Quota, QuotaLimits, Quotas, SubtreeStat } from "./space/space.js";
-export type { IdAllocator } from "./stm/id-allocator.js";
-export type { IdOptions, TransactionPutOptions } from "./stm/options.js";
-export type { TransactionWork } from "./stm/transact.js";
-export type { Transaction } from "./stm/transaction.js";
 export type {
   DeleteEvent,
   ProgressWatchOptions,

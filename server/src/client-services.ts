@@ -1,25 +1,25 @@
 import type { Server as GrpcServer } from "@grpc/grpc-js";
 import { Health } from "@quorate/proto";
 import type { Logger } from "pino";
-import type { InProcessCalls } from "./console/in-process-calls.js";
-import { guardedServer, type ServiceServer } from "./grpc/guarded-server.js";
-import { addHealthService } from "./grpc/health.js";
-import { addReflectionService } from "./grpc/reflection.js";
+import type { InProcessCalls } from "./api/console/in-process-calls.js";
+import { guardedServer, type ServiceServer } from "./api/grpc/guarded-server.js";
+import { addHealthService } from "./api/grpc/health.js";
+import { addReflectionService } from "./api/grpc/reflection.js";
+import { addAuthService } from "./api/native/auth/auth-service.js";
+import { services } from "./api/native/calls.js";
+import { addClusterService, type ClusterIdentity } from "./api/native/cluster/cluster-service.js";
+import { addKvService } from "./api/native/kv-service.js";
+import { addLeaseService } from "./api/native/lease-service.js";
+import { LostRevisions } from "./api/native/lost-revisions.js";
+import type { OpenSessions } from "./api/native/open-sessions.js";
+import { quorateProtocol } from "./api/native/protocol.js";
+import { addSessionService } from "./api/native/session-service.js";
+import { addSpaceService } from "./api/native/space-service.js";
+import { addWatchService } from "./api/native/watch-service.js";
 import type { Node } from "./node/node.js";
 import type { Accounts } from "./operations/auth/accounts.js";
 import type { Guard } from "./operations/auth/guard.js";
 import type { Operations } from "./operations/operations.js";
-import { addAuthService } from "./rpc/auth/auth-service.js";
-import { services } from "./rpc/calls.js";
-import { addClusterService, type ClusterIdentity } from "./rpc/cluster/cluster-service.js";
-import { addKvService } from "./rpc/kv-service.js";
-import { addLeaseService } from "./rpc/lease-service.js";
-import { LostRevisions } from "./rpc/lost-revisions.js";
-import type { OpenSessions } from "./rpc/open-sessions.js";
-import { quorateProtocol } from "./rpc/protocol.js";
-import { addSessionService } from "./rpc/session-service.js";
-import { addSpaceService } from "./rpc/space-service.js";
-import { addWatchService } from "./rpc/watch-service.js";
 
 /** What the services for clients share, whatever protocol they speak. */
 export interface Served {

@@ -4,7 +4,7 @@ import { checkTogether } from "./options/server-options.js";
 import { type RunningServer, startServer } from "./server.js";
 import { memoryStorage } from "./storage/memory-storage.js";
 
-export { advanceClock } from "./virtual-clock.js";
+export { advanceClock } from "./process/virtual-clock.js";
 
 /**
  * Starts a server inside this process, for the tests of programs that use Quorate. It leaves the process

@@ -1,12 +1,12 @@
 #!/usr/bin/env node
-import "./debugger-signal.js";
-import "./lost-terminal.js";
-import "./native-base64.js";
+import "./process/debugger-signal.js";
+import "./process/lost-terminal.js";
+import "./process/native-base64.js";
 
 try {
   // A dynamic import: static ones are all loaded before the first line runs, and signals would go unhandled
   // meanwhile.
-  await import("./disk-server.js");
+  await import("./process/disk-server.js");
 } catch (error) {
   const problem = problemOf(error);
   if (problem === undefined) throw error;

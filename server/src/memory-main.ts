@@ -1,7 +1,7 @@
 #!/usr/bin/env node
-import "./debugger-signal.js";
-import "./lost-terminal.js";
-import "./native-base64.js";
+import "./process/debugger-signal.js";
+import "./process/lost-terminal.js";
+import "./process/native-base64.js";
 
 // As in main.ts.
-await import("./memory-server.js");
+await import("./process/memory-server.js");

@@ -1,14 +1,17 @@
 import { existsSync, readdirSync, rmdirSync } from "node:fs";
 import { Server as GrpcServer, setLogger } from "@grpc/grpc-js";
 import type { Logger } from "pino";
+import { clientRestrictions, exposesKeys } from "./api/console/exposure.js";
+import { hostOf, isLoopback } from "./api/console/guard.js";
+import { InProcessCalls } from "./api/console/in-process-calls.js";
+import { ConsoleOpening } from "./api/console/opening.js";
+import type { EtcdApi } from "./api/etcd/etcd-services.js";
+import type { LogLevelSetting } from "./api/native/cluster/log-level-call.js";
+import type { Reported } from "./api/native/cluster/report-call.js";
+import type { OpenSessions } from "./api/native/open-sessions.js";
 import { bounds } from "./bounds.js";
 import { addClientServices, addPublicServices, alsoInProcess } from "./client-services.js";
 import { COMMAND_FORMAT } from "./codec/command-format.js";
-import { clientRestrictions, exposesKeys } from "./console/exposure.js";
-import { hostOf, isLoopback } from "./console/guard.js";
-import { InProcessCalls } from "./console/in-process-calls.js";
-import { ConsoleOpening } from "./console/opening.js";
-import type { EtcdApi } from "./etcd/etcd-services.js";
 import type { NodeSetting } from "./node/assembly.js";
 import type { BackupReport } from "./node/backup-report.js";
 import { establishIdentity, knownIdentity, noteStart, started } from "./node/bootstrap/identity.js";
@@ -30,9 +33,6 @@ import type { ListenAddress } from "./options/addresses.js";
 import type { ServerOptions } from "./options/server-options.js";
 import { openPorts } from "./ports/ports.js";
 import { listenGrpc, listenHttp, shutdown } from "./ports/serving.js";
-import type { LogLevelSetting } from "./rpc/cluster/log-level-call.js";
-import type { Reported } from "./rpc/cluster/report-call.js";
-import type { OpenSessions } from "./rpc/open-sessions.js";
 import { type DataDirectory, emptyDataDirectory, openDataDirectory } from "./storage/data-directory.js";
 import { CorruptData, SqliteMissing, UnusableDataDirectory } from "./storage/errors.js";
 import { ClaimFile } from "./storage/identity/claim-file.js";
@@ -239,7 +239,7 @@ export async function startServer(
     await listenGrpc(clientServer, ports.clients, options.clientListen, "--client-listen");
     if (options.etcdListen !== undefined) {
       const { clusterId } = identity;
-      const { createEtcdApi } = await import("./etcd/etcd-services.js");
+      const { createEtcdApi } = await import("./api/etcd/etcd-services.js");
       etcd = createEtcdApi(clientServerOptions, { ...served, clusterId, options });
       await listenGrpc(etcd.grpc, ports.clients, options.etcdListen, "--etcd-listen", { http: etcd.gateway });
     }

@@ -48,8 +48,8 @@ const sideDoors: ReadonlySet<string> = new Set([
 ]);
 
 /**
- * The folders of the server, and which others each may import. Files beside them (main, server) may import
- * all.
+ * The folders of the server, and which others each may import. `process/` and the files beside the folders
+ * may import all.
  */
 export const serverFolders: ReadonlyMap<string, readonly string[]> = new Map([
   ["raft", []],
@@ -63,14 +63,19 @@ export const serverFolders: ReadonlyMap<string, readonly string[]> = new Map([
   ["backup", ["operations", "node", "state-machine", "storage", "bounds"]],
   ["repair", ["node", "storage", "state-machine", "codec", "raft", "options", "bounds"]],
   ["operations", ["node", "codec", "state-machine", "options", "bounds"]],
-  ["grpc", ["operations", "node", "bounds"]],
-  ["rpc", ["grpc", "operations", "node", "codec", "state-machine", "raft", "options", "bounds", "version"]],
-  ["etcd", ["grpc", "backup", "operations", "node", "codec", "state-machine", "options", "bounds"]],
-  ["console", ["grpc", "operations", "node", "state-machine", "transport", "bounds"]],
+  ["api/grpc", ["operations", "node", "bounds"]],
+  [
+    "api/native",
+    ["api/grpc", "operations", "node", "codec", "state-machine", "raft", "options", "bounds", "version"],
+  ],
+  ["api/etcd", ["api/grpc", "backup", "operations", "node", "codec", "state-machine", "options", "bounds"]],
+  ["api/console", ["api/grpc", "operations", "node", "state-machine", "transport", "bounds"]],
   ["options", ["version"]],
   ["bounds", []],
   ["version", []],
 ]);
+
+const inRecipes = (name: string): string => `recipes/${name}`;
 
 /**
  * The folders of other workspaces, and the files beside them, from the floor up: each may import those before
@@ -82,8 +87,9 @@ export const floors: ReadonlyMap<string, readonly string[]> = new Map([
     [
       ...["bounds", "errors", "process", "arguments", "endpoints", "options", "calls"],
       ...["kv", "auth", "space", "cluster", "watch", "lease", "session"],
-      ...["cache", "ownership", "locks", "election", "barriers", "stm", "config", "discovery", "partitions"],
-      ...["queues", "schedule", "client", "flags", "grpc", "telemetry", "index"],
+      ...["cache", "ownership", "locks", "election", "barriers", "stm"].map(inRecipes),
+      ...["config", "discovery", "partitions", "queues", "schedule"].map(inRecipes),
+      ...["client", "flags", "grpc", "telemetry", "index"],
     ],
   ],
   [
@@ -190,7 +196,7 @@ function packageProblem(
   }
   if (path.startsWith(protocolFree) && !isTestFile(path)) {
     if (ofProtocols.test(specifier) || (specifier === "@quorate/proto" && path !== errorNames)) {
-      return `imports "${specifier}": operations know no protocol; translate in rpc, and take names of errors from errors.ts`;
+      return `imports "${specifier}": operations know no protocol; translate in api/, and take names of errors from errors.ts`;
     }
   }
   const [, target, inside] = /^@quorate\/([^/]+)(\/.*)?$/.exec(specifier) ?? [];
@@ -265,7 +271,7 @@ function floorProblem(
  * The folder of a workspace's sources that a file is in, or the file's name when it lies next to the folders.
  */
 function folderOf(path: string): string {
-  const [, first = ""] = /\/src\/([^/]+)/.exec(path) ?? [];
+  const [, first = ""] = /\/src\/((?:api\/|recipes\/)?[^/]+)/.exec(path) ?? [];
   return first.replace(/\.(?:ts|js)$/, "");
 }
 

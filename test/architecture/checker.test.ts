@@ -63,8 +63,8 @@ describe("the arrows", () => {
     ["sdk/src/a.ts", 'import "@quorate/server/main";'],
     ["sdk/src/a.ts", 'import.meta.resolve("@quorate/server/main");'],
     ["sdk/src/a.ts", 'import "@quorate/cli";'],
-    ["server/src/rpc/a.ts", 'import "@quorate/sdk";'],
-    ["server/src/rpc/a.test.ts", 'import "@quorate/sdk";'],
+    ["server/src/api/native/a.ts", 'import "@quorate/sdk";'],
+    ["server/src/api/native/a.test.ts", 'import "@quorate/sdk";'],
     ["proto/src/a.ts", 'import "@quorate/sdk";'],
     ["cli/src/a.ts", 'import "@quorate/proto";'],
     ["cli/src/a.ts", 'import "@quorate/server/main";'],
@@ -93,9 +93,9 @@ describe("the arrows", () => {
     ["server/src/node/requests/a.ts", 'import type { MemberList } from "../members/member-list.js";'],
     ["server/src/node/unheard-of/a.ts", 'import { stopping } from "../failure.js";'],
     ["server/src/node/leases/a.ts", 'import type { Parts } from "../event-order.js";'],
-    ["server/src/rpc/a.ts", 'import "../storage/log-store.js";'],
+    ["server/src/api/native/a.ts", 'import "../storage/log-store.js";'],
     ["server/src/bounds.ts", 'import "./node/node.js";'],
-    ["server/src/rpc/a.ts", 'import "../main.js";'],
+    ["server/src/api/native/a.ts", 'import "../main.js";'],
     ["server/src/server.ts", 'import "./main.js";'],
     ["sdk/src/kv/a.ts", 'import type { Quorate } from "../client/quorate.js";'],
     ["sdk/src/kv/a.ts", 'import "../no-folder-yet/a.js";'],
@@ -105,7 +105,7 @@ describe("the arrows", () => {
   });
 
   it.each([
-    ["server/src/rpc/a.ts", 'import "@quorate/proto";'],
+    ["server/src/api/native/a.ts", 'import "@quorate/proto";'],
     ["server/src/operations/errors.ts", 'import "@quorate/proto";'],
     ["sdk/src/a.ts", 'import "@quorate/proto";'],
     ["cli/src/a.ts", 'import "@quorate/sdk"; import.meta.resolve("@quorate/server/main");'],

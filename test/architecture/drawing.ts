@@ -17,7 +17,7 @@ export function drawnArrows(): string {
     "flowchart TD",
     ...arrowsOf(others).map((arrow) => `  ${arrow}`),
     "  subgraph server",
-    ...arrowsOf(server).map((arrow) => `    ${arrow}`),
+    ...arrowsOf(server).map((arrow) => `    ${arrow.replaceAll("/", "-")}`),
     "  end",
     "```",
   ].join("\n");

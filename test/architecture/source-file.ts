@@ -57,8 +57,8 @@ export function workspaceOf(path: string): string {
   return path.startsWith(`${testingWorkspace}/`) ? testingWorkspace : (path.split("/", 1)[0] ?? "");
 }
 
-/** Whether a file exists for tests only: a test, or something in a `testing` folder or named `*.test-*`. */
+/** Whether a file exists for tests only: a test, or a file that only tests import. */
 export function isTestFile(path: string): boolean {
   if (workspaceOf(path) === testingWorkspace) return /\.test\./.test(path);
-  return /\.test\.|\.test-|\/testing\//.test(path) || path.startsWith("test/");
+  return /\.test\.|\.test-|\/test-support\/|\/testing\//.test(path) || path.startsWith("test/");
 }

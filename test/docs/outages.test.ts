@@ -4,8 +4,8 @@ import { ErrorCode } from "@quorate/proto";
 import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
 import { connect } from "../../sdk/src/client/connect.js";
 import type { Quorate } from "../../sdk/src/client/quorate.js";
-import { FakeNode } from "../../sdk/src/session/fake-node.test-server.js";
-import { FakeStore } from "../../sdk/src/session/fake-store.test-server.js";
+import { FakeNode } from "../../sdk/test-support/fake-node.js";
+import { FakeStore } from "../../sdk/test-support/fake-store.js";
 import { PeerProxy } from "../cluster/peer-proxy.js";
 import { codeBlocks } from "../readme/code-block.js";
 

@@ -14,15 +14,8 @@ import {
   textValue,
   upTo,
 } from "../arguments/readers.js";
-import { parties } from "../barriers/arguments.js";
-import type { Condition } from "../barriers/until.js";
 import { bounds } from "../bounds.js";
-import { cacheOptions } from "../cache/arguments.js";
 import type { LogLevel } from "../cluster/cluster.js";
-import { configOptions } from "../config/arguments.js";
-import { schemas } from "../config/schema-reader.js";
-import { registerOptions } from "../discovery/arguments.js";
-import { observeOptions } from "../election/arguments.js";
 import type { MutationId } from "../errors/quorate-error.js";
 import {
   deleteOptions,
@@ -36,7 +29,14 @@ import {
 } from "../kv/option-readers.js";
 import { txnCall } from "../kv/txn-reader.js";
 import { savedLease } from "../lease/arguments.js";
-import { distinctKeys } from "../locks/arguments.js";
+import { parties } from "../recipes/barriers/arguments.js";
+import type { Condition } from "../recipes/barriers/until.js";
+import { cacheOptions } from "../recipes/cache/arguments.js";
+import { configOptions } from "../recipes/config/arguments.js";
+import { schemas } from "../recipes/config/schema-reader.js";
+import { registerOptions } from "../recipes/discovery/arguments.js";
+import { observeOptions } from "../recipes/election/arguments.js";
+import { distinctKeys } from "../recipes/locks/arguments.js";
 import {
   acquireOptions,
   campaignOptions,
@@ -44,11 +44,11 @@ import {
   releaseRequestOptions,
   runLockedOptions,
   runOptions,
-} from "../ownership/arguments.js";
-import { partitionsOptions } from "../partitions/arguments.js";
-import { queueOptions } from "../queues/arguments.js";
-import { cronOptions, cronPattern } from "../schedule/arguments.js";
-import { idOptions } from "../stm/arguments.js";
+} from "../recipes/ownership/arguments.js";
+import { partitionsOptions } from "../recipes/partitions/arguments.js";
+import { queueOptions } from "../recipes/queues/arguments.js";
+import { cronOptions, cronPattern } from "../recipes/schedule/arguments.js";
+import { idOptions } from "../recipes/stm/arguments.js";
 import { watchOptions } from "../watch/arguments.js";
 import { connectOptions, endpoints, oneEndpoint } from "./connect-readers.js";
 

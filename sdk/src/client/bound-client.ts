@@ -5,8 +5,8 @@ import type { ListOptions, MutationOptions, PutOptions } from "../kv/options.js"
 import type { Listing, PutOutcome, TxnOutcome } from "../kv/outcome.js";
 import type { RecipeTxn } from "../kv/txn.js";
 import type { ConnectionState } from "../options/options.js";
-import type { SessionClient, SessionSource } from "../ownership/queue-client.js";
 import type { Departures } from "../process/departures.js";
+import type { SessionClient, SessionSource } from "../recipes/ownership/queue-client.js";
 import type { Session } from "../session/session.js";
 import type { Watch, WatchOptions } from "../watch/watch-event.js";
 

@@ -1,4 +1,3 @@
-import type { ConditionClient } from "../barriers/until.js";
 import { bounds } from "../bounds.js";
 import type { OperationRunner } from "../calls/operation.js";
 import type { UnaryRunner } from "../calls/unary-runner.js";
@@ -12,14 +11,15 @@ import type { TxnSpec } from "../kv/txn.js";
 import type { KeepAlives } from "../lease/keep-alives.js";
 import type { Renewer } from "../lease/renewer.js";
 import type { ClientOptions } from "../options/options.js";
-import type { QueueClient, SessionClient, SessionSource } from "../ownership/queue-client.js";
 import type { CallOptions } from "../process/call-options.js";
 import { Deadline } from "../process/deadline.js";
 import { Departures } from "../process/departures.js";
+import type { ConditionClient } from "../recipes/barriers/until.js";
+import type { QueueClient, SessionClient, SessionSource } from "../recipes/ownership/queue-client.js";
+import type { TransactionClient } from "../recipes/stm/transaction.js";
+import { Turns } from "../recipes/stm/turns.js";
 import type { Session } from "../session/session.js";
 import type { SessionSuccession } from "../session/session-succession.js";
-import type { TransactionClient } from "../stm/transaction.js";
-import { Turns } from "../stm/turns.js";
 import { BoundClient } from "./bound-client.js";
 
 /** What the routes use. */

@@ -1,12 +1,12 @@
 import { ErrorCode } from "@quorate/proto";
 import { describe, expect, it } from "vitest";
+import { fakeCluster, until } from "../../test-support/fake-cluster.js";
+import type { FakeNode } from "../../test-support/fake-node.js";
+import { FakeStore } from "../../test-support/fake-store.js";
 import { bounds } from "../bounds.js";
 import { Fenced } from "../errors/quorate-error.js";
 import { compare } from "../kv/compare.js";
 import { op } from "../kv/op.js";
-import { fakeCluster, until } from "../session/fake-cluster.test-server.js";
-import type { FakeNode } from "../session/fake-node.test-server.js";
-import { FakeStore } from "../session/fake-store.test-server.js";
 
 const { startNode, open } = fakeCluster();
 

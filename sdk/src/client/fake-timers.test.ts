@@ -1,5 +1,5 @@
 import { afterEach, expect, it, vi } from "vitest";
-import { fakeCluster } from "../session/fake-cluster.test-server.js";
+import { fakeCluster } from "../../test-support/fake-cluster.js";
 
 const { startNode, open } = fakeCluster();
 

@@ -1,10 +1,10 @@
 import type { Operation } from "@quorate/proto";
 import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
+import { until } from "../../test-support/fake-cluster.js";
+import { FakeNode } from "../../test-support/fake-node.js";
+import { FakeStore } from "../../test-support/fake-store.js";
 import { HistoryChanged, type MutationId, OutcomeUnknown } from "../errors/quorate-error.js";
 import type { ConnectOptions, StateChange } from "../options/options.js";
-import { until } from "../session/fake-cluster.test-server.js";
-import { FakeNode } from "../session/fake-node.test-server.js";
-import { FakeStore } from "../session/fake-store.test-server.js";
 import type { Watch, WatchEvent } from "../watch/watch-event.js";
 import { connect } from "./connect.js";
 import type { Quorate } from "./quorate.js";

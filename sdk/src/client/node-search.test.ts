@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, expect, it } from "vitest";
-import { FakeNode } from "../session/fake-node.test-server.js";
-import { FakeStore } from "../session/fake-store.test-server.js";
+import { FakeNode } from "../../test-support/fake-node.js";
+import { FakeStore } from "../../test-support/fake-store.js";
 import { connect } from "./connect.js";
 import type { Quorate } from "./quorate.js";
 

@@ -1,17 +1,5 @@
 import type { Auth } from "../auth/auth.js";
-import type { Barrier } from "../barriers/barrier.js";
-import type { Condition } from "../barriers/until.js";
-import type { Cache } from "../cache/cache.js";
-import type { CacheOptions } from "../cache/cache-options.js";
 import type { Cluster } from "../cluster/cluster.js";
-import type { Config } from "../config/config.js";
-import type { ConfigOptions } from "../config/config-options.js";
-import type { Schemas } from "../config/schemas.js";
-import type { DiscoveredService, DiscoverOptions } from "../discovery/discovered-service.js";
-import type { RegisterOptions } from "../discovery/options.js";
-import type { Registration } from "../discovery/registration.js";
-import type { CampaignOptions, Leadership } from "../election/leadership.js";
-import type { Leader, ObserveOptions } from "../election/observe.js";
 import type { MutationId } from "../errors/quorate-error.js";
 import type { Entry } from "../kv/entry.js";
 import type { HistoryOptions, Version } from "../kv/history.js";
@@ -28,32 +16,44 @@ import type { TxnSpec } from "../kv/txn.js";
 import type { Walk, WalkOptions } from "../kv/walk.js";
 import type { Lease } from "../lease/lease.js";
 import type { Leases } from "../lease/leases.js";
-import type { Lock } from "../locks/lock.js";
-import type { MultiLock } from "../locks/multi-lock.js";
-import type { Permit } from "../locks/semaphore.js";
 import type { ConnectionState } from "../options/options.js";
-import type { FencedWrites } from "../ownership/fenced-writes.js";
+import type { CallOptions } from "../process/call-options.js";
+import type { Barrier } from "../recipes/barriers/barrier.js";
+import type { Condition } from "../recipes/barriers/until.js";
+import type { Cache } from "../recipes/cache/cache.js";
+import type { CacheOptions } from "../recipes/cache/cache-options.js";
+import type { Config } from "../recipes/config/config.js";
+import type { ConfigOptions } from "../recipes/config/config-options.js";
+import type { Schemas } from "../recipes/config/schemas.js";
+import type { DiscoveredService, DiscoverOptions } from "../recipes/discovery/discovered-service.js";
+import type { RegisterOptions } from "../recipes/discovery/options.js";
+import type { Registration } from "../recipes/discovery/registration.js";
+import type { CampaignOptions, Leadership } from "../recipes/election/leadership.js";
+import type { Leader, ObserveOptions } from "../recipes/election/observe.js";
+import type { Lock } from "../recipes/locks/lock.js";
+import type { MultiLock } from "../recipes/locks/multi-lock.js";
+import type { Permit } from "../recipes/locks/semaphore.js";
+import type { FencedWrites } from "../recipes/ownership/fenced-writes.js";
 import type {
   AcquireOptions,
   LockOptions,
   ReleaseRequestOptions,
   RunLockedOptions,
   RunOptions,
-} from "../ownership/options.js";
-import type { OwnedWork } from "../ownership/run-while-owned.js";
-import type { PartitionsOptions } from "../partitions/options.js";
-import type { Partition } from "../partitions/partition.js";
-import type { PartitionWorker } from "../partitions/partition-worker.js";
-import type { CallOptions } from "../process/call-options.js";
-import type { MessageQueue } from "../queues/message-queue.js";
-import type { QueueOptions } from "../queues/options.js";
-import type { CronWork } from "../schedule/every-cron.js";
-import type { CronOptions } from "../schedule/options.js";
+} from "../recipes/ownership/options.js";
+import type { OwnedWork } from "../recipes/ownership/run-while-owned.js";
+import type { PartitionsOptions } from "../recipes/partitions/options.js";
+import type { Partition } from "../recipes/partitions/partition.js";
+import type { PartitionWorker } from "../recipes/partitions/partition-worker.js";
+import type { MessageQueue } from "../recipes/queues/message-queue.js";
+import type { QueueOptions } from "../recipes/queues/options.js";
+import type { CronWork } from "../recipes/schedule/every-cron.js";
+import type { CronOptions } from "../recipes/schedule/options.js";
+import type { IdAllocator } from "../recipes/stm/id-allocator.js";
+import type { IdOptions } from "../recipes/stm/options.js";
+import type { TransactionWork } from "../recipes/stm/transact.js";
 import type { MutationOutcome } from "../session/mutation-outcome.js";
 import type { Quotas, SubtreeStat } from "../space/space.js";
-import type { IdAllocator } from "../stm/id-allocator.js";
-import type { IdOptions } from "../stm/options.js";
-import type { TransactionWork } from "../stm/transact.js";
 import type {
   ProgressWatchOptions,
   Watch,

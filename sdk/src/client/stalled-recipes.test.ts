@@ -1,10 +1,10 @@
 import { ErrorCode } from "@quorate/proto";
 import { afterEach, describe, expect, it, vi } from "vitest";
+import { fakeCluster, until } from "../../test-support/fake-cluster.js";
+import type { FakeNode } from "../../test-support/fake-node.js";
 import { DeadlineExceeded } from "../errors/quorate-error.js";
-import { IdleWatch } from "../partitions/idle-watch.js";
 import { abortOf } from "../process/abort-listeners.js";
-import { fakeCluster, until } from "../session/fake-cluster.test-server.js";
-import type { FakeNode } from "../session/fake-node.test-server.js";
+import { IdleWatch } from "../recipes/partitions/idle-watch.js";
 
 const { startNode, open } = fakeCluster();
 

@@ -1,7 +1,7 @@
 import { ErrorCode } from "@quorate/proto";
 import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
-import { standStill } from "../process/standstill.test-support.js";
-import { FakeNode } from "../session/fake-node.test-server.js";
+import { FakeNode } from "../../test-support/fake-node.js";
+import { standStill } from "../../test-support/standstill.js";
 import { connect } from "./connect.js";
 import type { Quorate } from "./quorate.js";
 

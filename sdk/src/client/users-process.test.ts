@@ -1,10 +1,10 @@
 import { getEventListeners } from "node:events";
 import { afterEach, beforeEach, expect, it } from "vitest";
+import { until } from "../../test-support/fake-cluster.js";
+import { FakeNode } from "../../test-support/fake-node.js";
 import { breakerOptions } from "../endpoints/circuit-breaker.js";
 import { EndpointPool } from "../endpoints/endpoint-pool.js";
 import { resolveOptions, type StateChange } from "../options/options.js";
-import { until } from "../session/fake-cluster.test-server.js";
-import { FakeNode } from "../session/fake-node.test-server.js";
 import { Session } from "../session/session.js";
 import { connect } from "./connect.js";
 import type { Quorate } from "./quorate.js";

@@ -1,5 +1,5 @@
 import { expect, it, vi } from "vitest";
-import { fakeCluster, until } from "../session/fake-cluster.test-server.js";
+import { fakeCluster, until } from "../../test-support/fake-cluster.js";
 import type { Quorate } from "./quorate.js";
 
 const { startNode, open } = fakeCluster();

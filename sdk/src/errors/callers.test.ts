@@ -1,7 +1,7 @@
 import { ErrorCode } from "@quorate/proto";
 import { expect, it } from "vitest";
+import { fakeCluster, until } from "../../test-support/fake-cluster.js";
 import { connect } from "../client/connect.js";
-import { fakeCluster, until } from "../session/fake-cluster.test-server.js";
 
 const { startNode, open } = fakeCluster();
 

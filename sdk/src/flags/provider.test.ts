@@ -1,10 +1,10 @@
 import { OpenFeature, ProviderEvents } from "@openfeature/server-sdk";
 import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
+import { FakeNode } from "../../test-support/fake-node.js";
 import { connect } from "../client/connect.js";
 import type { Quorate } from "../client/quorate.js";
-import { Config } from "../config/config.js";
 import { InvalidArgument, InvalidDocument, Unavailable } from "../errors/quorate-error.js";
-import { FakeNode } from "../session/fake-node.test-server.js";
+import { Config } from "../recipes/config/config.js";
 import { type FlagDefinition, flagSchemas } from "./flag-definitions.js";
 import { QuorateProvider } from "./provider.js";
 

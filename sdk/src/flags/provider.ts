@@ -11,11 +11,11 @@ import { argument, call } from "../arguments/call.js";
 import { text } from "../arguments/readers.js";
 import { unexpected } from "../arguments/refusal.js";
 import type { Quorate } from "../client/quorate.js";
-import type { Config } from "../config/config.js";
 import { isFinal } from "../errors/classification.js";
 import { abortOf } from "../process/abort-listeners.js";
 import { immediately } from "../process/immediate.js";
 import { RefusalPause } from "../process/retry.js";
+import type { Config } from "../recipes/config/config.js";
 import { flagSchemas, flagStorage } from "./flag-definitions.js";
 
 /**

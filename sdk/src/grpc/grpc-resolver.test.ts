@@ -8,10 +8,10 @@ import {
   status,
 } from "@grpc/grpc-js";
 import { afterEach, expect, it } from "vitest";
+import { FakeNode } from "../../test-support/fake-node.js";
 import { connect } from "../client/connect.js";
 import type { Quorate } from "../client/quorate.js";
-import type { Registration } from "../discovery/registration.js";
-import { FakeNode } from "../session/fake-node.test-server.js";
+import type { Registration } from "../recipes/discovery/registration.js";
 import { registerResolver } from "./grpc-resolver.js";
 
 const ended: (() => unknown)[] = [];

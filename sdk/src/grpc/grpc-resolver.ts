@@ -3,10 +3,10 @@ import { optionsOf } from "../arguments/option-reader.js";
 import { type Reader, text } from "../arguments/readers.js";
 import { unexpected } from "../arguments/refusal.js";
 import type { Quorate } from "../client/quorate.js";
-import type { DiscoveredService } from "../discovery/discovered-service.js";
 import { isFinal } from "../errors/classification.js";
 import { onAbort } from "../process/abort-listeners.js";
 import { pause } from "../process/retry.js";
+import type { DiscoveredService } from "../recipes/discovery/discovered-service.js";
 import { serviceConfigFor } from "./grpc-balancing.js";
 
 /**

@@ -1,13 +1,13 @@
 import { createServer, type Server, type Socket } from "node:net";
 import { ErrorCode } from "@quorate/proto";
 import { afterEach, describe, expect, it } from "vitest";
+import { fakeCluster, until } from "../../test-support/fake-cluster.js";
+import type { FakeNode } from "../../test-support/fake-node.js";
+import { FakeStore } from "../../test-support/fake-store.js";
 import { breakerOptions } from "../endpoints/circuit-breaker.js";
 import { EndpointPool } from "../endpoints/endpoint-pool.js";
 import { HistoryBinding } from "../endpoints/history-binding.js";
 import { HistoryChanged } from "../errors/quorate-error.js";
-import { fakeCluster, until } from "../session/fake-cluster.test-server.js";
-import type { FakeNode } from "../session/fake-node.test-server.js";
-import { FakeStore } from "../session/fake-store.test-server.js";
 import { KeepAlives } from "./keep-alives.js";
 import { keepLeaseAlive } from "./lease-calls.js";
 import { LeaseKeeper } from "./lease-keeper.js";

@@ -1,9 +1,9 @@
 import { ErrorCode, type OperationResult, type Error as WireError } from "@quorate/proto";
 import { describe, expect, it } from "vitest";
+import { wireError } from "../../test-support/fake-store.js";
 import type { OperationRequest } from "../calls/operation.js";
 import { Cancelled, NoQuorum, type QuorateError } from "../errors/quorate-error.js";
 import { deleteRequest, getRequest, putRequest } from "../kv/request.js";
-import { wireError } from "./fake-store.test-server.js";
 import { OperationQueue, type PendingOperation } from "./operation-queue.js";
 
 const put: OperationRequest = { case: "put", value: putRequest("/a", "1", {}, undefined, 0) };

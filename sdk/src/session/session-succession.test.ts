@@ -1,11 +1,11 @@
 import { ErrorCode, type Operation } from "@quorate/proto";
 import type { StandardSchemaV1 } from "@standard-schema/spec";
 import { describe, expect, it } from "vitest";
+import { fakeCluster, until } from "../../test-support/fake-cluster.js";
+import type { FakeNode } from "../../test-support/fake-node.js";
 import type { Quorate } from "../client/quorate.js";
 import { OutcomeUnknown } from "../errors/quorate-error.js";
 import type { StateChange } from "../options/options.js";
-import { fakeCluster, until } from "./fake-cluster.test-server.js";
-import type { FakeNode } from "./fake-node.test-server.js";
 
 const { startNode, open } = fakeCluster();
 const reopening = (node: FakeNode): Promise<Quorate> => open(node);

@@ -1,14 +1,14 @@
 import { createServer as createHttpServer } from "node:http";
 import { ErrorCode, type Operation } from "@quorate/proto";
 import { describe, expect, it, vi } from "vitest";
+import { fakeCluster, until } from "../../test-support/fake-cluster.js";
+import type { FakeNode, OperationVerdict } from "../../test-support/fake-node.js";
+import { FakeStore } from "../../test-support/fake-store.js";
 import { bounds } from "../bounds.js";
 import { connect } from "../client/connect.js";
 import type { Quorate } from "../client/quorate.js";
 import { OutcomeUnknown } from "../errors/quorate-error.js";
 import type { StateChange } from "../options/options.js";
-import { fakeCluster, until } from "./fake-cluster.test-server.js";
-import type { FakeNode, OperationVerdict } from "./fake-node.test-server.js";
-import { FakeStore } from "./fake-store.test-server.js";
 
 const { startNode, open } = fakeCluster();
 

@@ -12,9 +12,9 @@ import {
   SimpleSpanProcessor,
 } from "@opentelemetry/sdk-trace-base";
 import { afterEach, beforeEach, expect, it } from "vitest";
+import { FakeNode } from "../../test-support/fake-node.js";
 import { connect } from "../client/connect.js";
 import type { Quorate } from "../client/quorate.js";
-import { FakeNode } from "../session/fake-node.test-server.js";
 import { instrument } from "./instrument.js";
 
 const spans = new InMemorySpanExporter();

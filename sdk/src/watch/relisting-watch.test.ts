@@ -1,10 +1,10 @@
 import { ErrorCode } from "@quorate/proto";
 import { describe, expect, it, vi } from "vitest";
+import { fakeCluster } from "../../test-support/fake-cluster.js";
+import type { FakeNode } from "../../test-support/fake-node.js";
+import { FakeStore } from "../../test-support/fake-store.js";
 import { bounds } from "../bounds.js";
 import type { Quorate } from "../client/quorate.js";
-import { fakeCluster } from "../session/fake-cluster.test-server.js";
-import type { FakeNode } from "../session/fake-node.test-server.js";
-import { FakeStore } from "../session/fake-store.test-server.js";
 import type { Watch, WatchEvent, WatchOptions } from "./watch-event.js";
 
 const { startNode, open } = fakeCluster();

@@ -2,12 +2,12 @@ import { create } from "@bufbuild/protobuf";
 import { status } from "@grpc/grpc-js";
 import { ErrorCode, EventKind, TxnRequestSchema } from "@quorate/proto";
 import { describe, expect, it, vi } from "vitest";
+import { fakeCluster, until } from "../../test-support/fake-cluster.js";
+import type { FakeNode } from "../../test-support/fake-node.js";
+import { FakeStore } from "../../test-support/fake-store.js";
 import { bounds } from "../bounds.js";
 import type { Quorate } from "../client/quorate.js";
 import { Cancelled, InvalidArgument } from "../errors/quorate-error.js";
-import { fakeCluster, until } from "../session/fake-cluster.test-server.js";
-import type { FakeNode } from "../session/fake-node.test-server.js";
-import { FakeStore } from "../session/fake-store.test-server.js";
 import type { Watch, WatchEvent } from "./watch-event.js";
 
 const { startNode, open } = fakeCluster();

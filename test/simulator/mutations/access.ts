@@ -110,7 +110,7 @@ export const accessMutations: readonly Mutation[] = [
     replace: "this.#user = this.#names.shared(user) || this.#user;",
   }),
   shown("user-forgotten-on-the-way", "a session's operations are nobody's, and so refused", {
-    file: "server/src/rpc/session-service.ts",
+    file: "server/src/api/native/session-service.ts",
     find: "this.user = this.#caller.user;",
     replace: 'this.user = "";',
   }),

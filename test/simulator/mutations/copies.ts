@@ -10,7 +10,7 @@ export const copyMutations: readonly Mutation[] = [
     theme: "watchers",
     edits: [
       {
-        file: "sdk/src/cache/subtree-feed.ts",
+        file: "sdk/src/recipes/cache/subtree-feed.ts",
         find: "      if ((watch.revision ?? 0) < revision) continue;\n",
         replace: "",
       },
@@ -24,7 +24,7 @@ export const copyMutations: readonly Mutation[] = [
     theme: "watchers",
     edits: [
       {
-        file: "sdk/src/cache/cache.ts",
+        file: "sdk/src/recipes/cache/cache.ts",
         find: "if (entry === undefined) entries.delete(path);\n      else entries.put(entry);",
         replace: "if (entry !== undefined) entries.put(entry);",
       },
@@ -38,7 +38,7 @@ export const copyMutations: readonly Mutation[] = [
     theme: "watchers",
     edits: [
       {
-        file: "sdk/src/config/config.ts",
+        file: "sdk/src/recipes/config/config.ts",
         find: "validated(this.#schemas, changed(stored), stored.issues)",
         replace: "validated(this.#schemas, changed(stored))",
       },
@@ -52,7 +52,7 @@ export const copyMutations: readonly Mutation[] = [
     theme: "watchers",
     edits: [
       {
-        file: "sdk/src/config/config.ts",
+        file: "sdk/src/recipes/config/config.ts",
         find: "if (stored.revision > ifRevision) {",
         replace: "if (stored.revision > ifRevision && stored.revision < 0) {",
       },
@@ -66,7 +66,7 @@ export const copyMutations: readonly Mutation[] = [
     theme: "watchers",
     edits: [
       {
-        file: "sdk/src/cache/cache.ts",
+        file: "sdk/src/recipes/cache/cache.ts",
         find: "if (to.get(previous.path) === undefined)",
         replace: "if (to.get(previous.path) !== undefined && !isSameHistory)",
       },
@@ -80,7 +80,7 @@ export const copyMutations: readonly Mutation[] = [
     theme: "watchers",
     edits: [
       {
-        file: "sdk/src/cache/cache.ts",
+        file: "sdk/src/recipes/cache/cache.ts",
         find: "} else if (this.revision >= revision) resolve();",
         replace: "} else if (revision > 0) resolve();",
       },
@@ -91,10 +91,10 @@ export const copyMutations: readonly Mutation[] = [
     wrong: "a state with a document that is no JSON is kept without it, as one to go back to",
     trips: ["COPY"],
     court: "unit tests",
-    tests: ["sdk/src/config/config.test.ts"],
+    tests: ["sdk/src/recipes/config/config.test.ts"],
     edits: [
       {
-        file: "sdk/src/config/publication.ts",
+        file: "sdk/src/recipes/config/publication.ts",
         find: "stored.documents.size > 0 && stored.issues.length === 0;",
         replace: "stored.documents.size > 0;",
       },

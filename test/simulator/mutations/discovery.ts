@@ -1,6 +1,6 @@
 import type { Mutation } from "./mutation.js";
 
-const persistentKey = "sdk/src/discovery/persistent-key.ts";
+const persistentKey = "sdk/src/recipes/discovery/persistent-key.ts";
 
 /** Instances of services that are found though they are gone, or not found though they live. */
 export const discoveryMutations: readonly Mutation[] = [
@@ -34,7 +34,7 @@ export const discoveryMutations: readonly Mutation[] = [
     theme: "services",
     edits: [
       {
-        file: "sdk/src/discovery/registration.ts",
+        file: "sdk/src/recipes/discovery/registration.ts",
         find: "    await this.#drained;\n    await this.#key.leave();\n",
         replace: "    await this.#drained;\n    this.#key.leave().catch(() => undefined);\n",
       },
@@ -48,7 +48,7 @@ export const discoveryMutations: readonly Mutation[] = [
     theme: "services",
     edits: [
       {
-        file: "sdk/src/discovery/registration.ts",
+        file: "sdk/src/recipes/discovery/registration.ts",
         find: "      key.leave().catch(() => undefined);\n",
         replace: "",
       },
@@ -59,7 +59,7 @@ export const discoveryMutations: readonly Mutation[] = [
     wrong: "a registration that replaces another one and then fails leaves the other's key on the session",
     trips: ["DISCOVERY"],
     court: "unit tests",
-    tests: ["sdk/src/discovery/registration.test.ts"],
+    tests: ["sdk/src/recipes/discovery/registration.test.ts"],
     edits: [{ file: persistentKey, find: "    return this.#session;\n", replace: "    return undefined;\n" }],
   },
 ];

@@ -55,7 +55,7 @@ export const diskSpaceMutations: readonly Mutation[] = [
     wrong: "leases are granted while all else that takes memory is refused, until nodes run out of it",
     trips: ["LIVE"],
     court: "unit tests",
-    tests: ["server/src/rpc/operation-call.test.ts"],
+    tests: ["server/src/api/native/operation-call.test.ts"],
     edits: [
       {
         file: "server/src/operations/mutations.ts",

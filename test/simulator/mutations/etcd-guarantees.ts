@@ -12,9 +12,9 @@ function bug(
   return { name, wrong, trips, court: "simulator", theme: "etcd", options: { workloads }, edits };
 }
 
-const acquisition = "server/src/etcd/concurrency/acquisition.ts";
-const kvMethods = "server/src/etcd/kv/kv-methods.ts";
-const watchStream = "server/src/etcd/watch/watch-stream.ts";
+const acquisition = "server/src/api/etcd/concurrency/acquisition.ts";
+const kvMethods = "server/src/api/etcd/kv/kv-methods.ts";
+const watchStream = "server/src/api/etcd/watch/watch-stream.ts";
 
 /** Bugs of the etcd adapter that violate an invariant. Those in `etcd.ts` only differ from etcd. */
 export const etcdGuaranteeMutations: readonly Mutation[] = [
@@ -29,7 +29,7 @@ export const etcdGuaranteeMutations: readonly Mutation[] = [
       replace: "",
     },
     {
-      file: "sdk/src/ownership/turn.ts",
+      file: "sdk/src/recipes/ownership/turn.ts",
       find: "const etcdQueues = entered.isBehindEtcd ?",
       replace: "const etcdQueues = false ?",
     },
@@ -51,7 +51,7 @@ export const etcdGuaranteeMutations: readonly Mutation[] = [
     replace: "} else if (false) {",
   }),
   bug("etcd-former-leader-proclaims", "Proclaim succeeds after Resign", ["MUTEX"], ["etcdElections"], {
-    file: "server/src/etcd/concurrency/election-methods.ts",
+    file: "server/src/api/etcd/concurrency/election-methods.ts",
     find: 'if (!succeeded) throw new EtcdError(UNKNOWN, "election: not leader");',
     replace: "",
   }),
@@ -72,7 +72,7 @@ export const etcdGuaranteeMutations: readonly Mutation[] = [
     },
   ),
   bug("etcd-less-is-not-equal", "a compare with LESS also holds for greater", ["LIN"], ["etcdRegisters"], {
-    file: "server/src/etcd/kv/compares.ts",
+    file: "server/src/api/etcd/kv/compares.ts",
     find: '[CompareResult.LESS]: "less",',
     replace: '[CompareResult.LESS]: "notEqual",',
   }),
@@ -107,7 +107,7 @@ export const etcdGuaranteeMutations: readonly Mutation[] = [
     ["LEASE"],
     ["etcdLeases"],
     {
-      file: "server/src/etcd/lease/lease-methods.ts",
+      file: "server/src/api/etcd/lease/lease-methods.ts",
       find: "    this.#isRenewing = true;\n",
       replace: "    this.#answer(ids, { ttlsMs: ids.map(() => 1_000) });\n    return;\n",
     },
@@ -118,7 +118,7 @@ export const etcdGuaranteeMutations: readonly Mutation[] = [
     ["LIN"],
     ["etcdRegisters"],
     {
-      file: "server/src/etcd/errors.ts",
+      file: "server/src/api/etcd/errors.ts",
       find: 'OUTCOME_UNKNOWN: "timeout",',
       replace: 'OUTCOME_UNKNOWN: "noLeader",',
     },

@@ -1,8 +1,8 @@
 import type { Edit, Mutation } from "./mutation.js";
 
-const semantics = ["server/src/etcd/semantics.test.ts"];
-const watches = ["server/src/etcd/watch/watch-stream.test.ts"];
-const answers = ["server/src/etcd/answers/long-answer.test.ts"];
+const semantics = ["server/src/api/etcd/semantics.test.ts"];
+const watches = ["server/src/api/etcd/watch/watch-stream.test.ts"];
+const answers = ["server/src/api/etcd/answers/long-answer.test.ts"];
 
 /** Tests of the adapter catch these. The simulator catches those in `etcd-guarantees.ts`. */
 function wrongAnswer(name: string, wrong: string, tests: readonly string[], edit: Edit): Mutation {
@@ -12,27 +12,27 @@ function wrongAnswer(name: string, wrong: string, tests: readonly string[], edit
 /** Clients of etcd who are told something else than etcd would tell them. */
 export const etcdMutations: readonly Mutation[] = [
   wrongAnswer("cut-before-sorted", "the first keys are sorted, not the last changed ones found", semantics, {
-    file: "server/src/etcd/kv/ranges.ts",
+    file: "server/src/api/etcd/kv/ranges.ts",
     find: "    request.sortOrder !== Order.NONE ||\n",
     replace: "",
   }),
   wrongAnswer("open-end-is-a-key", "a range to the end of the store ends at its first key", semantics, {
-    file: "server/src/etcd/keys.ts",
+    file: "server/src/api/etcd/keys.ts",
     find: 'bytes.length === 1 && bytes[0] === 0 ? "" : keyFromEtcd(bytes)',
     replace: "keyFromEtcd(bytes)",
   }),
   wrongAnswer("compacted-by-another-name", "clients that look for the text do not list anew", semantics, {
-    file: "server/src/etcd/errors.ts",
+    file: "server/src/api/etcd/errors.ts",
     find: '  COMPACTED: "compacted",\n',
     replace: "",
   }),
   wrongAnswer("inner-room-for-itself", "a transaction has room for any number of others", semantics, {
-    file: "server/src/etcd/kv/transactions.ts",
+    file: "server/src/api/etcd/kv/transactions.ts",
     find: "return toPart(request.value, operationsMax);",
     replace: "return toPart(request.value, OPERATIONS_MAX);",
   }),
   wrongAnswer("lease-left-behind", "a key that is put with a lease outlives it", semantics, {
-    file: "server/src/etcd/kv/writes.ts",
+    file: "server/src/api/etcd/kv/writes.ts",
     find: "lease: numberOf(request.lease),",
     replace: "lease: 0,",
   }),
@@ -41,38 +41,38 @@ export const etcdMutations: readonly Mutation[] = [
     "a lease that is not there has no time left, as one that ends",
     semantics,
     {
-      file: "server/src/etcd/lease/lease-methods.ts",
+      file: "server/src/api/etcd/lease/lease-methods.ts",
       find: "TTL: lease === undefined ? -1 :",
       replace: "TTL: lease === undefined ? 0 :",
     },
   ),
   wrongAnswer("compares-anything", "a compare of one kind is made with the value of another", semantics, {
-    file: "server/src/etcd/kv/compares.ts",
+    file: "server/src/api/etcd/kv/compares.ts",
     find: 'return { kind: "modRevision", number: given',
     replace: 'return { kind: "version", number: given',
   }),
   wrongAnswer("revision-in-parts", "a watch that did not ask for parts gets half of a transaction", watches, {
-    file: "server/src/etcd/watch/watch-stream.ts",
+    file: "server/src/api/etcd/watch/watch-stream.ts",
     find: "if (this.#takesParts) this.#tell(",
     replace: "if (!this.#takesParts) this.#tell(",
   }),
   wrongAnswer("filters-swapped", "who wants no puts gets no deletes", watches, {
-    file: "server/src/etcd/watch/watch-specs.ts",
+    file: "server/src/api/etcd/watch/watch-specs.ts",
     find: "puts: !request.filters.includes(Filter.NOPUT)",
     replace: "puts: !request.filters.includes(Filter.NODELETE)",
   }),
   wrongAnswer("progress-before-events", "clients are told that they have all while a watch lags", watches, {
-    file: "server/src/etcd/watch/watch-stream.ts",
+    file: "server/src/api/etcd/watch/watch-stream.ts",
     find: "        if (revision !== undefined) {\n          this.say(NO_WATCH, {}, revision);",
     replace: "        if (true) {\n          this.say(NO_WATCH, {}, revision);",
   }),
   wrongAnswer("delete-with-the-past", "a delete event holds the entry that nobody asked for", watches, {
-    file: "server/src/etcd/watch/watch-answers.ts",
+    file: "server/src/api/etcd/watch/watch-answers.ts",
     find: "...(withPrevious && previous !== undefined && { prevKv",
     replace: "...(previous !== undefined && { prevKv",
   }),
   wrongAnswer("short-overtakes-long", "events of a watch overtake a large revision", answers, {
-    file: "server/src/etcd/answers/ordered-answers.ts",
+    file: "server/src/api/etcd/answers/ordered-answers.ts",
     find: "if (this.#waiting.length === 0 && !(sending.answer instanceof LongAnswer))",
     replace: "if (!(sending.answer instanceof LongAnswer))",
   }),

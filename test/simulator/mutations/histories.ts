@@ -1,6 +1,6 @@
 import type { Mutation } from "./mutation.js";
 
-const serverBinding = "server/src/rpc/history-binding.ts";
+const serverBinding = "server/src/api/native/history-binding.ts";
 const clientBinding = "sdk/src/endpoints/history-binding.ts";
 
 /** Wrong bindings of what is gone on from to its history, at the servers and at their clients. */
@@ -10,15 +10,15 @@ export const historyMutations: readonly Mutation[] = [
     wrong: "a node that lags takes what its clients saw elsewhere for lost",
     trips: ["CODE"],
     court: "unit tests",
-    tests: ["server/src/rpc/streams.test.ts"],
+    tests: ["server/src/api/native/streams.test.ts"],
     edits: [
       {
-        file: "server/src/rpc/session-opening.ts",
+        file: "server/src/api/native/session-opening.ts",
         find: "    node.read((failure) => {\n",
         replace: "    const lost = this.#problemOfRevisions();\n    node.read((failure) => {\n",
       },
       {
-        file: "server/src/rpc/session-opening.ts",
+        file: "server/src/api/native/session-opening.ts",
         find: "      const lost = failure === undefined ? this.#problemOfRevisions() : undefined;\n",
         replace: "",
       },
@@ -31,7 +31,11 @@ export const historyMutations: readonly Mutation[] = [
     court: "simulator",
     theme: "history",
     edits: [
-      { file: "sdk/src/cache/subtree-feed.ts", find: "        source = source.successor;\n", replace: "" },
+      {
+        file: "sdk/src/recipes/cache/subtree-feed.ts",
+        find: "        source = source.successor;\n",
+        replace: "",
+      },
     ],
   },
   {

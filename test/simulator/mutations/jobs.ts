@@ -1,6 +1,6 @@
 import type { Mutation } from "./mutation.js";
 
-const everyCron = "sdk/src/schedule/every-cron.ts";
+const everyCron = "sdk/src/recipes/schedule/every-cron.ts";
 
 /** Jobs that are done twice, or not any more. */
 export const jobMutations: readonly Mutation[] = [
@@ -38,7 +38,7 @@ export const jobMutations: readonly Mutation[] = [
     wrong: "who takes a job over does not look for which time it was done last",
     trips: ["JOB"],
     court: "unit tests",
-    tests: ["sdk/src/schedule/every-cron.test.ts"],
+    tests: ["sdk/src/recipes/schedule/every-cron.test.ts"],
     edits: [
       {
         file: everyCron,

@@ -1,6 +1,6 @@
 import type { Mutation } from "./mutation.js";
 
-const receive = "sdk/src/queues/receive.ts";
+const receive = "sdk/src/recipes/queues/receive.ts";
 
 /** Messages that are lost, never come, or come again in silence. */
 export const messageMutations: readonly Mutation[] = [
@@ -12,7 +12,7 @@ export const messageMutations: readonly Mutation[] = [
     theme: "sharedWork",
     edits: [
       {
-        file: "sdk/src/queues/message-queue.ts",
+        file: "sdk/src/recipes/queues/message-queue.ts",
         find: "message.retry({ delayMs, reason: reasonOf(error), timeoutMs })",
         replace: "message.done()",
       },
@@ -34,7 +34,7 @@ export const messageMutations: readonly Mutation[] = [
     theme: "sharedWork",
     edits: [
       {
-        file: "sdk/src/queues/message.ts",
+        file: "sdk/src/recipes/queues/message.ts",
         find: "    await this.#client.txn(spec, { ...options, fence: { key: this.key, token: this.token } });\n",
         replace:
           "    const fence = { key: this.key, token: this.token };\n    this.#client.txn(spec, { ...options, fence }).catch(() => undefined);\n",

@@ -1,10 +1,10 @@
 import type { Mutation } from "./mutation.js";
 
-const contender = "sdk/src/ownership/contender.ts";
+const contender = "sdk/src/recipes/ownership/contender.ts";
 
-const semaphore = "sdk/src/locks/semaphore.ts";
+const semaphore = "sdk/src/recipes/locks/semaphore.ts";
 
-const runs = "sdk/src/ownership/run-while-owned.ts";
+const runs = "sdk/src/recipes/ownership/run-while-owned.ts";
 
 /** Locks and elections that rely on entries which somebody else may break. */
 export const ownershipMutations: readonly Mutation[] = [
@@ -26,7 +26,7 @@ export const ownershipMutations: readonly Mutation[] = [
     wrong: "who counted the permits takes one though its turn to do so was over meanwhile",
     trips: ["MUTEX"],
     court: "unit tests",
-    tests: ["sdk/src/locks/shared-locks.test.ts"],
+    tests: ["sdk/src/recipes/locks/shared-locks.test.ts"],
     edits: [{ file: semaphore, find: "others: [], fence: turn }", replace: "others: [] }" }],
   },
   {
@@ -36,7 +36,7 @@ export const ownershipMutations: readonly Mutation[] = [
     court: "simulator",
     edits: [
       {
-        file: "sdk/src/locks/read-write-lock.ts",
+        file: "sdk/src/recipes/locks/read-write-lock.ts",
         find: "shared: false, others: [readersOf(key)]",
         replace: "shared: false, others: []",
       },
@@ -57,7 +57,7 @@ export const ownershipMutations: readonly Mutation[] = [
     wrong: "work that fails because no node could be reached is never begun again",
     trips: ["LIVE"],
     court: "unit tests",
-    tests: ["sdk/src/ownership/run-while-owned.test.ts"],
+    tests: ["sdk/src/recipes/ownership/run-while-owned.test.ts"],
     edits: [
       {
         file: runs,
@@ -71,7 +71,7 @@ export const ownershipMutations: readonly Mutation[] = [
     wrong: "the signal of work that blocked the process says that all is well until a timer runs",
     trips: ["MUTEX"],
     court: "unit tests",
-    tests: ["sdk/src/ownership/run-while-owned.test.ts"],
+    tests: ["sdk/src/recipes/ownership/run-while-owned.test.ts"],
     edits: [
       {
         file: runs,
@@ -101,7 +101,7 @@ export const ownershipMutations: readonly Mutation[] = [
     theme: "queues",
     edits: [
       {
-        file: "sdk/src/ownership/queue.ts",
+        file: "sdk/src/recipes/ownership/queue.ts",
         find: "node.entry?.createRevision === token",
         replace: "node.entry !== undefined",
       },
@@ -115,7 +115,7 @@ export const ownershipMutations: readonly Mutation[] = [
     theme: "queues",
     edits: [
       {
-        file: "sdk/src/election/leadership.ts",
+        file: "sdk/src/recipes/election/leadership.ts",
         find: '{ lease: "session", fence: this }',
         replace: '{ lease: "session" }',
       },
@@ -156,7 +156,7 @@ export const ownershipMutations: readonly Mutation[] = [
     theme: "queues",
     edits: [
       {
-        file: "sdk/src/ownership/queue.ts",
+        file: "sdk/src/recipes/ownership/queue.ts",
         find: "if (!isQueued(key, node.entry)) continue;\n      if (isItem(node.entry)) {",
         replace: "if (isQueued(key, node.entry) && isItem(node.entry)) {",
       },
@@ -168,10 +168,10 @@ export const ownershipMutations: readonly Mutation[] = [
     trips: ["MUTEX"],
     court: "unit tests",
     // Queues are not as long in the simulator.
-    tests: ["sdk/src/ownership/queue.test.ts"],
+    tests: ["sdk/src/recipes/ownership/queue.test.ts"],
     edits: [
       {
-        file: "sdk/src/ownership/queue.ts",
+        file: "sdk/src/recipes/ownership/queue.ts",
         find: "if (place.predecessor !== undefined || from === 0) return place;",
         replace: "return place;",
       },

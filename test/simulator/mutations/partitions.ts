@@ -1,6 +1,6 @@
 import type { Mutation } from "./mutation.js";
 
-const runs = "sdk/src/partitions/partition-runs.ts";
+const runs = "sdk/src/recipes/partitions/partition-runs.ts";
 
 /** Partitions with two workers or none, or that never come to rest. */
 export const partitionMutations: readonly Mutation[] = [
@@ -20,7 +20,7 @@ export const partitionMutations: readonly Mutation[] = [
     theme: "sharedWork",
     edits: [
       {
-        file: "sdk/src/partitions/partition.ts",
+        file: "sdk/src/recipes/partitions/partition.ts",
         find: "await Contender.acquire(client, key, worker, options), assigned",
         replace:
           "await Contender.acquire(client, key, worker, options, { shared: true, others: [] }), assigned",
@@ -49,7 +49,7 @@ export const partitionMutations: readonly Mutation[] = [
     theme: "sharedWork",
     edits: [
       {
-        file: "sdk/src/ownership/run-while-owned.ts",
+        file: "sdk/src/recipes/ownership/run-while-owned.ts",
         find: "abortWith(stop, [owned.signal, signal])",
         replace: "abortWith(stop, [signal])",
       },
@@ -63,7 +63,7 @@ export const partitionMutations: readonly Mutation[] = [
     theme: "sharedWork",
     edits: [
       {
-        file: "sdk/src/partitions/partition-worker.ts",
+        file: "sdk/src/recipes/partitions/partition-worker.ts",
         find: "    await this.#ended(Number.POSITIVE_INFINITY, () => false);\n",
         replace: "",
       },
@@ -74,10 +74,10 @@ export const partitionMutations: readonly Mutation[] = [
     wrong: "every change of the workers deals all partitions anew",
     trips: ["PARTITION"],
     court: "unit tests",
-    tests: ["sdk/src/partitions/assignment.test.ts"],
+    tests: ["sdk/src/recipes/partitions/assignment.test.ts"],
     edits: [
       {
-        file: "sdk/src/partitions/assignment.ts",
+        file: "sdk/src/recipes/partitions/assignment.ts",
         find: "(before.get(id) ?? []).filter(",
         replace: "[].filter(",
       },

@@ -120,7 +120,7 @@ export const rightMutations: readonly Mutation[] = [
       find: "    if (!this.#watches.isAllowed(this)) return;\n",
       replace: "",
     },
-    ["server/src/rpc/streams.test.ts"],
+    ["server/src/api/native/streams.test.ts"],
   ),
   wrongRight(
     "restored-users-join-others",

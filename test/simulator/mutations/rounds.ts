@@ -1,6 +1,6 @@
 import type { Mutation } from "./mutation.js";
 
-const barrier = "sdk/src/barriers/barrier.ts";
+const barrier = "sdk/src/recipes/barriers/barrier.ts";
 
 /** Barriers that open for the wrong ones, and numbers that two get. */
 export const roundMutations: readonly Mutation[] = [
@@ -31,7 +31,7 @@ export const roundMutations: readonly Mutation[] = [
     trips: ["BARRIER"],
     court: "unit tests",
     // Clients of the simulator do not wait for ever.
-    tests: ["sdk/src/barriers/barriers.test.ts"],
+    tests: ["sdk/src/recipes/barriers/barriers.test.ts"],
     edits: [{ file: barrier, find: "    this.#opening = false;\n", replace: "" }],
   },
   {
@@ -61,7 +61,7 @@ export const roundMutations: readonly Mutation[] = [
     court: "simulator",
     edits: [
       {
-        file: "sdk/src/stm/id-allocator.ts",
+        file: "sdk/src/recipes/stm/id-allocator.ts",
         find: "this.#end = first + this.#block;",
         replace: "this.#end = first + this.#block + 1;",
       },
@@ -72,10 +72,10 @@ export const roundMutations: readonly Mutation[] = [
     wrong: "a party enters a barrier again while the entry of its failed call is still there",
     trips: ["BARRIER"],
     court: "unit tests",
-    tests: ["sdk/src/barriers/arrival.test.ts"],
+    tests: ["sdk/src/recipes/barriers/arrival.test.ts"],
     edits: [
       {
-        file: "sdk/src/barriers/arrival.ts",
+        file: "sdk/src/recipes/barriers/arrival.ts",
         find: "  if (earlier !== undefined) await unlessAborted(earlier);\n",
         replace: "",
       },

@@ -95,10 +95,10 @@ export const sessionMutations: readonly Mutation[] = [
     wrong: "a long-running recipe ends when too many calls wait for the next session",
     trips: ["CODE"],
     court: "unit tests",
-    tests: ["sdk/src/ownership/next-session.test.ts"],
+    tests: ["sdk/src/recipes/ownership/next-session.test.ts"],
     edits: [
       {
-        file: "sdk/src/ownership/next-session.ts",
+        file: "sdk/src/recipes/ownership/next-session.ts",
         find: "}), signal);",
         replace: "}), AbortSignal.abort());",
       },

@@ -229,7 +229,7 @@ export const stateMutations: readonly Mutation[] = [
     court: "simulator",
     edits: [
       {
-        file: "sdk/src/ownership/turn.ts",
+        file: "sdk/src/recipes/ownership/turn.ts",
         find: "    if (!shared && place.predecessor !== undefined) continue;\n",
         replace: "",
       },
@@ -255,7 +255,7 @@ export const stateMutations: readonly Mutation[] = [
     court: "simulator",
     edits: [
       {
-        file: "sdk/src/ownership/contender.ts",
+        file: "sdk/src/recipes/ownership/contender.ts",
         find: "    own.onGone = (reason) => this.#lose(reason);\n",
         replace: "",
       },
@@ -268,12 +268,12 @@ export const stateMutations: readonly Mutation[] = [
     court: "simulator",
     edits: [
       {
-        file: "sdk/src/ownership/contender.ts",
+        file: "sdk/src/recipes/ownership/contender.ts",
         find: "    this.token = token;\n",
         replace: "    tokens += 1;\n    this.token = tokens;\n",
       },
       {
-        file: "sdk/src/ownership/contender.ts",
+        file: "sdk/src/recipes/ownership/contender.ts",
         find: "export class Contender",
         replace: "let tokens = 0;\n\nexport class Contender",
       },

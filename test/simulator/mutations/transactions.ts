@@ -1,7 +1,7 @@
 import type { Mutation } from "./mutation.js";
 
-const loop = "sdk/src/stm/transact.ts";
-const transaction = "sdk/src/stm/transaction.ts";
+const loop = "sdk/src/recipes/stm/transact.ts";
+const transaction = "sdk/src/recipes/stm/transaction.ts";
 
 /** Transactions that read first, and rely on what may have changed. */
 export const transactionMutations: readonly Mutation[] = [
@@ -26,7 +26,7 @@ export const transactionMutations: readonly Mutation[] = [
     trips: ["STM"],
     court: "unit tests",
     // In the simulator its time is over when nobody knows.
-    tests: ["sdk/src/stm/transact.test.ts"],
+    tests: ["sdk/src/recipes/stm/transact.test.ts"],
     edits: [
       {
         file: loop,

@@ -1,8 +1,8 @@
 import { afterEach, beforeEach, expect, it, type MockInstance, vi } from "vitest";
 import { op } from "../../../sdk/src/kv/op.js";
 import { listRequest, txnRequest } from "../../../sdk/src/kv/request.js";
-import { entryPath, frontOfQueue, placeInQueue } from "../../../sdk/src/ownership/queue.js";
-import { toList, toTxn } from "../../../server/src/rpc/requests.js";
+import { entryPath, frontOfQueue, placeInQueue } from "../../../sdk/src/recipes/ownership/queue.js";
+import { toList, toTxn } from "../../../server/src/api/native/requests.js";
 import { type CommandBody, type Result, StateMachine } from "../../../server/src/state-machine/index.js";
 import { OrderedCursor } from "../../../server/src/state-machine/keys/ordered-keys.js";
 

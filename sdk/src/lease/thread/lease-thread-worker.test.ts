@@ -1,6 +1,6 @@
 import { MessageChannel } from "node:worker_threads";
 import { afterEach, expect, it, onTestFinished, vi } from "vitest";
-import { fakeCluster, until } from "../../session/fake-cluster.test-server.js";
+import { fakeCluster, until } from "../../../test-support/fake-cluster.js";
 import type { LeaseThreadData, LeaseThreadMessage } from "./lease-thread.js";
 import { SharedLease } from "./shared-lease.js";
 

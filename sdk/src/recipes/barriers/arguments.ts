@@ -1,0 +1,15 @@
+import { call, options } from "../../arguments/call.js";
+import { positiveNumber, type Reader } from "../../arguments/readers.js";
+import { Refusal } from "../../arguments/refusal.js";
+import { bounds } from "../../bounds.js";
+import { acquireOptions } from "../ownership/arguments.js";
+
+/** Bounded, because one transaction admits all parties of a round. */
+export const parties: Reader<number> = (given) => {
+  const count = positiveNumber(given);
+  if (count <= bounds.barrierPartiesMax) return count;
+  throw new Refusal(`expected ${bounds.barrierPartiesMax} at most, got ${count}`);
+};
+
+/** Calls of a `Barrier`. */
+export const barrierCalls = { leave: call("barrier.leave", options(acquireOptions)) };

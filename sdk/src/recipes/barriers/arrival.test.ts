@@ -1,0 +1,30 @@
+import { expect, it } from "vitest";
+import { fakeCluster, until } from "../../../test-support/fake-cluster.js";
+
+const { startNode, open } = fakeCluster();
+
+it("a party that gives up and retries never has two entries at the barrier", async () => {
+  const node = await startNode();
+  const client = await open(node);
+  const [first, second] = [new AbortController(), new AbortController()];
+  let retry: Promise<unknown> | undefined;
+  const entryCounts: number[] = [];
+  const failed = client.barrier("/b", 2, { signal: first.signal }).catch(() => {
+    retry = client.barrier("/b", 2, { signal: second.signal }).catch(() => undefined);
+  });
+  node.onOperation = ({ operation }) => {
+    if (operation.case === "txn") {
+      // The first call gives up while its entry is being put.
+      first.abort();
+      entryCounts.push(node.store.entries.size);
+    }
+    return { kind: "serve" };
+  };
+  await failed;
+  await until(() => entryCounts.length === 3);
+  // Before the first put, its delete, and the second put.
+  expect(entryCounts).toEqual([0, 1, 0]);
+  second.abort();
+  await retry;
+  await until(() => node.store.entries.size === 0);
+});

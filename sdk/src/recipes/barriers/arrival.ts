@@ -1,0 +1,45 @@
+import { Internal } from "../../errors/quorate-error.js";
+import { untilDeadline } from "../../process/timeout.js";
+import { leaveQueue } from "../ownership/departure.js";
+import type { QueueEntry } from "../ownership/queue.js";
+import type { QueueClient } from "../ownership/queue-client.js";
+import { enterQueue } from "../ownership/turn.js";
+
+/** By session and barrier: resolves once the entries of all calls that gave up are deleted. */
+const withdrawals = new WeakMap<QueueClient, Map<string, Promise<unknown>>>();
+
+/**
+ * Puts a party's entry below a barrier. Rejects once the signal is aborted, and then withdraws the entry.
+ *
+ * Invariant: it is put only after the entries of this session's earlier, failed calls are gone. Otherwise a
+ * party that retries would count twice, and the round would begin with too few.
+ */
+export async function arrive(client: QueueClient, key: string, signal: AbortSignal): Promise<QueueEntry> {
+  const unlessAborted = <T>(work: Promise<T>): Promise<T> =>
+    untilDeadline(work, Number.POSITIVE_INFINITY, () => new Internal(`${key}: no deadline was set`), signal);
+  signal.throwIfAborted();
+  const earlier = withdrawals.get(client)?.get(key);
+  if (earlier !== undefined) await unlessAborted(earlier);
+  signal.throwIfAborted();
+  const entering = enterQueue(client, key, "", new AbortController().signal).then(({ entry }) => entry);
+  try {
+    return await unlessAborted(entering);
+  } catch (error) {
+    withdraw(client, key, entering);
+    throw error;
+  }
+}
+
+/** Deletes the entry of a call that gave up, in the background. */
+export function withdraw(client: QueueClient, key: string, entering: Promise<QueueEntry>): void {
+  const pending = withdrawals.get(client) ?? new Map<string, Promise<unknown>>();
+  withdrawals.set(client, pending);
+  const gone = entering.then(
+    (entry) => leaveQueue(client, entry),
+    () => undefined,
+  );
+  const all = Promise.all([pending.get(key), gone]).then(() => {
+    if (pending.get(key) === all) pending.delete(key);
+  });
+  pending.set(key, all);
+}

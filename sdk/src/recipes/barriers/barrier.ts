@@ -1,0 +1,223 @@
+import { Closed, type QuorateError, SessionExpired } from "../../errors/quorate-error.js";
+import { compare } from "../../kv/compare.js";
+import type { Entry } from "../../kv/entry.js";
+import { op } from "../../kv/op.js";
+import { onAbort } from "../../process/abort-listeners.js";
+import { Handle } from "../../process/handle.js";
+import { lookingController } from "../../process/looking-controller.js";
+import { DISTURBED_PAUSE_MS, pause } from "../../process/retry.js";
+import { within } from "../../process/timeout.js";
+import { Cache } from "../cache/cache.js";
+import type { CachedClient } from "../cache/subtree-feed.js";
+import { leaveQueue, untilLeft } from "../ownership/departure.js";
+import type { AcquireOptions } from "../ownership/options.js";
+import { goneError } from "../ownership/own-entry.js";
+import { isQueued, type QueueEntry } from "../ownership/queue.js";
+import type { SessionClient } from "../ownership/queue-client.js";
+import { whileWaiting } from "../ownership/waiting.js";
+import { barrierCalls } from "./arguments.js";
+import { arrive, withdraw } from "./arrival.js";
+
+/**
+ * One party's place in a round of a double barrier: a given number of parties enter together, and go on
+ * together once all have left.
+ *
+ * Each party puts a sequential entry below the barrier's key, on its session. Once enough are waiting, the
+ * first one writes the number of the round into the entries of all parties of the round, in one transaction.
+ *
+ * Invariant: a round has exactly the given number of parties, and all enter at one revision. Parties that
+ * come later, or give up or die before, are not in it.
+ *
+ * @example
+ * await using round = await quorate.barrier("/barriers/import", 3);
+ * await importMyShare();
+ * await round.leave(); // resolves when all three are done
+ */
+export class Barrier extends Handle implements AsyncDisposable {
+  readonly key: string;
+  /** Number of the round: strictly increasing. */
+  readonly round: number;
+  readonly #client: SessionClient;
+  readonly #cache: Cache;
+  readonly #entry: QueueEntry;
+  /** Looks at the session's clock, so that a process that was paused notices even before its timers run. */
+  readonly #over = lookingController(() => this.#client.lapsed);
+  readonly #unsubscribe: () => void;
+  #departure: Promise<void> | undefined;
+  /** Whether everybody has left. */
+  #isOver = false;
+
+  private constructor(client: SessionClient, cache: Cache, entry: QueueEntry, round: number) {
+    super();
+    this.#client = client;
+    this.#cache = cache;
+    this.#entry = entry;
+    this.key = entry.key;
+    this.round = round;
+    this.#unsubscribe = client.onLapse((reason) => void this.#depart(reason));
+    if (client.lapsed)
+      void this.#depart(new SessionExpired(`${entry.key}: the session may have expired meanwhile`));
+    cache.onChange(() => {
+      if (cache.get(entry.path) === undefined) void this.#depart(goneError(client, entry));
+    });
+  }
+
+  /** Waits until enough parties have come; see `Quorate.barrier`. */
+  static enter(
+    client: SessionClient,
+    source: CachedClient,
+    key: string,
+    parties: number,
+    options: AcquireOptions,
+  ): Promise<Barrier> {
+    return whileWaiting(client, key, options, async ({ signal }) => {
+      const entry = await arrive(client, key, signal);
+      let cache: Cache | undefined;
+      try {
+        cache = await Cache.open(source, key, { unservedTimeoutMs: Number.POSITIVE_INFINITY, signal });
+        const round = await new Entrance(client, cache, entry, parties).passed();
+        signal.throwIfAborted();
+        return new Barrier(client, cache, entry, round);
+      } catch (error) {
+        void cache?.close();
+        withdraw(client, key, Promise.resolve(entry));
+        throw error;
+      }
+    });
+  }
+
+  /**
+   * Aborted once this party has left, or the others may consider it gone because its session may have
+   * expired.
+   */
+  get signal(): AbortSignal {
+    return this.#over.signal;
+  }
+
+  toJSON(): Readonly<Record<string, unknown>> {
+    return { key: this.key, round: this.round, left: this.signal.aborted };
+  }
+
+  /**
+   * Leaves, and resolves once all parties of the round have left or are gone. `timeoutMs` bounds the wait; by
+   * default it is unbounded.
+   */
+  async leave(...given: [options?: AcquireOptions]): Promise<void> {
+    const [options] = barrierCalls.leave(...given);
+    if (this.#isOver) return;
+    void this.#depart(new Closed(`${this.key}: left`));
+    const empty = firstSeen(this.#cache, () => (this.#isEmpty() ? true : undefined));
+    await within(empty, `${this.key}: others have not left`, options, Number.POSITIVE_INFINITY);
+    this.#isOver = true;
+    await this.#cache.close();
+  }
+
+  /** Leaves without waiting for the others. */
+  async [Symbol.asyncDispose](): Promise<void> {
+    const departure = this.#depart(new Closed(`${this.key}: left`));
+    await this.#cache.close();
+    await untilLeft(this.#client, this.key, departure);
+  }
+
+  #isEmpty(): boolean {
+    return !this.#cache.entries().some((entry) => isQueued(this.key, entry) && roundOf(entry) === this.round);
+  }
+
+  #depart(reason: QuorateError): Promise<void> {
+    this.#departure ??= leaveQueue(this.#client, this.#entry);
+    this.#unsubscribe();
+    this.#over.abort(reason);
+    return this.#departure;
+  }
+}
+
+/** The round that an entry is in; 0 while it waits. */
+function roundOf(entry: Entry): number {
+  return Number(entry.text());
+}
+
+/** Resolves with what `look` first finds in the cache, now or after a change. Rejects when the cache ends. */
+function firstSeen<T>(cache: Cache, look: () => T | undefined): Promise<T> {
+  return new Promise((resolve, reject) => {
+    const again = (): void => {
+      try {
+        const found = look();
+        if (found === undefined) return;
+        resolve(found);
+      } catch (error) {
+        reject(error);
+      }
+      stop();
+    };
+    const forget = [cache.onChange(again), onAbort(cache.signal, () => reject(cache.signal.reason))];
+    const stop = (): void => {
+      for (const each of forget) each();
+    };
+    again();
+  });
+}
+
+/** A party that waits at the barrier, and starts the round if it is the first of enough. */
+class Entrance {
+  readonly #client: SessionClient;
+  readonly #cache: Cache;
+  readonly #own: QueueEntry;
+  readonly #parties: number;
+  #opening = false;
+
+  constructor(client: SessionClient, cache: Cache, own: QueueEntry, parties: number) {
+    this.#client = client;
+    this.#cache = cache;
+    this.#own = own;
+    this.#parties = parties;
+  }
+
+  /** Resolves with the number of the round, once it has begun. */
+  passed(): Promise<number> {
+    return firstSeen(this.#cache, () => {
+      const entry = this.#cache.get(this.#own.path);
+      if (entry === undefined) {
+        // The node lags behind, and does not have the entry yet.
+        if (this.#cache.revision < this.#own.token) return undefined;
+        throw goneError(this.#client, this.#own);
+      }
+      const round = roundOf(entry);
+      if (round > 0) return round;
+      void this.#open();
+      return undefined;
+    });
+  }
+
+  /** The entries of the next round; undefined while too few parties wait, or another one is the first. */
+  #complete(): Entry[] | undefined {
+    if (this.#cache.signal.aborted) return undefined;
+    const waiting = this.#cache
+      .entries()
+      .filter((entry) => isQueued(this.#own.key, entry) && roundOf(entry) === 0)
+      .sort((a, b) => a.createRevision - b.createRevision);
+    if (waiting.length < this.#parties || waiting[0]?.path !== this.#own.path) return undefined;
+    return waiting.slice(0, this.#parties);
+  }
+
+  /** Starts the round, if all of its parties are still there. */
+  async #open(): Promise<void> {
+    if (this.#opening) return;
+    this.#opening = true;
+    for (let parties = this.#complete(); parties !== undefined; parties = this.#complete()) {
+      const round = String(this.#own.token);
+      const spec = {
+        compares: parties.map(({ path, modRevision }) => compare.modRevision(path).equals(modRevision)),
+        then: parties.map(({ path, lease }) => op.put(path, round, { lease })),
+      };
+      try {
+        // Wait until the outcome is known or the session is over: nobody else starts the round while this
+        // party is the first.
+        await this.#client.txn(spec, { timeoutMs: Number.POSITIVE_INFINITY });
+      } catch {
+        // One of the sessions has just ended, maybe this one. The cache will soon show who is left.
+      }
+      await pause(DISTURBED_PAUSE_MS);
+    }
+    this.#opening = false;
+  }
+}

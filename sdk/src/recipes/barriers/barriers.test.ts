@@ -1,0 +1,200 @@
+import { create } from "@bufbuild/protobuf";
+import { DeleteRequestSchema, ErrorCode } from "@quorate/proto";
+import { afterEach, beforeEach, describe, expect, it } from "vitest";
+import { until } from "../../../test-support/fake-cluster.js";
+import { FakeNode } from "../../../test-support/fake-node.js";
+import { connect } from "../../client/connect.js";
+import type { Quorate } from "../../client/quorate.js";
+import type { Barrier } from "./barrier.js";
+
+let node: FakeNode;
+const clients: Quorate[] = [];
+
+beforeEach(async () => {
+  node = await new FakeNode().start();
+});
+
+afterEach(async () => {
+  await Promise.all(clients.splice(0).map((client) => client.close()));
+  node.stop();
+});
+
+async function open(count = 1): Promise<Quorate[]> {
+  const opened = await Promise.all(Array.from({ length: count }, () => connect(node.endpoint)));
+  clients.push(...opened);
+  return opened;
+}
+
+async function one(): Promise<Quorate> {
+  const [client] = await open();
+  if (client === undefined) throw new Error("no client");
+  return client;
+}
+
+const entries = (key: string): string[] =>
+  [...node.store.entries.keys()].filter((path) => path.startsWith(`${key}/`));
+
+/** What a promise has come to so far. */
+function state(promise: Promise<unknown>): { done: boolean } {
+  const seen = { done: false };
+  promise.then(
+    () => {
+      seen.done = true;
+    },
+    () => undefined,
+  );
+  return seen;
+}
+
+const aMoment = (): Promise<void> => new Promise((resolve) => setTimeout(resolve, 80));
+
+describe("waiting until a key is as it should be", () => {
+  it("ends at once when it is, and with the state that made it so", async () => {
+    const client = await one();
+    expect(await client.until("/gate", (entry) => entry === undefined)).toBeUndefined();
+    const open = client.until("/gate", (entry) => entry?.text() === "open");
+    for (const text of ["shut", "open", "shut"]) await client.put("/gate", text);
+    expect((await open)?.text()).toBe("open");
+  });
+
+  it("wakes everybody who waits when a barrier is lifted", async () => {
+    const parties = await open(5);
+    await parties[0]?.put("/gate", "");
+    const waiting = parties.map((each) => each.until("/gate", (entry) => entry === undefined));
+    const states = waiting.map(state);
+    await aMoment();
+    expect(states.some(({ done }) => done)).toBe(false);
+    await parties[0]?.delete("/gate");
+    await Promise.all(waiting);
+  });
+
+  it("is not woken by another key that begins alike", async () => {
+    const client = await one();
+    await client.put("/gate", "");
+    await client.put("/gate-2", "");
+    await client.put("/gate/below", "");
+    const waiting = client.until("/gate", (entry) => entry === undefined);
+    const seen = state(waiting);
+    await client.delete("/gate-2");
+    await client.delete("/gate/below");
+    await aMoment();
+    expect(seen.done).toBe(false);
+    await client.delete("/gate");
+    await waiting;
+  });
+
+  it("goes on when the changes that it missed were compacted", async () => {
+    const client = await one();
+    await client.put("/gate", "");
+    const waiting = client.until("/gate", (entry) => entry === undefined);
+    await until(() => node.watches.count > 0);
+    node.store.apply({ case: "delete", value: create(DeleteRequestSchema, { path: "/gate" }) });
+    node.watches.end(ErrorCode.COMPACTED);
+    await waiting;
+  });
+
+  it("takes no promise for an answer", async () => {
+    const client = await one();
+    const later = (): boolean => Object(Promise.reject(new Error("no")));
+    await expect(client.until("/gate", later)).rejects.toThrow("it must answer at once");
+  });
+
+  it("ends as its options and its condition say", async () => {
+    const client = await one();
+    const never = (): boolean => false;
+    await expect(client.until("/gate", never, { timeoutMs: 30 })).rejects.toMatchObject({
+      code: "DEADLINE_EXCEEDED",
+      message: "until /gate: the condition did not hold within 30 ms",
+    });
+    const reason = new Error("enough");
+    await expect(client.until("/gate", never, { signal: AbortSignal.abort(reason) })).rejects.toMatchObject({
+      code: "CANCELLED",
+      cause: reason,
+    });
+    const wrong = (): never => {
+      throw reason;
+    };
+    await expect(client.until("/gate", wrong)).rejects.toBe(reason);
+    await until(() => node.watches.count === 0);
+  });
+});
+
+describe("a barrier", () => {
+  it("lets nobody go on before all are there, and then everybody", async () => {
+    const [first, second, third] = await open(3);
+    const entering = [first, second].map(
+      (each) => each?.barrier("/b", 3) ?? Promise.reject(new Error("no client")),
+    );
+    const states = entering.map(state);
+    await aMoment();
+    expect(states.map(({ done }) => done)).toEqual([false, false]);
+    const rounds = await Promise.all([...entering, third?.barrier("/b", 3)]);
+    expect(new Set(rounds.map((each) => each?.round)).size).toBe(1);
+  });
+
+  it("counts nobody twice, and leaves who is too many to the next round", async () => {
+    const parties = await open(5);
+    const entered: Barrier[] = [];
+    const entering = parties.map((each) => each.barrier("/b", 2).then((round) => entered.push(round)));
+    await until(() => entered.length === 4);
+    await aMoment();
+    expect(entered).toHaveLength(4);
+    const rounds = entered.map(({ round }) => round);
+    expect(rounds.map((round) => rounds.filter((other) => other === round).length)).toEqual([2, 2, 2, 2]);
+    const late = await one();
+    await late.barrier("/b", 2);
+    await Promise.all(entering);
+  });
+
+  it("does not count who gave up, and leaves nothing of it behind", async () => {
+    const [first, second, third] = await open(3);
+    await expect(first?.barrier("/b", 2, { timeoutMs: 50 })).rejects.toMatchObject({
+      code: "DEADLINE_EXCEEDED",
+    });
+    await until(() => entries("/b").length === 0);
+    const waiting = second?.barrier("/b", 2) ?? Promise.reject(new Error("no client"));
+    const seen = state(waiting);
+    await aMoment();
+    expect(seen.done).toBe(false);
+    await Promise.all([waiting, third?.barrier("/b", 2)]);
+  });
+
+  it("opens though the first who came died before it could", async () => {
+    const [first, second, third] = await open(3);
+    const given = first?.barrier("/b", 2);
+    given?.catch(() => undefined);
+    await until(() => entries("/b").length === 1);
+    const dead = first?.sessionId ?? 0;
+    const entering = [second, third].map((each) => each?.barrier("/b", 2));
+    node.store.endLease(BigInt(dead));
+    await expect(given).rejects.toMatchObject({ code: expect.stringMatching(/FENCED|SESSION_EXPIRED/) });
+    await Promise.all(entering);
+  });
+
+  it("is left when everybody has left or is gone", async () => {
+    const [first, second, third] = await open(3);
+    const rounds = await Promise.all([first, second, third].map((each) => each?.barrier("/b", 3)));
+    const left = rounds[0]?.leave() ?? Promise.reject(new Error("no round"));
+    const seen = state(left);
+    await expect(rounds[1]?.leave({ timeoutMs: 30 })).rejects.toMatchObject({ code: "DEADLINE_EXCEEDED" });
+    expect(seen.done).toBe(false);
+    expect(rounds[2]?.signal.aborted).toBe(false);
+    await third?.close();
+    expect(rounds[2]?.signal.aborted).toBe(true);
+    await left;
+    await rounds[1]?.leave();
+    await rounds[1]?.leave();
+    expect(entries("/b")).toEqual([]);
+  });
+
+  it("is left without waiting for others at the end of a block", async () => {
+    const [first, second] = await open(2);
+    const other = second?.barrier("/b", 2);
+    {
+      await using round = await first?.barrier("/b", 2);
+      expect(JSON.stringify(round)).toContain('"left":false');
+    }
+    await other;
+    expect(entries("/b")).toHaveLength(1);
+  });
+});

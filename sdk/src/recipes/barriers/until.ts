@@ -1,0 +1,83 @@
+import { duration } from "../../errors/duration.js";
+import { Cancelled, Compacted, type DeadlineExceeded, InvalidArgument } from "../../errors/quorate-error.js";
+import { waitTimeout } from "../../errors/wait-timeout.js";
+import type { Entry } from "../../kv/entry.js";
+import type { ReadOptions } from "../../kv/options.js";
+import type { GetOutcome } from "../../kv/outcome.js";
+import { onAbort } from "../../process/abort-listeners.js";
+import { patiently } from "../../process/retry.js";
+import { untilDeadline } from "../../process/timeout.js";
+import type { Watch, WatchOptions } from "../../watch/watch-event.js";
+import type { AcquireOptions } from "../ownership/options.js";
+
+/** What waiting for a condition needs from a client, across any number of sessions. */
+export interface ConditionClient {
+  /** Reads a key, and returns the revision of the read with it. */
+  read(path: string, options: ReadOptions): Promise<GetOutcome>;
+  watch(path: string, options?: WatchOptions): Watch;
+}
+
+/**
+ * Returns, synchronously, whether a key is as awaited. Called with each state of the key in turn, undefined
+ * while the key does not exist.
+ */
+export type Condition = (entry: Entry | undefined) => boolean;
+
+/**
+ * Waits until a key satisfies a condition. Invariant: no state of the key is missed, from the present one on,
+ * unless history was compacted meanwhile: then the wait goes on from the newest one.
+ */
+export async function untilHolds(
+  client: ConditionClient,
+  path: string,
+  holds: Condition,
+  { signal, timeoutMs = Number.POSITIVE_INFINITY }: AcquireOptions,
+): Promise<Entry | undefined> {
+  const stop = new AbortController();
+  const abort = (): void =>
+    stop.abort(new Cancelled(`until ${path}: aborted while waiting`, { cause: signal?.reason }));
+  if (signal?.aborted) abort();
+  const forget = signal === undefined ? undefined : onAbort(signal, abort);
+  const late = (): DeadlineExceeded =>
+    waitTimeout(`until ${path}: the condition did not hold within ${duration(timeoutMs)}`);
+  try {
+    stop.signal.throwIfAborted();
+    return await untilDeadline(follow(client, path, holds, stop.signal), timeoutMs, late, stop.signal);
+  } finally {
+    forget?.();
+    stop.abort();
+  }
+}
+
+async function follow(
+  client: ConditionClient,
+  path: string,
+  holds: Condition,
+  signal: AbortSignal,
+): Promise<Entry | undefined> {
+  for (;;) {
+    const { entry, revision } = await patiently(() => client.read(path, { signal }), signal);
+    if (says(path, holds, entry)) return entry;
+    try {
+      const after = { fromRevision: revision + 1, unservedTimeoutMs: Number.POSITIVE_INFINITY, signal };
+      for await (const event of client.watch(path, after)) {
+        if (says(path, holds, event.entry)) return event.entry;
+      }
+    } catch (error) {
+      if (!(error instanceof Compacted)) throw error;
+    }
+  }
+}
+
+/**
+ * Refuses a promise, which would count as true: not every function that returns one can be recognised
+ * beforehand.
+ */
+function says(path: string, holds: Condition, entry: Entry | undefined): boolean {
+  const answer: unknown = holds(entry);
+  if (answer instanceof Promise) {
+    answer.catch(() => undefined);
+    throw new InvalidArgument(`until ${path}: the condition returned a promise: it must answer at once`);
+  }
+  return Boolean(answer);
+}

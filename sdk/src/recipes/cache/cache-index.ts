@@ -1,0 +1,69 @@
+import type { Entry } from "../../kv/entry.js";
+import type { CacheChange } from "./cache-update.js";
+
+/** Returns the index keys of an entry: one, an array of several, or undefined for none. */
+export type KeysOf<Key> = (entry: Entry) => Key | readonly Key[] | undefined;
+
+/** An index of a cache's entries by keys that a function computes, kept up to date with the cache. */
+export class CacheIndex<Key> {
+  readonly #keysOf: KeysOf<Key>;
+  readonly #entries = new Map<Key, Map<string, Entry>>();
+  /** The keys found for each path, since the function may not return the same ones again. */
+  readonly #keys = new Map<string, readonly Key[]>();
+
+  constructor(keysOf: KeysOf<Key>) {
+    this.#keysOf = keysOf;
+  }
+
+  /** The entries under a key, in no particular order; empty when there are none. */
+  get(key: Key): Entry[] {
+    return [...(this.#entries.get(key)?.values() ?? [])];
+  }
+
+  /** The keys under which there are entries. */
+  keys(): Key[] {
+    return [...this.#entries.keys()];
+  }
+
+  /** Applies changes of the cache. */
+  take(changes: readonly CacheChange[]): void {
+    for (const { path, entry } of changes) {
+      this.#remove(path);
+      if (entry !== undefined) this.#add(path, entry);
+    }
+  }
+
+  #add(path: string, entry: Entry): void {
+    const keys = this.#read(entry);
+    if (keys.length === 0) return;
+    this.#keys.set(path, keys);
+    for (const key of keys) {
+      const found = this.#entries.get(key) ?? new Map<string, Entry>();
+      this.#entries.set(key, found.set(path, entry));
+    }
+  }
+
+  #remove(path: string): void {
+    for (const key of this.#keys.get(path) ?? []) {
+      const found = this.#entries.get(key);
+      found?.delete(path);
+      if (found?.size === 0) this.#entries.delete(key);
+    }
+    this.#keys.delete(path);
+  }
+
+  #read(entry: Entry): readonly Key[] {
+    try {
+      const keys = this.#keysOf(entry);
+      if (keys === undefined) return [];
+      return isList(keys) ? keys : [keys];
+    } catch {
+      // Otherwise, anybody who may write below the path could end everybody's cache with an unreadable value.
+      return [];
+    }
+  }
+}
+
+function isList<Key>(keys: Key | readonly Key[]): keys is readonly Key[] {
+  return Array.isArray(keys);
+}

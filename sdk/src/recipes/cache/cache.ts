@@ -1,0 +1,276 @@
+import { bounds } from "../../bounds.js";
+import { duration } from "../../errors/duration.js";
+import { Cancelled, Closed, HistoryChanged } from "../../errors/quorate-error.js";
+import { waitTimeout } from "../../errors/wait-timeout.js";
+import type { Entry } from "../../kv/entry.js";
+import { onAbort } from "../../process/abort-listeners.js";
+import type { CallOptions } from "../../process/call-options.js";
+import { Handle } from "../../process/handle.js";
+import { tellAll } from "../../process/tell-all.js";
+import { untilDeadline } from "../../process/timeout.js";
+import { cacheCalls } from "./arguments.js";
+import { CacheIndex, type KeysOf } from "./cache-index.js";
+import type { CacheOptions } from "./cache-options.js";
+import type { CacheChange, CacheUpdate } from "./cache-update.js";
+import type { CachedEntries } from "./cached-entries.js";
+import { type CachedClient, type Fed, feedSubtree, type Position } from "./subtree-feed.js";
+
+/** A caller that waits until the cache has reached a revision. */
+interface Waiter {
+  readonly revision: number;
+  readonly resolve: () => void;
+  readonly reject: (reason: unknown) => void;
+}
+
+/**
+ * A copy of a key and everything below it, kept up to date: what a program reads again and again can be read
+ * here at once, without asking the cluster.
+ *
+ * Invariant: whenever you look, the copy equals the whole subtree as it was at `revision` of `history`. It
+ * never goes back to an older revision of the same history. While no node serves it, the copy stays as it is;
+ * later it catches up without a gap.
+ *
+ * @example
+ * await using services = await quorate.cache("/services");
+ * services.onChange(({ changes }) => console.log(changes.map(({ path }) => path)));
+ * console.log(services.get("/services/api")?.text());
+ */
+export class Cache extends Handle implements AsyncDisposable {
+  readonly #client: CachedClient;
+  readonly #path: string;
+  /** Aborted with the reason when the cache ends, which also ends its watch. */
+  readonly #ended = new AbortController();
+  readonly #listeners = new Set<(update: CacheUpdate) => void>();
+  readonly #indexes = new Set<CacheIndex<unknown>>();
+  readonly #waiters = new Set<Waiter>();
+  #entries: CachedEntries | undefined;
+  #position: Position = { revision: 0, history: undefined };
+  #heardMs = performance.now();
+
+  private constructor(client: CachedClient, path: string) {
+    super();
+    this.#client = client;
+    this.#path = path;
+  }
+
+  /** Reads the subtree and keeps the copy up to date; see `Quorate.cache`. */
+  static async open(client: CachedClient, path: string, options: CacheOptions): Promise<Cache> {
+    const cache = new Cache(client, path);
+    await new Promise<void>((resolve, reject) => void cache.#keep(options, resolve).then(reject));
+    return cache;
+  }
+
+  /**
+   * The revision whose state the cache shows. It advances with every change, and every few seconds without
+   * one.
+   */
+  get revision(): number {
+    return this.#position.revision;
+  }
+
+  /** The history that `revision` belongs to; undefined while the cluster has none. */
+  get history(): string | undefined {
+    return this.#position.history;
+  }
+
+  /**
+   * Milliseconds since a node last confirmed the state of the subtree. A node that serves the cache does so
+   * at least every five seconds: if it has been longer, the contents may be out of date.
+   */
+  get silentMs(): number {
+    return performance.now() - this.#heardMs;
+  }
+
+  /**
+   * Aborted when the cache is no longer kept up to date, with the reason: Closed, Cancelled, or TooLarge
+   * beyond its limits.
+   */
+  get signal(): AbortSignal {
+    return this.#ended.signal;
+  }
+
+  /** Number of its entries. */
+  get size(): number {
+    return this.#current.size;
+  }
+
+  toJSON(): Pick<Cache, "revision" | "history" | "size"> & { readonly path: string } {
+    return { path: this.#path, ...this.#position, size: this.#entries?.size ?? 0 };
+  }
+
+  /**
+   * The entry of a key; undefined when it does not exist. Its value is the cache's own: do not change the
+   * bytes. Like all that reads the cache, throws the reason of `signal` once that is aborted.
+   */
+  get(...given: [path: string]): Entry | undefined {
+    const [key] = cacheCalls.get(...given);
+    return this.#current.get(key);
+  }
+
+  /** All entries, in no particular order. */
+  entries(...given: []): Entry[] {
+    cacheCalls.entries(...given);
+    return [...this.#current.values()];
+  }
+
+  /**
+   * Indexes the entries by what `keysOf` returns for each: a key, an array of several, or undefined for none.
+   * The index is kept up to date as long as the cache is. An entry for which `keysOf` throws is not in the
+   * index. Keys are compared as those of a Map.
+   */
+  index<Key>(...given: [keysOf: KeysOf<Key>]): CacheIndex<Key> {
+    cacheCalls.index(...given);
+    const index = new CacheIndex(given[0]);
+    index.take(
+      [...this.#current.values()].map((entry) => ({ path: entry.path, entry, previous: undefined })),
+    );
+    this.#indexes.add(index);
+    return index;
+  }
+
+  /**
+   * Calls `listener` after every change, once the cache and its indexes are up to date; the returned function
+   * unsubscribes it. What it throws becomes an uncaught exception, and does not disturb the cache.
+   */
+  onChange(...given: [listener: (update: CacheUpdate) => void]): () => void {
+    const [told] = cacheCalls.onChange(...given);
+    this.#listeners.add(told);
+    return () => this.#listeners.delete(told);
+  }
+
+  /**
+   * Resolves once the cache has all changes up to a revision, for example that of your own put. If that
+   * revision changed nothing here, it may take some seconds. Rejects with HistoryChanged when another history
+   * begins first.
+   */
+  async reach(...given: [revision: number, options?: CallOptions]): Promise<void> {
+    const [revision, { timeoutMs = this.#client.requestTimeoutMs, signal }] = cacheCalls.reach(...given);
+    this.#ended.signal.throwIfAborted();
+    if (revision <= this.revision) return;
+    const what = `cache ${this.#path}: waiting for revision ${revision}`;
+    if (signal?.aborted) throw new Cancelled(`${what}: aborted`, { cause: signal.reason });
+    let waiter: Waiter | undefined;
+    const reached = new Promise<void>((resolve, reject) => {
+      waiter = { revision, resolve, reject };
+      this.#waiters.add(waiter);
+    });
+    try {
+      const late = () => waitTimeout(`${what}: it is at ${this.revision} after ${duration(timeoutMs)}`);
+      await untilDeadline(reached, timeoutMs, late, signal);
+    } catch (error) {
+      throw signal?.aborted ? new Cancelled(`${what}: aborted`, { cause: signal.reason }) : error;
+    } finally {
+      if (waiter !== undefined) this.#waiters.delete(waiter);
+    }
+  }
+
+  /** Ends the cache. Never rejects. */
+  async close(): Promise<void> {
+    this.#end(new Closed(`cache ${this.#path}: closed`));
+  }
+
+  /** Same as `close`, for `await using`. */
+  [Symbol.asyncDispose](): Promise<void> {
+    return this.close();
+  }
+
+  get #current(): CachedEntries {
+    this.#ended.signal.throwIfAborted();
+    if (this.#entries === undefined) throw new Closed(`cache ${this.#path}: not open yet`);
+    return this.#entries;
+  }
+
+  /** Follows the subtree until the cache ends, and resolves with the reason. */
+  async #keep(options: CacheOptions, opened: () => void): Promise<unknown> {
+    const { entriesMax = bounds.cacheEntriesMax, bytesMax = bounds.cacheBytesMax, signal } = options;
+    const abort = (): void =>
+      this.#end(new Cancelled(`cache ${this.#path}: aborted`, { cause: signal?.reason }));
+    if (signal?.aborted) abort();
+    const forget = signal === undefined ? undefined : onAbort(signal, abort);
+    const { unservedTimeoutMs } = options;
+    const fed = { limits: { entriesMax, bytesMax }, unservedTimeoutMs, signal: this.#ended.signal };
+    try {
+      for await (const step of feedSubtree(this.#client, this.#path, fed)) {
+        if (this.#ended.signal.aborted) break;
+        this.#take(step);
+        opened();
+      }
+    } catch (error) {
+      this.#end(error);
+    }
+    forget?.();
+    return this.#ended.signal.reason;
+  }
+
+  #end(reason: unknown): void {
+    if (this.#ended.signal.aborted) return;
+    this.#ended.abort(reason);
+    for (const { reject } of this.#waiters) reject(reason);
+    this.#listeners.clear();
+  }
+
+  #take(step: Fed): void {
+    const { revision, history } = step;
+    const before = this.history;
+    const isOther = this.#isOther(history);
+    const changes = this.#changes(step);
+    this.#position = { revision, history };
+    this.#heardMs = performance.now();
+    for (const index of this.#indexes) index.take(changes);
+    this.#wake(isOther ? before : undefined);
+    // A listener may end the cache: then the others are not called, since they could read nothing.
+    if (changes.length > 0) tellAll(this.#listeners, { changes, revision, history });
+  }
+
+  /** Applies the step to the entries, and returns the difference. */
+  #changes(step: Fed): CacheChange[] {
+    const entries = this.#entries;
+    if (step.kind === "state") {
+      this.#entries = step.entries;
+      return difference(entries, step.entries, !this.#isOther(step.history));
+    }
+    if (step.kind === "unchanged" || entries === undefined) return [];
+    const changes = step.events.map(({ path, entry }) => {
+      const previous = entries.get(path);
+      if (entry === undefined) entries.delete(path);
+      else entries.put(entry);
+      return { path, entry, previous };
+    });
+    entries.refuseBeyondLimits();
+    return changes;
+  }
+
+  /** Settles the waiters. `left` is the history that the cache has just left, if any. */
+  #wake(left: string | undefined): void {
+    for (const { revision, resolve, reject } of this.#waiters) {
+      if (left !== undefined) {
+        const message = `cache ${this.#path}: it left the history ${left}, of which revision ${revision} is`;
+        reject(new HistoryChanged(message));
+      } else if (this.revision >= revision) resolve();
+    }
+  }
+
+  /** Learning the id of the cluster's history for the first time is no change of history. */
+  #isOther(history: string | undefined): boolean {
+    return this.history !== undefined && history !== this.history;
+  }
+}
+
+/** The changes from one state to another; after a change of history, everything is new. */
+function difference(
+  from: CachedEntries | undefined,
+  to: CachedEntries,
+  isSameHistory: boolean,
+): CacheChange[] {
+  const changes: CacheChange[] = [];
+  for (const previous of from?.values() ?? []) {
+    if (to.get(previous.path) === undefined)
+      changes.push({ path: previous.path, entry: undefined, previous });
+  }
+  for (const entry of to.values()) {
+    const previous = from?.get(entry.path);
+    if (isSameHistory && previous?.modRevision === entry.modRevision) continue;
+    changes.push({ path: entry.path, entry, previous });
+  }
+  return changes;
+}

@@ -1,0 +1,61 @@
+import { TooLarge } from "../../errors/quorate-error.js";
+import type { Entry } from "../../kv/entry.js";
+import type { CacheLimits } from "./cache-options.js";
+
+/** Approximate bytes that an entry takes besides its path and value. */
+const ENTRY_OVERHEAD_BYTES = 256;
+
+/** The entries of a subtree by path. */
+export class CachedEntries {
+  readonly #root: string;
+  readonly #limits: CacheLimits;
+  readonly #entries = new Map<string, Entry>();
+  #bytes = 0;
+
+  /** `root` is the path of the subtree. */
+  constructor(root: string, limits: CacheLimits) {
+    this.#root = root;
+    this.#limits = limits;
+  }
+
+  get size(): number {
+    return this.#entries.size;
+  }
+
+  get(path: string): Entry | undefined {
+    return this.#entries.get(path);
+  }
+
+  values(): IterableIterator<Entry> {
+    return this.#entries.values();
+  }
+
+  put(entry: Entry): void {
+    this.delete(entry.path);
+    // Frozen, since all callers share it.
+    this.#entries.set(entry.path, Object.freeze(entry));
+    this.#bytes += bytesOf(entry);
+  }
+
+  /** Throws TooLarge when a limit is exceeded. Call this after each complete change. */
+  refuseBeyondLimits(): void {
+    const { entriesMax, bytesMax } = this.#limits;
+    if (this.#entries.size > entriesMax) this.#refuse(`${entriesMax} entries (entriesMax)`);
+    if (this.#bytes > bytesMax) this.#refuse(`${bytesMax} bytes (bytesMax)`);
+  }
+
+  delete(path: string): void {
+    const entry = this.#entries.get(path);
+    if (entry === undefined) return;
+    this.#entries.delete(path);
+    this.#bytes -= bytesOf(entry);
+  }
+
+  #refuse(limit: string): never {
+    throw new TooLarge(`cache ${this.#root}: there are more than ${limit}: cache less of it, or allow more`);
+  }
+}
+
+function bytesOf({ path, value }: Entry): number {
+  return ENTRY_OVERHEAD_BYTES + 2 * path.length + value.length;
+}

@@ -1,0 +1,110 @@
+import { isFinal } from "../../errors/classification.js";
+import { Compacted, HistoryChanged } from "../../errors/quorate-error.js";
+import { RefusalPause } from "../../process/retry.js";
+import type { ProgressWatchOptions, Watch, WatchEvent, WatchProgress } from "../../watch/watch-event.js";
+import type { CacheLimits } from "./cache-options.js";
+import { CachedEntries } from "./cached-entries.js";
+
+/** What a cache needs from a client. */
+export interface CachedClient {
+  watch(path: string, options: ProgressWatchOptions): Watch<WatchEvent | WatchProgress>;
+  /**
+   * A client of the same endpoints, owned by this one, that goes on where this one cannot: when their nodes
+   * have another history.
+   */
+  readonly successor: CachedClient;
+  /** Default deadline of one operation, in milliseconds. */
+  readonly requestTimeoutMs: number;
+}
+
+/** A place in a history. */
+export interface Position {
+  readonly revision: number;
+  /** Undefined while the cluster has none. */
+  readonly history: string | undefined;
+}
+
+/** One step in following a subtree. */
+export type Fed =
+  /** The whole subtree at this position. */
+  | ({ readonly kind: "state"; readonly entries: CachedEntries } & Position)
+  /** All changes of one revision. */
+  | ({ readonly kind: "changes"; readonly events: readonly WatchEvent[] } & Position)
+  /** Nothing else has changed up to this position. */
+  | ({ readonly kind: "unchanged" } & Position);
+
+/** How a subtree is followed. */
+export interface FeedOptions {
+  /** Limits on its state. */
+  readonly limits: CacheLimits;
+  readonly unservedTimeoutMs: number | undefined;
+  readonly signal: AbortSignal;
+}
+
+/**
+ * Follows a subtree: first its state, then the changes of each later revision. After compaction or a change
+ * of history, it starts again with a state. Before the first state is complete, it fails like a watch; later
+ * it waits out every error that may pass, including a lost right.
+ */
+export async function* feedSubtree(
+  client: CachedClient,
+  path: string,
+  { unservedTimeoutMs, limits, signal }: FeedOptions,
+): AsyncGenerator<Fed, void, undefined> {
+  let source = client;
+  let opened = false;
+  let position: Position | undefined;
+  const refusal = new RefusalPause();
+  for (;;) {
+    const start =
+      position === undefined
+        ? { initial: true }
+        : { fromRevision: position.revision + 1, history: position.history };
+    try {
+      const options = { unservedTimeoutMs, signal, recursive: true, progress: true } as const;
+      for await (const fed of grouped(source.watch(path, { ...options, ...start }), path, limits)) {
+        opened = true;
+        position = fed;
+        refusal.reset();
+        yield fed;
+      }
+      return;
+    } catch (error) {
+      if (!opened) throw error;
+      if (error instanceof HistoryChanged) {
+        source = source.successor;
+        position = undefined;
+      } else if (error instanceof Compacted) position = undefined;
+      else if (isFinal(error)) throw error;
+      await refusal.wait(error);
+    }
+  }
+}
+
+/** Groups the changes of each revision: half of a transaction would be a state that never existed. */
+async function* grouped(
+  watch: Watch<WatchEvent | WatchProgress>,
+  path: string,
+  limits: CacheLimits,
+): AsyncGenerator<Fed, void, undefined> {
+  const entries = new CachedEntries(path, limits);
+  let events: WatchEvent[] = [];
+  for await (const event of watch) {
+    const { revision } = event;
+    const { history } = watch;
+    if (event.kind === "progress") {
+      if (event.initial) yield { kind: "state", entries, revision, history };
+      else yield { kind: "unchanged", revision, history };
+    } else if (event.initial) {
+      if (event.entry === undefined) continue;
+      entries.put(event.entry);
+      entries.refuseBeyondLimits();
+    } else {
+      events.push(event);
+      // More events of this revision follow: the watch buffers a revision whole, or not at all.
+      if ((watch.revision ?? 0) < revision) continue;
+      yield { kind: "changes", events, revision, history };
+      events = [];
+    }
+  }
+}

@@ -1,0 +1,34 @@
+import { argument, call, options } from "../../arguments/call.js";
+import { optionsOf } from "../../arguments/option-reader.js";
+import {
+  abortSignal,
+  durationOrInfinity,
+  listener,
+  optional,
+  textValue,
+  wholeNumber,
+} from "../../arguments/readers.js";
+import { mutationOptions } from "../../kv/option-readers.js";
+import type { ConfigOptions, PublishOptions } from "./config-options.js";
+import { documentValues, jsonSchema } from "./schema-reader.js";
+
+export const configOptions = optionsOf<ConfigOptions>({
+  unservedTimeoutMs: durationOrInfinity,
+  signal: abortSignal,
+});
+const publishOptions = optionsOf<PublishOptions>({
+  ...mutationOptions.readers,
+  ifRevision: wholeNumber,
+  note: textValue,
+});
+
+/** Calls of a `Config`. */
+export const configCalls = {
+  onChange: call("config.onChange", argument("listener", listener<unknown>)),
+  onProblem: call("config.onProblem", argument("listener", listener<unknown>)),
+  publish: call("config.publish", argument("documents", documentValues), options(publishOptions)),
+  keepSchema: call("config.keepSchema", argument("schema", optional(jsonSchema)), options(mutationOptions)),
+  versions: call("config.versions"),
+  diff: call("config.diff", argument("from", wholeNumber), argument("to", optional(wholeNumber))),
+  rollback: call("config.rollback", argument("revision", wholeNumber), options(publishOptions)),
+};

@@ -1,0 +1,307 @@
+import { ErrorCode } from "@quorate/proto";
+import * as v from "valibot";
+import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
+import { FakeNode } from "../../../test-support/fake-node.js";
+import { bounds } from "../../bounds.js";
+import { connect } from "../../client/connect.js";
+import type { Quorate } from "../../client/quorate.js";
+import { InvalidDocument, TooLarge } from "../../errors/quorate-error.js";
+import { CompareFailed } from "../../kv/compare-failed.js";
+import type { Schemas } from "./schemas.js";
+
+const schemas = {
+  limits: v.object({ requests: v.number(), burst: v.optional(v.number(), 10) }),
+  database: v.object({ url: v.string() }),
+};
+const first = { limits: { requests: 5 }, database: { url: "db1" } };
+
+let node: FakeNode;
+const clients: Quorate[] = [];
+
+beforeEach(async () => {
+  node = await new FakeNode().start();
+});
+
+afterEach(async () => {
+  await Promise.all(clients.splice(0).map((client) => client.close()));
+  node.stop();
+});
+
+async function open(): Promise<Quorate> {
+  const client = await connect(node.endpoint);
+  clients.push(client);
+  return client;
+}
+
+/** A cluster that has the first state, and one who reads it. */
+async function published() {
+  const client = await open();
+  for (const [name, value] of Object.entries(first)) await client.put(`/c/${name}`, JSON.stringify(value));
+  return { client, config: await client.config("/c", schemas) };
+}
+
+describe("a configuration", () => {
+  it("has typed documents as their schemas make them, and follows them", async () => {
+    const { config, client } = await published();
+    const url: string = config.documents.database.url;
+    expect([url, config.documents.limits, config.revision]).toEqual(["db1", { requests: 5, burst: 10 }, 2]);
+    const next = new Promise((resolve) => config.onChange(resolve));
+    await client.put("/c/limits", '{"requests":6}');
+    expect(await next).toMatchObject({ revision: 3, documents: { limits: { requests: 6 } } });
+    expect(config.documents.limits.requests).toBe(6);
+    await config.close();
+    expect([config.documents.limits.requests, config.signal.aborted]).toEqual([6, true]);
+  });
+
+  it("tells nothing of keys below it that are no documents", async () => {
+    const { config, client } = await published();
+    const told: number[] = [];
+    config.onChange(({ revision }) => told.push(revision));
+    await client.put("/c/notes/1", "of an operator");
+    const { revision } = await client.put("/c/limits", '{"requests":6}');
+    await new Promise((resolve) => config.onChange(resolve));
+    expect(told).toEqual([revision]);
+  });
+
+  it("is published in the time that its caller has, whether it is seen here or not", async () => {
+    const { config } = await published();
+    node.watches.refusal = ErrorCode.UNAVAILABLE;
+    node.watches.end(ErrorCode.UNAVAILABLE);
+    const startedMs = performance.now();
+    await config.publish({ limits: { requests: 7 } }, { timeoutMs: 200 });
+    // Three times as long as a request may take would be without it.
+    expect(performance.now() - startedMs).toBeLessThan(4_000);
+  });
+
+  it("tells nobody who was taken back by another that was told", async () => {
+    const { config, client } = await published();
+    const told: string[] = [];
+    const next = new Promise<void>((resolve) => {
+      config.onChange(() => {
+        told.push("first");
+        forget();
+        resolve();
+      });
+    });
+    const forget = config.onChange(() => told.push("taken back"));
+    await client.put("/c/limits", '{"requests":6}');
+    await next;
+    await config.publish({ limits: { requests: 7 } });
+    expect(told).toEqual(["first", "first"]);
+  });
+
+  it("keeps the last good state when a new one is invalid, and tells what is wrong", async () => {
+    const { config, client } = await published();
+    const problem = new Promise((resolve) => config.onProblem(resolve));
+    await client.put("/c/limits", '{"requests":"many"}');
+    expect(await problem).toBeInstanceOf(InvalidDocument);
+    expect(config.problem?.issues).toMatchObject([{ document: "limits", path: ["requests"] }]);
+    expect([config.documents.limits.requests, config.revision, config.problem?.revision]).toEqual([5, 2, 3]);
+    await expect(config.publish({ limits: { requests: 8 } })).rejects.toThrow(/give ifRevision 3 to replace/);
+    const told = new Promise((resolve) => config.onProblem(resolve));
+    await client.put("/c/database", "no JSON");
+    await told;
+    expect(config.problem?.issues.map(({ document }) => document)).toEqual(["limits", "database"]);
+    const good = new Promise((resolve) => config.onChange(resolve));
+    await client.put("/c/database", '{"url":"db2"}');
+    await client.put("/c/limits", '{"requests":7}');
+    await good;
+    expect([config.documents, config.problem]).toEqual([
+      { limits: { requests: 7, burst: 10 }, database: { url: "db2" } },
+      undefined,
+    ]);
+  });
+
+  it("is published at one revision, so that no reader sees half of it", async () => {
+    const { config } = await published();
+    const reader = await (await open()).config("/c", schemas);
+    const seen: unknown[] = [];
+    const both = new Promise<void>((resolve) => {
+      reader.onChange(({ documents }) => {
+        seen.push([documents.limits.requests, documents.database.url]);
+        if (seen.length === 2) resolve();
+      });
+    });
+    const { revision } = await config.publish({ limits: { requests: 6 }, database: { url: "db2" } });
+    expect([config.revision, config.documents.database.url]).toEqual([revision, "db2"]);
+    await config.publish({ limits: { requests: 7 } });
+    await both;
+    expect(seen).toEqual([
+      [6, "db2"],
+      [7, "db2"],
+    ]);
+  });
+
+  it("is not published over what its publisher has not seen, nor when it is invalid", async () => {
+    const { config, client } = await published();
+    // As if the news were still under way: it is there, and this reader does not know it.
+    const told = new Promise((resolve) => config.onChange(resolve));
+    const written = client.put("/c/limits", '{"requests":6}');
+    await expect(config.publish({ limits: { requests: 7 } })).rejects.toBeInstanceOf(CompareFailed);
+    await Promise.all([written, told]);
+    await expect(config.publish({ limits: { requests: 7 } }, { ifRevision: 2 })).rejects.toThrow(
+      /revision 3/,
+    );
+    const wrong = config.publish({ database: JSON.parse('{"url":5}') });
+    await expect(wrong).rejects.toMatchObject({ code: "INVALID_DOCUMENT", revision: undefined });
+    await expect(config.publish({ database: undefined })).rejects.toThrow(/database/);
+    await expect(config.publish(JSON.parse('{"databse":{}}'))).rejects.toThrow(/no such document/);
+    const large = { url: "x".repeat(bounds.configUnitsMax) };
+    await expect(config.publish({ database: large })).rejects.toBeInstanceOf(TooLarge);
+    expect([config.documents.limits.requests, node.store.revision]).toEqual([6, 3]);
+  });
+
+  it("is published by one of two who begin at the same state, also with different documents", async () => {
+    const optional = {
+      limits: v.optional(schemas.limits, { requests: 1 }),
+      database: v.optional(schemas.database, { url: "" }),
+    };
+    const [one, other] = await Promise.all([open(), open()]);
+    const [mine, theirs] = [await one.config("/new", optional), await other.config("/new", optional)];
+    const both = [mine.publish({ limits: { requests: 2 } }), theirs.publish({ database: { url: "db1" } })];
+    const ends = await Promise.allSettled(both);
+    expect(ends.map(({ status }) => status).sort()).toEqual(["fulfilled", "rejected"]);
+    expect(ends.find(({ status }) => status === "rejected")).toMatchObject({
+      reason: expect.any(CompareFailed),
+    });
+  });
+
+  it("keeps what was published, and goes back to it", async () => {
+    const { config, client } = await published();
+    const second = await config.publish({ limits: { requests: 6 } }, { note: "busy" });
+    await config.publish({ database: { url: "db2" } });
+    expect(config.versions().map(({ revision, note }) => [revision, note])).toEqual([
+      [4, undefined],
+      [second.revision, "busy"],
+      [2, undefined],
+    ]);
+    expect(config.diff(2)).toEqual([
+      { path: ["database", "url"], from: "db1", to: "db2" },
+      { path: ["limits", "requests"], from: 5, to: 6 },
+    ]);
+    expect(config.diff(2, second.revision)).toHaveLength(1);
+    // What is wrong now may be an invalid document that somebody wrote by other means.
+    const problem = new Promise((resolve) => config.onProblem(resolve));
+    await client.put("/c/limits", "{}");
+    await problem;
+    const { revision } = await config.rollback(second.revision);
+    expect([config.documents, config.revision, config.problem]).toEqual([
+      { limits: { requests: 6, burst: 10 }, database: { url: "db1" } },
+      revision,
+      undefined,
+    ]);
+    expect(config.versions()[0]?.note).toBe("rolled back to revision 3");
+    expect(() => config.diff(1)).toThrow(/revision 1 is not kept: there are 6, 5, 4, 3, 2/);
+  });
+
+  it("has no document that was deleted by hand, and goes back to the state that had it", async () => {
+    const client = await open();
+    const numbers = { a: v.optional(v.number()), b: v.optional(v.number()) };
+    const config = await client.config("/d", numbers);
+    const { revision } = await config.publish({ a: 1, b: 2 });
+    const thinned = new Promise((resolve) => config.onChange(resolve));
+    await client.delete("/d/a");
+    await thinned;
+    expect(config.versions().map(({ documents }) => documents)).toEqual([{ b: 2 }, { a: 1, b: 2 }]);
+    expect(config.diff(revision)).toEqual([{ path: ["a"], from: 1, to: undefined }]);
+    await config.rollback(revision);
+    expect(config.documents).toEqual({ a: 1, b: 2 });
+  });
+
+  it("keeps no state of which a document could not be read", async () => {
+    const { config, client } = await published();
+    const problem = new Promise((resolve) => config.onProblem(resolve));
+    await client.put("/c/limits", "no JSON");
+    await problem;
+    await config.publish({ limits: { requests: 6 } }, { ifRevision: 3 });
+    expect(config.versions().map(({ revision }) => revision)).toEqual([4]);
+  });
+
+  it("takes a state for invalid to which a schema has no answer, and goes on", async () => {
+    const { client } = await published();
+    const answers = JSON.parse('{ "1": { "value": 1 }, "3": { "issues": [null] }, "4": { "value": 4 } }');
+    const schema: Schemas[string] = {
+      "~standard": { version: 1, vendor: "test", validate: (value) => answers[String(value)] },
+    };
+    await client.put("/d/n", "1");
+    const config = await client.config("/d", { n: schema });
+    for (const n of [2, 3]) {
+      const problem = new Promise((resolve) => config.onProblem(resolve));
+      await client.put("/d/n", String(n));
+      expect(await problem).toMatchObject({ issues: [{ document: "n" }] });
+    }
+    const next = new Promise((resolve) => config.onChange(resolve));
+    await client.put("/d/n", "4");
+    expect(await next).toMatchObject({ documents: { n: 4 } });
+  });
+
+  it("waits for no schema that never answers, once it is given up", async () => {
+    const { config, client } = await published();
+    let answers = true;
+    const schema: Schemas[string] = {
+      "~standard": {
+        version: 1,
+        vendor: "test",
+        validate: (value) => (answers ? { value } : new Promise<never>(() => undefined)),
+      },
+    };
+    const slow = await client.config("/c", { limits: schema });
+    answers = false;
+    const late = slow.publish({ limits: 1 }, { timeoutMs: 30 });
+    await expect(late).rejects.toMatchObject({ code: "DEADLINE_EXCEEDED" });
+    const stop = new AbortController();
+    const opening = client.config("/c", { limits: schema }, { signal: stop.signal });
+    setTimeout(() => stop.abort(), 30);
+    await expect(opening).rejects.toMatchObject({ code: "CANCELLED" });
+    expect(config.revision).toBe(slow.revision);
+  });
+
+  it("is published only as its schema in the cluster says, whatever schemas a program has", async () => {
+    const { config, client } = await published();
+    const schema = { properties: { limits: { properties: { requests: { maximum: 9 } } } } };
+    await expect(config.keepSchema({ type: "nonsense" })).rejects.toMatchObject({ code: "INVALID_ARGUMENT" });
+    for (const unwritable of [{ maximum: 1n }, { toJSON: () => undefined }]) {
+      await expect(config.keepSchema(unwritable)).rejects.toMatchObject({
+        code: "INVALID_ARGUMENT",
+        message: "config.keepSchema: schema: it cannot be written as JSON",
+      });
+    }
+    await expect(config.keepSchema({ required: ["other"] })).rejects.toMatchObject({
+      issues: [{ document: "", path: [], message: expect.stringContaining("other") }],
+    });
+    await config.keepSchema(schema);
+    expect([config.schema, config.versions().length]).toEqual([schema, 1]);
+    const other = await (await open()).config("/c", { limits: v.any() });
+    await expect(other.publish({ limits: { requests: 10 } })).rejects.toMatchObject({
+      code: "INVALID_DOCUMENT",
+      issues: [{ document: "limits", path: ["requests"] }],
+    });
+    await other.publish({ limits: { requests: 9 } });
+    // Published under a schema that is not the newest any more.
+    const told = config.keepSchema(undefined);
+    await expect(other.publish({ limits: { requests: 1 } })).rejects.toBeInstanceOf(CompareFailed);
+    await told;
+    await client.put("/c/limits", '{"requests":12}');
+    await vi.waitFor(() => expect(config.documents.limits.requests).toBe(12));
+    await expect(config.keepSchema(schema)).rejects.toBeInstanceOf(InvalidDocument);
+  });
+
+  it("keeps a bounded number of states", async () => {
+    const { config } = await published();
+    for (let i = 0; i < bounds.configVersionsMax + 5; i += 1)
+      await config.publish({ limits: { requests: i } });
+    expect(config.versions()).toHaveLength(bounds.configVersionsMax);
+    expect(config.diff(config.revision - 5)).toEqual([{ path: ["limits", "requests"], from: 19, to: 24 }]);
+  });
+
+  it("opens with the last good state that was published where the present one is invalid, or not at all", async () => {
+    const { config, client } = await published();
+    await config.publish({ limits: { requests: 6 } });
+    await client.put("/c/limits", "{}");
+    const reader = await (await open()).config("/c", schemas);
+    expect([reader.documents.limits.requests, reader.problem?.revision]).toEqual([6, 4]);
+    await expect(client.config("/none", schemas)).rejects.toBeInstanceOf(InvalidDocument);
+    const withDefault = { limits: v.optional(schemas.limits, { requests: 1 }) };
+    expect((await client.config("/none", withDefault)).documents.limits).toEqual({ requests: 1, burst: 10 });
+  });
+});

@@ -1,0 +1,406 @@
+import diff from "microdiff";
+import {
+  Compacted,
+  type DocumentIssue,
+  Internal,
+  InvalidArgument,
+  InvalidDocument,
+} from "../../errors/quorate-error.js";
+import { CompareFailed } from "../../kv/compare-failed.js";
+import type { MutationOptions } from "../../kv/options.js";
+import type { TxnOutcome } from "../../kv/outcome.js";
+import type { TxnSpec } from "../../kv/txn.js";
+import { onAbort } from "../../process/abort-listeners.js";
+import type { CallOptions } from "../../process/call-options.js";
+import { Handle } from "../../process/handle.js";
+import { tellAll } from "../../process/tell-all.js";
+import { timeLeft } from "../../process/time-left.js";
+import { within } from "../../process/timeout.js";
+import { Cache } from "../cache/cache.js";
+import type { CachedClient } from "../cache/subtree-feed.js";
+import { configCalls } from "./arguments.js";
+import type { ConfigOptions, PublishOptions } from "./config-options.js";
+import { checkOf, type JsonSchema } from "./kept-schema.js";
+import { type Change, changed, publication, schemaChange } from "./publication.js";
+import { type Documents, issuesShown, type PublishedDocuments, type Schemas, validated } from "./schemas.js";
+import { ConfigPaths, type ConfigVersion, type StoredState } from "./stored-state.js";
+
+/** What a configuration needs from a client. */
+export interface ConfigClient extends CachedClient {
+  txn(spec: TxnSpec, options?: MutationOptions): Promise<TxnOutcome>;
+}
+
+/** A valid state of a configuration: all of its documents as they were at one revision. */
+export interface ConfigState<Of extends Schemas> {
+  readonly documents: Documents<Of>;
+  readonly revision: number;
+  /** The history that `revision` belongs to. When it changes, revisions start anew. */
+  readonly history: string | undefined;
+}
+
+/** A value that differs between two states of a configuration. */
+export interface ConfigDifference {
+  /** The name of the document, then the path to the value in it. */
+  readonly path: readonly (string | number)[];
+  /** Undefined if the value was added. */
+  readonly from: unknown;
+  /** Undefined if the value was removed. */
+  readonly to: unknown;
+}
+
+/**
+ * Typed documents below one directory that belong together, kept up to date.
+ *
+ * Invariant: `documents` all come from one revision, are all valid, and never go back to an older revision
+ * within the same history. A state with an invalid document is not shown: the last valid one stays, and
+ * `problem` says why.
+ *
+ * @example
+ * await using config = await quorate.config("/config/shop", { limits: z.object({ requests: z.number() }) });
+ * console.log(config.documents.limits.requests);
+ */
+export class Config<Of extends Schemas> extends Handle implements AsyncDisposable {
+  readonly #client: ConfigClient;
+  readonly #cache: Cache;
+  readonly #path: string;
+  readonly #paths: ConfigPaths;
+  readonly #schemas: Of;
+  readonly #changeListeners = new Set<(state: ConfigState<Of>) => void>();
+  readonly #problemListeners = new Set<(problem: InvalidDocument) => void>();
+  #shown: ConfigState<Of> | undefined;
+  #problem: InvalidDocument | undefined;
+  /** Whether a newer state is still to be read. */
+  #behind = false;
+  #catchingUp: Promise<void> | undefined;
+
+  private constructor(client: ConfigClient, cache: Cache, path: string, schemas: Of) {
+    super();
+    this.#client = client;
+    this.#cache = cache;
+    this.#path = path;
+    this.#paths = new ConfigPaths(path);
+    this.#schemas = schemas;
+    cache.onChange(() => void this.#catchUp());
+  }
+
+  /** Reads the documents and keeps them up to date; see `Quorate.config`. */
+  static async open<Of extends Schemas>(
+    client: ConfigClient,
+    path: string,
+    schemas: Of,
+    options: ConfigOptions,
+  ): Promise<Config<Of>> {
+    const cache = await Cache.open(client, path, options);
+    const config = new Config(client, cache, path, schemas);
+    await config.#catchUp();
+    if (config.#shown !== undefined) return config;
+    const reason: unknown = config.#problem ?? cache.signal.reason;
+    await cache.close();
+    throw reason;
+  }
+
+  /**
+   * The documents by name: a new object after every change. They remain available after `close`. All readers
+   * share them: do not modify them.
+   */
+  get documents(): Documents<Of> {
+    return this.#current.documents;
+  }
+
+  /** The revision at which the documents became what they are. */
+  get revision(): number {
+    return this.#current.revision;
+  }
+
+  /** The history that `revision` belongs to; undefined while the cluster has none. */
+  get history(): string | undefined {
+    return this.#current.history;
+  }
+
+  /** Why the newest state is not shown; undefined when it is. */
+  get problem(): InvalidDocument | undefined {
+    return this.#problem;
+  }
+
+  /** Milliseconds since a node last confirmed the documents; see `Cache.silentMs`. */
+  get silentMs(): number {
+    return this.#cache.silentMs;
+  }
+
+  /** Aborted when the documents are no longer kept up to date, with the reason. */
+  get signal(): AbortSignal {
+    return this.#cache.signal;
+  }
+
+  toJSON(): Readonly<Record<string, unknown>> {
+    const { revision, history } = this.#current;
+    return { path: this.#path, revision, history, documents: Object.keys(this.#schemas) };
+  }
+
+  /** Calls `listener` with every new valid state; the returned function unsubscribes it. */
+  onChange(...given: [listener: (state: ConfigState<Of>) => void]): () => void {
+    const [told] = configCalls.onChange(...given);
+    this.#changeListeners.add(told);
+    return () => this.#changeListeners.delete(told);
+  }
+
+  /** Calls `listener` with every new `problem`; the returned function unsubscribes it. */
+  onProblem(...given: [listener: (problem: InvalidDocument) => void]): () => void {
+    const [told] = configCalls.onProblem(...given);
+    this.#problemListeners.add(told);
+    return () => this.#problemListeners.delete(told);
+  }
+
+  /**
+   * Writes some of the documents at one revision, and keeps the resulting state among `versions`. Give
+   * undefined for a document to delete it. When this resolves, `documents` shows the change too, unless no
+   * node serves the cache. Throws InvalidDocument when a schema refuses a document, CompareFailed when
+   * somebody else published first, TooLarge, and whatever a transaction throws.
+   */
+  async publish(
+    ...given: [documents: PublishedDocuments<Of>, options?: PublishOptions]
+  ): Promise<{ readonly revision: number }> {
+    const [documents, options] = configCalls.publish(...given);
+    const unknown = Object.keys(documents).find((name) => !Object.hasOwn(this.#schemas, name));
+    if (unknown !== undefined) {
+      const names = Object.keys(this.#schemas).join(", ");
+      throw new InvalidArgument(
+        `publish: documents.${unknown}: there is no such document: there are ${names}`,
+      );
+    }
+    return this.#publish(new Map(Object.entries(documents)), options);
+  }
+
+  /**
+   * The JSON Schema that everybody who publishes keeps to, in any program and on the command line; undefined
+   * if there is none.
+   */
+  get schema(): JsonSchema | undefined {
+    const { schema } = this.#stored;
+    return schema === undefined ? undefined : parsed(schema.text);
+  }
+
+  /**
+   * Keeps a JSON Schema in the cluster, of an object of the documents by name: from then on nobody can
+   * publish documents that it refuses, whatever schemas they have themselves. `undefined` takes it away.
+   * Throws InvalidDocument when the present documents do not match it, and CompareFailed when somebody else
+   * publishes meanwhile.
+   *
+   * @example
+   * await config.keepSchema(z.toJSONSchema(z.object({ limits: z.object({ requests: z.number() }) })));
+   */
+  async keepSchema(
+    ...given: [schema: JsonSchema | undefined, options?: MutationOptions]
+  ): Promise<{ readonly revision: number }> {
+    const [schema, options] = configCalls.keepSchema(...given);
+    const stored = this.#stored;
+    if (schema === undefined && stored.schema === undefined) return { revision: stored.revision };
+    if (schema !== undefined) {
+      const check = await checkOf(schema).catch((cause: Error) => {
+        throw new InvalidArgument(`keepSchema: schema: it is no JSON Schema: ${cause.message}`, { cause });
+      });
+      this.#mustPass("keepSchema", check(Object.fromEntries(changed(stored))));
+    }
+    const { revision, succeeded } = await this.#client.txn(
+      schemaChange(this.#paths, stored, schema),
+      options,
+    );
+    if (!succeeded) this.#refuse("keepSchema", stored.revision, "somebody else was quicker");
+    await this.#shownAt(revision, options);
+    return { revision };
+  }
+
+  /** The states that are kept, newest first: the present one, and earlier published ones, up to twenty. */
+  versions(...given: []): ConfigVersion[] {
+    configCalls.versions(...given);
+    const stored = this.#stored;
+    const { revision, versions } = stored;
+    const present = changed(stored);
+    const [last] = versions;
+    // Deleting a document by hand leaves no newer revision, only fewer documents.
+    if (last?.revision === revision && Object.keys(last.documents).length === present.size)
+      return [...versions];
+    return [{ revision, note: undefined, documents: Object.fromEntries(present) }, ...versions];
+  }
+
+  /**
+   * The differences between an earlier state and a later one, by default the present one, given by their
+   * revisions. Like `rollback`, throws Compacted for a state that is not kept.
+   */
+  diff(...given: [from: number, to?: number]): ConfigDifference[] {
+    const [from, to] = configCalls.diff(...given);
+    const later = to === undefined ? this.versions()[0] : this.#version(to);
+    return diff(this.#version(from).documents, later?.documents ?? {}).map((each) => ({
+      path: each.path,
+      from: each.type === "CREATE" ? undefined : each.oldValue,
+      to: each.type === "REMOVE" ? undefined : each.value,
+    }));
+  }
+
+  /**
+   * Publishes all documents again as they were in a state that is kept. Throws CompareFailed if somebody has
+   * changed the configuration since the newest state that was seen here, valid or not.
+   */
+  async rollback(
+    ...given: [revision: number, options?: PublishOptions]
+  ): Promise<{ readonly revision: number }> {
+    const [revision, options] = configCalls.rollback(...given);
+    const { documents } = this.#version(revision);
+    const gone = [...this.#stored.documents.keys()].map((name) => [name, undefined] as const);
+    const change = new Map<string, unknown>([...gone, ...Object.entries(documents)]);
+    const ifRevision = this.problem?.revision ?? this.revision;
+    return this.#publish(change, { ifRevision, note: `rolled back to revision ${revision}`, ...options });
+  }
+
+  /** Stops the updates; the documents stay as they are. Never rejects. */
+  close(): Promise<void> {
+    return this.#cache.close();
+  }
+
+  /** Same as `close`, for `await using`. */
+  [Symbol.asyncDispose](): Promise<void> {
+    return this.close();
+  }
+
+  get #current(): ConfigState<Of> {
+    if (this.#shown === undefined) throw new Internal(`config ${this.#path}: nothing was read yet`);
+    return this.#shown;
+  }
+
+  get #stored(): StoredState {
+    return this.#paths.read(this.#cache.entries());
+  }
+
+  #version(revision: number): ConfigVersion {
+    const versions = this.versions();
+    // If two have this revision, take the published one.
+    const found = versions.findLast((each) => each.revision === revision);
+    if (found !== undefined) return found;
+    const kept = versions.map((each) => each.revision);
+    const message = `config ${this.#path}: revision ${revision} is not kept: there are ${kept.join(", ")}`;
+    throw new Compacted(message, kept.at(-1) ?? 0);
+  }
+
+  async #publish(change: Change, options: PublishOptions): Promise<{ readonly revision: number }> {
+    const { ifRevision = this.revision, note, ...mutation } = options;
+    const left = timeLeft({ timeoutMs: mutation.timeoutMs ?? this.#client.requestTimeoutMs });
+    const stored = this.#stored;
+    if (stored.revision > ifRevision) {
+      const isKnown = this.problem?.revision === stored.revision;
+      const way = isKnown
+        ? `, which is not valid: give ifRevision ${stored.revision} to replace it, or roll back`
+        : "";
+      this.#refuse("publish", ifRevision, `revision ${stored.revision} followed${way}`);
+    }
+    const unreadable = stored.issues.filter(({ document }) => !change.has(document));
+    const { issues } = await within(
+      validated(this.#schemas, changed(stored, change), unreadable),
+      `publish ${this.#path}: its schemas had not answered`,
+      mutation,
+      this.#client.requestTimeoutMs,
+    );
+    if (issues !== undefined) {
+      throw new InvalidDocument(`publish ${this.#path}: ${issuesShown(issues)}`, issues, undefined);
+    }
+    if (stored.schema !== undefined) {
+      const check = await checkOf(parsed(stored.schema.text));
+      this.#mustPass("publish", check(Object.fromEntries(changed(stored, change))));
+    }
+    const published = publication(this.#paths, stored, change, note);
+    const outcome = await this.#client.txn(published, { ...mutation, ...left() });
+    const { revision } = outcome;
+    if (!outcome.succeeded) this.#refuse("publish", ifRevision, "somebody else was quicker");
+    await this.#shownAt(revision, { signal: mutation.signal, ...left() });
+    return { revision };
+  }
+
+  /** Resolves once the cache shows a change, or does not in time: the change is made in any case. */
+  async #shownAt(revision: number, options: CallOptions): Promise<void> {
+    const { requestTimeoutMs } = this.#client;
+    const shown = this.#cache.reach(revision, options).then(() => this.#catchingUp);
+    await within(shown, "publish", options, requestTimeoutMs).catch(() => undefined);
+  }
+
+  /** Throws InvalidDocument if the kept schema refuses something. */
+  #mustPass(action: string, issues: readonly DocumentIssue[]): void {
+    if (issues.length === 0) return;
+    const message = `${action} ${this.#path}: its schema in the cluster refuses ${issuesShown(issues)}`;
+    throw new InvalidDocument(message, issues, undefined);
+  }
+
+  #refuse(action: string, revision: number, why: string): never {
+    const message = `${action} ${this.#path}: it is not as it was at revision ${revision} any more: ${why}`;
+    throw new CompareFailed(message, undefined);
+  }
+
+  /** Reads states until the newest one is read, one at a time, so that none overtakes another. */
+  #catchUp(): Promise<void> {
+    this.#behind = true;
+    this.#catchingUp ??= this.#readStates();
+    return this.#catchingUp;
+  }
+
+  async #readStates(): Promise<void> {
+    while (this.#behind && !this.signal.aborted) {
+      this.#behind = false;
+      await endOf(this.#readState(this.#stored, this.#cache.history), this.signal);
+    }
+    this.#catchingUp = undefined;
+  }
+
+  async #readState(stored: StoredState, history: string | undefined): Promise<void> {
+    const { revision, versions } = stored;
+    const { documents, issues } = await validated(this.#schemas, changed(stored), stored.issues);
+    if (issues === undefined) {
+      const before = this.#shown;
+      // Only something that is not a document has changed below the directory.
+      const isSame =
+        before !== undefined &&
+        before.history === history &&
+        revision <= before.revision &&
+        diff(before.documents, documents).length === 0;
+      if (isSame && this.#problem === undefined) return;
+      this.#problem = undefined;
+      this.#show({ documents, revision, history });
+      return;
+    }
+    const message = `config ${this.#path}: its state at revision ${revision} is not valid: ${issuesShown(issues)}`;
+    this.#problem = new InvalidDocument(message, issues, revision);
+    tellAll(this.#problemListeners, this.#problem);
+    // A client that starts now has no last valid state of its own: show the newest valid one that was
+    // published.
+    for (const version of this.#shown === undefined ? versions : []) {
+      const earlier = await validated(this.#schemas, new Map(Object.entries(version.documents)));
+      if (earlier.issues !== undefined) continue;
+      this.#show({ documents: earlier.documents, revision: version.revision, history });
+      return;
+    }
+  }
+
+  #show(state: ConfigState<Of>): void {
+    if (this.signal.aborted) return;
+    const before = this.#shown;
+    // After a document was deleted by hand, those left may be older than what was shown.
+    const revision =
+      before?.history === state.history ? Math.max(before?.revision ?? 0, state.revision) : state.revision;
+    this.#shown = { ...state, revision };
+    tellAll(this.#changeListeners, this.#shown);
+  }
+}
+
+/** A schema as it is stored. Throws Internal if it is none: `keepSchema` writes no other. */
+function parsed(text: string): JsonSchema {
+  try {
+    return JSON.parse(text);
+  } catch (cause) {
+    throw new Internal("the schema kept in the cluster is no JSON: keep another one", { cause });
+  }
+}
+
+/** Resolves when `work` has ended, or `signal` is aborted. */
+function endOf(work: Promise<void>, signal: AbortSignal): Promise<void> {
+  return new Promise((resolve, reject) => {
+    const forget = onAbort(signal, resolve);
+    work.then(resolve, reject).finally(forget);
+  });
+}

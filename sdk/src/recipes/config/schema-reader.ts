@@ -1,0 +1,81 @@
+import type { StandardSchemaV1 } from "@standard-schema/spec";
+import { optional, readAt } from "../../arguments/readers.js";
+import { Refusal, unexpected } from "../../arguments/refusal.js";
+import { bounds } from "../../bounds.js";
+import type { JsonSchema } from "./kept-schema.js";
+
+/** A document's name: valid as a part of a path, and never `__proto__`. */
+const documentName = /^[a-zA-Z0-9][\w-]{0,63}$/;
+
+/** A snapshot of the caller's object. */
+function namedValues(value: unknown): Readonly<Record<string, unknown>> {
+  if (typeof value !== "object" || value === null || Array.isArray(value)) {
+    throw unexpected("an object with documents by their names", value);
+  }
+  return { ...value };
+}
+
+/** A JSON Schema as readers will get it from JSON. */
+export function jsonSchema(value: unknown): JsonSchema {
+  const written = typeof value === "object" && value !== null ? asWritten(value) : undefined;
+  if (typeof written !== "object" || written === null || Array.isArray(written)) {
+    throw unexpected("a JSON Schema, which is an object", value);
+  }
+  return { ...written };
+}
+
+/** Documents by their names as readers will get them from JSON; undefined for those to delete. */
+export function documentValues(value: unknown): Readonly<Record<string, unknown>> {
+  return Object.fromEntries(
+    Object.entries(namedValues(value)).map(([name, each]) => [
+      name,
+      readAt(optional(asWritten), each, `.${name}`),
+    ]),
+  );
+}
+
+/** Throws a Refusal for a value that JSON cannot represent. */
+function asWritten(value: unknown): unknown {
+  try {
+    return JSON.parse(JSON.stringify(value));
+  } catch {
+    throw new Refusal("it cannot be written as JSON");
+  }
+}
+
+/** Schemas of documents, by name. */
+export function schemas(value: unknown): Readonly<Record<string, StandardSchemaV1>> {
+  const named = Object.entries(namedValues(value));
+  if (named.length === 0) throw new Refusal("it names no document");
+  if (named.length > bounds.configDocumentsMax) {
+    throw new Refusal(`it has ${named.length} documents, at most ${bounds.configDocumentsMax}`);
+  }
+  return Object.fromEntries(
+    named.map(([name, each]) => {
+      if (documentName.test(name)) return [name, readAt(schema, each, `.${name}`)];
+      throw new Refusal(
+        `expected names of up to 64 letters, digits, "_" and "-", got ${JSON.stringify(name.slice(0, 70))}`,
+      );
+    }),
+  );
+}
+
+function schema(value: unknown): StandardSchemaV1 {
+  if (isSchema(value)) return value;
+  throw unexpected(
+    "a schema with the interface `~standard`, as those of zod, valibot and arktype have",
+    value,
+  );
+}
+
+/** Schemas of some libraries are functions. */
+function isSchema(value: unknown): value is StandardSchemaV1 {
+  if ((typeof value !== "object" && typeof value !== "function") || value === null) return false;
+  const standard: unknown = Reflect.get(value, "~standard");
+  return (
+    typeof standard === "object" &&
+    standard !== null &&
+    "validate" in standard &&
+    typeof standard.validate === "function"
+  );
+}

@@ -1,0 +1,77 @@
+import type { StandardSchemaV1 } from "@standard-schema/spec";
+import type { DocumentIssue } from "../../errors/quorate-error.js";
+
+/** The schema of each document of a configuration, by name: from zod, valibot, arktype and others. */
+export type Schemas = Readonly<Record<string, StandardSchemaV1>>;
+
+/** The documents as their schemas return them. */
+export type Documents<Of extends Schemas> = {
+  readonly [Name in keyof Of]: StandardSchemaV1.InferOutput<Of[Name]>;
+};
+
+/** Documents to publish: some or all of them, undefined for those to delete. */
+export type PublishedDocuments<Of extends Schemas> = {
+  readonly [Name in keyof Of]?: StandardSchemaV1.InferInput<Of[Name]> | undefined;
+};
+
+/** The result of validation. */
+export type Validated<Of extends Schemas> =
+  | { readonly documents: Documents<Of>; readonly issues?: undefined }
+  | { readonly documents?: undefined; readonly issues: readonly DocumentIssue[] };
+
+/**
+ * Validates each document. A missing one is passed to its schema as undefined, so that the schema can have a
+ * default. `unreadable` has the issues of those that are not valid JSON.
+ */
+export async function validated<Of extends Schemas>(
+  schemas: Of,
+  given: ReadonlyMap<string, unknown>,
+  unreadable: readonly DocumentIssue[] = [],
+): Promise<Validated<Of>> {
+  const documents: Record<string, unknown> = {};
+  const issues: DocumentIssue[] = [];
+  for (const [name, schema] of Object.entries(schemas)) {
+    const known = unreadable.find(({ document }) => document === name);
+    if (known !== undefined) {
+      issues.push(known);
+      continue;
+    }
+    try {
+      const result: Answer = await schema["~standard"].validate(given.get(name));
+      if (result === undefined) throw new Error("its schema answered with nothing");
+      if (result.issues === undefined) documents[name] = result.value;
+      else issues.push(...result.issues.map((issue) => issueOf(name, issue)));
+    } catch (error) {
+      // What a schema throws counts as an issue of the document, and so does a missing answer.
+      issues.push({ document: name, path: [], message: String(error) });
+    }
+  }
+  if (issues.length === 0 && areDocumentsOf(schemas, documents))
+    return { documents: Object.freeze(documents) };
+  return { issues };
+}
+
+/** A handwritten schema may forget to answer. */
+type Answer = StandardSchemaV1.Result<unknown> | undefined;
+
+function issueOf(document: string, { message, path = [] }: StandardSchemaV1.Issue): DocumentIssue {
+  return { document, message, path: path.map((part) => String(typeof part === "object" ? part.key : part)) };
+}
+
+/** Whether every schema has returned its document. */
+function areDocumentsOf<Of extends Schemas>(
+  schemas: Of,
+  documents: Readonly<Record<string, unknown>>,
+): documents is Documents<Of> {
+  return Object.keys(schemas).every((name) => Object.hasOwn(documents, name));
+}
+
+/** The first few issues, in words. */
+export function issuesShown(issues: readonly DocumentIssue[]): string {
+  const shown = issues.slice(0, 3).map(({ document, path, message }) => {
+    // What a schema says of all documents together names none.
+    const where = [document, ...path].join(".");
+    return where === "" ? message : `${where}: ${message}`;
+  });
+  return [...shown, ...(issues.length > 3 ? [`and ${issues.length - 3} more`] : [])].join("; ");
+}

@@ -1,0 +1,57 @@
+import { argument, call, options } from "../../arguments/call.js";
+import { fieldsOf, optionsOf } from "../../arguments/option-reader.js";
+import { callOptions } from "../../arguments/parameters.js";
+import {
+  callable,
+  duration,
+  durationOrZero,
+  fromZero,
+  listener,
+  nonEmptyText,
+  oneOf,
+  pathSegment,
+  text,
+  textsByName,
+} from "../../arguments/readers.js";
+import { bounds } from "../../bounds.js";
+import type { ServiceInstance } from "./instance.js";
+import type { InstanceUpdate, LeaveOptions, RegisterOptions } from "./options.js";
+import type { PickOptions } from "./pick.js";
+
+const instanceUpdate = optionsOf<InstanceUpdate>({
+  metadata: textsByName(bounds.instanceMetadataMax),
+  weight: fromZero,
+  load: fromZero,
+});
+const pickOptions = optionsOf<PickOptions>({
+  strategy: oneOf("round-robin", "random", "least-loaded", "rendezvous"),
+  key: text,
+});
+const leaveOptions = optionsOf<LeaveOptions>({ drainMs: durationOrZero });
+export const registerOptions = optionsOf<RegisterOptions>({
+  ...callOptions.readers,
+  ...instanceUpdate.readers,
+  id: pathSegment,
+  check: callable,
+  checkIntervalMs: duration,
+  checkTimeoutMs: duration,
+  drainMs: durationOrZero,
+});
+
+const pickedInstance = fieldsOf<Pick<ServiceInstance, "id" | "address">>({
+  id: nonEmptyText,
+  address: nonEmptyText,
+});
+
+/** Calls of a `DiscoveredService`. */
+export const discoveredServiceCalls = {
+  pick: call("pick", options(pickOptions)),
+  reportFailure: call("reportFailure", argument("instance", pickedInstance)),
+  onChange: call("onChange", argument("listener", listener<readonly ServiceInstance[]>)),
+};
+
+/** Calls of a `Registration`. */
+export const registrationCalls = {
+  update: call("update", argument("update", instanceUpdate)),
+  leave: call("leave", options(leaveOptions)),
+};

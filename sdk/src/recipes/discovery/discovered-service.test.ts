@@ -1,0 +1,123 @@
+import { create } from "@bufbuild/protobuf";
+import { PutRequestSchema } from "@quorate/proto";
+import { describe, expect, it, vi } from "vitest";
+import { fakeCluster } from "../../../test-support/fake-cluster.js";
+import type { DiscoveredService } from "./discovered-service.js";
+
+const service = "/services/orders";
+const { startNode, open } = fakeCluster();
+
+/** Resolves once the service is as asked for. */
+async function seen(orders: DiscoveredService, condition: () => boolean): Promise<void> {
+  if (condition()) return;
+  await new Promise<void>((resolve) => {
+    const stop = orders.onChange(() => {
+      if (!condition()) return;
+      stop();
+      resolve();
+    });
+  });
+}
+
+const ids = (orders: DiscoveredService): string[] => orders.instances.map(({ id }) => id);
+
+describe("a discovered service", () => {
+  it("has the instances that are there, and follows those that come and go", async () => {
+    const node = await startNode();
+    const [server, client] = [await open(node), await open(node)];
+    await server.register(service, "b:80", { id: "b", metadata: { zone: "1" }, weight: 2 });
+    await using orders = await client.discover(service);
+    expect(orders.instances).toEqual([
+      { id: "b", address: "b:80", metadata: { zone: "1" }, weight: 2, load: 0, status: "up" },
+    ]);
+    await using _a = await server.register(service, "a:80", { id: "a" });
+    await seen(orders, () => orders.instances.length === 2);
+    expect(ids(orders)).toEqual(["a", "b"]);
+    await server.close();
+    await seen(orders, () => orders.instances.length === 0);
+    expect(orders.pick()).toBeUndefined();
+  });
+
+  it("picks only who is up, by any strategy", async () => {
+    const node = await startNode();
+    const client = await open(node);
+    await using orders = await client.discover(service);
+    await using _up = await client.register(service, "up:80", { id: "up" });
+    await using _sick = await client.register(service, "sick:80", { id: "sick", check: () => false });
+    const drains = await client.register(service, "drains:80", { id: "drains", drainMs: 60_000 });
+    void drains.leave();
+    await seen(orders, () => orders.instances.some(({ status }) => status === "draining"));
+    expect(ids(orders)).toEqual(["drains", "sick", "up"]);
+    for (let n = 0; n < 10; n += 1) {
+      expect(orders.pick()?.id).toBe("up");
+      for (const strategy of ["random", "least-loaded"] as const)
+        expect(orders.pick({ strategy })?.id).toBe("up");
+      expect(orders.pick({ strategy: "rendezvous", key: `user-${n}` })?.id).toBe("up");
+    }
+  });
+
+  it("leaves out who has failed its callers, until it starts anew or nobody else is left", async () => {
+    const node = await startNode();
+    const client = await open(node);
+    for (const id of ["1", "2"]) await client.put(`${service}/${id}`, `${id}:80`);
+    await using orders = await client.discover(service);
+    const picked = (): Set<string | undefined> => new Set([1, 2, 3, 4].map(() => orders.pick()?.id));
+    const [one, two] = orders.instances;
+    if (one === undefined || two === undefined) throw new Error("nobody is there");
+    // Time stands still for as long as it is looked at, which is within one turn.
+    const now = vi.spyOn(performance, "now").mockReturnValue(performance.now() + 1_000_000);
+    orders.reportFailure({ ...one, address: "where it was:80" });
+    const atFirst = picked();
+    orders.reportFailure(one);
+    const withoutOne = picked();
+    orders.reportFailure(two);
+    const withoutAny = picked();
+    now.mockRestore();
+    expect([atFirst, withoutOne, withoutAny]).toEqual([
+      new Set(["1", "2"]),
+      new Set(["2"]),
+      new Set(["1", "2"]),
+    ]);
+    expect(orders.instances).toHaveLength(2);
+    // Both are ejected for long, by the clock that runs again.
+    await client.delete(`${service}/1`);
+    await client.put(`${service}/1`, "1:81");
+    await seen(orders, () => orders.instances.some(({ address }) => address === "1:81"));
+    expect(picked()).toEqual(new Set(["1"]));
+  });
+
+  it("refuses a key where it would not be obeyed, and the want of one", async () => {
+    await using orders = await (await open(await startNode())).discover(service);
+    const refused = expect.objectContaining({ code: "INVALID_ARGUMENT" });
+    expect(() => orders.pick({ key: "user-1" })).toThrow(refused);
+    expect(() => orders.pick({ strategy: "rendezvous" })).toThrow(refused);
+  });
+
+  it("takes an address that a script has put there, and nothing else for an instance", async () => {
+    const node = await startNode();
+    const values = { "/1": "10.0.0.7:80\n", "/1/notes": "x:80", "": "y:80", "/2": "", "/3": '{"weight":1}' };
+    for (const [name, value] of Object.entries(values)) {
+      const put = create(PutRequestSchema, { path: `${service}${name}`, value: Buffer.from(value) });
+      node.store.apply({ case: "put", value: put });
+    }
+    await using orders = await (await open(node)).discover(service);
+    expect(orders.instances).toEqual([
+      { id: "1", address: "10.0.0.7:80", metadata: {}, weight: 1, load: 0, status: "up" },
+    ]);
+  });
+
+  it("goes on with what it knows while no node can be reached, and says when it is over", async () => {
+    const node = await startNode();
+    const client = await open(node);
+    await client.put(`${service}/1`, "a:80");
+    const orders = await client.discover(service);
+    node.stop();
+    expect(orders.pick()?.address).toBe("a:80");
+    await node.start();
+    await client.put(`${service}/2`, "b:80");
+    await seen(orders, () => orders.instances.length === 2);
+    await client.close();
+    expect(orders.signal.aborted).toBe(true);
+    expect(() => orders.pick()).toThrow(expect.objectContaining({ code: "CLOSED" }));
+  });
+});

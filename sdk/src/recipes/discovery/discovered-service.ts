@@ -1,0 +1,147 @@
+import { InvalidArgument } from "../../errors/quorate-error.js";
+import type { Entry } from "../../kv/entry.js";
+import { Handle } from "../../process/handle.js";
+import { Cache } from "../cache/cache.js";
+import type { CacheOptions } from "../cache/cache-options.js";
+import type { CachedClient } from "../cache/subtree-feed.js";
+import { discoveredServiceCalls } from "./arguments.js";
+import { Ejections } from "./ejections.js";
+import { idOf, instanceFrom, type ServiceInstance } from "./instance.js";
+import { Picker, type PickOptions } from "./pick.js";
+
+/** Options of `discover`: those of the cache that it reads from. */
+export type DiscoverOptions = CacheOptions;
+
+interface SortedInstances {
+  readonly all: readonly ServiceInstance[];
+  readonly up: readonly ServiceInstance[];
+}
+
+/**
+ * The instances of a service, kept up to date: choosing one takes no request. While no node of the cluster
+ * can be reached, the last known instances remain.
+ *
+ * @example
+ * await using orders = await quorate.discover("/services/orders");
+ * const instance = orders.pick();
+ * if (instance !== undefined) await send(instance.address).catch(() => orders.reportFailure(instance));
+ */
+export class DiscoveredService extends Handle implements AsyncDisposable {
+  readonly #service: string;
+  readonly #cache: Cache;
+  readonly #picker = new Picker(Math.random);
+  readonly #ejections = new Ejections(Math.random);
+  readonly #instances = new Map<string, ServiceInstance>();
+  /** Sorted by id; undefined after a change, until it is needed. */
+  #sorted: SortedInstances | undefined;
+
+  private constructor(service: string, cache: Cache) {
+    super();
+    this.#service = service;
+    this.#cache = cache;
+    for (const entry of cache.entries()) this.#take(entry.path, entry);
+    cache.onChange(({ changes }) => {
+      for (const { path, entry, previous } of changes) {
+        // With a new key, it has started anew.
+        if (entry?.createRevision !== previous?.createRevision) this.#ejections.forget(idOf(path));
+        this.#take(path, entry);
+      }
+      this.#sorted = undefined;
+    });
+  }
+
+  /** See `Quorate.discover`. */
+  static async open(
+    client: CachedClient,
+    service: string,
+    options: DiscoverOptions,
+  ): Promise<DiscoveredService> {
+    return new DiscoveredService(service, await Cache.open(client, service, options));
+  }
+
+  /**
+   * All registered instances, by id, whether they take work or not. Throws the reason of `signal` once that
+   * is aborted.
+   */
+  get instances(): readonly ServiceInstance[] {
+    return this.#current.all;
+  }
+
+  /** Milliseconds since a node last confirmed the instances; five seconds at most while all is well. */
+  get silentMs(): number {
+    return this.#cache.silentMs;
+  }
+
+  /**
+   * Aborted when the instances are no longer followed: this or its client was closed, or the signal of the
+   * options aborted.
+   */
+  get signal(): AbortSignal {
+    return this.#cache.signal;
+  }
+
+  toJSON(): Readonly<Record<string, unknown>> {
+    const { size } = this.#instances;
+    return { service: this.#service, instances: size, followed: !this.signal.aborted };
+  }
+
+  /**
+   * Chooses an instance that is up, by default each in turn; undefined when none is. Throws the reason of
+   * `signal` once that is aborted.
+   */
+  pick(...given: [options?: PickOptions]): ServiceInstance | undefined {
+    const [options] = discoveredServiceCalls.pick(...given);
+    if ((options.strategy === "rendezvous") !== (options.key !== undefined)) {
+      throw new InvalidArgument('pick: options.key: the strategy "rendezvous" takes one, and no other does');
+    }
+    return this.#picker.pick(this.#ejections.without(this.#current.up, performance.now()), options);
+  }
+
+  /**
+   * Tells that an instance has failed you: it could not be reached, or gave no answer. It is not picked for a
+   * second, and for longer each time that it fails again, up to half a minute; unless no other is left. For
+   * errors that every instance would answer with, do not call this.
+   */
+  reportFailure(...given: [instance: Pick<ServiceInstance, "id" | "address">]): void {
+    const [{ id, address }] = discoveredServiceCalls.reportFailure(...given);
+    // One that has moved since is another.
+    const isKnown = this.#current.all.some((each) => each.id === id && each.address === address);
+    if (isKnown) this.#ejections.failed(id, performance.now());
+  }
+
+  /**
+   * Calls `listener` with all instances after every change; the returned function unsubscribes it. What it
+   * throws becomes an uncaught exception, and disturbs nothing else.
+   */
+  onChange(...given: [listener: (instances: readonly ServiceInstance[]) => void]): () => void {
+    const [told] = discoveredServiceCalls.onChange(...given);
+    return this.#cache.onChange(() => told(this.#current.all));
+  }
+
+  /** Stops following the service. Never rejects. */
+  close(): Promise<void> {
+    return this.#cache.close();
+  }
+
+  /** Same as `close`, for `await using`. */
+  [Symbol.asyncDispose](): Promise<void> {
+    return this.close();
+  }
+
+  get #current(): SortedInstances {
+    this.signal.throwIfAborted();
+    if (this.#sorted === undefined) {
+      const all = [...this.#instances.values()].sort((a, b) => (a.id < b.id ? -1 : 1));
+      this.#sorted = { all, up: all.filter(({ status }) => status === "up") };
+    }
+    return this.#sorted;
+  }
+
+  /** Only keys directly below the service are instances. */
+  #take(path: string, entry: Entry | undefined): void {
+    const isBelow = path.startsWith(`${this.#service}/`) && !path.includes("/", this.#service.length + 1);
+    const instance = isBelow && entry !== undefined ? instanceFrom(entry) : undefined;
+    if (instance === undefined) this.#instances.delete(path);
+    else this.#instances.set(path, instance);
+  }
+}

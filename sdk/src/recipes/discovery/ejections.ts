@@ -1,0 +1,44 @@
+import { type BreakerOptions, CircuitBreaker } from "../../endpoints/circuit-breaker.js";
+import type { ServiceInstance } from "./instance.js";
+
+/**
+ * How long an instance is not picked after a failure, in milliseconds: about a second, and twice as long each
+ * time that it fails again. So one lost request costs little, and a dead instance only a request now and
+ * then.
+ */
+const ejection: BreakerOptions = { failuresMax: 1, open: { baseMs: 1_000, maxMs: 30_000 } };
+
+/** The instances of a service that failed their callers, until they may be tried again. */
+export class Ejections {
+  readonly #random: () => number;
+  readonly #breakers = new Map<string, CircuitBreaker>();
+
+  /** `random` returns a number from 0 to below 1. */
+  constructor(random: () => number) {
+    this.#random = random;
+  }
+
+  /** An instance has failed at `nowMs` of the monotonic clock. */
+  failed(id: string, nowMs: number): void {
+    let breaker = this.#breakers.get(id);
+    // It has worked for long since.
+    if (breaker === undefined || nowMs - breaker.openUntilMs > ejection.open.maxMs) {
+      breaker = new CircuitBreaker(ejection, this.#random);
+      this.#breakers.set(id, breaker);
+    }
+    // Requests that were under way when it was ejected tell nothing new.
+    if (breaker.state(nowMs) !== "open") breaker.failed(nowMs);
+  }
+
+  /** The instance is gone, or has started anew. */
+  forget(id: string): void {
+    this.#breakers.delete(id);
+  }
+
+  /** Leaves out the ejected ones. When nobody would be left, all are worth a try. */
+  without(instances: readonly ServiceInstance[], nowMs: number): readonly ServiceInstance[] {
+    if (this.#breakers.size === 0) return instances;
+    const left = instances.filter(({ id }) => this.#breakers.get(id)?.state(nowMs) !== "open");
+    return left.length === 0 ? instances : left;
+  }
+}

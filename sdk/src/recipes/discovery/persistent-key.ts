@@ -1,0 +1,294 @@
+import { isFinal, isPassing } from "../../errors/classification.js";
+import { duration } from "../../errors/duration.js";
+import {
+  Closed,
+  DeadlineExceeded,
+  Fenced,
+  InvalidArgument,
+  OutcomeUnknown,
+  type QuorateError,
+  TooLarge,
+} from "../../errors/quorate-error.js";
+import { compare } from "../../kv/compare.js";
+import { CompareFailed } from "../../kv/compare-failed.js";
+import { op } from "../../kv/op.js";
+import { RefusalWarning } from "../../process/refusal-warning.js";
+import { DISTURBED_PAUSE_MS, pause, RefusalPause } from "../../process/retry.js";
+import { deleteFromSession } from "../ownership/departure.js";
+import { nextSession } from "../ownership/next-session.js";
+import type { SessionClient, SessionSource } from "../ownership/queue-client.js";
+
+/** A caller that waits until a value, or a later one, is written. */
+interface Waiter {
+  readonly version: number;
+  readonly resolve: () => void;
+  readonly reject: (error: unknown) => void;
+}
+
+/** The keys that each client keeps, by path. */
+const keptBy = new WeakMap<SessionSource, Map<string, PersistentKey>>();
+
+/**
+ * Keeps a key in existence: on its client's session and on each one that follows, and puts it again if
+ * somebody deletes it.
+ *
+ * Invariants: the key is always on a session of its client, so that it ends with that at the latest. Its
+ * operations run one at a time, each to its end, so that no put can follow the delete. If somebody else puts
+ * the same key later, it is theirs: it is not taken back, and the one who lost it is told.
+ */
+export class PersistentKey {
+  readonly path: string;
+  readonly #sessions: SessionSource;
+  readonly #action: string;
+  readonly #refusals: RefusalWarning;
+  readonly #leaving = new AbortController();
+  readonly #over = new AbortController();
+  readonly #ended: Promise<void>;
+  readonly #waiters = new Set<Waiter>();
+  #value: string;
+  /**
+   * Version of the value, counted from 1; and the version last written on the present session, 0 for none.
+   */
+  #version = 1;
+  #writtenVersion = 0;
+  /**
+   * Mod revision that the key is expected to have; undefined before the first accepted put, which replaces
+   * whatever is there.
+   */
+  #modRevision: number | undefined;
+  /**
+   * Mod revision of its last put, on any session: the key may still be there if that session is not over yet.
+   */
+  #ownRevision = 0;
+  /** The newest revision at which the key was seen deleted, or put by somebody else. */
+  #goneRevision = 0;
+  /** Whether the client that keeps it has begun to keep it anew. */
+  #isReplaced = false;
+  /** The last session on which the key may have been put, by this instance or by one that it replaces. */
+  #session: SessionClient | undefined;
+  #wake: () => void = () => undefined;
+
+  /** `action` is the call that needs the key. */
+  constructor(sessions: SessionSource, action: string, path: string, value: string) {
+    this.#sessions = sessions;
+    this.#action = action;
+    this.#refusals = new RefusalWarning(`${action} ${path}: the key cannot be written`);
+    this.path = path;
+    this.#value = value;
+    const kept = keptBy.get(sessions) ?? new Map<string, PersistentKey>();
+    keptBy.set(sessions, kept);
+    const before = kept.get(path);
+    kept.set(path, this);
+    this.#ended = this.#keep(before === undefined ? undefined : before.#giveWay()).finally(() => {
+      if (kept.get(path) === this) kept.delete(path);
+    });
+  }
+
+  /**
+   * Aborted once the key is no longer kept: it was given up, somebody else put it, or its client has ended.
+   */
+  get signal(): AbortSignal {
+    return this.#over.signal;
+  }
+
+  /**
+   * Resolves once the present value, or a later one, is written. Rejects with the reason when a put is
+   * refused or the key is lost.
+   */
+  written(): Promise<void> {
+    return new Promise((resolve, reject) => {
+      if (this.#over.signal.aborted) reject(this.#over.signal.reason);
+      else if (this.#writtenVersion >= this.#version) resolve();
+      else this.#waiters.add({ version: this.#version, resolve, reject });
+    });
+  }
+
+  /** Why the last put failed, if it was refused. */
+  get refusal(): QuorateError | undefined {
+    return this.#refusals.refusal;
+  }
+
+  /**
+   * What keeps the session from writing it, for a caller that gives up. Always DeadlineExceeded: programs
+   * that start during an outage tell by that code that they may try again.
+   */
+  get trouble(): QuorateError | undefined {
+    const cause = this.#sessions.trouble;
+    return cause === undefined ? undefined : new DeadlineExceeded(cause.message, { cause });
+  }
+
+  /** The value that the key should have. */
+  get value(): string {
+    return this.#value;
+  }
+
+  /** Changes the value. A refused one is tried again and again, until another one is set. */
+  set(value: string): void {
+    this.#value = value;
+    this.#version += 1;
+    this.#wake();
+  }
+
+  /**
+   * Deletes the key, and resolves once it is gone, possibly with its session. Rejects with OutcomeUnknown
+   * when that takes too long; the delete goes on in the background, and another call waits for it again.
+   */
+  leave(): Promise<void> {
+    this.#leaving.abort(new Closed(`${this.path}: given up`));
+    this.#wake();
+    const timeoutMs = this.#sessions.requestTimeoutMs;
+    return this.#sessions.departures.wait(this.#ended, () => {
+      return new OutcomeUnknown(
+        `${this.path}: no answer to its delete within ${duration(timeoutMs)}; it goes on in the background`,
+      );
+    });
+  }
+
+  /**
+   * Called when the same client starts to keep the key anew. Resolves once this instance does nothing with it
+   * any more: within one session, a mod revision does not tell which of the two made a put. The key
+   * stays, on the session that this resolves with, and the new instance must delete it if it fails.
+   */
+  async #giveWay(): Promise<SessionClient | undefined> {
+    this.#isReplaced = true;
+    this.#leaving.abort(new Fenced(`${this.path}: this client has put it anew`));
+    this.#wake();
+    await this.#ended;
+    return this.#session;
+  }
+
+  async #keep(before: Promise<SessionClient | undefined> | undefined): Promise<void> {
+    const { signal } = this.#leaving;
+    const inherited = await before;
+    try {
+      if (inherited !== undefined) await this.#keepOn(inherited);
+      while (!signal.aborted) {
+        const client = await nextSession(this.#sessions, this.#action, signal);
+        await this.#keepOn(client);
+      }
+      this.#end(signal.reason);
+    } catch (error) {
+      this.#end(signal.aborted ? signal.reason : error);
+      if (inherited !== undefined) await this.#deleteFrom(inherited);
+    }
+  }
+
+  #end(reason: unknown): void {
+    this.#over.abort(reason);
+    for (const { reject } of this.#waiters) reject(reason);
+    this.#waiters.clear();
+  }
+
+  /** Keeps the key on one session, until that is over or the key is given up. */
+  async #keepOn(client: SessionClient): Promise<void> {
+    this.#session = client;
+    const unsubscribe = client.onLapse(() => this.#wake());
+    const watching = new AbortController();
+    let watched = false;
+    try {
+      while (isLive(client)) {
+        if (this.#isReplaced) return;
+        if (this.#leaving.signal.aborted) {
+          await this.#deleteFrom(client);
+          return;
+        }
+        if (this.#writtenVersion < this.#version) {
+          await this.#write(client);
+          if (watched || this.#writtenVersion === 0) continue;
+          watched = true;
+          void this.#watch(client, watching.signal);
+        } else {
+          await new Promise<void>((resolve) => {
+            this.#wake = resolve;
+          });
+        }
+      }
+    } finally {
+      unsubscribe();
+      watching.abort();
+    }
+    // The key has ended with the session.
+    this.#writtenVersion = 0;
+    if (this.#modRevision !== undefined) this.#modRevision = 0;
+  }
+
+  #deleteFrom(client: SessionClient): Promise<void> {
+    return deleteFromSession(client, compare.lease(this.path).equals(client.sessionId), [
+      op.delete(this.path),
+    ]);
+  }
+
+  /** Puts the present value. Throws when somebody else has taken the key, or when it can never be put. */
+  async #write(client: SessionClient): Promise<void> {
+    const version = this.#version;
+    try {
+      const put = client.put(this.path, this.#value, {
+        lease: "session",
+        ...(this.#modRevision === undefined ? {} : { ifModRevision: this.#modRevision }),
+        // Wait until the outcome is known or the session is over: a put given up earlier could follow the
+        // delete.
+        timeoutMs: Number.POSITIVE_INFINITY,
+      });
+      const { revision } = await this.#refusals.of(put);
+      this.#modRevision = revision;
+      this.#ownRevision = revision;
+      // The watch may have reported its delete before the answer to its put came.
+      this.#writtenVersion = this.#goneRevision > revision ? 0 : version;
+      this.#settle(version, ({ resolve }) => resolve());
+    } catch (error) {
+      if (!isLive(client)) return;
+      if (error instanceof CompareFailed) {
+        const { current } = error;
+        const isOwn = current?.lease === client.sessionId || current?.modRevision === this.#ownRevision;
+        if (current !== undefined && !isOwn) {
+          throw new Fenced(`${this.path}: somebody else has put it since`, { cause: error });
+        }
+        this.#modRevision = current?.modRevision ?? 0;
+        return;
+      }
+      // If an earlier value was accepted, only this value is refused, not the key.
+      const isRefused = error instanceof InvalidArgument || error instanceof TooLarge;
+      if (isFinal(error) && !(isRefused && this.#modRevision !== undefined)) throw error;
+      if (!isPassing(error)) this.#settle(version, ({ reject }) => reject(error));
+      await pause(DISTURBED_PAUSE_MS);
+    }
+  }
+
+  #settle(version: number, end: (waiter: Waiter) => void): void {
+    for (const waiter of this.#waiters) {
+      if (waiter.version <= version && this.#waiters.delete(waiter)) end(waiter);
+    }
+  }
+
+  /** Triggers a put whenever somebody else deletes or puts the key; the put finds out which. */
+  async #watch(client: SessionClient, signal: AbortSignal): Promise<void> {
+    const lasting = {
+      onCompacted: "relist",
+      knownPaths: [this.path],
+      unservedTimeoutMs: Number.POSITIVE_INFINITY,
+      signal,
+    } as const;
+    const refusal = new RefusalPause();
+    for (;;) {
+      try {
+        const fromRevision = (this.#modRevision ?? 0) + 1;
+        for await (const { entry, revision } of client.watch(this.path, { ...lasting, fromRevision })) {
+          refusal.reset();
+          if (entry?.lease === client.sessionId) continue;
+          this.#goneRevision = revision;
+          this.#writtenVersion = 0;
+          this.#wake();
+        }
+      } catch (error) {
+        // Aborted, or the client or its history has ended, which the session reports. Otherwise try again: a
+        // lost right may be restored.
+        if (signal.aborted || isFinal(error)) return;
+        await refusal.wait(error);
+      }
+    }
+  }
+}
+
+function isLive({ state }: SessionClient): boolean {
+  return state === "connected" || state === "suspended";
+}

@@ -1,0 +1,383 @@
+import { create } from "@bufbuild/protobuf";
+import { DeleteRequestSchema, ErrorCode, type Operation, PutRequestSchema } from "@quorate/proto";
+import { describe, expect, it } from "vitest";
+import { fakeCluster, until } from "../../../test-support/fake-cluster.js";
+import type { FakeNode } from "../../../test-support/fake-node.js";
+import type { Quorate } from "../../client/quorate.js";
+import type { InstanceDetails } from "./instance.js";
+import type { Registration } from "./registration.js";
+
+const service = "/services/orders";
+const { startNode, open } = fakeCluster();
+
+function details(node: FakeNode, path = `${service}/1`): InstanceDetails | undefined {
+  const entry = node.store.entries.get(path);
+  return entry === undefined ? undefined : JSON.parse(Buffer.from(entry.value).toString());
+}
+
+const registered = (node: FakeNode): string[] => [...node.store.entries.keys()];
+const isPut = ({ operation }: Operation): boolean => operation.case === "put" || operation.case === "txn";
+
+function expire(node: FakeNode, client: Quorate): void {
+  node.store.endLease(BigInt(client.sessionId));
+  node.breakSessions();
+}
+
+describe("a registration", () => {
+  it("is there from register to leave, and tells what changes", async () => {
+    const node = await startNode();
+    const client = await open(node);
+    const registration = await client.register(service, "10.0.0.7:80", { metadata: { zone: "a" } });
+    const { path, id } = registration;
+    expect(path).toBe(`${service}/${id}`);
+    expect(details(node, path)).toEqual({
+      address: "10.0.0.7:80",
+      metadata: { zone: "a" },
+      weight: 1,
+      load: 0,
+      status: "up",
+    });
+    await registration.update({ load: 5 });
+    expect(details(node, path)).toMatchObject({ metadata: { zone: "a" }, load: 5 });
+    await registration.leave();
+    await registration.leave();
+    expect(registered(node)).toEqual([]);
+    expect(registration.signal.aborted).toBe(true);
+    await expect(registration.update({ load: 6 })).rejects.toMatchObject({ code: "CLOSED" });
+  });
+
+  it("takes its own key over from the session before, where that is there still", async () => {
+    const node = await startNode();
+    const client = await open(node);
+    await using registration = await client.register(service, "a:80", { id: "1" });
+    const entry = node.store.entries.get(registration.path);
+    expire(node, client);
+    // As a session that is over for its client, and not yet for the servers.
+    if (entry !== undefined) node.store.entries.set(registration.path, entry);
+    await until(() => node.store.entries.get(registration.path)?.leaseId === BigInt(client.sessionId));
+    expect(registration.signal.aborted).toBe(false);
+  });
+
+  it("is put again when somebody deletes it after a moment without the right to watch it", async () => {
+    const node = await startNode();
+    const client = await open(node);
+    await using registration = await client.register(service, "a:80", { id: "1" });
+    await until(() => node.watches.count === 1);
+    node.watches.refusal = ErrorCode.PERMISSION_DENIED;
+    node.watches.end(ErrorCode.PERMISSION_DENIED);
+    await until(() => node.watches.creates.length > 2);
+    node.watches.refusal = undefined;
+    await client.delete(registration.path);
+    await until(() => registered(node).length === 1);
+  });
+
+  it("comes back by itself after its session expired, as it was last", async () => {
+    const node = await startNode();
+    const client = await open(node);
+    await using registration = await client.register(service, "a:80", { id: "1" });
+    for (const load of [1, 2]) {
+      await registration.update({ load });
+      expire(node, client);
+      expect(registered(node)).toEqual([]);
+      await until(() => registered(node).length === 1);
+      expect(details(node)).toMatchObject({ address: "a:80", load });
+      expect(node.store.entries.get(registration.path)?.leaseId).toBe(BigInt(client.sessionId));
+    }
+    expect(registration.signal.aborted).toBe(false);
+  });
+
+  it("comes back after somebody deleted it, also where history has forgotten that", async () => {
+    const node = await startNode();
+    await using registration = await (await open(node)).register(service, "a:80");
+    const { path } = registration;
+    for (const forgotten of [false, true]) {
+      await until(() => node.watches.streams === 1);
+      if (forgotten) node.watches.end(ErrorCode.COMPACTED);
+      node.store.apply({ case: "delete", value: create(DeleteRequestSchema, { path }) });
+      await until(() => registered(node).length === 1);
+    }
+  });
+
+  it("gives way to the next one of its client, also while it is being made, and is not checked any more", async () => {
+    const node = await startNode();
+    const client = await open(node);
+    const checks: [number, number] = [0, 0];
+    const register = (n: 0 | 1): Promise<Registration> => {
+      const check = (): void => {
+        checks[n] += 1;
+      };
+      return client.register(service, "a:80", { id: "1", check, checkIntervalMs: 5 });
+    };
+    const first = register(0);
+    let answer = (): void => undefined;
+    node.answersAfter = new Promise((resolve) => {
+      answer = resolve;
+    });
+    await until(() => registered(node).length === 1);
+    const next = register(1);
+    await until(() => checks[1] === 1);
+    answer();
+    expect((await first).signal.aborted).toBe(true);
+    await using _next = await next;
+    const [checked] = checks;
+    await until(() => checks[1] >= 5);
+    expect(checks[0]).toBe(checked);
+  });
+
+  it("comes back after a delete that is seen before the answer to its put", async () => {
+    const node = await startNode();
+    const client = await open(node);
+    await using registration = await client.register(service, "a:80", { id: "1" });
+    let answer = (): void => undefined;
+    const answered = new Promise<void>((resolve) => {
+      answer = resolve;
+    });
+    node.answersAfter = answered;
+    const updated = registration.update({ load: 1 });
+    await until(() => details(node)?.load === 1);
+    node.store.apply({ case: "delete", value: create(DeleteRequestSchema, { path: registration.path }) });
+    await new Promise((resolve) => setTimeout(resolve, 50));
+    node.answersAfter = undefined;
+    answer();
+    await updated;
+    await until(() => details(node)?.load === 1);
+  });
+
+  it("gives way to who registers its id later, and is told", async () => {
+    const node = await startNode();
+    const [before, after] = [await open(node), await open(node)];
+    const replaced = await before.register(service, "old:80", { id: "1" });
+    await using registration = await after.register(service, "new:80", { id: "1" });
+    await until(() => replaced.signal.aborted);
+    expect(replaced.signal.reason).toMatchObject({ code: "FENCED" });
+    await replaced.leave();
+    expire(node, before);
+    await before.get("/a").catch(() => undefined);
+    expect(details(node)?.address).toBe("new:80");
+    expect(registration.signal.aborted).toBe(false);
+  });
+
+  it("gives way to another registration of its id by the same client, and takes nothing along", async () => {
+    const node = await startNode();
+    const client = await open(node);
+    const replaced = await client.register(service, "old:80", { id: "1" });
+    await using registration = await client.register(service, "new:80", { id: "1" });
+    expect(replaced.signal.reason).toMatchObject({ code: "FENCED" });
+    await expect(replaced.update({ load: 3 })).rejects.toMatchObject({ code: "FENCED" });
+    await replaced.leave();
+    expect(details(node)?.address).toBe("new:80");
+    await registration.update({ load: 4 });
+    expect(details(node)).toMatchObject({ address: "new:80", load: 4 });
+  });
+
+  it("does not take its id back when its session expired in the meantime", async () => {
+    const node = await startNode();
+    const [before, after] = [await open(node), await open(node)];
+    const replaced = await before.register(service, "old:80", { id: "1" });
+    node.refuseHello = ErrorCode.NO_QUORUM;
+    expire(node, before);
+    const leaseId = BigInt(after.sessionId);
+    const value = Buffer.from('{"address":"new:80"}');
+    const put = create(PutRequestSchema, { path: `${service}/1`, value, leaseId });
+    node.store.apply({ case: "put", value: put });
+    node.refuseHello = undefined;
+    await until(() => replaced.signal.aborted);
+    expect(details(node)?.address).toBe("new:80");
+  });
+
+  it("leaves no key behind when it is given up while its put is under way", async () => {
+    const node = await startNode();
+    const client = await open(node);
+    const held: Operation[] = [];
+    node.onOperation = (operation) => {
+      if (!isPut(operation)) return { kind: "serve" };
+      held.push(operation);
+      return { kind: "ignore" };
+    };
+    await expect(client.register(service, "a:80", { timeoutMs: 50 })).rejects.toMatchObject({
+      code: "DEADLINE_EXCEEDED",
+    });
+    const stop = new AbortController();
+    const aborted = client.register(service, "b:80", { signal: stop.signal });
+    await until(() => held.length === 2);
+    stop.abort();
+    await expect(aborted).rejects.toMatchObject({ code: "CANCELLED" });
+    // The puts arrive after all, and are answered when they are sent again.
+    node.onOperation = () => ({ kind: "serve" });
+    for (const operation of held) node.store.run(BigInt(client.sessionId), operation);
+    expect(registered(node)).toHaveLength(2);
+    node.breakSessions();
+    await until(() => registered(node).length === 0);
+    await client.put("/after", "1");
+    expect(registered(node)).toEqual(["/after"]);
+  });
+
+  it("puts nothing under a signal that is aborted already, so that its predecessor stays", async () => {
+    const node = await startNode();
+    const [before, after] = [await open(node), await open(node)];
+    const registration = await before.register(service, "a:80", { id: "1" });
+    const options = { id: "1", signal: AbortSignal.abort() };
+    await expect(after.register(service, "b:80", options)).rejects.toMatchObject({ code: "CANCELLED" });
+    await after.put("/after", "1");
+    expect([node.store.revision, registration.signal.aborted]).toEqual([2, false]);
+  });
+
+  it("is gone with its client, also while that opens a new session", async () => {
+    const node = await startNode();
+    const [first, second] = [await open(node), await open(node)];
+    const one = await first.register(service, "a:80");
+    const two = await second.register(service, "b:80");
+    await first.close();
+    await until(() => one.signal.aborted);
+    expect(one.signal.reason).toMatchObject({ code: "CLOSED" });
+    node.store.endLease(BigInt(second.sessionId));
+    node.breakSessions();
+    await second.close();
+    await until(() => two.signal.aborted);
+    await until(() => node.store.sessions.size === 0);
+    expect(registered(node)).toEqual([]);
+    await two.leave();
+  });
+
+  it("leaves nothing registered when a call and its retry both give up before the first put is answered", async () => {
+    const node = await startNode();
+    const client = await open(node);
+    let puts = 0;
+    node.onOperation = (asked) => {
+      if (!isPut(asked)) return { kind: "serve" };
+      puts += 1;
+      return { kind: "apply-silently" };
+    };
+    const first = new AbortController();
+    const failed = client.register(service, "a:1", { id: "1", signal: first.signal });
+    await until(() => puts > 0);
+    first.abort();
+    await expect(failed).rejects.toMatchObject({ code: "CANCELLED" });
+    const retry = client.register(service, "a:1", { id: "1", timeoutMs: 20 });
+    await expect(retry).rejects.toMatchObject({ code: "DEADLINE_EXCEEDED" });
+    expect(registered(node)).toEqual([`${service}/1`]);
+    node.onOperation = () => ({ kind: "serve" });
+    node.breakSessions();
+    await until(() => registered(node).length === 0);
+  });
+
+  it("leaves nothing registered when the call that replaces it is rejected", async () => {
+    const node = await startNode();
+    const client = await open(node);
+    const replaced = await client.register(service, "a:1", { id: "1" });
+    node.onOperation = ({ operation }) =>
+      operation.case === "put" ? { kind: "answer", code: ErrorCode.TOO_LARGE } : { kind: "serve" };
+    await expect(client.register(service, "a:2", { id: "1" })).rejects.toMatchObject({ code: "TOO_LARGE" });
+    expect(replaced.signal.aborted).toBe(true);
+    await until(() => registered(node).length === 0);
+  });
+
+  it("tells its health: a check that says no, fails or hangs takes it out of the choice", async () => {
+    const node = await startNode();
+    const client = await open(node);
+    const answers: Record<string, () => unknown> = {
+      yes: () => true,
+      nothing: async () => undefined,
+      no: () => false,
+      fails: () => {
+        throw new Error("no connection");
+      },
+      hangs: () => new Promise(() => undefined),
+    };
+    let answer = answers.no;
+    await using registration = await client.register(service, "a:80", {
+      id: "1",
+      check: () => answer?.(),
+      checkIntervalMs: 1,
+      checkTimeoutMs: 20,
+    });
+    expect(registration.status).toBe("unhealthy");
+    expect(details(node)?.status).toBe("unhealthy");
+    for (const [kind, well] of [
+      ["fails", "yes"],
+      ["hangs", "nothing"],
+    ] as const) {
+      answer = answers[well];
+      await until(() => details(node)?.status === "up");
+      answer = answers[kind];
+      await until(() => details(node)?.status === "unhealthy");
+    }
+  });
+
+  it("stays as it was when an update is refused, and leaves like any other", async () => {
+    const node = await startNode();
+    const client = await open(node);
+    const registration = await client.register(service, "a:80", { id: "1", load: 1 });
+    node.onOperation = (operation) =>
+      isPut(operation) ? { kind: "answer", code: ErrorCode.TOO_LARGE } : { kind: "serve" };
+    const metadata = { much: "x" };
+    const refused = registration.update({ metadata });
+    await expect(refused).rejects.toMatchObject({ code: "TOO_LARGE" });
+    node.onOperation = () => ({ kind: "serve" });
+    expect(registration.signal.aborted).toBe(false);
+    await registration.update({ load: 2 });
+    expect(details(node)).toMatchObject({ metadata: {}, load: 2 });
+    await registration.leave();
+    expect(registered(node)).toEqual([]);
+  });
+
+  it("does not become later what it was not to be, and is told what follows", async () => {
+    const node = await startNode();
+    await using registration = await (await open(node)).register(service, "a:80", { id: "1" });
+    const { revision } = node.store;
+    let code = ErrorCode.QUOTA_EXCEEDED;
+    node.onOperation = (operation) => (isPut(operation) ? { kind: "answer", code } : { kind: "serve" });
+    const refused = expect(registration.update({ metadata: { much: "x" } })).rejects;
+    await refused.toMatchObject({ code: "QUOTA_EXCEEDED" });
+    node.onOperation = () => ({ kind: "serve" });
+    await until(() => node.store.revision > revision);
+    expect(details(node)?.metadata).toEqual({});
+    code = ErrorCode.TOO_LARGE;
+    node.onOperation = (operation) => (isPut(operation) ? { kind: "answer", code } : { kind: "serve" });
+    const both = [registration.update({ metadata: { more: "x" } }), registration.update({ load: 1 })];
+    const ends = await Promise.allSettled(both);
+    expect(ends.map(({ status }) => status)).toEqual(["rejected", "rejected"]);
+    node.onOperation = () => ({ kind: "serve" });
+    await registration.update({ weight: 2 });
+    expect(details(node)).toMatchObject({ metadata: {}, load: 0, weight: 2 });
+  });
+
+  it("is given up in time, whatever its first check waits for", async () => {
+    const node = await startNode();
+    const client = await open(node);
+    const check = (): Promise<never> => new Promise(() => undefined);
+    const registering = client.register(service, "a:80", { check, checkTimeoutMs: 60_000, timeoutMs: 30 });
+    await expect(registering).rejects.toMatchObject({ code: "DEADLINE_EXCEEDED" });
+    expect(registered(node)).toEqual([]);
+  });
+
+  it("gives up a check that is under way when it leaves", async () => {
+    const client = await open(await startNode());
+    const told: AbortSignal[] = [];
+    const check = (signal: AbortSignal): unknown => told.push(signal) === 1 || new Promise(() => undefined);
+    const options = { check, checkIntervalMs: 1, checkTimeoutMs: 60_000 };
+    const registration = await client.register(service, "a:80", options);
+    await until(() => told.length > 1);
+    await registration.leave();
+    expect(told.at(-1)?.aborted).toBe(true);
+  });
+
+  it("drains: it is not picked any more, and there until who picked it has been served", async () => {
+    const node = await startNode();
+    const client = await open(node);
+    const registration = await client.register(service, "a:80", {
+      id: "1",
+      check: () => true,
+      drainMs: 60_000,
+    });
+    const leaves = registration.leave({ drainMs: 50 });
+    await until(() => details(node)?.status === "draining");
+    await leaves;
+    expect(registered(node)).toEqual([]);
+    // Nobody is served by a client that is closed.
+    const other = await client.register(service, "b:80", { drainMs: 60_000 });
+    const over = other.leave();
+    await client.close();
+    await over;
+  });
+});

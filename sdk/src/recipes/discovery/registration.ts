@@ -1,0 +1,177 @@
+import { InterruptiblePause } from "../../endpoints/interruptible-pause.js";
+import { onAbort, onceAborted } from "../../process/abort-listeners.js";
+import type { CallOptions } from "../../process/call-options.js";
+import { Handle } from "../../process/handle.js";
+import { refuseAborted, within } from "../../process/timeout.js";
+import type { SessionSource } from "../ownership/queue-client.js";
+import { registrationCalls } from "./arguments.js";
+import { HealthCheck } from "./health-check.js";
+import { type InstanceDetails, type InstanceStatus, instanceValue } from "./instance.js";
+import type { InstanceUpdate, LeaveOptions, RegisterOptions } from "./options.js";
+import { PersistentKey } from "./persistent-key.js";
+
+/**
+ * A registered instance of a service. If its session expires or somebody deletes its key, it is registered
+ * again automatically. It disappears when the program ends: at once after `leave` or the client's `close`,
+ * otherwise once the session's TTL has passed.
+ *
+ * @example
+ * await using registration = await quorate.register("/services/orders", "10.0.0.7:8080");
+ */
+export class Registration extends Handle implements AsyncDisposable {
+  readonly id: string;
+  readonly #key: PersistentKey;
+  readonly #health: HealthCheck | undefined;
+  readonly #drainMs: number;
+  #details: InstanceDetails;
+  /** As of the last update that was accepted. */
+  #accepted: InstanceDetails;
+  #drained: Promise<void> | undefined;
+
+  private constructor(
+    key: PersistentKey,
+    id: string,
+    details: InstanceDetails,
+    health: HealthCheck | undefined,
+    drainMs: number,
+  ) {
+    super();
+    this.id = id;
+    this.#key = key;
+    this.#details = details;
+    this.#accepted = details;
+    this.#health = health;
+    this.#drainMs = drainMs;
+    health?.repeat((healthy) => this.#tell({ status: healthy ? "up" : "unhealthy" }));
+    onceAborted(key.signal, () => health?.stop());
+  }
+
+  /** See `Quorate.register`. */
+  static async register(
+    sessions: SessionSource,
+    service: string,
+    address: string,
+    options: RegisterOptions,
+  ): Promise<Registration> {
+    const { id = randomId(), metadata = {}, weight = 1, load = 0, drainMs = 0 } = options;
+    refuseAborted(`register ${service}: not written`, options.signal);
+    const health = healthCheck(options);
+    const timeoutMs = options.timeoutMs ?? sessions.requestTimeoutMs;
+    const beganMs = performance.now();
+    const left = (): CallOptions => ({
+      signal: options.signal,
+      timeoutMs: Math.max(1, timeoutMs - (performance.now() - beganMs)),
+    });
+    const checked = health?.check() ?? Promise.resolve(true);
+    const healthy = await within(checked, `register ${service}: not checked`, left(), timeoutMs).catch(
+      (error: unknown) => {
+        health?.stop();
+        throw error;
+      },
+    );
+    const details = { address, metadata, weight, load, status: healthy ? "up" : "unhealthy" } as const;
+    const key = new PersistentKey(sessions, "register", `${service}/${id}`, instanceValue(details));
+    try {
+      await within(key.written(), `register ${key.path}: not written`, left(), timeoutMs, () => key.trouble);
+    } catch (error) {
+      // Undo whatever is still under way.
+      key.leave().catch(() => undefined);
+      throw error;
+    }
+    return new Registration(key, id, details, health, drainMs);
+  }
+
+  /** Path of its key. */
+  get path(): string {
+    return this.#key.path;
+  }
+
+  get status(): InstanceStatus {
+    return this.#details.status;
+  }
+
+  /**
+   * Aborted once the registration is no longer kept: the instance left, its client was closed or its history
+   * changed, or its id was registered again (Fenced). An expired session does not abort it.
+   */
+  get signal(): AbortSignal {
+    return this.#key.signal;
+  }
+
+  toJSON(): Readonly<Record<string, unknown>> {
+    const { path, status } = this;
+    return { path, status, registered: !this.signal.aborted };
+  }
+
+  /**
+   * Changes what callers see of it; fields left out stay as they are. Resolves once the change is written,
+   * which may have to wait for a new session. Rejects with why it was refused, or with the reason of
+   * `signal`.
+   */
+  async update(...given: [update: InstanceUpdate]): Promise<void> {
+    const [update] = registrationCalls.update(...given);
+    this.#tell(update);
+    const told = this.#details;
+    try {
+      await this.#key.written();
+      this.#accepted = told;
+    } catch (error) {
+      // Revert a refused update, so that later ones do not include it. One made meanwhile does, and is
+      // refused as well.
+      if (isAlike(told, this.#details)) this.#tell({ ...this.#accepted, status: this.status });
+      throw error;
+    }
+  }
+
+  /**
+   * Stops the instance from being picked, waits for the drain time so that callers that picked it before can
+   * still be served, and then deletes it. Rejects with OutcomeUnknown when no node answers in time; the
+   * deletion then goes on in the background, and another call waits for it again.
+   */
+  async leave(...given: [options?: LeaveOptions]): Promise<void> {
+    const [{ drainMs = this.#drainMs }] = registrationCalls.leave(...given);
+    this.#drained ??= this.#drain(drainMs);
+    await this.#drained;
+    await this.#key.leave();
+  }
+
+  /** Same as `leave`, for `await using`. */
+  [Symbol.asyncDispose](): Promise<void> {
+    return this.leave();
+  }
+
+  async #drain(ms: number): Promise<void> {
+    this.#health?.stop();
+    if (ms === 0 || this.signal.aborted) return;
+    this.#tell({ status: "draining" });
+    const pause = new InterruptiblePause();
+    const forget = onAbort(this.signal, () => pause.wake());
+    await pause.wait(ms);
+    forget();
+  }
+
+  /** Applies a change, and writes it if anything differs. */
+  #tell(change: InstanceUpdate & { readonly status?: InstanceStatus }): void {
+    const { address, ...before } = this.#details;
+    const { metadata = before.metadata, weight = before.weight } = change;
+    const { load = before.load, status = before.status } = change;
+    this.#details = { address, metadata, weight, load, status };
+    const value = instanceValue(this.#details);
+    if (value !== this.#key.value) this.#key.set(value);
+  }
+}
+
+/** Whether everything that an update may change is the same. */
+function isAlike(one: InstanceDetails, other: InstanceDetails): boolean {
+  return one.metadata === other.metadata && one.weight === other.weight && one.load === other.load;
+}
+
+function healthCheck({ check, checkIntervalMs, checkTimeoutMs }: RegisterOptions): HealthCheck | undefined {
+  if (check === undefined) return undefined;
+  return new HealthCheck({ check, intervalMs: checkIntervalMs ?? 5_000, timeoutMs: checkTimeoutMs ?? 2_000 });
+}
+
+/** Ten characters: for two of a service to be equal, it would need some ten million instances. */
+function randomId(): string {
+  return Math.random().toString(36).slice(2, 12).padEnd(10, "0");
+}

@@ -1,0 +1,113 @@
+import { bounds } from "../../bounds.js";
+import { Compacted } from "../../errors/quorate-error.js";
+import type { Entry } from "../../kv/entry.js";
+import type { CallOptions } from "../../process/call-options.js";
+import { interruptible } from "../../process/interruptible-generator.js";
+import { untilServed } from "../../process/retry.js";
+import { oldestFirst } from "../ownership/etcd-contenders.js";
+import { isContender, ownerOf, queuePages } from "../ownership/queue.js";
+import type { QueueClient } from "../ownership/queue-client.js";
+
+/** What following a leader needs from a client, across any number of sessions. */
+type QueueReader = Pick<QueueClient, "list" | "watch">;
+
+/** Who leads, and under which fencing token. */
+export interface Leader {
+  /** The value the leader campaigned with, or last proclaimed. */
+  readonly name: string;
+  readonly token: number;
+}
+
+/** Options of `observe`. */
+export interface ObserveOptions {
+  /** Ends the iteration with Cancelled when aborted. */
+  readonly signal?: AbortSignal | undefined;
+  /** How long no node may serve the observation before it fails, as for a watch. Default 30,000. */
+  readonly unservedTimeoutMs?: number | undefined;
+}
+
+/** The leader now, linearizably. */
+export async function leaderOf(
+  client: QueueReader,
+  key: string,
+  options: CallOptions,
+): Promise<Leader | undefined> {
+  return leaderFrom(await ownerOf(client, key, options));
+}
+
+function leaderFrom(entry: Entry | undefined): Leader | undefined {
+  return entry === undefined ? undefined : { name: entry.text(), token: entry.createRevision };
+}
+
+/**
+ * Every leader, and every value it proclaims, from the present one on; undefined while there is none. You can
+ * leave the loop at any time, even while nothing happens.
+ */
+export function observeLeader(
+  client: QueueReader,
+  key: string,
+  { signal, unservedTimeoutMs }: ObserveOptions,
+): AsyncGenerator<Leader | undefined, void, undefined> {
+  return interruptible((stop) => leaders(client, key, { signal: stop, unservedTimeoutMs }), signal);
+}
+
+async function* leaders(
+  client: QueueReader,
+  key: string,
+  options: ObserveOptions,
+): AsyncGenerator<Leader | undefined, void, undefined> {
+  let last: Leader | undefined;
+  let first = true;
+  for (;;) {
+    try {
+      const { candidates, revision } = await untilServed(
+        () => readCandidates(client, key, options.signal),
+        options,
+      );
+      const leader = firstOf(candidates);
+      if (first || changed(last, leader)) yield leader;
+      first = false;
+      last = leader;
+      const watch = client.watch(key, { ...options, recursive: true, fromRevision: revision + 1 });
+      for await (const event of watch) {
+        if (isContender(key, event.entry)) candidates.set(event.path, event.entry);
+        else candidates.delete(event.path);
+        // Wait for the whole revision: whoever is first in the middle of it never led.
+        if ((watch.revision ?? 0) < event.revision) continue;
+        const next = firstOf(candidates);
+        if (!changed(last, next)) continue;
+        yield next;
+        last = next;
+      }
+      return;
+    } catch (error) {
+      // Disconnected for longer than history is kept: the leaders in between are lost, but not the present
+      // one.
+      if (!(error instanceof Compacted)) throw error;
+    }
+  }
+}
+
+function changed(before: Leader | undefined, after: Leader | undefined): boolean {
+  return before?.token !== after?.token || before?.name !== after?.name;
+}
+
+/** The map is in queue order: a new candidate comes last, and one that proclaims a value keeps its place. */
+function firstOf(candidates: ReadonlyMap<string, Entry>): Leader | undefined {
+  const [first] = candidates.values();
+  return leaderFrom(first);
+}
+
+async function readCandidates(
+  client: QueueReader,
+  key: string,
+  signal: AbortSignal | undefined,
+): Promise<{ candidates: Map<string, Entry>; revision: number }> {
+  const entries: Entry[] = [];
+  let revision = 0;
+  for await (const page of queuePages(client, key, { limit: bounds.listPageNodes, signal })) {
+    revision ||= page.revision;
+    for (const { entry } of page.nodes) if (isContender(key, entry)) entries.push(entry);
+  }
+  return { candidates: new Map(entries.sort(oldestFirst).map((entry) => [entry.path, entry])), revision };
+}

@@ -1,0 +1,518 @@
+import { inspect } from "node:util";
+import { create } from "@bufbuild/protobuf";
+import { DeleteRequestSchema, ErrorCode, PutRequestSchema } from "@quorate/proto";
+import { describe, expect, it, vi } from "vitest";
+import { fakeCluster, until } from "../../../test-support/fake-cluster.js";
+import type { FakeNode } from "../../../test-support/fake-node.js";
+import { bounds } from "../../bounds.js";
+import { OwnershipLost } from "../../errors/quorate-error.js";
+import { op } from "../../kv/op.js";
+import type { Lock } from "./lock.js";
+
+const { startNode, open } = fakeCluster();
+
+const queue = (node: FakeNode): string[] =>
+  [...node.store.entries.keys()].filter((path) => path.startsWith("/l/"));
+
+/**
+ * Releases a lock whose delete reaches the node, which does not answer it. In an object, since a promise
+ * would be awaited.
+ */
+async function releaseUnanswered(node: FakeNode, lock: Lock): Promise<{ promise: Promise<void> }> {
+  let deletes = 0;
+  node.onOperation = (operation) => {
+    if (operation.operation.case !== "txn") return { kind: "serve" };
+    deletes += 1;
+    return { kind: "ignore" };
+  };
+  const promise = lock.release();
+  await until(() => deletes > 0);
+  return { promise };
+}
+
+/** Deletes an entry and puts another there, while watches are away for longer than history goes back. */
+function replaceUnseen(node: FakeNode, path: string): void {
+  node.watches.end(ErrorCode.COMPACTED);
+  node.store.apply({ case: "delete", value: create(DeleteRequestSchema, { path }) });
+  node.store.apply({ case: "put", value: create(PutRequestSchema, { path }) });
+}
+
+describe("a lock", () => {
+  it("is waited for as long as was said, also while no node answers", async () => {
+    const node = await startNode();
+    const client = await open(node, { requestTimeoutMs: 200 });
+    node.onOperation = () => ({ kind: "ignore" });
+    const [locking, brief] = [client.lock("/l/a"), client.lock("/l/b", { timeoutMs: 400 })];
+    await expect(brief).rejects.toThrow("/l/b: not acquired within 400 ms");
+    node.onOperation = () => ({ kind: "serve" });
+    node.breakSessions();
+    expect((await locking).signal.aborted).toBe(false);
+  });
+
+  it("is granted in the order of the requests, with rising tokens", async () => {
+    const node = await startNode();
+    const owner = await open(node);
+    const waiters = await Promise.all(Array.from({ length: 4 }, () => open(node)));
+    const first = await owner.lock("/l");
+    const order: number[] = [];
+    const tokens = [first.token];
+    const waiting: Promise<void>[] = [];
+    for (const [index, client] of waiters.entries()) {
+      const turn = client.lock("/l").then(async (lock) => {
+        order.push(index);
+        tokens.push(lock.token);
+        await lock.release();
+      });
+      waiting.push(turn);
+      await until(() => queue(node).length === index + 2);
+    }
+    expect(order).toEqual([]);
+    await first.release();
+    await Promise.all(waiting);
+    expect(order).toEqual([0, 1, 2, 3]);
+    expect(tokens).toEqual([...tokens].sort((a, b) => a - b));
+    expect(new Set(tokens).size).toBe(5);
+    expect(queue(node)).toEqual([]);
+  });
+
+  it("has waiters watch only their own entry and the one right before it", async () => {
+    const node = await startNode();
+    const [owner, second, third] = await Promise.all([open(node), open(node), open(node)]);
+    const lock = await owner.lock("/l");
+    const waits = second.lock("/l");
+    await until(() => queue(node).length === 2);
+    const waitsLonger = third.lock("/l");
+    await until(() => node.watches.creates.length === 5);
+    const [first, middle, last] = queue(node);
+    expect(node.watches.creates.map((create) => create.path)).toEqual([first, middle, first, last, middle]);
+    await lock.release();
+    const next = await waits;
+    await next.release();
+    await (await waitsLonger).release();
+  });
+
+  it("is not taken by a waiter whose predecessor left while others are still before it", async () => {
+    const node = await startNode();
+    const [owner, quitter, patient] = await Promise.all([open(node), open(node), open(node)]);
+    const lock = await owner.lock("/l");
+    const abort = new AbortController();
+    const quits = expect(quitter.lock("/l", { signal: abort.signal })).rejects.toMatchObject({
+      code: "CANCELLED",
+    });
+    await until(() => queue(node).length === 2);
+    let acquired: Lock | undefined;
+    const waits = patient.lock("/l").then((won) => {
+      acquired = won;
+    });
+    await until(() => node.watches.creates.length === 5);
+    abort.abort();
+    await quits;
+    await until(() => queue(node).length === 2 && node.watches.creates.length === 6);
+    expect(acquired).toBeUndefined();
+    await lock.release();
+    await waits;
+    expect(acquired?.token).toBeGreaterThan(lock.token);
+    await acquired?.release();
+  });
+
+  it("tells a waiter at once that its entry was deleted, however long the owner keeps the lock", async () => {
+    const node = await startNode();
+    const [owner, waiter, operator] = await Promise.all([open(node), open(node), open(node)]);
+    await using lock = await owner.lock("/l");
+    const waits = expect(waiter.lock("/l")).rejects.toMatchObject({ code: "FENCED" });
+    await until(() => queue(node).length === 2);
+    await operator.delete(queue(node)[1] ?? "");
+    await waits;
+    expect(queue(node)).toEqual([lock.path]);
+  });
+
+  it("tells a waiter whose session was revoked that its session is over, not that its entry was deleted", async () => {
+    const node = await startNode();
+    const [owner, waiter] = await Promise.all([open(node), open(node)]);
+    await using _ = await owner.lock("/l");
+    const waits = expect(waiter.lock("/l")).rejects.toMatchObject({ code: "SESSION_EXPIRED" });
+    await until(() => node.watches.creates.length === 3);
+    await owner.revokeLease(waiter.sessionId);
+    await waits;
+  });
+
+  it("tells a waiter so that finds its entry gone when it looks after the owner's end", async () => {
+    const node = await startNode();
+    const client = await open(node);
+    await client.lock("/l");
+    const waits = expect(client.lock("/l")).rejects.toMatchObject({ code: "SESSION_EXPIRED" });
+    await until(() => node.watches.creates.length === 3);
+    node.store.endLease(BigInt(client.sessionId));
+    await waits;
+  });
+
+  it("is not granted by an entry that was deleted and put there again", async () => {
+    const node = await startNode();
+    const [owner, waiter] = await Promise.all([open(node), open(node)]);
+    const lock = await owner.lock("/l");
+    const waits = expect(waiter.lock("/l")).rejects.toMatchObject({ code: "FENCED" });
+    await until(() => node.watches.creates.length === 3);
+    const [, replaced = ""] = queue(node);
+    replaceUnseen(node, replaced);
+    await lock.release();
+    await waits;
+    // What somebody put there is neither deleted nor waited for.
+    await using next = await owner.lock("/l");
+    expect(queue(node)).toEqual([replaced, next.path]);
+  });
+
+  it("has nothing to do with a lock below it, nor with other keys there", async () => {
+    const node = await startNode();
+    const client = await open(node);
+    await client.put("/l/0000000000000000/x", "data");
+    await client.put("/l/0000000000000001", "written by hand");
+    await using below = await client.lock("/l/-b");
+    await using lock = await client.lock("/l");
+    await using deeper = await client.lock(lock.path);
+    await using other = await client.lock("/l/b");
+    for (const fence of [below, lock, deeper, other]) await client.put("/data", fence.key, { fence });
+    expect(await client.leader("/l")).toEqual({ name: "", token: lock.token });
+    await expect(client.lock("/l", { timeoutMs: 50 })).rejects.toMatchObject({ code: "DEADLINE_EXCEEDED" });
+  });
+
+  it("is refused where a sequence has its items, which nobody could wait for", async () => {
+    const client = await open(await startNode());
+    await client.put("/l/a", "two shirts", { sequential: true });
+    await expect(client.lock("/l/a")).rejects.toMatchObject({
+      code: "INVALID_ARGUMENT",
+      message: expect.stringContaining("is an item of a sequence"),
+    });
+    await expect(client.tryLock("/l/a")).rejects.toMatchObject({ code: "INVALID_ARGUMENT" });
+    expect(await client.leader("/l/a")).toBeUndefined();
+  });
+
+  it("reads little of a long queue to find who is before it", async () => {
+    const node = await startNode();
+    const client = await open(node);
+    const leaseId = BigInt(client.sessionId);
+    for (let waiters = 0; waiters < 500; waiters += 1) {
+      node.store.apply({
+        case: "put",
+        value: create(PutRequestSchema, { path: "/l", sequential: true, leaseId }),
+      });
+      for (let others = 0; others < 20; others += 1) {
+        node.store.apply({ case: "put", value: create(PutRequestSchema, { path: "/other" }) });
+      }
+    }
+    const before = queue(node);
+    let nodesRead = 0;
+    node.onOperation = ({ operation }) => {
+      const { result } = { result: operation.case === "list" ? node.store.apply(operation) : undefined };
+      if (result?.case === "list") nodesRead += result.value.nodes.length;
+      return { kind: "serve" };
+    };
+    const stop = new AbortController();
+    const waits = expect(client.lock("/l", { signal: stop.signal })).rejects.toThrow("aborted");
+    await until(() => node.watches.creates.length === 2);
+    expect(node.watches.creates[1]?.path).toBe(before.at(-1));
+    expect(nodesRead).toBeLessThan(50);
+    stop.abort();
+    await waits;
+  });
+
+  it("tells its owner that its entry was deleted and put there again while no history told of it", async () => {
+    const node = await startNode();
+    const owner = await open(node);
+    const lock = await owner.lock("/l");
+    await until(() => node.watches.creates.length === 1);
+    replaceUnseen(node, lock.path);
+    await until(() => lock.signal.aborted);
+    expect(lock.signal.reason).toMatchObject({ code: "FENCED" });
+  });
+
+  it("fences the writes of an owner that lost it", async () => {
+    const node = await startNode();
+    const [first, second] = await Promise.all([open(node), open(node)]);
+    const lost = await first.lock("/l");
+    await first.put("/data", "1", { fence: lost });
+    await second.delete(lost.path);
+    await until(() => lost.signal.aborted);
+    expect(lost.signal.reason).toMatchObject({ code: "FENCED" });
+    expect(lost.signal.reason).toBeInstanceOf(OwnershipLost);
+    await using held = await second.lock("/l");
+    await expect(first.put("/data", "2", { fence: lost })).rejects.toMatchObject({ code: "FENCED" });
+    await expect(first.lease(5_000, { fence: lost })).rejects.toMatchObject({ code: "FENCED" });
+    await using lease = await first.lease(5_000);
+    await expect(lease.revoke({ fence: lost })).rejects.toMatchObject({ code: "FENCED" });
+    // Nothing happened to it, so it is still kept alive.
+    expect(lease.signal.aborted).toBe(false);
+    await second.put("/data", "3", { fence: held });
+    expect((await second.get("/data"))?.text()).toBe("3");
+  });
+
+  it("has writes that each carry its fence, whatever options they have", async () => {
+    const node = await startNode();
+    const client = await open(node);
+    const lock = await client.lock("/l");
+    const writes = client.fenced(lock);
+    const another = { fence: { key: "/other", token: 1 } } as object;
+    await expect(writes.put("/a", "1", another)).rejects.toMatchObject({ code: "INVALID_ARGUMENT" });
+    expect((await writes.put("/data", "1", { ifModRevision: 0 })).revision).toBeGreaterThan(0);
+    await writes.txn({ then: [op.put("/data", "2")] });
+    await writes.delete("/data");
+    await writes.put("/data", "3");
+    await lock.release();
+    for (const late of [
+      writes.put("/data", "4"),
+      writes.delete("/data"),
+      writes.txn({ then: [op.put("/data", "4")] }),
+    ])
+      await expect(late).rejects.toMatchObject({ code: "FENCED" });
+    expect((await client.get("/data"))?.text()).toBe("3");
+    expect(inspect(writes)).toContain("FencedWrites");
+    // @ts-expect-error: it is no options, and said to be none.
+    await expect(writes.put("/data", "5", 5)).rejects.toMatchObject({ code: "INVALID_ARGUMENT" });
+  });
+
+  it("gives up after its timeout and leaves the queue", async () => {
+    const node = await startNode();
+    const [owner, waiter] = await Promise.all([open(node), open(node)]);
+    await using lock = await owner.lock("/l");
+    await expect(waiter.lock("/l", { timeoutMs: 100 })).rejects.toMatchObject({ code: "DEADLINE_EXCEEDED" });
+    await until(() => queue(node).length === 1);
+    expect(queue(node)).toEqual([lock.path]);
+  });
+
+  it("tells who waits for himself that he does", async () => {
+    const node = await startNode();
+    const [owner, other] = await Promise.all([open(node), open(node)]);
+    const lock = await owner.lock("/l");
+    await expect(owner.lock("/l", { timeoutMs: 50 })).rejects.toThrow(/this client owns it itself/);
+    await expect(other.lock("/l", { timeoutMs: 50 })).rejects.not.toThrow(/itself/);
+    await lock.release();
+    await using _taken = await other.lock("/l");
+    await expect(owner.lock("/l", { timeoutMs: 50 })).rejects.not.toThrow(/itself/);
+  });
+
+  it("leaves no entry behind when the answer to its own put comes after the timeout", async () => {
+    const node = await startNode();
+    const client = await open(node);
+    let silent = true;
+    node.onOperation = (operation) =>
+      silent && operation.operation.case === "txn" ? { kind: "apply-silently" } : { kind: "serve" };
+    await expect(client.lock("/l", { timeoutMs: 100 })).rejects.toMatchObject({ code: "DEADLINE_EXCEEDED" });
+    await until(() => queue(node).length === 1);
+    silent = false;
+    node.breakSessions();
+    await until(() => queue(node).length === 0);
+  });
+
+  it("passes on when its owner's session ends, and tells the owner when that may have happened", async () => {
+    const node = await startNode();
+    const owner = await open(node, { sessionTtlMs: 200 });
+    const waiter = await open(node);
+    const lock = await owner.lock("/l");
+    const waits = waiter.lock("/l");
+    await until(() => queue(node).length === 2);
+    node.onOperation = (operation) =>
+      operation.operation.case === "keepAlive" ? { kind: "ignore" } : { kind: "serve" };
+    await until(() => lock.signal.aborted);
+    expect(lock.signal.reason).toMatchObject({ code: "SESSION_EXPIRED" });
+    expect(lock.signal.reason).toBeInstanceOf(OwnershipLost);
+    node.store.endLease(BigInt(owner.sessionId));
+    const next = await waits;
+    expect(next.token).toBeGreaterThan(lock.token);
+    await next.release();
+    await lock.release();
+  });
+
+  it("goes to the next one once its owner was told that it may be lost, though the session lives on", async () => {
+    const node = await startNode();
+    const owner = await open(node, { sessionTtlMs: 200 });
+    const waiter = await open(node);
+    const lock = await owner.lock("/l");
+    const waits = waiter.lock("/l");
+    await until(() => queue(node).length === 2);
+    node.onOperation = (operation) =>
+      operation.operation.case === "keepAlive" ? { kind: "ignore" } : { kind: "serve" };
+    await until(() => lock.signal.aborted);
+    node.onOperation = () => ({ kind: "serve" });
+    await using next = await waits;
+    expect(next.token).toBeGreaterThan(lock.token);
+    expect(owner.state).toBe("connected");
+    await lock.release();
+    expect(queue(node)).toEqual([next.path]);
+  });
+
+  it("can be released again when the first time took too long", async () => {
+    const node = await startNode();
+    const owner = await open(node, { requestTimeoutMs: 200 });
+    const lock = await owner.lock("/l");
+    node.onOperation = () => ({ kind: "ignore" });
+    for (let attempts = 0; attempts < 2; attempts += 1) {
+      await expect(lock.release()).rejects.toMatchObject({ code: "OUTCOME_UNKNOWN" });
+    }
+    node.onOperation = () => ({ kind: "serve" });
+    node.breakSessions();
+    await lock.release();
+    expect(queue(node)).toEqual([]);
+  });
+
+  it("shows itself when it is logged", async () => {
+    const node = await startNode();
+    const client = await open(node);
+    const lock = await client.lock("/l");
+    expect(inspect(lock)).toBe(`Lock { key: '/l', token: ${lock.token}, held: true }`);
+    await lock.release();
+    expect(JSON.parse(JSON.stringify({ lock }))).toEqual({
+      lock: { key: "/l", token: lock.token, held: false },
+    });
+  });
+
+  it("is released once its session is known to be over, though its delete was never answered", async () => {
+    const node = await startNode();
+    const owner = await open(node);
+    const lock = await owner.lock("/l");
+    const released = await releaseUnanswered(node, lock);
+    node.store.endLease(BigInt(owner.sessionId));
+    node.breakSessions();
+    await released.promise;
+    expect(owner.state).toBe("expired");
+    expect(queue(node)).toEqual([]);
+  });
+
+  it("is released, and a place in the queue left, though the client had too much to do at first", async () => {
+    vi.spyOn(bounds, "pendingOperationsMax", "get").mockReturnValue(4);
+    const node = await startNode();
+    const [owner, waiter] = [await open(node), await open(node)];
+    const lock = await owner.lock("/l");
+    const stop = new AbortController();
+    const waiting = waiter.lock("/l", { signal: stop.signal });
+    await until(() => queue(node).length === 2);
+    node.onOperation = () => ({ kind: "ignore" });
+    const puts = [owner, waiter].flatMap((client) => [1, 2, 3, 4, 5].map((n) => client.put(`/p/${n}`, "x")));
+    expect(await Promise.race(puts.map((put) => put.catch((error: unknown) => error)))).toMatchObject({
+      code: "OVERLOADED",
+    });
+    stop.abort();
+    await expect(waiting).rejects.toMatchObject({ code: "CANCELLED" });
+    const released = lock.release();
+    node.onOperation = () => ({ kind: "serve" });
+    node.breakSessions();
+    await released;
+    await Promise.allSettled(puts);
+    await until(() => queue(node).length === 0);
+  });
+
+  it("is released by closing its client, though its delete was never answered", async () => {
+    const node = await startNode();
+    const owner = await open(node);
+    const lock = await owner.lock("/l");
+    const released = await releaseUnanswered(node, lock);
+    // The delete is given up when the session is: whether a server heard of its end or not, the entry ends
+    // with it.
+    await owner.close();
+    await released.promise;
+  });
+
+  it("whose session only may have expired is not taken for released", async () => {
+    const node = await startNode();
+    const owner = await open(node, { sessionTtlMs: 200, requestTimeoutMs: 500 });
+    const lock = await owner.lock("/l");
+    node.onOperation = () => ({ kind: "ignore" });
+    await until(() => owner.sessionSignal.aborted);
+    await expect(lock.release()).rejects.toMatchObject({ code: "OUTCOME_UNKNOWN" });
+    expect(queue(node)).toEqual([lock.path]);
+    // Goes on in the background, and is done with before the client is closed.
+    node.onOperation = () => ({ kind: "serve" });
+    node.breakSessions();
+    await until(() => queue(node).length === 0);
+  });
+
+  it("needs a session, as each call does whose result lives on one", async () => {
+    const client = await open(await startNode(), { session: false });
+    const work = (): void => undefined;
+    const calls: Readonly<Record<string, () => Promise<unknown>>> = {
+      lock: () => client.lock("/l"),
+      semaphore: () => client.semaphore("/l", 1),
+      runWhileLocked: () => client.runWhileLocked("/l", work),
+      runWhileLeading: () => client.runWhileLeading("/l", "me", work),
+      everyCron: () => client.everyCron("/l", "* * * * *", work),
+      register: () => client.register("/l", "a:80"),
+      partitions: () => client.partitions("/l", 1, work),
+      "queue.receive": () => client.queue("/l").receive(),
+      "queue.consume": () => client.queue("/l").consume(work),
+    };
+    for (const [name, call] of Object.entries(calls)) {
+      await expect(call()).rejects.toMatchObject({
+        code: "INVALID_ARGUMENT",
+        message: `${name}: needs a session; connect without { session: false }`,
+      });
+    }
+  });
+});
+
+describe("an election", () => {
+  it("is observed from its beginning on for as long as a watch waits, not only for the time of a call", async () => {
+    const node = await startNode();
+    const observer = await open(node, { requestTimeoutMs: 50 });
+    let refused = 0;
+    node.onOperation = ({ operation }) => {
+      if (operation.case !== "list" || refused >= 20) return { kind: "serve" };
+      refused += 1;
+      return { kind: "answer", code: ErrorCode.NO_QUORUM };
+    };
+    const seen = observer.observe("/e");
+    expect(await seen.next()).toEqual({ done: false, value: undefined });
+    expect(refused).toBe(20);
+    await seen.return();
+  });
+
+  it("is observed through a proclamation, a resignation and a successor", async () => {
+    const node = await startNode();
+    const [first, second, observer] = await Promise.all([open(node), open(node), open(node)]);
+    const seen = observer.observe("/e");
+    expect((await seen.next()).value).toBeUndefined();
+    const leadership = await first.campaign("/e", "one");
+    expect((await seen.next()).value).toEqual({ name: "one", token: leadership.token });
+    await leadership.proclaim("one, ready");
+    expect((await seen.next()).value).toEqual({ name: "one, ready", token: leadership.token });
+    const campaigning = second.campaign("/e", "two");
+    await leadership.resign();
+    const successor = await campaigning;
+    let latest = (await seen.next()).value;
+    if (latest === undefined) latest = (await seen.next()).value;
+    expect(latest).toEqual({ name: "two", token: successor.token });
+    expect(await observer.leader("/e")).toEqual({ name: "two", token: successor.token });
+    await expect(leadership.proclaim("still me")).rejects.toMatchObject({ code: "FENCED" });
+    await successor.resign();
+    expect(await observer.leader("/e")).toBeUndefined();
+    await seen.return();
+  });
+
+  it("is nobody's in between when several entries go at once", async () => {
+    const node = await startNode();
+    const [first, second, observer] = await Promise.all([open(node), open(node), open(node)]);
+    const leadership = await first.campaign("/e", "one");
+    const campaigning = second.campaign("/e", "two").catch(() => undefined);
+    await until(() => node.store.entries.size === 2);
+    const seen = observer.observe("/e");
+    expect((await seen.next()).value).toEqual({ name: "one", token: leadership.token });
+    await observer.delete("/e", { recursive: true });
+    expect((await seen.next()).value).toBeUndefined();
+    await Promise.all([seen.return(), campaigning]);
+  });
+
+  it("can be left while nothing happens, by its observers", async () => {
+    const node = await startNode();
+    const observer = await open(node);
+    const seen = observer.observe("/e");
+    await seen.next();
+    const waiting = seen.next();
+    await until(() => node.watches.creates.length === 1);
+    await seen.return();
+    expect(await waiting).toEqual({ done: true, value: undefined });
+    const stop = new AbortController();
+    const aborted = observer.observe("/e", { signal: stop.signal });
+    await aborted.next();
+    const news = expect(aborted.next()).rejects.toMatchObject({ code: "CANCELLED" });
+    await until(() => node.watches.creates.length === 2);
+    stop.abort();
+    await news;
+  });
+});

@@ -1,0 +1,126 @@
+import { create } from "@bufbuild/protobuf";
+import { ErrorCode, PutRequestSchema } from "@quorate/proto";
+import { afterEach, beforeEach, describe, expect, it } from "vitest";
+import { until } from "../../../test-support/fake-cluster.js";
+import { FakeNode } from "../../../test-support/fake-node.js";
+import { connect } from "../../client/connect.js";
+import type { Quorate } from "../../client/quorate.js";
+
+let node: FakeNode;
+let client: Quorate;
+let other: Quorate;
+
+beforeEach(async () => {
+  node = await new FakeNode().start();
+  client = await connect(node.endpoint);
+  other = await connect(node.endpoint);
+});
+
+afterEach(async () => {
+  await Promise.all([client.close(), other.close()]);
+  node.stop();
+});
+
+const queued = (): string[] => [...node.store.entries.keys()];
+
+/** What a test knows to be there. */
+function there<T>(value: T | undefined): T {
+  if (value === undefined) throw new Error("there is none");
+  return value;
+}
+
+describe("several locks", () => {
+  it("are held together, and never by two who want some of the same in another order", async () => {
+    let holders = 0;
+    const take = async (quorate: Quorate, keys: readonly string[]): Promise<void> => {
+      await using locks = await quorate.lockAll(keys);
+      holders += 1;
+      expect(holders).toBe(1);
+      await quorate.put("/written", "yes", { fence: there(locks.locks[0]) });
+      holders -= 1;
+    };
+    await Promise.all(
+      Array.from({ length: 6 }, (_, n) =>
+        n % 2 === 0 ? take(client, ["/l/a", "/l/b"]) : take(other, ["/l/b", "/l/a"]),
+      ),
+    );
+    await until(() => queued().join() === "/written");
+  });
+
+  it("are not held at all when one of them cannot be had in time", async () => {
+    await using taken = await other.lock("/l/b");
+    await expect(client.lockAll(["/l/a", "/l/b", "/l/c"], { timeoutMs: 100 })).rejects.toMatchObject({
+      code: "DEADLINE_EXCEEDED",
+      message: "/l/a, /l/b, /l/c: not acquired within 100 ms",
+    });
+    await until(() => queued().join() === taken.path);
+  });
+
+  it("are acquired anew when one is lost while another is waited for", async () => {
+    const taken = await other.lock("/l/b");
+    const waiting = client.lockAll(["/l/a", "/l/b"]);
+    await until(() => queued().filter((path) => path.startsWith("/l/b/")).length === 2);
+    await other.delete(there(queued().find((path) => path.startsWith("/l/a/"))));
+    await until(() => queued().some((path) => path.startsWith("/l/a/")));
+    await taken.release();
+    await using locks = await waiting;
+    expect(locks.signal.aborted).toBe(false);
+    await client.put("/written", "yes", { fence: there(locks.locks[0]) });
+  });
+
+  it("are all given up when one of them is lost", async () => {
+    const locks = await client.lockAll(["/l/b", "/l/a"]);
+    expect(locks.locks.map(({ key }) => key)).toEqual(["/l/a", "/l/b"]);
+    expect(locks.signal.aborted).toBe(false);
+    await other.delete(locks.locks[1]?.path ?? "");
+    await until(() => locks.signal.aborted);
+    expect(locks.signal.reason).toMatchObject({ code: "FENCED" });
+    await until(() => queued().length === 0);
+  });
+
+  it("are refused when a key is given twice, or none is", async () => {
+    await expect(client.lockAll(["/a", "/b", "/a"])).rejects.toMatchObject({
+      code: "INVALID_ARGUMENT",
+      message: 'lockAll: keys: expected each key once, got "/a" twice',
+    });
+    await expect(client.lockAll([])).rejects.toMatchObject({ code: "INVALID_ARGUMENT" });
+  });
+});
+
+describe("a request to let go", () => {
+  it("is told to the owner, who decides, and leaves nothing behind", async () => {
+    const lock = await client.lock("/l/a");
+    const next = other.lock("/l/a");
+    expect(lock.releaseRequested.aborted).toBe(false);
+    expect(await other.requestRelease("/l/a", { note: "a release is due" })).toBe(true);
+    await until(() => lock.releaseRequested.aborted);
+    expect(lock.releaseRequested.reason).toMatchObject({
+      name: "AbortError",
+      message: "/l/a: somebody asks for it: a release is due",
+    });
+    expect(lock.signal.aborted).toBe(false);
+    await lock.release();
+    const taken = await next;
+    expect(taken.releaseRequested.aborted).toBe(false);
+    expect(queued()).toEqual([taken.path]);
+  });
+
+  it("is told though the history that has it was compacted meanwhile", async () => {
+    const lock = await client.lock("/l/a");
+    const key = `${lock.path}/release`;
+    await until(() => node.watches.count > 0);
+    node.watches.end(ErrorCode.COMPACTED);
+    node.store.apply({ case: "put", value: create(PutRequestSchema, { path: key }) });
+    await until(() => lock.releaseRequested.aborted);
+    await lock.release();
+    expect(queued()).toEqual([]);
+  });
+
+  it("reaches a leader, too, and nobody where nobody owns", async () => {
+    expect(await other.requestRelease("/leader")).toBe(false);
+    const leadership = await client.campaign("/leader", "one");
+    await other.requestRelease("/leader");
+    await until(() => leadership.releaseRequested.aborted);
+    await leadership.resign();
+  });
+});

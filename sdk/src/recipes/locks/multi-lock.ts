@@ -1,0 +1,91 @@
+import type { Ownership } from "../../kv/options.js";
+import { abortWith, onceAborted } from "../../process/abort-listeners.js";
+import { Handle } from "../../process/handle.js";
+import { lookingController } from "../../process/looking-controller.js";
+import type { LockOptions } from "../ownership/options.js";
+import type { QueueClient } from "../ownership/queue-client.js";
+import { atFirst, whileWaiting } from "../ownership/waiting.js";
+import { Lock } from "./lock.js";
+
+/**
+ * Several mutexes held together. They are acquired in the order of their keys, whatever order they were given
+ * in, so that clients that want some of the same keys cannot deadlock.
+ *
+ * Invariant: it is held as long as all of them are. When one may have been lost, the others are given up.
+ *
+ * @example
+ * await using locks = await quorate.lockAll(["/accounts/ann", "/accounts/ben"]);
+ */
+export class MultiLock extends Handle implements AsyncDisposable {
+  /** One for each key, in the order of the keys. Pass the one that protects a write as its `fence`. */
+  readonly locks: readonly Lock[];
+  /** Asking the locks' signals checks the session's clock. */
+  readonly #lost = lookingController(() => this.locks.some(({ signal }) => signal.aborted));
+
+  private constructor(locks: readonly Lock[]) {
+    super();
+    this.locks = locks;
+    for (const { signal } of locks) onceAborted(signal, () => this.#lose(signal.reason));
+  }
+
+  /** Waits for all of them; see `Quorate.lockAll`. */
+  static acquire(client: QueueClient, keys: readonly string[], options: LockOptions): Promise<MultiLock> {
+    const { value } = options;
+    const onWait = atFirst(options.onWait);
+    const what = keys.join(", ");
+    return whileWaiting(client, what, options, async ({ signal }) => {
+      for (;;) {
+        const locks: Lock[] = [];
+        const waiting = new AbortController();
+        const forget = abortWith(waiting, [signal]);
+        try {
+          for (const key of [...keys].sort()) {
+            const lock = await Lock.acquire(client, key, { value, signal: waiting.signal, onWait });
+            locks.push(lock);
+            onceAborted(lock.signal, () => waiting.abort(lock.signal.reason));
+          }
+          waiting.signal.throwIfAborted();
+          return new MultiLock(locks);
+        } catch (error) {
+          // Without an answer in time, a release goes on in the background.
+          for (const lock of locks) lock.release().catch(() => undefined);
+          // A lock already held was lost while waiting for another: start over.
+          if (signal.aborted || !waiting.signal.aborted) throw error;
+        } finally {
+          forget();
+        }
+      }
+    });
+  }
+
+  /** Aborted once any of them was given up or may have been lost. */
+  get signal(): AbortSignal {
+    return this.#lost.signal;
+  }
+
+  /** What is held, and whether it still is, as far as this client knows. */
+  toJSON(): Readonly<Record<string, unknown>> {
+    return {
+      locks: this.locks.map(({ key, token }): Ownership => ({ key, token })),
+      held: !this.signal.aborted,
+    };
+  }
+
+  /**
+   * Releases all of them. Resolves when the next in the queues can have them; rejects like `Lock.release`.
+   */
+  async release(): Promise<void> {
+    await Promise.all(this.locks.map((lock) => lock.release()));
+  }
+
+  /** Calls `release` at the end of an `await using` block. */
+  [Symbol.asyncDispose](): Promise<void> {
+    return this.release();
+  }
+
+  #lose(reason: unknown): void {
+    if (this.#lost.signal.aborted) return;
+    this.#lost.abort(reason);
+    this.release().catch(() => undefined);
+  }
+}

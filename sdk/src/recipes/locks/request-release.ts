@@ -1,0 +1,61 @@
+import { isEtcdContender } from "@quorate/proto/queues";
+import { compare } from "../../kv/compare.js";
+import type { Entry } from "../../kv/entry.js";
+import { op } from "../../kv/op.js";
+import type { CallOptions } from "../../process/call-options.js";
+import { etcdContenders } from "../ownership/etcd-contenders.js";
+import type { ReleaseRequestOptions } from "../ownership/options.js";
+import { isQueued, ownerOf, queuePages } from "../ownership/queue.js";
+import type { QueueClient } from "../ownership/queue-client.js";
+import { requestPath } from "../ownership/release-request.js";
+import { readersOf, writersOf } from "./read-write-lock.js";
+import { holdersOf } from "./semaphore.js";
+
+type AskingClient = Pick<QueueClient, "list" | "txn">;
+
+/**
+ * Asks all owners of a key to release it; see `Quorate.requestRelease`. Invariant: the request reaches only
+ * those owners, never their successors.
+ */
+export async function requestRelease(
+  client: AskingClient,
+  key: string,
+  { note = "", ...options }: ReleaseRequestOptions,
+): Promise<boolean> {
+  const owners = await ownersOf(client, key, options);
+  // An etcd client does not read the request, and would leave it behind for its successors to wait for.
+  const listening = owners.filter((owner) => !isEtcdContender(key, owner));
+  await Promise.all(
+    listening.map(({ path, createRevision, lease }) => {
+      // An owner that is gone by now needs no request.
+      const compares = [compare.createRevision(path).equals(createRevision)];
+      return client.txn({ compares, then: [op.put(requestPath(path), note, { lease })] }, options);
+    }),
+  );
+  return owners.length > 0;
+}
+
+/** The entries of all owners: of a mutex or leadership, a read-write lock, or permits of a semaphore. */
+async function ownersOf(client: AskingClient, key: string, options: CallOptions): Promise<Entry[]> {
+  const [owner, etcd, firstWriter, readers, holders] = await Promise.all([
+    ownerOf(client, key, options),
+    etcdContenders(client, key, { ...options, keysOnly: true }),
+    ownerOf(client, writersOf(key), options),
+    queueOf(client, readersOf(key), options),
+    queueOf(client, holdersOf(key), options),
+  ]);
+  const etcdSince = etcd.entries[0]?.createRevision ?? Infinity;
+  const writer =
+    firstWriter !== undefined && firstWriter.createRevision < etcdSince ? firstWriter : undefined;
+  const reading = readers.filter((reader) => reader.createRevision < (writer?.createRevision ?? etcdSince));
+  const writing = reading.length === 0 ? writer : undefined;
+  return [owner, writing, ...reading, ...holders].filter((entry) => entry !== undefined);
+}
+
+async function queueOf(client: AskingClient, key: string, options: CallOptions): Promise<Entry[]> {
+  const queue: Entry[] = [];
+  for await (const { nodes } of queuePages(client, key, options)) {
+    queue.push(...nodes.map(({ entry }) => entry).filter((entry) => isQueued(key, entry)));
+  }
+  return queue;
+}

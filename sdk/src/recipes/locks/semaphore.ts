@@ -1,0 +1,124 @@
+import { SessionExpired } from "../../errors/quorate-error.js";
+import { abortWith } from "../../process/abort-listeners.js";
+import { patiently } from "../../process/retry.js";
+import { Contender } from "../ownership/contender.js";
+import { Held } from "../ownership/held.js";
+import type { LockOptions } from "../ownership/options.js";
+import { isQueued, queuePages } from "../ownership/queue.js";
+import type { QueueClient } from "../ownership/queue-client.js";
+import { exclusiveTurn, type Turn, waitForDelete } from "../ownership/turn.js";
+import { atFirst, whileWaiting } from "../ownership/waiting.js";
+
+/**
+ * A permit of a semaphore, held by this client. Fair: permits are given out in the order in which they were
+ * asked for. Pass it as `fence` with every write that only a holder may do.
+ *
+ * Clients that want a permit queue for the turn to take the next one. The client whose turn it is waits until
+ * a permit is free, and takes it under the fence of its turn. So a free permit wakes only one client, and
+ * there are never more permits out than allowed, however long a client was paused in between.
+ *
+ * @example
+ * await using permit = await quorate.semaphore("/semaphores/db", 5);
+ */
+export class Permit extends Held {
+  /** Waits for a permit; see `Quorate.semaphore`. */
+  static async acquire(
+    client: QueueClient,
+    key: string,
+    permits: number,
+    options: LockOptions,
+  ): Promise<Permit> {
+    const value = options.value ?? "";
+    const onWait = atFirst(options.onWait);
+    const semaphore = { client, holders: holdersOf(key), permits, value, onWait };
+    return whileWaiting(client, key, options, async (stop) => {
+      for (;;) {
+        const turn = await Contender.contend(client, `${key}/turn`, value, stop, {
+          ...exclusiveTurn,
+          onWait,
+        });
+        const taken = await takePermit(semaphore, turn, stop);
+        if (taken !== undefined) return new Permit(taken);
+      }
+    });
+  }
+
+  /** Gives the permit back. Resolves when the next in line can have it. */
+  release(): Promise<void> {
+    return this.giveUp();
+  }
+}
+
+/** The key below which the taken permits of a semaphore have their entries. */
+export function holdersOf(key: string): string {
+  return `${key}/held`;
+}
+
+/** A semaphore, as seen by a client that wants a permit. */
+interface Semaphore {
+  readonly client: QueueClient;
+  /** The key below which each taken permit has an entry. */
+  readonly holders: string;
+  /** How many permits there are. */
+  readonly permits: number;
+  /** Value of the entry for this client's permit. */
+  readonly value: string | Uint8Array;
+  /** Called when no permit is free. */
+  readonly onWait: (() => void) | undefined;
+}
+
+/**
+ * Takes the next permit under a turn, and passes the turn on to the next in line. Undefined if the turn was
+ * lost because the session might have expired, but did not: then the client goes on waiting like everybody
+ * else, with another turn.
+ */
+async function takePermit(
+  semaphore: Semaphore,
+  turn: Contender,
+  stop: AbortController,
+): Promise<Contender | undefined> {
+  const { client, holders, value } = semaphore;
+  const attempt = new AbortController();
+  const forget = abortWith(attempt, [stop.signal, turn.signal]);
+  try {
+    await waitForRoom(semaphore, attempt.signal);
+    const taking: Turn = { shared: true, others: [], fence: turn };
+    return await Contender.contend(client, holders, value, attempt, taking);
+  } catch (error) {
+    const { state } = client;
+    const lapsed = turn.signal.reason instanceof SessionExpired && state !== "expired" && state !== "closed";
+    if (lapsed && !stop.signal.aborted) return undefined;
+    throw attempt.signal.aborted ? attempt.signal.reason : error;
+  } finally {
+    forget();
+    // Without an answer in time, the release goes on in the background.
+    turn.release().catch(() => undefined);
+  }
+}
+
+/** Resolves once a permit was seen free. Only the caller, whose turn it is, can take it. */
+async function waitForRoom(semaphore: Semaphore, signal: AbortSignal): Promise<void> {
+  const { client, holders, permits, onWait } = semaphore;
+  for (;;) {
+    const { taken, revision } = await patiently(() => permitsOut(semaphore, signal), signal);
+    if (taken < permits) return;
+    onWait?.();
+    const below = { recursive: true, events: ["delete"] as const, fromRevision: revision + 1, signal };
+    await patiently(() => waitForDelete(client, holders, below), signal);
+  }
+}
+
+/** Counts the taken permits, up to the total number. */
+async function permitsOut(
+  { client, holders, permits }: Semaphore,
+  signal: AbortSignal,
+): Promise<{ readonly taken: number; readonly revision: number }> {
+  let taken = 0;
+  let revision = 0;
+  for await (const page of queuePages(client, holders, { keysOnly: true, limit: permits, signal })) {
+    revision = page.revision;
+    for (const { entry } of page.nodes) if (isQueued(holders, entry)) taken += 1;
+    if (taken >= permits) break;
+  }
+  return { taken, revision };
+}

@@ -1,0 +1,202 @@
+import { describe, expect, it } from "vitest";
+import { fakeCluster, until } from "../../../test-support/fake-cluster.js";
+import type { FakeNode } from "../../../test-support/fake-node.js";
+import { connect } from "../../client/connect.js";
+import type { Quorate } from "../../client/quorate.js";
+
+const { startNode, open } = fakeCluster();
+
+async function cluster(count: number): Promise<{ node: FakeNode; clients: Quorate[] }> {
+  const node = await startNode();
+  return { node, clients: await Promise.all(Array.from({ length: count }, () => open(node))) };
+}
+
+/** The client at a place, which the test opened. */
+function at(opened: readonly Quorate[], index: number): Quorate {
+  const client = opened[index];
+  if (client === undefined) throw new Error(`no client ${index}`);
+  return client;
+}
+
+const below = (node: FakeNode, prefix: string): string[] =>
+  [...node.store.entries.keys()].filter((path) => path.startsWith(`${prefix}/`)).sort();
+
+describe("a lock that is only tried", () => {
+  it("is taken when it is free, and leaves no trace when it is not", async () => {
+    const { node, clients } = await cluster(2);
+    const lock = await at(clients, 0).tryLock("/l");
+    expect(lock?.token).toBeGreaterThan(0);
+    const { revision } = node.store;
+    expect(await at(clients, 1).tryLock("/l")).toBeUndefined();
+    // Nobody who only tries is ever before anybody else.
+    expect(node.store.revision).toBe(revision);
+    await lock?.release();
+    expect(await at(clients, 1).tryLock("/l")).toBeDefined();
+  });
+});
+
+describe("a read-write lock", () => {
+  it("is held by readers together, by a writer alone, and overtaken by nobody", async () => {
+    const { node, clients } = await cluster(5);
+    const first = await at(clients, 0).readLock("/rw");
+    const second = await at(clients, 1).readLock("/rw");
+    const order: string[] = [];
+    const writes = at(clients, 2)
+      .writeLock("/rw")
+      .then((lock) => {
+        order.push("writer");
+        return lock;
+      });
+    await until(() => below(node, "/rw/write").length === 1);
+    const reads = at(clients, 3)
+      .readLock("/rw")
+      .then((lock) => {
+        order.push("late reader");
+        return lock;
+      });
+    const lateWrites = at(clients, 4).writeLock("/rw");
+    await until(() => below(node, "/rw/write").length === 2 && below(node, "/rw/read").length === 3);
+    // The writer waits for both readers, in whatever order they go.
+    await first.release();
+    expect(await Promise.race([writes, second.signal.aborted])).toBe(false);
+    expect(order).toEqual([]);
+    await second.release();
+    const writer = await writes;
+    expect(order).toEqual(["writer"]);
+    await writer.release();
+    const reader = await reads;
+    expect(reader.token).toBeGreaterThan(writer.token);
+    await reader.release();
+    await (await lateWrites).release();
+    await until(() => below(node, "/rw").length === 0);
+  });
+
+  it("tells a reader who wants to write as well that it waits for itself", async () => {
+    const { clients } = await cluster(1);
+    await using _reading = await at(clients, 0).readLock("/rw");
+    await expect(at(clients, 0).writeLock("/rw", { timeoutMs: 50 })).rejects.toThrow(/owns it itself/);
+  });
+
+  it("fences what its readers and its writer write, until they let go", async () => {
+    const { clients } = await cluster(2);
+    const [mine, other] = [at(clients, 0), at(clients, 1)];
+    const [first, second] = [await mine.readLock("/rw"), await other.readLock("/rw")];
+    await mine.put("/seen/1", "x", { fence: first });
+    await other.put("/seen/2", "x", { fence: second });
+    expect(JSON.parse(JSON.stringify(second))).toMatchObject({ key: "/rw/read", shared: true, held: true });
+    await Promise.all([first.release(), second.release()]);
+    await expect(other.put("/seen/2", "y", { fence: second })).rejects.toMatchObject({ code: "FENCED" });
+    const writer = await mine.writeLock("/rw");
+    await mine.put("/written", "x", { fence: writer });
+    await writer.release();
+    await expect(mine.put("/written", "y", { fence: writer })).rejects.toMatchObject({ code: "FENCED" });
+  });
+});
+
+describe("a semaphore", () => {
+  it("has so many holders and no more, and serves who waits in turn", async () => {
+    const { node, clients } = await cluster(6);
+    const held = [await at(clients, 0).semaphore("/s", 2), await at(clients, 1).semaphore("/s", 2)];
+    await until(() => below(node, "/s/turn").length === 0);
+    const served: number[] = [];
+    let most = 0;
+    const waiting: Promise<void>[] = [];
+    for (const index of [2, 3, 4, 5]) {
+      const turn = at(clients, index)
+        .semaphore("/s", 2)
+        .then(async (permit) => {
+          served.push(index);
+          most = Math.max(most, below(node, "/s/held").length);
+          await permit.release();
+        });
+      waiting.push(turn);
+      await until(() => below(node, "/s/turn").length === index - 1);
+    }
+    expect(served).toEqual([]);
+    await held[1]?.release();
+    await Promise.all(waiting);
+    expect(served).toEqual([2, 3, 4, 5]);
+    expect(most).toBe(2);
+    await held[0]?.release();
+    await until(() => below(node, "/s").length === 0);
+  });
+
+  it("takes no permit once its turn to do so is over, however far it had come", async () => {
+    const { node, clients } = await cluster(1);
+    node.onOperation = ({ operation }) => {
+      const [first] = operation.case === "txn" ? operation.value.then : [];
+      const takes = first?.operation.case === "put" && first.operation.value.path === "/s/held";
+      // Somebody ends the turn while the put is on its way.
+      if (takes) for (const path of below(node, "/s/turn")) node.store.entries.delete(path);
+      return { kind: "serve" };
+    };
+    await expect(at(clients, 0).semaphore("/s", 1)).rejects.toMatchObject({ code: "FENCED" });
+    expect(below(node, "/s/held")).toEqual([]);
+  });
+
+  it("leaves the line when its caller gives up, and lets the next one through", async () => {
+    const { node, clients } = await cluster(3);
+    const permit = await at(clients, 0).semaphore("/s", 1);
+    await expect(at(clients, 1).semaphore("/s", 1, { timeoutMs: 50 })).rejects.toMatchObject({
+      code: "DEADLINE_EXCEEDED",
+      message: expect.stringContaining("/s"),
+    });
+    await until(() => below(node, "/s/turn").length === 0);
+    const next = at(clients, 2).semaphore("/s", 1);
+    await until(() => below(node, "/s/turn").length === 1);
+    await permit.release();
+    const taken = await next;
+    expect(taken.signal.aborted).toBe(false);
+    await at(clients, 2).put("/work", "x", { fence: taken });
+  });
+
+  it("goes on waiting when its session might have expired and did not", async () => {
+    const { node, clients } = await cluster(1);
+    const permit = await at(clients, 0).semaphore("/s", 1);
+    await until(() => below(node, "/s/turn").length === 0);
+    const waiting = await connect(node.endpoint, { sessionTtlMs: 200 });
+    clients.push(waiting);
+    const next = waiting.semaphore("/s", 1);
+    await until(() => below(node, "/s/turn").length === 1);
+    node.onOperation = (operation) =>
+      operation.operation.case === "keepAlive" ? { kind: "ignore" } : { kind: "serve" };
+    await until(() => waiting.sessionSignal.aborted);
+    node.onOperation = () => ({ kind: "serve" });
+    await permit.release();
+    const taken = await next;
+    expect(below(node, "/s/held")).toEqual([taken.path]);
+    expect(taken.signal.aborted).toBe(false);
+  });
+
+  it("takes no permit under a turn that somebody ended", async () => {
+    const { node, clients } = await cluster(2);
+    const permit = await at(clients, 0).semaphore("/s", 1);
+    await until(() => below(node, "/s/turn").length === 0);
+    const refused = expect(at(clients, 1).semaphore("/s", 1)).rejects.toMatchObject({ code: "FENCED" });
+    await until(() => below(node, "/s/turn").length === 1);
+    await at(clients, 0).delete(below(node, "/s/turn")[0] ?? "");
+    await refused;
+    expect(below(node, "/s/held")).toEqual([permit.path]);
+  });
+});
+
+describe("a request to let go", () => {
+  it("is told to everybody who holds something by the key, and to nobody who waits", async () => {
+    const { clients } = await cluster(5);
+    const asking = at(clients, 4);
+    expect(await asking.requestRelease("/s")).toBe(false);
+    const permits = await Promise.all([0, 1].map((index) => at(clients, index).semaphore("/s", 2)));
+    const readers = await Promise.all([0, 1].map((index) => at(clients, index).readLock("/rw")));
+    const writes = at(clients, 2).writeLock("/rw");
+    const last = at(clients, 3).readLock("/rw");
+    expect([await asking.requestRelease("/s"), await asking.requestRelease("/rw")]).toEqual([true, true]);
+    await until(() => [...permits, ...readers].every(({ releaseRequested }) => releaseRequested.aborted));
+    for (const reader of readers) await reader.release();
+    const writer = await writes;
+    expect(writer.releaseRequested.aborted).toBe(false);
+    await asking.requestRelease("/rw");
+    await until(() => writer.releaseRequested.aborted);
+    await writer.release();
+    expect((await last).releaseRequested.aborted).toBe(false);
+  });
+});

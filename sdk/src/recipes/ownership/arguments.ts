@@ -1,0 +1,26 @@
+import { optionsOf } from "../../arguments/option-reader.js";
+import { callOptions } from "../../arguments/parameters.js";
+import { abortSignal, bytesOrText, listener, type Reader, textValue } from "../../arguments/readers.js";
+import type {
+  AcquireOptions,
+  LockOptions,
+  ReleaseRequestOptions,
+  RunLockedOptions,
+  RunOptions,
+  WaitListener,
+} from "./options.js";
+
+export const acquireOptions = optionsOf<AcquireOptions>(callOptions.readers);
+const onWait: Reader<() => void> = (value) => {
+  const told = listener<undefined>(value);
+  return () => told(undefined);
+};
+const waiting = { ...callOptions.readers, onWait };
+export const campaignOptions = optionsOf<AcquireOptions & WaitListener>(waiting);
+export const lockOptions = optionsOf<LockOptions>({ ...waiting, value: bytesOrText });
+export const releaseRequestOptions = optionsOf<ReleaseRequestOptions>({
+  ...callOptions.readers,
+  note: textValue,
+});
+export const runOptions = optionsOf<RunOptions>({ signal: abortSignal, onFailure: listener });
+export const runLockedOptions = optionsOf<RunLockedOptions>({ ...runOptions.readers, value: bytesOrText });

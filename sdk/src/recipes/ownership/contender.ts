@@ -1,0 +1,152 @@
+import {
+  Closed,
+  DeadlineExceeded,
+  Fenced,
+  type QuorateError,
+  SessionExpired,
+} from "../../errors/quorate-error.js";
+import type { Ownership } from "../../kv/options.js";
+import { lookingController } from "../../process/looking-controller.js";
+import { untilDeadline } from "../../process/timeout.js";
+import { leaveQueue, untilLeft } from "./departure.js";
+import type { AcquireOptions, WaitListener } from "./options.js";
+import { OwnEntry } from "./own-entry.js";
+import { noteOwned } from "./owned-keys.js";
+import type { QueueEntry } from "./queue.js";
+import type { QueueClient } from "./queue-client.js";
+import { enterQueue, exclusiveTurn, type Turn, waitForTurn } from "./turn.js";
+import { atFirst, whileWaiting } from "./waiting.js";
+
+/**
+ * One entry in the queue for a key, from the moment it owns the key. Every contender puts a sequential entry
+ * on its session. The first entry owns the key; if ownership is shared, so does every other entry whose turn
+ * it is. The create revision of an entry is its fencing token. Each contender watches its own entry, since
+ * somebody may delete it.
+ *
+ * The queue always agrees with what owners were told: an ownership that has ended or may have, for whatever
+ * reason, leaves the queue, so that the next contender gets the key even if the session lives on.
+ */
+export class Contender implements Ownership {
+  readonly key: string;
+  readonly token: number;
+  /** Whether others may own the key at the same time. */
+  readonly shared: boolean;
+  /** Path of its entry. */
+  readonly path: string;
+  readonly #client: QueueClient;
+  /**
+   * Looks at the session's clock, so that a process that was paused sees a loss even before its timers run.
+   */
+  readonly #lost = lookingController(() => this.#client.lapsed);
+  readonly #own: OwnEntry;
+  readonly #unsubscribe: () => void;
+  readonly #disown: () => void;
+  #isReleased = false;
+  /** Resolves once its entry is gone; undefined as long as it owns. */
+  #departure: Promise<void> | undefined;
+
+  private constructor(client: QueueClient, { key, path, token }: QueueEntry, own: OwnEntry, shared: boolean) {
+    this.#client = client;
+    this.#own = own;
+    this.key = key;
+    this.path = path;
+    this.token = token;
+    this.shared = shared;
+    this.#disown = noteOwned(client, key);
+    this.#unsubscribe = client.onLapse((reason) => this.#lose(reason));
+    if (client.lapsed) {
+      this.#lose(new SessionExpired(`${key}: the session may have expired while the ownership was acquired`));
+    }
+    own.onGone = (reason) => this.#lose(reason);
+  }
+
+  /**
+   * Queues for `key` and resolves once it is the contender's turn. Rejects, and leaves the queue, when the
+   * signal is aborted (Cancelled), the time is over (DeadlineExceeded), the entry was deleted by somebody
+   * (Fenced), or the session is over (SessionExpired, HistoryChanged or Closed).
+   */
+  static acquire(
+    client: QueueClient,
+    key: string,
+    value: string | Uint8Array,
+    options: AcquireOptions & WaitListener,
+    turn: Turn = exclusiveTurn,
+  ): Promise<Contender> {
+    const onWait = atFirst(options.onWait);
+    const contend = (stop: AbortController): Promise<Contender> =>
+      Contender.contend(client, key, value, stop, { ...turn, onWait });
+    return whileWaiting(client, key, options, contend, [key, ...turn.others]);
+  }
+
+  /** Like `acquire`, but waits until `stop` is aborted, as it is when the entry is deleted. */
+  static async contend(
+    client: QueueClient,
+    key: string,
+    value: string | Uint8Array,
+    stop: AbortController,
+    turn: Turn = exclusiveTurn,
+  ): Promise<Contender> {
+    const entered = await enterQueue(client, key, value, stop.signal, turn);
+    const { entry } = entered;
+    const own = new OwnEntry(client, entry);
+    own.onGone = (reason) => void leftQueue(client, entry, stop.signal).then(() => stop.abort(reason));
+    try {
+      await waitForTurn(client, entered, stop.signal, turn);
+      stop.signal.throwIfAborted();
+      return new Contender(client, entry, own, turn.shared);
+    } catch (error) {
+      own.stop();
+      const left = leftQueue(client, entry, stop.signal);
+      if (error instanceof Fenced && !stop.signal.aborted) await left;
+      throw error;
+    }
+  }
+
+  /**
+   * Aborted once the ownership ended or may have: released, session expired or perhaps expired, or entry
+   * deleted.
+   */
+  get signal(): AbortSignal {
+    return this.#lost.signal;
+  }
+
+  /** Whether it was released before it could be lost. */
+  get isReleased(): boolean {
+    return this.#isReleased;
+  }
+
+  /** Aborted when somebody asks for its release. */
+  get releaseRequested(): AbortSignal {
+    return this.#own.releaseRequested;
+  }
+
+  /**
+   * Gives the ownership up. Resolves when the entry is gone or its session is over: an expired session has
+   * removed the entry, and a closed one will by its TTL at the latest. Rejects with OutcomeUnknown if that
+   * takes too long; the release goes on in the background, and another call waits for it again.
+   */
+  release(): Promise<void> {
+    this.#isReleased ||= !this.signal.aborted;
+    return untilLeft(this.#client, this.key, this.#lose(new Closed(`${this.key}: released`)));
+  }
+
+  #lose(reason: QuorateError): Promise<void> {
+    if (this.#departure === undefined) this.#disown();
+    this.#departure ??= leaveQueue(this.#client, this);
+    this.#lost.abort(reason);
+    this.#unsubscribe();
+    this.#own.stop();
+    return this.#departure;
+  }
+}
+
+/**
+ * Leaves the queue, and resolves once that was answered, unless `signal` or the usual deadline comes first.
+ * The answer shows whether somebody deleted the entry or revoked its session: if the session was revoked, its
+ * end stops the wait before the missing entry does.
+ */
+function leftQueue(client: QueueClient, entry: QueueEntry, signal: AbortSignal): Promise<void> {
+  const unanswered = (): QuorateError => new DeadlineExceeded(`${entry.key}: no answer`);
+  const left = leaveQueue(client, entry);
+  return untilDeadline(left, client.requestTimeoutMs, unanswered, signal).catch(() => undefined);
+}

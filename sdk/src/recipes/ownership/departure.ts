@@ -1,0 +1,65 @@
+import { duration } from "../../errors/duration.js";
+import { Closed, HistoryChanged, OutcomeUnknown, SessionExpired } from "../../errors/quorate-error.js";
+import { compare } from "../../kv/compare.js";
+import { op } from "../../kv/op.js";
+import type { TxnCompare, TxnOp } from "../../kv/txn.js";
+import { DISTURBED_PAUSE_MS, pause } from "../../process/retry.js";
+import type { QueueEntry } from "./queue.js";
+import type { QueueClient } from "./queue-client.js";
+
+/**
+ * Takes a contender's entry out of the queue, and resolves once it is gone. Left there, it would block
+ * everyone behind it for as long as the session lives. Only the contender's own entry is deleted, not one
+ * that somebody put in its place, together with `others`, which mean nothing without it.
+ */
+export function leaveQueue(
+  client: QueueClient,
+  { path, token }: QueueEntry,
+  others: readonly string[] = [],
+): Promise<void> {
+  // Recursive: a release request may be below it.
+  const then = [op.delete(path, { recursive: true }), ...others.map((other) => op.delete(other))];
+  return deleteFromSession(client, compare.createRevision(path).equals(token), then);
+}
+
+/**
+ * Waits for a departure. Rejects with OutcomeUnknown when that takes longer than an operation may; it goes on
+ * in the background.
+ */
+export function untilLeft(client: QueueClient, key: string, departure: Promise<void>): Promise<void> {
+  const { requestTimeoutMs } = client;
+  return client.departures.wait(departure, () => {
+    const message = `release ${key}: no answer within ${duration(requestTimeoutMs)}; it goes on in the background`;
+    return new OutcomeUnknown(message, { cause: client.trouble(message) });
+  });
+}
+
+/**
+ * Deletes a key of the client's session by `then` if `own` holds, and resolves once it is gone. Never gives
+ * up before that, and never rejects: whoever created the key no longer looks after it.
+ */
+export async function deleteFromSession(
+  client: QueueClient,
+  own: TxnCompare,
+  then: readonly TxnOp[],
+): Promise<void> {
+  for (;;) {
+    try {
+      const timeoutMs = Number.POSITIVE_INFINITY;
+      await client.txn({ compares: [own], then }, { timeoutMs });
+      return;
+    } catch (error) {
+      if (endsWithSession(error)) return;
+    }
+    await pause(DISTURBED_PAUSE_MS);
+  }
+}
+
+/**
+ * Whether a delete failed because the session is over, which has removed the entry or will by its TTL. Then
+ * the outcome of the delete does not matter: nobody creates the entry again.
+ */
+function endsWithSession(error: unknown): boolean {
+  const reason = error instanceof OutcomeUnknown ? error.cause : error;
+  return reason instanceof SessionExpired || reason instanceof HistoryChanged || reason instanceof Closed;
+}

@@ -1,0 +1,65 @@
+import { attempt } from "../../errors/attempt.js";
+import { InvalidArgument } from "../../errors/quorate-error.js";
+import type { DeleteOptions, MutationOptions, Ownership, PutOptions } from "../../kv/options.js";
+import type { DeleteOutcome, PutOutcome, TxnOutcome } from "../../kv/outcome.js";
+import type { TxnSpec } from "../../kv/txn.js";
+import { Handle } from "../../process/handle.js";
+
+/** The calls of a client that take a fence. */
+interface Writer {
+  put(path: string, value: string | Uint8Array, options?: PutOptions): Promise<PutOutcome>;
+  delete(path: string, options?: DeleteOptions): Promise<DeleteOutcome>;
+  txn(spec: TxnSpec, options?: MutationOptions): Promise<TxnOutcome>;
+}
+
+/**
+ * A client's writes under one ownership: each carries the fence, so that it cannot be forgotten. They throw
+ * Fenced, and change nothing, once the key has another owner.
+ */
+export class FencedWrites extends Handle {
+  readonly #client: Writer;
+  readonly #fence: Ownership;
+
+  constructor(client: Writer, fence: Ownership) {
+    super();
+    this.#client = client;
+    this.#fence = fence;
+  }
+
+  /** Like `Quorate.put`. */
+  put(path: string, value: string | Uint8Array, options?: Omit<PutOptions, "fence">): Promise<PutOutcome> {
+    return attempt(() => this.#client.put(path, value, under(this.#fence, options)));
+  }
+
+  /** Like `Quorate.delete`. */
+  delete(path: string, options?: Omit<DeleteOptions, "fence">): Promise<DeleteOutcome> {
+    return attempt(() => this.#client.delete(path, under(this.#fence, options)));
+  }
+
+  /** Like `Quorate.txn`. */
+  txn(spec: TxnSpec, options?: Omit<MutationOptions, "fence">): Promise<TxnOutcome> {
+    return attempt(() => this.#client.txn(spec, under(this.#fence, options)));
+  }
+
+  /** The ownership that the writes carry. */
+  toJSON(): Readonly<Record<string, unknown>> {
+    const { key, token } = this.#fence;
+    return { key, token };
+  }
+}
+
+/**
+ * The options with the fence added. Anything that is not an object is left for the client to refuse.
+ * @throws InvalidArgument if the options already have another fence, which the write would not be checked
+ * against.
+ */
+function under<Options extends object>(
+  fence: Ownership,
+  options: Options | undefined,
+): (Options & { readonly fence: Ownership }) | { readonly fence: Ownership } | Options {
+  if (options === undefined) return { fence };
+  if (typeof options !== "object" || options === null) return options;
+  const { fence: other } = options as { readonly fence?: unknown };
+  if (other === undefined || other === fence) return { ...options, fence };
+  throw new InvalidArgument(`fence: these writes carry that of ${fence.key} already`);
+}

@@ -1,0 +1,66 @@
+import type { Ownership } from "../../kv/options.js";
+import { Handle } from "../../process/handle.js";
+import type { Contender } from "./contender.js";
+
+/** What a lock and a leadership have in common: an ownership that was acquired and is given up. */
+export abstract class Held extends Handle implements Ownership, AsyncDisposable {
+  readonly #contender: Contender;
+
+  protected constructor(contender: Contender) {
+    super();
+    this.#contender = contender;
+  }
+
+  get key(): string {
+    return this.#contender.key;
+  }
+
+  /** Fencing token: strictly increasing with every owner of the key. */
+  get token(): number {
+    return this.#contender.token;
+  }
+
+  /** Whether others may own the key at the same time. */
+  get shared(): boolean {
+    return this.#contender.shared;
+  }
+
+  /** Path of this owner's entry in the queue. */
+  get path(): string {
+    return this.#contender.path;
+  }
+
+  /** Aborted once the ownership was given up or may have been lost. */
+  get signal(): AbortSignal {
+    return this.#contender.signal;
+  }
+
+  /**
+   * Aborted when somebody asks for its release with `Quorate.requestRelease`; the reason is an AbortError
+   * with the note of the request. The ownership is held until the owner releases it.
+   */
+  get releaseRequested(): AbortSignal {
+    return this.#contender.releaseRequested;
+  }
+
+  /** Whether the owner released it before it could be lost. */
+  get isReleased(): boolean {
+    return this.#contender.isReleased;
+  }
+
+  /** The ownership as `fence` takes it, and whether it is still held, as far as this client knows. */
+  toJSON(): Readonly<Record<string, unknown>> {
+    const { key, token, shared } = this;
+    return { key, token, ...(shared ? { shared } : {}), held: !this.signal.aborted };
+  }
+
+  /** Gives the ownership up. Resolves when the next in the queue can have it. */
+  protected giveUp(): Promise<void> {
+    return this.#contender.release();
+  }
+
+  /** Gives it up at the end of an `await using` block. */
+  [Symbol.asyncDispose](): Promise<void> {
+    return this.giveUp();
+  }
+}

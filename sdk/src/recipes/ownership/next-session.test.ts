@@ -1,0 +1,53 @@
+import { expect, it, vi } from "vitest";
+import { fakeCluster, until } from "../../../test-support/fake-cluster.js";
+import { bounds } from "../../bounds.js";
+import { Overloaded } from "../../errors/quorate-error.js";
+import { abortOf } from "../../process/abort-listeners.js";
+import { SessionSuccession } from "../../session/session-succession.js";
+
+const { startNode, open } = fakeCluster();
+
+it("long-running recipes resume after an outage in which too many calls waited for a session", async () => {
+  const node = await startNode();
+  const client = await open(node);
+  const stop = new AbortController();
+  const { signal } = stop;
+  const ended: unknown[] = [];
+  const leading = client.runWhileLeading("/leader", "me", abortOf, { signal });
+  const cron = client.everyCron("/cron", "0 0 1 1 *", () => undefined, { signal });
+  const running = [leading, cron].map((recipe) => recipe.catch((error) => ended.push(error)));
+  await using registration = await client.register("/services/api", "127.0.0.1:1");
+  const sessionKeys = (): number => [...node.store.entries.keys()].filter((path) => path !== "/cron").length;
+  await until(() => sessionKeys() === 3);
+
+  const rejected = new Set<string>();
+  const full = vi.spyOn(SessionSuccession.prototype, "ready").mockImplementation(async (action) => {
+    rejected.add(action);
+    throw new Overloaded(`${bounds.pendingOperationsMax} calls wait for a session already`);
+  });
+  node.store.endLease(BigInt(client.sessionId));
+  node.breakSessions();
+  await until(() => rejected.size === 3).finally(() => full.mockRestore());
+
+  await until(() => sessionKeys() === 3 || ended.length > 0 || registration.signal.aborted);
+  expect(ended).toEqual([]);
+  expect(registration.signal.aborted).toBe(false);
+  stop.abort();
+  await Promise.all(running);
+});
+
+it("a consumer reports a finished message once its client accepts calls again", async () => {
+  const client = await open(await startNode());
+  const queue = client.queue("/q");
+  await queue.send("a");
+  const attempts: number[] = [];
+  await queue.consume(
+    (_, message) => {
+      attempts.push(message.attempt);
+      if (message.attempt === 1) vi.spyOn(message, "done").mockRejectedValueOnce(new Overloaded("too many"));
+    },
+    { countMax: 1 },
+  );
+  expect(attempts).toEqual([1]);
+  expect(await queue.count()).toMatchObject({ ready: 0, taken: 0 });
+});

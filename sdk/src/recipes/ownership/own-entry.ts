@@ -1,0 +1,126 @@
+import { Fenced, Internal, QuorateError, SessionExpired } from "../../errors/quorate-error.js";
+import type { Entry } from "../../kv/entry.js";
+import { patiently } from "../../process/retry.js";
+import { placeInQueue, type QueueEntry } from "./queue.js";
+import type { QueueClient } from "./queue-client.js";
+import { requestPath } from "./release-request.js";
+
+/** Why an entry is gone: it expired with its session, or somebody deleted it. */
+export function goneError(client: QueueClient, { key, path }: QueueEntry): QuorateError {
+  // The session's own clock runs out before the servers' do, so no entry expires before `lapsed` is true.
+  return client.lapsed
+    ? new SessionExpired(`${key}: the session expired, and the entry ${path} with it`)
+    : new Fenced(`${key}: the entry ${path} was deleted, by somebody or with a session that was revoked`);
+}
+
+/**
+ * Watches a contender's own entry from its creation on, both while it waits and while it owns the key: when
+ * somebody deletes it, such as an operator, the contender is out of the queue at once. An entry created again
+ * in its place does not count.
+ */
+export class OwnEntry {
+  readonly #client: QueueClient;
+  readonly #entry: QueueEntry;
+  readonly #watching = new AbortController();
+  #gone: QuorateError | undefined;
+  #onGone: ((reason: QuorateError) => void) | undefined;
+  readonly #releaseRequest = new AbortController();
+
+  constructor(client: QueueClient, entry: QueueEntry) {
+    this.#client = client;
+    this.#entry = entry;
+    void this.#watch();
+  }
+
+  /**
+   * Sets the only listener, called once the entry is gone or can no longer be watched: at once if it already
+   * is.
+   */
+  set onGone(listener: (reason: QuorateError) => void) {
+    this.#onGone = listener;
+    if (this.#gone !== undefined) listener(this.#gone);
+  }
+
+  /** Aborted when somebody asks for the release of the key, with the note of that request. */
+  get releaseRequested(): AbortSignal {
+    return this.#releaseRequest.signal;
+  }
+
+  /** Stops watching; the listener is not called any more. */
+  stop(): void {
+    this.#watching.abort();
+  }
+
+  async #watch(): Promise<void> {
+    const { signal } = this.#watching;
+    const { path, token } = this.#entry;
+    let fromRevision = token + 1;
+    while (!signal.aborted) {
+      try {
+        // Wait however long no node serves the watch: the session's own clock says when the entry may be
+        // gone.
+        const unservedTimeoutMs = Number.POSITIVE_INFINITY;
+        const options = { fromRevision, recursive: true, signal, unservedTimeoutMs };
+        for await (const event of this.#client.watch(path, options)) {
+          if (event.kind === "delete" && event.path === path) {
+            return this.#end(goneError(this.#client, this.#entry));
+          }
+          this.#heed(event.entry);
+        }
+        return;
+      } catch (error) {
+        if (signal.aborted) return;
+        if (!(error instanceof QuorateError) || error.code !== "COMPACTED")
+          return this.#end(this.#unwatched(error));
+      }
+      // Disconnected for longer than history goes back: look, then watch from there.
+      const revision = await this.#look();
+      if (revision === undefined) return;
+      fromRevision = revision + 1;
+    }
+  }
+
+  /** Resolves with the revision at which the entry was seen, or undefined once watching has ended. */
+  async #look(): Promise<number | undefined> {
+    const { signal } = this.#watching;
+    try {
+      const { present, revision } = await patiently(
+        () => placeInQueue(this.#client, this.#entry, signal),
+        signal,
+      );
+      if (present) {
+        const { nodes } = await patiently(() => this.#client.list(this.#entry.path, { signal }), signal);
+        for (const { entry } of nodes) this.#heed(entry);
+        return revision;
+      }
+      this.#end(goneError(this.#client, this.#entry));
+    } catch (error) {
+      this.#end(this.#unwatched(error));
+    }
+    return undefined;
+  }
+
+  #heed(entry: Entry | undefined): void {
+    const { key, path } = this.#entry;
+    if (entry?.path !== requestPath(path)) return;
+    const note = entry.text();
+    const message = `${key}: ${entry.user || "somebody"} asks for it${note === "" ? "" : `: ${note}`}`;
+    this.#releaseRequest.abort(new DOMException(message, "AbortError"));
+  }
+
+  /**
+   * The error when the entry cannot be watched: a contender that does not see its entry cannot rely on it.
+   */
+  #unwatched(error: unknown): QuorateError {
+    if (error instanceof QuorateError) return error;
+    const { key, path } = this.#entry;
+    return new Internal(`${key}: cannot watch the entry ${path}`, { cause: error });
+  }
+
+  #end(reason: QuorateError): void {
+    if (this.#watching.signal.aborted) return;
+    this.#gone = reason;
+    this.stop();
+    this.#onGone?.(reason);
+  }
+}

@@ -1,0 +1,60 @@
+import type { QuorateError } from "../../errors/quorate-error.js";
+import type { ListOptions, MutationOptions, PutOptions } from "../../kv/options.js";
+import type { Listing, PutOutcome, TxnOutcome } from "../../kv/outcome.js";
+import type { RecipeTxn } from "../../kv/txn.js";
+import type { ConnectionState } from "../../options/options.js";
+import type { CallOptions } from "../../process/call-options.js";
+import type { Departures } from "../../process/departures.js";
+import type { Watch, WatchOptions } from "../../watch/watch-event.js";
+
+/**
+ * What ownership, and everything built on it, needs from a client: some calls and the state of its session.
+ */
+export interface QueueClient {
+  list(path: string, options?: ListOptions): Promise<Listing>;
+  put(path: string, value: string | Uint8Array, options?: PutOptions): Promise<PutOutcome>;
+  txn(spec: RecipeTxn, options?: MutationOptions): Promise<TxnOutcome>;
+  watch(path: string, options?: WatchOptions): Watch;
+  readonly state: ConnectionState;
+  /** Default deadline of one operation, in milliseconds. */
+  readonly requestTimeoutMs: number;
+  /** How long to wait for what is given up: shared by all handles of a client. */
+  readonly departures: Departures;
+  /** Whether the session may have expired, by the client's own clock. */
+  readonly lapsed: boolean;
+  /** Calls `listener` whenever the session ended or may have; the returned function unsubscribes. */
+  onLapse(listener: (reason: QuorateError) => void): () => void;
+  /**
+   * Why the session cannot be relied on now, as an error for `action`; undefined when nothing is known to be
+   * wrong.
+   */
+  trouble(action: string): QuorateError | undefined;
+}
+
+/**
+ * A client's calls on one session, which fail once that is over. Whatever lives on a session is created
+ * through them.
+ */
+export interface SessionClient extends QueueClient {
+  readonly sessionId: number;
+}
+
+/** Gives recipes that outlive a session the one to go on with. */
+export interface SessionSource {
+  /** Aborted once the client is closed. */
+  readonly closed: AbortSignal;
+  /** Default deadline of one operation, in milliseconds. */
+  readonly requestTimeoutMs: number;
+  readonly departures: Departures;
+  /**
+   * What keeps the session from working now, or the next one from being opened; undefined when nothing is
+   * known to.
+   */
+  readonly trouble: QuorateError | undefined;
+  /**
+   * The client on the current session; while a new one is being opened, resolves once it is up. Rejects with
+   * SessionExpired, HistoryChanged or Closed if no other session will follow, with InvalidArgument if the
+   * client has none, and as the options say. `action` is the call that needs it.
+   */
+  onSession(action: string, options: CallOptions): Promise<SessionClient>;
+}

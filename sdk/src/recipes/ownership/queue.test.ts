@@ -1,0 +1,97 @@
+import fc from "fast-check";
+import { describe, expect, it } from "vitest";
+import { Entry } from "../../kv/entry.js";
+import type { ListOptions } from "../../kv/options.js";
+import type { ListedNode, Listing } from "../../kv/outcome.js";
+import { ownerOf, placeInQueue } from "./queue.js";
+
+const key = "/l";
+
+function named(revision: number): string {
+  return `${key}/${String(revision).padStart(16, "0")}`;
+}
+
+/** What lies directly below the key, as a server lists it: by name, a page at a time. */
+class Directory {
+  readonly #nodes: readonly ListedNode[];
+  reads = 0;
+  nodesRead = 0;
+
+  constructor(created: ReadonlyMap<string, number | undefined>) {
+    const nodes = [...created].map(([path, revision]) => ({
+      path,
+      entry: revision === undefined ? undefined : entry(path, revision),
+      childCount: 0,
+    }));
+    this.#nodes = nodes.sort((left, right) => (left.path < right.path ? -1 : 1));
+  }
+
+  async list(path: string, { after = "", limit = 1_000 }: ListOptions = {}): Promise<Listing> {
+    expect(path).toBe(key);
+    const later = this.#nodes.filter((node) => node.path > after);
+    const nodes = later.slice(0, limit);
+    this.reads += 1;
+    this.nodesRead += nodes.length;
+    return { revision: 2 ** 50, nodes, more: nodes.length < later.length };
+  }
+}
+
+function entry(path: string, revision: number): Entry {
+  const createRevision = BigInt(revision);
+  return new Entry({
+    $typeName: "quorate.v1.Entry",
+    path,
+    value: new Uint8Array(),
+    createRevision,
+    modRevision: createRevision,
+    version: 1n,
+    leaseId: 1n,
+    valueOmitted: false,
+    user: "",
+  });
+}
+
+const revision = fc.oneof(fc.integer({ min: 1, max: 60 }), fc.integer({ min: 1, max: 10_000_000 }));
+/**
+ * Keys below the lock that no contender put there: directories, other names, and names like a contender's.
+ */
+const strays = fc.uniqueArray(fc.tuple(revision, fc.constantFrom("", "-x", "0")), { maxLength: 30 });
+
+describe("the queue for a key", () => {
+  it("has who is right before a contender, and who is first, whatever else lies there", async () => {
+    const queues = fc.uniqueArray(revision, { minLength: 1, maxLength: 60 });
+    await fc.assert(
+      fc.asyncProperty(queues, strays, fc.nat(), async (queue, others, pick) => {
+        queue.sort((left, right) => left - right);
+        const created = new Map<string, number | undefined>();
+        for (const [at, suffix] of others)
+          created.set(`${named(at)}${suffix}`, at % 2 === 0 ? undefined : at + 1);
+        for (const at of queue) created.set(named(at), at);
+        const directory = new Directory(created);
+        const place = pick % queue.length;
+        const token = queue[place] ?? 0;
+        const before = queue[place - 1];
+        const mine = { key, path: named(token), token };
+        const { signal } = new AbortController();
+        expect(await placeInQueue(directory, mine, signal)).toMatchObject({
+          present: true,
+          predecessor: before === undefined ? undefined : named(before),
+        });
+        expect((await ownerOf(directory, key, {}))?.createRevision).toBe(queue[0]);
+        const gone = { key, path: named(token), token: token + 1 };
+        expect(await placeInQueue(directory, gone, signal)).toMatchObject({ present: false });
+      }),
+      { numRuns: 300, seed: 1, endOnFailure: true },
+    );
+  });
+
+  it("is read in part only, however long it is", async () => {
+    const directory = new Directory(
+      new Map(Array.from({ length: 2_500 }, (_, at) => [named(at + 1), at + 1])),
+    );
+    const { signal } = new AbortController();
+    await placeInQueue(directory, { key, path: named(2_500), token: 2_500 }, signal);
+    expect(directory.reads).toBe(2);
+    expect(directory.nodesRead).toBe(32);
+  });
+});

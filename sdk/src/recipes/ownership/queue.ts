@@ -1,0 +1,205 @@
+import { isEtcdContender } from "@quorate/proto/queues";
+import { bounds } from "../../bounds.js";
+import { InvalidArgument } from "../../errors/quorate-error.js";
+import type { Entry } from "../../kv/entry.js";
+import type { ListOptions } from "../../kv/options.js";
+import type { Listing } from "../../kv/outcome.js";
+import type { TxnOp } from "../../kv/txn.js";
+import type { CallOptions } from "../../process/call-options.js";
+import { etcdContenders, oldestFirst } from "./etcd-contenders.js";
+import type { QueueClient } from "./queue-client.js";
+
+/**
+ * The queue for a key: the entries that sequential puts made directly below it, and those of etcd clients
+ * (`etcd-contenders.ts`), in the order of their create revisions. Other keys below it, a lock below this one
+ * for example, are not part of it. The servers' fences see the same queue.
+ *
+ * What a contender reads does not grow with the queue. One among the first `frontNodes` finds its place in
+ * the answer to its own put. One further back usually needs another round trip: it looks back from its own
+ * entry, over `frontNodes` revisions at first, and over sixteen times as many each time that it finds nobody:
+ * eight round trips if the last entry came a billion revisions before. A node takes about 80 bytes, so 2,500
+ * waiters that come and get their turns read some 6 MB together.
+ */
+
+/** What reading a queue needs from a client. */
+type QueueReader = Pick<QueueClient, "list">;
+
+/** A contender's entry: where it is, and its create revision, the fencing token. */
+export interface QueueEntry {
+  readonly key: string;
+  readonly path: string;
+  readonly token: number;
+}
+
+/** Where an entry stands in the queue for a key. */
+export interface QueuePlace {
+  /** Whether the entry is in the queue at all. */
+  readonly present: boolean;
+  /** Path of the entry right before it; undefined when it is the first, and so owns the key. */
+  readonly predecessor: string | undefined;
+  /** Revision at which it was seen. */
+  readonly revision: number;
+}
+
+/** Nodes read first, and revisions looked back over first: most queues are shorter. */
+const FRONT_NODES = 16;
+
+/** How much further each look back goes than the one before. */
+const LOOK_BACK_GROWTH = 16;
+
+/** Digits of the revision in the name of a sequential key. */
+const SEQUENCE_DIGITS = 16;
+
+/** Path of the entry that a sequential put created at a revision. */
+export function entryPath(key: string, revision: number): string {
+  return `${key}/${String(revision).padStart(SEQUENCE_DIGITS, "0")}`;
+}
+
+/**
+ * Whether an entry is in the queue. One that was written there by hand, or deleted and put there again, was
+ * created by another revision than the one in its name, and no fence accepts its token.
+ */
+export function isQueued(key: string, entry: Entry | undefined): entry is Entry {
+  return entry !== undefined && entry.path === entryPath(key, entry.createRevision);
+}
+
+/** Whether a client of either API holds or waits for `key` with this entry. */
+export function isContender(key: string, entry: Entry | undefined): entry is Entry {
+  return entry !== undefined && (isEtcdContender(key, entry) || isQueued(key, entry));
+}
+
+/**
+ * Whether an entry is an item of a sequence: those are stored in the same place. Contenders' entries are on a
+ * session from the beginning; an item is not, and would never leave the queue.
+ */
+function isItem({ lease, version }: Entry): boolean {
+  return lease === 0 && version === 1;
+}
+
+/**
+ * Reads, in a transaction, as much of a queue as `placeInQueue` looks at first. Every node of the cluster
+ * does so when it applies the transaction. The list is recursive because each node would otherwise count the
+ * children of whatever follows the queue, perhaps a million.
+ */
+export function frontOfQueue(key: string): TxnOp {
+  return {
+    kind: "list",
+    path: key,
+    options: { after: entryPath(key, 0), limit: FRONT_NODES, keysOnly: true, recursive: true },
+  };
+}
+
+/**
+ * Finds an entry's place, or the place that a token of another queue would have. Nobody can get in ahead of
+ * it later, so one look back is as good as a look at the whole queue.
+ *
+ * With `since`, a revision at or after the entry's, the asked node answers on its own once it has reached
+ * that revision, without a round of the cluster. That is safe: an entry that is first as of any revision from
+ * its own on is the owner by then, and one that is missing is gone for good.
+ *
+ * `known` is the front of the queue, if it has been read already.
+ */
+export async function placeInQueue(
+  client: QueueReader,
+  entry: QueueEntry,
+  signal: AbortSignal,
+  since?: number,
+  known?: Listing,
+): Promise<QueuePlace> {
+  const options = { ...readSince(since), signal };
+  // Recursive as in `frontOfQueue`, so that no children are counted.
+  const first = { ...options, limit: FRONT_NODES, recursive: true };
+  const front = await lookAt(client, entry, entryPath(entry.key, 0), first, known);
+  if (front.complete) return front;
+  for (let revisions = FRONT_NODES; ; revisions *= LOOK_BACK_GROWTH) {
+    const from = Math.max(0, entry.token - revisions);
+    const place = await lookAt(client, entry, entryPath(entry.key, from), options);
+    // All that stood before it at first may be gone by now.
+    if (place.predecessor !== undefined || from === 0) return place;
+  }
+}
+
+/** Options for a read that is at least as new as `since`; linearizable if no revision is known. */
+export function readSince(since: number | undefined): ListOptions {
+  return since === undefined ? {} : { consistency: "serializable", minRevision: since };
+}
+
+interface Look extends QueuePlace {
+  /** Whether the entry's own place was reached. */
+  readonly complete: boolean;
+}
+
+/** Reads the queue after the path `after` up to an entry; with a limit, at most that many nodes. */
+async function lookAt(
+  client: QueueReader,
+  { key, path, token }: QueueEntry,
+  after: string,
+  options: ListOptions,
+  known?: Listing,
+): Promise<Look> {
+  const { limit } = options;
+  let predecessor: string | undefined;
+  for (let page = known, from = after; ; page = undefined) {
+    page ??= await client.list(key, {
+      ...options,
+      keysOnly: true,
+      limit: limit ?? bounds.listPageNodes,
+      after: from,
+    });
+    const { revision } = page;
+    for (const node of page.nodes) {
+      if (node.path >= path) {
+        const present = node.path === path && node.entry?.createRevision === token;
+        return { complete: true, present, predecessor, revision };
+      }
+      if (!isQueued(key, node.entry)) continue;
+      if (isItem(node.entry)) {
+        throw new InvalidArgument(
+          `${key}: ${node.path} is an item of a sequence: a lock or election needs a path of its own`,
+        );
+      }
+      predecessor = node.path;
+    }
+    const last = page.nodes.at(-1);
+    if (!page.more || last === undefined) return { complete: true, present: false, predecessor, revision };
+    if (limit !== undefined) return { complete: false, present: false, predecessor, revision };
+    from = last.path;
+  }
+}
+
+/** The entry that owns the key now, linearizably; undefined when nobody does. */
+export async function ownerOf(
+  client: QueueReader,
+  key: string,
+  options: CallOptions,
+): Promise<Entry | undefined> {
+  const found: Entry[] = [];
+  let asOf: number | undefined;
+  for await (const { nodes, more, revision } of queuePages(client, key, { ...options, limit: 1 })) {
+    asOf ??= revision;
+    for (const { entry } of nodes) if (isContender(key, entry) && !isItem(entry)) found.push(entry);
+    // Later sequential entries are younger, but the entry of an etcd client may be older.
+    if (more && found.some((entry) => isQueued(key, entry))) {
+      const { entries } = await etcdContenders(client, key, { ...options, revision: asOf });
+      found.push(...entries.slice(0, 1));
+      break;
+    }
+  }
+  return found.sort(oldestFirst)[0];
+}
+
+/** Reads the queue with its values, as of one revision; the first page has `limit` nodes. */
+export async function* queuePages(
+  client: QueueReader,
+  key: string,
+  options: ListOptions,
+): AsyncGenerator<Listing, void, undefined> {
+  let page = await client.list(key, { ...options, after: entryPath(key, 0) });
+  const { revision } = page;
+  for (;;) {
+    yield page;
+    const after = page.nodes.at(-1)?.path;
+    if (!page.more || after === undefined) return;
+    page = await client.list(key, { ...options, limit: bounds.listPageNodes, after, revision });
+  }
+}

@@ -1,0 +1,388 @@
+import { ErrorCode } from "@quorate/proto";
+import { describe, expect, it, vi } from "vitest";
+import { fakeCluster, until } from "../../../test-support/fake-cluster.js";
+import type { FakeNode } from "../../../test-support/fake-node.js";
+import {
+  Closed,
+  DeadlineExceeded,
+  Fenced,
+  InvalidArgument,
+  OutcomeUnknown,
+  PermissionDenied,
+} from "../../errors/quorate-error.js";
+import type { Lock } from "../locks/lock.js";
+import type { RunFailure } from "./options.js";
+
+const { startNode, open } = fakeCluster();
+
+const aborted = (signal: AbortSignal): Promise<void> =>
+  new Promise((resolve) => signal.addEventListener("abort", () => resolve(), { once: true }));
+
+const queue = (node: FakeNode): string[] => [...node.store.entries.keys()];
+
+describe("what runs while something is owned", () => {
+  it("ends with its work, whose result it tells, and leaves nothing behind", async () => {
+    const node = await startNode();
+    const client = await open(node);
+    const led = client.runWhileLeading("/e", "me", async (_, leadership) => {
+      await client.put("/led", "1", { fence: leadership });
+      return (await client.leader("/e"))?.name;
+    });
+    expect(await led).toBe("me");
+    const failure = new Error("the work failed");
+    const fails = client.runWhileLocked("/l", () => Promise.reject(failure));
+    await expect(fails).rejects.toBe(failure);
+    expect(queue(node)).toEqual(["/led"]);
+  });
+
+  it("tells what is refused from the beginning, and waits until somebody has mended what is refused later", async () => {
+    const node = await startNode();
+    const client = await open(node);
+    const isPut = ({ operation }: { operation: { case?: string | undefined } }): boolean =>
+      operation.case === "put" || operation.case === "txn";
+    for (const code of [ErrorCode.PERMISSION_DENIED, ErrorCode.QUOTA_EXCEEDED]) {
+      node.onOperation = (asked) => (isPut(asked) ? { kind: "answer", code } : { kind: "serve" });
+      const refused = { code: ErrorCode[code] };
+      await expect(client.runWhileLocked("/l", () => 1)).rejects.toMatchObject(refused);
+      await expect(client.everyCron("/c", "* * * * *", () => 1)).rejects.toMatchObject(refused);
+      node.onOperation = () => ({ kind: "serve" });
+      await client.put("/q/messages/ready-9/0000000000000001", "a");
+      node.onOperation = (asked) => (isPut(asked) ? { kind: "answer", code } : { kind: "serve" });
+      await expect(client.queue("/q").consume(() => 1)).rejects.toMatchObject(refused);
+    }
+    node.onOperation = () => ({ kind: "serve" });
+    let refusals = 0;
+    const runs = client.runWhileLocked("/l", async (signal, lock) => {
+      if (refusals > 0) return "again";
+      node.onOperation = (asked) => {
+        if (!isPut(asked) || ++refusals > 2) return { kind: "serve" };
+        return { kind: "answer", code: ErrorCode.PERMISSION_DENIED };
+      };
+      const told = aborted(signal);
+      await client.delete(lock.path);
+      await told;
+      return undefined;
+    });
+    expect(await runs).toBe("again");
+  });
+
+  it("stands by, when its session expires, until it may queue again", async () => {
+    const node = await startNode();
+    const [owner, client] = [await open(node), await open(node)];
+    const lock = await owner.lock("/l");
+    const runs = client.runWhileLocked("/l", () => "led");
+    await until(() => queue(node).length === 2);
+    let refusals = 0;
+    node.onOperation = ({ operation }) => {
+      if (operation.case !== "txn" || ++refusals > 2) return { kind: "serve" };
+      return { kind: "answer", code: ErrorCode.SPACE_EXCEEDED };
+    };
+    node.store.endLease(BigInt(client.sessionId));
+    node.breakSessions();
+    await until(() => queue(node).length === 2);
+    expect(refusals).toBe(3);
+    await lock.release();
+    expect(await runs).toBe("led");
+  });
+
+  it("says whose a lock is, to who asks for that", async () => {
+    const client = await open(await startNode());
+    const holder = (): Promise<string | undefined> => client.leader("/l").then((leader) => leader?.name);
+    expect(await client.runWhileLocked("/l", holder, { value: "worker-1" })).toBe("worker-1");
+    await using _lock = await client.lock("/l", { value: "worker-2" });
+    expect(await holder()).toBe("worker-2");
+  });
+
+  it("ends with work that lets go of it as its last step, or fails after that", async () => {
+    const client = await open(await startNode());
+    const runs: number[] = [];
+    const done = client.runWhileLocked("/l", async (_, lock) => {
+      await lock.release();
+      return runs.push(lock.token);
+    });
+    expect(await done).toBe(1);
+    const closed = client.runWhileLocked("/l", async (signal, lock) => {
+      await lock.release();
+      signal.throwIfAborted();
+    });
+    await expect(closed).rejects.toMatchObject({ code: "CLOSED" });
+  });
+
+  it("is stopped by its caller, and waited for", async () => {
+    const node = await startNode();
+    const client = await open(node);
+    const stop = new AbortController();
+    const events: string[] = [];
+    const runs = client.runWhileLocked(
+      "/l",
+      async (signal) => {
+        events.push("begun");
+        await aborted(signal);
+        expect(queue(node)).toHaveLength(1);
+        events.push("ended");
+        signal.throwIfAborted();
+      },
+      { signal: stop.signal },
+    );
+    await until(() => events.length === 1);
+    stop.abort();
+    expect(await runs).toBeUndefined();
+    expect(events).toEqual(["begun", "ended"]);
+    expect(queue(node)).toEqual([]);
+  });
+
+  it("leaves the queue when it is stopped while it waits", async () => {
+    const node = await startNode();
+    const [owner, client] = [await open(node), await open(node)];
+    await using _lock = await owner.lock("/l");
+    const stop = new AbortController();
+    let ran = false;
+    const work = (): void => {
+      ran = true;
+    };
+    const runs = client.runWhileLocked("/l", work, { signal: stop.signal });
+    await until(() => queue(node).length === 2);
+    stop.abort();
+    expect(await runs).toBeUndefined();
+    await until(() => queue(node).length === 1);
+    expect(ran).toBe(false);
+  });
+
+  it("begins nothing once it was stopped, were the lock just acquired", async () => {
+    const client = await open(await startNode());
+    const stop = new AbortController();
+    const begun: string[] = [];
+    const work = (signal: AbortSignal, { key }: Lock): Promise<void> => {
+      begun.push(key);
+      stop.abort();
+      return signal.aborted ? Promise.resolve() : aborted(signal);
+    };
+    // Both come with one answer.
+    const runs = ["/l", "/m"].map((key) => client.runWhileLocked(key, work, { signal: stop.signal }));
+    await Promise.all(runs);
+    expect(begun).toEqual(["/l"]);
+  });
+
+  it("begins again under a new token after its session expired, once the work before has ended", async () => {
+    const node = await startNode();
+    const client = await open(node);
+    const stop = new AbortController();
+    const tokens: number[] = [];
+    let running = 0;
+    const runs = client.runWhileLeading(
+      "/e",
+      "me",
+      async (signal, { token }) => {
+        tokens.push(token);
+        running += 1;
+        expect(running).toBe(1);
+        await aborted(signal);
+        await new Promise((resolve) => setTimeout(resolve, 20));
+        running -= 1;
+      },
+      { signal: stop.signal },
+    );
+    for (let session = 1; session <= 2; session += 1) {
+      await until(() => tokens.length === session);
+      node.store.endLease(BigInt(client.sessionId));
+      node.breakSessions();
+    }
+    await until(() => tokens.length === 3);
+    stop.abort();
+    await runs;
+    expect(tokens).toEqual([...new Set(tokens)].sort((a, b) => a - b));
+    expect(queue(node)).toEqual([]);
+  });
+
+  it("begins again after somebody broke the lock, or put it out of the queue", async () => {
+    const node = await startNode();
+    const [client, other] = [await open(node), await open(node)];
+    const stop = new AbortController();
+    let runs = 0;
+    const work = async (signal: AbortSignal): Promise<void> => {
+      runs += 1;
+      await aborted(signal);
+      // As a write that comes too late.
+      await client.put("/late", "1", { fence: { key: "/l", token: 1 } });
+    };
+    const done = client.runWhileLocked("/l", work, { signal: stop.signal });
+    await until(() => runs === 1);
+    const lock = other.lock("/l");
+    await until(() => queue(node).length === 2);
+    await other.delete(queue(node)[0] ?? "");
+    await using held = await lock;
+    await until(() => queue(node).length === 2);
+    await other.delete(queue(node).find((path) => path !== held.path) ?? "");
+    await held.release();
+    await until(() => runs === 2);
+    stop.abort();
+    await done;
+    expect(node.store.entries.has("/late")).toBe(false);
+  });
+
+  it("fails with what no new session mends", async () => {
+    const node = await startNode();
+    const client = await open(node);
+    const begun: AbortSignal[] = [];
+    const runs = client.runWhileLocked("/l", (signal) => {
+      begun.push(signal);
+      return aborted(signal);
+    });
+    const fails = expect(runs).rejects.toMatchObject({ code: "CLOSED" });
+    await until(() => begun.length === 1);
+    await client.close();
+    await fails;
+  });
+
+  it("outlives what passes: each such failure ends a run of the work, and is told", async () => {
+    const node = await startNode();
+    const client = await open(node, { requestTimeoutMs: 50 });
+    const failures: RunFailure[] = [];
+    const runs: number[] = [];
+    const serve = (): void => {
+      node.onOperation = () => ({ kind: "serve" });
+    };
+    const refused = (code: ErrorCode): Promise<unknown> => {
+      node.onOperation = ({ operation }) =>
+        operation.case === "put" ? { kind: "answer", code } : { kind: "serve" };
+      return client.put("/done", "1").finally(serve);
+    };
+    const steps: ((lock: Lock) => Promise<unknown>)[] = [
+      () => refused(ErrorCode.NO_QUORUM),
+      () => refused(ErrorCode.SPACE_EXCEEDED),
+      async () => {
+        node.onOperation = ({ operation }) => ({
+          kind: operation.case === "put" ? "apply-silently" : "serve",
+        });
+        await client.put("/done", "1").finally(serve);
+      },
+      () => Promise.reject(new DeadlineExceeded("no response")),
+      () => Promise.resolve("done"),
+    ];
+    const work = (_: AbortSignal, lock: Lock): unknown => {
+      const step = steps[runs.length];
+      runs.push(lock.token);
+      return step?.(lock);
+    };
+    const onFailure = (failure: RunFailure): unknown => failures.push(failure);
+    expect(await client.runWhileLocked("/l", work, { onFailure })).toBe("done");
+    expect(failures.map(({ error, key, attempt }) => [error.code, key, attempt])).toEqual([
+      ["NO_QUORUM", "/l", 1],
+      ["SPACE_EXCEEDED", "/l", 2],
+      ["OUTCOME_UNKNOWN", "/l", 3],
+      ["DEADLINE_EXCEEDED", "/l", 4],
+    ]);
+    expect(runs).toEqual([...new Set(runs)].sort((a, b) => a - b));
+  });
+
+  it("fails after one run with the work's own timeout or stale fence on a healthy cluster", async () => {
+    const client = await open(await startNode());
+    const failing: [string, () => Promise<unknown>][] = [
+      ["DEADLINE_EXCEEDED", () => client.until("/reply", (entry) => entry !== undefined, { timeoutMs: 10 })],
+      ["DEADLINE_EXCEEDED", () => client.lock("/taken", { timeoutMs: 10 })],
+      ["DEADLINE_EXCEEDED", () => client.transact(() => new Promise(() => undefined), { timeoutMs: 10 })],
+      ["FENCED", () => client.put("/done", "1", { fence: { key: "/stale", token: 1 } })],
+    ];
+    await client.lock("/taken");
+    for (const [code, step] of failing) {
+      const work = vi.fn(step);
+      await expect(client.runWhileLocked("/l", work)).rejects.toMatchObject({ code });
+      await expect(client.runWhileLeading("/e", "me", work)).rejects.toMatchObject({ code });
+      expect(work).toHaveBeenCalledTimes(2);
+    }
+  });
+
+  it("runs again when a fence rejects a write because the lock itself was lost", async () => {
+    const client = await open(await startNode());
+    let runs = 0;
+    const work = async (_: AbortSignal, lock: Lock): Promise<number> => {
+      runs += 1;
+      if (runs > 1) return runs;
+      // The error arrives before the client has seen the deletion.
+      void client.delete(lock.path);
+      throw new Fenced("lost");
+    };
+    expect(await client.runWhileLocked("/l", work)).toBe(2);
+  });
+
+  it("outlives a block that fails and cannot release what it held either, as in an outage", async () => {
+    const client = await open(await startNode());
+    const both = (error: Error, suppressed: Error): Error =>
+      Object.assign(new Error("both"), { name: "SuppressedError", error, suppressed });
+    const [late, unknown, own] = [
+      new DeadlineExceeded("late"),
+      new OutcomeUnknown("release"),
+      new Error("own"),
+    ];
+    const failures: unknown[] = [];
+    const onFailure = ({ error }: RunFailure): unknown => failures.push(error);
+    const thrown = [both(unknown, both(unknown, late)), both(unknown, own)];
+    let runs = 0;
+    const work = (): never => {
+      throw thrown[runs++];
+    };
+    await expect(client.runWhileLocked("/l", work, { onFailure })).rejects.toBe(thrown[1]);
+    expect(failures).toEqual([late]);
+
+    const stop = new AbortController();
+    const stopped = async (signal: AbortSignal): Promise<never> => {
+      stop.abort();
+      throw both(unknown, signal.reason);
+    };
+    expect(await client.runWhileLocked("/l", stopped, { signal: stop.signal })).toBeUndefined();
+  });
+
+  it("warns of trouble that lasts where the program does not listen", async () => {
+    const warnings = vi.spyOn(process, "emitWarning").mockImplementation(() => undefined);
+    const client = await open(await startNode());
+    let runs = 0;
+    const work = (): number => {
+      runs += 1;
+      if (runs < 5) throw new DeadlineExceeded("too late");
+      return runs;
+    };
+    expect(await client.runWhileLeading("/e", "me", work)).toBe(5);
+    expect(warnings.mock.calls).toEqual([
+      [
+        "runWhileLeading: the work on /e has failed 3 times in a row: too late",
+        { type: "QuorateWarning", code: "DEADLINE_EXCEEDED" },
+      ],
+    ]);
+  });
+
+  it("fails with what is the program's own", async () => {
+    const client = await open(await startNode());
+    const own = [
+      new Error("own"),
+      new InvalidArgument("wrong"),
+      new PermissionDenied("no right"),
+      new Closed("another client"),
+      undefined,
+    ];
+    for (const error of own) {
+      await expect(client.runWhileLocked("/l", () => Promise.reject(error))).rejects.toBe(error);
+    }
+    const mine = AbortSignal.abort();
+    const cancels = client.runWhileLocked("/l", () => client.put("/a", "1", { signal: mine }));
+    await expect(cancels).rejects.toMatchObject({ code: "CANCELLED" });
+  });
+
+  it("tells the work of a loss as soon as it looks, before any timer ran", async () => {
+    const client = await open(await startNode());
+    const seen: boolean[][] = [];
+    const runs = client.runWhileLocked("/l", (signal, lock) => {
+      if (seen.length > 0) return;
+      const { signal: kept } = lock;
+      const before = [signal.aborted, kept.aborted, client.sessionSignal.aborted];
+      const nowMs = performance.now();
+      const clock = vi.spyOn(performance, "now").mockReturnValue(nowMs + 11_000);
+      seen.push(before, [signal.aborted, kept.aborted, client.sessionSignal.aborted]);
+      clock.mockRestore();
+    });
+    await runs;
+    expect(seen).toEqual([
+      [false, false, false],
+      [true, true, true],
+    ]);
+  });
+});

@@ -1,0 +1,145 @@
+import { isFinal, isOvercome, lacksRight } from "../../errors/classification.js";
+import { Fenced, QuorateError, SessionExpired } from "../../errors/quorate-error.js";
+import { errorsIn } from "../../errors/suppressed.js";
+import { abortWith } from "../../process/abort-listeners.js";
+import { lookingController } from "../../process/looking-controller.js";
+import { DISTURBED_PAUSE_MS, pause, RestartPause } from "../../process/retry.js";
+import type { Held } from "./held.js";
+import { nextSession } from "./next-session.js";
+import type { AcquireOptions, RunFailure, RunOptions } from "./options.js";
+import { comesOfOutage } from "./outage.js";
+import type { SessionClient, SessionSource } from "./queue-client.js";
+
+/**
+ * Work to do while something is owned. Stop soon after `signal` is aborted: somebody else may own it by then.
+ * Pass the ownership as `fence` with every write that only its owner may do.
+ */
+export type OwnedWork<Owned, Result> = (signal: AbortSignal, owned: Owned) => Result | Promise<Result>;
+
+/** Waits for an ownership on one session. */
+type Acquire<Owned> = (client: SessionClient, options: AcquireOptions) => Promise<Owned>;
+
+/** With so many failures in a row the trouble lasts: where nobody listens, the process warns of it. */
+const FAILURES_TO_WARN = 3;
+
+/** Options of {@link runWhileOwned}. */
+interface RunWhileOwnedOptions extends RunOptions {
+  /** Whether the program has already stored something there. Default false. */
+  readonly hasRoom?: boolean;
+}
+
+/**
+ * Runs `work` whenever something is owned, and again each time that it was lost and acquired anew, on another
+ * session if need be. `action` is the call that asks for it. Resolves with the result of `work` once that has
+ * ended without losing the ownership, though it may have released it; or with undefined if `signal` was
+ * aborted while nothing ran, or made the work fail. Rejects if it is refused at the very beginning, for lack
+ * of a right or of space.
+ *
+ * Invariants: only one run of the work is under way at a time, each with its own ownership and token. It has
+ * ended before the next begins, and before this call settles. An outage ends a run at most: the work begins
+ * again.
+ */
+export async function runWhileOwned<Owned extends Held, Result>(
+  sessions: SessionSource,
+  action: string,
+  acquire: Acquire<Owned>,
+  work: OwnedWork<Owned, Result>,
+  options: RunWhileOwnedOptions = {},
+): Promise<Result | undefined> {
+  const { signal = new AbortController().signal, hasRoom = false, onFailure = warnOf(action) } = options;
+  const restart = new RestartPause();
+  for (let hasOwned = false; !signal.aborted; hasOwned = true) {
+    const begun = { hasOwned, hasRoom: hasRoom || hasOwned };
+    const acquired = await acquireInTheEnd(sessions, action, acquire, signal, begun);
+    if (acquired === undefined) break;
+    const { owned, client } = acquired;
+    const stop = lookingController(() => owned.signal.aborted);
+    const forget = abortWith(stop, [owned.signal, signal]);
+    const begunAtMs = performance.now();
+    let failure: QuorateError | undefined;
+    try {
+      // Do not start work under an aborted signal: it might wait for ever for an `abort` event.
+      if (stop.signal.aborted) continue;
+      const result = await work(stop.signal, owned);
+      if (signal.aborted || !isLost(owned)) return result;
+    } catch (error) {
+      const wasTold = signal.aborted || isLost(owned);
+      if (wasTold && comesOfStopping(error, stop.signal)) continue;
+      const errors = errorsIn(error);
+      // Who has released it meant to end.
+      if (wasTold || owned.isReleased || !errors.every(isOvercome)) throw error;
+      [failure] = errors;
+      if (failure !== undefined && !(await comesOfOutage(failure, client, owned))) throw error;
+    } finally {
+      forget();
+      // If this takes too long, it goes on in the background until the entry is gone.
+      await owned[Symbol.asyncDispose]().catch(() => undefined);
+    }
+    if (failure === undefined) continue;
+    onFailure({ error: failure, key: owned.key, attempt: restart.failed(begunAtMs) });
+    await restart.wait(signal);
+  }
+  return undefined;
+}
+
+/** Whether the ownership ended without its owner releasing it. */
+function isLost({ signal, isReleased }: Held): boolean {
+  return signal.aborted && !isReleased;
+}
+
+/** Speaks for work that keeps failing where the program does not listen. */
+function warnOf(action: string): (failure: RunFailure) => void {
+  return ({ error, key, attempt }) => {
+    if (attempt !== FAILURES_TO_WARN) return;
+    process.emitWarning(
+      `${action}: the work on ${key} has failed ${attempt} times in a row: ${error.message}`,
+      {
+        type: "QuorateWarning",
+        code: error.code,
+      },
+    );
+  };
+}
+
+/**
+ * Acquires the ownership, however long that takes and however often it fails, except for an initial refusal.
+ * Undefined once aborted.
+ */
+async function acquireInTheEnd<Owned>(
+  sessions: SessionSource,
+  action: string,
+  acquire: Acquire<Owned>,
+  signal: AbortSignal,
+  { hasOwned, hasRoom }: { readonly hasOwned: boolean; readonly hasRoom: boolean },
+): Promise<{ readonly owned: Owned; readonly client: SessionClient } | undefined> {
+  let wasQueued = hasRoom;
+  while (!signal.aborted) {
+    try {
+      const client = await nextSession(sessions, action, signal);
+      try {
+        return { owned: await acquire(client, { signal }), client };
+      } catch (error) {
+        if (isFinal(error, !wasQueued) || (!hasOwned && lacksRight(error))) throw error;
+        // A contender that lost its place in the queue had one, and so there is room for it.
+        wasQueued ||= error instanceof SessionExpired || error instanceof Fenced;
+      }
+    } catch (error) {
+      if (!signal.aborted) throw error;
+    }
+    await pause(DISTURBED_PAUSE_MS);
+  }
+  return undefined;
+}
+
+/**
+ * Whether work that was told to stop failed because of that: a call it made refused to go on, or threw the
+ * signal's reason.
+ */
+export function comesOfStopping(thrown: unknown, { reason }: AbortSignal): boolean {
+  return errorsIn(thrown).every(
+    (error) =>
+      error === reason ||
+      error instanceof QuorateError ||
+      (error instanceof Error && error.name === "AbortError"),
+  );
+}

@@ -1,0 +1,219 @@
+import { isEtcdContender } from "@quorate/proto/queues";
+import { duration } from "../../errors/duration.js";
+import {
+  Compacted,
+  DeadlineExceeded,
+  Internal,
+  InvalidArgument,
+  QuorateError,
+} from "../../errors/quorate-error.js";
+import { op } from "../../kv/op.js";
+import type { Ownership } from "../../kv/options.js";
+import type { Listing } from "../../kv/outcome.js";
+import { patiently, pause } from "../../process/retry.js";
+import { untilDeadline } from "../../process/timeout.js";
+import type { WatchOptions } from "../../watch/watch-event.js";
+import { leaveQueue } from "./departure.js";
+import { etcdContenders } from "./etcd-contenders.js";
+import { goneError } from "./own-entry.js";
+import {
+  entryPath,
+  frontOfQueue,
+  placeInQueue,
+  type QueueEntry,
+  type QueuePlace,
+  readSince,
+} from "./queue.js";
+import type { QueueClient } from "./queue-client.js";
+
+/** Pause before the session's own clock is checked again, in milliseconds. */
+const LAPSED_PAUSE_MS = 50;
+
+/** What decides when it is a contender's turn. */
+export interface Turn {
+  /** Whether others in its own queue may own the key at the same time. */
+  readonly shared: boolean;
+  /** Other queues, in which everybody who came before it must be gone. */
+  readonly others: readonly string[];
+  /** The read-write lock that its queue belongs to: etcd clients that queue for that key count as writers. */
+  readonly lock?: string;
+  /** false to give up with {@link Taken} instead of waiting for anybody. Default true. */
+  readonly patient?: boolean;
+  /** Called when it is seen that somebody is ahead. */
+  readonly onWait?: (() => void) | undefined;
+  /** The ownership that must be held for the entry to be queued. */
+  readonly fence?: Ownership;
+}
+
+/** One owner at a time, in the order in which they came. */
+export const exclusiveTurn: Turn = { shared: false, others: [] };
+
+/** Somebody else owns the key, and the contender was not to wait. */
+export class Taken extends Error {
+  override readonly name = "Taken";
+}
+
+/** An entry just queued, and the front of the queue at that moment: if it is first, it need not ask. */
+export interface Entered {
+  readonly entry: QueueEntry;
+  readonly front: Listing;
+  /** Whether an etcd client may be ahead of the entry. */
+  readonly isBehindEtcd: boolean;
+}
+
+/**
+ * Puts the queue entry, and never leaves one behind unnoticed. An impatient contender waits no longer than
+ * for any other request; a patient one waits until the signal is aborted, as it is when the session ends.
+ */
+export async function enterQueue(
+  client: QueueClient,
+  key: string,
+  value: string | Uint8Array,
+  signal: AbortSignal,
+  { fence, patient = true }: Pick<Turn, "fence" | "patient"> = {},
+): Promise<Entered> {
+  signal.throwIfAborted();
+  // Without a deadline of its own, the put is repeated until its outcome is known or the session over: giving
+  // it up half-way could leave an entry in the queue that blocks everyone behind it for as long as the
+  // session lives.
+  const then = [op.put(key, value, { sequential: true, lease: "session" }), frontOfQueue(key)];
+  const options = { ...(fence === undefined ? {} : { fence }), timeoutMs: Number.POSITIVE_INFINITY };
+  const enter = async (waitsForEtcd: boolean): Promise<Entered> => {
+    const { revision, results } = await client.txn({ then, waitsForEtcd }, options);
+    const [, front] = results;
+    if (front?.kind !== "list") throw new Internal(`${key}: the queue was not listed`);
+    // A cluster with members of an older version does not reject the first put.
+    const isBehindEtcd =
+      waitsForEtcd || front.nodes.some(({ entry }) => entry && isEtcdContender(key, entry));
+    return { entry: { key, path: entryPath(key, revision), token: revision }, front, isBehindEtcd };
+  };
+  // The cluster rejects the first put if an etcd client is in the queue. Only then does the contender have to
+  // search the keys below the lock for such clients. Any other invalid argument is rejected again.
+  const entered = enter(false).catch((error: unknown) => {
+    if (error instanceof InvalidArgument && !signal.aborted) return enter(true);
+    throw error;
+  });
+  try {
+    const timeoutMs = patient ? Number.POSITIVE_INFINITY : client.requestTimeoutMs;
+    const refusal = (): QuorateError => {
+      const message = `${key}: not queued within ${duration(timeoutMs)}`;
+      return client.trouble(message) ?? new DeadlineExceeded(message);
+    };
+    return await untilDeadline(entered, timeoutMs, refusal, signal);
+  } catch (error) {
+    entered.then(
+      ({ entry }) => leaveQueue(client, entry),
+      () => undefined,
+    );
+    throw error;
+  }
+}
+
+/** Resolves once the entry was seen in the queue with nobody ahead that it has to wait for. */
+export async function waitForTurn(
+  client: QueueClient,
+  entered: Entered,
+  signal: AbortSignal,
+  { shared, others, lock, patient, onWait }: Turn,
+): Promise<void> {
+  const { entry } = entered;
+  const { token } = entry;
+  const isPatient = patient ?? true;
+  // Outdated by the time the other queues are clear.
+  let front = others.length === 0 ? entered.front : undefined;
+  // The newest revision known: the queue is never read as of an older one. Undefined if none is known.
+  let since: number | undefined = token;
+  const look = async (at: QueueEntry): Promise<QueuePlace> => {
+    const place = await patiently(() => placeInQueue(client, at, signal, since, front), signal);
+    front = undefined;
+    since = place.revision;
+    return place;
+  };
+  const waitFor = async (predecessor: string, revision: number): Promise<void> => {
+    if (!isPatient) throw new Taken();
+    onWait?.();
+    since = await goneAfter(client, predecessor, revision, signal);
+  };
+  const step = async (at: QueueEntry): Promise<QueuePlace> => {
+    const place = await look(at);
+    if (place.predecessor !== undefined) await waitFor(place.predecessor, place.revision);
+    return place;
+  };
+  const waitForEtcd = async (key: string): Promise<void> => {
+    for (;;) {
+      const options = { ...readSince(since), keysOnly: true, signal };
+      const seen = await latest(() => etcdContenders(client, key, options), signal);
+      const predecessor = seen.entries.findLast(({ createRevision }) => createRevision < token);
+      since = seen.revision;
+      if (predecessor === undefined) return;
+      await waitFor(predecessor.path, seen.revision);
+    }
+  };
+  const etcdQueues = entered.isBehindEtcd ? [entry.key, ...(lock === undefined ? [] : [lock])] : [];
+  // Nobody can enter these queues ahead of the entry, so whoever has left them is gone for good.
+  for (const key of others) {
+    const place = { key, path: entryPath(key, token), token };
+    while ((await step(place)).predecessor !== undefined);
+  }
+  for (;;) {
+    const place = shared ? await look(entry) : await step(entry);
+    if (!place.present) throw goneError(client, entry);
+    if (!shared && place.predecessor !== undefined) continue;
+    // After the sequential entries, so that only the first of those watches an etcd client.
+    const etcdQueue = etcdQueues.pop();
+    if (etcdQueue !== undefined) {
+      await waitForEtcd(etcdQueue);
+      continue;
+    }
+    if (!client.lapsed) return;
+    // It is the contender's turn, but its session may have expired: take the ownership only once a keepalive
+    // was answered.
+    await pause(LAPSED_PAUSE_MS);
+    signal.throwIfAborted();
+  }
+}
+
+/** Repeats a read of several pages while compaction overtakes it, or the cluster is unavailable. */
+async function latest<T>(read: () => Promise<T>, signal: AbortSignal): Promise<T> {
+  for (;;) {
+    try {
+      return await patiently(read, signal);
+    } catch (error) {
+      if (!(error instanceof Compacted)) throw error;
+    }
+  }
+}
+
+/**
+ * Waits until an entry seen at `revision` is gone, and resolves with the revision of its delete, or undefined
+ * if history no longer has that. Each contender watches a single entry, so that a release wakes one, not all.
+ * Others may still be ahead, so the caller looks again.
+ */
+function goneAfter(
+  client: QueueClient,
+  path: string,
+  revision: number,
+  signal: AbortSignal,
+): Promise<number | undefined> {
+  const behind = { fromRevision: revision + 1, signal };
+  return patiently(() => waitForDelete(client, path, behind), signal);
+}
+
+/**
+ * Resolves with the revision of the next delete that a watch with these options sees, or undefined if the
+ * history was compacted: then the caller looks again.
+ */
+export async function waitForDelete(
+  client: QueueClient,
+  path: string,
+  options: WatchOptions,
+): Promise<number | undefined> {
+  try {
+    for await (const event of client.watch(path, options)) {
+      if (event.kind === "delete") return event.revision;
+    }
+  } catch (error) {
+    if (!(error instanceof QuorateError && error.code === "COMPACTED")) throw error;
+  }
+  return undefined;
+}

@@ -1,0 +1,61 @@
+import { withCallers } from "../../errors/callers.js";
+import { duration } from "../../errors/duration.js";
+import { Cancelled } from "../../errors/quorate-error.js";
+import { waitTimeout } from "../../errors/wait-timeout.js";
+import { onAbort } from "../../process/abort-listeners.js";
+import { Deadline } from "../../process/deadline.js";
+import type { AcquireOptions } from "./options.js";
+import { ownsAny } from "./owned-keys.js";
+import type { QueueClient } from "./queue-client.js";
+
+/** A listener that hears the first call only. */
+export function atFirst(listener: (() => void) | undefined): (() => void) | undefined {
+  let wasCalled = false;
+  return (
+    listener &&
+    (() => {
+      if (wasCalled) return;
+      wasCalled = true;
+      listener();
+    })
+  );
+}
+
+/**
+ * Runs `work`, which acquires `key`, until it is stopped. Then rejects with Cancelled if the caller's signal
+ * was aborted, DeadlineExceeded if the time is over, and SessionExpired, HistoryChanged or Closed if the
+ * session is. `awaited` are the keys that must become free: if the client owns one itself, the error says so.
+ */
+export async function whileWaiting<T>(
+  client: QueueClient,
+  key: string,
+  { signal, timeoutMs = Number.POSITIVE_INFINITY }: AcquireOptions,
+  work: (stop: AbortController) => Promise<T>,
+  awaited: readonly string[] = [],
+): Promise<T> {
+  const stop = new AbortController();
+  const abort = (): void =>
+    stop.abort(new Cancelled(`${key}: aborted while waiting`, { cause: signal?.reason }));
+  const lapse = client.onLapse((reason) => {
+    // A session that only may have expired can recover: the place in the queue is checked before it counts.
+    if (client.state === "expired" || client.state === "closed") stop.abort(reason);
+  });
+  if (signal?.aborted) abort();
+  const forget = signal === undefined ? undefined : onAbort(signal, abort);
+  const deadline = new Deadline(timeoutMs, () => {
+    const message = `${key}: not acquired within ${duration(timeoutMs)}`;
+    const own = "; this client owns it itself, and who owns a key does not get it a second time";
+    const late = waitTimeout(ownsAny(client, awaited) ? message + own : message);
+    stop.abort(client.trouble(message) ?? late);
+  });
+  try {
+    return await work(stop);
+  } catch (error) {
+    // Once stopped, report the reason for that, not the error that the stopping caused.
+    throw withCallers(stop.signal.aborted ? stop.signal.reason : error);
+  } finally {
+    deadline.cancel();
+    lapse();
+    forget?.();
+  }
+}

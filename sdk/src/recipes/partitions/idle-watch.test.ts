@@ -1,0 +1,45 @@
+import { afterEach, beforeEach, expect, it, vi } from "vitest";
+import { NoQuorum, type QuorateError } from "../../errors/quorate-error.js";
+import { IDLE_MAX_MS, IdleWatch } from "./idle-watch.js";
+
+beforeEach(() => {
+  vi.useFakeTimers();
+});
+afterEach(() => {
+  vi.useRealTimers();
+  vi.restoreAllMocks();
+});
+
+const trouble = (): QuorateError => new NoQuorum("no leader");
+
+it("tells again and again of a worker that owns nothing for long, and why", () => {
+  const told: string[] = [];
+  const idle = new IdleWatch("/work", ({ message }) => told.push(message));
+  idle.look(true, trouble);
+  vi.advanceTimersByTime(IDLE_MAX_MS - 1);
+  idle.look(true, trouble);
+  expect(told).toEqual([]);
+  vi.advanceTimersByTime(1 + IDLE_MAX_MS);
+  const since = "partitions /work: this worker should own some, and has owned none for";
+  expect(told).toEqual([`${since} 30 s; last: no leader`, `${since} 60 s; last: no leader`]);
+  idle.look(false, trouble);
+  vi.advanceTimersByTime(10 * IDLE_MAX_MS);
+  idle.look(true, () => undefined);
+  vi.advanceTimersByTime(IDLE_MAX_MS);
+  expect(told.slice(2)).toEqual([`${since} 30 s`]);
+  idle.stop();
+  expect(vi.getTimerCount()).toBe(0);
+});
+
+it("has the process warn once where the program does not listen", () => {
+  const warnings = vi.spyOn(process, "emitWarning").mockImplementation(() => undefined);
+  const idle = new IdleWatch("/work", undefined);
+  idle.look(true, trouble);
+  vi.advanceTimersByTime(5 * IDLE_MAX_MS);
+  expect(warnings).toHaveBeenCalledTimes(1);
+  expect(warnings).toHaveBeenCalledWith(expect.stringContaining("/work"), {
+    type: "QuorateWarning",
+    code: "DEADLINE_EXCEEDED",
+  });
+  idle.stop();
+});

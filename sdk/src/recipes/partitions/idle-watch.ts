@@ -1,0 +1,50 @@
+import { duration } from "../../errors/duration.js";
+import { DeadlineExceeded, type QuorateError } from "../../errors/quorate-error.js";
+
+/**
+ * How long a worker may own nothing before it says so, in milliseconds: most outages and changes of the group
+ * are over by then.
+ */
+export const IDLE_MAX_MS = 30_000;
+
+/** Says so when a worker should own partitions, and has owned none for long. */
+export class IdleWatch {
+  readonly #root: string;
+  readonly #tell: (reason: QuorateError) => void;
+  #timer: NodeJS.Timeout | undefined;
+  #times = 0;
+
+  /**
+   * `root` is the key of the group. Without `onIdle`, the process warns once for each time that the worker
+   * has become idle.
+   */
+  constructor(root: string, onIdle: ((reason: QuorateError) => void) | undefined) {
+    this.#root = root;
+    this.#tell = onIdle ?? ((reason) => this.#warn(reason));
+  }
+
+  /** The worker should own partitions and owns none, or does not. `trouble` tells why, if that is known. */
+  look(isIdle: boolean, trouble: () => QuorateError | undefined): void {
+    if (!isIdle) this.stop();
+    if (!isIdle || this.#timer !== undefined) return;
+    this.#timer = setInterval(() => {
+      this.#times += 1;
+      const cause = trouble();
+      const since = duration(this.#times * IDLE_MAX_MS);
+      const why = cause === undefined ? "" : `; last: ${cause.message}`;
+      const message = `partitions ${this.#root}: this worker should own some, and has owned none for ${since}${why}`;
+      this.#tell(new DeadlineExceeded(message, { cause }));
+    }, IDLE_MAX_MS);
+    this.#timer.unref();
+  }
+
+  stop(): void {
+    clearInterval(this.#timer);
+    this.#timer = undefined;
+    this.#times = 0;
+  }
+
+  #warn({ message, code }: QuorateError): void {
+    if (this.#times === 1) process.emitWarning(message, { type: "QuorateWarning", code });
+  }
+}

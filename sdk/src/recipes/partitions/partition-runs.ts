@@ -1,0 +1,137 @@
+import type { QuorateError } from "../../errors/quorate-error.js";
+import { abortOf, onceAborted } from "../../process/abort-listeners.js";
+import { Deadline } from "../../process/deadline.js";
+import { RefusalWarning } from "../../process/refusal-warning.js";
+import type { RunListeners } from "../ownership/options.js";
+import type { SessionSource } from "../ownership/queue-client.js";
+import { type OwnedWork, runWhileOwned } from "../ownership/run-while-owned.js";
+import type { Group, GroupPaths } from "./group.js";
+import { Partition } from "./partition.js";
+
+/** Options of {@link PartitionRuns}. */
+export interface PartitionRunsOptions extends RunListeners {
+  readonly sessions: SessionSource;
+  readonly paths: GroupPaths;
+  /** The worker's id. */
+  readonly id: string;
+  readonly work: OwnedWork<Partition, unknown>;
+  readonly drainMs: number;
+  /** The work on a partition threw what does not pass, or nothing can be owned any more. */
+  readonly onOver: (reason: unknown) => void;
+  /** It has other partitions, wants others, or has ended a run. */
+  readonly onChange: () => void;
+}
+
+/**
+ * The partitions that a worker has to work on, or is still working on.
+ *
+ * Invariant: it starts work on a partition only while it owns the partition's lock, and keeps that until the
+ * work has ended or `drainMs` is over. The next worker begins only then, whatever either knows of
+ * assignments.
+ */
+export class PartitionRuns {
+  readonly #options: PartitionRunsOptions;
+  /** By partition, the controller that stops its run. */
+  readonly #runs = new Map<number, AbortController>();
+  readonly #owned = new Map<number, Partition>();
+  /** One for all partitions, which may be thousands. */
+  readonly #refusals: RefusalWarning;
+  #wanted: ReadonlySet<number> = new Set();
+  #epoch = 0;
+
+  constructor(options: PartitionRunsOptions) {
+    this.#options = options;
+    this.#refusals = new RefusalWarning(
+      `partitions ${options.paths.root}: this worker cannot take all of its own`,
+    );
+  }
+
+  /** How many partitions it works on, waits for or is giving up. */
+  get size(): number {
+    return this.#runs.size;
+  }
+
+  /** The partitions that it owns, by number. */
+  get owned(): readonly Partition[] {
+    const owned = [...this.#owned.values()].filter(({ signal }) => !signal.aborted);
+    return owned.sort((a, b) => a.id - b.id);
+  }
+
+  /** Whether it was assigned partitions and owns none of them. */
+  get isIdle(): boolean {
+    return this.#wanted.size > 0 && this.owned.length === 0;
+  }
+
+  /** Why the last partition was not taken, if it was refused. */
+  get refusal(): QuorateError | undefined {
+    return this.#refusals.refusal;
+  }
+
+  /** Starts runs for the partitions that an assignment gives the worker, and stops the others. */
+  follow({ assignment, epoch }: Pick<Group, "assignment" | "epoch">): void {
+    this.#epoch = epoch;
+    this.#wanted = new Set(assignment.get(this.#options.id));
+    for (const [partition, stop] of this.#runs) if (!this.#wanted.has(partition)) stop.abort();
+    for (const partition of this.#wanted) if (!this.#runs.has(partition)) void this.#run(partition);
+  }
+
+  async #run(partition: number): Promise<void> {
+    const { sessions, paths, id, onFailure, onOver, onChange } = this.#options;
+    const stop = new AbortController();
+    this.#runs.set(partition, stop);
+    try {
+      await runWhileOwned(
+        sessions,
+        "partitions",
+        (client, waiting) => {
+          const assigned = { id: partition, epoch: this.#epoch };
+          return this.#refusals.of(
+            Partition.acquire(client, paths.partition(partition), assigned, id, waiting),
+          );
+        },
+        (signal, owned) => this.#work(signal, owned),
+        // The worker's own key is stored there already.
+        { signal: stop.signal, hasRoom: true, onFailure },
+      );
+    } catch (error) {
+      onOver(error);
+    }
+    this.#runs.delete(partition);
+    // The partition may have been assigned again while it was being given up.
+    if (stop.signal.aborted && this.#wanted.has(partition)) void this.#run(partition);
+    onChange();
+  }
+
+  /** Resolves once the partition has to be given up and the work on it has ended or used up `drainMs`. */
+  async #work(signal: AbortSignal, partition: Partition): Promise<void> {
+    const { drainMs, sessions, work, onChange } = this.#options;
+    this.#owned.set(partition.id, partition);
+    onChange();
+    try {
+      const ended = Promise.resolve(work(signal, partition));
+      const stopped = abortOf(signal);
+      // Work that has ended by itself keeps its partition.
+      await Promise.all([Promise.race([ended, stopped]), stopped]);
+      await atMost(ended, drainMs, sessions.closed);
+    } finally {
+      this.#owned.delete(partition.id);
+      onChange();
+    }
+  }
+}
+
+/** Waits for `work`, but no longer than `ms`, and not once `closed` is aborted; the work itself goes on. */
+function atMost(work: Promise<unknown>, ms: number, closed: AbortSignal): Promise<unknown> {
+  return new Promise((resolve, reject) => {
+    const deadline = new Deadline(ms, () => resolve(undefined));
+    const end = (): void => {
+      deadline.cancel();
+      resolve(undefined);
+    };
+    const forget = onceAborted(closed, end);
+    work.then(resolve, reject).finally(() => {
+      deadline.cancel();
+      forget();
+    });
+  });
+}

@@ -1,0 +1,241 @@
+import { ErrorCode } from "@quorate/proto";
+import { describe, expect, it } from "vitest";
+import { fakeCluster, until } from "../../../test-support/fake-cluster.js";
+import type { Quorate } from "../../client/quorate.js";
+import { Unavailable } from "../../errors/quorate-error.js";
+import type { RunFailure } from "../ownership/options.js";
+import type { PartitionsOptions } from "./options.js";
+import type { Partition } from "./partition.js";
+import type { PartitionWorker } from "./partition-worker.js";
+
+const root = "/work/orders";
+const { startNode, open } = fakeCluster();
+
+const untilTold = (signal: AbortSignal): Promise<void> => until(() => signal.aborted);
+
+/** Joins, and works on each partition until it is told to stop. */
+function join(client: Quorate, id: string, options: PartitionsOptions = {}): Promise<PartitionWorker> {
+  return client.partitions(root, 4, untilTold, { id, settleMs: 20, ...options });
+}
+
+const ids = (worker: PartitionWorker): number[] => worker.owned.map(({ id }) => id);
+
+/** What a test knows to be there. */
+function there<T>(value: T | undefined): T {
+  if (value === undefined) throw new Error("there is none");
+  return value;
+}
+
+describe("workers of a group", () => {
+  it("share its partitions, each under a token that fences take", async () => {
+    const node = await startNode();
+    const [one, two] = [await open(node), await open(node)];
+    const a = await join(one, "a");
+    await until(() => a.owned.length === 4);
+    const b = await join(two, "b");
+    await until(() => a.owned.length === 2 && b.owned.length === 2);
+    expect([ids(a), ids(b)]).toEqual([
+      [0, 1],
+      [2, 3],
+    ]);
+    expect(b.epoch).toBe(a.epoch);
+    const mine = there(a.owned[0]);
+    await one.put("/done", "1", { fence: mine });
+    await a.leave();
+    await until(() => b.owned.length === 4);
+    await expect(one.put("/done", "2", { fence: mine })).rejects.toMatchObject({ code: "FENCED" });
+    expect([a.signal.aborted, b.signal.aborted]).toEqual([true, false]);
+  });
+
+  it("live on when the work on a partition fails for a reason that passes", async () => {
+    const client = await open(await startNode());
+    const failures: string[] = [];
+    const work = async (signal: AbortSignal, partition: Partition): Promise<void> => {
+      if (partition.id === 1 && failures.length === 0) throw new Unavailable("no node can be reached");
+      await untilTold(signal);
+    };
+    const onFailure = ({ error, key }: RunFailure): unknown => failures.push(`${key}: ${error.code}`);
+    const worker = await client.partitions(root, 2, work, { settleMs: 20, onFailure });
+    await until(() => failures.length === 1 && worker.owned.length === 2);
+    expect(failures).toEqual([`${root}/partitions/1: UNAVAILABLE`]);
+    await worker.leave();
+  });
+
+  it("can be told to leave by their own work, which ends first", async () => {
+    const client = await open(await startNode());
+    let worker: PartitionWorker | undefined;
+    const order: string[] = [];
+    const work = async (signal: AbortSignal): Promise<void> => {
+      await until(() => worker !== undefined);
+      await worker?.leave();
+      order.push("told");
+      await untilTold(signal);
+      order.push("ended");
+    };
+    worker = await client.partitions(root, 1, work, { settleMs: 20, drainMs: 60_000 });
+    await until(() => order.length === 2);
+    await worker.leave();
+    expect([order, worker.signal.aborted]).toEqual([["told", "ended"], true]);
+  });
+
+  it("stay, and get their partitions later, when there is no room for these", async () => {
+    const node = await startNode();
+    const worker = await join(await open(node), "a");
+    let refusals = 0;
+    node.onOperation = ({ operation }) => {
+      if (operation.case !== "txn" || ++refusals > 8) return { kind: "serve" };
+      return { kind: "answer", code: ErrorCode.QUOTA_EXCEEDED };
+    };
+    await until(() => worker.owned.length === 4);
+    expect(refusals).toBeGreaterThan(8);
+    expect(worker.signal.aborted).toBe(false);
+  });
+
+  it("do not join under a signal that is aborted already", async () => {
+    const node = await startNode();
+    const client = await open(node);
+    await expect(join(client, "a", { signal: AbortSignal.abort() })).rejects.toMatchObject({
+      code: "CANCELLED",
+    });
+    await client.put("/after", "1");
+    expect(node.store.revision).toBe(1);
+  });
+
+  it("end when their client joins again under their id, also while they join", async () => {
+    const node = await startNode();
+    const client = await open(node);
+    let answer = (): void => undefined;
+    node.answersAfter = new Promise((resolve) => {
+      answer = resolve;
+    });
+    const first = join(client, "a");
+    await until(() => node.store.entries.size === 1);
+    const next = join(client, "a");
+    answer();
+    expect((await first).signal.aborted).toBe(true);
+    const worker = await next;
+    await until(() => worker.owned.length === 4);
+  });
+
+  it("begin on a partition once the one who had it has finished", async () => {
+    const node = await startNode();
+    const order: string[] = [];
+    let finish = (): void => undefined;
+    const finished = new Promise<void>((resolve) => {
+      finish = resolve;
+    });
+    const work = async (signal: AbortSignal, { id }: Partition): Promise<void> => {
+      await untilTold(signal);
+      order.push(`told ${id}`);
+      await finished;
+      order.push(`finished ${id}`);
+    };
+    const a = await (await open(node)).partitions(root, 1, work, { id: "b", settleMs: 20 });
+    await until(() => a.owned.length === 1);
+    const next = async (signal: AbortSignal, { id }: Partition): Promise<void> => {
+      order.push(`begun ${id}`);
+      await untilTold(signal);
+    };
+    const b = await (await open(node)).partitions(root, 1, next, { id: "a", settleMs: 20 });
+    const left = a.leave();
+    await until(() => order.length === 1 && b.epoch > 0);
+    await new Promise((resolve) => setTimeout(resolve, 50));
+    finish();
+    await left;
+    await until(() => order.length === 3);
+    expect(order).toEqual(["told 0", "finished 0", "begun 0"]);
+  });
+
+  it("get a partition whose work does not come to an end, and its writes are refused", async () => {
+    const node = await startNode();
+    const client = await open(node);
+    let stuck: Partition | undefined;
+    const hang = (_signal: AbortSignal, partition: Partition): Promise<void> => {
+      stuck = partition;
+      return new Promise(() => undefined);
+    };
+    const a = await client.partitions(root, 1, hang, { id: "a", settleMs: 20, drainMs: 50 });
+    await until(() => a.owned.length === 1);
+    const b = await (await open(node)).partitions(root, 1, untilTold, { id: "b", settleMs: 20 });
+    await a.leave();
+    await until(() => b.owned.length === 1);
+    expect(stuck?.signal.aborted).toBe(true);
+    await expect(client.put("/late", "1", { fence: there(stuck) })).rejects.toMatchObject({ code: "FENCED" });
+  });
+
+  it("wait for no work once their client is closed", async () => {
+    const client = await open(await startNode());
+    const hang = (): Promise<void> => new Promise(() => undefined);
+    const worker = await client.partitions(root, 1, hang, { settleMs: 20, drainMs: 600_000 });
+    await until(() => worker.owned.length === 1);
+    await client.close();
+    await worker.leave();
+  });
+
+  it("wait for nobody to take over once their client is closed", async () => {
+    const node = await startNode();
+    const client = await open(node);
+    const a = await join(client, "a", { drainMs: 600_000 });
+    const b = await join(await open(node), "b");
+    await until(() => a.owned.length === 2 && b.owned.length === 2);
+    const left = a.leave();
+    await client.close();
+    await left;
+  });
+
+  it("move partitions once, however many come and go together", async () => {
+    const node = await startNode();
+    const client = await open(node);
+    const a = await join(client, "a", { settleMs: 1_500 });
+    await until(() => a.owned.length === 4);
+    const before = a.epoch;
+    const epochs = new Set<number>();
+    // Ready before the first joins: to open one may take longer than the others are waited for.
+    const ready = await Promise.all(["b", "c", "d"].map(async (id) => ({ id, by: await open(node) })));
+    const others = await Promise.all(ready.map(({ id, by }) => join(by, id, { settleMs: 1_500 })));
+    await until(() => {
+      epochs.add(a.epoch);
+      return [a, ...others].every(({ owned }) => owned.length === 1);
+    });
+    expect([...epochs].filter((epoch) => epoch !== before)).toHaveLength(1);
+  });
+
+  it("have as many partitions as the newest programs want", async () => {
+    const node = await startNode();
+    const a = await join(await open(node), "a");
+    await until(() => a.owned.length === 4);
+    const b = await (await open(node)).partitions(root, 6, untilTold, { id: "b", settleMs: 20 });
+    await until(() => a.owned.length === 3 && b.owned.length === 3);
+    expect(ids(a)).toEqual([0, 1, 2]);
+  });
+
+  it("take over from one whose session expired, which joins again by itself", async () => {
+    const node = await startNode();
+    const client = await open(node);
+    const a = await join(client, "a");
+    const b = await join(await open(node), "b");
+    await until(() => a.owned.length === 2 && b.owned.length === 2);
+    const [lost] = a.owned;
+    node.store.endLease(BigInt(client.sessionId));
+    node.breakSessions();
+    await until(() => lost?.signal.aborted === true);
+    await until(() => a.owned.length === 2 && b.owned.length === 2);
+    expect(a.owned[0]?.token).toBeGreaterThan(lost?.token ?? 0);
+  });
+
+  it("end with an error that their work throws, and leave nothing behind", async () => {
+    const node = await startNode();
+    const client = await open(node);
+    const fail = (): never => {
+      throw new Error("no database");
+    };
+    const a = await client.partitions(root, 2, fail, { settleMs: 20 });
+    await untilTold(a.signal);
+    await expect(a.leave()).rejects.toThrow("no database");
+    expect([...node.store.entries.keys()]).toEqual([`${root}/workers`]);
+    const b = await join(client, "b");
+    await client.close();
+    await b.leave();
+    expect(b.signal.reason).toMatchObject({ code: "CLOSED" });
+  });
+});

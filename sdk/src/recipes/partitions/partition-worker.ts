@@ -1,0 +1,236 @@
+import { Closed, HistoryChanged } from "../../errors/quorate-error.js";
+import { onceAborted } from "../../process/abort-listeners.js";
+import { Deadline } from "../../process/deadline.js";
+import { Handle } from "../../process/handle.js";
+import { refuseAborted, within } from "../../process/timeout.js";
+import { Cache } from "../cache/cache.js";
+import type { CachedClient } from "../cache/subtree-feed.js";
+import { PersistentKey } from "../discovery/persistent-key.js";
+import type { SessionSource } from "../ownership/queue-client.js";
+import type { OwnedWork } from "../ownership/run-while-owned.js";
+import { partitionWorkerCalls } from "./arguments.js";
+import { type Group, GroupPaths } from "./group.js";
+import { IdleWatch } from "./idle-watch.js";
+import type { PartitionsOptions } from "./options.js";
+import { OwnWork } from "./own-work.js";
+import type { Partition } from "./partition.js";
+import { PartitionRuns } from "./partition-runs.js";
+import { Planner } from "./planner.js";
+
+/** A leaving worker gives others `drainMs` plus this many times `settleMs` to take over its partitions. */
+const HAND_OVER_TIMES = 8;
+
+/** The parts of a worker. */
+interface WorkerParts {
+  readonly sessions: SessionSource;
+  readonly paths: GroupPaths;
+  readonly id: string;
+  readonly key: PersistentKey;
+  readonly cache: Cache;
+  readonly partitions: number;
+  readonly drainMs: number;
+  readonly settleMs: number;
+  readonly listeners: Pick<PartitionsOptions, "onFailure" | "onIdle">;
+}
+
+/**
+ * A member of a group of workers that share partitions. It outlives its session: once that has expired, it
+ * joins again.
+ *
+ * @example
+ * await using worker = await quorate.partitions("/work/orders", 64, async (signal, partition) => {
+ *   while (!signal.aborted) await handleOrders(partition.id, { fence: partition });
+ * });
+ */
+export class PartitionWorker extends Handle implements AsyncDisposable {
+  readonly id: string;
+  readonly #parts: WorkerParts;
+  readonly #runs: PartitionRuns;
+  readonly #planner: Planner;
+  readonly #idle: IdleWatch;
+  readonly #ownWork = new OwnWork();
+  readonly #over = new AbortController();
+  #group: Group;
+  #failure: { readonly reason: unknown } | undefined;
+  #left: Promise<void> | undefined;
+  #onEnd: () => void = () => undefined;
+
+  private constructor(parts: WorkerParts, work: OwnedWork<Partition, unknown>) {
+    super();
+    const { sessions, paths, id, key, cache, drainMs, settleMs, listeners } = parts;
+    this.#parts = parts;
+    this.id = id;
+    this.#runs = new PartitionRuns({
+      sessions,
+      paths,
+      id,
+      drainMs,
+      onFailure: listeners.onFailure,
+      work: (signal, partition) => this.#ownWork.run(() => work(signal, partition)),
+      onOver: (reason) => this.#fail(reason),
+      onChange: () => this.#changed(),
+    });
+    this.#idle = new IdleWatch(paths.root, listeners.onIdle);
+    this.#group = paths.read(cache.entries());
+    this.#planner = new Planner({ sessions, path: paths.workers, id, settleMs, group: () => this.#group });
+    cache.onChange(() => this.#look());
+    for (const signal of [key.signal, cache.signal]) onceAborted(signal, () => this.#end(signal.reason));
+    this.#look();
+  }
+
+  /** See `Quorate.partitions`. */
+  static async join(
+    client: CachedClient,
+    sessions: SessionSource,
+    root: string,
+    partitions: number,
+    work: OwnedWork<Partition, unknown>,
+    options: PartitionsOptions,
+  ): Promise<PartitionWorker> {
+    const { id = randomId(), weight = 1, drainMs = 30_000, settleMs = 1_000, onFailure, onIdle } = options;
+    const notJoined = `partitions ${root}: not joined`;
+    refuseAborted(notJoined, options.signal);
+    const paths = new GroupPaths(root);
+    const key = new PersistentKey(
+      sessions,
+      "partitions",
+      paths.worker(id),
+      JSON.stringify({ weight, partitions }),
+    );
+    const ending = new AbortController();
+    const unservedTimeoutMs = Number.POSITIVE_INFINITY;
+    const opening = Cache.open(client, paths.workers, { unservedTimeoutMs, signal: ending.signal });
+    try {
+      const joined = Promise.all([opening, key.written()]);
+      const [cache] = await within(joined, notJoined, options, sessions.requestTimeoutMs, () => key.trouble);
+      const listeners = { onFailure, onIdle };
+      const parts = { sessions, paths, id, key, cache, partitions, drainMs, settleMs, listeners };
+      return new PartitionWorker(parts, work);
+    } catch (error) {
+      // Whatever is still under way must leave nothing behind.
+      ending.abort();
+      key.leave().catch(() => undefined);
+      throw error;
+    }
+  }
+
+  /** The partitions that it owns now, by number. */
+  get owned(): readonly Partition[] {
+    return this.#runs.owned;
+  }
+
+  /** Revision of the newest assignment that it knows; 0 while there is none. */
+  get epoch(): number {
+    return this.#group.epoch;
+  }
+
+  /**
+   * Aborted once it has left the group: by `leave`, because its client was closed or its history changed,
+   * because somebody else joined under its id (Fenced), or because its work threw, with that error as the
+   * reason.
+   */
+  get signal(): AbortSignal {
+    return this.#over.signal;
+  }
+
+  toJSON(): Readonly<Record<string, unknown>> {
+    const { id, epoch } = this;
+    return {
+      id,
+      epoch,
+      partitions: this.owned.map((partition) => partition.id),
+      joined: !this.signal.aborted,
+    };
+  }
+
+  /**
+   * Hands its partitions over to the other workers, and resolves once it has given up all of them. Rejects
+   * with the error of the work if that ended it. Called by the work itself, it resolves at once: the work has
+   * to end first.
+   */
+  leave(...given: []): Promise<void> {
+    partitionWorkerCalls.leave(...given);
+    this.#left ??= this.#leave();
+    if (!this.#ownWork.isCalling) return this.#left;
+    // `signal` has the reason, too.
+    this.#left.catch(() => undefined);
+    return Promise.resolve();
+  }
+
+  /** Calls `leave` at the end of an `await using` block. */
+  [Symbol.asyncDispose](): Promise<void> {
+    return this.leave();
+  }
+
+  async #leave(): Promise<void> {
+    const { key, partitions, drainMs, settleMs } = this.#parts;
+    const others = this.#group.workers.filter(({ id, weight }) => id !== this.id && weight > 0);
+    if (others.length > 0 && !this.signal.aborted) {
+      // Stay in the group with weight 0, so that each partition goes to its next worker without a pause.
+      key.set(JSON.stringify({ weight: 0, partitions }));
+      const isAssigned = (): boolean => !this.signal.aborted && this.#group.assignment.has(this.id);
+      await this.#ended(drainMs + HAND_OVER_TIMES * settleMs, isAssigned);
+    }
+    this.#end(new Closed(`partitions: the worker ${this.id} left`));
+    await this.#ended(Number.POSITIVE_INFINITY, () => false);
+    // If this takes too long, it goes on in the background until the key is gone.
+    await key.leave().catch(() => undefined);
+    if (this.#failure !== undefined) throw this.#failure.reason;
+  }
+
+  /** Resolves once no run is left and `isToWork` returns false; after `ms` at the latest. */
+  async #ended(ms: number, isToWork: () => boolean): Promise<void> {
+    await new Promise<void>((resolve) => {
+      const deadline = new Deadline(ms, resolve);
+      this.#onEnd = () => {
+        if (this.#runs.size > 0 || isToWork()) return;
+        deadline.cancel();
+        resolve();
+      };
+      this.#onEnd();
+    });
+  }
+
+  #look(): void {
+    if (this.signal.aborted) return;
+    this.#group = this.#parts.paths.read(this.#parts.cache.entries());
+    this.#runs.follow(this.#group);
+    this.#planner.look();
+    this.#changed();
+  }
+
+  /** It has other partitions, or should have. */
+  #changed(): void {
+    this.#onEnd();
+    // An assignment that cannot be written leaves partitions to nobody.
+    const isIdle = this.#runs.isIdle || (this.#group.next !== undefined && this.owned.length === 0);
+    const { sessions, key } = this.#parts;
+    this.#idle.look(
+      isIdle && !this.signal.aborted,
+      () => sessions.trouble ?? key.refusal ?? this.#runs.refusal ?? this.#planner.refusal,
+    );
+  }
+
+  #fail(reason: unknown): void {
+    if (this.signal.aborted) return;
+    // A closed client or another history is not a failure of the work.
+    if (!(reason instanceof Closed || reason instanceof HistoryChanged)) this.#failure = { reason };
+    this.#end(reason);
+  }
+
+  /** Tells all work to stop, and gives up each partition once its work has. */
+  #end(reason: unknown): void {
+    if (this.signal.aborted) return;
+    this.#over.abort(reason);
+    this.#planner.stop();
+    this.#runs.follow({ assignment: new Map(), epoch: this.epoch });
+    this.#parts.key.leave().catch(() => undefined);
+    void this.#parts.cache.close();
+    this.#changed();
+  }
+}
+
+/** Ten characters: a collision within a group would take some ten million workers. */
+function randomId(): string {
+  return Math.random().toString(36).slice(2, 12).padEnd(10, "0");
+}

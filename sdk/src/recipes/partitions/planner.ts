@@ -1,0 +1,100 @@
+import type { QuorateError } from "../../errors/quorate-error.js";
+import { CompareFailed } from "../../kv/compare-failed.js";
+import { RefusalWarning } from "../../process/refusal-warning.js";
+import { DISTURBED_PAUSE_MS } from "../../process/retry.js";
+import type { SessionSource } from "../ownership/queue-client.js";
+import type { Group } from "./group.js";
+
+/** Partitions wait at most this many times `settleMs` while workers keep coming and going. */
+const SETTLE_TIMES_MAX = 5;
+
+/**
+ * Milliseconds that each worker waits longer than the one before it, so that usually only one writes the
+ * assignment.
+ */
+const TURN_MS = 50;
+const TURNS_MAX = 20;
+
+/** Options of {@link Planner}. */
+export interface PlannerOptions {
+  readonly sessions: SessionSource;
+  /** The key of the assignment. */
+  readonly path: string;
+  /** The id of the worker that it belongs to. */
+  readonly id: string;
+  readonly settleMs: number;
+  /** The group as it is known now. */
+  readonly group: () => Group;
+}
+
+/**
+ * Writes the next assignment once the workers have settled. Every worker has a planner, and no particular one
+ * is needed: the next assignment follows from the present one and the workers, and is written only over the
+ * one that it was made from.
+ */
+export class Planner {
+  readonly #options: PlannerOptions;
+  readonly #refusals: RefusalWarning;
+  readonly #stopped = new AbortController();
+  #timer: NodeJS.Timeout | undefined;
+  /** The `cause` of the change that is waited for. */
+  #cause: string | undefined;
+  /** Since when there is something to change. */
+  #sinceMs: number | undefined;
+
+  constructor(options: PlannerOptions) {
+    this.#options = options;
+    this.#refusals = new RefusalWarning(`partitions ${options.path}: no partition can be assigned`);
+  }
+
+  /** Why the last assignment was not written, if it was refused. */
+  get refusal(): QuorateError | undefined {
+    return this.#refusals.refusal;
+  }
+
+  /** The group may have changed. */
+  look(): void {
+    const { group, id, settleMs } = this.#options;
+    const { next, cause, workers } = group();
+    const turn = workers.findIndex((worker) => worker.id === id);
+    if (next === undefined || turn < 0 || this.#stopped.signal.aborted) return this.#rest();
+    if (cause === this.#cause) return;
+    this.#cause = cause;
+    const nowMs = performance.now();
+    this.#sinceMs ??= nowMs;
+    const leftMs = Math.max(0, this.#sinceMs + SETTLE_TIMES_MAX * settleMs - nowMs);
+    this.#wait(Math.min(settleMs, leftMs) + Math.min(turn, TURNS_MAX) * TURN_MS);
+  }
+
+  stop(): void {
+    this.#stopped.abort();
+    this.#rest();
+  }
+
+  #rest(): void {
+    clearTimeout(this.#timer);
+    this.#cause = undefined;
+    this.#sinceMs = undefined;
+  }
+
+  #wait(ms: number): void {
+    clearTimeout(this.#timer);
+    this.#timer = setTimeout(() => void this.#write(), ms);
+  }
+
+  async #write(): Promise<void> {
+    const { sessions, path, group } = this.#options;
+    const { signal } = this.#stopped;
+    const { next, epoch } = group();
+    if (next === undefined) return;
+    try {
+      const client = await sessions.onSession("partitions", { signal });
+      await this.#refusals.of(client.put(path, next, { ifModRevision: epoch }));
+    } catch (error) {
+      // Another worker has written an assignment, and the group will show it soon.
+      if (signal.aborted || error instanceof CompareFailed) return;
+    }
+    // Until the group shows the assignment, the write may have failed: try again.
+    if (!signal.aborted) this.#wait(DISTURBED_PAUSE_MS);
+  }
+}

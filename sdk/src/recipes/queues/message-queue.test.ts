@@ -1,0 +1,425 @@
+import { setImmediate } from "node:timers/promises";
+import { ErrorCode } from "@quorate/proto";
+import { describe, expect, it } from "vitest";
+import { fakeCluster, until } from "../../../test-support/fake-cluster.js";
+import type { FakeNode } from "../../../test-support/fake-node.js";
+import { compare } from "../../kv/compare.js";
+import { op } from "../../kv/op.js";
+import type { Message } from "./message.js";
+import type { ConsumeFailure } from "./options.js";
+
+const path = "/queues/mail";
+const { startNode, open } = fakeCluster();
+
+const keys = (node: FakeNode): string[] => [...node.store.entries.keys()];
+
+describe("a message queue", () => {
+  it("delivers what was sent in order, the greater priority first, and forgets what is done", async () => {
+    const node = await startNode();
+    const mail = (await open(node)).queue(path);
+    await mail.send("1");
+    await mail.send("2");
+    await mail.send("urgent", { priority: 9 });
+    const order: string[] = [];
+    for (let i = 0; i < 3; i += 1) {
+      const message = await mail.receive();
+      order.push(`${message.text()} ${message.priority} ${message.attempt}`);
+      await message.done();
+      expect(message.signal.aborted).toBe(true);
+      await expect(message.done()).rejects.toMatchObject({ code: "FENCED" });
+    }
+    expect(order).toEqual(["urgent 9 1", "1 0 1", "2 0 1"]);
+    expect(keys(node)).toEqual([]);
+  });
+
+  it("takes a message with a transaction, so that it is there once, however often that is tried", async () => {
+    const node = await startNode();
+    const client = await open(node);
+    const mail = client.queue(path);
+    const order = {
+      compares: [compare.version("/orders/7").equals(0)],
+      then: [op.put("/orders/7", "new"), mail.sendOp("order 7", { priority: 3 })],
+    };
+    expect([(await client.txn(order)).succeeded, (await client.txn(order)).succeeded]).toEqual([true, false]);
+    await client.transact(async (tx) => {
+      if ((await tx.get("/orders/7"))?.text() === "new") tx.add(mail.sendOp("later"));
+      tx.put("/orders/7", "told");
+    });
+    expect(await mail.count()).toEqual({ ready: 2, delayed: 0, taken: 0, dead: 0 });
+    const message = await mail.receive();
+    expect([message.text(), message.priority]).toEqual(["order 7", 3]);
+  });
+
+  it("has what is sent at the same time in that order, from the first on", async () => {
+    const node = await startNode();
+    const mail = (await open(node)).queue(path);
+    const texts = Array.from({ length: 50 }, (_, number) => `${number}`);
+    await Promise.all(texts.map((text) => mail.send(text)));
+    const inStore = keys(node).map((key) => Buffer.from(node.store.entries.get(key)?.value ?? "").toString());
+    expect(inStore).toEqual(texts);
+  });
+
+  it("is looked at once for all who wait, who go for different messages", async () => {
+    const node = await startNode();
+    const mail = (await open(node)).queue(path);
+    const count = 40;
+    await Promise.all(Array.from({ length: count }, () => mail.send("")));
+    let [looks, claims] = [0, 0];
+    node.onOperation = ({ operation }) => {
+      if (operation.case === "list") looks += 1;
+      if (operation.case === "txn") claims += 1;
+      return { kind: "serve" };
+    };
+    const messages = await Promise.all(Array.from({ length: count }, () => mail.receive()));
+    expect(new Set(messages.map((message) => message.path)).size).toBe(count);
+    expect(claims).toBe(count);
+    expect(looks).toBeLessThan(count / 2);
+  });
+
+  it("gives a message to one receiver at a time, who waits for it", async () => {
+    const node = await startNode();
+    const [one, two] = [(await open(node)).queue(path), (await open(node)).queue(path)];
+    const both = [one.receive(), two.receive()];
+    await until(() => node.watches.creates.length === 2);
+    await one.send("a");
+    const first = await Promise.race(both);
+    await expect(two.receive({ timeoutMs: 50 })).rejects.toMatchObject({ code: "DEADLINE_EXCEEDED" });
+    await one.send("b");
+    const texts = (await Promise.all(both)).map((message) => message.text());
+    expect(texts.sort()).toEqual(["a", "b"]);
+    expect(first.text()).toBe("a");
+  });
+
+  it("gives its consumer no work that could not be told to stop any more", async () => {
+    const client = await open(await startNode());
+    // Each answer is for all who wait by then, and so one of several consumers may be stopped by another in
+    // that moment.
+    for (let count = 2; count < 12; count += 1) {
+      const mail = client.queue(`${path}/${count}`);
+      await Promise.all(Array.from({ length: 12 }, () => mail.send("")));
+      const stop = new AbortController();
+      let begun = 0;
+      const work = (): void => {
+        begun += 1;
+        if (begun === count) stop.abort();
+      };
+      await mail.consume(work, { signal: stop.signal, concurrency: 6 });
+      expect(begun).toBe(count);
+    }
+  });
+
+  it("delivers a message again whose receiver died, and refuses what that one still writes", async () => {
+    const node = await startNode();
+    const [client, other] = [await open(node), await open(node)];
+    await other.queue(path).send("a");
+    const message = await client.queue(path).receive();
+    const next = other.queue(path).receive();
+    node.store.endLease(BigInt(client.sessionId));
+    node.breakSessions();
+    const again = await next;
+    expect([again.text(), again.attempt]).toEqual(["a", 2]);
+    expect(again.token).toBeGreaterThan(message.token);
+    await until(() => message.signal.aborted);
+    await expect(other.put("/late", "1", { fence: message })).rejects.toMatchObject({ code: "FENCED" });
+    await other.put("/now", "1", { fence: again });
+    await expect(message.done()).rejects.toThrow();
+    await again.done();
+    expect(keys(node)).toEqual(["/now"]);
+  });
+
+  it("delivers later what is to wait, and what is to be tried again", async () => {
+    const node = await startNode();
+    const mail = (await open(node)).queue(path);
+    const sentMs = Date.now();
+    await mail.send("later", { delayMs: 80 });
+    const message = await mail.receive();
+    expect(Date.now() - sentMs).toBeGreaterThanOrEqual(80);
+    const retriedMs = Date.now();
+    await message.retry({ delayMs: 60 });
+    {
+      await using again = await mail.receive();
+      expect(Date.now() - retriedMs).toBeGreaterThanOrEqual(60);
+      expect([again.text(), again.attempt]).toEqual(["later", 2]);
+    }
+    expect((await mail.receive()).attempt).toBe(3);
+  });
+
+  it("delivers later what its receiver leaves while it is being put back", async () => {
+    const node = await startNode();
+    const mail = (await open(node)).queue(path);
+    await mail.send("later");
+    const putBack = async (): Promise<void> => {
+      await using message = await mail.receive();
+      return message.retry({ delayMs: 60_000 });
+    };
+    await putBack();
+    expect(await mail.count()).toEqual({ ready: 0, delayed: 1, taken: 0, dead: 0 });
+  });
+
+  it("delivers a delayed message in time whatever the clock of its sender shows", async () => {
+    const node = await startNode();
+    const hourMs = 3_600_000;
+    node.clockAheadMs = hourMs;
+    const mail = (await open(node)).queue(path);
+    const sent = await mail.send("later", { delayMs: 80 });
+    const dueMs = Number(/later-([0-9]+)/.exec(sent.path)?.[1]);
+    expect(Math.abs(dueMs - Date.now() - hourMs)).toBeLessThan(hourMs / 2);
+    expect((await mail.receive()).text()).toBe("later");
+  });
+
+  it("keeps what is never done with as a dead letter, which can be put back", async () => {
+    const node = await startNode();
+    const client = await open(node);
+    const mail = client.queue(path, { attemptsMax: 2 });
+    await mail.send("poison");
+    const attempts: number[] = [];
+    const stop = new AbortController();
+    const fail = (_signal: AbortSignal, message: Message): never => {
+      attempts.push(message.attempt);
+      throw new Error("cannot read it");
+    };
+    const told: string[] = [];
+    const onFailure = ({ error, value, attempt }: ConsumeFailure): void =>
+      void told.push(`${attempt} ${Buffer.from(value)} ${error}`);
+    const failing = { retryDelayMs: 5, onFailure };
+    const consuming = mail.consume(fail, { signal: stop.signal, concurrency: 2, ...failing });
+    await until(() => keys(node).some((key) => key.endsWith("/reason")));
+    stop.abort();
+    await consuming;
+    expect(attempts).toEqual([1, 2]);
+    expect(told).toEqual(["1 poison Error: cannot read it", "2 poison Error: cannot read it"]);
+    const [letter, reason] = [...node.store.entries.values()].map(({ value }) =>
+      Buffer.from(value).toString(),
+    );
+    expect([letter, reason]).toEqual(["poison", "Error: cannot read it"]);
+    expect(await mail.redrive()).toBe(1);
+    expect((await mail.receive()).attempt).toBe(1);
+  });
+
+  it("tells how many messages wait, are taken, or dead", async () => {
+    const node = await startNode();
+    const client = await open(node);
+    const mail = client.queue(path, { attemptsMax: 1 });
+    expect(await mail.count()).toEqual({ ready: 0, delayed: 0, taken: 0, dead: 0 });
+    for (const text of ["1", "2", "3", "4"]) await mail.send(text);
+    await mail.send("later", { delayMs: 60_000 });
+    await (await mail.receive()).retry({ reason: "no" });
+    const taken = await mail.receive();
+    expect(await mail.count()).toEqual({ ready: 2, delayed: 1, taken: 1, dead: 1 });
+    await taken.done();
+    expect(await mail.count()).toEqual({ ready: 2, delayed: 1, taken: 0, dead: 1 });
+  });
+
+  it("puts dead letters back with the priorities that they had", async () => {
+    const node = await startNode();
+    const client = await open(node);
+    const mail = client.queue(path, { attemptsMax: 2 });
+    // One dies where it was sent, the other one where it was put to wait.
+    await mail.send("5", { priority: 5 });
+    for (let attempt = 1; attempt <= 2; attempt += 1) await (await mail.receive()).retry({ delayMs: 1 });
+    await mail.send("7", { priority: 7 });
+    await (await client.queue(path, { attemptsMax: 1 }).receive()).retry();
+    await client.put(`${path}/dead/by-hand`, "0");
+    expect(await mail.redrive()).toBe(3);
+    const delivered: string[] = [];
+    for (let count = 0; count < 3; count += 1) {
+      const message = await mail.receive();
+      delivered.push(`${message.text()} ${message.priority}`);
+      await message.done();
+    }
+    expect(delivered).toEqual(["7 7", "5 5", "0 0"]);
+  });
+
+  it("delivers a message again of which nobody could say what is to become of it", async () => {
+    const node = await startNode();
+    const mail = (await open(node)).queue(path);
+    await mail.send("a");
+    let refused = 0;
+    node.onOperation = ({ operation }) => {
+      const isRetry = operation.case === "txn" && operation.value.then[0]?.operation.case === "delete";
+      if (!isRetry || refused > 0) return { kind: "serve" };
+      refused += 1;
+      return { kind: "answer", code: ErrorCode.SPACE_EXCEEDED };
+    };
+    const stop = new AbortController();
+    const attempts: number[] = [];
+    const work = (_signal: AbortSignal, { attempt }: Message): void => {
+      if (attempts.push(attempt) === 1) throw new Error("try it again");
+      stop.abort();
+    };
+    await mail.consume(work, { signal: stop.signal });
+    expect([attempts, refused, keys(node)]).toEqual([[1, 2], 1, []]);
+  });
+
+  it("counts the deliveries to those who died without a word", async () => {
+    const node = await startNode();
+    await (await open(node)).queue(path).send("deadly");
+    for (let i = 0; i < 2; i += 1) {
+      const client = await open(node);
+      await client.queue(path, { attemptsMax: 2 }).receive();
+      await client.close();
+    }
+    const mail = (await open(node)).queue(path, { attemptsMax: 2 });
+    const stop = new AbortController();
+    const given = mail.receive({ signal: stop.signal }).catch((error: unknown) => error);
+    await until(() => keys(node).some((key) => key.includes("/dead/")) && keys(node).length === 2);
+    stop.abort();
+    expect(await given).toBeInstanceOf(Error);
+    expect(keys(node)[0]).toMatch(/^\/queues\/mail\/dead\//);
+  });
+
+  it("consumes until it is told to stop, and ends the work under way first", async () => {
+    const node = await startNode();
+    const mail = (await open(node)).queue(path);
+    for (const text of ["1", "2", "3"]) await mail.send(text);
+    await expect(mail.consume(JSON.parse('"x"'))).rejects.toMatchObject({ code: "INVALID_ARGUMENT" });
+    const stop = new AbortController();
+    const done: string[] = [];
+    const work = async (signal: AbortSignal, message: Message): Promise<void> => {
+      if (message.text() === "2") stop.abort();
+      await new Promise((resolve) => setTimeout(resolve, 10));
+      done.push(`${message.text()} ${signal.aborted}`);
+    };
+    await mail.consume(work, { signal: stop.signal });
+    expect(done).toEqual(["1 false", "2 true"]);
+    expect(keys(node)).toHaveLength(1);
+  });
+
+  it.each([
+    ["returns", { ready: 0, delayed: 0 }],
+    ["throws", { ready: 0, delayed: 1 }],
+  ])("stops while no node answers, and reports in the background that its work %s", async (end, left) => {
+    const node = await startNode();
+    const mail = (await open(node, { requestTimeoutMs: 300 })).queue(path);
+    await mail.send("1", { timeoutMs: 15_000 });
+    const stop = new AbortController();
+    const work = (): void => {
+      node.onOperation = () => {
+        stop.abort();
+        return { kind: "answer", code: ErrorCode.NO_QUORUM };
+      };
+      if (end === "throws") throw new Error("later");
+    };
+    await mail.consume(work, { signal: stop.signal, retryDelayMs: 60_000 });
+    node.onOperation = () => ({ kind: "serve" });
+    await until(() => !keys(node).some((key) => key.includes("/claim/")));
+    expect(await mail.count({ timeoutMs: 15_000 })).toMatchObject(left);
+  });
+
+  it("delivers what was delayed, once it is due, before the others of its priority", async () => {
+    const node = await startNode();
+    const mail = (await open(node)).queue(path);
+    await mail.send("plain");
+    await mail.send("delayed", { delayMs: 1 });
+    await mail.send("urgent", { priority: 1 });
+    while ((await mail.count()).delayed > 0) await setImmediate();
+    const order: string[] = [];
+    await mail.consume((_, message) => order.push(message.text()), { countMax: 3 });
+    expect(order).toEqual(["urgent", "delayed", "plain"]);
+  });
+
+  it("goes on consuming whatever its work throws", async () => {
+    const node = await startNode();
+    const mail = (await open(node)).queue(path, { attemptsMax: 1 });
+    const unspeakable = Object.create(null);
+    for (const thrown of ["half \ud83d", unspeakable, "x".repeat(2_000_000), "last"]) {
+      await mail.send("1");
+      const stop = new AbortController();
+      const work = async (): Promise<never> => {
+        stop.abort();
+        throw thrown;
+      };
+      await mail.consume(work, { signal: stop.signal });
+    }
+    const reasons = keys(node).filter((key) => key.endsWith("/reason"));
+    expect(reasons).toHaveLength(4);
+  });
+
+  it("goes on with all its consumers when one had a message and the others were refused", async () => {
+    const node = await startNode();
+    const mail = (await open(node)).queue(path);
+    const stop = new AbortController();
+    const running = new Set<string>();
+    const work = async (signal: AbortSignal, message: Message): Promise<void> => {
+      if (message.text() === "first") return;
+      running.add(message.text());
+      await until(() => signal.aborted);
+    };
+    const consumed = mail.consume(work, { signal: stop.signal, concurrency: 2 });
+    await mail.send("first");
+    await until(() => keys(node).length === 0);
+    let refusals = 0;
+    node.onOperation = ({ operation }) => {
+      if (operation.case !== "txn") return { kind: "serve" };
+      refusals += 1;
+      return { kind: "answer", code: ErrorCode.QUOTA_EXCEEDED };
+    };
+    await Promise.all([mail.send("2"), mail.send("3")]);
+    await until(() => refusals >= 4);
+    node.onOperation = () => ({ kind: "serve" });
+    await until(() => running.size === 2);
+    stop.abort();
+    await consumed;
+  });
+
+  it("ends after as many messages as asked for, and takes no other one", async () => {
+    const node = await startNode();
+    const mail = (await open(node)).queue(path);
+    for (const text of ["1", "2", "3", "4"]) await mail.send(text);
+    const texts: string[] = [];
+    const work = async (_: AbortSignal, message: Message): Promise<void> => {
+      texts.push(message.text());
+      await setImmediate();
+      if (message.text() === "1" && message.attempt === 1) throw new Error("not yet");
+    };
+    await mail.consume(work, { countMax: 3, concurrency: 2, retryDelayMs: 1 });
+    expect(texts).toHaveLength(4);
+    const { ready, delayed, taken, dead } = await mail.count();
+    expect([ready + delayed, taken, dead]).toEqual([1, 0, 0]);
+  });
+
+  it("counts no failure of what only heeded that it was told to stop", async () => {
+    const node = await startNode();
+    const mail = (await open(node)).queue(path);
+    await mail.send("1");
+    const stop = new AbortController();
+    const failures: ConsumeFailure[] = [];
+    const work = (signal: AbortSignal): void => {
+      stop.abort();
+      signal.throwIfAborted();
+    };
+    await mail.consume(work, { signal: stop.signal, onFailure: (failure) => failures.push(failure) });
+    expect(failures).toEqual([]);
+    expect((await mail.receive({ timeoutMs: 500 })).text()).toBe("1");
+  });
+
+  it("sends as long as it was told to, while no node looks at its length", async () => {
+    const node = await startNode();
+    const client = await open(node, { requestTimeoutMs: 600 });
+    const mail = client.queue(path);
+    node.onOperation = () => ({ kind: "answer", code: ErrorCode.NO_QUORUM });
+    await expect(mail.send("1")).rejects.toMatchObject({ code: "NO_QUORUM" });
+    const sent = mail.send("2", { timeoutMs: 15_000 });
+    // Longer than any request may take.
+    await new Promise((resolve) => setTimeout(resolve, 700));
+    node.onOperation = () => ({ kind: "serve" });
+    expect(await sent).toMatchObject({ path: expect.stringContaining(path) });
+  });
+
+  it("leaves no claim behind when a receiver gives up, however often, and counts no delivery", async () => {
+    const node = await startNode();
+    const mail = (await open(node)).queue(path, { attemptsMax: 2 });
+    await mail.send("a");
+    for (let count = 0; count < 4; count += 1) {
+      const giveUp = new AbortController();
+      node.onOperation = ({ operation }) => {
+        if (operation.case === "txn") giveUp.abort();
+        return { kind: "serve" };
+      };
+      await expect(mail.receive({ signal: giveUp.signal })).rejects.toMatchObject({ code: "CANCELLED" });
+      await until(() => !keys(node).some((key) => key.includes("/claim/")));
+    }
+    const message = await mail.receive();
+    expect([message.text(), message.attempt]).toEqual(["a", 1]);
+  });
+});

@@ -1,0 +1,391 @@
+import { bounds } from "../../bounds.js";
+import type { ClusterClock } from "../../cluster/cluster-clock.js";
+import { isFinal, isPassing } from "../../errors/classification.js";
+import { OutcomeUnknown, type QuorateError, QuotaExceeded } from "../../errors/quorate-error.js";
+import { compare } from "../../kv/compare.js";
+import { op } from "../../kv/op.js";
+import type { ListOptions, MutationOptions, PutOptions } from "../../kv/options.js";
+import type { Listing, PutOutcome, TxnOutcome } from "../../kv/outcome.js";
+import type { TxnOp, TxnSpec } from "../../kv/txn.js";
+import { abortWith, onceAborted } from "../../process/abort-listeners.js";
+import type { CallOptions } from "../../process/call-options.js";
+import { Deadline } from "../../process/deadline.js";
+import type { Departures } from "../../process/departures.js";
+import { Handle } from "../../process/handle.js";
+import { lookingController } from "../../process/looking-controller.js";
+import { RefusalWarning } from "../../process/refusal-warning.js";
+import { DISTURBED_PAUSE_MS, patiently, pause } from "../../process/retry.js";
+import { timeLeft } from "../../process/time-left.js";
+import { within } from "../../process/timeout.js";
+import type { SubtreeStat } from "../../space/space.js";
+import type { AcquireOptions } from "../ownership/options.js";
+import type { QueueClient, SessionSource } from "../ownership/queue-client.js";
+import { comesOfStopping, type OwnedWork } from "../ownership/run-while-owned.js";
+import { whileWaiting } from "../ownership/waiting.js";
+import { queueCalls } from "./arguments.js";
+import { giveBack, Message } from "./message.js";
+import type { ConsumeOptions, MessageOptions, QueueCount, QueueOptions, SendOptions } from "./options.js";
+import { claimed, QueuePaths } from "./queue-paths.js";
+import { Claimant } from "./receive.js";
+
+/** The longest time before a message is delivered again, in milliseconds. */
+const RETRY_DELAY_MAX_MS = 3_600_000;
+
+/** What a message queue needs from a client, besides its session. */
+export interface MessageClient {
+  list(path: string, options?: ListOptions): Promise<Listing>;
+  put(path: string, value: string | Uint8Array, options?: PutOptions): Promise<PutOutcome>;
+  txn(spec: TxnSpec, options?: MutationOptions): Promise<TxnOutcome>;
+  stat(path: string, options?: CallOptions): Promise<SubtreeStat>;
+}
+
+/**
+ * A queue of messages, each delivered at least once, and again until a receiver says that it is done.
+ *
+ * Invariant: a sent message is in the queue, or among the dead letters, until a receiver that has it calls
+ * `done`. Nobody else gets it while its receiver's session lives.
+ *
+ * @example
+ * const mail = quorate.queue("/queues/mail");
+ * await mail.send("to Ann");
+ * await mail.consume(async (signal, message) => deliver(message.text(), { signal }));
+ */
+export class MessageQueue extends Handle {
+  readonly #client: MessageClient;
+  readonly #sessions: SessionSource;
+  /** Due times are by the servers' clocks, so that a sender whose own is wrong delays nothing. */
+  readonly #clock: ClusterClock;
+  readonly #paths: QueuePaths;
+  readonly #attemptsMax: number;
+  readonly #lengthMax: number;
+  /** The claimant of each session that receives messages. */
+  readonly #claimants = new WeakMap<QueueClient, Claimant>();
+  /** How many messages may be sent before the length is measured again. */
+  #credit = 0;
+  /** Pending while the length is measured. */
+  #measuring: Promise<void> | undefined;
+  /** Why the last measurement failed. */
+  #trouble: QuorateError | undefined;
+
+  constructor(
+    client: MessageClient,
+    sessions: SessionSource,
+    clock: ClusterClock,
+    root: string,
+    options: QueueOptions,
+  ) {
+    super();
+    this.#clock = clock;
+    this.#client = client;
+    this.#sessions = sessions;
+    this.#paths = new QueuePaths(root);
+    this.#attemptsMax = options.attemptsMax ?? 10;
+    this.#lengthMax = options.lengthMax ?? bounds.queueLengthMax;
+  }
+
+  toJSON(): Readonly<Record<string, unknown>> {
+    return { path: this.#paths.root };
+  }
+
+  /**
+   * Puts a message into the queue, and resolves with its path. Rejects with QuotaExceeded when the queue is
+   * full, and with OutcomeUnknown when it may or may not be there: sending it again may duplicate it.
+   */
+  async send(
+    ...given: [value: string | Uint8Array, options?: SendOptions]
+  ): Promise<{ readonly path: string }> {
+    const [value, { priority = 0, delayMs = 0, ...mutation }] = queueCalls.send(...given);
+    const left = timeLeft({ timeoutMs: await this.#admit(mutation) });
+    const lane =
+      delayMs === 0
+        ? this.#paths.readyLane(priority)
+        : this.#paths.laterLane({ dueMs: (await this.#clock.now()) + delayMs, priority, deliveries: 0 });
+    const { path } = await this.#client.put(lane, value, { ...mutation, ...left(), sequential: true });
+    return { path };
+  }
+
+  /**
+   * Sends a message as part of a transaction: for `then` of `txn`, or `tx.add` in `transact`. The message is
+   * there if the transaction is, so a compare with a key of your own makes it come only once, however often
+   * you try. It is not held up by `lengthMax`.
+   *
+   * @example
+   * await quorate.txn({
+   *   compares: [compare.version("/orders/7").equals(0)],
+   *   then: [op.put("/orders/7", order), mail.sendOp("order 7")],
+   * });
+   */
+  sendOp(...given: [value: string | Uint8Array, options?: MessageOptions]): TxnOp {
+    const [value, { priority = 0 }] = queueCalls.sendOp(...given);
+    return op.put(this.#paths.readyLane(priority), value, { sequential: true });
+  }
+
+  /** Waits for a message. `timeoutMs` limits the wait, which is unlimited by default. */
+  async receive(...given: [options?: AcquireOptions]): Promise<Message> {
+    const [options] = queueCalls.receive(...given);
+    return this.#receive("queue.receive", options);
+  }
+
+  /** `action` is the call that asks for it. */
+  async #receive(
+    action: string,
+    { signal, timeoutMs = Number.POSITIVE_INFINITY }: AcquireOptions,
+  ): Promise<Message> {
+    const deadline = new Deadline(timeoutMs);
+    try {
+      const client = await this.#sessions.onSession(action, { signal, timeoutMs });
+      for (;;) {
+        const waiting = { signal, timeoutMs: deadline.leftMs };
+        const message = await whileWaiting(client, this.#paths.root, waiting, (stop) =>
+          this.#next(client, stop.signal),
+        );
+        if (message.attempt <= this.#attemptsMax) return message;
+        const reason = "no receiver said what became of it";
+        await message.retry({ reason, ...waiting }).finally(() => message[Symbol.asyncDispose]());
+      }
+    } finally {
+      deadline.cancel();
+    }
+  }
+
+  /**
+   * Runs `work` on one message after the other. When `work` returns, the message is done, even if `work` was
+   * told to stop: if it has not finished then, let it throw, as `signal.throwIfAborted()` does. When it
+   * throws, the message is delivered again later. Ends when `signal` is aborted, once the work under way has
+   * ended, or after `countMax` messages; if no node answers then, the outcome of the last work is reported in
+   * the background. Rejects when the client is over, or if no message could ever be taken for lack of a right
+   * or of space: taking one writes two keys. If that begins later, it waits, and the process warns.
+   */
+  async consume(...given: [work: OwnedWork<Message, unknown>, options?: ConsumeOptions]): Promise<void> {
+    const [, { signal, concurrency = 1, countMax = Number.POSITIVE_INFINITY, ...failing }] =
+      queueCalls.consume(...given);
+    const { signal: stopped } = signal === undefined ? new AbortController() : { signal };
+    const { departures } = this.#sessions;
+    const refusals = new RefusalWarning(`queue.consume ${this.#paths.root}: no message can be taken`);
+    const shared = { stopped, failing, departures, refusals };
+    const consuming = { ...shared, work: given[0], hasBegun: false, left: countMax };
+    const consumers = Array.from({ length: concurrency }, () => this.#consume(consuming));
+    const ends = await Promise.allSettled(consumers);
+    for (const end of ends) if (end.status === "rejected") throw end.reason;
+  }
+
+  /**
+   * How many messages there are, at one moment. Reads the names of all of them: some 10 ms for a thousand.
+   */
+  async count(...given: [options?: CallOptions]): Promise<QueueCount> {
+    const [options] = queueCalls.count(...given);
+    const left = timeLeft(options);
+    let nowMs: number | undefined;
+    const count = { ready: 0, delayed: 0, taken: 0, dead: 0 };
+    let last: { readonly path: string; readonly kind: "ready" | "delayed" } | undefined;
+    let page: { readonly after?: string | undefined; readonly revision?: number } = {};
+    for (;;) {
+      const names = { ...options, ...left(), ...page, recursive: true, keysOnly: true };
+      const { nodes, more, revision } = await this.#client.list(this.#paths.root, names);
+      for (const { path } of nodes) {
+        const place = this.#paths.place(path);
+        if (place !== undefined) {
+          // Only messages that were delayed have a time, and need a clock.
+          if (place.dueMs > 0) nowMs ??= await this.#clock.now();
+          last = { path, kind: place.dueMs > (nowMs ?? 0) ? "delayed" : "ready" };
+          count[last.kind] += 1;
+        } else if (this.#paths.isDeadLetter(path)) count.dead += 1;
+        else if (last !== undefined && claimed(path) === last.path) {
+          // A claim directly follows its message; other entries may wait behind the claim.
+          count[last.kind] -= 1;
+          count.taken += 1;
+          last = undefined;
+        }
+      }
+      if (!more) return count;
+      page = { after: nodes.at(-1)?.path, revision: page.revision ?? revision };
+    }
+  }
+
+  /**
+   * Puts all dead letters back into the queue, as new messages of the same priorities. Resolves with how many
+   * there were.
+   */
+  async redrive(...given: [options?: CallOptions]): Promise<number> {
+    const [options] = queueCalls.redrive(...given);
+    const left = timeLeft(options);
+    const { dead } = this.#paths;
+    let count = 0;
+    let after: string | undefined;
+    for (;;) {
+      const { nodes, more } = await this.#client.list(dead, { ...options, ...left(), after });
+      for (const { path, entry } of nodes) {
+        after = path;
+        if (entry === undefined) continue;
+        const compares = [compare.modRevision(path).equals(entry.modRevision)];
+        const put = op.put(this.#paths.readyLane(this.#paths.priorityOfDead(path)), entry.value, {
+          sequential: true,
+        });
+        const { succeeded } = await this.#client.txn(
+          { compares, then: [op.delete(path, { recursive: true }), put] },
+          { ...options, ...left() },
+        );
+        if (succeeded) count += 1;
+      }
+      if (!more) return count;
+    }
+  }
+
+  async #next(client: QueueClient, signal: AbortSignal): Promise<Message> {
+    const claimant = this.#claimants.get(client) ?? new Claimant(client, this.#paths, this.#clock);
+    this.#claimants.set(client, claimant);
+    for (;;) {
+      const claim = await claimant.next(signal);
+      if (!client.lapsed && !signal.aborted)
+        return new Message(client, this.#paths, claim, this.#attemptsMax, this.#clock);
+      // The session may have expired: hand out no message until a keepalive was answered.
+      void giveBack(client, claim, true);
+      signal.throwIfAborted();
+      await pause(DISTURBED_PAUSE_MS);
+    }
+  }
+
+  async #consume(consuming: Consuming): Promise<void> {
+    const { stopped } = consuming;
+    while (!stopped.aborted && consuming.left > 0) {
+      // Before there is a message: the others must not take one more than asked for.
+      consuming.left -= 1;
+      let isDone = false;
+      try {
+        const message = await consuming.refusals.of(this.#receive("queue.consume", { signal: stopped }));
+        consuming.hasBegun = true;
+        isDone = await deal(message, consuming);
+      } catch (error) {
+        if (stopped.aborted) return;
+        if (isFinal(error, !consuming.hasBegun)) throw error;
+        await pause(DISTURBED_PAUSE_MS);
+      } finally {
+        if (!isDone) consuming.left += 1;
+      }
+    }
+  }
+
+  /** Admits messages in the order in which they are sent. Resolves with the time left for the send itself. */
+  async #admit({ signal, timeoutMs = this.#sessions.requestTimeoutMs }: MutationOptions): Promise<number> {
+    const left = timeLeft({ timeoutMs });
+    const waiting = new AbortController();
+    const admit = async (): Promise<void> => {
+      while (this.#credit === 0 || this.#measuring !== undefined) {
+        this.#measuring ??= this.#measure().finally(() => {
+          this.#measuring = undefined;
+        });
+        try {
+          await this.#measuring;
+        } catch (error) {
+          if (!isPassing(error)) throw error;
+        }
+        if (waiting.signal.aborted) return;
+      }
+      this.#credit -= 1;
+    };
+    try {
+      await within(admit(), "queue.send", { signal, timeoutMs }, timeoutMs, () => this.#trouble);
+    } finally {
+      waiting.abort();
+    }
+    return left().timeoutMs ?? timeoutMs;
+  }
+
+  /** Measures the length, and then admits messages for a tenth of the room left. */
+  async #measure(): Promise<void> {
+    // Half the usual timeout, so that a sender that waits for the usual time still hears why it fails.
+    const timeoutMs = Math.max(1, this.#sessions.requestTimeoutMs / 2);
+    const { keys } = await this.#client.stat(this.#paths.messages, { timeoutMs }).catch(async (error) => {
+      this.#trouble = error;
+      // Pause here, while others share this measurement, so that later senders stay behind those that wait
+      // already.
+      if (isPassing(error)) await pause(DISTURBED_PAUSE_MS);
+      throw error;
+    });
+    this.#trouble = undefined;
+    const room = this.#lengthMax - keys;
+    if (room <= 0) {
+      const message = `queue ${this.#paths.root}: it has ${keys} keys, at most ${this.#lengthMax} (lengthMax)`;
+      throw new QuotaExceeded(`${message}: wait until some messages are done`);
+    }
+    this.#credit = Math.ceil(room / 10);
+  }
+}
+
+/** What the concurrent consumers of one call share. */
+interface Consuming {
+  readonly work: OwnedWork<Message, unknown>;
+  readonly stopped: AbortSignal;
+  /** How to handle a message whose work threw. */
+  readonly failing: Pick<ConsumeOptions, "retryDelayMs" | "onFailure">;
+  readonly departures: Departures;
+  readonly refusals: RefusalWarning;
+  /** Whether any of them has had a message. */
+  hasBegun: boolean;
+  /** How many more messages any of them may take. */
+  left: number;
+}
+
+/** Works on a message, and reports its outcome. Resolves with whether the message is done. */
+async function deal(message: Message, consuming: Consuming): Promise<boolean> {
+  const { work, stopped, failing } = consuming;
+  const { retryDelayMs = 1_000, onFailure } = failing;
+  // No time limit: a message whose outcome is not reported would be worked on again.
+  const timeoutMs = Number.POSITIVE_INFINITY;
+  const stop = lookingController(() => message.signal.aborted);
+  const forget = abortWith(stop, [message.signal, stopped]);
+  let report: Promise<void> | undefined;
+  try {
+    // Do not start work under an aborted signal: it might wait for ever for an `abort` event.
+    if (stop.signal.aborted) return false;
+    try {
+      await work(stop.signal, message);
+    } catch (error) {
+      // Stopped, not failed: somebody else gets the message at once.
+      if (stop.signal.aborted && comesOfStopping(error, stop.signal)) return false;
+      const { path, value, attempt } = message;
+      onFailure?.({ error, path, value, attempt });
+      const delayMs = Math.min(RETRY_DELAY_MAX_MS, retryDelayMs * 2 ** (attempt - 1));
+      report = patiently(
+        () => message.retry({ delayMs, reason: reasonOf(error), timeoutMs }),
+        message.signal,
+      );
+      return false;
+    }
+    report = patiently(() => message.done({ timeoutMs }), message.signal);
+    return true;
+  } finally {
+    forget();
+    // If the outcome could not be reported, somebody else gets the message.
+    const letGo = (): Promise<void> => message[Symbol.asyncDispose]();
+    await (report === undefined ? letGo() : untilReported(report.finally(letGo), consuming));
+  }
+}
+
+/**
+ * Waits for a report. Once the consumer is stopped, only as long as for anything that is given up: a program
+ * must be able to shut down during an outage. The report then goes on in the background.
+ */
+function untilReported(report: Promise<void>, { stopped, departures }: Consuming): Promise<void> {
+  return new Promise((resolve, reject) => {
+    const late = (): QuorateError => new OutcomeUnknown("queue.consume: it reports in the background");
+    const forget = onceAborted(stopped, () => void departures.wait(report, late).catch(reject));
+    report.then(resolve, reject).finally(forget);
+  });
+}
+
+/** UTF-16 units of an error's text that are stored with a failed message. */
+const REASON_UNITS_MAX = 1_000;
+
+/**
+ * The text of an error in a form that can be stored. Never throws: the message must be delivered again,
+ * whatever the work threw.
+ */
+function reasonOf(error: unknown): string {
+  try {
+    // Half of a surrogate pair becomes a replacement character.
+    return Buffer.from(String(error).slice(0, REASON_UNITS_MAX)).toString();
+  } catch {
+    return "it threw something that cannot be told";
+  }
+}

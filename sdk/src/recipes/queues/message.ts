@@ -1,0 +1,200 @@
+import type { ClusterClock } from "../../cluster/cluster-clock.js";
+import { Closed, OutcomeUnknown, type QuorateError } from "../../errors/quorate-error.js";
+import type { Entry } from "../../kv/entry.js";
+import { op } from "../../kv/op.js";
+import type { Ownership } from "../../kv/options.js";
+import type { TxnOp } from "../../kv/txn.js";
+import type { CallOptions } from "../../process/call-options.js";
+import { Handle } from "../../process/handle.js";
+import { lookingController } from "../../process/looking-controller.js";
+import { leaveQueue } from "../ownership/departure.js";
+import { entryPath } from "../ownership/queue.js";
+import type { QueueClient } from "../ownership/queue-client.js";
+import { messageCalls } from "./arguments.js";
+import type { RetryOptions } from "./options.js";
+import { claimOf, deliveriesOf, type Place, type QueuePaths } from "./queue-paths.js";
+
+/** A message that was claimed. */
+export interface Claim {
+  readonly place: Place;
+  readonly entry: Entry;
+  readonly token: number;
+  readonly attempt: number;
+}
+
+/**
+ * A delivered message. It belongs to this receiver until the receiver reports the outcome or its session
+ * ends. Pass it as `fence` with every write of the work on it: the cluster refuses those of a receiver that
+ * was paused while somebody else got the message.
+ *
+ * @example
+ * await using message = await mail.receive();
+ * await send(message.json());
+ * await message.done();
+ */
+export class Message extends Handle implements Ownership, AsyncDisposable {
+  readonly #client: QueueClient;
+  readonly #paths: QueuePaths;
+  readonly #claim: Claim;
+  readonly #attemptsMax: number;
+  readonly #clock: ClusterClock;
+  /**
+   * Looks at the session's clock, so that a process that was paused sees a loss even before its timers run.
+   */
+  readonly #lost = lookingController(() => this.#client.lapsed);
+  readonly #unsubscribe: () => void;
+  /**
+   * Resolves when the last retry has the time and is sent: whatever else ends the hold must come after it.
+   */
+  #retried: Promise<unknown> | undefined;
+  /** Once the message is no longer held, resolves when its claim is gone. */
+  #givenBack: Promise<void> = Promise.resolve();
+
+  constructor(
+    client: QueueClient,
+    paths: QueuePaths,
+    claim: Claim,
+    attemptsMax: number,
+    clock: ClusterClock,
+  ) {
+    super();
+    this.#clock = clock;
+    this.#client = client;
+    this.#paths = paths;
+    this.#claim = claim;
+    this.#attemptsMax = attemptsMax;
+    this.#unsubscribe = client.onLapse((reason) => this.#end(reason));
+  }
+
+  /** The lock that the message's receiver holds. */
+  get key(): string {
+    return claimOf(this.#claim.place.path);
+  }
+
+  /** Fencing token: each delivery has a greater one. */
+  get token(): number {
+    return this.#claim.token;
+  }
+
+  /** Path of the message. */
+  get path(): string {
+    return this.#claim.place.path;
+  }
+
+  get priority(): number {
+    return this.#claim.place.priority;
+  }
+
+  /** Which delivery this is: 1 for the first, more if somebody may have worked on the message before. */
+  get attempt(): number {
+    return this.#claim.attempt;
+  }
+
+  get value(): Uint8Array {
+    return this.#claim.entry.value;
+  }
+
+  /**
+   * Aborted once the outcome was reported, or once somebody else may get the message: then it is given back.
+   * A revoked session shows only with its next keepalive, up to a third of its TTL later; fences refuse at
+   * once.
+   */
+  get signal(): AbortSignal {
+    // Looks at the session's clock, so that a process that was paused sees it even before its timers run.
+    if (this.#client.lapsed && !this.#lost.signal.aborted) {
+      this.#end(
+        new Closed(`${this.path}: the session may have expired, and somebody else may get the message`),
+      );
+    }
+    return this.#lost.signal;
+  }
+
+  /** What was sent, as text. */
+  text(): string {
+    return this.#claim.entry.text();
+  }
+
+  /** The value read as JSON. Throws SyntaxError if it is not JSON. */
+  json(): unknown {
+    return this.#claim.entry.json();
+  }
+
+  toJSON(): Readonly<Record<string, unknown>> {
+    const { path, attempt, priority, token } = this;
+    return { path, attempt, priority, token, held: !this.signal.aborted };
+  }
+
+  /**
+   * Removes the message for good. Rejects with Fenced when somebody else has it by now, or its outcome was
+   * reported before, and with OutcomeUnknown when no answer came: then it may be delivered again.
+   */
+  done(...given: [options?: CallOptions]): Promise<void> {
+    return this.#settle([], ...messageCalls.done(...given));
+  }
+
+  /**
+   * Gives it back to be delivered again; after the last delivery that the queue allows, makes it a dead
+   * letter.
+   */
+  retry(...given: [options?: RetryOptions]): Promise<void> {
+    const [{ delayMs = 0, reason = "", ...call }] = messageCalls.retry(...given);
+    const { attempt, priority, path } = this;
+    if (attempt >= this.#attemptsMax) {
+      const letter = this.#paths.deadLetter(path);
+      return this.#settle([op.put(letter, this.value), op.put(`${letter}/reason`, reason)], call);
+    }
+    const now = this.#clock.now();
+    this.#retried = now;
+    return now.then((nowMs) => {
+      const lane = this.#paths.laterLane({ dueMs: nowMs + delayMs, priority, deliveries: attempt });
+      return this.#settle([op.put(lane, this.value, { sequential: true })], call);
+    });
+  }
+
+  /**
+   * Gives it back at once, unless its outcome was reported. If that takes too long, it goes on in the
+   * background.
+   */
+  async [Symbol.asyncDispose](): Promise<void> {
+    if (this.#retried !== undefined) await this.#retried;
+    this.#end(new Closed(`${this.path}: given back`));
+    const late = (): QuorateError => new OutcomeUnknown(`${this.path}: it is given back in the background`);
+    await this.#client.departures.wait(this.#givenBack, late).catch(() => undefined);
+  }
+
+  /**
+   * Deletes the message with everything below it, including its claim, and runs `then`, in one transaction.
+   */
+  async #settle(then: readonly TxnOp[], options: CallOptions): Promise<void> {
+    const spec = { then: [op.delete(this.path, { recursive: true }), ...then] };
+    await this.#client.txn(spec, { ...options, fence: { key: this.key, token: this.token } });
+    this.#end(new Closed(`${this.path}: dealt with`), Promise.resolve());
+  }
+
+  /**
+   * Ends this receiver's hold on the message. Deletes the claim unless it is `gone`: left there, it would
+   * keep the message from everybody for as long as the session lives.
+   */
+  #end(reason: QuorateError, gone?: Promise<void>): void {
+    if (this.#lost.signal.aborted) return;
+    this.#givenBack = gone ?? giveBack(this.#client, this.#claim);
+    this.#lost.abort(reason);
+    this.#unsubscribe();
+  }
+}
+
+/**
+ * Gives a message back, and resolves once somebody else can have it. Never rejects. `unseen`: the claim came
+ * too late for its receiver, so nobody saw the message; if it was the first claim at this place, it does not
+ * count as a delivery.
+ */
+export function giveBack(
+  client: QueueClient,
+  { place, token, attempt }: Claim,
+  unseen = false,
+): Promise<void> {
+  const key = claimOf(place.path);
+  const isFirst = attempt === place.deliveries + 1;
+  const counted = unseen && isFirst ? [deliveriesOf(place.path)] : [];
+  return leaveQueue(client, { key, path: entryPath(key, token), token }, counted);
+}

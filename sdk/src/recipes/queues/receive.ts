@@ -1,0 +1,276 @@
+import { bounds } from "../../bounds.js";
+import type { ClusterClock } from "../../cluster/cluster-clock.js";
+import { SessionExpired } from "../../errors/quorate-error.js";
+import { compare } from "../../kv/compare.js";
+import { op } from "../../kv/op.js";
+import { onAbort, onceAborted } from "../../process/abort-listeners.js";
+import { patiently } from "../../process/retry.js";
+import { untilDeadline } from "../../process/timeout.js";
+import type { WatchEvent } from "../../watch/watch-event.js";
+import type { QueueClient } from "../ownership/queue-client.js";
+import { type Claim, giveBack } from "./message.js";
+import { claimed, claimOf, deliveriesOf, type Place, type QueuePaths } from "./queue-paths.js";
+
+/** Fewest and most free messages that one look asks for: that many receivers can go for different ones. */
+const FREE_MIN = 32;
+const FREE_MAX = 1_024;
+
+/** Keys read in the first page, and the most in any: a message that is being worked on has three. */
+const PAGE_NODES = 128;
+const PAGE_NODES_MAX = 4_096;
+
+/** Most lost rounds in a row that count: after that, receivers go no further back. */
+const MISSES_MAX = 8;
+
+/** The messages that can be delivered. */
+interface Look {
+  /** In the order of delivery. */
+  readonly free: readonly Place[];
+  /** Changes after this revision may have been missed. */
+  readonly revision: number;
+  /** When the next one is due; Infinity if there is none. */
+  readonly dueMs: number;
+}
+
+/** What a look at a queue takes. */
+interface Looking {
+  readonly client: QueueClient;
+  readonly paths: QueuePaths;
+  readonly clock: ClusterClock;
+  readonly signal: AbortSignal;
+}
+
+/** A caller that waits for a message. */
+interface Receiver {
+  readonly signal: AbortSignal;
+  /** Returns whether it still wanted one. */
+  readonly take: (claim: Claim) => boolean;
+  readonly fail: (reason: unknown) => void;
+}
+
+/**
+ * Claims messages for all receivers that a session has at a queue. On their own, they would all go for the
+ * first message, and each would read past everything that the others have claimed.
+ */
+export class Claimant {
+  readonly #client: QueueClient;
+  readonly #paths: QueuePaths;
+  readonly #clock: ClusterClock;
+  /** In the order in which they came. */
+  readonly #waiting = new Set<Receiver>();
+  /** Aborted once nobody waits; undefined while nobody is being served. */
+  #deserted: AbortController | undefined;
+  /** How often in a row somebody else was quicker. */
+  #misses = 0;
+
+  constructor(client: QueueClient, paths: QueuePaths, clock: ClusterClock) {
+    this.#clock = clock;
+    this.#client = client;
+    this.#paths = paths;
+  }
+
+  /**
+   * Waits for a message, and claims it. Rejects once the signal is aborted; a claim that was under way then
+   * is given back.
+   */
+  next(signal: AbortSignal): Promise<Claim> {
+    return new Promise((resolve, reject) => {
+      let forget = (): void => undefined;
+      const end = (settle: () => void): boolean => {
+        if (!this.#waiting.delete(receiver)) return false;
+        forget();
+        if (this.#waiting.size === 0) this.#deserted?.abort();
+        settle();
+        return true;
+      };
+      const receiver: Receiver = {
+        signal,
+        take: (claim) => end(() => resolve(claim)),
+        fail: (reason) => end(() => reject(reason)),
+      };
+      this.#waiting.add(receiver);
+      forget = onceAborted(signal, () => receiver.fail(signal.reason));
+      if (this.#deserted === undefined) void this.#serve();
+    });
+  }
+
+  async #serve(): Promise<void> {
+    while (this.#waiting.size > 0) {
+      this.#deserted = new AbortController();
+      const { signal } = this.#deserted;
+      try {
+        while (!signal.aborted) await this.#round(signal);
+      } catch (error) {
+        // Those who have come since the abort must not fail.
+        if (!signal.aborted) for (const receiver of [...this.#waiting]) receiver.fail(error);
+      }
+    }
+    this.#deserted = undefined;
+  }
+
+  async #round(signal: AbortSignal): Promise<void> {
+    const [client, paths, clock] = [this.#client, this.#paths, this.#clock];
+    const reach = (receivers: number): number => receivers * (1 + 2 * this.#misses);
+    const { free, revision, dueMs } = await patiently(
+      () => look({ client, paths, clock, signal }, reach(this.#waiting.size)),
+      signal,
+    );
+    signal.throwIfAborted();
+    if (free.length === 0) {
+      this.#misses = 0;
+      await untilNews({ client, paths, clock, signal }, revision + 1, dueMs);
+      return;
+    }
+    const receivers = [...this.#waiting].slice(0, free.length);
+    // Take the first ones; after lost rounds, random ones further back.
+    const spare = Math.min(free.length, reach(receivers.length)) - receivers.length;
+    const first = Math.floor(Math.random() * (spare + 1));
+    const places = free.slice(first, first + receivers.length);
+    const missed = await Promise.all(
+      places.map(async (place, at) => {
+        const receiver = receivers[at];
+        return receiver !== undefined && !(await this.#claim(receiver, place));
+      }),
+    );
+    this.#misses = missed.includes(true) ? Math.min(MISSES_MAX, this.#misses + 1) : 0;
+  }
+
+  /** Returns whether nobody else was quicker. */
+  async #claim(receiver: Receiver, place: Place): Promise<boolean> {
+    const { signal } = receiver;
+    try {
+      const claim = await patiently(() => claimOrGiveBack(this.#client, place, signal), signal);
+      if (claim === undefined) return false;
+      if (!receiver.take(claim)) void giveBack(this.#client, claim, true);
+    } catch (error) {
+      receiver.fail(error);
+    }
+    return true;
+  }
+}
+
+/** Finds the free messages that come first, as many as are wanted if there are that many. */
+async function look(queue: Looking, wanted: number): Promise<Look> {
+  const count = Math.min(FREE_MAX, Math.max(FREE_MIN, wanted));
+  const [later, ready] = await Promise.all([
+    scan(queue, undefined, count),
+    scan(queue, queue.paths.ready, count),
+  ]);
+  const free = [...later.free, ...ready.free].sort((a, b) => b.priority - a.priority);
+  return { free, revision: Math.min(later.revision, ready.revision), dueMs: later.dueMs };
+}
+
+/**
+ * Reads unclaimed messages after a path, up to `count` or the next one that is not due; without a path, only
+ * those delayed or retried.
+ */
+async function scan(
+  { client, paths, clock, signal }: Looking,
+  from: string | undefined,
+  count: number,
+): Promise<Look> {
+  const free: Place[] = [];
+  const options = { recursive: true, keysOnly: true, signal } as const;
+  let behind = from;
+  let seen: number | undefined;
+  let nowMs: number | undefined;
+  // Messages that others have come first, and may be many.
+  for (let limit = PAGE_NODES; ; limit = Math.min(PAGE_NODES_MAX, 2 * limit)) {
+    const { nodes, more, revision } = await client.list(paths.messages, { ...options, limit, after: behind });
+    seen ??= revision;
+    for (const { path } of nodes) {
+      if (from !== paths.ready && path > paths.ready)
+        return { free, revision: seen, dueMs: Number.POSITIVE_INFINITY };
+      // A claim directly follows its message.
+      if (claimed(path) === free.at(-1)?.path && free.length > 0) free.pop();
+      const place = paths.place(path);
+      if (place === undefined) continue;
+      // Only messages that were delayed have a time, and need a clock.
+      if (place.dueMs > 0) nowMs ??= await clock.now();
+      if (place.dueMs > (nowMs ?? 0) || free.length > count)
+        return { free: free.slice(0, count), revision: seen, dueMs: place.dueMs };
+      free.push(place);
+    }
+    behind = nodes.at(-1)?.path ?? behind;
+    if (!more) return { free, revision: seen, dueMs: Number.POSITIVE_INFINITY };
+  }
+}
+
+/** Undefined when somebody else was quicker. */
+async function claimOrGiveBack(
+  client: QueueClient,
+  place: Place,
+  signal: AbortSignal,
+): Promise<Claim | undefined> {
+  // Wait until the outcome is known or the session over: a claim given up half-way could keep the message
+  // from everybody.
+  const claiming = claimPlace(client, place);
+  const late = (): SessionExpired => new SessionExpired(`${place.path}: not claimed`);
+  try {
+    return await untilDeadline(claiming, Number.POSITIVE_INFINITY, late, signal);
+  } catch (error) {
+    claiming.then(
+      (claim) => (claim === undefined ? undefined : giveBack(client, claim, true)),
+      () => undefined,
+    );
+    throw error;
+  }
+}
+
+async function claimPlace(client: QueueClient, place: Place): Promise<Claim | undefined> {
+  const { path } = place;
+  const outcome = await client.txn(
+    {
+      compares: [compare.exists(path), compare.missing(claimOf(path), { recursive: true })],
+      then: [
+        op.get(path),
+        op.put(claimOf(path), "", { sequential: true, lease: "session" }),
+        op.put(deliveriesOf(path), "", { returnPrevious: true }),
+      ],
+      // Or a queue that has used up its quota could never be emptied.
+      usesReserve: true,
+    },
+    { timeoutMs: Number.POSITIVE_INFINITY },
+  );
+  const [read, put, counted] = outcome.results;
+  if (!outcome.succeeded || read?.kind !== "get" || read.entry === undefined) return undefined;
+  if (put?.kind !== "put" || counted?.kind !== "put") return undefined;
+  const attempt = place.deliveries + (counted.previous?.version ?? 0) + 1;
+  return { place, entry: read.entry, token: outcome.revision, attempt };
+}
+
+/** Resolves when a message may have become free, or the clock is to be looked at again. */
+async function untilNews(
+  { client, paths, clock, signal }: Looking,
+  fromRevision: number,
+  dueMs: number,
+): Promise<void> {
+  const wake = new AbortController();
+  const forget = onAbort(signal, () => wake.abort());
+  // Rounded up, since a timer that ends too early costs another look.
+  const leftMs = Math.min(bounds.clockLookMs, Math.max(0, Math.ceil(dueMs - clock.nowMs)));
+  const timer = dueMs === Number.POSITIVE_INFINITY ? undefined : setTimeout(() => wake.abort(), leftMs);
+  const unservedTimeoutMs = Number.POSITIVE_INFINITY;
+  const options = { recursive: true, fromRevision, signal: wake.signal, unservedTimeoutMs } as const;
+  try {
+    let gone = "";
+    for await (const event of client.watch(paths.messages, options)) {
+      if (event.kind === "delete" && paths.place(event.path) !== undefined) gone = event.path;
+      else if (isNews(event, paths, gone)) return;
+    }
+  } catch (error) {
+    signal.throwIfAborted();
+    const isCompacted = error instanceof Error && "code" in error && error.code === "COMPACTED";
+    if (!wake.signal.aborted && !isCompacted) throw error;
+  } finally {
+    forget();
+    clearTimeout(timer);
+  }
+}
+
+/** Whether a message was added, or a claim ended without its message, whose delete would come first. */
+function isNews({ kind, path }: WatchEvent, paths: QueuePaths, gone: string): boolean {
+  if (kind === "put") return paths.place(path) !== undefined;
+  const message = claimed(path);
+  return message !== undefined && message !== gone;
+}

@@ -1,0 +1,27 @@
+import { optionsOf } from "../../arguments/option-reader.js";
+import { nonEmptyText } from "../../arguments/readers.js";
+import { Refusal } from "../../arguments/refusal.js";
+import { runOptions } from "../ownership/arguments.js";
+import { CronSchedule } from "./cron-schedule.js";
+import type { CronOptions } from "./options.js";
+
+/** A cron pattern: five fields, or six with seconds first. */
+export function cronPattern(value: unknown): string {
+  return understood(nonEmptyText(value), (pattern) => new CronSchedule(pattern, "UTC"));
+}
+
+/** The name of a time zone that this machine knows. */
+function timezone(value: unknown): string {
+  return understood(nonEmptyText(value), (name) => new Intl.DateTimeFormat("en", { timeZone: name }));
+}
+
+function understood(text: string, read: (text: string) => unknown): string {
+  try {
+    read(text);
+    return text;
+  } catch (cause) {
+    throw new Refusal(cause instanceof Error ? cause.message : String(cause), { cause });
+  }
+}
+
+export const cronOptions = optionsOf<CronOptions>({ ...runOptions.readers, timezone });

@@ -1,0 +1,127 @@
+import { ErrorCode } from "@quorate/proto";
+import { describe, expect, it, vi } from "vitest";
+import { fakeCluster, until } from "../../../test-support/fake-cluster.js";
+import type { Quorate } from "../../client/quorate.js";
+import { CronSchedule } from "./cron-schedule.js";
+import type { CronRun } from "./every-cron.js";
+
+const { startNode, open } = fakeCluster();
+const everySecond = "* * * * * *";
+
+/** Runs the job `/jobs/a` until it was done for a time, and returns the times that it was done for. */
+async function runOnce(client: Quorate): Promise<Date[]> {
+  const stop = new AbortController();
+  const runs: Date[] = [];
+  const work = (_signal: AbortSignal, { at }: CronRun): void => {
+    runs.push(at);
+    stop.abort();
+  };
+  await client.everyCron("/jobs/a", everySecond, work, { signal: stop.signal });
+  return runs;
+}
+
+describe("a schedule", () => {
+  it("names the next time, or of several that passed the latest", () => {
+    const nightly = new CronSchedule("0 3 * * *", "UTC");
+    const last = new Date("2026-03-01T03:00:00Z");
+    const next = (now: string): string | undefined => nightly.next(last, new Date(now))?.toISOString();
+    expect(next("2026-03-01T03:00:01Z")).toBe("2026-03-02T03:00:00.000Z");
+    expect(next("2026-03-02T03:00:00Z")).toBe("2026-03-02T03:00:00.000Z");
+    expect(next("2026-03-02T03:00:00.5Z")).toBe("2026-03-02T03:00:00.000Z");
+    expect(next("2026-03-09T12:00:00Z")).toBe("2026-03-09T03:00:00.000Z");
+    expect(new CronSchedule("0 0 0 1 1 * 2020", "UTC").next(last, last)).toBeUndefined();
+    const berlin = new CronSchedule("0 3 * * *", "Europe/Berlin");
+    expect(berlin.next(last, last)?.toISOString()).toBe("2026-03-02T02:00:00.000Z");
+  });
+});
+
+describe("a job of the cluster", () => {
+  it("runs in one of all programs for each time, and in the next one when that is gone", async () => {
+    const node = await startNode();
+    const runs: string[] = [];
+    const begin = async (name: string): Promise<Quorate> => {
+      const client = await open(node);
+      const work = async (_signal: AbortSignal, run: CronRun): Promise<void> => {
+        await client.put("/report", name, { fence: run });
+        runs.push(`${name} ${run.at.toISOString()}`);
+      };
+      client.everyCron("/jobs/report", everySecond, work).catch(() => undefined);
+      await until(() => [...node.store.entries.keys()].some((key) => key.startsWith("/jobs/report/")));
+      return client;
+    };
+    const first = await begin("a");
+    await begin("b");
+    await until(() => runs.length === 1);
+    await first.close();
+    await until(() => runs.length === 3);
+    expect(runs.map((run) => run.split(" ")[0])).toEqual(["a", "b", "b"]);
+    expect(new Set(runs.map((run) => run.split(" ")[1])).size).toBe(3);
+  });
+
+  it("makes up for the latest time that passed while nobody ran, once", async () => {
+    const node = await startNode();
+    const client = await open(node);
+    await client.put("/jobs/yearly", "2020-01-01T00:00:00.000Z");
+    // No mistake in the setting up, since it has run.
+    let refusals = 0;
+    node.onOperation = ({ operation }) => {
+      if (operation.case !== "put" || ++refusals > 2) return { kind: "serve" };
+      return { kind: "answer", code: ErrorCode.SPACE_EXCEEDED };
+    };
+    const stop = new AbortController();
+    const runs: string[] = [];
+    const running = client.everyCron(
+      "/jobs/yearly",
+      "0 0 1 1 *",
+      (_signal, { at }) => {
+        runs.push(at.toISOString());
+        setTimeout(() => stop.abort(), 50);
+      },
+      { signal: stop.signal },
+    );
+    await running;
+    expect(runs).toEqual([`${new Date().getUTCFullYear()}-01-01T00:00:00.000Z`]);
+    expect((await client.get("/jobs/yearly"))?.text()).toBe(runs[0]);
+    expect(refusals).toBe(3);
+  });
+
+  it("goes on after a run of a machine whose clock was ahead, and says so", async () => {
+    const node = await startNode();
+    const client = await open(node);
+    const warnings = vi.spyOn(process, "emitWarning").mockImplementation(() => undefined);
+    await client.put("/jobs/a", "2999-01-01T00:00:00.000Z");
+    const runs = await runOnce(client);
+    expect(runs).toHaveLength(1);
+    expect((await client.get("/jobs/a"))?.text()).toBe(runs[0]?.toISOString());
+    expect(warnings).toHaveBeenCalledExactlyOnceWith(
+      expect.stringMatching(/^everyCron \/jobs\/a: it was last done for 2999-/),
+      { type: "QuorateWarning", code: "CLOCK_DIFFERS" },
+    );
+    warnings.mockRestore();
+  });
+
+  it("does not do again what a clock that is a little ahead did for a time to come", async () => {
+    const node = await startNode();
+    const client = await open(node);
+    const next = new Date(Date.now() + 2_000);
+    next.setMilliseconds(0);
+    await client.put("/jobs/a", next.toISOString());
+    const runs = await runOnce(client);
+    expect(runs[0]?.getTime()).toBeGreaterThan(next.getTime());
+  });
+
+  it("ends with an error of its work, and takes no pattern that means nothing", async () => {
+    const node = await startNode();
+    const client = await open(node);
+    const fail = (): never => {
+      throw new Error("no paper");
+    };
+    await expect(client.everyCron("/jobs/a", everySecond, fail)).rejects.toThrow("no paper");
+    await expect(client.everyCron("/jobs/a", "often", fail)).rejects.toThrow(/^everyCron: pattern: /);
+    const nowhere = client.everyCron("/jobs/a", everySecond, fail, { timezone: "Mars/Base" });
+    await expect(nowhere).rejects.toMatchObject({ code: "INVALID_ARGUMENT" });
+    await expect(client.everyCron("/jobs/a", "0 0 30 2 *", fail)).rejects.toThrow(
+      /"0 0 30 2 \*" never matches/,
+    );
+  });
+});

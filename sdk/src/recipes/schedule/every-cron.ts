@@ -1,0 +1,119 @@
+import { bounds } from "../../bounds.js";
+import { isFinal } from "../../errors/classification.js";
+import { Fenced } from "../../errors/quorate-error.js";
+import type { Entry } from "../../kv/entry.js";
+import type { Ownership, PutOptions } from "../../kv/options.js";
+import type { PutOutcome } from "../../kv/outcome.js";
+import { abortOf } from "../../process/abort-listeners.js";
+import type { CallOptions } from "../../process/call-options.js";
+import { RefusalWarning } from "../../process/refusal-warning.js";
+import { DISTURBED_PAUSE_MS, patiently, pause, pauseUnlessAborted } from "../../process/retry.js";
+import { Lock } from "../locks/lock.js";
+import type { AcquireOptions, RunOptions } from "../ownership/options.js";
+import type { SessionClient, SessionSource } from "../ownership/queue-client.js";
+import { runWhileOwned } from "../ownership/run-while-owned.js";
+import type { CronSchedule } from "./cron-schedule.js";
+
+/**
+ * How far the clocks of working machines differ at most, in milliseconds. A last run further in the future
+ * comes from a wrong clock.
+ */
+const CLOCKS_DIFFER_MAX_MS = 600_000;
+
+/** One run of the work. Pass it as `fence` with every write that only this run may do. */
+export interface CronRun extends Ownership {
+  /** When it was due. */
+  readonly at: Date;
+}
+
+/**
+ * The work done at each due time; the signal is aborted when somebody else may do it next, or when it has to
+ * end.
+ */
+export type CronWork = (signal: AbortSignal, run: CronRun) => unknown;
+
+/** Where the last run is recorded. */
+interface RunRecord {
+  get(path: string, options?: CallOptions): Promise<Entry | undefined>;
+  put(path: string, value: string, options?: PutOptions): Promise<PutOutcome>;
+}
+
+/**
+ * Does `work` whenever it is due, in one of the programs that call this with the same key.
+ *
+ * Invariant: for each due time, the work begins at most once, as long as the machines' clocks differ by less
+ * than `clocksDifferMaxMs`. The run is recorded before it begins, under the lock of whoever does it.
+ */
+export async function everyCron(
+  sessions: SessionSource,
+  record: RunRecord,
+  key: string,
+  schedule: CronSchedule,
+  work: CronWork,
+  options: RunOptions,
+): Promise<void> {
+  let isFirst = true;
+  const refusals = new RefusalWarning(`everyCron ${key}: this program cannot run the job`);
+  const turn = async (stop: AbortSignal, lock: Lock): Promise<void> => {
+    const begin = (at: Date): Promise<void> =>
+      note(() => refusals.of(record.put(key, at.toISOString(), { fence: lock })), stop, isFirst);
+    let last = await lastOf(record, key, stop);
+    if (last === undefined) {
+      last = new Date(Date.now());
+      await begin(last);
+    }
+    // Something is recorded already, so a refusal from now on is not a mistake in the setup.
+    isFirst = false;
+    while (!stop.aborted) {
+      const now = new Date(Date.now());
+      if (last.getTime() - now.getTime() > CLOCKS_DIFFER_MAX_MS) {
+        warnOfClock(key, last, now);
+        last = now;
+      }
+      const at = schedule.next(last, now);
+      if (at === undefined) return;
+      if (at > now) {
+        // The clock is looked at again and again, since somebody may set it.
+        await pauseUnlessAborted(Math.min(bounds.clockLookMs, at.getTime() - Date.now()), stop);
+        continue;
+      }
+      await begin(at);
+      last = at;
+      if (!stop.aborted) await work(stop, { key, token: lock.token, at });
+    }
+  };
+  const lock = (client: SessionClient, waiting: AcquireOptions): Promise<Lock> =>
+    refusals.of(Lock.acquire(client, key, waiting));
+  await runWhileOwned(sessions, "everyCron", lock, turn, options);
+}
+
+async function lastOf(record: RunRecord, key: string, signal: AbortSignal): Promise<Date | undefined> {
+  const entry = await patiently(() => record.get(key, { signal }), signal);
+  const last = new Date(entry?.text() ?? Number.NaN);
+  return Number.isNaN(last.getTime()) ? undefined : last;
+}
+
+/**
+ * Records the run that begins. Retries all but an initial refusal: nobody else writes there under this lock.
+ */
+async function note(write: () => Promise<PutOutcome>, signal: AbortSignal, isFirst: boolean): Promise<void> {
+  while (!signal.aborted) {
+    try {
+      await write();
+      return;
+    } catch (error) {
+      // The lock's own signal will be aborted soon.
+      if (error instanceof Fenced) await abortOf(signal);
+      else if (isFinal(error, isFirst)) throw error;
+    }
+    await pause(DISTURBED_PAUSE_MS);
+  }
+}
+
+/** The clock that recorded the last run, or this one, was wrong. The job must not stand still until then. */
+function warnOfClock(key: string, last: Date, now: Date): void {
+  process.emitWarning(
+    `everyCron ${key}: it was last done for ${last.toISOString()}, and it is ${now.toISOString()} here: the clock of one of the machines is wrong. The next run is as if it had been done now.`,
+    { type: "QuorateWarning", code: "CLOCK_DIFFERS" },
+  );
+}

@@ -1,0 +1,46 @@
+import { afterEach, beforeEach, expect, it } from "vitest";
+import { FakeNode } from "../../../test-support/fake-node.js";
+import { connect } from "../../client/connect.js";
+import type { Quorate } from "../../client/quorate.js";
+
+let node: FakeNode;
+let client: Quorate;
+
+beforeEach(async () => {
+  node = await new FakeNode().start();
+  client = await connect(node.endpoint, { requestTimeoutMs: 1_000 });
+});
+
+afterEach(async () => {
+  await client.close();
+  node.stop();
+});
+
+const transactions = (): number => node.operations.filter(({ operation }) => operation.case === "txn").length;
+
+it("gives every number once, whoever asks, and asks once for a block", async () => {
+  const allocators = [client.ids("/ids", { block: 10 }), client.ids("/ids", { block: 5 })];
+  const given = await Promise.all(Array.from({ length: 40 }, (_, n) => allocators[n % 2]?.next()));
+  expect(new Set(given).size).toBe(40);
+  expect(Math.min(...given.map(Number))).toBe(1);
+  expect(transactions()).toBeLessThan(12);
+});
+
+it("leaves a block alone of which nobody knows whether it was taken", async () => {
+  const ids = client.ids("/ids", { block: 10 });
+  node.onOperation = ({ operation }) =>
+    operation.case === "txn" ? { kind: "apply-silently" } : { kind: "serve" };
+  await expect(ids.next()).rejects.toMatchObject({ code: "DEADLINE_EXCEEDED", outcome: "did-not-happen" });
+  node.onOperation = () => ({ kind: "serve" });
+  expect(await ids.next()).toBe(11);
+});
+
+it("refuses a key that holds no number, and an end of the numbers", async () => {
+  await client.put("/ids", "abc");
+  await expect(client.ids("/ids").next()).rejects.toMatchObject({
+    code: "INVALID_ARGUMENT",
+    message: 'ids /ids: the key holds "abc", no number',
+  });
+  await client.put("/ids", String(Number.MAX_SAFE_INTEGER));
+  await expect(client.ids("/ids").next()).rejects.toMatchObject({ code: "TOO_LARGE" });
+});

@@ -1,0 +1,109 @@
+import { afterEach, beforeEach, expect, it, vi } from "vitest";
+import { compare } from "../../kv/compare.js";
+import { op } from "../../kv/op.js";
+import { Patience } from "./patience.js";
+import { Place } from "./place.js";
+import { Turns } from "./turns.js";
+
+const { signal: stop } = new AbortController();
+let turns: Turns;
+const patiences: Patience[] = [];
+
+beforeEach(() => {
+  vi.useFakeTimers({ toFake: ["setTimeout", "clearTimeout", "performance"] });
+  turns = new Turns();
+});
+afterEach(() => {
+  for (const patience of patiences.splice(0)) patience.end();
+  vi.useRealTimers();
+});
+
+function place(timeoutMs?: number): Place {
+  const patience = new Patience(timeoutMs, 5_000);
+  patiences.push(patience);
+  return new Place(turns, patience, stop);
+}
+
+/** Lets time pass, and whatever is due in it happen. */
+async function pass(ms: number): Promise<void> {
+  for (let leftMs = ms; leftMs > 0; leftMs -= 100) {
+    vi.advanceTimersByTime(100);
+    await new Promise((resolve) => setImmediate(resolve));
+  }
+}
+
+it("lets the transactions of a client go one after the other that want the same key", async () => {
+  const order: string[] = [];
+  const [first, second, third, elsewhere] = [place(), place(), place(), place()];
+  expect(await first.queueFor("/a")).toBe(false);
+  const waiting = [second, third].map((each, n) => each.queueFor("/a").then(() => order.push(`${n + 2}`)));
+  expect(await elsewhere.queueFor("/b")).toBe(false);
+  await pass(100);
+  expect(order).toEqual([]);
+  first.leave();
+  await pass(100);
+  expect(order).toEqual(["2"]);
+  second.leave();
+  await Promise.all(waiting);
+  third.leave();
+  expect(turns.isTaken("/a")).toBe(false);
+});
+
+it("has a transaction that comes now wait for those in line, whichever of its keys they want", async () => {
+  const [first, newcomer] = [place(), place()];
+  const read = { compares: ["/b", "/a"].map((path) => compare.modRevision(path).equals(1)) };
+  expect(await newcomer.letOthersPass(read)).toBe(false);
+  await first.queueFor("/a");
+  const waiting = newcomer.letOthersPass(read);
+  first.leave();
+  expect(await waiting).toBe(true);
+  expect(await newcomer.letOthersPass(read)).toBe(false);
+  newcomer.leave();
+});
+
+it("passes over a transaction that takes too long: it may wait for the next one", async () => {
+  const [stuck, next] = [place(), place()];
+  await stuck.queueFor("/a");
+  const waiting = next.queueFor("/a");
+  await pass(1_100);
+  expect(await waiting).toBe(true);
+  next.leave();
+});
+
+it("waits as long as others are answered, unless its caller gave it a time", async () => {
+  const [first, patient, hurried] = [place(), place(), place(5_000)];
+  await first.queueFor("/a");
+  // Each keeps its turn for a second.
+  const before = Array.from({ length: 10 }, () => place().queueFor("/a"));
+  const waiting = patient.queueFor("/a");
+  const refused = expect(hurried.queueFor("/a")).rejects.toMatchObject({
+    code: "DEADLINE_EXCEEDED",
+    message: "transact: others that want /a had not ended within 5 s",
+  });
+  for (let second = 0; second < 12; second += 1) {
+    turns.answered();
+    await pass(1_000);
+  }
+  expect(await waiting).toBe(true);
+  await Promise.all([refused, ...before]);
+});
+
+it("gives up where nobody is answered any more", async () => {
+  await place().queueFor("/a");
+  const others = Array.from({ length: 10 }, () => place(60_000).queueFor("/a"));
+  const refused = expect(place().queueFor("/a")).rejects.toMatchObject({ code: "DEADLINE_EXCEEDED" });
+  await pass(12_000);
+  await Promise.all([refused, ...others]);
+});
+
+it("reads nothing for the next one after nested operations, which may be as many as the cluster takes", async () => {
+  const [first, second] = [place(), place()];
+  await first.queueFor("/a");
+  const waiting = second.queueFor("/a");
+  const compares = [compare.modRevision("/a").equals(1)];
+  expect(first.wantedNext({ compares, then: [op.put("/a", "")] })).toBe("/a");
+  expect(first.wantedNext({ compares, then: [op.txn({ then: [op.put("/a", "")] })] })).toBeUndefined();
+  first.leave();
+  await waiting;
+  second.leave();
+});

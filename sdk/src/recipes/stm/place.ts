@@ -1,0 +1,99 @@
+import { duration } from "../../errors/duration.js";
+import { DeadlineExceeded } from "../../errors/quorate-error.js";
+import type { TxnSpec } from "../../kv/txn.js";
+import { untilDeadline } from "../../process/timeout.js";
+import type { Patience } from "./patience.js";
+import type { Snapshot } from "./snapshot.js";
+import type { Bequest, Turn, Turns } from "./turns.js";
+
+/**
+ * Operations of a transaction from which on it reads nothing for the next one: the cluster takes 128, those
+ * in nested ones included.
+ */
+const SHARING_OPS_MAX = 100;
+
+/** Where one transaction stands among those of its client that want the same keys: in one line at a time. */
+export class Place {
+  readonly #turns: Turns;
+  readonly #patience: Patience;
+  readonly #stop: AbortSignal;
+  #turn: Turn | undefined;
+  #left: Snapshot | undefined;
+
+  /** `stop` ends its waiting. */
+  constructor(turns: Turns, patience: Patience, stop: AbortSignal) {
+    this.#turns = turns;
+    this.#patience = patience;
+    this.#stop = stop;
+  }
+
+  /**
+   * A transaction that has lost to nobody yet joins the line for a key that it has read, if there is one.
+   * Resolves with whether it did.
+   */
+  async letOthersPass({ compares = [] }: TxnSpec): Promise<boolean> {
+    if (this.#turn !== undefined) return false;
+    return this.queueFor(compares.find(({ path }) => this.#turns.isTaken(path))?.path);
+  }
+
+  /** Joins the line for a key that somebody else has changed. Resolves with whether others went first. */
+  async queueFor(key: string | undefined): Promise<boolean> {
+    if (key === undefined || (this.#turn?.key === key && !this.#turn.isOver())) return false;
+    this.leave();
+    this.#left = undefined;
+    const isFirst = !this.#turns.isTaken(key);
+    this.#turn = this.#turns.join(key);
+    if (!isFirst) this.#left = await this.#begun(this.#turn);
+    return !isFirst;
+  }
+
+  /** Whether other transactions that want the same key wait for this one. */
+  get hasTurn(): boolean {
+    return this.#turn?.isOver() === false;
+  }
+
+  /** The state that the transaction before it has left, if it has just waited for one. */
+  get left(): Snapshot | undefined {
+    return this.#left;
+  }
+
+  /** The key to read after the writes, for the next one in line; undefined for none. */
+  wantedNext({ compares = [], then = [] }: TxnSpec): string | undefined {
+    const turn = this.#turn;
+    const isFull = then.length >= SHARING_OPS_MAX || then.some(({ kind }) => kind === "txn");
+    if (turn === undefined || turn.isOver() || !turn.isFollowed() || isFull) return undefined;
+    return compares.find(({ path }) => path === turn.key)?.path;
+  }
+
+  answered(): void {
+    this.#turns.answered();
+    this.#patience.answered();
+  }
+
+  /** Lets the next one begin, with what this one has left for it. */
+  leave(bequest?: Bequest): void {
+    this.#turn?.end(bequest);
+  }
+
+  /**
+   * Waits for the turn, and for as long as others are answered if the transaction has no timeout of its own.
+   */
+  async #begun({ key, begun }: Turn): Promise<Snapshot | undefined> {
+    const patience = this.#patience;
+    const late = (): DeadlineExceeded =>
+      new DeadlineExceeded(
+        `transact: others that want ${key} had not ended within ${duration(patience.timeoutMs)}`,
+      );
+    for (;;) {
+      const sinceMs = performance.now();
+      try {
+        const left = await untilDeadline(begun, patience.leftMs, late, this.#stop);
+        patience.answered();
+        return left;
+      } catch (error) {
+        if (this.#stop.aborted || patience.isGiven || this.#turns.answeredAtMs < sinceMs) throw error;
+        patience.answered();
+      }
+    }
+  }
+}

@@ -1,0 +1,33 @@
+import type { Entry } from "../../kv/entry.js";
+import type { TxnOutcome } from "../../kv/outcome.js";
+import type { TxnSpec } from "../../kv/txn.js";
+
+/** The store as of one revision, as far as it is known. */
+export interface Snapshot {
+  readonly revision: number;
+  readonly entries: ReadonlyMap<string, Entry | undefined>;
+}
+
+/**
+ * The store as the `otherwise` of a transaction read it; without the entries whose values its answer had no
+ * room for.
+ */
+export function snapshotOf({ revision, results }: TxnOutcome, { otherwise = [] }: TxnSpec): Snapshot {
+  const entries = new Map<string, Entry | undefined>();
+  for (const [index, result] of results.entries()) {
+    const asked = otherwise[index];
+    if (asked?.kind !== "get" || result.kind !== "get" || result.entry?.valueOmitted === true) continue;
+    entries.set(asked.path, result.entry);
+  }
+  return { revision, entries };
+}
+
+/**
+ * What a transaction read last, after its writes, of the key `path`; without the entry if its answer had no
+ * room for it.
+ */
+export function lastRead({ revision, results }: TxnOutcome, path: string): Snapshot {
+  const last = results.at(-1);
+  const isKnown = last?.kind === "get" && last.entry?.valueOmitted !== true;
+  return { revision, entries: isKnown ? new Map([[path, last.entry]]) : new Map() };
+}

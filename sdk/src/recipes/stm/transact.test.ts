@@ -1,0 +1,292 @@
+import { ErrorCode } from "@quorate/proto";
+import { afterEach, beforeEach, describe, expect, it, onTestFinished, vi } from "vitest";
+import { FakeNode } from "../../../test-support/fake-node.js";
+import { bounds } from "../../bounds.js";
+import { connect } from "../../client/connect.js";
+import type { Quorate } from "../../client/quorate.js";
+import type { Transaction } from "./transaction.js";
+import { Turns } from "./turns.js";
+
+let node: FakeNode;
+let client: Quorate;
+let other: Quorate;
+
+beforeEach(async () => {
+  node = await new FakeNode().start();
+  client = await connect(node.endpoint);
+  other = await connect(node.endpoint);
+});
+
+afterEach(async () => {
+  await Promise.all([client.close(), other.close()]);
+  node.stop();
+});
+
+/** Adds one to a counter, and returns what it is then. */
+const increment =
+  (path: string) =>
+  async (tx: Transaction): Promise<number> => {
+    const next = Number((await tx.get(path))?.text() ?? 0) + 1;
+    tx.put(path, String(next));
+    return next;
+  };
+
+const transactions = (): number => node.operations.filter(({ operation }) => operation.case === "txn").length;
+
+describe("a transaction that reads first", () => {
+  it("commits what it wrote at one revision", async () => {
+    await client.put("/from", "5");
+    const moved = await client.transact(async (tx) => {
+      const from = await tx.get("/from");
+      tx.put("/to", from?.text() ?? "");
+      tx.delete("/from");
+      return from?.text();
+    });
+    expect(moved).toBe("5");
+    expect(await client.get("/from")).toBeUndefined();
+    expect(await client.get("/to")).toMatchObject({ modRevision: 2 });
+  });
+
+  it("loses no update of several who count together", async () => {
+    const counted = await Promise.all(
+      Array.from({ length: 40 }, (_, n) => (n % 2 === 0 ? client : other).transact(increment("/n"))),
+    );
+    expect(counted.sort((a, b) => a - b)).toEqual(Array.from({ length: 40 }, (_, n) => n + 1));
+    expect((await client.get("/n"))?.text()).toBe("40");
+  });
+
+  it("has the callers of one client take turns, so that more of them cost no more each", async () => {
+    const counted = await Promise.all(Array.from({ length: 50 }, () => client.transact(increment("/n"))));
+    expect(new Set(counted).size).toBe(50);
+    // All try at first, and then one after the other.
+    expect(transactions()).toBeLessThanOrEqual(100);
+  });
+
+  it("does not queue an inner transaction behind the transaction that waits for it", async () => {
+    const join = vi.spyOn(Turns.prototype, "join");
+    onTestFinished(() => join.mockRestore());
+    let runs = 0;
+    await client.transact(async (tx) => {
+      await increment("/count")(tx);
+      runs += 1;
+      // After this conflict, the outer transaction has the turn for the key.
+      if (runs === 1) await other.put("/count", "5");
+      else
+        await client.transact(async (inner) => inner.put("/seen", (await inner.get("/count"))?.text() ?? ""));
+    });
+    expect(join).toHaveBeenCalledTimes(1);
+    expect((await client.get("/seen"))?.text()).toBe("5");
+    expect((await client.get("/count"))?.text()).toBe("6");
+  });
+
+  it("succeeds for every caller however many clients want the same key", async () => {
+    const clients = await Promise.all(Array.from({ length: 10 }, () => connect(node.endpoint)));
+    const counting = Array.from({ length: 200 }, (_, n) => clients[n % 10]?.transact(increment("/n")));
+    expect(new Set(await Promise.all(counting)).size).toBe(200);
+    await Promise.all(clients.map((each) => each.close()));
+  });
+
+  it("reads nothing where the one before it in line has left what it needs", async () => {
+    const gets = (): number => node.operations.filter(({ operation }) => operation.case === "get").length;
+    await Promise.all(Array.from({ length: 50 }, () => client.transact(increment("/n"))));
+    // All read at first; whoever has lost takes over what the one before has made.
+    expect(gets()).toBeLessThan(60);
+    expect((await client.get("/n"))?.text()).toBe("50");
+  });
+
+  it("is done again when something that it read has changed, and reads the new state with the answer", async () => {
+    await client.put("/n", "1");
+    const seen: unknown[] = [];
+    await client.transact(async (tx) => {
+      const value = (await tx.get("/n"))?.text();
+      seen.push(value);
+      if (seen.length === 1) await other.put("/n", "7");
+      tx.put("/n", `${value}!`);
+    });
+    expect(seen).toEqual(["1", "7"]);
+    expect((await client.get("/n"))?.text()).toBe("7!");
+    const gets = node.operations.filter(({ operation }) => operation.case === "get");
+    expect(gets).toHaveLength(2);
+  });
+
+  it("notices a key that came to be after it was not there", async () => {
+    const found = await client.transact(async (tx) => {
+      const entry = await tx.get("/new");
+      if (entry === undefined) await other.put("/new", "theirs");
+      tx.put("/copy", entry?.text() ?? "mine");
+      return entry?.text();
+    });
+    expect(found).toBe("theirs");
+  });
+
+  it("sees one state, whatever changes meanwhile", async () => {
+    await client.txn({ then: [] });
+    await client.put("/a", "1");
+    await client.put("/b", "1");
+    const seen = await client.transact(async (tx) => {
+      const a = await tx.get("/a");
+      await other.put("/b", "2");
+      await other.put("/a", "2");
+      return [a?.text(), (await tx.get("/b"))?.text()];
+    });
+    expect(seen).toEqual(["1", "1"]);
+    expect(transactions()).toBe(1);
+  });
+
+  it("begins anew when what it reads was compacted meanwhile", async () => {
+    await client.put("/a", "1");
+    await client.put("/b", "1");
+    let tries = 0;
+    const b = await client.transact(async (tx) => {
+      tries += 1;
+      await tx.get("/a");
+      if (tries === 1) {
+        await other.put("/b", "2");
+        node.store.compactedRevision = node.store.revision;
+      }
+      return (await tx.get("/b"))?.text();
+    });
+    expect([tries, b]).toEqual([2, "2"]);
+  });
+
+  it("reads what it has written itself, and each key once", async () => {
+    await client.put("/a", "1");
+    const seen = await client.transact(async (tx) => {
+      const before = await Promise.all([tx.get("/a"), tx.get("/a")]);
+      tx.put("/a", "2");
+      const between = await tx.get("/a");
+      tx.delete("/a");
+      return [...before.map((each) => each?.text()), between?.text(), await tx.get("/a")];
+    });
+    expect(seen).toEqual(["1", "1", "2", undefined]);
+    expect(await client.get("/a")).toBeUndefined();
+  });
+
+  it("writes nothing when its function throws", async () => {
+    const reason = new Error("no");
+    const failing = client.transact((tx) => {
+      tx.put("/a", "1");
+      throw reason;
+    });
+    await expect(failing).rejects.toBe(reason);
+    expect(transactions()).toBe(0);
+  });
+
+  it("is not done again when nobody knows whether it was applied", async () => {
+    let tries = 0;
+    node.onOperation = ({ operation }) =>
+      operation.case === "txn" ? { kind: "apply-silently" } : { kind: "serve" };
+    const unknown = client.transact(
+      (tx) => {
+        tries += 1;
+        return increment("/n")(tx);
+      },
+      { timeoutMs: 200 },
+    );
+    await expect(unknown).rejects.toMatchObject({ code: "OUTCOME_UNKNOWN" });
+    expect(tries).toBe(1);
+    expect(Buffer.from(node.store.entries.get("/n")?.value ?? []).toString()).toBe("1");
+  });
+
+  it("gives up when others are always quicker, and says so", async () => {
+    const loser = async (tx: Transaction): Promise<void> => {
+      await tx.get("/n");
+      await other.put("/n", "x");
+      tx.put("/n", "y");
+    };
+    const slow = async (tx: Transaction): Promise<void> => {
+      await loser(tx);
+      await new Promise((resolve) => setTimeout(resolve, 400));
+    };
+    await expect(client.transact(slow, { timeoutMs: 300 })).rejects.toMatchObject({
+      code: "DEADLINE_EXCEEDED",
+    });
+    const { random } = Math;
+    Math.random = () => 0;
+    try {
+      await expect(client.transact(loser, { timeoutMs: 60_000 })).rejects.toMatchObject({
+        code: "COMPARE_FAILED",
+        message: expect.stringContaining(`${bounds.transactTriesMax} times`),
+      });
+    } finally {
+      Math.random = random;
+    }
+    const reason = new Error("enough");
+    await expect(client.transact(loser, { signal: AbortSignal.abort(reason) })).rejects.toMatchObject({
+      code: "CANCELLED",
+      cause: reason,
+    });
+  });
+
+  it("fails with the read that failed, whatever its function made of that", async () => {
+    node.onOperation = ({ operation }) =>
+      operation.case === "get" ? { kind: "answer", code: ErrorCode.INVALID_ARGUMENT } : { kind: "serve" };
+    const careless = client.transact(async (tx) => {
+      await tx.get("/a").catch(() => undefined);
+      tx.put("/b", "1");
+    });
+    await expect(careless).rejects.toMatchObject({ code: "INVALID_ARGUMENT" });
+    expect(transactions()).toBe(0);
+  });
+
+  it("fails with its reads where its function waits for the first of them only", async () => {
+    const failures: unknown[] = [];
+    const note = (reason: unknown): void => {
+      failures.push(reason);
+    };
+    const others = process.listeners("unhandledRejection");
+    process.removeAllListeners("unhandledRejection");
+    process.on("unhandledRejection", note);
+    node.onOperation = () => ({ kind: "answer", code: ErrorCode.PERMISSION_DENIED });
+    const sum = client.transact(async (tx) => {
+      const [a, b] = [tx.get("/a"), tx.get("/b")];
+      return Number((await a)?.text()) + Number((await b)?.text());
+    });
+    await expect(sum).rejects.toMatchObject({ code: "PERMISSION_DENIED" });
+    await new Promise((resolve) => setImmediate(resolve));
+    process.removeAllListeners("unhandledRejection");
+    for (const each of others) process.on("unhandledRejection", each);
+    expect(failures).toEqual([]);
+  });
+
+  it("ends with its time, its signal or its client, whatever its function waits for", async () => {
+    const stuck = (): Promise<never> => new Promise(() => undefined);
+    await expect(client.transact(stuck, { timeoutMs: 30 })).rejects.toMatchObject({
+      code: "DEADLINE_EXCEEDED",
+      message: "transact: its function had not ended within 30 ms",
+    });
+    const giveUp = new AbortController();
+    const aborted = client.transact(stuck, { signal: giveUp.signal });
+    giveUp.abort(new Error("enough"));
+    await expect(aborted).rejects.toMatchObject({ code: "CANCELLED", cause: giveUp.signal.reason });
+    const closed = expect(client.transact(stuck)).rejects.toMatchObject({ code: "CLOSED" });
+    await client.close();
+    await closed;
+  });
+
+  it("writes nothing when its function ends too late", async () => {
+    const late = async (tx: Transaction): Promise<void> => {
+      tx.put("/late", "1");
+      await new Promise((resolve) => setTimeout(resolve, 60));
+    };
+    await expect(client.transact(late, { timeoutMs: 20 })).rejects.toMatchObject({
+      code: "DEADLINE_EXCEEDED",
+    });
+    await new Promise((resolve) => setTimeout(resolve, 80));
+    expect(transactions()).toBe(0);
+  });
+
+  it("takes nothing any more when its function has ended", async () => {
+    const tx = await client.transact((each) => ({ each }));
+    expect(() => tx.each.put("/a", "1")).toThrow(expect.objectContaining({ code: "CLOSED" }));
+    await expect(tx.each.get("/a")).rejects.toMatchObject({ code: "CLOSED" });
+  });
+
+  it("is committed only under the fence that it was given", async () => {
+    const lock = await client.lock("/lock");
+    await client.transact(increment("/n"), { fence: lock });
+    await lock.release();
+    await expect(client.transact(increment("/n"), { fence: lock })).rejects.toMatchObject({ code: "FENCED" });
+    expect((await client.get("/n"))?.text()).toBe("1");
+  });
+});

@@ -1,0 +1,136 @@
+import { bounds } from "../../bounds.js";
+import { duration } from "../../errors/duration.js";
+import { Cancelled, Closed, DeadlineExceeded } from "../../errors/quorate-error.js";
+import { waitTimeout } from "../../errors/wait-timeout.js";
+import { CompareFailed } from "../../kv/compare-failed.js";
+import { op } from "../../kv/op.js";
+import type { MutationOptions } from "../../kv/options.js";
+import { onceAborted } from "../../process/abort-listeners.js";
+import type { CallOptions } from "../../process/call-options.js";
+import { pause } from "../../process/retry.js";
+import { untilDeadline } from "../../process/timeout.js";
+import { holdingTurn, isInsideTurn } from "./nesting.js";
+import { Patience } from "./patience.js";
+import { Place } from "./place.js";
+import { lastRead, type Snapshot, snapshotOf } from "./snapshot.js";
+import { changedKey, Transaction, type TransactionClient } from "./transaction.js";
+import { Turns } from "./turns.js";
+
+/**
+ * The function of a transaction. It may be called several times, and only the writes of the last call count,
+ * so anything else that it does must tolerate being repeated.
+ */
+export type TransactionWork<Result> = (tx: Transaction) => Result | Promise<Result>;
+
+/**
+ * Extra time for the function, in milliseconds, so that a read it waits for can still say why there was no
+ * answer.
+ */
+const LAST_WORDS_MS = 100;
+
+/**
+ * Upper bound of a pause between two tries, in milliseconds. The first takes no longer than the last commit:
+ * whoever has lost once must not come after all who begin only now. Each further one may be twice as long:
+ * another client is having its turn, and tries that fail only make that longer.
+ */
+const CONFLICT_PAUSE_MAX_MS = 100;
+
+/**
+ * Software transactional memory: lets `work` read and write, and commits its writes if nothing that it read
+ * has changed since; otherwise calls `work` again.
+ *
+ * Invariant: transactions are serializable, in the order of their revisions, and in real time. One that may
+ * have been applied is never retried: that could apply it twice.
+ */
+export async function transact<Result>(
+  client: TransactionClient,
+  work: TransactionWork<Result>,
+  { fence, signal, timeoutMs }: MutationOptions,
+): Promise<Result> {
+  const patience = new Patience(timeoutMs, client.requestTimeoutMs);
+  const within = `within ${duration(patience.timeoutMs)}`;
+  const late = (): DeadlineExceeded => waitTimeout(`transact: its function had not ended ${within}`);
+  const { stop, forget } = stopOf(client, signal);
+  const place = new Place(isInsideTurn() ? new Turns() : client.turns, patience, stop);
+  const left = (): CallOptions => ({ timeoutMs: patience.leftMs, signal });
+  const fenced = fence === undefined ? {} : { fence };
+  let snapshot: Snapshot | undefined;
+  let losses = 0;
+  try {
+    for (let tries = 1; ; ) {
+      const tx = new Transaction(client, left, snapshot);
+      snapshot = undefined;
+      let pauseMs = 0;
+      try {
+        stop.throwIfAborted();
+        const running = place.hasTurn ? holdingTurn(() => resultOf(work, tx)) : resultOf(work, tx);
+        const result = await untilDeadline(running, patience.leftMs + LAST_WORDS_MS, late, stop);
+        tx.end();
+        const spec = await tx.spec();
+        if (spec === undefined) return result;
+        // Up to here, certainly nothing was written.
+        stop.throwIfAborted();
+        if (patience.passed) throw late();
+        if (await place.letOthersPass(spec)) {
+          snapshot = place.left;
+          continue;
+        }
+        const wanted = place.wantedNext(spec);
+        const reading = wanted === undefined ? [] : [op.get(wanted)];
+        const sentAtMs = performance.now();
+        const outcome = await client.txn(
+          { ...spec, then: [...(spec.then ?? []), ...reading] },
+          { ...fenced, ...left() },
+        );
+        const tookMs = performance.now() - sentAtMs;
+        place.answered();
+        if (outcome.succeeded) {
+          if (wanted !== undefined) place.leave({ snapshot: lastRead(outcome, wanted), sentAtMs });
+          return result;
+        }
+        losses += 1;
+        pauseMs = Math.random() * Math.min(CONFLICT_PAUSE_MAX_MS, tookMs * 2 ** Math.min(losses - 1, 10));
+        // After a wait, others have changed what this answer shows.
+        if (await place.queueFor(changedKey(outcome, spec))) {
+          snapshot = place.left;
+          if (snapshot !== undefined) pauseMs = 0;
+        } else snapshot = snapshotOf(outcome, spec);
+      } catch (error) {
+        tx.end();
+        if (!tx.compacted) throw error;
+      }
+      await pause(pauseMs);
+      const tried = `transact: what it read had changed at the end, ${tries} times in a row`;
+      if (signal?.aborted) throw new Cancelled(`${tried}: aborted`, { cause: signal.reason });
+      if (patience.passed) throw new DeadlineExceeded(`${tried} ${within}`);
+      if (tries >= bounds.transactTriesMax) throw new CompareFailed(tried, undefined);
+      tries += 1;
+    }
+  } finally {
+    place.leave();
+    patience.end();
+    forget();
+  }
+}
+
+/** What ends a transaction before its time: its caller's signal, or the end of its client. */
+function stopOf(
+  client: TransactionClient,
+  signal: AbortSignal | undefined,
+): { readonly stop: AbortSignal; readonly forget: () => void } {
+  const stop = new AbortController();
+  const forgets = [
+    onceAborted(client.closed, () => stop.abort(new Closed("transact: the client was closed"))),
+    signal === undefined
+      ? () => undefined
+      : onceAborted(signal, () => stop.abort(new Cancelled("transact: aborted", { cause: signal.reason }))),
+  ];
+  const forget = (): void => {
+    for (const each of forgets) each();
+  };
+  return { stop: stop.signal, forget };
+}
+
+async function resultOf<Result>(work: TransactionWork<Result>, tx: Transaction): Promise<Result> {
+  return work(tx);
+}

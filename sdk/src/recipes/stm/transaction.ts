@@ -1,0 +1,187 @@
+import { started } from "../../errors/attempt.js";
+import { Closed, Compacted } from "../../errors/quorate-error.js";
+import { compare } from "../../kv/compare.js";
+import { Entry } from "../../kv/entry.js";
+import { op } from "../../kv/op.js";
+import type { MutationOptions, ReadOptions } from "../../kv/options.js";
+import type { GetOutcome, TxnOutcome } from "../../kv/outcome.js";
+import type { TxnOp, TxnSpec } from "../../kv/txn.js";
+import { Handle } from "../../process/handle.js";
+import { transactionCalls } from "./arguments.js";
+import type { TransactionPutOptions } from "./options.js";
+import type { Snapshot } from "./snapshot.js";
+import type { Turns } from "./turns.js";
+
+/** What a transaction needs from a client. */
+export interface TransactionClient {
+  /** Reads a key, and says as of which revision. */
+  read(path: string, options: ReadOptions): Promise<GetOutcome>;
+  txn(spec: TxnSpec, options: MutationOptions): Promise<TxnOutcome>;
+  /** Default deadline of one operation, in milliseconds. */
+  readonly requestTimeoutMs: number;
+  /** Aborted once the client is closed. */
+  readonly closed: AbortSignal;
+  /** The order of its transactions that want the same keys. */
+  readonly turns: Turns;
+}
+
+interface Write {
+  readonly operation: TxnOp;
+  /** What the transaction itself reads there from now on. */
+  readonly entry: Entry | undefined;
+}
+
+/**
+ * Carries the reads and writes of the function of `transact`. All reads are as of one revision, so that the
+ * function never sees a state that never existed. Its own writes are visible to its later reads, and to
+ * nobody else before the end.
+ */
+export class Transaction extends Handle {
+  readonly #client: TransactionClient;
+  readonly #options: () => ReadOptions;
+  /** The store at the revision of all reads; undefined before the first one. */
+  #snapshot: Promise<Snapshot> | undefined;
+  readonly #reads = new Map<string, Promise<Entry | undefined>>();
+  readonly #writes = new Map<string, Write>();
+  readonly #added: TxnOp[] = [];
+  #compacted = false;
+  #ended = false;
+
+  /**
+   * `options` returns the options of a read made now. With a `snapshot`, all reads are as of its revision.
+   */
+  constructor(client: TransactionClient, options: () => ReadOptions, snapshot: Snapshot | undefined) {
+    super();
+    this.#client = client;
+    this.#options = options;
+    this.#snapshot = snapshot === undefined ? undefined : Promise.resolve(snapshot);
+  }
+
+  toJSON(): Readonly<Record<string, unknown>> {
+    return { reads: [...this.#reads.keys()], writes: [...this.#writes.keys()], ended: this.#ended };
+  }
+
+  /**
+   * Reads a key; undefined when it does not exist. An entry that the transaction itself has put has revisions
+   * and version 0, since they are not known yet.
+   */
+  get(...given: [path: string]): Promise<Entry | undefined> {
+    return started(() => {
+      const [path] = transactionCalls.get(...given);
+      this.#checkOpen("get", path);
+      const written = this.#writes.get(path);
+      if (written !== undefined) return Promise.resolve(written.entry);
+      const known = this.#reads.get(path);
+      if (known !== undefined) return known;
+      const read = this.#read(path);
+      this.#reads.set(path, read);
+      // A failed read counts at the end even if the function does not await it, such as the second of two
+      // reads when the first has failed. Return this very promise: another one could cause an unhandled
+      // rejection.
+      read.catch(() => undefined);
+      return read;
+    });
+  }
+
+  /** Writes a key when the transaction ends. */
+  put(...given: [path: string, value: string | Uint8Array, options?: TransactionPutOptions]): void {
+    const [path, value, options] = transactionCalls.put(...given);
+    this.#checkOpen("put", path);
+    this.#writes.set(path, {
+      operation: { kind: "put", path, value, options },
+      entry: unwritten(path, value),
+    });
+  }
+
+  /** Deletes a key when the transaction ends, if it exists then. */
+  delete(...given: [path: string]): void {
+    const [path] = transactionCalls.delete(...given);
+    this.#checkOpen("delete", path);
+    this.#writes.set(path, { operation: op.delete(path), entry: undefined });
+  }
+
+  /**
+   * Carries out an operation when the transaction ends, such as `queue.sendOp` makes, after its own writes.
+   * What the transaction reads does not show it.
+   */
+  add(...given: [operation: TxnOp]): void {
+    const [operation] = transactionCalls.add(...given);
+    this.#checkOpen("add", operation.kind);
+    this.#added.push(operation);
+  }
+
+  /** The function has ended, and may not read or write any more. */
+  end(): void {
+    this.#ended = true;
+  }
+
+  /** Whether the revision that it reads at was compacted meanwhile, so that it cannot complete. */
+  get compacted(): boolean {
+    return this.#compacted;
+  }
+
+  /**
+   * The transaction that applies all writes if nothing that was read has changed, and otherwise reads that
+   * again. Undefined if there is nothing to write, since reads of one revision need no confirmation. Rejects
+   * with the error of the first failed read, even if the function has caught it.
+   */
+  async spec(): Promise<TxnSpec | undefined> {
+    const read = await Promise.all(
+      [...this.#reads].map(async ([path, entry]) => [path, await entry] as const),
+    );
+    const then = [...[...this.#writes.values()].map(({ operation }) => operation), ...this.#added];
+    if (then.length === 0) return undefined;
+    return {
+      compares: read.map(([path, entry]) => compare.modRevision(path).equals(entry?.modRevision ?? 0)),
+      then,
+      otherwise: read.map(([path]) => op.get(path)),
+    };
+  }
+
+  async #read(path: string): Promise<Entry | undefined> {
+    if (this.#snapshot === undefined) {
+      const first = this.#client.read(path, this.#options());
+      this.#snapshot = first.then(({ revision, entry }) => ({ revision, entries: new Map([[path, entry]]) }));
+    }
+    const { revision, entries } = await this.#snapshot;
+    // At revision 0 the store was empty; in a request, 0 would mean the newest revision.
+    if (entries.has(path) || revision === 0) return entries.get(path);
+    try {
+      return (await this.#client.read(path, { ...this.#options(), revision })).entry;
+    } catch (error) {
+      if (error instanceof Compacted) this.#compacted = true;
+      throw error;
+    }
+  }
+
+  #checkOpen(action: string, path: string): void {
+    if (!this.#ended) return;
+    throw new Closed(`transact: ${action} ${path}: the function has ended: wait in it for all that it does`);
+  }
+}
+
+const encoder = new TextEncoder();
+
+/** An entry that is not written yet. */
+function unwritten(path: string, value: string | Uint8Array): Entry {
+  return new Entry({
+    $typeName: "quorate.v1.Entry",
+    path,
+    value: typeof value === "string" ? encoder.encode(value) : value,
+    createRevision: 0n,
+    modRevision: 0n,
+    version: 0n,
+    leaseId: 0n,
+    valueOmitted: false,
+    user: "",
+  });
+}
+
+/** The first key that was no longer as the transaction had read it. */
+export function changedKey({ results }: TxnOutcome, { compares = [] }: TxnSpec): string | undefined {
+  return compares.find(({ target }, index) => {
+    const result = results[index];
+    const modRevision = result?.kind === "get" ? (result.entry?.modRevision ?? 0) : undefined;
+    return target.attribute === "modRevision" && target.number !== modRevision;
+  })?.path;
+}

@@ -1,0 +1,412 @@
+import {
+  type handleBidiStreamingCall,
+  type handleUnaryCall,
+  Metadata,
+  Server,
+  ServerCredentials,
+  type ServerDuplexStream,
+  status,
+} from "@grpc/grpc-js";
+import {
+  AuthService,
+  ClusterService,
+  ErrorCode,
+  type GetRequest,
+  type GetResponse,
+  grpcServiceDefinition,
+  type KeepAliveRequest,
+  type KeepAliveResponse,
+  KVService,
+  LeaseService,
+  type LeasesRequest,
+  type LeasesResponse,
+  type ListRequest,
+  type ListResponse,
+  type MembersRequest,
+  type MembersResponse,
+  type Operation,
+  type OperationResult,
+  type OutcomeRequest,
+  type OutcomeResponse,
+  type PutRequest,
+  type PutResponse,
+  Role,
+  type SessionReply,
+  type SessionRequest,
+  SessionService,
+  SpaceService,
+  type StatRequest,
+  type StatResponse,
+  type StatusRequest,
+  type StatusResponse,
+  type WatchReply,
+  type WatchRequest,
+  WatchService,
+} from "@quorate/proto";
+import { FakeStore, wireError } from "./fake-store.js";
+import { FakeWatches } from "./fake-watches.js";
+
+type Result = OperationResult["result"];
+type SessionCall = ServerDuplexStream<SessionRequest, SessionReply>;
+
+/**
+ * What a test does with an operation: serve it, answer something else, apply it without an answer, or ignore
+ * it.
+ */
+export type OperationVerdict =
+  | { readonly kind: "serve" }
+  | { readonly kind: "answer"; readonly code: ErrorCode; readonly after?: Promise<void> }
+  | { readonly kind: "apply-silently" }
+  /** Apply it, and answer as if it had been another operation. */
+  | { readonly kind: "apply-and-garble" }
+  | { readonly kind: "ignore" };
+
+/** One node of a fake cluster: serves a store over real gRPC, and misbehaves as a test scripts it. */
+export class FakeNode {
+  readonly store: FakeStore;
+  /** Every session message received, hellos included. */
+  readonly requests: SessionRequest[] = [];
+  readonly watches: FakeWatches;
+  /** How many sessions it says it has. */
+  sessions = 1n;
+  leaderEndpoint = "";
+  /** Refuses every hello with this code. */
+  refuseHello: ErrorCode | undefined;
+  /** Welcomes wait for this; the session is made before. */
+  welcomeAfter: Promise<void> | undefined;
+  /** Answers to operations wait for this; they are carried out before. */
+  answersAfter: Promise<void> | undefined;
+  /** Every keepalive received. */
+  readonly keepAlives: KeepAliveRequest[] = [];
+  /** The node's history: requests that name another one are refused. "" for a node that knows of none. */
+  historyId = "";
+  onOperation: (operation: Operation) => OperationVerdict = () => ({ kind: "serve" });
+  /** Client endpoints of the members it lists, and how often it was asked for them. */
+  memberEndpoints: readonly string[] = [];
+  membersAsked = 0;
+  /** How far its clock is ahead, in milliseconds. */
+  clockAheadMs = 0;
+  port = 0;
+  #server: Server | undefined;
+  readonly #sessionCalls = new Set<SessionCall>();
+
+  constructor(store = new FakeStore()) {
+    this.store = store;
+    this.watches = new FakeWatches(this);
+  }
+
+  get endpoint(): string {
+    return `127.0.0.1:${this.port}`;
+  }
+
+  get sessionStreams(): number {
+    return this.#sessionCalls.size;
+  }
+
+  /** Listens, on the previous port if there was one. */
+  async start(): Promise<this> {
+    // With channelz off, grpc-js's forceShutdown leaves its open connections alive.
+    const server = new Server();
+    const connect: handleBidiStreamingCall<SessionRequest, SessionReply> = (call) => this.#connect(call);
+    const watch: handleBidiStreamingCall<WatchRequest, WatchReply> = (call) => this.watches.serve(call);
+    const get: handleUnaryCall<GetRequest, GetResponse> = (call, done) => {
+      const operation = { case: "get" as const, value: call.request };
+      const verdict = this.onOperation({ $typeName: "quorate.v1.Operation", sequence: 0n, operation });
+      if (verdict.kind === "ignore") return;
+      if (verdict.kind === "answer") {
+        done({ code: status.UNAVAILABLE, details: "scripted", metadata: trailer(verdict.code) });
+        return;
+      }
+      const result = this.store.apply(operation);
+      if (result.case === "get") done(null, result.value);
+    };
+    const put: handleUnaryCall<PutRequest, PutResponse> = (call, done) => {
+      const verdict = this.onOperation({
+        $typeName: "quorate.v1.Operation",
+        sequence: 0n,
+        operation: { case: "put", value: call.request },
+      });
+      if (verdict.kind === "answer") {
+        done({ code: status.UNAVAILABLE, details: "scripted", metadata: trailer(verdict.code) });
+        return;
+      }
+      const result = this.store.apply({ case: "put", value: call.request });
+      if (verdict.kind === "apply-silently") done({ code: status.UNAVAILABLE, details: "connection lost" });
+      else if (result.case === "put") done(null, result.value);
+    };
+    const list: handleUnaryCall<ListRequest, ListResponse> = (call, done) => {
+      const result = this.store.apply({ case: "list", value: call.request });
+      if (result.case === "list") done(null, result.value);
+      else if (result.case === "error") {
+        const { code, message } = result.value;
+        done({ code: status.OUT_OF_RANGE, details: message, metadata: trailer(code) });
+      }
+    };
+    const keepAlive: handleUnaryCall<KeepAliveRequest, KeepAliveResponse> = ({ request }, done) => {
+      this.keepAlives.push(request);
+      const operation = { case: "keepAlive" as const, value: request };
+      const verdict = this.onOperation({ $typeName: "quorate.v1.Operation", sequence: 0n, operation });
+      if (verdict.kind === "answer") {
+        done({ code: status.UNAVAILABLE, details: "scripted", metadata: trailer(verdict.code) });
+        return;
+      }
+      const result = this.store.apply(operation);
+      if (verdict.kind === "serve" && result.case === "keepAlive") done(null, result.value);
+    };
+    // Answers as a server does, so that nobody takes the node for unreachable.
+    const refuse: handleUnaryCall<unknown, never> = (_call, done) => {
+      const metadata = trailer(ErrorCode.MEMBERSHIP_REFUSED);
+      done({ code: status.FAILED_PRECONDITION, details: "the fake does not do that", metadata });
+    };
+    const outcome: handleUnaryCall<OutcomeRequest, OutcomeResponse> = ({ request }, done) =>
+      done(null, this.store.outcome(request.sessionId, request.sequence));
+    const leases: handleUnaryCall<LeasesRequest, LeasesResponse> = ({ request: { after, limit } }, done) => {
+      const ids = [...this.store.leases.keys()].filter((id) => id > after).sort((a, b) => Number(a - b));
+      done(null, {
+        $typeName: "quorate.v1.LeasesResponse",
+        leases: ids.slice(0, Number(limit)).map((leaseId) => ({
+          $typeName: "quorate.v1.LeaseInfo",
+          leaseId,
+          grantedTtlMs: this.store.leases.get(leaseId) ?? 0n,
+          session: this.store.sessions.has(leaseId),
+          keyCount: 0n,
+          user: "",
+          address: "",
+          remainingMs: 0n,
+        })),
+        more: ids.length > limit,
+      });
+    };
+    const nodeStatus: handleUnaryCall<StatusRequest, StatusResponse> = (_call, done) => {
+      done(null, this.#status());
+    };
+    const session = grpcServiceDefinition(SessionService);
+    server.addService(
+      { connect: session.connect, outcome: session.outcome },
+      { connect, outcome: this.#bound(outcome) },
+    );
+    const lease = grpcServiceDefinition(LeaseService);
+    server.addService(
+      { leases: lease.leases, keepAlive: lease.keepAlive },
+      { leases: this.#bound(leases), keepAlive: this.#bound(keepAlive) },
+    );
+    server.addService({ watch: grpcServiceDefinition(WatchService).watch }, { watch });
+    const kv = grpcServiceDefinition(KVService);
+    server.addService(
+      { get: kv.get, put: kv.put, list: kv.list },
+      { get: this.#bound(get), put: this.#bound(put), list: this.#bound(list) },
+    );
+    const members: handleUnaryCall<MembersRequest, MembersResponse> = (_call, done) => {
+      this.membersAsked += 1;
+      done(null, { $typeName: "quorate.v1.MembersResponse", members: this.#members() });
+    };
+    const {
+      status: statusMethod,
+      members: membersMethod,
+      ...changes
+    } = grpcServiceDefinition(ClusterService);
+    server.addService(
+      { status: statusMethod, members: membersMethod },
+      { status: nodeStatus, members: this.#bound(members) },
+    );
+    const stat: handleUnaryCall<StatRequest, StatResponse> = (call, done) =>
+      done(null, this.store.stat(call.request.path));
+    const { stat: statMethod, ...quotas } = grpcServiceDefinition(SpaceService);
+    server.addService({ stat: statMethod }, { stat: this.#bound(stat) });
+    for (const service of [changes, quotas, grpcServiceDefinition(AuthService), { history: kv.history }]) {
+      server.addService(service, Object.fromEntries(Object.keys(service).map((name) => [name, refuse])));
+    }
+    this.port = await new Promise<number>((resolve, reject) => {
+      server.bindAsync(`127.0.0.1:${this.port}`, ServerCredentials.createInsecure(), (error, port) =>
+        error === null ? resolve(port) : reject(error),
+      );
+    });
+    this.#server = server;
+    return this;
+  }
+
+  stop(): void {
+    this.#server?.forceShutdown();
+    this.#server = undefined;
+    this.watches.stop();
+    this.#sessionCalls.clear();
+  }
+
+  breakSessions(): void {
+    for (const call of this.#sessionCalls)
+      call.emit("error", { code: status.UNAVAILABLE, details: "broken" });
+  }
+
+  /** Operations received, in order, with repetitions. */
+  get operations(): Operation[] {
+    return this.requests.flatMap((request) => request.operations);
+  }
+
+  #connect(call: SessionCall): void {
+    this.#sessionCalls.add(call);
+    let sessionId = 0n;
+    call.on("error", () => this.#sessionCalls.delete(call));
+    call.on("cancelled", () => this.#sessionCalls.delete(call));
+    const late: Promise<void>[] = [];
+    call.on("end", async () => {
+      this.#sessionCalls.delete(call);
+      await Promise.all(late);
+      call.end();
+    });
+    call.on("data", (request: SessionRequest) => {
+      this.requests.push(request);
+      if (request.hello !== undefined) {
+        const asked = request.hello.sessionId;
+        const refusal =
+          this.refuseHello ??
+          (this.isStrange(request.hello.historyId) ? ErrorCode.HISTORY_CHANGED : undefined) ??
+          (asked !== 0n && !this.store.sessions.has(asked) ? ErrorCode.SESSION_EXPIRED : undefined);
+        if (refusal !== undefined) {
+          const details = `refused: ${ErrorCode[refusal]}`;
+          call.emit("error", { code: status.FAILED_PRECONDITION, details, metadata: trailer(refusal) });
+          return;
+        }
+        sessionId = asked === 0n ? this.store.createSession(request.hello.ttlMs) : asked;
+        const welcome = this.#welcome(sessionId);
+        if (this.welcomeAfter === undefined) call.write(welcome);
+        else void this.welcomeAfter.then(() => call.write(welcome));
+        return;
+      }
+      if (request.close) {
+        this.store.endLease(sessionId);
+        this.#sessionCalls.delete(call);
+        call.end();
+        return;
+      }
+      const results: OperationResult[] = [];
+      for (const operation of request.operations) {
+        const { sequence } = operation;
+        const verdict = this.onOperation(operation);
+        const result = this.#resultOf(verdict, sessionId, operation);
+        if (result === undefined) continue;
+        const answer: OperationResult = { $typeName: "quorate.v1.OperationResult", sequence, result };
+        const after = verdict.kind === "answer" ? verdict.after : undefined;
+        if (after === undefined) results.push(answer);
+        else late.push(after.then(() => void call.write(reply([answer], ""))));
+      }
+      if (results.length === 0) return;
+      if (this.answersAfter === undefined) call.write(reply(results, ""));
+      else late.push(this.answersAfter.then(() => void call.write(reply(results, ""))));
+    });
+  }
+
+  /** Tells every stream where the leader is now. */
+  announceLeader(endpoint: string): void {
+    this.leaderEndpoint = endpoint;
+    for (const call of this.#sessionCalls) call.write(reply([], endpoint));
+  }
+
+  #resultOf(verdict: OperationVerdict, sessionId: bigint, operation: Operation): Result | undefined {
+    switch (verdict.kind) {
+      case "serve":
+        return this.store.run(sessionId, operation);
+      case "answer":
+        return { case: "error", value: wireError(verdict.code) };
+      case "apply-silently":
+        this.store.run(sessionId, operation);
+        return undefined;
+      case "apply-and-garble":
+        this.store.run(sessionId, operation);
+        return { case: "keepAlive", value: { $typeName: "quorate.v1.KeepAliveResponse", ttlsMs: [] } };
+      case "ignore":
+        return undefined;
+    }
+  }
+
+  /** Whether a request names another history than the node's. */
+  isStrange(named: string): boolean {
+    return this.historyId !== "" && named !== "" && named !== this.historyId;
+  }
+
+  /**
+   * Like a real server, refuses unary calls that name another history, and names the node's in its answers.
+   */
+  #bound<Request, Response>(handler: handleUnaryCall<Request, Response>): handleUnaryCall<Request, Response> {
+    return (call, done) => {
+      if (this.isStrange(call.metadata.get("quorate-history")[0]?.toString() ?? "")) {
+        const metadata = trailer(ErrorCode.HISTORY_CHANGED);
+        done({ code: status.FAILED_PRECONDITION, details: "another history", metadata });
+        return;
+      }
+      if (this.historyId !== "") {
+        const metadata = new Metadata();
+        metadata.set("quorate-history", this.historyId);
+        call.sendMetadata(metadata);
+      }
+      handler(call, done);
+    };
+  }
+
+  #welcome(sessionId: bigint): SessionReply {
+    return {
+      ...reply([], ""),
+      historyId: this.historyId,
+      welcome: {
+        $typeName: "quorate.v1.SessionWelcome",
+        sessionId,
+        ttlMs: this.store.leases.get(sessionId) ?? 0n,
+        node: `node-${this.port}`,
+        leaderEndpoint: this.leaderEndpoint,
+        sessions: this.sessions,
+      },
+    };
+  }
+
+  #members(): MembersResponse["members"] {
+    return this.memberEndpoints.map((clientEndpoint, index) => ({
+      $typeName: "quorate.v1.Member",
+      memberId: BigInt(index + 1),
+      name: `node-${index}`,
+      peerAddress: "",
+      clientEndpoint,
+      zone: "",
+      learner: false,
+      leader: index === 0,
+      format: 0,
+    }));
+  }
+
+  #status(): StatusResponse {
+    return {
+      $typeName: "quorate.v1.StatusResponse",
+      name: `node-${this.port}`,
+      memberId: 255n,
+      clusterId: 1n,
+      endpoint: this.endpoint,
+      role: Role.LEADER,
+      term: 3n,
+      leaderId: 255n,
+      revision: BigInt(this.store.revision),
+      compactedRevision: 0n,
+      appliedIndex: 9n,
+      commitIndex: 9n,
+      stateHash: "0000000000000000",
+      version: "test",
+      keyCount: BigInt(this.store.entries.size),
+      leaseCount: BigInt(this.store.leases.size),
+      logFirstIndex: 1n,
+      watchCount: 0n,
+      unheard: false,
+      stalled: false,
+      diskLow: false,
+      memoryLow: false,
+      historyId: this.historyId,
+      timeMs: BigInt(Date.now() + this.clockAheadMs),
+    };
+  }
+}
+
+function reply(results: OperationResult[], leaderEndpoint: string): SessionReply {
+  return { $typeName: "quorate.v1.SessionReply", results, leaderEndpoint, endpoints: [], historyId: "" };
+}
+
+function trailer(code: ErrorCode): Metadata {
+  const metadata = new Metadata();
+  metadata.set("quorate-error", ErrorCode[code] ?? "INTERNAL");
+  return metadata;
+}

@@ -1,0 +1,96 @@
+import { open, stat } from "node:fs/promises";
+import type { JsonObject } from "@bufbuild/protobuf";
+import { RequestError } from "../../operations/errors.js";
+import { numberIn, objectIn, textIn } from "./ask.js";
+
+/** Bytes read in one step, and for one answer: some tens of milliseconds. */
+const STEP_BYTES = 262_144;
+const READ_BYTES_MAX = 4_194_304;
+/** Records in one answer. */
+const RECORDS_MAX = 100;
+
+/**
+ * The records of this node's audit log, the newest first, that contain each of the given texts in the field
+ * of that name. `file` and `end` say where to go on; 1 is the newest of the files that were put aside.
+ */
+export async function auditRecords(log: string, request: JsonObject): Promise<JsonObject> {
+  if (log === "" || log === "-") return { kept: false, records: [] };
+  const wanted = Object.entries(objectIn(request.filter ?? {})).map(
+    ([field, text]) => [field, textIn(text, field).toLowerCase()] as const,
+  );
+  const records: JsonObject[] = [];
+  let file = numberIn(request.file, "file");
+  let end = request.end === undefined ? undefined : numberIn(request.end, "end");
+  for (let bytes = 0; bytes < READ_BYTES_MAX; ) {
+    const path = file === 0 ? log : `${log}.${file}`;
+    end ??= await sizeOf(path);
+    if (end === undefined) return { kept: true, records };
+    if (end === 0) {
+      [file, end] = [file + 1, undefined];
+      continue;
+    }
+    const lines = await linesBefore(path, end);
+    bytes += STEP_BYTES;
+    for (const { text, at } of lines) {
+      end = at;
+      const record = recordIn(text);
+      if (record !== undefined && wanted.every(([field, part]) => holds(record[field], part))) {
+        records.push(record);
+      }
+      if (records.length === RECORDS_MAX) return { kept: true, records, next: { file, end } };
+    }
+  }
+  return { kept: true, records, next: { file, end: end ?? 0 } };
+}
+
+function holds(value: unknown, part: string): boolean {
+  const text = typeof value === "string" ? value : JSON.stringify(value ?? "");
+  return text.toLowerCase().includes(part);
+}
+
+function recordIn(line: string): JsonObject | undefined {
+  try {
+    return objectIn(JSON.parse(line));
+  } catch {
+    // The file may begin or end with a part of a line.
+    return undefined;
+  }
+}
+
+interface Line {
+  readonly text: string;
+  /** Where it begins in the file. */
+  readonly at: number;
+}
+
+/** The whole lines that end at `end` or before, the last one first, as far as one step reads. */
+async function linesBefore(path: string, end: number): Promise<Line[]> {
+  const from = Math.max(0, end - STEP_BYTES);
+  const bytes = Buffer.alloc(end - from);
+  const file = await open(path);
+  try {
+    await file.read(bytes, 0, bytes.length, from);
+  } finally {
+    await file.close();
+  }
+  const lines: Line[] = [];
+  let last = bytes.length;
+  while (last > 0) {
+    // The line feed at `last - 1` ends the line.
+    const begin = last < 2 ? 0 : bytes.lastIndexOf(0x0a, last - 2) + 1;
+    // A line that begins before these bytes is left for the next step, unless it is longer than a step.
+    if (begin === 0 && from > 0 && lines.length > 0) break;
+    lines.push({ text: bytes.toString("utf8", begin, last), at: from + begin });
+    last = begin;
+  }
+  return lines;
+}
+
+async function sizeOf(path: string): Promise<number | undefined> {
+  try {
+    return (await stat(path)).size;
+  } catch (thrown) {
+    if ((thrown as NodeJS.ErrnoException).code === "ENOENT") return undefined;
+    throw new RequestError("UNAVAILABLE", `the audit log cannot be read: ${(thrown as Error).message}`);
+  }
+}

@@ -1,0 +1,74 @@
+import type { IncomingMessage } from "node:http";
+import { RequestError } from "../../operations/errors.js";
+
+/**
+ * Browsers drop a cookie of more than 4,096 bytes, and tokens of issuers may be longer: they are kept in
+ * parts. Three leave room for the other headers of a request, of which Node.js takes 16 KiB.
+ */
+const PART_BYTES_MAX = 4_000;
+const PARTS_MAX = 3;
+
+/**
+ * The cookie that keeps a user's token. Scripts cannot read it, and browsers send it only with requests of
+ * this site. It has the name of its cluster, since browsers keep one set of cookies for all ports of a host,
+ * and no path, so that it fits behind a proxy that adds one.
+ */
+export class TokenCookie {
+  /** Of each part. */
+  readonly #names: readonly string[];
+
+  constructor(clusterId: number) {
+    const name = `quorate-${clusterId.toString(16).padStart(16, "0")}`;
+    this.#names = Array.from({ length: PARTS_MAX }, (_, at) => (at === 0 ? name : `${name}-${at + 1}`));
+  }
+
+  /** The token that a request carries; undefined for none, or for what can be none. */
+  read({ headers }: IncomingMessage): string | undefined {
+    return tokenIn(this.#names.map((name) => cookieIn(headers.cookie, name) ?? "").join(""));
+  }
+
+  /**
+   * The headers that have a browser keep the token until it is closed, or forget it.
+   * @throws RequestError if it is too long.
+   */
+  write(token: string | undefined, { headers, socket }: IncomingMessage): string[] {
+    const text = encodeURIComponent(token ?? "");
+    const bytesMax = PARTS_MAX * PART_BYTES_MAX;
+    if (text.length > bytesMax) {
+      throw new RequestError(
+        "TOO_LARGE",
+        `the console takes tokens of up to ${bytesMax} bytes: have the issuer leave out claims`,
+      );
+    }
+    const isSecure = "encrypted" in socket || headers["x-forwarded-proto"] === "https";
+    return this.#names.flatMap((name, at) => {
+      const part = text.slice(at * PART_BYTES_MAX, (at + 1) * PART_BYTES_MAX);
+      // The later parts of an earlier token must go.
+      if (part === "" && at > 0 && cookieIn(headers.cookie, name) === undefined) return [];
+      return [
+        `${name}=${part}`,
+        "HttpOnly",
+        "SameSite=Strict",
+        ...(isSecure ? ["Secure"] : []),
+        ...(part === "" ? ["Max-Age=0"] : []),
+      ].join("; ");
+    });
+  }
+}
+
+function cookieIn(header: string | undefined, name: string): string | undefined {
+  for (const part of (header ?? "").split(";")) {
+    const at = part.indexOf("=");
+    if (part.slice(0, at).trim() === name) return part.slice(at + 1).trim();
+  }
+  return undefined;
+}
+
+function tokenIn(text: string): string | undefined {
+  try {
+    const token = decodeURIComponent(text);
+    return /^[\x21-\x7e]+$/.test(token) ? token : undefined;
+  } catch {
+    return undefined;
+  }
+}

@@ -1,0 +1,74 @@
+import type { IncomingMessage } from "node:http";
+import { isIP } from "node:net";
+import { RequestError } from "../../operations/errors.js";
+
+/** What decides whether the console serves a request at all. */
+export interface GuardSettings {
+  /** Whether the cluster asks who calls. */
+  readonly isSecured: () => boolean;
+  /** Whether the client port takes only clients with a certificate, and the HTTP port does not. */
+  readonly clientsNeedCertificates: boolean;
+  /** Whether the client port can be reached from this machine alone. */
+  readonly clientsAreLocal: boolean;
+  /** Hosts by which browsers may reach the node, besides those that only this network knows. */
+  readonly hosts: ReadonlySet<string>;
+}
+
+/**
+ * The header that the page sends with each request. A page of another origin cannot: its browser would ask
+ * here first, and is refused.
+ */
+export const PAGE_HEADER = "x-quorate-console";
+
+/**
+ * Refuses what another site could have a browser do here. While authentication is on, its cookie is what
+ * counts, and browsers send that only with requests of this site. While it is off, whoever reaches the port
+ * may do everything, and that must not be a page whose name was made to lead here (DNS rebinding).
+ *
+ * @throws RequestError
+ */
+export function admit({ headers, socket }: IncomingMessage, settings: GuardSettings): void {
+  const site = headers["sec-fetch-site"];
+  if (headers[PAGE_HEADER] === undefined || (site !== undefined && site !== "same-origin")) {
+    throw new RequestError(
+      "PERMISSION_DENIED",
+      `only the console's own page may ask, with ${PAGE_HEADER}: 1`,
+    );
+  }
+  if (settings.isSecured()) return;
+  if (settings.clientsNeedCertificates) {
+    throw new RequestError(
+      "PERMISSION_DENIED",
+      "this cluster takes only clients with a certificate: give the HTTP port --http-tls-ca, or run `quorate auth enable` and sign in",
+    );
+  }
+  if (settings.clientsAreLocal && !isLoopback(socket.remoteAddress ?? "")) {
+    throw new RequestError(
+      "PERMISSION_DENIED",
+      "this cluster takes only clients on its node's machine: see --client-listen, or run `quorate auth enable` and sign in",
+    );
+  }
+  const host = hostOf(headers.host ?? "");
+  // A certificate for the name has been checked by the browser.
+  if ("encrypted" in socket || isOfThisNetwork(host) || settings.hosts.has(host)) return;
+  throw new RequestError(
+    "PERMISSION_DENIED",
+    `while authentication is off, the console answers only at names that it knows: start the node with --console-hosts ${host}, or run \`quorate auth enable\``,
+  );
+}
+
+/** The host of "host:port", in lower case and without brackets. */
+export function hostOf(address: string): string {
+  const [, bracketed, plain = ""] = /^(?:\[([^\]]*)\]|([^:]*))(?::\d*)?$/.exec(address) ?? [];
+  return (bracketed ?? plain).toLowerCase().replace(/\.$/, "");
+}
+
+/** Whether a host or address is that of this machine itself. */
+export function isLoopback(host: string): boolean {
+  return /^(?:localhost|(?:::ffff:)?127\..*|::1)$/.test(host);
+}
+
+/** Whether nobody outside can have made a name for this host: an address, or a name without a domain. */
+function isOfThisNetwork(host: string): boolean {
+  return isIP(host) !== 0 || /^(?:[\w-]+|.+\.localhost)$/.test(host);
+}

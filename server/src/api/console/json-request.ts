@@ -1,0 +1,80 @@
+import type { IncomingMessage, ServerResponse } from "node:http";
+import type { JsonObject, JsonValue } from "@bufbuild/protobuf";
+import { errorDefinitions } from "@quorate/proto";
+import { bounds } from "../../bounds.js";
+import { problemOf, RequestError } from "../../operations/errors.js";
+import { objectIn } from "./ask.js";
+
+/** Bytes of a request: the largest of the client port, as JSON writes them. */
+const BODY_BYTES_MAX = bounds.requestBytesMax * 1.5;
+/**
+ * Bytes of a request by somebody who has not signed in, a name and password or a token, and milliseconds
+ * until it must be here.
+ */
+const STRANGER_BYTES_MAX = 16_384;
+const STRANGER_MS = 5_000;
+/**
+ * Bytes up to which a request that is too large is read to its end: a connection that closes while its client
+ * still sends is reset, and the client never sees the answer.
+ */
+const DROPPED_BYTES_MAX = 16_777_216;
+
+const statuses: Readonly<Record<string, number>> = {
+  INVALID_ARGUMENT: 400,
+  OUT_OF_RANGE: 400,
+  UNAUTHENTICATED: 401,
+  PERMISSION_DENIED: 403,
+  NOT_FOUND: 404,
+  ALREADY_EXISTS: 409,
+  FAILED_PRECONDITION: 409,
+  RESOURCE_EXHAUSTED: 429,
+  UNAVAILABLE: 503,
+  DEADLINE_EXCEEDED: 504,
+};
+
+/** @throws RequestError */
+export async function readJson(request: IncomingMessage, bytesMax = BODY_BYTES_MAX): Promise<JsonObject> {
+  const parts: Buffer[] = [];
+  let length = 0;
+  for await (const part of request as AsyncIterable<Buffer>) {
+    length += part.length;
+    if (length <= bytesMax) parts.push(part);
+    else if (length > DROPPED_BYTES_MAX) break;
+  }
+  if (length > bytesMax) throw new RequestError("TOO_LARGE", `a request has ${bytesMax} bytes at most`);
+  try {
+    return objectIn(JSON.parse(Buffer.concat(parts).toString("utf8") || "{}"));
+  } catch (thrown) {
+    if (thrown instanceof RequestError) throw thrown;
+    throw new RequestError("INVALID_ARGUMENT", "the request is not JSON");
+  }
+}
+
+/** Reads what somebody sends who may be a stranger. @throws RequestError */
+export async function readShortJson(request: IncomingMessage): Promise<JsonObject> {
+  const late = setTimeout(() => request.destroy(), STRANGER_MS);
+  try {
+    return await readJson(request, STRANGER_BYTES_MAX);
+  } finally {
+    clearTimeout(late);
+  }
+}
+
+export function answer(response: ServerResponse, status: number, body: JsonValue): void {
+  if (response.headersSent || response.destroyed) return;
+  response.writeHead(status, {
+    "content-type": "application/json",
+    "cache-control": "no-store",
+    "x-content-type-options": "nosniff",
+  });
+  response.end(JSON.stringify(body));
+}
+
+/** Answers with what was thrown: its stable code, and what to do about it. */
+export function answerProblem(response: ServerResponse, thrown: unknown): void {
+  const { code, message, revision, retryAfterMs } = problemOf(thrown);
+  const status = statuses[errorDefinitions[code].grpcStatus ?? ""] ?? 500;
+  answer(response, status, {
+    error: { code, message, revision, ...(retryAfterMs === undefined ? {} : { retryAfterMs }) },
+  });
+}

@@ -1,0 +1,93 @@
+import { createHash } from "node:crypto";
+import { readdir, readFile } from "node:fs/promises";
+import type { IncomingMessage, ServerResponse } from "node:http";
+import { fileURLToPath } from "node:url";
+import { promisify } from "node:util";
+import { gzip } from "node:zlib";
+
+const types: Readonly<Record<string, string>> = {
+  html: "text/html; charset=utf-8",
+  js: "text/javascript; charset=utf-8",
+  css: "text/css; charset=utf-8",
+  svg: "image/svg+xml",
+};
+
+/** What the page may load and do: only what comes from here, and no markup from texts. */
+const policy = [
+  "default-src 'none'",
+  ...["script-src 'self'", "style-src 'self'", "img-src 'self'", "connect-src 'self'"],
+  ...["base-uri 'none'", "form-action 'none'", "frame-ancestors 'none'"],
+  ...["require-trusted-types-for 'script'", "trusted-types 'none'"],
+].join("; ");
+
+/** Beside the bundle, or where `npm run build` put it when the compiled files run. */
+const folders = [
+  new URL("./console/", import.meta.url),
+  new URL("../../../bundle/console/", import.meta.url),
+];
+
+interface PageFile {
+  readonly type: string;
+  readonly bytes: Buffer;
+  readonly compressed: Buffer;
+  readonly tag: string;
+}
+
+/** The files of the console's page, read when they are first asked for. */
+export class PageFiles {
+  #files: Promise<ReadonlyMap<string, PageFile>> | undefined;
+
+  /** Answers with the file of that name; "" is the page itself. Resolves to false if there is none. */
+  async serve(name: string, request: IncomingMessage, response: ServerResponse): Promise<boolean> {
+    this.#files ??= readFiles();
+    const file = (await this.#files).get(name || "index.html");
+    if (file === undefined) return false;
+    const headers = {
+      "content-security-policy": policy,
+      "content-type": file.type,
+      "x-content-type-options": "nosniff",
+      "referrer-policy": "no-referrer",
+      "cross-origin-resource-policy": "same-origin",
+      "cross-origin-opener-policy": "same-origin",
+      "cache-control": "no-cache",
+      etag: file.tag,
+      vary: "accept-encoding",
+    };
+    if (request.headers["if-none-match"] === file.tag) {
+      response.writeHead(304, headers).end();
+      return true;
+    }
+    const isPacked = /\bgzip\b/.test(String(request.headers["accept-encoding"]));
+    const body = isPacked ? file.compressed : file.bytes;
+    response.writeHead(200, {
+      ...headers,
+      ...(isPacked ? { "content-encoding": "gzip" } : {}),
+      "content-length": body.length,
+    });
+    response.end(request.method === "HEAD" ? undefined : body);
+    return true;
+  }
+}
+
+async function readFiles(): Promise<ReadonlyMap<string, PageFile>> {
+  for (const folder of folders) {
+    const names = await readdir(folder, { recursive: true }).catch(() => []);
+    const files = names.flatMap((name) => {
+      const type = types[name.slice(name.lastIndexOf(".") + 1)];
+      const address = name.replaceAll("\\", "/");
+      return type === undefined ? [] : [readPageFile(new URL(address, folder), address, type)];
+    });
+    if (files.length > 0) return new Map(await Promise.all(files));
+  }
+  return new Map();
+}
+
+async function readPageFile(
+  url: URL,
+  name: string,
+  type: string,
+): Promise<readonly [name: string, file: PageFile]> {
+  const bytes = await readFile(fileURLToPath(url));
+  const tag = `"${createHash("sha256").update(bytes).digest("base64url")}"`;
+  return [name, { type, bytes, compressed: await promisify(gzip)(bytes), tag }];
+}

@@ -1,0 +1,52 @@
+import { expect, it } from "vitest";
+import { RequestError } from "../../operations/errors.js";
+import type { Ask } from "./ask.js";
+import { sizes } from "./sizes.js";
+
+/** Answers as a node where "/" has so many children of 10 bytes, and no more than 200 fit in an answer. */
+const nodeWith =
+  (children: number): Ask =>
+  async (call, { path }) => {
+    if (call === "Space/stat") {
+      return path === "/"
+        ? { keys: String(children), bytes: String(10 * children) }
+        : { keys: "1", bytes: "10" };
+    }
+    const nodes = Array.from({ length: Math.min(children, 200) }, (_, at) => ({ path: `/${at}` }));
+    return { nodes, more: children > 200 };
+  };
+
+it("measures what a directory has, part by part", async () => {
+  const { others, ...whole } = await sizes({ path: "/" }, nodeWith(2));
+  expect(others).toBeUndefined();
+  const part = { isDirectory: false, keys: 1, bytes: 10 };
+  expect(whole).toEqual({
+    path: "/",
+    keys: 2,
+    bytes: 20,
+    parts: [
+      { path: "/0", ...part },
+      { path: "/1", ...part },
+    ],
+  });
+});
+
+it("takes what is too much to measure alone together", async () =>
+  expect(await sizes({}, nodeWith(1_000))).toMatchObject({
+    keys: 1_000,
+    others: { keys: 800, bytes: 8_000 },
+  }));
+
+it("takes together what the user's rate leaves no time for, and stops asking", async () => {
+  let calls = 0;
+  const ask: Ask = async (call, request) => {
+    if (++calls > 5) throw new RequestError("OVERLOADED", "too fast", 0, 500);
+    return await nodeWith(100)(call, request);
+  };
+  expect(await sizes({}, ask)).toMatchObject({
+    keys: 100,
+    parts: [{ path: "/0" }, { path: "/1" }, { path: "/2" }],
+    others: { keys: 97, bytes: 970 },
+  });
+  expect(calls).toBeLessThan(20);
+});

@@ -1,0 +1,105 @@
+import { create, equals, fromBinary, fromJson, type JsonValue, type Message } from "@bufbuild/protobuf";
+import type { Written } from "@quorate/proto";
+import { RequestOpSchema, TxnRequestSchema, TxnResponseSchema } from "@quorate/proto/etcd";
+import { expect, it } from "vitest";
+import type { Entry, Steps, TxnResult } from "../../../state-machine/index.js";
+import { answeringTxn } from "../kv/transactions.js";
+import { LongAnswer } from "./long-answer.js";
+import { inJson, inProtobuf, writing } from "./long-writing.js";
+import { OrderedAnswers } from "./ordered-answers.js";
+import { sorting } from "./sorting.js";
+
+const header = {
+  $typeName: "etcdserverpb.ResponseHeader",
+  clusterId: 1,
+  memberId: 2,
+  revision: 3,
+  raftTerm: 4,
+} as const;
+
+function entriesOf(count: number, value = "1"): Entry[] {
+  return Array.from({ length: count }, (_, at) => ({
+    key: `/a/${String(at).padStart(6, "0")}`,
+    value,
+    createRevision: 1,
+    modRevision: at + 1,
+    version: 1,
+    lease: 0,
+  }));
+}
+
+/** Does the work, and counts its steps. */
+function counted<Done>(steps: Steps<Done>): readonly [Done, number] {
+  for (let count = 1; ; count += 1) {
+    const step = steps.next();
+    if (step.done) return [step.value, count];
+  }
+}
+
+const range = (count: number, value?: string) => ({
+  kind: "range" as const,
+  revision: 3,
+  entries: entriesOf(count, value).map((entry) => ({ key: entry.key, entry, childCount: 0 })),
+  more: false,
+  count,
+});
+
+/** The answer to a transaction with these results: two ranges, and a transaction with one. */
+function answerTo(first: TxnResult["results"][number], second = range(2)): Written<Message> | LongAnswer {
+  const asked = create(RequestOpSchema, { request: { case: "requestRange", value: {} } });
+  const inner = create(RequestOpSchema, { request: { case: "requestTxn", value: { success: [asked] } } });
+  const outer = create(TxnRequestSchema, { success: [asked, asked, inner] });
+  const nested = { kind: "txn", succeeded: true, revision: 3, results: [first] } as const;
+  const result = { kind: "txn", succeeded: true, revision: 3, results: [first, second, nested] } as const;
+  return counted(answeringTxn(outer, result, header))[0];
+}
+
+it("an answer of any length is the same message, in protobuf and in JSON", () => {
+  const short = answerTo(range(900));
+  const long = answerTo(range(2_500));
+  expect([short instanceof LongAnswer, long instanceof LongAnswer]).toEqual([false, true]);
+  const [bytes, steps] = counted(writing(long as LongAnswer, inProtobuf));
+  expect(steps).toBeGreaterThan(6);
+  const message = fromBinary(TxnResponseSchema, bytes);
+  const counts = message.responses.map(({ response }) =>
+    response.case === "responseRange" ? response.value.kvs.length : response.case,
+  );
+  expect(counts).toEqual([2_500, 2, "responseTxn"]);
+  const json = JSON.parse(
+    counted(writing(answerTo(range(2_500)) as LongAnswer, inJson))[0].toString(),
+  ) as JsonValue;
+  expect(equals(TxnResponseSchema, fromJson(TxnResponseSchema, json), message)).toBe(true);
+});
+
+it("many short answers in a transaction make a long one", () => {
+  const value = "x".repeat(700_000);
+  expect(answerTo(range(1, value)) instanceof LongAnswer).toBe(false);
+  expect(answerTo(range(1, value), range(1, value)) instanceof LongAnswer).toBe(true);
+});
+
+it("a long list is sorted in steps, as it would be at once", () => {
+  const items = Array.from({ length: 20_000 }, (_, at) => ({ at, by: (at * 7_919) % 1_000 }));
+  const compare = (left: { by: number }, right: { by: number }): number => left.by - right.by;
+  const [sorted, steps] = counted(sorting([...items], compare));
+  expect(sorted).toEqual([...items].sort(compare));
+  expect(steps).toBeGreaterThan(10);
+});
+
+it("answers of a stream keep their order while a long one is written", async () => {
+  const sent: unknown[] = [];
+  let release = (): void => undefined;
+  const answers = new OrderedAnswers(
+    () => new Promise((resolve) => (release = () => resolve(Buffer.from("long")))),
+    (thrown) => sent.push(thrown),
+  );
+  const short = (text: string) => text as unknown as Written<Message>;
+  const send = (ready: unknown): void => void sent.push(String(ready));
+  answers.add(short("first"), send);
+  answers.add(new LongAnswer(TxnResponseSchema, short(""), "responses", []), send);
+  answers.add(short("last"), send);
+  answers.end(() => sent.push("end"));
+  expect(sent).toEqual(["first"]);
+  release();
+  await new Promise((resolve) => setImmediate(resolve));
+  expect(sent).toEqual(["first", "long", "last", "end"]);
+});

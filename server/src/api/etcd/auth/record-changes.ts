@@ -1,0 +1,46 @@
+import { type AuthStore, isOfRevision, type Named, putOf } from "../../../operations/auth/auth-store.js";
+import type { Caller } from "../../../operations/auth/callers.js";
+import { authKey, authValue } from "../../../state-machine/index.js";
+import { etcdError } from "../errors.js";
+
+/** Attempts at a change while others change the same record. For each that fails, another call has won. */
+const ATTEMPTS_MAX = 100;
+
+type Kind = "user" | "role";
+type RecordOf<Of extends Kind> = Named<Of>["record"];
+
+/**
+ * Changes a part of a user or a role, as etcd's calls do. The record is written only if it is still the one
+ * that was read: else calls at the same time would undo each other, and bring back a right that was revoked.
+ * `change` is called for each attempt, with undefined if there is no such record; it returns undefined to
+ * leave it as it is.
+ * @throws EtcdError if others keep changing it, and what `change` throws.
+ */
+export async function changeRecord<Of extends Kind>(
+  store: AuthStore,
+  caller: Caller,
+  [kind, name]: readonly [Of, string],
+  change: (before: RecordOf<Of> | undefined) => RecordOf<Of> | undefined | Promise<RecordOf<Of>>,
+): Promise<void> {
+  const key = authKey(kind, name);
+  for (let attempt = 0; attempt < ATTEMPTS_MAX; attempt += 1) {
+    await store.fresh();
+    const before = store.find(kind, name);
+    const after = await change(before?.record);
+    if (after === undefined) return;
+    const isUnchanged = isOfRevision(key, before?.modRevision ?? 0);
+    if (await store.write(caller, [isUnchanged], [putOf(key, authValue<Of>(after))])) return;
+  }
+  throw etcdError("tooManyRequests");
+}
+
+/** The roles of a user. A record that an older version wrote may name a role that was deleted. */
+export function rolesOf(store: AuthStore, user: string): string[] {
+  const roles = store.find("user", user)?.record.roles ?? [];
+  return roles.filter((role) => store.find("role", role) !== undefined).sort();
+}
+
+/** @throws EtcdError unless the user may do everything. */
+export function checkAdministrator(store: AuthStore, user: string): void {
+  if (store.isOn && !store.isAdministrator(user)) throw etcdError("permissionDenied");
+}

@@ -1,0 +1,112 @@
+import type { Written } from "@quorate/proto";
+import {
+  Auth,
+  type AuthRoleAddResponse,
+  type AuthRoleDeleteResponse,
+  type AuthRoleGetResponse,
+  type AuthRoleGrantPermissionResponse,
+  type AuthRoleListResponse,
+  type AuthRoleRevokePermissionResponse,
+} from "@quorate/proto/etcd";
+import { bounds } from "../../../bounds.js";
+import type { Accounts } from "../../../operations/auth/accounts.js";
+import type { Caller } from "../../../operations/auth/callers.js";
+import { changes, reads } from "../../../operations/calls.js";
+import type { Client } from "../../../operations/origin.js";
+import type { Rule } from "../../../state-machine/index.js";
+import { etcdError } from "../errors.js";
+import type { Headers } from "../header.js";
+import { type UnaryMethod, unary } from "../method.js";
+import { type Place, permissionsOf, placeOf, rightsOf } from "./permissions.js";
+import { changeRecord, checkAdministrator, rolesOf } from "./record-changes.js";
+
+const { method } = Auth;
+
+/** Who may do everything, in etcd: a user of this name, by a role of this name. */
+export const ROOT = "root";
+
+export const callerOf = ({ user }: Client): Caller => ({ user, tokenHash: undefined });
+
+const isAt =
+  ({ key, recursive }: Place) =>
+  (rule: Rule): boolean =>
+    !rule.deny && rule.key === key && rule.recursive === recursive;
+
+/** The calls about roles of etcd's Auth service. */
+export function roleMethods({ store, administration }: Accounts, headers: Headers): UnaryMethod[] {
+  const found = async (name: string) => {
+    await store.fresh();
+    const role = store.find("role", name);
+    if (role === undefined) throw etcdError("roleNotFound");
+    return role.record;
+  };
+  const changeRules = (client: Client, name: string, change: (rules: readonly Rule[]) => Rule[]) =>
+    changeRecord(store, callerOf(client), ["role", name], (role) => {
+      if (role === undefined) throw etcdError("roleNotFound");
+      const rules = change(role.rules);
+      if (rules.length > bounds.authRulesMax) throw etcdError("requestTooLarge");
+      return { ...role, rules };
+    });
+  return [
+    unary(
+      method.roleAdd,
+      changes("administrator"),
+      async ({ name }, client): Promise<Written<AuthRoleAddResponse>> => {
+        if (name === "") throw etcdError("roleEmpty");
+        const role = { administrator: name === ROOT, rules: [] };
+        if (!(await administration.setRole(callerOf(client), name, role, 0))) throw etcdError("roleExists");
+        return { $typeName: "etcdserverpb.AuthRoleAddResponse", header: headers.now() };
+      },
+    ),
+    unary(
+      method.roleGet,
+      reads("user"),
+      async ({ role }, { user }): Promise<Written<AuthRoleGetResponse>> => {
+        await store.fresh();
+        if (!rolesOf(store, user).includes(role)) checkAdministrator(store, user);
+        const perm = permissionsOf(await found(role));
+        return { $typeName: "etcdserverpb.AuthRoleGetResponse", header: headers.now(), perm };
+      },
+    ),
+    unary(method.roleList, reads("administrator"), async (): Promise<Written<AuthRoleListResponse>> => {
+      await store.fresh();
+      const roles = (await store.all("role")).map(({ name }) => name);
+      return { $typeName: "etcdserverpb.AuthRoleListResponse", header: headers.now(), roles };
+    }),
+    unary(
+      method.roleDelete,
+      changes("administrator"),
+      async ({ role }, client): Promise<Written<AuthRoleDeleteResponse>> => {
+        await found(role);
+        if (store.isOn && role === ROOT) throw etcdError("invalidAuthManagement");
+        await administration.deleteRole(callerOf(client), role);
+        return { $typeName: "etcdserverpb.AuthRoleDeleteResponse", header: headers.now() };
+      },
+    ),
+    unary(
+      method.roleGrantPermission,
+      changes("administrator"),
+      async ({ name, perm }, client): Promise<Written<AuthRoleGrantPermissionResponse>> => {
+        await changeRules(client, name, (rules) => {
+          if (perm === undefined) throw etcdError("permissionNotGiven");
+          const place = placeOf(perm);
+          const granted: Rule = { ...place, deny: false, rights: rightsOf(perm.permType) };
+          return [...rules.filter((rule) => !isAt(place)(rule)), granted];
+        });
+        return { $typeName: "etcdserverpb.AuthRoleGrantPermissionResponse", header: headers.now() };
+      },
+    ),
+    unary(
+      method.roleRevokePermission,
+      changes("administrator"),
+      async (request, client): Promise<Written<AuthRoleRevokePermissionResponse>> => {
+        await changeRules(client, request.role, (rules) => {
+          const isRevoked = isAt(placeOf(request));
+          if (!rules.some(isRevoked)) throw etcdError("permissionNotGranted");
+          return rules.filter((rule) => !isRevoked(rule));
+        });
+        return { $typeName: "etcdserverpb.AuthRoleRevokePermissionResponse", header: headers.now() };
+      },
+    ),
+  ];
+}

@@ -1,0 +1,38 @@
+import { Auth } from "@quorate/proto/etcd";
+import { expect, it } from "vitest";
+import type { Done } from "../../../node/requests/proposals.js";
+import { Accounts } from "../../../operations/auth/accounts.js";
+import type { AuthNode } from "../../../operations/auth/auth-store.js";
+import { unlimited } from "../../../operations/limits/limiters.js";
+import { RequestClient } from "../../../operations/origin.js";
+import { authKey, authValue, type Command } from "../../../state-machine/index.js";
+import { put, TestMachine } from "../../../state-machine/machine.test-support.js";
+import { Headers } from "../header.js";
+import { userMethods } from "./user-methods.js";
+
+it("authentication is enabled once root can log in, and adds no token or role", async () => {
+  const state = new TestMachine();
+  const node = {
+    machine: state.machine,
+    status: { id: 1, term: 1 },
+    read: (fresh: () => void) => fresh(),
+    whole: () => Promise.resolve(),
+    submit: (command: Command, done: Done) => done(state.command(command)),
+    memberList: { understands: () => true },
+  } as unknown as AuthNode & ConstructorParameters<typeof Headers>[0];
+  state.run(put(authKey("role", "root"), authValue<"role">({ administrator: true, rules: [] })));
+  state.run(put(authKey("user", "root"), authValue<"user">({ id: "1", roles: ["root"] })));
+  const accounts = new Accounts(node);
+  const enable = async (hasCertificates: boolean): Promise<unknown> => {
+    const methods = userMethods(node, accounts, new Headers(node, 1), hasCertificates);
+    const method = methods.find(({ desc }) => desc === Auth.method.authEnable);
+    return await method?.serve({} as never, new RequestClient("", "127.0.0.1:1", unlimited));
+  };
+  await expect(enable(false)).rejects.toThrow("root user has no password");
+  expect(accounts.store.isOn).toBe(false);
+  await enable(true);
+  expect(accounts.store.isOn).toBe(true);
+  expect(await accounts.store.all("token")).toEqual([]);
+  // A role named "administrator" is one like any other to a user of etcd.
+  expect((await accounts.store.all("role")).map(({ name }) => name)).toEqual(["root"]);
+});

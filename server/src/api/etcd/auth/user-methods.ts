@@ -1,0 +1,186 @@
+import type { Written } from "@quorate/proto";
+import {
+  Auth,
+  type AuthDisableResponse,
+  type AuthEnableResponse,
+  type AuthenticateResponse,
+  type AuthStatusResponse,
+  type AuthUserAddResponse,
+  type AuthUserChangePasswordResponse,
+  type AuthUserDeleteResponse,
+  type AuthUserGetResponse,
+  type AuthUserGrantRoleResponse,
+  type AuthUserListResponse,
+  type AuthUserRevokeRoleResponse,
+} from "@quorate/proto/etcd";
+import type { Node } from "../../../node/node.js";
+import type { Accounts } from "../../../operations/auth/accounts.js";
+import { checkAdministratorIsLeft } from "../../../operations/auth/last-administrator.js";
+import { TooManyPasswords } from "../../../operations/auth/login-failures.js";
+import { checkNewPassword } from "../../../operations/auth/password-checks.js";
+import { changes, reads } from "../../../operations/calls.js";
+import { RequestError } from "../../../operations/errors.js";
+import { etcdError, tooManyPasswords, unimplemented } from "../errors.js";
+import type { Headers } from "../header.js";
+import { type UnaryMethod, unary } from "../method.js";
+import { changeRecord, checkAdministrator, rolesOf } from "./record-changes.js";
+import { callerOf, ROOT } from "./role-methods.js";
+
+const { method } = Auth;
+
+/**
+ * The calls about users of etcd's Auth service, and those about the service itself. `hasCertificates`:
+ * clients may show who they are by one.
+ */
+export function userMethods(
+  node: Pick<Node, "machine">,
+  { store, administration, logins }: Accounts,
+  headers: Headers,
+  hasCertificates: boolean,
+): UnaryMethod[] {
+  const found = async (name: string) => {
+    await store.fresh();
+    const user = store.find("user", name);
+    if (user === undefined) throw etcdError("userNotFound");
+    return user.record;
+  };
+  return [
+    unary(method.authEnable, changes("administrator"), async (): Promise<Written<AuthEnableResponse>> => {
+      await store.fresh();
+      if (!store.isOn) {
+        const root = store.find("user", ROOT);
+        if (root === undefined) throw etcdError("rootUserMissing");
+        if (!root.record.roles.includes(ROOT)) throw etcdError("rootRoleMissing");
+        const canLogIn = hasCertificates || node.machine.auth.password(ROOT) !== undefined;
+        if (!canLogIn) throw etcdError("rootPasswordMissing");
+        await administration.enable(ROOT, undefined, ROOT);
+      }
+      return { $typeName: "etcdserverpb.AuthEnableResponse", header: headers.now() };
+    }),
+    unary(
+      method.authDisable,
+      changes("administrator"),
+      async (_request, client): Promise<Written<AuthDisableResponse>> => {
+        await store.fresh();
+        if (store.isOn) await administration.disable(callerOf(client));
+        return { $typeName: "etcdserverpb.AuthDisableResponse", header: headers.now() };
+      },
+    ),
+    unary(method.authStatus, reads("user"), async (): Promise<Written<AuthStatusResponse>> => {
+      const { isOn, version } = node.machine.auth;
+      return {
+        $typeName: "etcdserverpb.AuthStatusResponse",
+        header: headers.now(),
+        enabled: isOn,
+        authRevision: version,
+      };
+    }),
+    unary(
+      method.authenticate,
+      { ...changes("open"), isRationed: true },
+      async ({ name, password }, client): Promise<Written<AuthenticateResponse>> => {
+        const login = { user: name, password, ttlMs: 0 };
+        const who = { peer: client.address, user: "", isGivenUp: () => client.isGone };
+        const { token } = await logins.login(login, who).catch((thrown: unknown) => {
+          if (thrown instanceof TooManyPasswords) throw tooManyPasswords(thrown);
+          // No user has a name that is refused as none.
+          const isWrong =
+            thrown instanceof RequestError && ["UNAUTHENTICATED", "INVALID_ARGUMENT"].includes(thrown.code);
+          throw isWrong ? etcdError(store.isOn ? "authFailed" : "authNotEnabled") : thrown;
+        });
+        if (token === "") throw etcdError("authNotEnabled");
+        return { $typeName: "etcdserverpb.AuthenticateResponse", header: headers.now(), token };
+      },
+    ),
+    unary(
+      method.userAdd,
+      changes("administrator"),
+      async ({ name, password, options, hashedPassword }, client): Promise<Written<AuthUserAddResponse>> => {
+        if (name === "") throw etcdError("userEmpty");
+        if (hashedPassword !== "") throw unimplemented("a password is given as it is, not as a hash");
+        await store.fresh();
+        if (store.find("user", name) !== undefined) throw etcdError("userExists");
+        const caller = callerOf(client);
+        const hasPassword = options?.noPassword !== true;
+        // Before a user is made for it.
+        if (hasPassword) checkNewPassword(password);
+        if (!(await administration.setUser(caller, name, [], 0, 0))) throw etcdError("userExists");
+        if (hasPassword) {
+          await logins.setPassword(caller, { user: name, password, currentPassword: "" }, () => false);
+        }
+        return { $typeName: "etcdserverpb.AuthUserAddResponse", header: headers.now() };
+      },
+    ),
+    unary(
+      method.userGet,
+      reads("user"),
+      async ({ name }, { user }): Promise<Written<AuthUserGetResponse>> => {
+        await store.fresh();
+        if (name !== user) checkAdministrator(store, user);
+        if (store.find("user", name) === undefined) throw etcdError("userNotFound");
+        return {
+          $typeName: "etcdserverpb.AuthUserGetResponse",
+          header: headers.now(),
+          roles: rolesOf(store, name),
+        };
+      },
+    ),
+    unary(method.userList, reads("administrator"), async (): Promise<Written<AuthUserListResponse>> => {
+      await store.fresh();
+      const users = (await store.all("user")).map(({ name }) => name);
+      return { $typeName: "etcdserverpb.AuthUserListResponse", header: headers.now(), users };
+    }),
+    unary(
+      method.userDelete,
+      changes("administrator"),
+      async ({ name }, client): Promise<Written<AuthUserDeleteResponse>> => {
+        await found(name);
+        if (store.isOn && name === ROOT) throw etcdError("invalidAuthManagement");
+        await administration.deleteUser(callerOf(client), name);
+        return { $typeName: "etcdserverpb.AuthUserDeleteResponse", header: headers.now() };
+      },
+    ),
+    unary(
+      method.userChangePassword,
+      changes("administrator"),
+      async ({ name, password }, client): Promise<Written<AuthUserChangePasswordResponse>> => {
+        await found(name);
+        checkNewPassword(password);
+        await logins.setPassword(
+          callerOf(client),
+          { user: name, password, currentPassword: "" },
+          () => false,
+        );
+        return { $typeName: "etcdserverpb.AuthUserChangePasswordResponse", header: headers.now() };
+      },
+    ),
+    unary(
+      method.userGrantRole,
+      changes("administrator"),
+      async ({ user, role }, client): Promise<Written<AuthUserGrantRoleResponse>> => {
+        await changeRecord(store, callerOf(client), ["user", user], (before) => {
+          if (before === undefined) throw etcdError("userNotFound");
+          if (store.find("role", role) === undefined) throw etcdError("roleNotFound");
+          return before.roles.includes(role) ? undefined : { ...before, roles: [...before.roles, role] };
+        });
+        return { $typeName: "etcdserverpb.AuthUserGrantRoleResponse", header: headers.now() };
+      },
+    ),
+    unary(
+      method.userRevokeRole,
+      changes("administrator"),
+      async ({ name, role }, client): Promise<Written<AuthUserRevokeRoleResponse>> => {
+        const caller = callerOf(client);
+        await changeRecord(store, caller, ["user", name], async (before) => {
+          if (store.isOn && name === ROOT && role === ROOT) throw etcdError("invalidAuthManagement");
+          if (before === undefined) throw etcdError("userNotFound");
+          if (!before.roles.includes(role)) throw etcdError("roleNotGranted");
+          const roles = before.roles.filter((each) => each !== role);
+          await checkAdministratorIsLeft(store, caller, { user: name, roles });
+          return { ...before, roles };
+        });
+        return { $typeName: "etcdserverpb.AuthUserRevokeRoleResponse", header: headers.now() };
+      },
+    ),
+  ];
+}

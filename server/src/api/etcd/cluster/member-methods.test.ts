@@ -1,0 +1,43 @@
+import { Cluster, type MemberListResponse } from "@quorate/proto/etcd";
+import { expect, it, vi } from "vitest";
+import type { KnownMember } from "../../../node/members/member-list.js";
+import { unlimited } from "../../../operations/limits/limiters.js";
+import { RequestClient } from "../../../operations/origin.js";
+import { Headers } from "../header.js";
+import { memberMethods } from "./member-methods.js";
+
+const client = new RequestClient("", "127.0.0.1:1", unlimited);
+
+/** Calls a method of the service on a node that knows one member. */
+function serviceWith(member: Partial<KnownMember>) {
+  const administer = vi.fn((_change: unknown, done: (outcome: object) => void) =>
+    done({ kind: "done", memberId: 1 }),
+  );
+  const node = {
+    machine: { isWhole: true, revision: 1 },
+    status: { id: 1, term: 1 },
+    whole: async () => undefined,
+    memberList: { members: () => [{ id: 1, name: "n1", role: "voter", ...member }] },
+    administer,
+  } as never;
+  const methods = memberMethods(node, new Headers(node, 1), { of: () => undefined } as never, "https");
+  const call = async (desc: object, request: object): Promise<unknown> =>
+    methods.find((method) => method.desc === desc)?.serve(request as never, client);
+  return { call, administer };
+}
+
+it("refuses a peer URL without a port, as Quorate's own call does", async () => {
+  const { call, administer } = serviceWith({ address: "old:1" });
+  const update = (url: string) => call(Cluster.method.memberUpdate, { ID: 1n, peerURLs: [url] });
+  await expect(update("http://foo")).rejects.toMatchObject({ code: "INVALID_ARGUMENT" });
+  expect(administer).not.toHaveBeenCalled();
+  await update("http://foo:2380");
+  expect(administer.mock.lastCall?.[0]).toMatchObject({ case: "update", value: { peerAddress: "foo:2380" } });
+});
+
+it("tells the new address of a member that has not heard of it, with the scheme of the peer port", async () => {
+  const record = { peerAddress: "old:1" } as KnownMember["record"];
+  const { call } = serviceWith({ address: "new:1", readdressed: true, record });
+  const { members } = (await call(Cluster.method.memberList, { linearizable: false })) as MemberListResponse;
+  expect(members).toMatchObject([{ peerURLs: ["https://new:1"] }]);
+});

@@ -1,0 +1,139 @@
+import type { Written } from "@quorate/proto";
+import {
+  Cluster,
+  type Member,
+  type MemberAddResponse,
+  type MemberListResponse,
+  type MemberPromoteResponse,
+  type MemberRemoveResponse,
+  type MemberUpdateResponse,
+} from "@quorate/proto/etcd";
+import type { AdministeredChange } from "../../../node/members/administration.js";
+import { learnerBehind } from "../../../node/members/administrative-decision.js";
+import type { KnownMember } from "../../../node/members/member-list.js";
+import type { Node } from "../../../node/node.js";
+import { changes, reads } from "../../../operations/calls.js";
+import { errorOf, RequestError } from "../../../operations/errors.js";
+import { freshly } from "../../../operations/fresh-state.js";
+import { checkPeerAddress, peerAddressOf } from "../../../operations/peer-address.js";
+import { etcdError, unimplemented } from "../errors.js";
+import type { Headers } from "../header.js";
+import { type UnaryMethod, unary } from "../method.js";
+import type { MemberEndpoints } from "./member-endpoints.js";
+
+/**
+ * Changes the members or the leader, as `quorate member` does. Resolves to the id of the member that it was
+ * about.
+ */
+export async function administer(
+  node: Pick<Node, "administer">,
+  change: AdministeredChange,
+): Promise<number> {
+  return await new Promise((resolve, reject) => {
+    node.administer(change, (outcome) => {
+      if (outcome.kind === "done") resolve(outcome.memberId);
+      else reject(errorOf(outcome));
+    });
+  });
+}
+
+/** The member of this id, as of all changes that were acknowledged before. */
+export async function memberOf(node: Node, id: bigint): Promise<KnownMember | undefined> {
+  await freshly(node, () => undefined);
+  await node.whole();
+  return node.memberList.members().find((known) => BigInt(known.id) === id);
+}
+
+/** A member as administration names it. */
+function nameOf(node: Pick<Node, "memberList">, id: bigint): string {
+  const member = node.memberList.members().find((known) => BigInt(known.id) === id);
+  if (member === undefined) throw etcdError("memberNotFound");
+  return member.name;
+}
+
+/** The calls of etcd's Cluster service. `peerScheme`: "https" if nodes speak TLS with each other. */
+export function memberMethods(
+  node: Node,
+  headers: Headers,
+  endpoints: MemberEndpoints,
+  peerScheme: "http" | "https",
+): UnaryMethod[] {
+  const members = (): Written<Member>[] =>
+    node.memberList.members().map((member) => {
+      const { id, name, role, record } = member;
+      const client = endpoints.of(id);
+      return {
+        $typeName: "etcdserverpb.Member",
+        ID: id,
+        // By this clients know a member that has never started.
+        name: record === undefined ? "" : name,
+        peerURLs: [`${peerScheme}://${peerAddressOf(member)}`],
+        clientURLs: client === undefined ? [] : [client],
+        isLearner: role === "learner",
+      };
+    });
+  const changed = async (change: AdministeredChange): Promise<Written<Member>[]> => {
+    await administer(node, change);
+    await node.whole();
+    return members();
+  };
+  return [
+    unary(
+      Cluster.method.memberList,
+      reads("user"),
+      async ({ linearizable }): Promise<Written<MemberListResponse>> => {
+        if (linearizable) await freshly(node, () => undefined);
+        await node.whole();
+        return { $typeName: "etcdserverpb.MemberListResponse", header: headers.now(), members: members() };
+      },
+    ),
+    unary(
+      Cluster.method.memberAdd,
+      changes("administrator"),
+      (): Promise<Written<MemberAddResponse>> =>
+        Promise.reject(unimplemented("a member is added with its name, by `quorate member add`")),
+    ),
+    unary(
+      Cluster.method.memberRemove,
+      changes("administrator"),
+      async ({ ID }): Promise<Written<MemberRemoveResponse>> => {
+        const value = { $typeName: "quorate.v1.RemoveMemberRequest", member: nameOf(node, ID) } as const;
+        const left = await changed({ case: "remove", value });
+        return { $typeName: "etcdserverpb.MemberRemoveResponse", header: headers.now(), members: left };
+      },
+    ),
+    unary(
+      Cluster.method.memberUpdate,
+      changes("administrator"),
+      async ({ ID, peerURLs }): Promise<Written<MemberUpdateResponse>> => {
+        const [address, ...others] = peerURLs.map((url) => url.replace(/^https?:\/\//, ""));
+        if (address === undefined || others.length > 0) throw unimplemented("a member has one peer address");
+        checkPeerAddress(address);
+        const value = {
+          $typeName: "quorate.v1.UpdateMemberRequest",
+          member: nameOf(node, ID),
+          peerAddress: address,
+        } as const;
+        const now = await changed({ case: "update", value });
+        return { $typeName: "etcdserverpb.MemberUpdateResponse", header: headers.now(), members: now };
+      },
+    ),
+    unary(
+      Cluster.method.memberPromote,
+      changes("administrator"),
+      async ({ ID }): Promise<Written<MemberPromoteResponse>> => {
+        const member = await memberOf(node, ID);
+        if (member === undefined) throw etcdError("memberNotFound");
+        if (member.role !== "learner") throw etcdError("memberNotLearner");
+        const value = { $typeName: "quorate.v1.PromoteMemberRequest", member: member.name } as const;
+        const now = await changed({ case: "promote", value }).catch((thrown: unknown) => {
+          // Clients ask again after just this error. All refusals of a change of members have one code.
+          const isBehind =
+            thrown instanceof RequestError && thrown.message === learnerBehind(member.name).message;
+          throw isBehind ? etcdError("learnerNotReady") : thrown;
+        });
+        return { $typeName: "etcdserverpb.MemberPromoteResponse", header: headers.now(), members: now };
+      },
+    ),
+  ];
+}

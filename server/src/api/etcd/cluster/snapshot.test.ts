@@ -1,0 +1,75 @@
+import { gunzipSync, gzipSync } from "node:zlib";
+import { expect, it, vi } from "vitest";
+import { bounds } from "../../../bounds.js";
+import { HeldHistory } from "../../../node/maintenance/held-history.js";
+import { put, TestMachine } from "../../../state-machine/machine.test-support.js";
+import { filling, SnapshotStream } from "./snapshot.js";
+
+/** Starts a Snapshot call at a node that has to install the leader's state before it can read. */
+function snapshotAtLateFollower(isRead: boolean) {
+  const leader = new TestMachine();
+  const lease = leader.lease({ ttlMs: 60_000 });
+  leader.session();
+  leader.run(put("/a", "1", { lease }));
+  const node = {
+    machine: new TestMachine().machine,
+    heldHistory: new HeldHistory(),
+    whole: () => Promise.resolve(),
+    renewLeases: (ids: readonly number[], _peek: boolean, done: (timesMs: number[]) => void) =>
+      done(ids.map(() => 1_500)),
+    read(fresh: () => void) {
+      node.machine = leader.machine;
+      fresh();
+    },
+  };
+  const blobs: Buffer[] = [];
+  const end = vi.fn();
+  const write = ({ blob }: { blob: Buffer }, sent: () => void): void => {
+    blobs.push(blob);
+    if (isRead) sent();
+  };
+  const headers = { now: () => undefined };
+  const call = new SnapshotStream({ client: { user: "" }, write, end } as never, node, headers as never);
+  call.request();
+  return { call, blobs, end, lease, held: () => node.heldHistory.own(performance.now()) };
+}
+
+const patiently = { timeout: 15_000 };
+
+it("a snapshot has the state that the node installed while the call waited, with its leases", async () => {
+  const { blobs, end, lease } = snapshotAtLateFollower(true);
+  await vi.waitFor(() => expect(end).toHaveBeenCalledWith(), patiently);
+  const lines = gunzipSync(Buffer.concat(blobs)).toString().trimEnd().split("\n");
+  expect(lines.map((line) => JSON.parse(line))).toMatchObject([
+    { revision: 1, leases: [{ id: lease, ttlMs: 60_000, remainingMs: 1_500, user: "" }] },
+    { key: "/a", lease },
+    { keys: 1 },
+  ]);
+});
+
+it("a snapshot releases its revision when the client disconnects", async () => {
+  const { call, blobs, held } = snapshotAtLateFollower(false);
+  await vi.waitFor(() => expect(blobs).toHaveLength(1), patiently);
+  expect(held()).toBe(1);
+  call.closed();
+  await vi.waitFor(() => expect(held()).toBe(Number.POSITIVE_INFINITY), patiently);
+});
+
+it("a snapshot fails and releases its revision when the client stops reading", async () => {
+  const timers = vi.spyOn(globalThis, "setTimeout");
+  const { blobs, end, held } = snapshotAtLateFollower(false);
+  await vi.waitFor(() => expect(blobs).toHaveLength(1), patiently);
+  timers.mock.calls.findLast(([, ms]) => ms === bounds.historyHeldMs)?.[0]();
+  await vi.waitFor(() => expect(end).toHaveBeenCalledWith(expect.any(Error)), patiently);
+  expect(held()).toBe(Number.POSITIVE_INFINITY);
+});
+
+it("a snapshot has a length that etcd's clients take for whole, and unpacks to the same", () => {
+  for (let length = 0; length < 1_100; length += 1) {
+    const packed = gzipSync(Buffer.from("x".repeat(7)), { level: 0 });
+    const bytes = Buffer.concat([packed, gzipSync(Buffer.alloc(length), { level: 0 })]);
+    const whole = Buffer.concat([bytes, filling(bytes.length)]);
+    expect(whole.length % 512).toBe(32);
+    if (length % 100 === 0) expect(gunzipSync(whole)).toHaveLength(7 + length);
+  }
+});

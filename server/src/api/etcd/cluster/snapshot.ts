@@ -1,0 +1,114 @@
+import { Readable } from "node:stream";
+import { constants, createGzip } from "node:zlib";
+import type { Written } from "@quorate/proto";
+import type { SnapshotResponse } from "@quorate/proto/etcd";
+import { archiveOf } from "../../../backup/archive.js";
+import { bounds } from "../../../bounds.js";
+import type { Node } from "../../../node/node.js";
+import { RequestError } from "../../../operations/errors.js";
+import { freshly } from "../../../operations/fresh-state.js";
+import type { Headers } from "../header.js";
+import type { EtcdStream, StreamHandler } from "../method.js";
+import { toEtcdError } from "../serving.js";
+
+type SavedNode = Pick<Node, "machine" | "read" | "whole" | "heldHistory" | "renewLeases">;
+
+/** Bytes of a piece. */
+const PIECE_BYTES = 65_536;
+/** etcd's clients take a snapshot for whole if its length is that of some pages and a SHA-256. */
+const PAGE_BYTES = 512;
+const SUM_BYTES = 32;
+
+/** Sends a backup as of the present revision, which `quorate backup restore` reads. */
+export class SnapshotStream implements StreamHandler<unknown> {
+  readonly #stream: EtcdStream<Written<SnapshotResponse>>;
+  readonly #node: SavedNode;
+  readonly #headers: Headers;
+  #isBegun = false;
+  #isOver = false;
+  /** Ends the wait for the client to read a piece. */
+  #interrupt: (() => void) | undefined;
+
+  constructor(stream: EtcdStream<Written<SnapshotResponse>>, node: SavedNode, headers: Headers) {
+    this.#stream = stream;
+    this.#node = node;
+    this.#headers = headers;
+  }
+
+  request(): void {
+    // The JSON gateway passes on every document of a request's body.
+    if (this.#isBegun) return;
+    this.#isBegun = true;
+    this.#send().then(
+      () => this.#stream.end(),
+      (thrown: unknown) => this.#isOver || this.#stream.end(toEtcdError(thrown)),
+    );
+  }
+
+  finished(): void {}
+
+  closed(): void {
+    this.#isOver = true;
+    this.#interrupt?.();
+  }
+
+  async #send(): Promise<void> {
+    const node = this.#node;
+    await freshly(node, () => undefined);
+    await node.whole();
+    // Only now: the wait may have installed a snapshot, which replaces the state machine.
+    const { revision, auth, spaceBytes } = node.machine;
+    const release = node.heldHistory.hold(revision);
+    const goOn = async (): Promise<void> => {
+      if (this.#isOver) throw gone();
+      await node.whole();
+    };
+    // While authentication is off, everybody may ask, but not for what passwords can be guessed from.
+    const withUsers = auth.person(this.#stream.client.user)?.isAdministrator === true;
+    const created = new Date().toISOString();
+    const lines = archiveOf({ node, revision, created, goOn, withUsers }, { keys: 0 });
+    const packed = createGzip({ level: constants.Z_BEST_SPEED, chunkSize: PIECE_BYTES });
+    const source = Readable.from(lines).on("error", (error) => packed.destroy(error));
+    let bytes = 0;
+    try {
+      for await (const piece of source.pipe(packed) as AsyncIterable<Buffer>) {
+        bytes += piece.length;
+        await this.#sendPiece(piece, Math.max(1, spaceBytes - bytes));
+      }
+      await this.#sendPiece(filling(bytes), 0);
+    } finally {
+      release();
+      source.destroy();
+      packed.destroy();
+    }
+  }
+
+  /**
+   * Resolves when the client can have read the piece. Rejects when the client disconnects or stops reading,
+   * so that the held revision is released. `left`: about how many bytes follow.
+   */
+  async #sendPiece(blob: Buffer, left: number): Promise<void> {
+    if (this.#isOver) throw gone();
+    const header = this.#headers.now();
+    const piece = { $typeName: "etcdserverpb.SnapshotResponse", header, remainingBytes: left, blob } as const;
+    const stalled = setTimeout(() => this.#interrupt?.(), bounds.historyHeldMs);
+    await new Promise<void>((resolve, reject) => {
+      this.#interrupt = () => reject(gone());
+      this.#stream.write(piece, resolve);
+    }).finally(() => clearTimeout(stalled));
+  }
+}
+
+function gone(): RequestError {
+  return new RequestError("CANCELLED", "the client stopped reading the snapshot: request a new one");
+}
+
+/**
+ * An empty member of a gzip file with a comment, such that the whole has a length that etcd's clients accept.
+ */
+export function filling(bytes: number): Buffer {
+  const head = Buffer.from([0x1f, 0x8b, 8, 16, 0, 0, 0, 0, 0, 0xff]);
+  const end = Buffer.from([3, 0, 0, 0, 0, 0, 0, 0, 0, 0]);
+  const surplus = (bytes + head.length + end.length + PAGE_BYTES - SUM_BYTES) % PAGE_BYTES;
+  return Buffer.concat([head, Buffer.alloc(PAGE_BYTES - surplus - 1, " "), Buffer.alloc(1), end]);
+}

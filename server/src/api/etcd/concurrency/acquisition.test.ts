@@ -1,0 +1,125 @@
+import fc from "fast-check";
+import { describe, expect, it } from "vitest";
+import type { Node } from "../../../node/node.js";
+import { unlimited } from "../../../operations/limits/limiters.js";
+import type { Operations } from "../../../operations/operations.js";
+import { RequestClient } from "../../../operations/origin.js";
+import type { CommandBody, Range } from "../../../state-machine/index.js";
+import { del, put, TestMachine, txn } from "../../../state-machine/machine.test-support.js";
+import { type Acquired, acquire } from "./acquisition.js";
+import { OwnerQueue } from "./owner-queue.js";
+
+const [HOLDER, WAITER] = [0xa00, 0xb00];
+
+/** A store whose requests are executed one at a time, in the order that a test chooses. */
+class Store {
+  readonly t = new TestMachine();
+  readonly pending: (() => void)[] = [];
+  readonly #operations: Operations;
+  readonly #queue: OwnerQueue;
+  #watches: { readonly key: string; readonly wake: () => void }[] = [];
+
+  constructor() {
+    for (const lease of [HOLDER, WAITER]) this.t.run({ kind: "grant", ttlMs: 1, lease, session: false });
+    this.t.run(put("/l/a00", "", { lease: HOLDER }));
+    this.#operations = {
+      change: (_origin: unknown, body: CommandBody, done: (result: object) => void) =>
+        this.pending.push(() => done(this.t.run(body))),
+      readWhole: (_origin: unknown, range: Range, done: (result: unknown) => void) =>
+        this.pending.push(() => {
+          const result = this.t.run(txn([], [range]));
+          done(result.kind === "txn" ? result.results[0] : result);
+        }),
+    } as unknown as Operations;
+    const add = ({ key }: { key: string }, _from: number, { events }: { events: () => void }) =>
+      this.#watches.push({ key, wake: events });
+    const node = { whenWhole: (read: () => void) => read(), watches: { add, remove: () => undefined } };
+    this.#queue = new OwnerQueue({ node: node as unknown as Node, operations: this.#operations });
+  }
+
+  lock(lease: number) {
+    const call: { isGone: boolean; outcome?: Acquired | Error } = { isGone: false };
+    const client = new RequestClient("", "127.0.0.1:1", unlimited, () => call.isGone);
+    const settle = (outcome: Acquired | Error): void => void Object.assign(call, { outcome });
+    acquire(this.#operations, this.#queue, { name: "/l", lease, value: undefined, client }).then(
+      settle,
+      settle,
+    );
+    return call;
+  }
+
+  has(key: string): boolean {
+    return this.t.text(key) !== undefined;
+  }
+
+  /** Executes one pending request, and wakes the watches of deleted keys. */
+  async step(choice = 0): Promise<void> {
+    this.pending.splice(choice % Math.max(1, this.pending.length), 1)[0]?.();
+    await new Promise(setImmediate);
+    const due = this.#watches.filter(({ key }) => !this.has(key));
+    this.#watches = this.#watches.filter(({ key }) => this.has(key));
+    for (const { wake } of due) wake();
+    await new Promise(setImmediate);
+  }
+
+  async settle(): Promise<void> {
+    do await this.step();
+    while (this.pending.length > 0);
+  }
+}
+
+describe("a Lock call", () => {
+  it("keeps what it was granted, however it overlaps with cancelled calls of its lease", async () => {
+    const choices = fc.array(fc.nat(5), { minLength: 16, maxLength: 16 });
+    await fc.assert(
+      fc.asyncProperty(choices, fc.nat(7), fc.nat(7), fc.nat(15), async (order, cancel, later, release) => {
+        const store = new Store();
+        const first = store.lock(WAITER);
+        let retry: typeof first | undefined;
+        for (const [at, choice] of order.entries()) {
+          if (at === cancel) retry = store.lock(WAITER);
+          // The node of the first call may notice the cancellation long after the retry has begun.
+          if (at === cancel + later) first.isGone = true;
+          if (at === release) store.t.run(del("/l/a00"));
+          await store.step(choice);
+        }
+        await store.settle();
+        const result = store.t.run(put("/x"), {
+          key: "/l",
+          token: retry?.outcome !== undefined && "key" in retry.outcome ? retry.outcome.createRevision : 0,
+          owner: "firstContender",
+        });
+        expect(result.kind).toBe("put");
+      }),
+      { numRuns: 300, seed: 1 },
+    );
+  });
+
+  it("leaves the queue when it and its retry are cancelled", async () => {
+    const store = new Store();
+    const calls = [store.lock(WAITER), store.lock(WAITER)];
+    await store.settle();
+    for (const call of calls) call.isGone = true;
+    store.t.run(del("/l/a00"));
+    await store.settle();
+    expect(calls.map(({ outcome }) => outcome)).toMatchObject([{ code: "CANCELLED" }, { code: "CANCELLED" }]);
+    expect(store.has("/l/b00")).toBe(false);
+  });
+
+  it("does not release a lock that its lease held already when it is cancelled", async () => {
+    const store = new Store();
+    const again = store.lock(HOLDER);
+    again.isGone = true;
+    await store.settle();
+    expect([again.outcome, store.has("/l/a00")]).toMatchObject([{ code: "CANCELLED" }, true]);
+  });
+
+  it("fails when its lease expires while it waits", async () => {
+    const store = new Store();
+    const call = store.lock(WAITER);
+    await store.settle();
+    for (const lease of [WAITER, HOLDER]) store.t.run({ kind: "revoke", lease });
+    await store.settle();
+    expect(call.outcome).toMatchObject({ code: "SESSION_EXPIRED" });
+  });
+});

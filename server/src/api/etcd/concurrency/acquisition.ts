@@ -1,0 +1,197 @@
+import { outcomeOf, RequestError } from "../../../operations/errors.js";
+import { unlimited } from "../../../operations/limits/limiters.js";
+import type { Operations } from "../../../operations/operations.js";
+import { type Client, RequestClient } from "../../../operations/origin.js";
+import {
+  type Compare,
+  type DoneResult,
+  type GrantResult,
+  type Key,
+  type Put,
+  subtreeStart,
+  type Value,
+} from "../../../state-machine/index.js";
+import { originOf } from "../limits.js";
+import { cancelled, createdAt, deleteOf, type OwnerQueue, putOf } from "./owner-queue.js";
+
+/** TTL of the lease that a call without one gets, as in etcd. Nothing renews it unless the client does. */
+const DEFAULT_LEASE_TTL_MS = 60_000;
+
+/** Attempts at removing the entry of a failed call, and the pause between them: enough for an election. */
+const CLEANUP_ATTEMPTS_MAX = 20;
+const CLEANUP_PAUSE_MS = 500;
+
+/** A `Lock` or `Campaign` call. */
+export interface AcquireRequest {
+  readonly name: Key;
+  /** 0 for a new lease. */
+  readonly lease: number;
+  /** The value of a campaign; undefined keeps that of an existing entry. */
+  readonly value: Value | undefined;
+  readonly client: Client;
+}
+
+/** The entry that owns a lock or election. */
+export interface Acquired {
+  readonly key: Key;
+  readonly lease: number;
+  /** The fencing token. */
+  readonly createRevision: number;
+  /** A revision at which the entry was the owner. */
+  readonly revision: number;
+}
+
+/** Queues for a lock or election, and resolves once the caller owns it. */
+export async function acquire(
+  operations: Operations,
+  queue: OwnerQueue,
+  request: AcquireRequest,
+): Promise<Acquired> {
+  if (request.lease !== 0) return await new Acquisition(queue, request).run();
+  const grant = { kind: "grant", ttlMs: DEFAULT_LEASE_TTL_MS, lease: 0, session: false } as const;
+  const { client } = request;
+  const { lease } = await outcomeOf<GrantResult>((done) => operations.change(originOf(client), grant, done));
+  try {
+    return await new Acquisition(queue, { ...request, lease }).run();
+  } catch (thrown) {
+    // The client never learns this lease, so it cannot revoke it.
+    await cleanUp(client, (cleaner) =>
+      outcomeOf<DoneResult>((done) => operations.change(originOf(cleaner), { kind: "revoke", lease }, done)),
+    );
+    throw thrown;
+  }
+}
+
+/**
+ * One call's wait in a queue. All calls with one lease share one entry, and a retry may overlap the call that
+ * it replaces, on any node and in any order.
+ *
+ * Invariant: a call that fails never deletes an entry that was granted to another call. Three rules ensure
+ * this:
+ * 1. Every call writes the entry when it enters the queue. The revision of that write is its claim.
+ * 2. A call deletes the entry only while its claim is the last write, and only if the entry was not the owner
+ *    before that write.
+ * 3. A call is granted only when its claim is the last write, so it writes again if it has to.
+ */
+class Acquisition {
+  readonly #queue: OwnerQueue;
+  readonly #request: AcquireRequest;
+  readonly #key: Key;
+  /** Creates the entry, and writes an existing one. */
+  readonly #create: Put;
+  readonly #rewrite: Put;
+  /** The revision of this call's last write; 0 before the first. */
+  #claim = 0;
+  /** Whether it is known that the entry was not the owner before that write. */
+  #wasWaiting = false;
+
+  constructor(queue: OwnerQueue, request: AcquireRequest) {
+    const { name, lease, value } = request;
+    this.#queue = queue;
+    this.#request = request;
+    this.#key = `${subtreeStart(name)}${lease.toString(16)}`;
+    this.#create = putOf(this.#key, value ?? "", lease);
+    this.#rewrite = { ...this.#create, ignoreValue: value === undefined };
+  }
+
+  async run(): Promise<Acquired> {
+    const { client } = this.#request;
+    await this.#enter();
+    try {
+      const acquired = await this.#turn();
+      if (client.isGone) throw cancelled();
+      return acquired;
+    } catch (thrown) {
+      // Otherwise the lease would own the lock later without its client knowing.
+      await cleanUp(client, (cleaner) => this.#leave(cleaner));
+      throw thrown;
+    }
+  }
+
+  async #enter(): Promise<void> {
+    const { client } = this.#request;
+    if (client.isGone) throw cancelled();
+    const isNew = createdAt(this.#key, 0);
+    const { succeeded, revision } = await this.#queue.transact(
+      client,
+      [isNew],
+      [this.#create],
+      [this.#rewrite],
+    );
+    this.#claim = revision;
+    this.#wasWaiting = succeeded;
+  }
+
+  async #turn(): Promise<Acquired> {
+    const { lease, client } = this.#request;
+    for (;;) {
+      const { own, predecessor, revision } = await this.#position(client);
+      if (own === undefined) {
+        // Another call with this lease has given up, or the lease has expired.
+        await this.#enter().catch(rethrowAsExpired);
+      } else if (predecessor !== undefined) {
+        await this.#queue.deleted(predecessor.key, revision, client);
+      } else if (own.modRevision === this.#claim || (await this.#reclaim(own.createRevision))) {
+        const { key, createRevision } = own;
+        return { key, lease, createRevision, revision: Math.max(revision, this.#claim) };
+      }
+    }
+  }
+
+  /** Voids the claim of another call on an entry that owns the lock. Returns false if the entry is gone. */
+  async #reclaim(createRevision: number): Promise<boolean> {
+    const { client } = this.#request;
+    if (client.isGone) throw cancelled();
+    const isSame = createdAt(this.#key, createRevision);
+    const { succeeded, revision } = await this.#queue.transact(client, [isSame], [this.#rewrite]);
+    if (!succeeded) return false;
+    this.#claim = revision;
+    this.#wasWaiting = false;
+    return true;
+  }
+
+  /** Reads the entry and the one directly ahead of it. */
+  async #position(client: Client) {
+    const { entries, revision } = await this.#queue.read(this.#request.name, client, true);
+    const own = entries.find(({ key }) => key === this.#key);
+    const predecessor = own && entries.findLast(({ createRevision }) => createRevision < own.createRevision);
+    // Nothing gets ahead of an entry later, so it has never been the owner.
+    if (predecessor !== undefined) this.#wasWaiting = true;
+    return { own, predecessor, revision };
+  }
+
+  async #leave(client: Client): Promise<void> {
+    if (!this.#wasWaiting) await this.#position(client);
+    if (!this.#wasWaiting) return;
+    await this.#queue.transact(client, [writtenAt(this.#key, this.#claim)], [deleteOf(this.#key)]);
+  }
+}
+
+function writtenAt(key: Key, revision: number): Compare {
+  return { ...createdAt(key, 0), target: { kind: "modRevision", number: revision } };
+}
+
+function rethrowAsExpired(thrown: unknown): never {
+  const isExpired = thrown instanceof RequestError && thrown.code === "LEASE_NOT_FOUND";
+  throw isExpired ? new RequestError("SESSION_EXPIRED", "the lease has ended") : thrown;
+}
+
+const transient = new Set(["UNAVAILABLE", "NO_QUORUM", "OUTCOME_UNKNOWN", "OVERLOADED"]);
+
+/**
+ * Runs the cleanup of a failed call with the user's permissions but outside the user's rate limit. Resolves
+ * after the first attempt, and repeats it in the background while the cluster is unavailable.
+ */
+async function cleanUp(
+  { user, address }: Client,
+  work: (cleaner: Client) => Promise<unknown>,
+  attemptsLeft = CLEANUP_ATTEMPTS_MAX,
+): Promise<void> {
+  const cleaner = new RequestClient(user, address, unlimited);
+  try {
+    await work(cleaner);
+  } catch (thrown) {
+    if (attemptsLeft <= 1 || !(thrown instanceof RequestError && transient.has(thrown.code))) return;
+    setTimeout(() => void cleanUp(cleaner, work, attemptsLeft - 1), CLEANUP_PAUSE_MS).unref();
+  }
+}

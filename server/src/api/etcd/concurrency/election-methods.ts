@@ -1,0 +1,157 @@
+import type { Written } from "@quorate/proto";
+import {
+  type CampaignResponse,
+  Election,
+  type LeaderKey,
+  type LeaderRequest,
+  type LeaderResponse,
+  type ProclaimResponse,
+  type ResignResponse,
+} from "@quorate/proto/etcd";
+import { valueFromBytes } from "../../../codec/bytes.js";
+import { operationCalls } from "../../../operations/calls.js";
+import type { Operations } from "../../../operations/operations.js";
+import { EtcdError, etcdError } from "../errors.js";
+import type { Headers } from "../header.js";
+import { keyFromEtcd, keyToEtcd } from "../keys.js";
+import { toKeyValue } from "../kv/key-value.js";
+import {
+  type EtcdStream,
+  type StreamHandler,
+  type StreamMethod,
+  streaming,
+  type UnaryMethod,
+  unary,
+} from "../method.js";
+import { numberOf } from "../numbers.js";
+import { toEtcdError } from "../serving.js";
+import { acquire } from "./acquisition.js";
+import { createdAt, deleteOf, type OwnerQueue, putOf } from "./owner-queue.js";
+
+const UNKNOWN = 2;
+
+/** The calls of etcd's Election service. */
+export function electionMethods(
+  operations: Operations,
+  headers: Headers,
+  queue: OwnerQueue,
+): (UnaryMethod | StreamMethod)[] {
+  return [
+    unary(
+      Election.method.campaign,
+      operationCalls.txn,
+      async ({ name, lease, value }, client): Promise<Written<CampaignResponse>> => {
+        if (name.length === 0) throw etcdError("emptyKey");
+        const request = { name: keyFromEtcd(name), lease: numberOf(lease), value: valueFromBytes(value) };
+        const entry = await acquire(operations, queue, { ...request, client });
+        const rev = entry.createRevision;
+        const key = keyToEtcd(entry.key);
+        return {
+          $typeName: "v3electionpb.CampaignResponse",
+          header: headers.at(entry.revision),
+          leader: { $typeName: "v3electionpb.LeaderKey", name, key, rev, lease: entry.lease },
+        };
+      },
+    ),
+    unary(
+      Election.method.proclaim,
+      operationCalls.txn,
+      async ({ leader, value }, client): Promise<Written<ProclaimResponse>> => {
+        const { key, isLed, lease } = leadership(leader);
+        const put = putOf(key, valueFromBytes(value), lease);
+        const { succeeded, revision } = await queue.transact(client, [isLed], [put]);
+        if (!succeeded) throw new EtcdError(UNKNOWN, "election: not leader");
+        return { $typeName: "v3electionpb.ProclaimResponse", header: headers.at(revision) };
+      },
+    ),
+    unary(
+      Election.method.leader,
+      operationCalls.list,
+      async ({ name }, client): Promise<Written<LeaderResponse>> => {
+        if (name.length === 0) throw etcdError("emptyKey");
+        const { entries, revision } = await queue.read(keyFromEtcd(name), client);
+        const [leader] = entries;
+        if (leader === undefined) throw new EtcdError(UNKNOWN, "election: no leader");
+        return {
+          $typeName: "v3electionpb.LeaderResponse",
+          header: headers.at(revision),
+          kv: toKeyValue(leader),
+        };
+      },
+    ),
+    unary(
+      Election.method.resign,
+      operationCalls.txn,
+      async ({ leader }, client): Promise<Written<ResignResponse>> => {
+        const { key, isLed } = leadership(leader);
+        const { revision } = await queue.transact(client, [isLed], [deleteOf(key)]);
+        return { $typeName: "v3electionpb.ResignResponse", header: headers.at(revision) };
+      },
+    ),
+    streaming(
+      Election.method.observe,
+      operationCalls.list,
+      (stream) => new Observation(stream, headers, queue),
+    ),
+  ];
+}
+
+function leadership(leader: LeaderKey | undefined) {
+  if (leader === undefined) throw new EtcdError(UNKNOWN, '"leader" field must be provided');
+  if (leader.key.length === 0) throw etcdError("emptyKey");
+  const key = keyFromEtcd(leader.key);
+  return { key, isLed: createdAt(key, numberOf(leader.rev)), lease: numberOf(leader.lease) };
+}
+
+/** Tells who leads, and each time that this changes. */
+class Observation implements StreamHandler<LeaderRequest> {
+  readonly #stream: EtcdStream<Written<LeaderResponse>>;
+  readonly #headers: Headers;
+  readonly #queue: OwnerQueue;
+  #isOver = false;
+
+  constructor(stream: EtcdStream<Written<LeaderResponse>>, headers: Headers, queue: OwnerQueue) {
+    this.#stream = stream;
+    this.#headers = headers;
+    this.#queue = queue;
+  }
+
+  request({ name }: LeaderRequest): void {
+    this.#observe(name).catch((thrown: unknown) => {
+      if (!this.#isOver) this.#stream.end(toEtcdError(thrown));
+    });
+  }
+
+  async #observe(name: Uint8Array): Promise<void> {
+    if (name.length === 0) throw etcdError("emptyKey");
+    const election = keyFromEtcd(name);
+    const { client } = this.#stream;
+    let told = 0;
+    while (!this.#isOver) {
+      const { entries, revision } = await this.#queue.read(election, client);
+      const [leader] = entries;
+      if (leader !== undefined && leader.modRevision !== told && !this.#isOver) {
+        told = leader.modRevision;
+        // The next one is read when the client has this one.
+        await new Promise<void>((sent) => {
+          this.#stream.write(
+            {
+              $typeName: "v3electionpb.LeaderResponse",
+              header: this.#headers.at(revision),
+              kv: toKeyValue(leader),
+            },
+            sent,
+          );
+        });
+      }
+      await this.#queue.changed(election, revision, client);
+    }
+  }
+
+  /** It goes on until the client is gone. */
+  finished(): void {}
+
+  closed(): void {
+    this.#isOver = true;
+  }
+}

@@ -1,0 +1,16 @@
+import { status } from "@grpc/grpc-js";
+import { expect, it } from "vitest";
+import { DifferentUsers } from "../../operations/auth/callers.js";
+import { RequestError } from "../../operations/errors.js";
+import { etcdErrorOf } from "./errors.js";
+
+it("etcd's clients are asked to log in again only where a new token can help", () => {
+  expect(etcdErrorOf(new RequestError("UNAUTHENTICATED", "expired"))).toMatchObject({
+    code: status.UNAUTHENTICATED,
+    message: "etcdserver: invalid auth token",
+  });
+  expect(etcdErrorOf(new DifferentUsers("ann", "bob"))).toMatchObject({
+    code: status.PERMISSION_DENIED,
+    message: expect.stringContaining("the token is that of ann, the certificate that of bob"),
+  });
+});

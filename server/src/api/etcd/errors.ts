@@ -1,0 +1,156 @@
+import { status } from "@grpc/grpc-js";
+import type { WireErrorCode } from "@quorate/proto";
+import { DifferentUsers, unidentified } from "../../operations/auth/callers.js";
+
+/** The end of a call that failed, with the status and text that etcd gives it: its clients compare both. */
+export class EtcdError extends Error {
+  override readonly name = "EtcdError";
+  readonly code: status;
+  /** The same failure in Quorate's own API: audit log and metrics have it under this name. */
+  readonly outcome: WireErrorCode;
+
+  constructor(code: status, text: string, outcome: WireErrorCode = "INVALID_ARGUMENT") {
+    super(text);
+    this.code = code;
+    this.outcome = outcome;
+  }
+}
+
+const {
+  INVALID_ARGUMENT,
+  NOT_FOUND,
+  OUT_OF_RANGE,
+  FAILED_PRECONDITION,
+  RESOURCE_EXHAUSTED,
+  UNAVAILABLE,
+  UNAUTHENTICATED,
+  PERMISSION_DENIED,
+  UNIMPLEMENTED,
+  UNKNOWN,
+  CANCELLED,
+} = status;
+
+type KnownError = readonly [code: status, text: string, outcome?: WireErrorCode];
+
+/** The errors that etcd's clients know by their texts. */
+export const etcdErrors = {
+  emptyKey: [INVALID_ARGUMENT, "etcdserver: key is not provided"],
+  keyNotFound: [INVALID_ARGUMENT, "etcdserver: key not found", "KEY_NOT_FOUND"],
+  valueProvided: [INVALID_ARGUMENT, "etcdserver: value is provided"],
+  leaseProvided: [INVALID_ARGUMENT, "etcdserver: lease is provided"],
+  invalidSortOption: [INVALID_ARGUMENT, "etcdserver: invalid sort option"],
+  invalidCompare: [INVALID_ARGUMENT, "etcdserver: invalid compare in txn request"],
+  tooManyOps: [INVALID_ARGUMENT, "etcdserver: too many operations in txn request", "TOO_LARGE"],
+  duplicateKey: [INVALID_ARGUMENT, "etcdserver: duplicate key given in txn request"],
+  requestTooLarge: [INVALID_ARGUMENT, "etcdserver: request is too large", "TOO_LARGE"],
+  compacted: [OUT_OF_RANGE, "etcdserver: mvcc: required revision has been compacted", "COMPACTED"],
+  futureRevision: [
+    OUT_OF_RANGE,
+    "etcdserver: mvcc: required revision is a future revision",
+    "FUTURE_REVISION",
+  ],
+  noSpace: [RESOURCE_EXHAUSTED, "etcdserver: mvcc: database space exceeded", "SPACE_EXCEEDED"],
+  leaseNotFound: [NOT_FOUND, "etcdserver: requested lease not found", "LEASE_NOT_FOUND"],
+  leaseExists: [FAILED_PRECONDITION, "etcdserver: lease already exists", "LEASE_EXISTS"],
+  leaseTtlTooLarge: [OUT_OF_RANGE, "etcdserver: too large lease TTL"],
+  tooManyRequests: [RESOURCE_EXHAUSTED, "etcdserver: too many requests", "OVERLOADED"],
+  permissionDenied: [PERMISSION_DENIED, "etcdserver: permission denied", "PERMISSION_DENIED"],
+  userEmpty: [INVALID_ARGUMENT, "etcdserver: user name is empty"],
+  userExists: [FAILED_PRECONDITION, "etcdserver: user name already exists"],
+  userNotFound: [FAILED_PRECONDITION, "etcdserver: user name not found"],
+  roleEmpty: [INVALID_ARGUMENT, "etcdserver: role name is empty"],
+  roleExists: [FAILED_PRECONDITION, "etcdserver: role name already exists"],
+  roleNotFound: [FAILED_PRECONDITION, "etcdserver: role name not found"],
+  roleNotGranted: [FAILED_PRECONDITION, "etcdserver: role is not granted to the user"],
+  permissionNotGiven: [INVALID_ARGUMENT, "etcdserver: permission not given"],
+  permissionNotGranted: [FAILED_PRECONDITION, "etcdserver: permission is not granted to the role"],
+  rootUserMissing: [FAILED_PRECONDITION, "etcdserver: root user does not exist"],
+  rootRoleMissing: [FAILED_PRECONDITION, "etcdserver: root user does not have root role"],
+  // etcd lets everybody lock themselves out.
+  rootPasswordMissing: [
+    FAILED_PRECONDITION,
+    "etcdserver: root user has no password, and nobody could log in as root: set one first, as by `etcdctl user passwd root`",
+  ],
+  invalidAuthManagement: [INVALID_ARGUMENT, "etcdserver: invalid auth management"],
+  authFailed: [
+    INVALID_ARGUMENT,
+    "etcdserver: authentication failed, invalid user ID or password",
+    "UNAUTHENTICATED",
+  ],
+  authNotEnabled: [FAILED_PRECONDITION, "etcdserver: authentication is not enabled"],
+  invalidAuthToken: [UNAUTHENTICATED, "etcdserver: invalid auth token", "UNAUTHENTICATED"],
+  noLeader: [UNAVAILABLE, "etcdserver: no leader", "NO_QUORUM"],
+  timeout: [UNAVAILABLE, "etcdserver: request timed out", "OUTCOME_UNKNOWN"],
+  stopped: [UNAVAILABLE, "etcdserver: server stopped", "UNAVAILABLE"],
+  memberNotFound: [NOT_FOUND, "etcdserver: member not found", "MEMBERSHIP_REFUSED"],
+  memberNotLearner: [
+    FAILED_PRECONDITION,
+    "etcdserver: can only promote a learner member",
+    "MEMBERSHIP_REFUSED",
+  ],
+  learnerNotReady: [
+    FAILED_PRECONDITION,
+    "etcdserver: can only promote a learner member which is in sync with leader",
+    "MEMBERSHIP_REFUSED",
+  ],
+  badLeaderTransferee: [FAILED_PRECONDITION, "etcdserver: bad leader transferee", "MEMBERSHIP_REFUSED"],
+} as const satisfies Readonly<Record<string, KnownError>>;
+
+/** One of the errors that etcd's clients know. */
+export function etcdError(name: keyof typeof etcdErrors): EtcdError {
+  const [code, text, outcome]: KnownError = etcdErrors[name];
+  return new EtcdError(code, text, outcome);
+}
+
+/** For what this server does not offer. `what` says so in a clause. */
+export function unimplemented(what: string): EtcdError {
+  return new EtcdError(UNIMPLEMENTED, `quorate: ${what}`);
+}
+
+/** For an answer that has more than one can have here. */
+export function answerTooLarge({ message }: { readonly message: string }): EtcdError {
+  return new EtcdError(RESOURCE_EXHAUSTED, `etcdserver: ${message}`, "TOO_LARGE");
+}
+
+/** With the status of a wrong password: after UNAUTHENTICATED, clients would log in again and again. */
+export function tooManyPasswords({ message }: { readonly message: string }): EtcdError {
+  return new EtcdError(INVALID_ARGUMENT, `etcdserver: authentication failed, ${message}`, "UNAUTHENTICATED");
+}
+
+/** What etcd says where Quorate's own API fails with a code; undefined if the message says more. */
+const counterparts: Readonly<Partial<Record<WireErrorCode, keyof typeof etcdErrors>>> = {
+  TOO_LARGE: "requestTooLarge",
+  LEASE_NOT_FOUND: "leaseNotFound",
+  LEASE_EXISTS: "leaseExists",
+  COMPACTED: "compacted",
+  FUTURE_REVISION: "futureRevision",
+  NO_QUORUM: "noLeader",
+  // Clients ask again after it only what cannot do harm twice.
+  OUTCOME_UNKNOWN: "timeout",
+  OVERLOADED: "tooManyRequests",
+  SPACE_EXCEEDED: "noSpace",
+  KEY_NOT_FOUND: "keyNotFound",
+  UNAUTHENTICATED: "invalidAuthToken",
+  PERMISSION_DENIED: "permissionDenied",
+};
+
+const statuses: Readonly<Partial<Record<WireErrorCode, status>>> = {
+  INVALID_ARGUMENT,
+  UNAVAILABLE,
+  CANCELLED,
+  QUOTA_EXCEEDED: RESOURCE_EXHAUSTED,
+  LEASES_EXCEEDED: RESOURCE_EXHAUSTED,
+  MEMBERSHIP_REFUSED: FAILED_PRECONDITION,
+};
+
+/** What etcd's clients are told of a failure. */
+export function etcdErrorOf(problem: { readonly code: WireErrorCode; readonly message: string }): EtcdError {
+  const { code, message } = problem;
+  if (problem === unidentified) return new EtcdError(...etcdErrors.userEmpty, code);
+  // Told that their token is invalid, clients would log in again and again.
+  if (problem instanceof DifferentUsers)
+    return new EtcdError(PERMISSION_DENIED, `etcdserver: ${message}`, code);
+  const counterpart = counterparts[code];
+  if (counterpart !== undefined) return etcdError(counterpart);
+  return new EtcdError(statuses[code] ?? UNKNOWN, `etcdserver: ${message}`, code);
+}

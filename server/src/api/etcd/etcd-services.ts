@@ -1,0 +1,91 @@
+import type { Server as HttpServer } from "node:http";
+import { type ServerOptions as GrpcOptions, Server } from "@grpc/grpc-js";
+import { Watch } from "@quorate/proto/etcd";
+import type { Node } from "../../node/node.js";
+import type { Accounts } from "../../operations/auth/accounts.js";
+import type { Guard } from "../../operations/auth/guard.js";
+import { stream as watching } from "../../operations/calls.js";
+import type { Operations } from "../../operations/operations.js";
+import { WatchAccess } from "../../operations/watches/watch-access.js";
+import type { ServerOptions } from "../../options/server-options.js";
+import { sendingBatches } from "./answers/answer-batches.js";
+import { roleMethods } from "./auth/role-methods.js";
+import { userMethods } from "./auth/user-methods.js";
+import { whileAuthenticated } from "./authenticated-streams.js";
+import { maintenanceMethods } from "./cluster/maintenance-methods.js";
+import { MemberEndpoints } from "./cluster/member-endpoints.js";
+import { memberMethods } from "./cluster/member-methods.js";
+import { StoreCommands } from "./commands.js";
+import { electionMethods } from "./concurrency/election-methods.js";
+import { lockMethods } from "./concurrency/lock-methods.js";
+import { OwnerQueue } from "./concurrency/owner-queue.js";
+import { createGateway } from "./gateway/gateway.js";
+import { Reports } from "./gateway/reports.js";
+import { addEtcdServices } from "./grpc-services.js";
+import { Headers } from "./header.js";
+import { kvMethods } from "./kv/kv-methods.js";
+import { keepAliveMethod, leaseMethods } from "./lease/lease-methods.js";
+import { callFor, type StreamMethod, streaming, type UnaryMethod } from "./method.js";
+import { Serving } from "./serving.js";
+import { EtcdWatchStream } from "./watch/watch-stream.js";
+
+/** What etcd's API is made of. */
+export interface EtcdParts {
+  readonly node: Node;
+  readonly operations: Operations;
+  readonly guard: Guard;
+  readonly accounts: Accounts;
+  readonly clusterId: number;
+  readonly options: Pick<
+    ServerOptions,
+    "electionTimeoutMs" | "etcdAdvertise" | "clientTlsCert" | "clientTlsCa" | "peerTlsCert"
+  >;
+}
+
+const watchCall = callFor(Watch.method.watch, watching);
+
+/** The servers of etcd's API, which share a port. */
+export interface EtcdApi {
+  readonly grpc: Server;
+  readonly gateway: HttpServer;
+}
+
+/** `settings` are those of gRPC for clients. */
+export function createEtcdApi(settings: GrpcOptions, parts: EtcdParts): EtcdApi {
+  const { node, operations, guard, accounts, clusterId, options } = parts;
+  const scheme = options.clientTlsCert === "" ? "http" : "https";
+  const endpoints = new MemberEndpoints(node, `${scheme}://${options.etcdAdvertise}`);
+  endpoints.publish();
+  const queue = new OwnerQueue(parts);
+  const headers = new Headers(node, clusterId);
+  const commands = new StoreCommands(node);
+  const serving = new Serving(node, commands, operations.pace);
+  const served: (UnaryMethod | StreamMethod)[] = [
+    ...kvMethods(operations, headers, commands),
+    ...leaseMethods(operations, headers, Math.ceil((1.5 * options.electionTimeoutMs) / 1_000)),
+    keepAliveMethod(operations, headers),
+    streaming(Watch.method.watch, watchCall, (stream) => {
+      const { caller, client } = stream;
+      const access = new WatchAccess(node, guard, { call: watchCall, caller, address: client.address });
+      return new EtcdWatchStream(stream, access, { node, headers, pace: operations.pace });
+    }),
+    ...memberMethods(node, headers, endpoints, options.peerTlsCert === "" ? "http" : "https"),
+    ...maintenanceMethods(node, headers),
+    ...userMethods(node, accounts, headers, options.clientTlsCa !== ""),
+    ...roleMethods(accounts, headers),
+    ...lockMethods(operations, headers, queue),
+    ...electionMethods(operations, headers, queue),
+  ];
+  // A watch stream checks its credentials itself, together with the permissions of each watch.
+  const methods = served.map((method) =>
+    "open" in method && method.call !== watchCall ? whileAuthenticated(method, guard.callers) : method,
+  );
+  // Answers come whole, however large: the bound on a read is another.
+  const grpc = new Server({
+    ...settings,
+    "grpc.max_send_message_length": -1,
+    interceptors: [sendingBatches],
+  });
+  addEtcdServices(grpc, methods, serving, guard);
+  return { grpc, gateway: createGateway(methods, serving, guard, new Reports(node)) };
+}

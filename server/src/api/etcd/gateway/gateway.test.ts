@@ -1,0 +1,126 @@
+import { once } from "node:events";
+import type { Server } from "node:http";
+import { type AddressInfo, connect, type Socket } from "node:net";
+import { Auth, KV, Watch, type WatchRequest } from "@quorate/proto/etcd";
+import { afterEach, expect, it } from "vitest";
+import type { Guard } from "../../../operations/auth/guard.js";
+import type { Call } from "../../../operations/calls.js";
+import { unlimited } from "../../../operations/limits/limiters.js";
+import { Audit, type AuditRecord } from "../../../operations/observers/audit.js";
+import { ReadPace } from "../../../operations/reads/read-pace.js";
+import { etcdError } from "../errors.js";
+import { Headers } from "../header.js";
+import { type StreamMethod, streaming, type UnaryMethod, unary } from "../method.js";
+import { Serving } from "../serving.js";
+import { toWatchResponse } from "../watch/watch-answers.js";
+import { createGateway } from "./gateway.js";
+import { Reports } from "./reports.js";
+
+const node = { machine: {}, status: { id: 1, term: 1 } } as never;
+const open: Call = { method: "test", policy: "open", changes: false, isLimited: false };
+
+let server: Server | undefined;
+let socket: Socket | undefined;
+/** The server's end of it. */
+let served: Socket | undefined;
+
+afterEach(() => {
+  socket?.destroy();
+  server?.closeAllConnections();
+  server?.close();
+});
+
+/** Connects to a gateway with this method. */
+async function gatewayWith(method: UnaryMethod | StreamMethod, audit?: Audit): Promise<Socket> {
+  const serving = new Serving({ leader: 1 }, { hasBegun: true } as never, new ReadPace());
+  const guard = { audit, callers: { limiters: { of: () => unlimited } } } as unknown as Guard;
+  server = createGateway([method], serving, guard, new Reports({} as never));
+  server.once("connection", (connection) => {
+    served = connection;
+  });
+  server.listen(0, "127.0.0.1");
+  await once(server, "listening");
+  socket = connect((server.address() as AddressInfo).port, "127.0.0.1").setEncoding("latin1");
+  await once(socket, "connect");
+  return socket;
+}
+
+/** Resolves to all that comes until its last bytes are as wanted. */
+async function until(from: Socket, wanted: RegExp): Promise<string> {
+  const pieces: string[] = [];
+  for await (const piece of from.iterator({ destroyOnReturn: false }) as AsyncIterable<string>) {
+    pieces.push(piece);
+    if (wanted.test(piece)) return pieces.join("");
+  }
+  throw new Error(`the connection ended after: ${pieces.join("").slice(-200)}`);
+}
+
+const chunk = (text: string): string => `${text.length.toString(16)}\r\n${text}\r\n`;
+
+it("ends a stream once, however much follows a request that it cannot read", async () => {
+  const requests: WatchRequest[] = [];
+  const to = await gatewayWith(
+    streaming(Watch.method.watch, open, ({ write }) => ({
+      request: (request) => {
+        requests.push(request);
+        // The client has yet to read this when its next requests come.
+        const cancelReason = "x".repeat(16 * 1024 * 1024);
+        write(toWatchResponse(0n, new Headers(node, 1).at(1), { cancelReason }), () => undefined);
+      },
+      finished: () => undefined,
+      closed: () => undefined,
+    })),
+  );
+  to.write("POST /v3/watch HTTP/1.1\r\nhost: a\r\ntransfer-encoding: chunked\r\n\r\n");
+  to.write(chunk('{"create_request":{}}'));
+  await expect.poll(() => requests.length).toBe(1);
+  to.write(chunk("{no}") + chunk("{no}") + chunk('{"create_request":{}}'));
+  expect((await until(to, /\r\n0\r\n\r\n$/)).slice(-400)).toContain('"grpc_code":3');
+  expect(requests.length).toBe(1);
+});
+
+it("waits for the body of a request, but as long as its call takes", async () => {
+  let timeoutMs: number | undefined;
+  const to = await gatewayWith(
+    unary(KV.method.compact, open, async () => {
+      timeoutMs = served?.timeout;
+      return { $typeName: "etcdserverpb.CompactionResponse" } as const;
+    }),
+  );
+  to.write("POST /v3/kv/compaction HTTP/1.1\r\nhost: a\r\ncontent-length: 2\r\n\r\n{");
+  await expect.poll(() => served?.timeout).toBeGreaterThan(0);
+  to.write("}");
+  await until(to, /\{\}$/);
+  expect(timeoutMs).toBe(0);
+});
+
+it("tells a client whose request is too large", async () => {
+  const to = await gatewayWith(unary(KV.method.put, open, () => Promise.reject(new Error("was served"))));
+  const body = "x".repeat(8 * 1024 * 1024);
+  to.write(`POST /v3/kv/put HTTP/1.1\r\nhost: a\r\ncontent-length: ${body.length}\r\n\r\n${body}`);
+  expect(await until(to, /\}$/)).toContain("etcdserver: request is too large");
+  // The connection can be used again.
+  to.write("POST /v3/kv/put HTTP/1.1\r\nhost: a\r\ncontent-length: 1\r\n\r\n[");
+  expect(await until(to, /\}$/)).toMatch(/^HTTP\/1.1 400/);
+});
+
+it("has changes of users and roles recorded, and whether they were made", async () => {
+  const records: AuditRecord[] = [];
+  const audit = new Audit({ note: (record) => void records.push(record) }, () => "n1");
+  const to = await gatewayWith(
+    unary(Auth.method.roleAdd, { ...open, changes: true }, async ({ name }) => {
+      if (name === "root") throw etcdError("permissionDenied");
+      return { $typeName: "etcdserverpb.AuthRoleAddResponse" } as const;
+    }),
+    audit,
+  );
+  for (const name of ["app", "root"]) {
+    const body = JSON.stringify({ name });
+    to.write(`POST /v3/auth/role/add HTTP/1.1\r\nhost: a\r\ncontent-length: ${body.length}\r\n\r\n${body}`);
+    await until(to, /\}$/);
+  }
+  expect(records.map(({ subjects, outcome }) => [...subjects, outcome])).toEqual([
+    ["app", "ok"],
+    ["root", "PERMISSION_DENIED"],
+  ]);
+});

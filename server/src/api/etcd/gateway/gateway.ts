@@ -1,0 +1,248 @@
+import { createServer, type IncomingMessage, type Server, type ServerResponse } from "node:http";
+import type { Message } from "@bufbuild/protobuf";
+import { status } from "@grpc/grpc-js";
+import { type Caller, nobody } from "../../../operations/auth/callers.js";
+import { bearerToken, type Credentials } from "../../../operations/auth/credentials.js";
+import type { Guard } from "../../../operations/auth/guard.js";
+import { type Call, isOperation } from "../../../operations/calls.js";
+import { outcomeOf } from "../../../operations/errors.js";
+import { type Client, RequestClient } from "../../../operations/origin.js";
+import { namesIn } from "../../grpc/audited-request.js";
+import { LongAnswer } from "../answers/long-answer.js";
+import { inJson, inJsonLine } from "../answers/long-writing.js";
+import { OrderedAnswers } from "../answers/ordered-answers.js";
+import { EtcdError, etcdError, etcdErrorOf } from "../errors.js";
+import type { StreamMethod, UnaryMethod } from "../method.js";
+import { type Serving, toEtcdError } from "../serving.js";
+import { errorBody, httpStatusOf, streamErrorBody } from "./gateway-errors.js";
+import { answerJson, Documents, requestOf } from "./json.js";
+import type { Reports } from "./reports.js";
+import { Routes } from "./routes.js";
+
+/** Bytes of a request: the largest of gRPC, in base64. */
+const BODY_BYTES_MAX = 4 * 1024 * 1024;
+/** Milliseconds that a request's head may take to arrive. */
+const HEAD_MAX_MS = 10_000;
+
+/**
+ * Milliseconds without any byte of a request's body, or of an answer, after which the connection is closed.
+ */
+const STALLED_MS = 30_000;
+
+/** The JSON gateway: the same calls as by gRPC, one POST each, and a few reports for GET. */
+export function createGateway(
+  methods: readonly (UnaryMethod | StreamMethod)[],
+  serving: Serving,
+  guard: Guard,
+  reports: Reports,
+): Server {
+  const door = new Door(serving, guard);
+  const routes = new Routes(methods);
+  const server = createServer((request, response) => {
+    const [path = "", query = ""] = (request.url ?? "").split("?");
+    if (request.method === "GET" || request.method === "HEAD") {
+      const report = reports.find(path, new URLSearchParams(query));
+      if (report !== undefined) {
+        answer(response, report.status, report.body);
+        return;
+      }
+    }
+    const method = routes.find(path);
+    if (method === undefined) fail(response, new EtcdError(status.NOT_FOUND, "Not Found"));
+    else if (request.method !== "POST")
+      fail(response, new EtcdError(status.UNIMPLEMENTED, "Method Not Allowed"));
+    else if ("serve" in method) serveOne(method, door, request, response);
+    else serveStream(method, door, request, response);
+  });
+  server.headersTimeout = HEAD_MAX_MS;
+  // The body of a watch may stay open for as long as the watch.
+  server.requestTimeout = 0;
+  return server;
+}
+
+function serveOne(method: UnaryMethod, door: Door, request: IncomingMessage, response: ServerResponse): void {
+  bodyOf(request)
+    .then((text) => requestOf(method.desc.input, text))
+    .then((message) =>
+      door.admit(method, request, response, ({ client }) =>
+        door.recorded(method.call, client, message, async () => {
+          const result = await method.serve(message, client);
+          return result instanceof LongAnswer
+            ? await door.serving.written(result, inJson, client)
+            : answerJson(method.desc.output, result);
+        }),
+      ),
+    )
+    .then(
+      (body) => answer(response, 200, body),
+      (thrown: unknown) => fail(response, toEtcdError(thrown)),
+    );
+}
+
+async function bodyOf(request: IncomingMessage): Promise<string> {
+  request.setTimeout(STALLED_MS, () => request.destroy());
+  const parts: Buffer[] = [];
+  let bytes = 0;
+  // A body that is too large is read to its end: clients look for the answer only then.
+  for await (const part of request as AsyncIterable<Buffer>) {
+    bytes += part.length;
+    if (bytes <= BODY_BYTES_MAX) parts.push(part);
+    else parts.length = 0;
+  }
+  // The answer may take long, as that to a lock which somebody has.
+  request.setTimeout(0);
+  if (bytes > BODY_BYTES_MAX) throw etcdError("requestTooLarge");
+  return Buffer.concat(parts).toString();
+}
+
+/** Streams: each answer is one line in a chunk of its own, since clients read a chunk as one document. */
+function serveStream(
+  method: StreamMethod,
+  door: Door,
+  request: IncomingMessage,
+  response: ServerResponse,
+): void {
+  const say = (body: object, sent?: () => void): void => {
+    if (!response.headersSent) response.writeHead(200, { "content-type": "application/json" });
+    response.write(Buffer.isBuffer(body) ? body : `${JSON.stringify(body)}\n`, () => sent?.());
+  };
+  let isOver = false;
+  const end = (error?: EtcdError): void => {
+    if (isOver) return;
+    isOver = true;
+    if (error !== undefined) {
+      if (response.headersSent) say(streamErrorBody(error));
+      else {
+        response.writeHead(httpStatusOf(error), { "content-type": "application/json" });
+        say(streamErrorBody(error));
+      }
+    }
+    response.end();
+  };
+  const serve = ({ caller, client }: Admitted): void => {
+    if (response.destroyed) return;
+    const answers = new OrderedAnswers(
+      (answer) => door.serving.written(answer, inJsonLine, client),
+      (thrown) => end(toEtcdError(thrown)),
+    );
+    const handler = method.open({
+      client,
+      caller,
+      write: (message, sent) =>
+        answers.add(message, (ready) => {
+          if (isOver) return;
+          say(Buffer.isBuffer(ready) ? ready : { result: answerJson(method.desc.output, ready) }, sent);
+        }),
+      pause: () => void request.pause(),
+      resume: () => void request.resume(),
+      end: (error) => answers.end(() => end(error)),
+    });
+    response.once("close", () => {
+      answers.close();
+      handler.closed();
+    });
+    const documents = new Documents();
+    request.setEncoding("utf8");
+    request.on("data", (piece: string) => {
+      if (isOver) return;
+      try {
+        for (const text of documents.add(piece)) handler.request(requestOf(method.desc.input, text));
+        if (documents.length > BODY_BYTES_MAX) throw etcdError("requestTooLarge");
+      } catch (thrown) {
+        handler.closed();
+        end(toEtcdError(thrown));
+      }
+    });
+    request.on("end", () => handler.finished());
+  };
+  door.admit(method, request, response, serve).catch((thrown: unknown) => end(toEtcdError(thrown)));
+}
+
+/** Who makes a call that was admitted. */
+interface Admitted {
+  readonly caller: Caller;
+  readonly client: RequestClient;
+}
+
+/** Lets the calls of the gateway in. */
+class Door {
+  readonly serving: Serving;
+  readonly #guard: Guard;
+
+  constructor(serving: Serving, guard: Guard) {
+    this.serving = serving;
+    this.#guard = guard;
+  }
+
+  async admit<Answer>(
+    { call, ...method }: UnaryMethod | StreamMethod,
+    request: IncomingMessage,
+    response: ServerResponse,
+    serve: (admitted: Admitted) => Answer | Promise<Answer>,
+  ): Promise<Answer> {
+    const { remoteAddress, remotePort } = request.socket;
+    const address = `${remoteAddress}:${remotePort}`;
+    const lasts = "open" in method;
+    const shown = credentialsOf(request);
+    const caller =
+      call.policy === "open"
+        ? nobody
+        : await outcomeOf<Caller>((done) => this.#guard.admit(call, shown, address, done, lasts)).catch(
+            (thrown: unknown) => {
+              throw toEtcdError(thrown);
+            },
+          );
+    const limiter = this.#guard.callers.limiters.of(caller.user, address);
+    const onEnd = lasts ? undefined : (ended: () => void): void => void response.once("close", ended);
+    const client = new RequestClient(caller.user, address, limiter, () => response.destroyed, onEnd);
+    const needsLeader = request.headers["grpc-metadata-hasleader"] === "true";
+    return this.serving.begin(needsLeader, () => serve({ caller, client }));
+  }
+
+  /** Counts and records a call that is no operation. Operations do both wherever they come from. */
+  async recorded<Answer>(
+    call: Call,
+    client: Client,
+    message: Message,
+    serve: () => Promise<Answer>,
+  ): Promise<Answer> {
+    if (isOperation(call)) return await serve();
+    const { audit } = this.#guard;
+    const refusal = call.isLimited ? client.limiter.begin() : undefined;
+    if (refusal !== undefined) throw etcdErrorOf(refusal);
+    try {
+      const answer = await serve();
+      audit?.call(call, client, namesIn(message), undefined);
+      return answer;
+    } catch (thrown) {
+      audit?.call(call, client, namesIn(message), toEtcdError(thrown).outcome);
+      throw thrown;
+    } finally {
+      if (call.isLimited) client.limiter.end();
+    }
+  }
+}
+
+function credentialsOf({ headers: { authorization } }: IncomingMessage): Credentials {
+  return {
+    // Clients send the token as it is.
+    token:
+      authorization !== undefined && /^\S+$/.test(authorization) ? authorization : bearerToken(authorization),
+    // etcd's gateway has a connection of its own to the server, so that no certificate says who its clients
+    // are.
+    certificateName: () => undefined,
+  };
+}
+
+function answer(response: ServerResponse, code: number, body: unknown): void {
+  const isPlain = typeof body === "string";
+  const text = isPlain || Buffer.isBuffer(body) ? body : JSON.stringify(body);
+  const type = isPlain ? "text/plain; charset=utf-8" : "application/json";
+  response.setTimeout(STALLED_MS);
+  response.writeHead(code, { "content-type": type, "content-length": Buffer.byteLength(text) });
+  response.end(text);
+}
+
+function fail(response: ServerResponse, error: EtcdError): void {
+  answer(response, httpStatusOf(error), errorBody(error));
+}

@@ -1,0 +1,64 @@
+import type { Node } from "../../../node/node.js";
+import { ETCD_VERSION } from "../etcd-version.js";
+
+interface Report {
+  readonly status: number;
+  /** JSON, or plain text. */
+  readonly body: object | string;
+}
+
+type ReportingNode = Pick<Node, "readiness" | "leader" | "isLearner" | "disk" | "memory">;
+
+/** The checks of a probe by their names in etcd, each with why it fails; "" if it does not. */
+type Checks = Readonly<Record<string, string>>;
+
+/** What etcd tells by GET, without asking who wants to know. */
+export class Reports {
+  readonly #node: ReportingNode;
+
+  constructor(node: ReportingNode) {
+    this.#node = node;
+  }
+
+  find(path: string, query: URLSearchParams): Report | undefined {
+    if (path === "/version") {
+      const cluster = ETCD_VERSION.replace(/\d+$/, "0");
+      return { status: 200, body: { etcdserver: ETCD_VERSION, etcdcluster: cluster, storage: cluster } };
+    }
+    if (path === "/health")
+      return this.#health(query.get("serializable") === "true", query.getAll("exclude"));
+    const [, probe, only] = /^\/(livez|readyz)(?:\/(\w+))?$/.exec(path) ?? [];
+    if (probe === undefined) return undefined;
+    // Neither fails for lack of space: restarting the node, or taking it out of service, would free none.
+    return probed(probe === "livez" ? { serializable_read: "" } : this.#readiness(), only, query);
+  }
+
+  #health(isOnlyAlive: boolean, excluded: readonly string[]): Report {
+    const { readiness, leader, disk, memory } = this.#node;
+    const isFull = (disk.isLow || memory.isLow) && !excluded.includes("NOSPACE");
+    const absence = leader === 0 ? "RAFT NO LEADER" : readiness.reason;
+    const reason = !isOnlyAlive && !readiness.ready ? absence : isFull ? "ALARM NOSPACE" : "";
+    return { status: reason === "" ? 200 : 503, body: { health: String(reason === ""), reason } };
+  }
+
+  #readiness(): Checks {
+    const { readiness, isLearner } = this.#node;
+    return {
+      // A node whose state differs from that of the others stops.
+      data_corruption: "",
+      serializable_read: "",
+      linearizable_read: readiness.ready ? "" : readiness.reason,
+      non_learner: isLearner ? "not supported for learner" : "",
+    };
+  }
+}
+
+/** The answer to a probe, of all its checks or `only` one; undefined if it has none of that name. */
+function probed(checks: Checks, only: string | undefined, query: URLSearchParams): Report | undefined {
+  const named = Object.entries(checks).filter(([name]) => only === undefined || name === only);
+  if (named.length === 0) return undefined;
+  const made = named.filter(([name]) => !query.getAll("exclude").includes(name));
+  const lines = made.map(([name, why]) => (why === "" ? `[+]${name} ok\n` : `[-]${name} failed: ${why}\n`));
+  if (made.some(([, why]) => why !== "")) return { status: 503, body: `${lines.join("")}\n` };
+  return { status: 200, body: `${query.has("verbose") ? lines.join("") : ""}ok\n` };
+}

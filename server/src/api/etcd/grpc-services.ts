@@ -1,0 +1,161 @@
+import type { Message } from "@bufbuild/protobuf";
+import {
+  type handleBidiStreamingCall,
+  type handleUnaryCall,
+  Metadata,
+  type MethodDefinition,
+  type Server,
+  type ServerDuplexStream,
+  type StatusObject,
+} from "@grpc/grpc-js";
+import { type GrpcMethod, metadataNames } from "@quorate/proto";
+import { etcdServiceDefinition } from "@quorate/proto/etcd";
+import { bearerToken, type Credentials } from "../../operations/auth/credentials.js";
+import type { Guard } from "../../operations/auth/guard.js";
+import type { Problem } from "../../operations/errors.js";
+import { RequestClient } from "../../operations/origin.js";
+import { certificateNameOf, type ShowingCall } from "../grpc/credentials.js";
+import { callerOf, clientOf, type GuardedProtocol, guardedServer } from "../grpc/guarded-server.js";
+import { statusDetails } from "../grpc/status-details.js";
+import { type AnswerBatch, AnswerBatches } from "./answers/answer-batches.js";
+import { LongAnswer } from "./answers/long-answer.js";
+import { inProtobuf } from "./answers/long-writing.js";
+import { OrderedAnswers, type Ready } from "./answers/ordered-answers.js";
+import { type EtcdError, etcdErrorOf } from "./errors.js";
+import type { StreamMethod, UnaryMethod } from "./method.js";
+import { type Serving, toEtcdError } from "./serving.js";
+
+type Duplex = ServerDuplexStream<Message, AnswerBatch<Ready>>;
+
+/** Adds the calls of etcd's services to a gRPC server whose streams take batches of answers. */
+export function addEtcdServices(
+  server: Pick<Server, "addService">,
+  methods: readonly (UnaryMethod | StreamMethod)[],
+  serving: Serving,
+  guard: Guard,
+): void {
+  const calls = new Map(methods.map(({ desc, call }) => [`/${desc.parent.typeName}/${desc.name}`, call]));
+  const guarded = guardedServer(server, guard, { calls, credentialsOf, toError });
+  for (const service of new Set(methods.map(({ desc }) => desc.parent))) {
+    const own = methods.filter(({ desc }) => desc.parent === service);
+    guarded.addService(
+      Object.fromEntries(
+        Object.entries<GrpcMethod>(etcdServiceDefinition(service)).map(([name, method]) => [
+          name,
+          takingReady(method),
+        ]),
+      ),
+      Object.fromEntries(
+        own.map((method) => [
+          method.desc.localName,
+          "serve" in method ? unaryCall(method, serving) : streamingCall(method, serving, guard),
+        ]),
+      ),
+    );
+  }
+}
+
+/** The method, with answers that may have been written before. */
+function takingReady(method: GrpcMethod): MethodDefinition<Message, Ready> {
+  const responseSerialize = (answer: Ready): Buffer =>
+    Buffer.isBuffer(answer) ? answer : method.responseSerialize(answer);
+  return { ...method, responseSerialize };
+}
+
+/**
+ * Four fifths of the time of a call go to gRPC and to the HTTP/2 of Node.js. That alone, with nothing above
+ * it, takes about as long as etcd does for the whole call: only another HTTP/2 could get ahead of etcd.
+ */
+function unaryCall({ serve }: UnaryMethod, serving: Serving): handleUnaryCall<Message, Ready> {
+  return (call, callback) => {
+    const client = clientOf(call);
+    serving
+      .begin(needsLeader(call), async () => {
+        const answer = await serve(call.request, client);
+        return answer instanceof LongAnswer ? await serving.written(answer, inProtobuf, client) : answer;
+      })
+      .then(
+        (answer) => callback(null, answer),
+        (thrown: unknown) => callback(toStatus(toEtcdError(thrown))),
+      );
+  };
+}
+
+function streamingCall(
+  method: StreamMethod,
+  serving: Serving,
+  guard: Guard,
+): handleBidiStreamingCall<Message, AnswerBatch<Ready>> {
+  return (call) => {
+    // What arrives before the store has begun waits, since nobody listens for it yet.
+    serving
+      .begin(needsLeader(call), () => {
+        if (!call.cancelled) open(call, method, serving, guard);
+      })
+      .catch((thrown: unknown) => call.emit("error", toStatus(toEtcdError(thrown))));
+  };
+}
+
+function open(call: Duplex, { open: begin, desc }: StreamMethod, serving: Serving, guard: Guard): void {
+  const isTwoWay = desc.methodKind === "bidi_streaming";
+  const caller = callerOf(call);
+  const address = call.getPeer();
+  const limiter = guard.callers.limiters.of(caller.user, address);
+  const client = new RequestClient(caller.user, address, limiter, () => call.cancelled);
+  const fail = (error: EtcdError): void => void call.emit("error", toStatus(error));
+  const answers = new OrderedAnswers(
+    (answer) => serving.written(answer, inProtobuf, client),
+    (thrown) => fail(toEtcdError(thrown)),
+  );
+  const batches = new AnswerBatches<Ready>(call);
+  const handler = begin({
+    client,
+    caller,
+    write: (answer, sent) => answers.add(answer, (ready) => batches.write(ready, sent)),
+    pause: () => void (isTwoWay && call.pause()),
+    resume: () => void (isTwoWay && call.resume()),
+    end: (error) =>
+      answers.end(() => {
+        if (error === undefined) call.end();
+        else fail(error);
+      }),
+  });
+  const closed = (): void => {
+    answers.close();
+    handler.closed();
+  };
+  for (const over of ["close", "cancelled", "error"]) call.on(over, closed);
+  if (isTwoWay) {
+    call.on("data", (request: Message) => handler.request(request));
+    call.on("end", () => handler.finished());
+  } else handler.request((call as Duplex & { readonly request: Message }).request);
+}
+
+function needsLeader({ metadata }: Pick<Duplex, "metadata">): boolean {
+  return firstIn(metadata, "hasleader") === "true";
+}
+
+/** etcd's clients show their token as `token`, or as the gateway's do. */
+function credentialsOf(call: ShowingCall): Credentials {
+  return {
+    token: firstIn(call.metadata, "token") ?? bearerToken(firstIn(call.metadata, "authorization")),
+    certificateName: () => certificateNameOf(call),
+  };
+}
+
+/**
+ * The first value of a header. Python's etcd3 sends its token twice, and Node.js joins the values of a
+ * repeated header by ", ".
+ */
+function firstIn(metadata: Metadata, name: string): string | undefined {
+  return metadata.get(name)[0]?.toString().split(", ", 1)[0];
+}
+
+const toError: GuardedProtocol["toError"] = (problem: Problem) => toStatus(etcdErrorOf(problem));
+
+function toStatus({ code, message, outcome }: EtcdError): StatusObject {
+  const metadata = new Metadata();
+  // The audit log has it as the outcome.
+  metadata.set(metadataNames.error, outcome);
+  return { code, details: statusDetails(message), metadata };
+}

@@ -1,0 +1,36 @@
+import type { Written } from "@quorate/proto";
+import type { ResponseHeader } from "@quorate/proto/etcd";
+import type { Node } from "../../node/node.js";
+
+/** Makes the header that every answer of etcd's API has. */
+export class Headers {
+  readonly #node: Pick<Node, "machine" | "status">;
+  readonly #clusterId: number;
+  readonly #memberId: number;
+  /** The newest revision that an answer had. */
+  #latest = 0;
+
+  constructor(node: Pick<Node, "machine" | "status">, clusterId: number) {
+    this.#node = node;
+    this.#clusterId = clusterId;
+    this.#memberId = node.status.id;
+  }
+
+  /** For an answer as of a revision. */
+  at(revision: number): Written<ResponseHeader> {
+    if (revision > this.#latest) this.#latest = revision;
+    return {
+      $typeName: "etcdserverpb.ResponseHeader",
+      clusterId: this.#clusterId,
+      memberId: this.#memberId,
+      revision,
+      raftTerm: this.#node.status.term,
+    };
+  }
+
+  /** For an answer that is about no revision. It waits for no entry that is applied in part. */
+  now(): Written<ResponseHeader> {
+    const { machine } = this.#node;
+    return this.at(machine.isWhole ? machine.revision : this.#latest);
+  }
+}

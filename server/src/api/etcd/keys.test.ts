@@ -1,0 +1,58 @@
+import fc from "fast-check";
+import { describe, expect, it } from "vitest";
+import { firstKey } from "../../operations/byte-keys.js";
+import { authOnKey } from "../../state-machine/index.js";
+import { endFromEtcd, keyFromEtcd, keyToEtcd } from "./keys.js";
+
+const bytes = fc.oneof(
+  fc.uint8Array({ minLength: 1, maxLength: 4, max: 3 }),
+  fc.uint8Array({ minLength: 1, maxLength: 6 }),
+);
+const bytesOf = (text: string): Uint8Array => Buffer.from(text, "latin1");
+
+describe("a key of etcd's clients", () => {
+  it("that is a path is the key of that path", () => {
+    expect(keyFromEtcd(bytesOf("/app/x"))).toBe("/app/x");
+    expect(keyToEtcd("/app/x")).toBe("/app/x");
+  });
+
+  it("comes back as it was given", () => {
+    fc.assert(
+      fc.property(bytes, (key) => {
+        expect(bytesOf(keyToEtcd(keyFromEtcd(key)))).toEqual(Buffer.from(key));
+      }),
+    );
+  });
+
+  it("is never one of the cluster's own", () => {
+    expect(keyFromEtcd(bytesOf(authOnKey)) > firstKey).toBe(true);
+    fc.assert(
+      fc.property(bytes, (key) => {
+        expect(keyFromEtcd(key).charCodeAt(0)).not.toBe(0);
+      }),
+    );
+    expect(authOnKey < firstKey).toBe(true);
+  });
+
+  it("sorts among the others as its bytes do", () => {
+    fc.assert(
+      fc.property(bytes, bytes, (left, right) => {
+        const [one, other] = [keyFromEtcd(left), keyFromEtcd(right)];
+        expect(one < other ? -1 : one > other ? 1 : 0).toBe(Buffer.compare(left, right));
+      }),
+    );
+  });
+
+  it("is in a range if its bytes are", () => {
+    fc.assert(
+      fc.property(bytes, bytes, bytes, (key, from, end) => {
+        const [at, first, last] = [keyFromEtcd(key), keyFromEtcd(from), endFromEtcd(end)];
+        const isAfter = Buffer.compare(key, from) >= 0;
+        const isOpen = end.length === 1 && end[0] === 0;
+        expect(at >= first && (last === "" || (last !== undefined && at < last))).toBe(
+          isAfter && (isOpen || Buffer.compare(key, end) < 0),
+        );
+      }),
+    );
+  });
+});

@@ -1,0 +1,16 @@
+import { bytesOfKey, keyOfBytes } from "../../operations/byte-keys.js";
+import type { Key } from "../../state-machine/index.js";
+
+/** The key here of these bytes, of which there must be at least one: `/app/x` of both APIs is one key. */
+export function keyFromEtcd(bytes: Uint8Array): Key {
+  return keyOfBytes(Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength).toString("latin1"));
+}
+
+/** The end of a range: undefined for a single key, "" for every key from the first on. */
+export function endFromEtcd(bytes: Uint8Array): Key | undefined {
+  if (bytes.length === 0) return undefined;
+  return bytes.length === 1 && bytes[0] === 0 ? "" : keyFromEtcd(bytes);
+}
+
+/** The bytes that etcd's clients know a key by, as a string of one character per byte. */
+export const keyToEtcd = bytesOfKey;

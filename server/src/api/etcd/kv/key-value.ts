@@ -1,0 +1,35 @@
+import type { Written } from "@quorate/proto";
+import type { KeyValue } from "@quorate/proto/etcd";
+import type { Entry } from "../../../state-machine/index.js";
+import type { ListOf } from "../answers/long-answer.js";
+import { keyToEtcd } from "../keys.js";
+
+/** An entry as etcd's clients see it. */
+export function toKeyValue(entry: Entry, keysOnly = false): Written<KeyValue> {
+  return {
+    $typeName: "mvccpb.KeyValue",
+    key: keyToEtcd(entry.key),
+    createRevision: entry.createRevision,
+    modRevision: entry.modRevision,
+    version: entry.version,
+    value: keysOnly ? "" : entry.value,
+    lease: entry.lease,
+  };
+}
+
+/** Bytes that an entry takes in an answer besides its key and value. */
+const ENTRY_BYTES = 32;
+
+/** About how many bytes an entry takes in an answer. */
+export function bytesOfEntry({ key, value }: Entry): number {
+  return key.length + value.length + ENTRY_BYTES;
+}
+
+/** Entries as a list in an answer. */
+export function listOf(items: readonly Entry[], keysOnly = false): ListOf<Entry> {
+  return {
+    items,
+    bytesOf: bytesOfEntry,
+    make: (entry) => toKeyValue(entry, keysOnly),
+  };
+}

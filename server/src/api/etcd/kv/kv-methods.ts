@@ -1,0 +1,87 @@
+import type { Written } from "@quorate/proto";
+import { type CompactionResponse, KV } from "@quorate/proto/etcd";
+import { changes, operationCalls } from "../../../operations/calls.js";
+import { outcomeOf } from "../../../operations/errors.js";
+import type { Operations } from "../../../operations/operations.js";
+import { inTurns } from "../../../operations/reads/paced-steps.js";
+import { ResponseTooLarge } from "../../../operations/reads/whole-read.js";
+import {
+  type DeleteResult,
+  isReadOnly,
+  type PutResult,
+  type RangeResult,
+  readsPast,
+  TXN_PAST_BYTES_MAX,
+  type TxnResult,
+} from "../../../state-machine/index.js";
+import { reserved, reservedFor } from "../answers/reserving.js";
+import type { StoreCommands } from "../commands.js";
+import { answerTooLarge } from "../errors.js";
+import type { Headers } from "../header.js";
+import { originOf } from "../limits.js";
+import { type UnaryMethod, unary } from "../method.js";
+import { numberOf } from "../numbers.js";
+import { translated } from "../translated.js";
+import { answeringRange, toRange } from "./ranges.js";
+import { answeringTxn, toTxn } from "./transactions.js";
+import { toDelete, toDeleteResponse, toPut, toPutResponse } from "./writes.js";
+
+/** The calls of etcd's KV service. */
+export function kvMethods(operations: Operations, headers: Headers, commands: StoreCommands): UnaryMethod[] {
+  return [
+    unary(KV.method.range, operationCalls.list, async (request, client) => {
+      const range = translated(operations, "list", client, request, toRange);
+      const freshness = request.serializable ? 0 : "linearizable";
+      const result = await outcomeOf<RangeResult>((done) => {
+        if (range.end === undefined) operations.read({ client }, range, done, freshness);
+        else operations.readWhole({ client }, range, done, freshness);
+      }).catch(explained);
+      if (range.end !== undefined) await reservedFor(client, result);
+      return await inTurns(
+        answeringRange(request, result, headers.at(result.revision)),
+        operations.pace,
+        client,
+      );
+    }),
+    unary(KV.method.put, operationCalls.put, async (request, client) => {
+      const put = translated(operations, "put", client, request, toPut);
+      const result = await outcomeOf<PutResult>((done) => operations.change(originOf(client), put, done));
+      return toPutResponse(result, headers.at(result.revision));
+    }),
+    unary(KV.method.deleteRange, operationCalls.delete, async (request, client) => {
+      const command = translated(operations, "delete", client, request, toDelete);
+      const result = await outcomeOf<DeleteResult>((done) =>
+        operations.change(originOf(client), command, done),
+      );
+      await reservedFor(client, result);
+      return toDeleteResponse(result, headers.at(result.revision));
+    }),
+    unary(KV.method.txn, operationCalls.txn, async (request, client) => {
+      const txn = translated(operations, "txn", client, request, toTxn);
+      if (readsPast(txn) && !isReadOnly(txn)) await reserved(client, TXN_PAST_BYTES_MAX);
+      const result = await outcomeOf<TxnResult>((done) =>
+        operations.change(originOf(client), txn, done),
+      ).catch(explained);
+      await reservedFor(client, result);
+      return await inTurns(
+        answeringTxn(request, result, headers.at(result.revision)),
+        operations.pace,
+        client,
+      );
+    }),
+    unary(
+      KV.method.compact,
+      // It takes history away from everybody.
+      changes("administrator"),
+      async ({ revision }, client): Promise<Written<CompactionResponse>> => ({
+        $typeName: "etcdserverpb.CompactionResponse",
+        header: headers.at(await commands.compact(numberOf(revision), client)),
+      }),
+    ),
+  ];
+}
+
+/** etcd's text for TOO_LARGE would blame the request. */
+function explained(thrown: unknown): never {
+  throw thrown instanceof ResponseTooLarge ? answerTooLarge(thrown) : thrown;
+}

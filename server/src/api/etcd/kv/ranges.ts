@@ -1,0 +1,115 @@
+import type { Written } from "@quorate/proto";
+import {
+  RangeRequest_SortOrder as Order,
+  type RangeRequest,
+  type RangeResponse,
+  RangeResponseSchema,
+  type ResponseHeader,
+  RangeRequest_SortTarget as Target,
+} from "@quorate/proto/etcd";
+import {
+  compareValues,
+  type Entry,
+  type Range,
+  type RangeResult,
+  type Steps,
+} from "../../../state-machine/index.js";
+import { answerWith, type LongAnswer } from "../answers/long-answer.js";
+import { sorting } from "../answers/sorting.js";
+import { etcdError } from "../errors.js";
+import { endFromEtcd, keyFromEtcd } from "../keys.js";
+import { numberOf } from "../numbers.js";
+import { listOf } from "./key-value.js";
+
+/** Entries looked at in one step: less than a millisecond. */
+const STEP_ENTRIES = 8_192;
+
+/** Whether the answer depends on more keys than it shows, so that the limit applies last. */
+function needsAll(request: RangeRequest): boolean {
+  return (
+    request.sortOrder !== Order.NONE ||
+    request.minModRevision !== 0n ||
+    request.maxModRevision !== 0n ||
+    request.minCreateRevision !== 0n ||
+    request.maxCreateRevision !== 0n
+  );
+}
+
+function limitOf(request: RangeRequest): number {
+  return Math.max(0, numberOf(request.limit));
+}
+
+/**
+ * What to read for a request; {@link answeringRange} makes the answer of it. Sorting and filters are of no
+ * concern to the state machine.
+ * @throws EtcdError for a request that etcd refuses.
+ */
+export function toRange(request: RangeRequest): Range {
+  if (request.key.length === 0) throw etcdError("emptyKey");
+  if (Order[request.sortOrder] === undefined || Target[request.sortTarget] === undefined) {
+    throw etcdError("invalidSortOption");
+  }
+  const limit = limitOf(request);
+  // Without an order, etcd sorts the first keys by the target, with the one more that it reads to know
+  // whether there are any.
+  const isPartlySorted = request.sortTarget !== Target.KEY && limit > 0;
+  return {
+    kind: "range",
+    key: keyFromEtcd(request.key),
+    end: endFromEtcd(request.rangeEnd),
+    limit: needsAll(request) ? 0 : limit + (isPartlySorted ? 1 : 0),
+    revision: Math.max(0, numberOf(request.revision)),
+    keysOnly: request.keysOnly && request.sortTarget !== Target.VALUE,
+    countOnly: request.countOnly,
+    childrenOf: undefined,
+  };
+}
+
+/** Makes the answer to a request of what {@link toRange} asked for, in steps if that is much. */
+export function* answeringRange(
+  request: RangeRequest,
+  { entries, count }: Pick<RangeResult, "entries" | "count">,
+  header: Written<ResponseHeader>,
+): Steps<Written<RangeResponse> | LongAnswer> {
+  const passed: Entry[] = [];
+  const isFiltered = needsAll(request);
+  for (const [at, { entry }] of entries.entries()) {
+    if (entry !== undefined && (!isFiltered || passes(request, entry))) passed.push(entry);
+    if ((at + 1) % STEP_ENTRIES === 0) yield;
+  }
+  const wanted = yield* inOrder(passed, request);
+  const limit = limitOf(request);
+  const isCut = limit > 0 && (isFiltered ? wanted.length : request.countOnly ? 0 : count) > limit;
+  if (limit > 0 && wanted.length > limit) wanted.length = limit;
+  return answerWith<RangeResponse, Entry>(
+    RangeResponseSchema,
+    { $typeName: "etcdserverpb.RangeResponse", header, kvs: [], more: isCut, count },
+    "kvs",
+    listOf(wanted, request.keysOnly),
+  );
+}
+
+function passes(request: RangeRequest, { modRevision, createRevision }: Entry): boolean {
+  return (
+    isWithin(modRevision, request.minModRevision, request.maxModRevision) &&
+    isWithin(createRevision, request.minCreateRevision, request.maxCreateRevision)
+  );
+}
+
+function isWithin(revision: number, min: bigint, max: bigint): boolean {
+  return (min === 0n || revision >= numberOf(min)) && (max === 0n || revision <= numberOf(max));
+}
+
+/** Sorts entries that are in the order of their keys. */
+function* inOrder(entries: Entry[], { sortOrder, sortTarget }: RangeRequest): Steps<Entry[]> {
+  if (sortTarget === Target.KEY) return sortOrder === Order.DESCEND ? entries.reverse() : entries;
+  const sign = sortOrder === Order.DESCEND ? -1 : 1;
+  return yield* sorting(entries, (left, right) => sign * differences[sortTarget](left, right));
+}
+
+const differences: Readonly<Record<Exclude<Target, Target.KEY>, (left: Entry, right: Entry) => number>> = {
+  [Target.VERSION]: (left, right) => left.version - right.version,
+  [Target.CREATE]: (left, right) => left.createRevision - right.createRevision,
+  [Target.MOD]: (left, right) => left.modRevision - right.modRevision,
+  [Target.VALUE]: (left, right) => compareValues(left.value, right.value),
+};

@@ -1,0 +1,141 @@
+import type { Message } from "@bufbuild/protobuf";
+import type { Written } from "@quorate/proto";
+import {
+  type RequestOp,
+  type ResponseHeader,
+  type ResponseOp,
+  ResponseOpSchema,
+  type TxnRequest,
+  type TxnResponse,
+  TxnResponseSchema,
+} from "@quorate/proto/etcd";
+import {
+  checkTxn,
+  type Result,
+  type Steps,
+  type Txn,
+  type TxnOperation,
+  type TxnResult,
+} from "../../../state-machine/index.js";
+import { answerWith, type InnerAnswer, LongAnswer } from "../answers/long-answer.js";
+import { etcdError } from "../errors.js";
+import { toCompare } from "./compares.js";
+import { bytesOfEntry } from "./key-value.js";
+import { answeringRange, toRange } from "./ranges.js";
+import { toDelete, toDeleteResponse, toPut, toPutResponse } from "./writes.js";
+
+/** Operations in a list of a transaction, less those of the transactions around it: etcd's default. */
+const OPERATIONS_MAX = 128;
+
+/** @throws EtcdError for a transaction that etcd refuses. */
+export function toTxn(request: TxnRequest): Txn {
+  const txn = toPart(request, OPERATIONS_MAX);
+  const defect = checkTxn(txn, Number.POSITIVE_INFINITY);
+  if (defect?.kind === "duplicateKey") throw etcdError("duplicateKey");
+  if (defect !== undefined) throw etcdError("tooManyOps");
+  return txn;
+}
+
+function toPart({ compare, success, failure }: TxnRequest, operationsMax: number): Txn {
+  const left = operationsMax - Math.max(compare.length, success.length, failure.length);
+  if (left < 0) throw etcdError("tooManyOps");
+  return {
+    kind: "txn",
+    compares: compare.map(toCompare),
+    then: success.map((operation) => toOperation(operation, left)),
+    otherwise: failure.map((operation) => toOperation(operation, left)),
+  };
+}
+
+function toOperation({ request }: RequestOp, operationsMax: number): TxnOperation {
+  switch (request.case) {
+    case "requestRange":
+      return toRange(request.value);
+    case "requestPut":
+      return toPut(request.value);
+    case "requestDeleteRange":
+      return toDelete(request.value);
+    case "requestTxn":
+      return toPart(request.value, operationsMax);
+    case undefined:
+      throw etcdError("keyNotFound");
+  }
+}
+
+/**
+ * Makes the answer to a transaction, in steps if that is much. Those inside it have no header but the
+ * revision.
+ */
+export function* answeringTxn(
+  request: TxnRequest,
+  { succeeded, results }: TxnResult,
+  header: Written<ResponseHeader>,
+): Steps<Written<TxnResponse> | LongAnswer> {
+  const operations = succeeded ? request.success : request.failure;
+  const responses: (Written<ResponseOp> | InnerAnswer)[] = [];
+  for (const [at, operation] of operations.entries()) {
+    responses.push(within(yield* answering(operation, results[at])));
+  }
+  const head = { $typeName: "etcdserverpb.TxnResponse", header, succeeded, responses: [] } as const;
+  if (responses.some((response) => "answer" in response)) {
+    const slices = responses.map((response) => ("answer" in response ? response : [response]));
+    return new LongAnswer(TxnResponseSchema, head, "responses", slices);
+  }
+  return answerWith<TxnResponse, number>(TxnResponseSchema, { ...head, responses: [] }, "responses", {
+    items: [...responses.keys()],
+    bytesOf: (at) => bytesIn(results[at]),
+    make: (at) => responses[at],
+  });
+}
+
+/** The answer to an operation, with its field in the answer to the transaction. */
+interface Answered {
+  readonly field: Exclude<ResponseOp["response"]["case"], undefined>;
+  readonly answer: Written<Message> | LongAnswer;
+}
+
+function* answering({ request }: RequestOp, result: Result | undefined): Steps<Answered> {
+  if (request.case === "requestRange" && result?.kind === "range") {
+    const answer = yield* answeringRange(request.value, result, headerAt(result.revision));
+    return { field: "responseRange", answer };
+  }
+  if (request.case === "requestPut" && result?.kind === "put") {
+    return { field: "responsePut", answer: toPutResponse(result, headerAt(result.revision)) };
+  }
+  if (request.case === "requestDeleteRange" && result?.kind === "delete") {
+    return { field: "responseDeleteRange", answer: toDeleteResponse(result, headerAt(result.revision)) };
+  }
+  if (request.case === "requestTxn" && result?.kind === "txn") {
+    return { field: "responseTxn", answer: yield* answeringTxn(request.value, result, headerAt(0)) };
+  }
+  throw new Error(`${request.case} had the result ${result?.kind}`);
+}
+
+function within({ field, answer }: Answered): Written<ResponseOp> | InnerAnswer {
+  if (answer instanceof LongAnswer) return { desc: ResponseOpSchema, field, answer };
+  const response = { case: field, value: answer } as Written<ResponseOp["response"]>;
+  return { $typeName: "etcdserverpb.ResponseOp", response };
+}
+
+/** About how many bytes a result takes in an answer. */
+function bytesIn(result: Result | undefined): number {
+  switch (result?.kind) {
+    case "range":
+      return result.entries.reduce(
+        (sum, { entry }) => sum + (entry === undefined ? 0 : bytesOfEntry(entry)),
+        0,
+      );
+    case "delete":
+      return result.previous.reduce((sum, entry) => sum + bytesOfEntry(entry), 0);
+    case "put":
+      return result.previous === undefined ? 0 : bytesOfEntry(result.previous);
+    case "txn":
+      return result.results.reduce((sum, inner) => sum + bytesIn(inner), 0);
+    default:
+      return 0;
+  }
+}
+
+function headerAt(revision: number): Written<ResponseHeader> {
+  return { $typeName: "etcdserverpb.ResponseHeader", clusterId: 0, memberId: 0, revision, raftTerm: 0 };
+}

@@ -1,0 +1,68 @@
+import type { Written } from "@quorate/proto";
+import {
+  type DeleteRangeRequest,
+  type DeleteRangeResponse,
+  DeleteRangeResponseSchema,
+  type PutRequest,
+  type PutResponse,
+  type ResponseHeader,
+} from "@quorate/proto/etcd";
+import { valueFromBytes } from "../../../codec/bytes.js";
+import type { DeleteRange, DeleteResult, Entry, Put, PutResult } from "../../../state-machine/index.js";
+import { answerWith, type LongAnswer } from "../answers/long-answer.js";
+import { etcdError } from "../errors.js";
+import { endFromEtcd, keyFromEtcd } from "../keys.js";
+import { numberOf } from "../numbers.js";
+import { listOf, toKeyValue } from "./key-value.js";
+
+/** @throws EtcdError for a request that etcd refuses. */
+export function toPut(request: PutRequest): Put {
+  if (request.key.length === 0) throw etcdError("emptyKey");
+  if (request.ignoreValue && request.value.length !== 0) throw etcdError("valueProvided");
+  if (request.ignoreLease && request.lease !== 0n) throw etcdError("leaseProvided");
+  return {
+    kind: "put",
+    key: keyFromEtcd(request.key),
+    value: valueFromBytes(request.value),
+    lease: numberOf(request.lease),
+    sequential: false,
+    returnPrevious: request.prevKv,
+    ignoreValue: request.ignoreValue,
+    ignoreLease: request.ignoreLease,
+  };
+}
+
+export function toPutResponse(
+  { previous }: PutResult,
+  header: Written<ResponseHeader>,
+): Written<PutResponse> {
+  return {
+    $typeName: "etcdserverpb.PutResponse",
+    header,
+    ...(previous && { prevKv: toKeyValue(previous) }),
+  };
+}
+
+/** @throws EtcdError for a request that etcd refuses. */
+export function toDelete(request: DeleteRangeRequest): DeleteRange {
+  if (request.key.length === 0) throw etcdError("emptyKey");
+  return {
+    kind: "delete",
+    key: keyFromEtcd(request.key),
+    end: endFromEtcd(request.rangeEnd),
+    subtree: false,
+    returnPrevious: request.prevKv,
+  };
+}
+
+export function toDeleteResponse(
+  { deleted, previous }: DeleteResult,
+  header: Written<ResponseHeader>,
+): Written<DeleteRangeResponse> | LongAnswer {
+  return answerWith<DeleteRangeResponse, Entry>(
+    DeleteRangeResponseSchema,
+    { $typeName: "etcdserverpb.DeleteRangeResponse", header, deleted, prevKvs: [] },
+    "prevKvs",
+    listOf(previous),
+  );
+}

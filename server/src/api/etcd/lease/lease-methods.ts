@@ -1,0 +1,239 @@
+import type { Written } from "@quorate/proto";
+import {
+  Lease,
+  type LeaseGrantResponse,
+  type LeaseKeepAliveRequest,
+  type LeaseKeepAliveResponse,
+  type LeaseLeasesResponse,
+  LeaseLeasesResponseSchema,
+  type LeaseRevokeResponse,
+  type LeaseTimeToLiveResponse,
+  LeaseTimeToLiveResponseSchema,
+} from "@quorate/proto/etcd";
+import { bounds } from "../../../bounds.js";
+import { operationCalls } from "../../../operations/calls.js";
+import { outcomeOf } from "../../../operations/errors.js";
+import type { KeptAlive } from "../../../operations/leases/keep-alive.js";
+import type { LeaseState } from "../../../operations/leases/lease-state.js";
+import type { LeasesPage } from "../../../operations/leases/leases-page.js";
+import type { Operations } from "../../../operations/operations.js";
+import type { Client } from "../../../operations/origin.js";
+import type { DoneResult, GrantResult, Key } from "../../../state-machine/index.js";
+import { answerWith, type LongAnswer } from "../answers/long-answer.js";
+import { etcdError, etcdErrorOf } from "../errors.js";
+import type { Headers } from "../header.js";
+import { keyToEtcd } from "../keys.js";
+import { originOf, TTL_MAX } from "../limits.js";
+import {
+  type EtcdStream,
+  type StreamHandler,
+  type StreamMethod,
+  streaming,
+  type UnaryMethod,
+  unary,
+} from "../method.js";
+import { numberOf } from "../numbers.js";
+import { translated } from "../translated.js";
+
+const secondsOf = (ms: number): number => Math.floor(ms / 1_000);
+
+/** The calls of etcd's Lease service with one answer. `ttlMin`: seconds, to which a shorter TTL is raised. */
+export function leaseMethods(operations: Operations, headers: Headers, ttlMin: number): UnaryMethod[] {
+  return [
+    unary(
+      Lease.method.leaseGrant,
+      operationCalls.grant,
+      async (request, client): Promise<Written<LeaseGrantResponse>> => {
+        const grant = translated(operations, "grant", client, request, ({ TTL, ID }) => {
+          const ttl = Math.max(ttlMin, numberOf(TTL));
+          if (ttl > TTL_MAX) throw etcdError("leaseTtlTooLarge");
+          return { kind: "grant", ttlMs: ttl * 1_000, lease: numberOf(ID), session: false } as const;
+        });
+        const { lease, ttlMs } = await outcomeOf<GrantResult>((done) =>
+          operations.change(originOf(client), grant, done),
+        );
+        return {
+          $typeName: "etcdserverpb.LeaseGrantResponse",
+          header: headers.now(),
+          ID: lease,
+          TTL: secondsOf(ttlMs),
+          error: "",
+        };
+      },
+    ),
+    unary(
+      Lease.method.leaseRevoke,
+      operationCalls.revoke,
+      async (request, client): Promise<Written<LeaseRevokeResponse>> => {
+        const revoke = translated(operations, "revoke", client, request, ({ ID }) => {
+          // To the state machine, 0 is no lease but a mutation that was withdrawn.
+          if (ID === 0n) throw etcdError("leaseNotFound");
+          return { kind: "revoke", lease: numberOf(ID) } as const;
+        });
+        const { revision } = await outcomeOf<DoneResult>((done) =>
+          operations.change(originOf(client), revoke, done),
+        );
+        return { $typeName: "etcdserverpb.LeaseRevokeResponse", header: headers.at(revision) };
+      },
+    ),
+    unary(
+      Lease.method.leaseTimeToLive,
+      operationCalls.timeToLive,
+      async (request, client): Promise<Written<LeaseTimeToLiveResponse> | LongAnswer> => {
+        const { lease, remainingMs, keys } = await stateOf(
+          operations,
+          client,
+          numberOf(request.ID),
+          request.keys,
+        );
+        const head = {
+          $typeName: "etcdserverpb.LeaseTimeToLiveResponse",
+          header: headers.now(),
+          ID: request.ID,
+          TTL: lease === undefined ? -1 : secondsOf(remainingMs),
+          grantedTTL: lease === undefined ? 0 : secondsOf(lease.ttlMs),
+          keys: [],
+        } as const;
+        return answerWith<LeaseTimeToLiveResponse, Key>(
+          LeaseTimeToLiveResponseSchema,
+          { ...head, keys: [] },
+          "keys",
+          {
+            items: keys,
+            bytesOf: (key) => key.length,
+            make: keyToEtcd,
+          },
+        );
+      },
+    ),
+    unary(
+      Lease.method.leaseLeases,
+      operationCalls.leases,
+      async (_request, client): Promise<Written<LeaseLeasesResponse> | LongAnswer> => {
+        const ids: number[] = [];
+        for (let more = true; more; ) {
+          const page = await outcomeOf<LeasesPage>((done) =>
+            operations.leases({ client }, ids.at(-1) ?? 0, bounds.listLeasesMax, done),
+          );
+          for (const { id } of page.leases) ids.push(id);
+          more = page.more;
+        }
+        const head = { $typeName: "etcdserverpb.LeaseLeasesResponse", header: headers.now() } as const;
+        return answerWith<LeaseLeasesResponse, number>(
+          LeaseLeasesResponseSchema,
+          { ...head, leases: [] },
+          "leases",
+          {
+            items: ids,
+            bytesOf: () => 0,
+            make: (ID) => ({ $typeName: "etcdserverpb.LeaseStatus", ID }),
+          },
+        );
+      },
+    ),
+  ];
+}
+
+/** What is known of a lease, with all of its keys if they are wanted. */
+async function stateOf(
+  operations: Operations,
+  client: Client,
+  lease: number,
+  withKeys: boolean,
+): Promise<Pick<LeaseState, "lease" | "remainingMs" | "keys">> {
+  const keys: Key[] = [];
+  for (;;) {
+    const after = keys.at(-1) ?? "";
+    const question = {
+      kind: "timeToLive",
+      lease,
+      keys: withKeys ? { after, limit: bounds.listNodesMax } : undefined,
+    } as const;
+    const state = await outcomeOf<LeaseState>((done) => operations.timeToLive({ client }, question, done));
+    for (const key of state.keys) keys.push(key);
+    if (!state.more) return { ...state, keys };
+  }
+}
+
+/** The call by which clients keep leases alive: each request is answered, in their order. */
+export function keepAliveMethod(operations: Operations, headers: Headers): StreamMethod {
+  return streaming(
+    Lease.method.leaseKeepAlive,
+    operationCalls.keepAlive,
+    (stream) => new KeepAlives(stream, operations, headers),
+  );
+}
+
+/** Requests that may wait on one stream. */
+const WAITING_MAX = 1_024;
+
+class KeepAlives implements StreamHandler<LeaseKeepAliveRequest> {
+  readonly #stream: EtcdStream<Written<LeaseKeepAliveResponse>>;
+  readonly #operations: Operations;
+  readonly #headers: Headers;
+  readonly #waiting: bigint[] = [];
+  #isRenewing = false;
+  #isFinished = false;
+  #isOver = false;
+
+  constructor(stream: EtcdStream<Written<LeaseKeepAliveResponse>>, operations: Operations, headers: Headers) {
+    this.#stream = stream;
+    this.#operations = operations;
+    this.#headers = headers;
+  }
+
+  request({ ID }: LeaseKeepAliveRequest): void {
+    if (this.#isOver) return;
+    this.#waiting.push(ID);
+    if (this.#waiting.length >= WAITING_MAX) this.#stream.pause();
+    this.#renew();
+  }
+
+  finished(): void {
+    this.#isFinished = true;
+    this.#renew();
+  }
+
+  closed(): void {
+    this.#isOver = true;
+  }
+
+  /** Renews all leases that wait at once: a busy client has hundreds of them on one stream. */
+  #renew(): void {
+    if (this.#isRenewing || this.#isOver) return;
+    const ids = this.#waiting.splice(0);
+    if (ids.length === 0) {
+      if (this.#isFinished) this.#end();
+      return;
+    }
+    this.#isRenewing = true;
+    const origin = { client: this.#stream.client };
+    this.#operations.keepAlive(origin, ids.map(numberOf), (outcome) => {
+      this.#isRenewing = false;
+      if (this.#isOver) return;
+      if (outcome.kind !== "keptAlive") {
+        this.#end(outcome);
+        return;
+      }
+      this.#answer(ids, outcome);
+      this.#stream.resume();
+      this.#renew();
+    });
+  }
+
+  #answer(ids: readonly bigint[], { ttlsMs }: KeptAlive): void {
+    const header = this.#headers.now();
+    for (const [at, ID] of ids.entries()) {
+      const TTL = secondsOf(ttlsMs[at] ?? 0);
+      this.#stream.write(
+        { $typeName: "etcdserverpb.LeaseKeepAliveResponse", header, ID, TTL },
+        () => undefined,
+      );
+    }
+  }
+
+  #end(problem?: Parameters<typeof etcdErrorOf>[0]): void {
+    this.#isOver = true;
+    this.#stream.end(problem === undefined ? undefined : etcdErrorOf(problem));
+  }
+}

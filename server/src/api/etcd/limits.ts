@@ -1,0 +1,18 @@
+import { bounds } from "../../bounds.js";
+import type { MutationLimits } from "../../operations/limits/mutation-limits.js";
+import type { Client, Origin } from "../../operations/origin.js";
+
+/** Seconds: the longest TTL of etcd. */
+export const TTL_MAX = bounds.etcdLeaseTtlMaxMs / 1_000;
+
+const limits: MutationLimits = {
+  // Counted as etcd does when a request is translated.
+  txnOperationsMax: Number.POSITIVE_INFINITY,
+  leaseTtlMaxMs: bounds.etcdLeaseTtlMaxMs,
+  readsWhole: true,
+};
+
+/** The origin of a request by etcd's API, which has bounds of its own. */
+export function originOf(client: Client): Origin {
+  return { client, limits };
+}

@@ -1,0 +1,83 @@
+import type {
+  DescMessage,
+  DescMethod,
+  DescMethodBiDiStreaming,
+  DescMethodServerStreaming,
+  DescMethodUnary,
+  Message,
+  MessageShape,
+} from "@bufbuild/protobuf";
+import type { Written } from "@quorate/proto";
+import type { Caller } from "../../operations/auth/callers.js";
+import type { Call, Row } from "../../operations/calls.js";
+import type { Client } from "../../operations/origin.js";
+import type { LongAnswer } from "./answers/long-answer.js";
+import type { EtcdError } from "./errors.js";
+
+/** A call with one answer, whether it comes by gRPC or by the JSON gateway. */
+export interface UnaryMethod {
+  readonly desc: DescMethodUnary;
+  /** Who may make it. */
+  readonly call: Call;
+  /** What this throws, or rejects with, is the call's error. */
+  readonly serve: (request: Message, client: Client) => Promise<Written<Message> | LongAnswer>;
+}
+
+/** A call that only etcd's API has gets its name there. */
+export function callFor({ parent, name }: DescMethod, row: Call | Row): Call {
+  return "method" in row ? row : { method: `${parent.typeName}/${name}`, ...row };
+}
+
+export function unary<Input extends DescMessage, Output extends DescMessage>(
+  desc: DescMethodUnary<Input, Output>,
+  call: Call | Row,
+  serve: (
+    request: MessageShape<Input>,
+    client: Client,
+  ) => Promise<Written<MessageShape<Output>> | LongAnswer>,
+): UnaryMethod {
+  return { desc, call: callFor(desc, call), serve: serve as unknown as UnaryMethod["serve"] };
+}
+
+/** One use of a streaming call. */
+export interface EtcdStream<Answer> {
+  readonly client: Client;
+  readonly caller: Caller;
+  /** Calls `sent` when the client can have read the answer. */
+  write(answer: Answer | LongAnswer, sent: () => void): void;
+  /** Stops reading requests until `resume` is called. */
+  pause(): void;
+  resume(): void;
+  /** Ends the stream; the client can still read what was written before. */
+  end(error?: EtcdError): void;
+}
+
+/** What is told of a stream's client. */
+export interface StreamHandler<Request> {
+  request(request: Request): void;
+  /** The client makes no more requests, but reads on. */
+  finished(): void;
+  /** The stream is over, however it ended. */
+  closed(): void;
+}
+
+type StreamingDesc<Input extends DescMessage = DescMessage, Output extends DescMessage = DescMessage> =
+  | DescMethodBiDiStreaming<Input, Output>
+  | DescMethodServerStreaming<Input, Output>;
+
+/**
+ * A call with several answers. Where the client makes only one request, it comes like the first of several.
+ */
+export interface StreamMethod {
+  readonly desc: StreamingDesc;
+  readonly call: Call;
+  readonly open: (stream: EtcdStream<Written<Message>>) => StreamHandler<Message>;
+}
+
+export function streaming<Input extends DescMessage, Output extends DescMessage>(
+  desc: StreamingDesc<Input, Output>,
+  call: Call | Row,
+  open: (stream: EtcdStream<Written<MessageShape<Output>>>) => StreamHandler<MessageShape<Input>>,
+): StreamMethod {
+  return { desc, call: callFor(desc, call), open: open as unknown as StreamMethod["open"] };
+}

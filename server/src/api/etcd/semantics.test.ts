@@ -1,0 +1,170 @@
+import { create, type DescMessage, type MessageInitShape, type MessageShape } from "@bufbuild/protobuf";
+import type { Written } from "@quorate/proto";
+import {
+  type KV,
+  type Lease,
+  RangeRequest_SortOrder as Order,
+  RangeRequest_SortTarget as Target,
+} from "@quorate/proto/etcd";
+import { beforeEach, describe, expect, it } from "vitest";
+import { HeldHistory } from "../../node/maintenance/held-history.js";
+import { unlimited } from "../../operations/limits/limiters.js";
+import { Operations } from "../../operations/operations.js";
+import { RequestClient } from "../../operations/origin.js";
+import { TestMachine } from "../../state-machine/machine.test-support.js";
+import { Headers } from "./header.js";
+import { kvMethods } from "./kv/kv-methods.js";
+import { leaseMethods } from "./lease/lease-methods.js";
+import type { UnaryMethod } from "./method.js";
+import { toEtcdError } from "./serving.js";
+
+const bytes = (text: string): Uint8Array => Buffer.from(text, "latin1");
+const client = new RequestClient("", "127.0.0.1:1", unlimited);
+
+let state: TestMachine;
+let methods: UnaryMethod[];
+
+beforeEach(() => {
+  state = new TestMachine();
+  const node = {
+    machine: state.machine,
+    status: { id: 2, term: 3 },
+    submit: (command: never, done: (result: unknown) => void) => done(state.command(command)),
+    read: (fresh: () => void) => fresh(),
+    readAt: (_revision: number, _waitMs: number, fresh: () => void) => fresh(),
+    whenWhole: (read: () => void) => read(),
+    renewLeases: (leases: readonly number[], _isQuestion: boolean, done: (leftMs: number[]) => void) =>
+      done(leases.map((id) => state.machine.leaseInfo(id)?.ttlMs ?? 0)),
+    heldHistory: new HeldHistory(),
+    onStop: () => () => undefined,
+  } as unknown as ConstructorParameters<typeof Operations>[0] & ConstructorParameters<typeof Headers>[0];
+  const operations = new Operations(node);
+  const headers = new Headers(node, 1);
+  const compact = async (revision: number): Promise<number> => {
+    const result = state.run({ kind: "compact", revision });
+    return result.kind === "done" ? result.revision : 0;
+  };
+  methods = [
+    ...kvMethods(operations, headers, { compact } as never),
+    ...leaseMethods(operations, headers, 2),
+  ];
+});
+
+type Unary = typeof KV.method & Omit<typeof Lease.method, "leaseKeepAlive">;
+
+/** Makes a call as its protocol does; an error is its text. */
+async function ask<Name extends keyof Unary>(
+  name: Name,
+  request: MessageInitShape<Unary[Name]["input"]>,
+): Promise<Written<MessageShape<Unary[Name]["output"]>>> {
+  const method = methods.find(({ desc }) => desc.localName === name);
+  if (method === undefined) throw new Error(`there is no ${name}`);
+  const message = create(method.desc.input as DescMessage, request as never);
+  const answer = await method.serve(message, client).catch((thrown: unknown) => {
+    throw new Error(toEtcdError(thrown).message);
+  });
+  return answer as Written<MessageShape<Unary[Name]["output"]>>;
+}
+
+const put = (key: string, value = "1", more = {}) =>
+  ask("put", { key: bytes(key), value: bytes(value), ...more });
+const range = async (key: string, end = "", more = {}) => {
+  const answer = await ask("range", { key: bytes(key), rangeEnd: bytes(end), ...more });
+  return { ...answer, keys: answer.kvs.map((entry) => String(entry.key)) };
+};
+
+describe("a range", () => {
+  beforeEach(async () => {
+    for (const key of ["/a/2", "/a/1", "/b", "foo", "foo"]) await put(key);
+  });
+
+  it("ends before its end, or never, and is empty if that comes first", async () => {
+    expect((await range("/a/1", "/b")).keys).toEqual(["/a/1", "/a/2"]);
+    expect((await range("/b", "\0")).keys).toEqual(["/b", "foo"]);
+    expect((await range("/b", "/a")).keys).toEqual([]);
+  });
+
+  it("is sorted and filtered before it is cut, and counts everything", async () => {
+    const newest = { sortOrder: Order.DESCEND, sortTarget: Target.MOD, limit: 1n };
+    expect(await range("\0", "\0", newest)).toMatchObject({ keys: ["foo"], more: true, count: 4 });
+    expect(await range("\0", "\0", { minModRevision: 3n, limit: 1n })).toMatchObject({
+      keys: ["/b"],
+      more: true,
+      count: 4,
+    });
+    expect(await range("\0", "\0", { limit: 4n })).toMatchObject({ more: false, count: 4 });
+  });
+
+  it("is as of a revision, until that is compacted", async () => {
+    expect((await range("/a/2", "", { revision: 4n })).kvs).toMatchObject([{ value: "1", version: 1 }]);
+    await expect(range("foo", "", { revision: 9n })).rejects.toThrow(
+      "etcdserver: mvcc: required revision is a future revision",
+    );
+    await ask("compact", { revision: 4n });
+    await expect(range("foo", "", { revision: 3n })).rejects.toThrow(
+      "etcdserver: mvcc: required revision has been compacted",
+    );
+  });
+});
+
+describe("a transaction", () => {
+  const putting = (key: string) => ({ request: { case: "requestPut" as const, value: { key: bytes(key) } } });
+
+  it("has all its changes at one revision, which its answers tell", async () => {
+    const { header, responses } = await ask("txn", { success: [putting("a"), putting("b")] });
+    expect(header).toMatchObject({ revision: 1, clusterId: 1, memberId: 2, raftTerm: 3 });
+    expect(responses).toMatchObject([
+      { response: { case: "responsePut" } },
+      { response: { case: "responsePut" } },
+    ]);
+    expect((await range("a", "c")).kvs).toMatchObject([{ modRevision: 1 }, { modRevision: 1 }]);
+  });
+
+  it("fails by what is compared with a key that is not there, unless that is a number", async () => {
+    const compared = async (compare: object) =>
+      (await ask("txn", { compare: [{ key: bytes("x"), ...compare }] })).succeeded;
+    expect(await compared({ target: 3, result: 3, targetUnion: { case: "value", value: bytes("1") } })).toBe(
+      false,
+    );
+    expect(await compared({ target: 1, result: 0, targetUnion: { case: "createRevision", value: 0n } })).toBe(
+      true,
+    );
+    expect(await compared({ target: 2, result: 1, targetUnion: { case: "modRevision", value: 0n } })).toBe(
+      false,
+    );
+    for (const key of ["y", "x"]) await put(key);
+    const isAtTwo = { target: 2, result: 0, targetUnion: { case: "modRevision", value: 2n } };
+    expect(await compared(isAtTwo)).toBe(true);
+  });
+
+  it("shares its room with those inside it", async () => {
+    const many = Array.from({ length: 100 }, (_, at) => putting(`k${at}`));
+    const inner = (success: typeof many) => ({
+      request: { case: "requestTxn" as const, value: { success } },
+    });
+    await ask("txn", { success: [inner(many)] });
+    await expect(ask("txn", { success: [...many.slice(0, 40), inner(many)] })).rejects.toThrow(
+      "etcdserver: too many operations in txn request",
+    );
+  });
+});
+
+describe("a lease", () => {
+  it("takes its keys with it, unless they were put without it since", async () => {
+    expect(await ask("leaseGrant", { ID: 7n, TTL: 1n })).toMatchObject({ ID: 7, TTL: 2 });
+    await put("a", "1", { lease: 7n });
+    await put("b", "1", { lease: 7n });
+    await put("b", "2");
+    expect(await ask("leaseTimeToLive", { ID: 7n, keys: true })).toMatchObject({
+      grantedTTL: 2,
+      keys: ["a"],
+    });
+    await ask("leaseRevoke", { ID: 7n });
+    expect((await range("a", "c")).keys).toEqual(["b"]);
+  });
+
+  it("that is not there has a TTL of -1, and holds no key", async () => {
+    expect(await ask("leaseTimeToLive", { ID: 9n })).toMatchObject({ TTL: -1, grantedTTL: 0 });
+    await expect(put("a", "1", { lease: 9n })).rejects.toThrow("etcdserver: requested lease not found");
+  });
+});

@@ -1,0 +1,25 @@
+import type { OperationName } from "../../operations/calls.js";
+import { RequestError } from "../../operations/errors.js";
+import type { Operations } from "../../operations/operations.js";
+import type { Client } from "../../operations/origin.js";
+import { EtcdError } from "./errors.js";
+
+/**
+ * A request in the state machine's words. One that `translate` refuses counts, and is recorded, as any other
+ * operation that fails.
+ */
+export function translated<Request, Question>(
+  operations: Pick<Operations, "refuse">,
+  name: OperationName,
+  client: Client,
+  request: Request,
+  translate: (request: Request) => Question,
+): Question {
+  try {
+    return translate(request);
+  } catch (thrown) {
+    const problem = thrown instanceof EtcdError ? new RequestError(thrown.outcome, thrown.message) : thrown;
+    operations.refuse({ client }, name, [], problem, () => undefined);
+    throw thrown;
+  }
+}

@@ -1,0 +1,21 @@
+import { WatchCreateRequest_FilterType as Filter, type WatchCreateRequest } from "@quorate/proto/etcd";
+import type { WatchSpec } from "../../../node/watches/watch.js";
+import { endFromEtcd, keyFromEtcd } from "../keys.js";
+
+/** What a watch without a key is of, or begins with. */
+const SMALLEST = Uint8Array.of(0);
+
+/** What a request asks to watch; undefined for a range without keys. */
+export function toSpec(request: WatchCreateRequest): WatchSpec | undefined {
+  const delivery = {
+    previous: request.prevKv,
+    puts: !request.filters.includes(Filter.NOPUT),
+    deletes: !request.filters.includes(Filter.NODELETE),
+    progress: request.progressNotify,
+  };
+  const key = keyFromEtcd(request.key.length === 0 ? SMALLEST : request.key);
+  const end = endFromEtcd(request.rangeEnd);
+  if (end === undefined) return { kind: "path", key, recursive: false, ...delivery };
+  if (end === "") return { kind: "range", key, end: undefined, ...delivery };
+  return key < end ? { kind: "range", key, end, ...delivery } : undefined;
+}

@@ -1,0 +1,111 @@
+import { create } from "@bufbuild/protobuf";
+import type { Written } from "@quorate/proto";
+import { WatchCreateRequestSchema, type WatchRequest, type WatchResponse } from "@quorate/proto/etcd";
+import { expect, it, vi } from "vitest";
+import type { WatchSink, WatchSpec } from "../../../node/watches/watch.js";
+import { ReadPace } from "../../../operations/reads/read-pace.js";
+import type { WatchAccess } from "../../../operations/watches/watch-access.js";
+import type { Change } from "../../../state-machine/index.js";
+import { LongAnswer } from "../answers/long-answer.js";
+import { Headers } from "../header.js";
+import { EtcdWatchStream, type WatchStreamParts } from "./watch-stream.js";
+
+const megabyte = "x".repeat(1_048_576);
+
+/** A stream with one watch, what its client was sent, and where its changes go. */
+async function watching(request: object = {}) {
+  const sent: (Written<WatchResponse> | LongAnswer)[] = [];
+  let sink: WatchSink | undefined;
+  let watched: WatchSpec | undefined;
+  const synced: { revision: number | undefined } = { revision: undefined };
+  const machine = { isWhole: true, revision: 5, compactedRevision: 0, historyId: "1" };
+  const node = {
+    machine,
+    status: { id: 1, term: 1 },
+    isHeard: true,
+    onStop: () => () => undefined,
+    read: (fresh: () => void) => fresh(),
+    watches: {
+      add: (spec: WatchSpec, _next: number, to: WatchSink) => {
+        watched = spec;
+        sink = to;
+        return {};
+      },
+      remove: () => undefined,
+      syncedRevision: () => synced.revision,
+    },
+  } as unknown as WatchStreamParts["node"] & ConstructorParameters<typeof Headers>[0];
+  const access = { whileOpen: () => () => undefined, refusalOf: () => undefined, refused: () => undefined };
+  const stream = new EtcdWatchStream(
+    {
+      write: (answer, read) => {
+        sent.push(answer);
+        read();
+      },
+      client: {} as never,
+      caller: {} as never,
+      pause: () => undefined,
+      resume: () => undefined,
+      end: () => undefined,
+    },
+    access as unknown as WatchAccess,
+    { node, headers: new Headers(node, 1), pace: new ReadPace() },
+  );
+  const value = create(WatchCreateRequestSchema, { key: Buffer.from("/a"), ...request });
+  stream.request({ requestUnion: { case: "createRequest", value } } as unknown as WatchRequest);
+  await new Promise((resolve) => setImmediate(resolve));
+  if (sink === undefined) throw new Error("nothing is watched");
+  return { sink, sent, watched, synced, stream };
+}
+
+function change(value: string): Change {
+  const entry = { key: "/a", value, createRevision: 6, modRevision: 6, version: 1, lease: 0 };
+  return { key: "/a", revision: 6, entry, previous: undefined } as unknown as Change;
+}
+
+it("a watch gets what it asks for, and the entry before only then", async () => {
+  const noPuts = await watching({ filters: [0] });
+  expect(noPuts.watched).toMatchObject({ puts: false, deletes: true, previous: false });
+  const deleted = { ...change("1"), entry: undefined, previous: change("1").entry };
+  noPuts.sink.events([deleted], 6, false);
+  expect(noPuts.sent.at(-1)).toMatchObject({
+    events: [{ type: 1, kv: { key: "/a", modRevision: 6, value: "" } }],
+  });
+  expect(noPuts.sent.at(-1)).not.toHaveProperty("events.0.prevKv");
+  expect((await watching({ key: Buffer.alloc(0) })).watched).toEqual(
+    (await watching({ key: Buffer.alloc(1) })).watched,
+  );
+  const { sink, sent } = await watching({ prevKv: true });
+  sink.events([deleted], 6, false);
+  expect(sent.at(-1)).toMatchObject({ events: [{ prevKv: { value: "1" } }] });
+});
+
+it("a request for progress is answered once no watch of the stream lags", async () => {
+  const { sent, stream, synced } = await watching();
+  stream.request({ requestUnion: { case: "progressRequest", value: {} } } as unknown as WatchRequest);
+  await new Promise((resolve) => setTimeout(resolve, 60));
+  expect(sent).toHaveLength(1);
+  synced.revision = 5;
+  await vi.waitFor(() => expect(sent).toHaveLength(2));
+  expect(sent[1]).toMatchObject({ watchId: -1n, header: { revision: 5 }, events: [] });
+  stream.closed();
+});
+
+it("a watch is told a revision whole, however many parts it comes in", async () => {
+  const { sink, sent } = await watching();
+  for (let part = 0; part < 3; part += 1) sink.events([change(megabyte)], 5, true);
+  expect(sent).toHaveLength(1);
+  sink.events([change("1")], 6, false);
+  const [, whole] = sent;
+  if (!(whole instanceof LongAnswer)) throw new Error("it is no long answer");
+  expect(whole.head).toMatchObject({ header: { revision: 6 }, fragment: false });
+  expect([...whole.slices].flat()).toHaveLength(4);
+});
+
+it("a watch that meets a revision too large for one answer ends with the reason", async () => {
+  const { sink, sent } = await watching();
+  for (let part = 0; part < 65; part += 1) sink.events([change(megabyte)], 5, true);
+  const cancelReason =
+    "etcdserver: revision 6 has more than 67108864 bytes of changes: watch from it with fragments";
+  expect(sent.slice(1)).toMatchObject([{ canceled: true, cancelReason }]);
+});

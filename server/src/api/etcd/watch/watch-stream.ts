@@ -1,0 +1,309 @@
+import type { Written } from "@quorate/proto";
+import type { WatchCreateRequest, WatchRequest, WatchResponse } from "@quorate/proto/etcd";
+import { bounds } from "../../../bounds.js";
+import type { WatchSpec } from "../../../node/watches/watch.js";
+import type { Problem } from "../../../operations/errors.js";
+import type { ReadPace } from "../../../operations/reads/read-pace.js";
+import {
+  type ClientWatch,
+  ClientWatches,
+  type ClientWatchSink,
+  type WatchNode,
+  type WatchStream,
+} from "../../../operations/watches/client-watches.js";
+import type { WatchAccess } from "../../../operations/watches/watch-access.js";
+import type { Change } from "../../../state-machine/index.js";
+import { Outflow } from "../../grpc/outflow.js";
+import type { LongAnswer } from "../answers/long-answer.js";
+import { type EtcdError, etcdError, etcdErrorOf } from "../errors.js";
+import type { Headers } from "../header.js";
+import type { EtcdStream, StreamHandler } from "../method.js";
+import { numberOf } from "../numbers.js";
+import { bytesOfChange, NO_WATCH, type Said, toEvents, toWatchResponse } from "./watch-answers.js";
+import { toSpec } from "./watch-specs.js";
+
+/** Bytes that an answer takes besides its events. */
+const ANSWER_BYTES = 64;
+/** Milliseconds after which a request for progress looks again whether all watches have caught up. */
+const PROGRESS_LOOK_MS = 50;
+/** Bytes of one revision that a watch can have if it did not ask for parts. */
+const REVISION_BYTES_MAX = 64 * 1024 * 1024;
+
+/** Requests that may wait on one stream while a watch is created. */
+const REQUESTS_MAX = 1_024;
+
+type Reply = Written<WatchResponse> | LongAnswer;
+
+export interface WatchStreamParts {
+  readonly node: WatchNode;
+  readonly headers: Headers;
+  readonly pace: ReadPace;
+}
+
+/**
+ * One stream of etcd's Watch service.
+ *
+ * Invariants: the first answer about a watch says that it was created; requests are served one after the
+ * other, so that these answers come in their order; a revision comes whole, unless the client takes parts.
+ */
+export class EtcdWatchStream implements StreamHandler<WatchRequest>, WatchStream {
+  readonly #stream: EtcdStream<Written<WatchResponse>>;
+  readonly #parts: WatchStreamParts;
+  readonly #outflow: Outflow<Reply>;
+  readonly #watches: ClientWatches;
+  readonly #byId = new Map<bigint, EtcdWatch>();
+  readonly #requests: WatchRequest[] = [];
+  #isCreating = false;
+  #nextId = 0n;
+  #progressTimer: NodeJS.Timeout | undefined;
+  #isOver = false;
+
+  constructor(stream: EtcdStream<Written<WatchResponse>>, access: WatchAccess, parts: WatchStreamParts) {
+    this.#stream = stream;
+    this.#parts = parts;
+    const stalled = (): void => this.fail(unread);
+    this.#outflow = new Outflow(stream, () => this.#watches.drained(), {
+      stalledMs: bounds.watchStalledMs,
+      stalled,
+    });
+    this.#watches = new ClientWatches({ node: parts.node, access, pace: parts.pace, stream: this });
+  }
+
+  get blocked(): boolean {
+    return this.#outflow.blocked;
+  }
+
+  request(request: WatchRequest): void {
+    if (this.#isOver) return;
+    this.#requests.push(request);
+    if (this.#requests.length >= REQUESTS_MAX) this.#stream.pause();
+    this.#serve();
+  }
+
+  /** A client that has no more requests still wants its events. */
+  finished(): void {}
+
+  closed(): void {
+    this.#isOver = true;
+    clearTimeout(this.#progressTimer);
+    this.#outflow.close();
+    this.#watches.close();
+    this.#byId.clear();
+  }
+
+  fail(problem: Problem): void {
+    if (this.#isOver) return;
+    // Clients log in again when they hear this about a watch, but not when it ends their stream.
+    if (problem.code === "UNAUTHENTICATED") {
+      for (const { watch } of [...this.#byId.values()])
+        if (watch !== undefined) this.#watches.end(watch, problem);
+    }
+    this.closed();
+    this.#stream.end(etcdErrorOf(problem));
+  }
+
+  #serve(): void {
+    while (!this.#isCreating && !this.#isOver) {
+      const request = this.#requests.shift()?.requestUnion;
+      if (request === undefined) {
+        if (!this.#outflow.blocked) this.#stream.resume();
+        return;
+      }
+      if (request.case === "createRequest") this.#create(request.value);
+      else if (request.case === "cancelRequest") this.#byId.get(request.value.watchId)?.watch?.cancel();
+      else if (request.case === "progressRequest") this.#progress();
+    }
+  }
+
+  /** The next request can be served. */
+  #created(): void {
+    this.#isCreating = false;
+    // Not within the call that creates the watch.
+    process.nextTick(() => this.#serve());
+  }
+
+  #create(request: WatchCreateRequest): void {
+    const spec = toSpec(request);
+    const start = numberOf(request.startRevision);
+    // A watch that is refused takes no id.
+    const id = spec === undefined ? undefined : this.#idFor(request.watchId);
+    if (spec === undefined || id === undefined) {
+      const problem =
+        spec === undefined ? "watcher range is empty" : "duplicate watch ID provided on the WatchStream";
+      this.say(NO_WATCH, { created: true, canceled: true, cancelReason: `mvcc: ${problem}` });
+      return;
+    }
+    this.#isCreating = true;
+    const watch = new EtcdWatch(this, id, spec, request.fragment, (isOver) => {
+      if (isOver) this.#byId.delete(id);
+      if (this.#isCreating) this.#created();
+    });
+    this.#byId.set(id, watch);
+    watch.watch = this.#watches.add({ spec, startRevision: start, initial: false, takesFuture: true }, watch);
+  }
+
+  /** The id that a client asks for, or one that is free; undefined if it is in use. */
+  #idFor(wanted: bigint): bigint | undefined {
+    if (wanted !== 0n) return this.#byId.has(wanted) ? undefined : wanted;
+    while (this.#byId.has(this.#nextId)) this.#nextId += 1n;
+    this.#nextId += 1n;
+    return this.#nextId - 1n;
+  }
+
+  /**
+   * Answers when every watch has been sent all changes that there are: then, and only then, no event of an
+   * earlier revision follows.
+   */
+  #progress(): void {
+    if (this.#progressTimer !== undefined || this.#byId.size === 0) return;
+    this.#parts.pace.make(
+      () => {
+        if (this.#isOver || this.#progressTimer !== undefined) return;
+        const revision = this.#watches.syncedRevision;
+        if (revision !== undefined) {
+          this.say(NO_WATCH, {}, revision);
+          return;
+        }
+        this.#progressTimer = setTimeout(() => {
+          this.#progressTimer = undefined;
+          this.#progress();
+        }, PROGRESS_LOOK_MS);
+      },
+      () => undefined,
+    );
+  }
+
+  /** Says something that is no event. `revision`: everything up to it was delivered. */
+  say(id: bigint, said: Said, revision?: number): void {
+    const { headers } = this.#parts;
+    const header = revision === undefined ? headers.now() : headers.at(revision);
+    this.#write(toWatchResponse(id, header, said), 0);
+  }
+
+  /** Tells a watch changes of this many bytes, which end with `revision`. */
+  tell(id: bigint, { changes, revision, more, bytes }: Told, withPrevious: boolean): void {
+    this.#write(toEvents(id, this.#parts.headers.at(revision), more, changes, withPrevious), bytes);
+  }
+
+  #write(reply: Reply, bytes: number): void {
+    if (this.#isOver) return;
+    this.#outflow.reserve(bytes + ANSWER_BYTES);
+    this.#outflow.write(reply, bytes + ANSWER_BYTES);
+  }
+}
+
+/** Changes that a watch is told at once. */
+interface Told {
+  readonly changes: readonly Change[];
+  readonly revision: number;
+  /** Whether the revision has more. */
+  readonly more: boolean;
+  readonly bytes: number;
+}
+
+const unread: Problem = {
+  kind: "failure",
+  code: "CANCELLED",
+  message: "the client of this watch has read nothing for too long: watch again",
+};
+
+/** One watch. */
+class EtcdWatch implements ClientWatchSink {
+  watch: ClientWatch | undefined;
+  readonly #stream: EtcdWatchStream;
+  readonly #id: bigint;
+  readonly #withPrevious: boolean;
+  readonly #takesParts: boolean;
+  /** Called when it was created, and when it is over. */
+  readonly #told: (isOver: boolean) => void;
+  #isCreated = false;
+  /** The parts so far of a revision that the client wants whole. */
+  #begun: Change[] = [];
+  #begunBytes = 0;
+
+  constructor(
+    stream: EtcdWatchStream,
+    id: bigint,
+    { previous }: WatchSpec,
+    takesParts: boolean,
+    told: (isOver: boolean) => void,
+  ) {
+    this.#stream = stream;
+    this.#id = id;
+    this.#withPrevious = previous;
+    this.#takesParts = takesParts;
+    this.#told = told;
+  }
+
+  created(revision: number): void {
+    this.#isCreated = true;
+    this.#stream.say(this.#id, { created: true }, revision);
+    this.#told(false);
+  }
+
+  /** Not asked for: etcd's watches begin with changes. */
+  initial(): void {}
+
+  events(changes: readonly Change[], revision: number, more: boolean): void {
+    const bytes = changes.reduce((sum, change) => sum + bytesOfChange(change, this.#withPrevious), 0);
+    // Of a part, `revision` is the one before.
+    if (this.#takesParts) this.#tell({ changes, revision: more ? revision + 1 : revision, more, bytes });
+    else if (!more && this.#begun.length === 0) this.#tell({ changes, revision, more, bytes });
+    else this.#collect({ changes, revision, more, bytes });
+  }
+
+  #collect({ changes, revision, more, bytes }: Told): void {
+    for (const change of changes) this.#begun.push(change);
+    this.#begunBytes += bytes;
+    if (this.#begunBytes > REVISION_BYTES_MAX) {
+      this.#begun = [];
+      this.watch?.end("TOO_LARGE", tooMuch(more ? revision + 1 : revision), revision);
+    } else if (!more) {
+      const whole = { changes: this.#begun, revision, more, bytes: this.#begunBytes };
+      this.#begun = [];
+      this.#begunBytes = 0;
+      this.#tell(whole);
+    }
+  }
+
+  #tell(told: Told): void {
+    this.#stream.tell(this.#id, told, this.#withPrevious);
+  }
+
+  progress(revision: number): void {
+    this.#stream.say(this.#id, {}, revision);
+  }
+
+  ended(problem: Problem): void {
+    this.#told(true);
+    if (problem.code === "COMPACTED") {
+      if (!this.#isCreated) this.#stream.say(this.#id, { created: true });
+      this.#stream.say(this.#id, { canceled: true, compactRevision: problem.revision ?? 0 });
+    } else if (problem.code === "UNAVAILABLE" || problem.code === "NO_QUORUM") {
+      // Its client watches again at another node.
+      this.#stream.fail(problem);
+    } else if (this.#isCreated)
+      this.#stream.say(this.#id, { canceled: true, cancelReason: reasonOf(problem) });
+    else this.#stream.say(NO_WATCH, { created: true, canceled: true, cancelReason: reasonOf(problem) });
+  }
+}
+
+function tooMuch(revision: number): string {
+  return `revision ${revision} has more than ${REVISION_BYTES_MAX} bytes of changes: watch from it with fragments`;
+}
+
+/**
+ * Why a watch ended, in the words by which etcd's clients know whether to log in again; "" if they ended it.
+ */
+function reasonOf(problem: Problem): string {
+  if (problem.code === "CANCELLED") return "";
+  if (problem.code === "TOO_LARGE") return `etcdserver: ${problem.message}`;
+  if (problem.code === "UNAUTHENTICATED") return reasonAs("Unauthenticated", etcdError("invalidAuthToken"));
+  if (problem.code === "PERMISSION_DENIED")
+    return reasonAs("PermissionDenied", etcdError("permissionDenied"));
+  return etcdErrorOf(problem).message;
+}
+
+function reasonAs(code: string, { message }: EtcdError): string {
+  return `rpc error: code = ${code} desc = ${message}`;
+}

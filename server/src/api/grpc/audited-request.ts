@@ -1,0 +1,20 @@
+import type { GivenRights } from "../../operations/observers/audit.js";
+
+/** The names in a request: of a path, user, role, token or member. */
+export function namesIn(request: object): string[] {
+  const fields = ["path", "name", "member", "id", "ID", "targetID", "user", "role"] as const;
+  return fields.flatMap((field) => {
+    const given: unknown = Reflect.get(request, field);
+    // The ids of members, as etcd's clients print them.
+    if (typeof given === "bigint") return [given.toString(16)];
+    const name: unknown = typeof given === "object" && given !== null ? Reflect.get(given, "name") : given;
+    return typeof name === "string" && name !== "" ? [name] : [];
+  });
+}
+
+/** The rights in a request that sets a whole user or role. */
+export function rightsIn(request: object): GivenRights {
+  const { user, role } = request as Readonly<Record<string, GivenRights | string | undefined>>;
+  if (typeof user === "object") return { roles: [...new Set(user.roles)] };
+  return typeof role === "object" ? { administrator: role.administrator === true } : {};
+}

@@ -1,0 +1,29 @@
+import type { Metadata, ServerUnaryCall } from "@grpc/grpc-js";
+import { metadataNames } from "@quorate/proto";
+import { bearerToken, type Credentials } from "../../operations/auth/credentials.js";
+import { type ShownSecret, shownSecret } from "../../operations/session-secret.js";
+
+/** The part of a gRPC call that shows who makes it. */
+export type ShowingCall = Pick<ServerUnaryCall<unknown, unknown>, "metadata" | "getAuthContext">;
+
+/** What a gRPC call shows of who makes it. */
+export function credentialsOf(call: ShowingCall): Credentials {
+  return {
+    token: bearerToken(call.metadata.get("authorization")[0]?.toString()),
+    certificateName: () => certificateNameOf(call),
+  };
+}
+
+/** The common name in the certificate of a call's client; undefined without one. */
+export function certificateNameOf(call: ShowingCall): string | undefined {
+  const name: unknown = call.getAuthContext().sslPeerCertificate?.subject?.CN;
+  return typeof name === "string" ? name : undefined;
+}
+
+/**
+ * The secret of a session that a call presents in its metadata.
+ * @throws RequestError for a secret that is too long.
+ */
+export function secretIn(metadata: Metadata): ShownSecret {
+  return shownSecret(metadata.get(metadataNames.sessionSecret)[0]?.toString() ?? "");
+}

@@ -1,0 +1,313 @@
+import {
+  type handleBidiStreamingCall,
+  type handleUnaryCall,
+  type Metadata,
+  type MethodDefinition,
+  type Server,
+  type ServerDuplexStream,
+  type ServerUnaryCall,
+  type StatusObject,
+  type sendUnaryData,
+  status,
+} from "@grpc/grpc-js";
+import { metadataNames } from "@quorate/proto";
+import type { Failure } from "../../node/failure.js";
+import { type Caller, isCaller, nobody } from "../../operations/auth/callers.js";
+import type { Credentials } from "../../operations/auth/credentials.js";
+import type { Guard } from "../../operations/auth/guard.js";
+import { type Call, isOperation } from "../../operations/calls.js";
+import { type Problem, problemOf } from "../../operations/errors.js";
+import { type Limiter, unlimited } from "../../operations/limits/limiters.js";
+import { type Client, RequestClient } from "../../operations/origin.js";
+import { namesIn, rightsIn } from "./audited-request.js";
+import type { ShowingCall } from "./credentials.js";
+import { tooManyFields, withFieldLimit } from "./field-limit.js";
+
+/** The part of a gRPC server that adds services. */
+export type ServiceServer = Pick<Server, "addService">;
+
+type UnaryCall = ServerUnaryCall<object, unknown>;
+type Unary = handleUnaryCall<object, unknown>;
+type Method = Pick<MethodDefinition<unknown, unknown>, "responseSerialize">;
+type Stream = handleBidiStreamingCall<unknown, unknown>;
+
+const CALLER = Symbol("caller");
+const CLIENT = Symbol("client");
+
+/**
+ * The metadata of a call, with who was admitted. Not in a WeakMap: a client refers to its call, so that the
+ * collector would move every call to the old generation.
+ */
+interface Admitted extends Metadata {
+  [CALLER]?: Caller;
+  [CLIENT]?: Client;
+}
+
+/** The caller of a call that a guarded server passed on. */
+export function callerOf({ metadata }: { readonly metadata: Admitted }): Caller {
+  return metadata[CALLER] ?? nobody;
+}
+
+/**
+ * The client of a unary call that a guarded server passed on. It also counts as gone when the call's deadline
+ * has passed.
+ */
+export function clientOf(call: { readonly metadata: Admitted; readonly cancelled: boolean }): Client {
+  return call.metadata[CLIENT] ?? new RequestClient(callerOf(call).user, "", unlimited, () => call.cancelled);
+}
+
+function admitted(metadata: Admitted, caller: Caller, client?: Client): void {
+  metadata[CALLER] = caller;
+  if (client !== undefined) metadata[CLIENT] = client;
+}
+
+/** What guarding the calls of a protocol takes. */
+export interface GuardedProtocol {
+  /** What is to be known of each call, by its path. */
+  readonly calls: ReadonlyMap<string, Call>;
+  /** What a call shows of who makes it. */
+  readonly credentialsOf: (call: ShowingCall) => Credentials;
+  /** The problem as the protocol's clients know it. Its metadata has the code, as `quorate-error`. */
+  readonly toError: (problem: Problem) => StatusObject;
+}
+
+/**
+ * A server that passes a call on to its service only once it is admitted.
+ * @throws Error for a service with a call that the protocol has no row for.
+ */
+export function guardedServer(server: ServiceServer, guard: Guard, protocol: GuardedProtocol): ServiceServer {
+  const guarding = new GuardedCalls(guard, protocol);
+  const { calls } = protocol;
+  return {
+    addService: (service, implementation) => {
+      const methods = { ...service };
+      const guarded = Object.entries(implementation).map(([name, handler]) => {
+        const method = service[name];
+        const call = calls.get(method?.path ?? "");
+        if (method === undefined || call === undefined)
+          throw new Error(`nothing is known of the call ${name}`);
+        const limited = withFieldLimit(method);
+        methods[name] = limited;
+        if (method.responseStream) return [name, guarding.stream(handler, call)];
+        if (call.isLimited) methods[name] = { ...limited, responseSerialize: handOver };
+        return [name, guarding.unary(handler, method, call)];
+      });
+      server.addService(methods, Object.fromEntries(guarded));
+    },
+  };
+}
+
+/** A serialized answer. */
+interface WrittenAnswer {
+  readonly bytes: Buffer;
+  /** Called when the answer begins to wait for its client; never if the client is gone. */
+  readonly held: () => void;
+}
+
+/**
+ * gRPC serializes an answer only while there is a client, and reports the end of the call only after that.
+ */
+function handOver({ bytes, held }: WrittenAnswer): Buffer {
+  held();
+  return bytes;
+}
+
+const answerUntold: Failure = {
+  kind: "failure",
+  code: "OUTCOME_UNKNOWN",
+  message: "the answer was dropped, since too many wait unread at this node: the change may have been made",
+};
+
+class GuardedCalls {
+  readonly #guard: Guard;
+  readonly #credentialsOf: GuardedProtocol["credentialsOf"];
+  readonly #toError: GuardedProtocol["toError"];
+
+  constructor(guard: Guard, { credentialsOf, toError }: GuardedProtocol) {
+    this.#guard = guard;
+    this.#credentialsOf = credentialsOf;
+    this.#toError = toError;
+  }
+
+  unary(handler: unknown, method: Method, row: Call): Unary {
+    const audited = isOperation(row) ? (handler as Unary) : this.#audited(handler as Unary, row);
+    // An exception in a handler becomes the call's error. Callers are often identified asynchronously, where
+    // nobody else would catch it.
+    const serve: Unary = (call, callback) => {
+      try {
+        if (call.request === tooManyFields) callback(this.#toError(tooManyFields));
+        else audited(call, callback);
+      } catch (thrown) {
+        callback(this.#toError(problemOf(thrown)));
+      }
+    };
+    if (row.policy === "open") {
+      return (call, callback) => {
+        admitted(
+          call.metadata,
+          nobody,
+          new RequestClient("", call.getPeer(), unlimited, () => call.cancelled),
+        );
+        serve(call, callback);
+      };
+    }
+    return (call: UnaryCall, callback: sendUnaryData<unknown>) => {
+      // gRPC no longer knows the address once the client is gone.
+      const address = call.getPeer();
+      this.#guard.admit(row, this.#credentialsOf(call), address, (caller) => {
+        if (!isCaller(caller)) {
+          callback(this.#toError(caller));
+          return;
+        }
+        const { user } = caller;
+        const limiter = row.isLimited ? this.#guard.callers.limiters.of(user, address) : unlimited;
+        const onEnd = (ended: () => void): void => void call.once("cancelled", ended);
+        admitted(
+          call.metadata,
+          caller,
+          new RequestClient(user, address, limiter, () => call.cancelled, onEnd),
+        );
+        const told: typeof callback = (error, ...answer) => callback(this.#told(call, error), ...answer);
+        if (row.isLimited) this.#inShare(call, row, method, limiter, told, serve);
+        else serve(call, told);
+      });
+    };
+  }
+
+  /** Has a call recorded that is no operation. */
+  #audited(handler: Unary, row: Call): Unary {
+    const { audit } = this.#guard;
+    if (audit === undefined) return handler;
+    return (call, callback) => {
+      const client = clientOf(call);
+      handler(call, (error, ...answer) => {
+        const code =
+          error === null
+            ? undefined
+            : String(("metadata" in error && error.metadata?.get(metadataNames.error)[0]) || "INTERNAL");
+        const isOutdated = error === null && Reflect.get(Object(answer[0]), "outdated") === true;
+        audit.call(
+          row,
+          client,
+          namesIn(call.request),
+          isOutdated ? "COMPARE_FAILED" : code,
+          rightsIn(call.request),
+        );
+        callback(error, ...answer);
+      });
+    };
+  }
+
+  /**
+   * The error that a call fails with. If it was refused as anonymous, and its caller is known by now, the
+   * client is told to retry.
+   */
+  #told(
+    call: UnaryCall,
+    error: Parameters<sendUnaryData<unknown>>[0],
+  ): Parameters<sendUnaryData<unknown>>[0] {
+    const isRefused =
+      error?.code === status.PERMISSION_DENIED && callerOf(call).user === "" && !call.cancelled;
+    if (!isRefused) return error;
+    const problem = this.#guard.callers.problemOfNobody(this.#credentialsOf(call));
+    return problem === undefined ? error : this.#toError(problem);
+  }
+
+  /** Serves a call if its user is within the limits, and answers it if there is room for the answer. */
+  #inShare(
+    call: UnaryCall,
+    row: Call,
+    method: Method,
+    limiter: Limiter,
+    callback: sendUnaryData<unknown>,
+    serve: Unary,
+  ): void {
+    // An operation counts by itself.
+    let isCounted = !isOperation(row);
+    const refusal = isCounted ? limiter.begin() : undefined;
+    if (refusal !== undefined) {
+      callback(this.#toError(refusal));
+      return;
+    }
+    serve(call, (error, value, ...rest) => {
+      if (isCounted) limiter.end();
+      isCounted = false;
+      if (error !== null || call.cancelled) callback(error, null, ...rest);
+      else this.#answer(call, row, method, limiter, value, callback);
+    });
+  }
+
+  #answer(
+    call: UnaryCall,
+    row: Call,
+    { responseSerialize }: Method,
+    limiter: Limiter,
+    value: unknown,
+    callback: sendUnaryData<unknown>,
+  ): void {
+    // This buffer is reused for the next message: gRPC copies it within the callback below.
+    let bytes: Buffer;
+    try {
+      bytes = responseSerialize(value);
+    } catch (thrown) {
+      callback(this.#toError(problemOf(thrown)));
+      return;
+    }
+    // A large response is counted by its reservation.
+    const length = clientOf(call).memory?.isReserved === true ? 0 : bytes.length;
+    const refusal = limiter.refusalOfAnswer(length);
+    if (refusal !== undefined) {
+      callback(this.#toError(row.changes ? answerUntold : refusal));
+      return;
+    }
+    const held = (): void => {
+      limiter.hold(length);
+      // gRPC emits "cancelled" at the end of every call, a successful one too: when the whole answer was
+      // read.
+      call.once("cancelled", () => limiter.taken(length));
+    };
+    callback(null, { bytes, held } satisfies WrittenAnswer);
+  }
+
+  /**
+   * Ends a stream at a request with too many fields; its handler sees neither that one nor a later one.
+   * Returns false if the call's only request is such.
+   */
+  #limitFields(call: ServerDuplexStream<unknown, unknown>): boolean {
+    const reject = (): boolean => {
+      call.emit("error", this.#toError(tooManyFields));
+      return false;
+    };
+    if ("request" in call) return call.request !== tooManyFields || reject();
+    const push = call.push.bind(call);
+    call.push = (request: unknown) => {
+      if (request !== tooManyFields) return push(request);
+      call.push = () => false;
+      return reject();
+    };
+    return true;
+  }
+
+  stream(handler: unknown, row: Call): Stream {
+    const serve: Stream = (call) => {
+      try {
+        (handler as Stream)(call);
+      } catch (thrown) {
+        call.emit("error", this.#toError(problemOf(thrown)));
+      }
+    };
+    return (call: ServerDuplexStream<unknown, unknown>) => {
+      if (!this.#limitFields(call)) return;
+      const done = (caller: Caller | Problem): void => {
+        if (!isCaller(caller)) {
+          call.emit("error", this.#toError(caller));
+          return;
+        }
+        admitted(call.metadata, caller);
+        // If the client is already gone, the handler would never learn of it.
+        if (!call.cancelled) serve(call);
+      };
+      this.#guard.admit(row, this.#credentialsOf(call), call.getPeer(), done, true);
+    };
+  }
+}

@@ -1,0 +1,92 @@
+import { create } from "@bufbuild/protobuf";
+import { type handleServerStreamingCall, type handleUnaryCall, status } from "@grpc/grpc-js";
+import {
+  grpcServiceDefinition,
+  Health,
+  type HealthCheckRequest,
+  type HealthCheckResponse,
+  HealthCheckResponseSchema,
+  HealthCheckResponse_ServingStatus as Serving,
+} from "@quorate/proto";
+import { bounds } from "../../bounds.js";
+import { withThrowingFieldLimit } from "./field-limit.js";
+import type { ServiceServer } from "./guarded-server.js";
+import { statusDetails } from "./status-details.js";
+
+/**
+ * The service to ask about whether the process works, as `/livez` says it: a node that waits for its peers
+ * must not be restarted.
+ */
+const liveness = "liveness";
+
+const answer = (said: Serving): HealthCheckResponse => create(HealthCheckResponseSchema, { status: said });
+
+/** What a node says of its health. */
+export interface HealthParts {
+  /** The names of its services, each of which is as the node is. */
+  readonly services: readonly string[];
+  readonly isReady: () => boolean;
+}
+
+/**
+ * Adds gRPC's health service, which answers everybody. Returns what tells those who follow it that the node
+ * stops, and ends their streams.
+ */
+export function addHealthService(server: ServiceServer, { services, isReady }: HealthParts): () => void {
+  const known = new Set(["", ...services]);
+  let isStopping = false;
+  const statusOf = (service: string): Serving => {
+    if (service === liveness) return Serving.SERVING;
+    if (!known.has(service)) return Serving.SERVICE_UNKNOWN;
+    return isReady() && !isStopping ? Serving.SERVING : Serving.NOT_SERVING;
+  };
+  const followers = new Set<() => void>();
+
+  const check: handleUnaryCall<HealthCheckRequest, HealthCheckResponse> = (
+    { request: { service } },
+    callback,
+  ) => {
+    const said = statusOf(service);
+    if (said !== Serving.SERVICE_UNKNOWN) callback(null, answer(said));
+    else callback({ code: status.NOT_FOUND, details: statusDetails(`there is no service ${service}`) });
+  };
+
+  const watch: handleServerStreamingCall<HealthCheckRequest, HealthCheckResponse> = (call) => {
+    if (followers.size >= bounds.healthWatchesMax) {
+      const details = `${bounds.healthWatchesMax} clients follow the health of this node already: ask with Check`;
+      call.emit("error", { code: status.RESOURCE_EXHAUSTED, details });
+      return;
+    }
+    let told: Serving | undefined;
+    const tell = (): void => {
+      const said = statusOf(call.request.service);
+      // Who does not read is told the latest once there is room.
+      if (said === told || call.writableNeedDrain) return;
+      told = said;
+      call.write(answer(said));
+    };
+    const timer = setInterval(tell, bounds.healthIntervalMs);
+    const end = (): void => {
+      clearInterval(timer);
+      followers.delete(stop);
+    };
+    const stop = (): void => {
+      tell();
+      end();
+      call.end();
+    };
+    followers.add(stop);
+    call.once("cancelled", end);
+    tell();
+  };
+
+  const methods = grpcServiceDefinition(Health);
+  server.addService(
+    { check: withThrowingFieldLimit(methods.check), watch: withThrowingFieldLimit(methods.watch) },
+    { check, watch },
+  );
+  return () => {
+    isStopping = true;
+    for (const stop of followers) stop();
+  };
+}

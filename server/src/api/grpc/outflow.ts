@@ -1,0 +1,95 @@
+import { bounds } from "../../bounds.js";
+
+/** The part of a stream that replies are written to. */
+export interface ReplyStream<Reply> {
+  write(reply: Reply, sent: () => void): unknown;
+  /** Stops reading requests until `resume` is called. */
+  pause(): void;
+  resume(): void;
+}
+
+/** How long a client may read nothing, and what happens then. */
+export interface Patience {
+  /** Milliseconds that a blocked client may go without reading anything. */
+  readonly stalledMs: number;
+  /** Called once when that time is over. */
+  readonly stalled: () => void;
+}
+
+/**
+ * Flow control for the replies of one stream, counted in bytes. While too many of them are unsent, no more
+ * requests are read from the client, and `blocked` says that no more work should be done for it.
+ */
+export class Outflow<Reply> {
+  readonly #stream: ReplyStream<Reply>;
+  readonly #drained: () => void;
+  readonly #patience: Patience | undefined;
+  #unsentBytes = 0;
+  #isBlocked = false;
+  /** When the client last read something, or became blocked. */
+  #progressMs = 0;
+  #stallTimer: NodeJS.Timeout | undefined;
+
+  /**
+   * `drained` is called when it is no longer blocked. Without `patience`, a client may stay blocked for ever.
+   */
+  constructor(stream: ReplyStream<Reply>, drained: () => void, patience?: Patience) {
+    this.#stream = stream;
+    this.#drained = drained;
+    this.#patience = patience;
+  }
+
+  /** Whether the client has so much to read that it should get no more for now. */
+  get blocked(): boolean {
+    return this.#isBlocked;
+  }
+
+  /** Counts the bytes of a reply before it is written: it takes memory as soon as it exists. */
+  reserve(bytes: number): void {
+    this.#unsentBytes += bytes;
+    if (this.#isBlocked || this.#unsentBytes < bounds.streamUnsentBytesMax) return;
+    this.#isBlocked = true;
+    this.#stream.pause();
+    this.#progressMs = performance.now();
+    this.#awaitProgress();
+  }
+
+  /** Writes a reply whose bytes were reserved. */
+  write(reply: Reply, bytes: number): void {
+    this.#stream.write(reply, () => this.#sent(bytes));
+  }
+
+  /** The stream has ended: stops waiting for the client. */
+  close(): void {
+    clearTimeout(this.#stallTimer);
+    this.#stallTimer = undefined;
+  }
+
+  #sent(bytes: number): void {
+    this.#unsentBytes -= bytes;
+    if (!this.#isBlocked) return;
+    this.#progressMs = performance.now();
+    // At half the limit, so that a client as fast as the server is not stopped at every reply.
+    if (this.#unsentBytes > bounds.streamUnsentBytesMax / 2) return;
+    this.#isBlocked = false;
+    this.close();
+    this.#stream.resume();
+    this.#drained();
+  }
+
+  /**
+   * Uses one timer while the stream is blocked. If it fires too early, because the client has read something
+   * since, it is set again.
+   */
+  #awaitProgress(): void {
+    const patience = this.#patience;
+    if (patience === undefined) return;
+    const leftMs = this.#progressMs + patience.stalledMs - performance.now();
+    if (leftMs <= 0) {
+      patience.stalled();
+      return;
+    }
+    this.#stallTimer = setTimeout(() => this.#awaitProgress(), leftMs);
+    this.#stallTimer.unref();
+  }
+}

@@ -1,0 +1,13 @@
+import { bounds } from "../../bounds.js";
+
+/**
+ * A message as the details of a gRPC status, without its middle if it is too long. A message may quote a
+ * request, and a trailer that exceeds the client's limit on headers stalls its whole connection.
+ */
+export function statusDetails(message: string): string {
+  if (Buffer.byteLength(message) <= bounds.statusDetailsBytesMax) return message;
+  const half = bounds.statusDetailsBytesMax / 2;
+  const start = Buffer.from(message.slice(0, half)).subarray(0, half);
+  const end = Buffer.from(message.slice(-half)).subarray(-half);
+  return `${start}…${end}`;
+}

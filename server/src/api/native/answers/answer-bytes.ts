@@ -1,0 +1,68 @@
+import type {
+  DeleteResponse,
+  ListResponse,
+  PutResponse,
+  TxnResponse,
+  Entry as WireEntry,
+  Written,
+} from "@quorate/proto";
+import { ENTRY_OVERHEAD_BYTES } from "../../../operations/reads/answer-room.js";
+import { keptBytes } from "./list-answer.js";
+import type { Answer } from "./responses.js";
+
+/** Bytes that every answer or reply takes for its numbers, tags and lengths. */
+export const REPLY_OVERHEAD_BYTES = 64;
+
+/** Approximate size of an answer in a message, in bytes. */
+export function answerBytes(answer: Answer): number {
+  switch (answer.case) {
+    case "put":
+      return putBytes(answer.value);
+    case "get":
+      return REPLY_OVERHEAD_BYTES + entryBytes(answer.value.entry);
+    case "delete":
+      return deleteBytes(answer.value);
+    case "list":
+      return listBytes(answer.value);
+    case "txn":
+      return txnBytes(answer.value);
+    case "keepAlive":
+      return REPLY_OVERHEAD_BYTES + 8 * answer.value.ttlsMs.length;
+    case "timeToLive":
+      return sum(answer.value.paths, (path) => path.length);
+    case "error":
+      return REPLY_OVERHEAD_BYTES + answer.value.message.length;
+    case "grant":
+    case "revoke":
+    case undefined:
+      return REPLY_OVERHEAD_BYTES;
+  }
+}
+
+function putBytes({ path, previous }: Written<PutResponse>): number {
+  return REPLY_OVERHEAD_BYTES + path.length + entryBytes(previous);
+}
+
+function deleteBytes({ previous }: Written<DeleteResponse>): number {
+  return sum(previous, entryBytes);
+}
+
+function listBytes(list: Written<ListResponse>): number {
+  return (
+    keptBytes(list) +
+    sum(list.nodes, ({ path, entry }) => path.length + ENTRY_OVERHEAD_BYTES + entryBytes(entry))
+  );
+}
+
+function txnBytes({ results }: Written<TxnResponse>): number {
+  return sum(results, ({ result }) => answerBytes(result));
+}
+
+/** Bytes of an optional entry in a message. */
+export function entryBytes(entry: Written<WireEntry> | undefined): number {
+  return entry === undefined ? 0 : ENTRY_OVERHEAD_BYTES + entry.path.length + entry.value.length;
+}
+
+function sum<T>(items: readonly T[], measure: (item: T) => number): number {
+  return items.reduce((total, item) => total + measure(item), REPLY_OVERHEAD_BYTES);
+}

@@ -1,0 +1,28 @@
+import { codecOf, ListResponseSchema } from "@quorate/proto";
+import { expect, it } from "vitest";
+import { listRange } from "../../../operations/ranges.js";
+import { put, TestMachine } from "../../../state-machine/machine.test-support.js";
+import { answerBytes } from "./answer-bytes.js";
+import { toListAnswer } from "./list-answer.js";
+
+const wire = codecOf(ListResponseSchema);
+
+it("a list that is kept is written as any other, each time as of its own revision", () => {
+  const test = new TestMachine();
+  for (const name of ["a", "b/c", "ü"]) test.run(put(`/d/${name}`, `value of ${name}`));
+  const read = test.machine.read(listRange({ directory: "/d", limit: 2 }));
+  if (read.kind === "error") throw new Error(read.message);
+  for (const revision of [3, 4_000_000]) {
+    const plain = toListAnswer({ ...read, revision });
+    const kept = toListAnswer({ ...read, revision, isKept: true });
+    expect(wire.decode(wire.encode(kept))).toEqual(wire.decode(wire.encode(plain)));
+    expect(answerBytes({ case: "list", value: kept })).toBeGreaterThanOrEqual(wire.encode(plain).length);
+  }
+});
+
+it("an empty list that is kept is written, too", () => {
+  const read = new TestMachine().machine.read(listRange({ directory: "/none", limit: 2 }));
+  if (read.kind === "error") throw new Error(read.message);
+  const answer = toListAnswer({ ...read, isKept: true });
+  expect(wire.decode(wire.encode(answer)).nodes).toEqual([]);
+});

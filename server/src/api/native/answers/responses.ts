@@ -1,0 +1,250 @@
+import type {
+  DeleteResponse,
+  GetResponse,
+  GrantResponse,
+  KeepAliveResponse,
+  ListResponse,
+  OperationResult,
+  PutResponse,
+  RevokeResponse,
+  TimeToLiveResponse,
+  TxnOperationResult,
+  TxnResponse,
+  Entry as WireEntry,
+  Node as WireNode,
+  Written,
+} from "@quorate/proto";
+import { RequestError } from "../../../operations/errors.js";
+import type { KeptAlive } from "../../../operations/leases/keep-alive.js";
+import type { LeaseState } from "../../../operations/leases/lease-state.js";
+import { pathOf } from "../../../operations/path.js";
+import type { Mutation } from "../../../operations/question.js";
+import { AnswerRoom, ENTRY_OVERHEAD_BYTES } from "../../../operations/reads/answer-room.js";
+import { bytesOf } from "../../../operations/reads/bounded-read.js";
+import type {
+  DeleteResult,
+  DoneResult,
+  Entry,
+  ErrorResult,
+  GrantResult,
+  PutResult,
+  RangeEntry,
+  RangeResult,
+  Result,
+  Txn,
+  TxnOperation,
+  TxnResult,
+  Value,
+} from "../../../state-machine/index.js";
+
+/**
+ * Converts results to responses. Messages are written as literals: `create` would double the cost of the hot
+ * path. Large results are cut to fit in one answer, as proto/quorate/v1/kv.proto says: by then the operation
+ * has been applied, so it cannot be refused.
+ */
+
+export function toEntry(entry: Entry): Written<WireEntry> {
+  return toWireEntry(entry, entry.value, entry.valueOmitted === true);
+}
+
+/** The entry without its value when there is no room for it. */
+function toEntryWithin(room: AnswerRoom, entry: Entry): Written<WireEntry> {
+  if (room.take(entryBytes(entry))) return toEntry(entry);
+  return toWireEntry(entry, "", entry.valueOmitted === true || entry.value.length > 0);
+}
+
+function toWireEntry(entry: Entry, value: Value, valueOmitted: boolean): Written<WireEntry> {
+  return {
+    $typeName: "quorate.v1.Entry",
+    path: pathOf(entry.key),
+    value,
+    createRevision: entry.createRevision,
+    modRevision: entry.modRevision,
+    version: entry.version,
+    leaseId: entry.lease,
+    valueOmitted,
+    user: entry.user ?? "",
+  };
+}
+
+/** Bytes of an entry in a message. */
+function entryBytes(entry: Entry): number {
+  return entry.key.length + entry.value.length + ENTRY_OVERHEAD_BYTES;
+}
+
+/**
+ * What the client of a mutation is answered. Where only the result is left of it, as for one that its client
+ * had given up, `mutation` is missing, and gets of a transaction cannot be told from lists.
+ */
+export function toAnswer(result: Exclude<Result, ErrorResult>, mutation?: Mutation): Answer {
+  const room = new AnswerRoom();
+  switch (result.kind) {
+    case "put":
+      return { case: "put", value: toPutResponse(result, room) };
+    case "delete":
+      return { case: "delete", value: toDeleteResponse(result, room) };
+    case "txn": {
+      const txn = mutation?.kind === "txn" ? mutation : shapeOf(result);
+      return { case: "txn", value: toTxnResponse(txn, result, room) };
+    }
+    case "grant":
+      return { case: "grant", value: toGrantResponse(result) };
+    case "done":
+      return { case: "revoke", value: toRevokeResponse(result) };
+    case "range":
+      throw new RequestError("INTERNAL", "a range is no mutation");
+  }
+}
+
+/** A transaction with the structure of its result. */
+function shapeOf(result: TxnResult): Txn {
+  const branch = result.results.map((part) =>
+    part.kind === "txn" ? shapeOf(part) : ({ kind: "txn", compares: [], then: [], otherwise: [] } as const),
+  );
+  return { kind: "txn", compares: [], then: branch, otherwise: branch };
+}
+
+function toPutResponse(result: PutResult, room: AnswerRoom): Written<PutResponse> {
+  const response: Written<PutResponse> = {
+    $typeName: "quorate.v1.PutResponse",
+    revision: result.revision,
+    path: pathOf(result.key),
+  };
+  if (result.previous !== undefined) response.previous = toEntryWithin(room, result.previous);
+  return response;
+}
+
+export function toDeleteResponse(result: DeleteResult, room: AnswerRoom): Written<DeleteResponse> {
+  const previous: Written<WireEntry>[] = [];
+  for (const entry of result.previous) {
+    if (room.take(entryBytes(entry))) previous.push(toEntry(entry));
+    else {
+      if (previous.length === 0) previous.push(toEntryWithin(room, entry));
+      break;
+    }
+  }
+  return {
+    $typeName: "quorate.v1.DeleteResponse",
+    revision: result.revision,
+    deleted: result.deleted,
+    previous,
+  };
+}
+
+export function toGetResponse(result: RangeResult, room: AnswerRoom): Written<GetResponse> {
+  const response: Written<GetResponse> = { $typeName: "quorate.v1.GetResponse", revision: result.revision };
+  const entry = result.entries[0]?.entry;
+  if (entry !== undefined) response.entry = toEntryWithin(room, entry);
+  return response;
+}
+
+export function toListResponse(result: RangeResult, room: AnswerRoom): Written<ListResponse> {
+  const nodes: Written<WireNode>[] = [];
+  for (const found of result.entries) {
+    if (room.take(bytesOf(found))) nodes.push(toNode(found, found.entry && toEntry(found.entry)));
+    else {
+      // Without any, the client would have no path to continue after.
+      if (nodes.length === 0) nodes.push(toNode(found, found.entry && toEntryWithin(room, found.entry)));
+      break;
+    }
+  }
+  return {
+    $typeName: "quorate.v1.ListResponse",
+    revision: result.revision,
+    more: result.more || nodes.length < result.entries.length,
+    nodes,
+  };
+}
+
+function toNode(
+  { key, childCount = 0 }: RangeEntry,
+  entry: Written<WireEntry> | undefined,
+): Written<WireNode> {
+  return entry === undefined
+    ? { $typeName: "quorate.v1.Node", path: pathOf(key), childCount }
+    : { $typeName: "quorate.v1.Node", path: entry.path, entry, childCount };
+}
+
+function toGrantResponse(result: GrantResult): Written<GrantResponse> {
+  return {
+    $typeName: "quorate.v1.GrantResponse",
+    leaseId: result.lease,
+    ttlMs: result.ttlMs,
+  };
+}
+
+function toRevokeResponse({ revision }: DoneResult): Written<RevokeResponse> {
+  return { $typeName: "quorate.v1.RevokeResponse", revision: BigInt(revision) };
+}
+
+export function toKeepAliveResponse({ ttlsMs }: KeptAlive): Written<KeepAliveResponse> {
+  return { $typeName: "quorate.v1.KeepAliveResponse", ttlsMs: [...ttlsMs] };
+}
+
+export function toTimeToLiveResponse({
+  remainingMs,
+  lease,
+  keys,
+  more,
+}: LeaseState): Written<TimeToLiveResponse> {
+  return {
+    $typeName: "quorate.v1.TimeToLiveResponse",
+    remainingMs: remainingMs === 0 ? -1n : BigInt(remainingMs),
+    grantedTtlMs: BigInt(lease?.ttlMs ?? 0),
+    paths: keys.map(pathOf),
+    more,
+    session: lease?.isSession ?? false,
+    keyCount: BigInt(lease?.keyCount ?? 0),
+  };
+}
+
+/** `txn` is the request: it distinguishes gets from lists, which are both ranges to the state machine. */
+export function toTxnResponse(txn: Txn, result: TxnResult, room: AnswerRoom): Written<TxnResponse> {
+  const branch = result.succeeded ? txn.then : txn.otherwise;
+  return {
+    $typeName: "quorate.v1.TxnResponse",
+    succeeded: result.succeeded,
+    revision: result.revision,
+    results: result.results.map((part, i) => toOperationResult(branch[i], part, room)),
+  };
+}
+
+function toOperationResult(
+  operation: TxnOperation | undefined,
+  result: Result,
+  room: AnswerRoom,
+): Written<TxnOperationResult> {
+  return { $typeName: "quorate.v1.TxnOperationResult", result: toCase(operation, result, room) };
+}
+
+function toCase(
+  operation: TxnOperation | undefined,
+  result: Result,
+  room: AnswerRoom,
+): Written<TxnOperationResult["result"]> {
+  switch (result.kind) {
+    case "put":
+      return { case: "put", value: toPutResponse(result, room) };
+    case "delete":
+      return { case: "delete", value: toDeleteResponse(result, room) };
+    case "range":
+      return isGet(operation)
+        ? { case: "get", value: toGetResponse(result, room) }
+        : { case: "list", value: toListResponse(result, room) };
+    case "txn":
+      if (operation?.kind !== "txn") break;
+      return { case: "txn", value: toTxnResponse(operation, result, room) };
+    case "error":
+    case "grant":
+    case "done":
+      break;
+  }
+  throw new RequestError("INTERNAL", `a transaction cannot return ${result.kind}`);
+}
+
+function isGet(operation: TxnOperation | undefined): boolean {
+  return operation?.kind === "range" && operation.end === undefined;
+}
+
+/** The answer to an operation of a session stream, or to a unary call. */
+export type Answer = Written<OperationResult["result"]>;

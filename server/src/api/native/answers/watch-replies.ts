@@ -1,0 +1,82 @@
+import { type Event, EventKind, type WatchReply, type Written } from "@quorate/proto";
+import { pathOf } from "../../../operations/path.js";
+import type { Change } from "../../../state-machine/index.js";
+import { entryBytes, REPLY_OVERHEAD_BYTES } from "./answer-bytes.js";
+import { toEntry } from "./responses.js";
+
+/** Changes as a watch sees them. */
+export interface SeenChanges {
+  readonly changes: readonly Change[];
+  /** With these changes, everything up to this revision is delivered. */
+  readonly revision: number;
+  /** Whether the watch wants the previous entries. */
+  readonly previous: boolean;
+}
+
+/** Whether two watches see the same changes, so that they can share a reply. */
+export function areSame(one: SeenChanges, other: SeenChanges): boolean {
+  return (
+    one.revision === other.revision &&
+    one.previous === other.previous &&
+    one.changes.length === other.changes.length &&
+    one.changes.every((change, at) => change === other.changes[at])
+  );
+}
+
+export function toEventsReply(
+  { changes, revision, previous }: SeenChanges,
+  more = false,
+): Written<WatchReply["reply"]> {
+  const events = changes.map((change) => toEvent(change, previous));
+  return {
+    case: "events",
+    value: { $typeName: "quorate.v1.WatchEvents", events, revision, more },
+  };
+}
+
+/** A change as an event, with the previous entry if that is wanted and known. */
+export function toEvent(change: Change, previous: boolean): Written<Event> {
+  const { entry } = change;
+  const event: Written<Event> =
+    entry === undefined
+      ? {
+          $typeName: "quorate.v1.Event",
+          kind: EventKind.DELETE,
+          entry: {
+            $typeName: "quorate.v1.Entry",
+            path: pathOf(change.key),
+            value: "",
+            createRevision: 0,
+            modRevision: change.revision,
+            version: 0,
+            leaseId: 0,
+            valueOmitted: false,
+            user: change.deletedBy ?? "",
+          },
+        }
+      : { $typeName: "quorate.v1.Event", kind: EventKind.PUT, entry: toEntry(entry) };
+  if (previous && change.previous !== undefined) event.previous = toEntry(change.previous);
+  return event;
+}
+
+/** Approximate size of a watch id. */
+const WATCH_ID_BYTES = 3;
+
+/** Approximate size of a reply for this many watches, in bytes. */
+export function replyBytes(reply: Written<WatchReply["reply"]>, watches: number): number {
+  return WATCH_ID_BYTES * watches + bodyBytes(reply);
+}
+
+function bodyBytes(reply: Written<WatchReply["reply"]>): number {
+  switch (reply.case) {
+    case "initial":
+      return reply.value.entries.reduce((sum, entry) => sum + entryBytes(entry), REPLY_OVERHEAD_BYTES);
+    case "events":
+      return reply.value.events.reduce(
+        (sum, { entry, previous }) => sum + entryBytes(entry) + entryBytes(previous),
+        REPLY_OVERHEAD_BYTES,
+      );
+    default:
+      return REPLY_OVERHEAD_BYTES;
+  }
+}

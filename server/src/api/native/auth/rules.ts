@@ -1,0 +1,84 @@
+import type { MessageInitShape } from "@bufbuild/protobuf";
+import {
+  type AuthRole,
+  type AuthRoleSchema,
+  type Rule as RuleMessage,
+  type RuleSchema,
+  type TokenSchema,
+  type UserSchema,
+  Right as WireRight,
+} from "@quorate/proto";
+import type { Named } from "../../../operations/auth/auth-store.js";
+import { RequestError } from "../../../operations/errors.js";
+import { directoryKeyOf, directoryPathOf, keyOf } from "../../../operations/path.js";
+import type { Right, RoleRecord, Rule, TokenRecord } from "../../../state-machine/index.js";
+
+const toWire: Readonly<Record<Right, WireRight>> = {
+  list: WireRight.LIST,
+  read: WireRight.READ,
+  watch: WireRight.WATCH,
+  write: WireRight.WRITE,
+  delete: WireRight.DELETE,
+  quota: WireRight.QUOTA,
+};
+
+export function rightOf(wire: WireRight): Right {
+  const right = (Object.keys(toWire) as Right[]).find((each) => toWire[each] === wire);
+  if (right === undefined) throw new RequestError("INVALID_ARGUMENT", `unknown right ${wire}`);
+  return right;
+}
+
+export function fromRole(role: AuthRole | undefined): RoleRecord {
+  return { administrator: role?.administrator ?? false, rules: role?.rules.map(fromRule) ?? [] };
+}
+
+function fromRule({ deny, rights, path, recursive }: RuleMessage): Rule {
+  if (rights.length === 0) throw new RequestError("INVALID_ARGUMENT", "a rule is about one right at least");
+  return {
+    deny,
+    rights: rights.map(rightOf),
+    key: recursive ? directoryKeyOf(path) : keyOf(path),
+    recursive,
+  };
+}
+
+export function toRole({
+  name,
+  record,
+  modRevision,
+}: Named<"role">): MessageInitShape<typeof AuthRoleSchema> {
+  const { administrator, rules } = record;
+  return { name, administrator, rules: rules.map(toRule), modRevision: BigInt(modRevision) };
+}
+
+export function toRule({ deny, rights, key, recursive }: Rule): MessageInitShape<typeof RuleSchema> {
+  return {
+    deny,
+    rights: rights.map((right) => toWire[right]),
+    path: directoryPathOf(key),
+    recursive,
+  };
+}
+
+/** A user, as clients see it. */
+export function toUser({ name, record, modRevision }: Named<"user">): MessageInitShape<typeof UserSchema> {
+  const { roles, requestsPerSecondMax = 0 } = record;
+  return {
+    name,
+    roles: [...roles],
+    requestsPerSecondMax: BigInt(requestsPerSecondMax),
+    modRevision: BigInt(modRevision),
+  };
+}
+
+/** A token's record, as clients see it. */
+export function toToken({
+  id,
+  user,
+  note,
+  createdMs,
+  expiresMs,
+}: TokenRecord): MessageInitShape<typeof TokenSchema> {
+  const text = Buffer.from(note, "latin1").toString("utf8");
+  return { id, user, note: text, createdMs: BigInt(createdMs), expiresMs: BigInt(expiresMs) };
+}

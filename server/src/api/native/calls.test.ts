@@ -1,0 +1,21 @@
+import { expect, it } from "vitest";
+import { operationCalls } from "../../operations/calls.js";
+import { calls } from "./calls.js";
+
+it("an operation is called as its row says", () => {
+  for (const operation of Object.values(operationCalls)) {
+    expect(calls.get(`/${operation.method}`)).toMatchObject(operation);
+  }
+});
+
+it("the audit log has whatever changes something or gives somebody a secret", () => {
+  const recorded = [...calls].filter(([, { changes }]) => changes).map(([path]) => path.split("/")[2]);
+  expect(recorded.sort()).toEqual(
+    [
+      ...["Put", "Delete", "Txn", "Grant", "Revoke", "SetQuota"],
+      ...["AddMember", "PromoteMember", "UpdateMember", "RemoveMember", "TransferLeadership", "Join"],
+      ...["RaiseRevision", "LogLevel", "Enable", "Disable", "SetUser", "DeleteUser", "SetRole", "DeleteRole"],
+      ...["CreateToken", "DeleteToken", "Login", "SetPassword", "Save", "Restore"],
+    ].sort(),
+  );
+});

@@ -1,0 +1,128 @@
+import {
+  AuthService,
+  ClusterService,
+  grpcServiceDefinition,
+  KVService,
+  LeaseService,
+  SessionService,
+  SpaceService,
+  WatchService,
+} from "@quorate/proto";
+import {
+  type Call,
+  changes,
+  type OperationCall,
+  operationCalls,
+  type Row,
+  reads,
+  stream,
+} from "../../operations/calls.js";
+
+type Calls<Service extends { readonly method: object }> = {
+  readonly [Name in keyof Service["method"]]: Row | OperationCall;
+};
+
+const kv: Calls<typeof KVService> = {
+  get: operationCalls.get,
+  list: operationCalls.list,
+  put: operationCalls.put,
+  delete: operationCalls.delete,
+  txn: operationCalls.txn,
+  history: operationCalls.history,
+};
+
+const leases: Calls<typeof LeaseService> = {
+  grant: operationCalls.grant,
+  revoke: operationCalls.revoke,
+  keepAlive: operationCalls.keepAlive,
+  timeToLive: operationCalls.timeToLive,
+  leases: operationCalls.leases,
+};
+
+const sessions: Calls<typeof SessionService> = {
+  connect: stream,
+  outcome: reads("user"),
+};
+
+const watches: Calls<typeof WatchService> = {
+  watch: stream,
+};
+
+const space: Calls<typeof SpaceService> = {
+  stat: operationCalls.stat,
+  setQuota: changes("user"),
+  getQuota: reads("user"),
+  listQuotas: reads("user"),
+};
+
+const cluster: Calls<typeof ClusterService> = {
+  // Clients that look for the leader, and monitoring, need no credentials.
+  status: reads("open"),
+  members: reads("user"),
+  addMember: changes("administrator"),
+  promoteMember: changes("administrator"),
+  updateMember: changes("administrator"),
+  removeMember: changes("administrator"),
+  transferLeadership: changes("administrator"),
+  raiseRevision: changes("administrator"),
+  // It contains paths.
+  report: reads("administrator"),
+  logLevel: changes("administrator"),
+  // Called without a token, by a node that an administrator has added.
+  join: { ...changes("open"), isRationed: true },
+};
+
+const auth: Calls<typeof AuthService> = {
+  whoAmI: reads("open"),
+  // Nobody is an administrator yet. Once authentication is on, it is refused.
+  enable: changes("open"),
+  disable: changes("administrator"),
+  setUser: changes("administrator"),
+  deleteUser: changes("administrator"),
+  listUsers: reads("administrator"),
+  setRole: changes("administrator"),
+  deleteRole: changes("administrator"),
+  listRoles: reads("administrator"),
+  createToken: changes("administrator"),
+  deleteToken: changes("administrator"),
+  listTokens: reads("administrator"),
+  check: reads("administrator"),
+  // Callers use it to authenticate.
+  login: changes("open"),
+  // The call itself checks who may change which password.
+  setPassword: changes("user"),
+  // It contains hashes of secrets: even while authentication is off, the call itself requires an
+  // administrator.
+  save: changes("administrator"),
+  restore: changes("administrator"),
+};
+
+const rows = [
+  [KVService, kv],
+  [LeaseService, leases],
+  [SessionService, sessions],
+  [WatchService, watches],
+  [SpaceService, space],
+  [ClusterService, cluster],
+  [AuthService, auth],
+] as const;
+
+/** The services of Quorate's own protocol. */
+export const services = rows.map(([service]) => service);
+
+/** Every call that clients can make by gRPC, by its path. A new call without a row does not compile. */
+export const calls: ReadonlyMap<string, Call> = new Map(
+  rows.flatMap(([service, ofService]) => byPath(service, ofService)),
+);
+
+function byPath(
+  service: Parameters<typeof grpcServiceDefinition>[0],
+  rows: Readonly<Record<string, Row | OperationCall>>,
+): (readonly [string, Call])[] {
+  const definition: Readonly<Record<string, { readonly path: string }>> = grpcServiceDefinition(service);
+  return Object.entries(rows).map(([name, row]) => {
+    const path = definition[name]?.path;
+    if (path === undefined) throw new Error(`${service.typeName} has no call ${name}`);
+    return [path, { method: path.slice(1), ...row }];
+  });
+}

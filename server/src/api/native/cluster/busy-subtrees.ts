@@ -1,0 +1,44 @@
+import type { Key } from "../../../state-machine/index.js";
+
+/** A subtree, and how many of the changes were in it. */
+export interface BusySubtree {
+  /** "" for all paths. */
+  readonly key: Key;
+  readonly changes: number;
+}
+
+/** If a child has at least this share of a subtree's changes, the child is reported instead. */
+const NEARLY_ALL = 0.75;
+
+/**
+ * Where most changes were, given their keys: up to `countMax` subtrees, the busiest first, none within
+ * another. Each is narrowed down as long as one child has nearly all of its changes, if need be to a single
+ * key.
+ */
+export function busySubtrees(keys: readonly Key[], countMax: number): BusySubtree[] {
+  const paths = keys.filter((key) => key.startsWith("/"));
+  return byChild("", paths)
+    .slice(0, countMax)
+    .map(([key, below]) => narrowed(key, below));
+}
+
+function narrowed(key: Key, keys: readonly Key[]): BusySubtree {
+  const [busiest] = byChild(key, keys);
+  if (busiest === undefined || busiest[1].length < keys.length * NEARLY_ALL)
+    return { key, changes: keys.length };
+  return narrowed(...busiest);
+}
+
+/** Groups keys by the child of `parent` that they are or lie below, the largest group first. */
+function byChild(parent: Key, keys: readonly Key[]): [child: Key, keys: Key[]][] {
+  const children = new Map<Key, Key[]>();
+  for (const key of keys) {
+    if (key.length <= parent.length) continue;
+    const end = key.indexOf("/", parent.length + 1);
+    const child = end < 0 ? key : key.slice(0, end);
+    const known = children.get(child);
+    if (known === undefined) children.set(child, [key]);
+    else known.push(key);
+  }
+  return [...children].sort(([, a], [, b]) => b.length - a.length);
+}

@@ -1,0 +1,83 @@
+import { create } from "@bufbuild/protobuf";
+import type { handleUnaryCall } from "@grpc/grpc-js";
+import { type JoinRequest, type JoinResponse, JoinResponseSchema } from "@quorate/proto";
+import { replaceWords } from "../../../node/members/directory-words.js";
+import { firstMemberJoins, isFirstMember } from "../../../node/members/first-members.js";
+import type { KnownMember } from "../../../node/members/member-list.js";
+import type { Node } from "../../../node/node.js";
+import { outcomeOf, RequestError } from "../../../operations/errors.js";
+import { freshly } from "../../../operations/fresh-state.js";
+import type { Result } from "../../../state-machine/index.js";
+import { answered } from "../answered.js";
+import { toMember } from "./member-response.js";
+
+/**
+ * Tells a joining node which member it is, by name; with an incarnation, claims the member for that data
+ * directory through the log. If another data directory has already claimed the member, the call is refused,
+ * here or, if two claim at once, by the state machine.
+ *
+ * Invariant: this call never gives out an id that may have voted. An added member votes only after its claim
+ * is in the log, which is checked here. A first member votes once the other first members have noted its
+ * incarnation. That is long before its record is in the log, and members that were added later cannot see it.
+ * So a first member can never join by this call.
+ */
+export function joinCall(node: Node, clusterId: number): handleUnaryCall<JoinRequest, JoinResponse> {
+  return answered(async ({ request }) => {
+    const { name, incarnation } = request;
+    if (!/^[0-9a-f]{0,64}$/.test(incarnation)) throw noIncarnation;
+    // The member may have been added a moment ago, at another node.
+    const member = await freshly(node, () => memberToJoin(node, clusterId, name, incarnation));
+    if (incarnation !== "" && member.record === undefined) await claim(node, member, incarnation);
+    return create(JoinResponseSchema, {
+      clusterId: BigInt(clusterId),
+      member: toMember(member, node.leader),
+    });
+  });
+}
+
+/** @throws RequestError if nobody may join under this name, with this data directory. */
+function memberToJoin(node: Node, clusterId: number, name: string, incarnation: string): KnownMember {
+  const member = node.memberList.members().find((known) => known.name === name);
+  if (member === undefined) throw notAdded(name);
+  const problem = firstMember(member, clusterId) ?? claimedBefore(node, member, incarnation);
+  if (problem !== undefined) throw problem;
+  return member;
+}
+
+/**
+ * The member itself reports its client endpoint and format as soon as it takes part. They are not taken from
+ * the request: anybody may send it, and clients would send their tokens to any endpoint that it names.
+ */
+async function claim(
+  node: Node,
+  { id: memberId, name, address: peerAddress }: KnownMember,
+  incarnation: string,
+): Promise<void> {
+  const record = { memberId, name, peerAddress, clientEndpoint: "", format: 0, incarnation };
+  await outcomeOf<Result>((done) => node.submitBody({ kind: "member", ...record }, undefined, done));
+}
+
+const noIncarnation = new RequestError(
+  "INVALID_ARGUMENT",
+  "the number of a data directory has up to 64 hexadecimal digits",
+);
+
+function notAdded(name: string): RequestError {
+  return new RequestError(
+    "MEMBERSHIP_REFUSED",
+    `there is no member "${name}": add it first, with \`quorate member add ${name} PEER_HOST:PORT\``,
+  );
+}
+
+function firstMember({ id, name }: KnownMember, clusterId: number): RequestError | undefined {
+  if (!isFirstMember(clusterId, id, name)) return undefined;
+  return new RequestError("MEMBERSHIP_REFUSED", firstMemberJoins(name));
+}
+
+function claimedBefore(node: Node, { id, name }: KnownMember, incarnation: string): RequestError | undefined {
+  if (node.memberList.otherIncarnationOf(id, incarnation) === undefined) return undefined;
+  return new RequestError(
+    "MEMBERSHIP_REFUSED",
+    `member "${name}" has joined already, with another data directory. If that is lost, ${replaceWords(name)}`,
+  );
+}

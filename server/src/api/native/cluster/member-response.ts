@@ -1,0 +1,21 @@
+import type { MessageInitShape } from "@bufbuild/protobuf";
+import type { MemberSchema } from "@quorate/proto";
+import type { KnownMember } from "../../../node/members/member-list.js";
+import { peerAddressOf } from "../../../operations/peer-address.js";
+import { LEADER_PRIORITY_USUAL } from "../../../options/server-options.js";
+
+/** Converts a member for the wire. */
+export function toMember(member: KnownMember, leader: number): MessageInitShape<typeof MemberSchema> {
+  const { id, name, role, record } = member;
+  return {
+    memberId: BigInt(id),
+    name,
+    peerAddress: peerAddressOf(member),
+    clientEndpoint: record?.clientEndpoint ?? "",
+    learner: role === "learner",
+    leader: id === leader,
+    format: record?.format ?? 0,
+    zone: record?.placement?.zone ?? "",
+    leaderPriority: record?.placement?.leaderPriority ?? LEADER_PRIORITY_USUAL,
+  };
+}

@@ -1,0 +1,125 @@
+import { create, type MessageInitShape } from "@bufbuild/protobuf";
+import type { handleUnaryCall } from "@grpc/grpc-js";
+import type { CertificateReport } from "@quorate/proto";
+import {
+  type DurationsReportSchema,
+  type ReportRequest,
+  type ReportResponse,
+  ReportResponseSchema,
+} from "@quorate/proto";
+import { bounds } from "../../../bounds.js";
+import type { BackupReport } from "../../../node/backup-report.js";
+import { type Durations, durationBoundsMs } from "../../../node/durations.js";
+import type { Node } from "../../../node/node.js";
+import { pathOf } from "../../../operations/path.js";
+import type { ServerOptions } from "../../../options/server-options.js";
+import { leaseBounds } from "../../../state-machine/index.js";
+import { busySubtrees } from "./busy-subtrees.js";
+
+/** The sources of a report. */
+export interface Reported {
+  readonly node: Pick<Node, "machine" | "disk" | "memory" | "logWrites" | "leadership">;
+  readonly timing: Pick<ServerOptions, "heartbeatMs" | "electionTimeoutMs">;
+  readonly operations: {
+    readonly counts: ReadonlyMap<string, number>;
+    /** By error code. */
+    readonly failures: ReadonlyMap<string, number>;
+    readonly durations: ReadonlyMap<string, Durations>;
+  };
+  /** Session streams that are open. */
+  readonly sessions: () => number;
+  /** Watches of the stream with the most. */
+  readonly streamWatches: () => number;
+  /** When the certificates in use expire, in milliseconds since 1970, by port. */
+  readonly certificateExpiries: () => ReadonlyMap<string, number>;
+  /** Undefined if there is no audit log. */
+  readonly auditSink?: { readonly lost?: number } | undefined;
+  /** Whether the console serves keys to other machines without authentication. */
+  readonly isConsoleExposed: () => boolean;
+  /** The condition of the TLS files of a port. */
+  readonly filesOf: (
+    port: string,
+  ) => Partial<Pick<CertificateReport, "foreignRevocationLists" | "revoked" | "filesProblem">>;
+  /**
+   * Milliseconds of the longest recent turns of the event loop, by cause; undefined if they are not measured.
+   */
+  readonly turns?: { readonly longest: ReadonlyMap<string, number> } | undefined;
+  /** Undefined if the node makes no backups. */
+  readonly backups?: { readonly report: BackupReport } | undefined;
+}
+
+/** Reports the node's condition to an administrator. `reported` returns undefined while it starts. */
+export function reportCall(
+  reported: () => Reported | undefined,
+): handleUnaryCall<ReportRequest, ReportResponse> {
+  return (_call, callback) => {
+    const known = reported();
+    callback(null, create(ReportResponseSchema, known === undefined ? {} : reportOf(known)));
+  };
+}
+
+function reportOf(reported: Reported): MessageInitShape<typeof ReportResponseSchema> {
+  const { node, timing, operations, sessions, streamWatches, certificateExpiries, turns, backups } = reported;
+  const { machine, disk, memory } = node;
+  const { user, system } = process.cpuUsage();
+  const recent = machine.changeLog.since(machine.lastSeq - bounds.reportedChangesMax + 1);
+  const subtrees = busySubtrees(
+    recent.map(({ key }) => key),
+    bounds.reportedSubtreesMax,
+  );
+  const { heapShare } = memory;
+  return {
+    timeMs: BigInt(Date.now()),
+    uptimeMs: whole(process.uptime() * 1_000),
+    cpuMs: whole((user + system) / 1_000),
+    memoryBytes: whole(process.memoryUsage.rss()),
+    ...(heapShare === undefined ? {} : { heapShare: Math.round(heapShare * 1_000) }),
+    diskFreeBytes: whole(disk.freeBytes),
+    diskMinBytes: whole(disk.minBytes),
+    spaceBytes: whole(machine.spaceBytes),
+    spaceBytesMax: whole(machine.limits.spaceBytesMax),
+    leasesMax: whole(leaseBounds.countMax),
+    sessionStreams: whole(sessions()),
+    clientWatches: whole(streamWatches()),
+    clientWatchesMax: whole(bounds.watchesPerStreamMax),
+    heartbeatMs: timing.heartbeatMs,
+    electionTimeoutMs: timing.electionTimeoutMs,
+    turns: [...(turns?.longest ?? [])].map(([cause, ms]) => ({ cause, cpuUs: whole(ms * 1_000) })),
+    certificates: [...certificateExpiries()].map(([port, expiresMs]) => ({
+      port,
+      expiresMs: whole(expiresMs),
+      ...reported.filesOf(port),
+    })),
+    ...(reported.auditSink?.lost ? { auditRecordsLost: whole(reported.auditSink.lost) } : {}),
+    ...(reported.isConsoleExposed() ? { consoleExposed: true } : {}),
+    ...(backups === undefined ? {} : { backups: backupsReport(backups.report) }),
+    operations: [...operations.counts].map(([name, count]) => {
+      const durations = operations.durations.get(name);
+      return {
+        name,
+        count: whole(count),
+        ...(durations === undefined ? {} : { durations: durationsReport(durations) }),
+      };
+    }),
+    failures: [...operations.failures].map(([code, count]) => ({ code, count: whole(count) })),
+    logWrites: durationsReport(node.logWrites),
+    subtrees: subtrees.map(({ key, changes }) => ({ path: pathOf(key), changes: whole(changes) })),
+    recentChanges: whole(recent.length),
+    leaderships: node.leadership.recent.map(({ timeMs, term, leader, reason }) => {
+      return { timeMs: whole(timeMs), term: whole(term), leader, reason };
+    }),
+  };
+}
+
+function backupsReport({ everyMs, ageMs, failures, isFailing }: BackupReport) {
+  const age = ageMs === undefined ? {} : { ageMs: whole(ageMs) };
+  return { everyMs: whole(everyMs), ...age, failures: whole(failures), failing: isFailing };
+}
+
+function durationsReport({ counts }: Durations): MessageInitShape<typeof DurationsReportSchema> {
+  return { boundsUs: durationBoundsMs.map((ms) => whole(ms * 1_000)), counts: counts.map(whole) };
+}
+
+function whole(value: number): bigint {
+  return BigInt(Math.round(value));
+}

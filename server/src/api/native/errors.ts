@@ -1,0 +1,33 @@
+import { Metadata, status } from "@grpc/grpc-js";
+import { ErrorCode, errorDefinitions, metadataNames, type Error as WireError } from "@quorate/proto";
+import type { Problem } from "../../operations/errors.js";
+import { statusDetails } from "../grpc/status-details.js";
+
+function retryAfterMsOf(problem: Problem): number | undefined {
+  return "retryAfterMs" in problem ? problem.retryAfterMs : undefined;
+}
+
+/** The problem as a message, for session streams and watches. */
+export function toWireError(problem: Problem): WireError {
+  return {
+    $typeName: "quorate.v1.Error",
+    code: ErrorCode[problem.code],
+    message: statusDetails(problem.message),
+    revision: BigInt(problem.revision ?? 0),
+    retryAfterMs: BigInt(retryAfterMsOf(problem) ?? 0),
+  };
+}
+
+/** The problem as a gRPC status, for unary calls and for the end of a stream. */
+export function toGrpcError(problem: Problem): { code: status; details: string; metadata: Metadata } {
+  const metadata = new Metadata();
+  metadata.set(metadataNames.error, problem.code);
+  if (problem.revision !== undefined && problem.revision !== 0) {
+    metadata.set(metadataNames.revision, String(problem.revision));
+  }
+  const retryAfterMs = retryAfterMsOf(problem);
+  // gRPC's own retries respect this field, so it works for other clients, too.
+  if (retryAfterMs !== undefined) metadata.set("grpc-retry-pushback-ms", String(retryAfterMs));
+  const details = statusDetails(problem.message);
+  return { code: status[errorDefinitions[problem.code].grpcStatus], details, metadata };
+}

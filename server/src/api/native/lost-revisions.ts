@@ -1,0 +1,45 @@
+import type { Logger } from "pino";
+import { RequestError } from "../../operations/errors.js";
+import type { StateMachine } from "../../state-machine/index.js";
+
+/** Milliseconds between two log lines about it: every client may tell the same. */
+const TOLD_MS = 60_000;
+
+/**
+ * Notices from its clients that a cluster lost what it had acknowledged, though it goes on in the same
+ * history: because all its data directories were replaced by older copies, or because disks lost what they
+ * had synced. No node can know that by itself.
+ */
+export class LostRevisions {
+  readonly #logger: Logger;
+  #toldMs = Number.NEGATIVE_INFINITY;
+
+  constructor(logger: Logger) {
+    this.#logger = logger;
+  }
+
+  /**
+   * Why a client that has seen revision `seen` of the same history cannot go on; undefined if it can. To be
+   * asked of a state that is at least as new as the request: one that merely lags would seem to have lost
+   * something.
+   */
+  problemOf(
+    { revision, historyId }: Pick<StateMachine, "revision" | "historyId">,
+    seen: number,
+  ): RequestError | undefined {
+    if (seen <= revision) return undefined;
+    const what = `the cluster was set back: its data end at revision ${revision} of history ${historyId}, and a client has seen revision ${seen}`;
+    const nowMs = performance.now();
+    if (nowMs - this.#toldMs >= TOLD_MS) {
+      this.#toldMs = nowMs;
+      this.#logger.error(
+        { revision, seen },
+        `${what}: older copies of the data directories were put in their place, or disks lost what they had synced. Restart every program that uses the cluster`,
+      );
+    }
+    return new RequestError(
+      "HISTORY_CHANGED",
+      `${what}: sessions, locks and what was read since are not valid any more; reconnect and read again`,
+    );
+  }
+}

@@ -1,0 +1,336 @@
+import { create } from "@bufbuild/protobuf";
+import {
+  Consistency,
+  codecOf,
+  ErrorCode,
+  GetRequestSchema,
+  GrantRequestSchema,
+  KeepAliveRequestSchema,
+  ListRequestSchema,
+  ListResponseSchema,
+  type Operation,
+  PutRequestSchema,
+  RevokeRequestSchema,
+  TxnRequestSchema,
+} from "@quorate/proto";
+import { describe, expect, it, vi } from "vitest";
+import { bounds } from "../../bounds.js";
+import { HeldHistory } from "../../node/maintenance/held-history.js";
+import type { Fresh } from "../../node/requests/reads.js";
+import { RevisionWaits } from "../../node/requests/revision-waits.js";
+import { unlimited } from "../../operations/limits/limiters.js";
+import { Operations } from "../../operations/operations.js";
+import { type Origin, RequestClient } from "../../operations/origin.js";
+import { authKey, authValue, GROWTH_STOPPED_BYTES } from "../../state-machine/index.js";
+import { put, TestMachine, txn } from "../../state-machine/machine.test-support.js";
+import type { Answer } from "./answers/responses.js";
+import { toWireError } from "./errors.js";
+import { carryOut } from "./operation-call.js";
+
+const WAIT_MS = 700;
+
+const of = (user: string): Origin => ({ client: new RequestClient(user, "", unlimited) });
+const unnumbered = of("");
+
+function execute(
+  operations: Operations,
+  operation: Operation["operation"],
+  origin: Origin,
+  reply: (answer: Answer) => void,
+): void {
+  carryOut(operations, operation, origin, (answer) =>
+    reply("code" in answer ? { case: "error", value: toWireError(answer) } : answer),
+  );
+}
+
+/** Operations on a state that stands still until the test moves it on, on a clock that stands at 0. */
+function standing(t = new TestMachine()) {
+  const waits = new RevisionWaits({ state: t.machine });
+  let stop = (): void => undefined;
+  const operations = new Operations(
+    {
+      machine: t.machine,
+      submit: (command, done) => done(t.command(command)),
+      read: (fresh) => fresh(),
+      whenWhole: (read) => read(),
+      readAt: (revision: number, waitMs: number, fresh: Fresh) => {
+        if (t.machine.revision >= revision) fresh();
+        else waits.add(revision, waitMs, fresh);
+      },
+      renewLeases: () => undefined,
+      heldHistory: new HeldHistory(),
+      onStop: (listener) => {
+        stop = listener;
+        return () => undefined;
+      },
+    },
+    WAIT_MS,
+  );
+  const answers: Answer[] = [];
+  const get = (minRevision: bigint): void =>
+    execute(
+      operations,
+      {
+        case: "get",
+        value: create(GetRequestSchema, { path: "/a", consistency: Consistency.SERIALIZABLE, minRevision }),
+      },
+      unnumbered,
+      (answer) => answers.push(answer),
+    );
+  return { t, waits, operations, answers, get, stop: () => stop() };
+}
+
+it("grants no lease while all growth is stopped, tells again of those granted, and ends them", () => {
+  const { t, operations } = standing();
+  const ask = (operation: Operation["operation"], sessionId = 0, sequence = 0): string => {
+    const answers: Answer[] = [];
+    execute(operations, operation, { ...unnumbered, sessionId, sequence }, (answer) => answers.push(answer));
+    const [answer] = answers;
+    return answer?.case === "error" ? (ErrorCode[answer.value.code] ?? "") : (answer?.case ?? "");
+  };
+  const limitTo = (spaceBytesMax: number) =>
+    t.run({ kind: "limits", spaceBytesMax, sessionResultBytesMax: 0 });
+  const grant = { case: "grant", value: create(GrantRequestSchema, { ttlMs: 60_000n }) } as const;
+  const [session, lease] = [t.session(), t.lease()];
+  expect(ask(grant, session, 1)).toBe("grant");
+  limitTo(GROWTH_STOPPED_BYTES);
+  const { leaseCount } = t.machine;
+  expect([ask(grant), ask(grant, session, 2), ask(grant, session, 1)]).toEqual([
+    "SPACE_EXCEEDED",
+    "SPACE_EXCEEDED",
+    "grant",
+  ]);
+  expect(t.machine.leaseCount).toBe(leaseCount);
+  const revoke = create(RevokeRequestSchema, { leaseId: BigInt(lease) });
+  expect(ask({ case: "revoke", value: revoke }, session, 3)).toBe("revoke");
+  limitTo(0);
+  expect([ask(grant), ask(grant, session, 4)]).toEqual(["grant", "grant"]);
+});
+
+describe("a user who has half of what there is for all", () => {
+  const ofAll = { countMax: 6, resultBytesMax: 4_000 };
+  const rule = { deny: false, rights: ["read", "write"], key: "", recursive: true } as const;
+
+  /** The answers to operations of users without the administrator's role. */
+  function asked() {
+    const t = new TestMachine(ofAll).turnOn("root");
+    t.by("root", put(authKey("role", "some"), authValue<"role">({ administrator: false, rules: [rule] })));
+    for (const id of ["anna", "bert"]) {
+      t.by("root", put(authKey("user", id), authValue<"user">({ id, roles: ["some"] })));
+    }
+    const { operations } = standing(t);
+    const ask = (user: string, numbers: Partial<Origin>, operation: Operation["operation"]): string => {
+      const answers: Answer[] = [];
+      execute(operations, operation, { ...of(user), ...numbers }, (answer) => answers.push(answer));
+      const [answer] = answers;
+      return answer?.case === "error" ? (ErrorCode[answer.value.code] ?? "") : (answer?.case ?? "");
+    };
+    const sessionOf = (user: string): number => {
+      const granted = t.by(user, { kind: "grant", ttlMs: 60_000, lease: 0, session: true });
+      return granted.kind === "grant" ? granted.lease : 0;
+    };
+    return { t, ask, sessionOf };
+  }
+
+  it("gets no further lease, however he asks, and is told again of those that he was granted", () => {
+    const { t, ask, sessionOf } = asked();
+    const grant = { case: "grant", value: create(GrantRequestSchema, { ttlMs: 60_000n }) } as const;
+    const sessionId = sessionOf("anna");
+    expect(ask("anna", { sessionId, sequence: 1 }, grant)).toBe("grant");
+    expect(ask("anna", {}, grant)).toBe("grant");
+    expect(ask("anna", {}, grant)).toBe("LEASES_EXCEEDED");
+    expect(ask("anna", { sessionId, sequence: 2 }, grant)).toBe("LEASES_EXCEEDED");
+    expect(ask("anna", { sessionId, sequence: 1 }, grant)).toBe("grant");
+    expect([...t.machine.allLeases()]).toHaveLength(3);
+    const more = { kind: "grant", ttlMs: 1_000, lease: 0, session: true } as const;
+    expect(ask("bert", {}, grant)).toBe("grant");
+    t.flush();
+    t.restart();
+    expect(t.machine.auth.refusalOfMore("anna", more, false)).toMatchObject({
+      code: "LEASES_EXCEEDED",
+    });
+    expect(t.by("anna", { kind: "revoke", lease: sessionId })).toMatchObject({ kind: "done" });
+    expect(t.machine.auth.refusalOfMore("anna", more, false)).toBeUndefined();
+  });
+
+  it("changes nothing on a session until he acknowledges results", () => {
+    const { t, ask, sessionOf } = asked();
+    const value = { path: "/a", value: Buffer.alloc(3_000), returnPrevious: true };
+    const large = { case: "put", value: create(PutRequestSchema, value) } as const;
+    const sessionId = sessionOf("anna");
+    expect(ask("anna", { sessionId, sequence: 1 }, large)).toBe("put");
+    expect(ask("anna", { sessionId, sequence: 2 }, large)).toBe("put");
+    const { revision } = t.machine;
+    expect(ask("anna", { sessionId, sequence: 3 }, large)).toBe("SESSION_FULL");
+    expect(ask("anna", { sessionId, sequence: 2 }, large)).toBe("put");
+    expect(t.machine.revision).toBe(revision);
+    expect(ask("bert", { sessionId: sessionOf("bert"), sequence: 1 }, large)).toBe("put");
+    expect(ask("anna", { sessionId, sequence: 4, lowestPending: 4 }, large)).toBe("SESSION_FULL");
+    expect(ask("anna", { sessionId, sequence: 5, lowestPending: 5 }, large)).toBe("put");
+  });
+});
+
+it("transactions that go over many keys are few at a time, and others go on", () => {
+  vi.spyOn(bounds, "txnKeysMax", "get").mockReturnValue(250);
+  const { t, operations } = standing();
+  t.run(
+    txn(
+      [],
+      Array.from({ length: 120 }, (_, i) => put(`/a/${i}`)),
+      [],
+    ),
+  );
+  const compares = (count: number) => ({
+    case: "txn" as const,
+    value: create(TxnRequestSchema, {
+      compares: Array.from({ length: count }, () => ({
+        path: "/a",
+        recursive: true,
+        target: { case: "leaseId" as const, value: 0n },
+      })),
+      then: [{ operation: { case: "put" as const, value: { path: "/b" } } }],
+    }),
+  });
+  const waiting: (() => void)[] = [];
+  const busy = new Operations({
+    machine: t.machine,
+    read: () => undefined,
+    readAt: () => undefined,
+    renewLeases: () => undefined,
+    heldHistory: new HeldHistory(),
+    onStop: () => () => undefined,
+    whenWhole: (read) => read(),
+    submit: (command, done) => void waiting.push(() => done(t.command(command))),
+  });
+  const answers: string[] = [];
+  const ask = (asked: Operations, count: number): void =>
+    execute(asked, compares(count), unnumbered, (answer) => {
+      answers.push(answer.case === "error" ? (ErrorCode[answer.value.code] ?? "") : (answer.case ?? ""));
+    });
+  for (const count of [3, 2, 1, 0]) ask(busy, count);
+  expect(answers).toEqual(["TOO_LARGE", "OVERLOADED"]);
+  for (const answer of waiting.splice(0)) answer();
+  expect(answers.slice(2)).toEqual(["txn", "txn"]);
+  ask(operations, 2);
+  expect(answers.at(-1)).toBe("txn");
+});
+
+describe("a serializable read with a minimal revision", () => {
+  it("is answered at once where that is reached, and else as soon as it is, not before", () => {
+    const { t, waits, answers, get } = standing();
+    t.run(put("/a", "1"));
+    get(1n);
+    expect(answers).toMatchObject([{ case: "get", value: { entry: { modRevision: 1 } } }]);
+    get(3n);
+    t.run(put("/a", "2"));
+    waits.applied(t.machine);
+    expect(answers).toHaveLength(1);
+    t.run(put("/a", "3"));
+    waits.applied(t.machine);
+    expect(answers[1]).toMatchObject({ case: "get", value: { entry: { modRevision: 3 } } });
+  });
+
+  it("of a revision that is not reached in its time fails with that, and says how far the node is", () => {
+    const { t, waits, answers, get } = standing();
+    t.run(put("/a", "1"));
+    get(2n);
+    waits.tick(WAIT_MS - 1);
+    expect(answers).toEqual([]);
+    waits.tick(WAIT_MS);
+    expect(answers).toMatchObject([
+      { case: "error", value: { code: ErrorCode.FUTURE_REVISION, revision: 1n } },
+    ]);
+    t.run(put("/a", "2"));
+    waits.applied(t.machine);
+    expect(answers).toHaveLength(1);
+  });
+
+  it("is refused when too many wait", () => {
+    vi.spyOn(bounds, "pendingReadsMax", "get").mockReturnValue(1);
+    const { answers, get } = standing();
+    get(1n);
+    get(1n);
+    expect(answers).toMatchObject([{ case: "error", value: { code: ErrorCode.OVERLOADED } }]);
+  });
+});
+
+it("answers a list with a page of at most so many nodes, and says that there are more", async () => {
+  vi.spyOn(bounds, "listNodesMax", "get").mockReturnValue(3);
+  const { t, operations, answers } = standing();
+  for (const name of ["a", "b", "c", "d"]) t.run(put(`/d/${name}`));
+  const list = (after: string, limit = 0n): void =>
+    execute(
+      operations,
+      { case: "list", value: create(ListRequestSchema, { path: "/d", after, limit }) },
+      unnumbered,
+      (answer) => answers.push(answer),
+    );
+  // The second time it is answered with what was kept.
+  for (const [after, limit] of [
+    ["", 0n],
+    ["/d/c", 0n],
+    ["", 100n],
+    ["", 0n],
+  ] as const)
+    list(after, limit);
+  // On a busy machine they may take more than one turn.
+  while (answers.length < 4) await new Promise((resolve) => setImmediate(resolve));
+  const wire = codecOf(ListResponseSchema);
+  const pages = answers.flatMap((answer) =>
+    answer.case === "list" ? [wire.decode(wire.encode(answer.value))] : [],
+  );
+  expect(pages.map(({ nodes, more }) => [nodes.map(({ path }) => path), more])).toEqual([
+    [["/d/a", "/d/b", "/d/c"], true],
+    [["/d/d"], false],
+    [["/d/a", "/d/b", "/d/c"], true],
+    [["/d/a", "/d/b", "/d/c"], true],
+  ]);
+});
+
+it("reads nothing more once its node stops, and tells that whoever waits for his turn", () => {
+  const { t, operations, answers, stop } = standing();
+  const read = vi.spyOn(t.machine, "read");
+  // Each list takes what a turn has for all of them.
+  vi.spyOn(performance, "now").mockImplementation(() => read.mock.calls.length * bounds.readsTurnMs);
+  const list = (): void =>
+    execute(
+      operations,
+      { case: "list", value: create(ListRequestSchema, { path: "/" }) },
+      unnumbered,
+      (answer) => answers.push(answer),
+    );
+  for (let i = 0; i < 3; i += 1) list();
+  expect(answers).toMatchObject([{ case: "list" }]);
+  stop();
+  list();
+  const stopping = { case: "error", value: { code: ErrorCode.UNAVAILABLE } };
+  expect(answers.slice(1)).toMatchObject([stopping, stopping, stopping]);
+  expect(read).toHaveBeenCalledTimes(1);
+});
+
+it("keeps at most so many leases alive in one call", () => {
+  vi.spyOn(bounds, "keepAliveLeasesMax", "get").mockReturnValue(2);
+  const { operations, answers } = standing();
+  const value = create(KeepAliveRequestSchema, { leaseIds: [1n, 2n, 3n] });
+  execute(operations, { case: "keepAlive", value }, unnumbered, (answer) => answers.push(answer));
+  expect(answers).toMatchObject([{ case: "error", value: { code: ErrorCode.TOO_LARGE } }]);
+});
+
+it("answers a transaction that came under the number of another one with an error, and goes on", () => {
+  const { t, operations, answers } = standing();
+  const kept = { kind: "txn", compares: [], then: [], otherwise: [] } as const;
+  const session = t.run({ kind: "grant", ttlMs: 10_000, lease: 0, session: true });
+  if (session.kind !== "grant") throw new Error("no session");
+  const number = { sessionId: session.lease, sequence: 1, lowestPending: 1 };
+  t.command({ user: "", ...number, fence: undefined, body: { ...kept, then: [kept, kept] } });
+  execute(
+    operations,
+    {
+      case: "txn",
+      value: create(TxnRequestSchema, { then: [{ operation: { case: "put", value: { path: "/b" } } }] }),
+    },
+    { ...unnumbered, ...number },
+    (answer) => answers.push(answer),
+  );
+  expect(answers).toMatchObject([{ case: "error", value: { code: ErrorCode.INTERNAL } }]);
+});

@@ -1,0 +1,161 @@
+import {
+  Consistency,
+  type GetRequest,
+  type ListRequest,
+  type Operation,
+  type TimeToLiveRequest,
+  type TxnRequest,
+  type Fence as WireFence,
+} from "@quorate/proto";
+import { isProblem, type Problem, RequestError } from "../../operations/errors.js";
+import type { Operations } from "../../operations/operations.js";
+import type { Origin } from "../../operations/origin.js";
+import { keyOf } from "../../operations/path.js";
+import type { LeaseQuestion, Mutation } from "../../operations/question.js";
+import { AnswerRoom } from "../../operations/reads/answer-room.js";
+import type { Freshness } from "../../operations/reads/key-reads.js";
+import { toListAnswer } from "./answers/list-answer.js";
+import {
+  type Answer,
+  toAnswer,
+  toGetResponse,
+  toKeepAliveResponse,
+  toTimeToLiveResponse,
+} from "./answers/responses.js";
+import {
+  leaseId,
+  revision,
+  toDelete,
+  toFence,
+  toGet,
+  toGrant,
+  toList,
+  toPut,
+  toTxn,
+  wholeNumber,
+} from "./requests.js";
+
+/** Called with an operation's answer, or with why there is none. */
+export type Reply = (answer: Answer | Problem) => void;
+
+/**
+ * Carries out an operation of a session stream, or a unary call that does the same. Never throws: an invalid
+ * one is answered with an error.
+ */
+export function carryOut(
+  operations: Operations,
+  operation: Operation["operation"],
+  origin: Origin,
+  reply: Reply,
+): void {
+  if (operation.case === undefined) {
+    reply(unknownOperation);
+    return;
+  }
+  try {
+    translate(operations, operation, origin, reply);
+  } catch (thrown) {
+    operations.refuse(origin, operation.case, pathsIn(operation), thrown, reply);
+  }
+}
+
+type KnownOperation = Exclude<Operation["operation"], { case: undefined }>;
+
+const unknownOperation = new RequestError(
+  "INVALID_ARGUMENT",
+  "the operation is empty or of a kind unknown to this server",
+);
+
+/** @throws RequestError for a request that cannot be translated. */
+function translate(
+  operations: Operations,
+  { case: name, value }: KnownOperation,
+  origin: Origin,
+  reply: Reply,
+): void {
+  switch (name) {
+    case "put":
+      change(operations, origin, toPut(value), value.fence, reply);
+      return;
+    case "delete":
+      change(operations, origin, toDelete(value), value.fence, reply);
+      return;
+    case "txn":
+      change(operations, origin, toTxn(value), value.fence, reply);
+      return;
+    case "grant":
+      change(operations, origin, toGrant(value), value.fence, reply);
+      return;
+    case "revoke":
+      change(operations, origin, { kind: "revoke", lease: leaseId(value.leaseId) }, value.fence, reply);
+      return;
+    case "get":
+      operations.read(
+        origin,
+        toGet(value),
+        (outcome) =>
+          reply(
+            isProblem(outcome) ? outcome : { case: "get", value: toGetResponse(outcome, new AnswerRoom()) },
+          ),
+        freshnessOf(value),
+      );
+      return;
+    case "list":
+      operations.read(
+        origin,
+        toList(value),
+        (outcome) => reply(isProblem(outcome) ? outcome : { case: "list", value: toListAnswer(outcome) }),
+        freshnessOf(value),
+      );
+      return;
+    case "keepAlive":
+      operations.keepAlive(origin, value.leaseIds.map(leaseId), (outcome) =>
+        reply(isProblem(outcome) ? outcome : { case: "keepAlive", value: toKeepAliveResponse(outcome) }),
+      );
+      return;
+    case "timeToLive":
+      operations.timeToLive(origin, toLeaseQuestion(value), (outcome) =>
+        reply(isProblem(outcome) ? outcome : { case: "timeToLive", value: toTimeToLiveResponse(outcome) }),
+      );
+  }
+}
+
+function change(
+  operations: Operations,
+  origin: Origin,
+  mutation: Mutation,
+  fence: WireFence | undefined,
+  reply: Reply,
+): void {
+  operations.change<Mutation["kind"]>(
+    origin,
+    mutation,
+    (outcome) => reply(isProblem(outcome) ? outcome : toAnswer(outcome, mutation)),
+    toFence(fence),
+  );
+}
+
+function freshnessOf({ consistency, minRevision }: GetRequest | ListRequest): Freshness {
+  return consistency === Consistency.SERIALIZABLE ? revision(minRevision) : "linearizable";
+}
+
+function toLeaseQuestion({ leaseId: id, keys, after, limit }: TimeToLiveRequest): LeaseQuestion {
+  const page = {
+    after: after === "" ? "" : keyOf(after),
+    limit: wholeNumber(limit, "a limit"),
+  };
+  return { kind: "timeToLive", lease: leaseId(id), keys: keys ? page : undefined };
+}
+
+/** The paths that an operation changes, before they are checked. */
+function pathsIn(operation: KnownOperation): string[] {
+  if (operation.case === "txn") return writtenIn(operation.value);
+  return "path" in operation.value ? [operation.value.path] : [];
+}
+
+function writtenIn({ then, otherwise }: TxnRequest): string[] {
+  return [...then, ...otherwise].flatMap(({ operation }) => {
+    if (operation.case === "txn") return writtenIn(operation.value);
+    return operation.case === "put" || operation.case === "delete" ? [operation.value.path] : [];
+  });
+}

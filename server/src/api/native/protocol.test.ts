@@ -1,0 +1,238 @@
+import { once } from "node:events";
+import { type ClientHttp2Session, connect, type IncomingHttpHeaders } from "node:http2";
+import { create } from "@bufbuild/protobuf";
+import {
+  Server as GrpcServer,
+  type handleUnaryCall,
+  Metadata,
+  type Server,
+  ServerCredentials,
+  type sendUnaryData,
+  status,
+  type UntypedServiceImplementation,
+} from "@grpc/grpc-js";
+import {
+  AuthService,
+  GetRequestSchema,
+  GetResponseSchema,
+  grpcServiceDefinition,
+  KVService,
+  LeaseService,
+  WatchService,
+} from "@quorate/proto";
+import { expect, it, vi } from "vitest";
+import { bounds } from "../../bounds.js";
+import { HeldHistory } from "../../node/maintenance/held-history.js";
+import { type Caller, type Callers, type IdentifyingNode, nobody } from "../../operations/auth/callers.js";
+import type { Credentials } from "../../operations/auth/credentials.js";
+import { Guard } from "../../operations/auth/guard.js";
+import { RequestError } from "../../operations/errors.js";
+import { Limiters } from "../../operations/limits/limiters.js";
+import { Audit, type AuditRecord } from "../../operations/observers/audit.js";
+import { Operations } from "../../operations/operations.js";
+import { put, TestMachine } from "../../state-machine/machine.test-support.js";
+import { clientOf, guardedServer } from "../grpc/guarded-server.js";
+import { quorateProtocol } from "./protocol.js";
+import { unary } from "./unary.js";
+
+const node = { machine: { auth: {} } } as unknown as IdentifyingNode;
+
+/** What a server that is guarded so hands these calls to. */
+function guarded(
+  callers: Callers,
+  methods: Parameters<Server["addService"]>[0],
+  implementation: UntypedServiceImplementation,
+  audit?: Audit,
+): UntypedServiceImplementation {
+  let handlers: UntypedServiceImplementation = {};
+  const server = {
+    addService: (_: unknown, given: UntypedServiceImplementation) => {
+      handlers = given;
+    },
+  } as unknown as Server;
+  guardedServer(server, new Guard(callers, node, audit), quorateProtocol).addService(methods, implementation);
+  return handlers;
+}
+
+it("a stream whose client goes while the node finds out who he is is not begun: nobody would see him go", () => {
+  const known: ((caller: Caller) => void)[] = [];
+  const callers = {
+    identify: (_: unknown, done: (caller: Caller) => void) => {
+      known.push(done);
+    },
+  } as unknown as Callers;
+  const begun: unknown[] = [];
+  const { watch } = grpcServiceDefinition(WatchService);
+  const handlers = guarded(callers, { watch }, { watch: (call: unknown) => void begun.push(call) });
+  const calls = [false, true].map((cancelled) => ({
+    metadata: new Metadata(),
+    cancelled,
+    getPeer: () => "",
+    push: () => true,
+  }));
+  const begin = handlers.watch as (call: unknown) => void;
+  for (const call of calls) begin(call);
+  for (const done of known) done({ user: "anna", tokenHash: undefined });
+  expect(begun).toEqual([calls[0]]);
+});
+
+it("who was refused as nobody, though he shows who he is, is told to make the call again", async () => {
+  const refusal = {
+    code: status.PERMISSION_DENIED,
+    details: "a call without credentials may do nothing here",
+  };
+  const identity = {
+    identify: (_: unknown, done: (caller: Caller) => void) => done(nobody),
+    problemOfNobody: ({ token }: Credentials) =>
+      token !== undefined ? new RequestError("UNAVAILABLE", "make it again") : undefined,
+  } as unknown as Callers;
+  const { keepAlive } = grpcServiceDefinition(LeaseService);
+  const handlers = guarded(
+    identity,
+    { keepAlive },
+    { keepAlive: (_: unknown, callback: sendUnaryData<unknown>) => callback(refusal) },
+  );
+  const told: unknown[] = [];
+  for (const credentials of [{}, { authorization: "Bearer quorate_1" }]) {
+    const metadata = Metadata.fromHttp2Headers(credentials);
+    const call = { metadata, cancelled: false, getPeer: () => "", getAuthContext: () => ({}) };
+    (handlers.keepAlive as Handler)(call, (error) => told.push(error));
+  }
+  expect(told).toMatchObject([refusal, { code: status.UNAVAILABLE }]);
+});
+
+type Handler = (call: unknown, callback: sendUnaryData<unknown>) => void;
+
+it("records where a call came from, also when its client did not wait", () => {
+  const records: AuditRecord[] = [];
+  const audit = new Audit({ note: (record) => void records.push(record) }, () => "n1");
+  const { login } = grpcServiceDefinition(AuthService);
+  let peer = "10.0.0.1:5000";
+  const leaving: Handler = (_, callback) => {
+    peer = "unknown";
+    callback(null, {});
+  };
+  const handlers = guarded({} as Callers, { login }, { login: leaving }, audit);
+  const call = { metadata: new Metadata(), request: { user: "anna" }, getPeer: () => peer };
+  (handlers.login as Handler)(call, () => undefined);
+  expect(records).toMatchObject([{ call: login.path, subjects: ["anna"], address: "10.0.0.1:5000" }]);
+});
+
+it("knows the address of whoever logs in, by which guesses are counted", () => {
+  const { login } = grpcServiceDefinition(AuthService);
+  const addresses: string[] = [];
+  const noting: Handler = (call) =>
+    void addresses.push(clientOf(call as Parameters<typeof clientOf>[0]).address);
+  const handlers = guarded({} as Callers, { login }, { login: noting });
+  const call = { metadata: new Metadata(), request: { user: "anna" }, getPeer: () => "10.0.0.1:5000" };
+  (handlers.login as Handler)(call, () => undefined);
+  expect(addresses).toEqual(["10.0.0.1:5000"]);
+});
+
+const ANSWER_BYTES = 100_000;
+
+/** A node that gives large answers, to whoever says that he is somebody. */
+async function answeringNode() {
+  const node = new TestMachine();
+  const limiters = new Limiters({ userRequestsPerSecondMax: 0, userRequestsInFlightMax: 0 }, node);
+  const identify = ({ token = "" }: Credentials, done: (caller: Caller) => void): void =>
+    done({ user: token, tokenHash: undefined });
+  const server = new GrpcServer();
+  const { get, list, put: change } = grpcServiceDefinition(KVService);
+  const entry = { path: "/a", value: new Uint8Array(ANSWER_BYTES) };
+  const answer: handleUnaryCall<unknown, unknown> = (_call, callback) =>
+    callback(null, create(GetResponseSchema, { entry }));
+  node.run({ ...put("/a"), value: entry.value });
+  const operations = new Operations({
+    machine: node.machine,
+    submit: (command, done) => done(node.command(command)),
+    read: (fresh) => fresh(),
+    readAt: (_revision, _patienceMs, fresh) => fresh(),
+    whenWhole: (read) => read(),
+    renewLeases: () => undefined,
+    heldHistory: new HeldHistory(),
+    onStop: () => () => undefined,
+  });
+  guardedServer(
+    server,
+    new Guard({ identify, limiters } as unknown as Callers, node as unknown as IdentifyingNode),
+    quorateProtocol,
+  ).addService(
+    { get, list, put: { ...change, responseSerialize: get.responseSerialize } },
+    { get: unary(operations, "get"), list: unary(operations, "list"), put: answer },
+  );
+  const port = await new Promise<number>((resolve, reject) => {
+    server.bindAsync("127.0.0.1:0", ServerCredentials.createInsecure(), (error, bound) =>
+      error === null ? resolve(bound) : reject(error),
+    );
+  });
+  return { limiters, url: `http://127.0.0.1:${port}`, stop: () => server.forceShutdown() };
+}
+
+/** Makes a call. Its first headers say why it is refused, if it is; `taken` is when all of its answer was. */
+async function begin(client: ClientHttp2Session, user: string, name: string, path = "/a") {
+  const headers = { ":method": "POST", ":path": `/quorate.v1.KVService/${name}` };
+  const stream = client.request({
+    ...headers,
+    authorization: `Bearer ${user}`,
+    "content-type": "application/grpc",
+    te: "trailers",
+  });
+  const taken = once(stream, "end");
+  const request = grpcServiceDefinition(KVService).get.requestSerialize(create(GetRequestSchema, { path }));
+  stream.resume().end(Buffer.concat([Buffer.of(0, 0, 0, 0, request.length), request]));
+  const [first] = (await once(stream, "response")) as [IncomingHttpHeaders];
+  return { refusal: first["quorate-error"], taken };
+}
+
+it("answers that a client does not take are bounded, and others are answered meanwhile", async () => {
+  vi.spyOn(bounds, "untakenBytesMax", "get").mockReturnValue(5 * ANSWER_BYTES);
+  const { limiters, url, stop } = await answeringNode();
+  const idler = connect(url, { settings: { initialWindowSize: 0 } });
+  const reader = connect(url);
+  try {
+    const held = [await begin(idler, "idler", "Get"), await begin(idler, "idler", "Put")];
+    expect(held.map(({ refusal }) => refusal)).toEqual([undefined, undefined]);
+    const waiting = begin(idler, "idler", "Get");
+    // It was carried out by then.
+    expect((await begin(idler, "idler", "Put")).refusal).toBe("OUTCOME_UNKNOWN");
+    expect(limiters.refused.get("answers")).toBe(1);
+    for (let i = 0; i < 10; i += 1) {
+      const { refusal, taken } = await begin(reader, "reader", "Get");
+      expect(refusal).toBeUndefined();
+      await taken;
+    }
+
+    // What is taken makes room, and so does who goes.
+    idler.settings({ initialWindowSize: 2 * ANSWER_BYTES });
+    await Promise.all([...held, await waiting].map(({ taken }) => taken));
+    expect(limiters.of("idler", "").isIdle(Number.POSITIVE_INFINITY)).toBe(true);
+    idler.settings({ initialWindowSize: 0 });
+    await begin(idler, "idler", "Get");
+    expect(limiters.of("idler", "").isIdle(Number.POSITIVE_INFINITY)).toBe(false);
+    idler.destroy();
+    await vi.waitUntil(() => limiters.of("idler", "").isIdle(Number.POSITIVE_INFINITY));
+  } finally {
+    idler.destroy();
+    reader.destroy();
+    stop();
+  }
+});
+
+it("a client that reads is given all that it asked for at once, however much", async () => {
+  vi.spyOn(bounds, "untakenBytesMax", "get").mockReturnValue(5 * ANSWER_BYTES);
+  const { url, stop } = await answeringNode();
+  const reader = connect(url);
+  try {
+    const calls = await Promise.all(
+      Array.from({ length: 50 }, (_, i) =>
+        i % 2 === 0 ? begin(reader, "reader", "Get") : begin(reader, "reader", "List", "/"),
+      ),
+    );
+    expect(calls.filter(({ refusal }) => refusal !== undefined)).toEqual([]);
+    await Promise.all(calls.map(({ taken }) => taken));
+  } finally {
+    reader.destroy();
+    stop();
+  }
+});

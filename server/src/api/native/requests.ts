@@ -1,0 +1,211 @@
+import {
+  type Compare as CompareRequest,
+  type DeleteRequest,
+  type Fence as FenceRequest,
+  type GetRequest,
+  type GrantRequest,
+  type ListRequest,
+  type PutRequest,
+  type TxnOperation as TxnOperationRequest,
+  type TxnRequest,
+  Relation as WireRelation,
+} from "@quorate/proto";
+import { bounds } from "../../bounds.js";
+import { withoutEtcdQueueChecks } from "../../codec/etcd-queue-checks.js";
+import { BYTE_KEYS } from "../../operations/byte-keys.js";
+import { RequestError } from "../../operations/errors.js";
+import { directoryKeyOf, keyOf } from "../../operations/path.js";
+import { keyRange, listRange, storeRange } from "../../operations/ranges.js";
+import type {
+  Compare,
+  DeleteRange,
+  Fence,
+  Grant,
+  Put,
+  Range,
+  Relation,
+  Txn,
+  TxnOperation,
+} from "../../state-machine/index.js";
+
+/** Converts requests for the state machine. */
+
+export function toPut(request: PutRequest): Put {
+  return {
+    kind: "put",
+    key: keyOf(request.path),
+    value: request.value,
+    lease: leaseId(request.leaseId),
+    sequential: request.sequential,
+    returnPrevious: request.returnPrevious,
+    ignoreValue: false,
+    ignoreLease: false,
+    unlessEtcdQueued: (request.sequential && request.leaseId !== 0n) || undefined,
+  };
+}
+
+export function toDelete(request: DeleteRequest): DeleteRange {
+  return { kind: "delete", ...toCovered(request), returnPrevious: request.returnPrevious };
+}
+
+/**
+ * The key of a path or, with `recursive`, that key and its subtree: what a delete deletes and a compare
+ * compares.
+ */
+function toCovered({
+  path,
+  recursive,
+}: DeleteRequest | CompareRequest): Pick<DeleteRange, "key" | "end" | "subtree"> {
+  // Every key begins with "/", so a range that ends at "0", the next character, has them all.
+  if (path === "/" && recursive) return { key: "/", end: "0", subtree: false };
+  return { key: keyOf(path), end: undefined, subtree: recursive };
+}
+
+export function toGet(request: GetRequest): Range {
+  const range = keyRange(keyOf(request.path), revision(request.revision));
+  return request.keysOnly ? { ...range, keysOnly: true } : range;
+}
+
+export function toList(request: ListRequest): Range {
+  const listing = {
+    limit: limitWithin(request.limit, bounds.listNodesMax),
+    after: request.after === "" ? "" : keyOf(request.after),
+    revision: revision(request.revision),
+    keysOnly: request.keysOnly,
+    recursive: request.recursive,
+  };
+  if (request.path === BYTE_KEYS && request.recursive) return storeRange(listing);
+  return listRange({ directory: directoryKeyOf(request.path), ...listing });
+}
+
+export function toTxn(request: TxnRequest): Txn {
+  const checked = toNestedTxn(request, 0);
+  const txn = request.waitsForEtcd ? withoutEtcdQueueChecks(checked) : checked;
+  return request.usesReserve ? { ...txn, usesReserve: true } : txn;
+}
+
+/** Deeper nesting than the operation limit cannot be valid, and must not exhaust the stack. */
+function toNestedTxn(request: TxnRequest, depth: number): Txn {
+  if (depth > bounds.txnOperationsMax)
+    throw new RequestError("TOO_LARGE", "transactions are nested too deeply");
+  return {
+    kind: "txn",
+    compares: request.compares.map(toCompare),
+    then: request.then.map((operation) => toOperation(operation, depth)),
+    otherwise: request.otherwise.map((operation) => toOperation(operation, depth)),
+  };
+}
+
+function toOperation({ operation }: TxnOperationRequest, depth: number): TxnOperation {
+  switch (operation.case) {
+    case "get":
+      return toGet(operation.value);
+    case "list":
+      return toList(operation.value);
+    case "put":
+      refuseInner(operation.value);
+      return toPut(operation.value);
+    case "delete":
+      refuseInner(operation.value);
+      return toDelete(operation.value);
+    case "txn":
+      refuseInner(operation.value);
+      return toNestedTxn(operation.value, depth + 1);
+    case undefined:
+      throw new RequestError("INVALID_ARGUMENT", "an operation of the transaction is empty");
+  }
+}
+
+function refuseInner(request: {
+  readonly fence?: FenceRequest | undefined;
+  readonly exactlyOnce?: unknown;
+}): void {
+  if (request.fence !== undefined || request.exactlyOnce !== undefined) {
+    throw new RequestError("INVALID_ARGUMENT", "fence and exactly_once belong on the outermost transaction");
+  }
+}
+
+const RELATIONS: Record<WireRelation, Relation> = {
+  [WireRelation.UNSPECIFIED]: "equal",
+  [WireRelation.EQUAL]: "equal",
+  [WireRelation.NOT_EQUAL]: "notEqual",
+  [WireRelation.LESS]: "less",
+  [WireRelation.GREATER]: "greater",
+};
+
+function toCompare(request: CompareRequest): Compare {
+  const relation = RELATIONS[request.relation];
+  if (relation === undefined)
+    throw new RequestError("INVALID_ARGUMENT", `unknown relation ${request.relation}`);
+  return { ...toCovered(request), relation, target: toTarget(request) };
+}
+
+function toTarget({ target }: CompareRequest): Compare["target"] {
+  switch (target.case) {
+    case "version":
+    case "createRevision":
+    case "modRevision":
+      return { kind: target.case, number: wholeNumber(target.value, "a number to compare with") };
+    case "leaseId":
+      return { kind: "lease", number: leaseId(target.value) };
+    case "value":
+      return { kind: "value", value: target.value };
+    case undefined:
+      throw new RequestError("INVALID_ARGUMENT", "a compare does not say what to compare");
+  }
+}
+
+export function toFence(request: FenceRequest | undefined): Fence | undefined {
+  if (request === undefined) return undefined;
+  if (request.token <= 0n) {
+    throw new RequestError("INVALID_ARGUMENT", `a fencing token is positive; got ${request.token}`);
+  }
+  return {
+    key: keyOf(request.key),
+    token: wholeNumber(request.token, "a fencing token"),
+    owner: request.shared ? "anyQueued" : "firstContender",
+  };
+}
+
+export function toGrant(request: GrantRequest): Grant {
+  return {
+    kind: "grant",
+    ttlMs: Number(request.ttlMs),
+    lease: leaseId(request.leaseId),
+    session: false,
+    ...(request.restored && {
+      restored: {
+        remainingMs: wholeNumber(request.restored.remainingMs, "the remaining time"),
+        owner: request.restored.user,
+      },
+    }),
+  };
+}
+
+/** A lease id: 0 for none. */
+export function leaseId(id: bigint): number {
+  return wholeNumber(id, "a lease id");
+}
+
+/** The number of results that the caller asks for, at most `max`; 0 asks for `max`. */
+export function limitWithin(value: bigint, max: number): number {
+  const limit = wholeNumber(value, "a limit");
+  return limit === 0 ? max : Math.min(limit, max);
+}
+
+/** A revision to read at: 0 for the current one. */
+export function revision(value: bigint): number {
+  return wholeNumber(value, "a revision");
+}
+
+/**
+ * Converts a 64-bit number from the wire to a plain number. Every one that comes in must pass here: one that
+ * does not fit would become another number, or could not be written to the log.
+ */
+export function wholeNumber(value: bigint, what: string): number {
+  const number = Number(value);
+  if (!(number >= 0 && Number.isSafeInteger(number))) {
+    throw new RequestError("INVALID_ARGUMENT", `${what} is not negative and below 2^53; got ${value}`);
+  }
+  return number;
+}

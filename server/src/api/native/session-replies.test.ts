@@ -1,0 +1,33 @@
+import { expect, it, vi } from "vitest";
+import { bounds } from "../../bounds.js";
+import { RequestError } from "../../operations/errors.js";
+import { SessionReplies } from "./session-replies.js";
+
+it("reads that waited for a slow client are made in several turns, though their answers are short", async () => {
+  const sent: (() => void)[] = [];
+  const stream = {
+    write: (_reply: unknown, written: () => void) => sent.push(written) > 0,
+    pause: () => undefined,
+    resume: () => undefined,
+  };
+  const replies = new SessionReplies(stream, { machine: { historyId: "h" } }, () => undefined);
+  const long = new RequestError("INTERNAL", "x".repeat(1_024));
+  for (let sequence = 1n; sequence <= bounds.streamUnsentBytesMax / 1_024; sequence += 1n) {
+    replies.answer(sequence, long);
+  }
+  replies.flush();
+
+  let nowMs = 0;
+  vi.spyOn(performance, "now").mockImplementation(() => nowMs);
+  let made = 0;
+  for (let read = 0; read < 6; read += 1) {
+    replies.whenRoom(() => {
+      made += 1;
+      nowMs += bounds.readsTurnMs / 2;
+    });
+  }
+  expect(made).toBe(0);
+  for (const written of sent) written();
+  expect(made).toBe(2);
+  await vi.waitFor(() => expect(made).toBe(6));
+});

@@ -1,0 +1,117 @@
+import type { OperationResult, SessionReply, Written } from "@quorate/proto";
+import { bounds } from "../../bounds.js";
+import type { Problem } from "../../operations/errors.js";
+import { Outflow, type ReplyStream } from "../grpc/outflow.js";
+import { answerBytes } from "./answers/answer-bytes.js";
+import type { Answer } from "./answers/responses.js";
+import { toWireError } from "./errors.js";
+import type { HistoryNode } from "./history-binding.js";
+
+/** What a session stream carries to its client. */
+export type Reply = Written<SessionReply>;
+
+/**
+ * Sends the replies of a session stream. Answers that become ready in one turn of the event loop are sent
+ * together.
+ */
+export class SessionReplies {
+  readonly #node: HistoryNode;
+  readonly #outflow: Outflow<Reply>;
+  /** Called after the answers of a turn were sent. */
+  readonly #sent: () => void;
+  #results: Written<OperationResult>[] = [];
+  /** Bytes of each of the results. */
+  #resultBytes: number[] = [];
+  /** Reads that run once the client has read more of its answers. */
+  readonly #waitingReads: (() => void)[] = [];
+  #isReadingOn = false;
+  #isFlushScheduled = false;
+  #isClosed = false;
+  /** The history id that was last sent to the client. */
+  #historyId = "";
+
+  constructor(stream: ReplyStream<Reply>, node: HistoryNode, sent: () => void) {
+    this.#node = node;
+    this.#sent = sent;
+    this.#outflow = new Outflow(stream, () => this.#readOn());
+  }
+
+  /** See `Client.whenRoom`. */
+  whenRoom(read: () => void): void {
+    if (this.#outflow.blocked && !this.#isClosed) this.#waitingReads.push(read);
+    else read();
+  }
+
+  /** The answer to an operation. */
+  answer(sequence: bigint, answer: Answer | Problem): void {
+    if (this.#isClosed) return;
+    const result: Answer = "code" in answer ? { case: "error", value: toWireError(answer) } : answer;
+    const bytes = answerBytes(result);
+    this.#results.push({ $typeName: "quorate.v1.OperationResult", sequence, result });
+    this.#resultBytes.push(bytes);
+    this.#outflow.reserve(bytes);
+    if (this.#isFlushScheduled) return;
+    this.#isFlushScheduled = true;
+    process.nextTick(() => this.flush());
+  }
+
+  /** Sends the answers of this turn. */
+  flush(): void {
+    this.#isFlushScheduled = false;
+    if (this.#isClosed || this.#results.length === 0) return;
+    const results = this.#results;
+    const resultBytes = this.#resultBytes;
+    this.#results = [];
+    this.#resultBytes = [];
+    let start = 0;
+    for (let end = 0, bytes = 0; end < results.length; end++) {
+      bytes += resultBytes[end] ?? 0;
+      if (bytes < bounds.sessionReplyBytesMax && end < results.length - 1) continue;
+      this.#outflow.write(this.#replyOf(results.slice(start, end + 1)), bytes);
+      start = end + 1;
+      bytes = 0;
+    }
+    this.#sent();
+  }
+
+  /** Sends a reply without answers. */
+  tell(about: Partial<Pick<Reply, "welcome" | "leaderEndpoint" | "endpoints">>): void {
+    this.#outflow.write({ ...this.#replyOf([]), ...about }, 0);
+  }
+
+  /** The stream has ended. Reads that still wait find that nobody wants them. */
+  close(): void {
+    this.#isClosed = true;
+    this.#results = [];
+    this.#resultBytes = [];
+    for (const read of this.#waitingReads.splice(0)) read();
+  }
+
+  /** A reply, with the history id if it has changed: a new cluster may have had none at the welcome. */
+  #replyOf(results: Written<OperationResult>[]): Reply {
+    const current = this.#node.machine.historyId;
+    const historyId = current === this.#historyId ? "" : current;
+    this.#historyId = current;
+    return { $typeName: "quorate.v1.SessionReply", results, leaderEndpoint: "", endpoints: [], historyId };
+  }
+
+  /**
+   * The client has read answers: runs the reads that were waiting for that, for some milliseconds in each
+   * turn of the event loop, until the stream is blocked again. Lists may take long whose answers are short.
+   */
+  #readOn(): void {
+    if (this.#isReadingOn) return;
+    const waiting = this.#waitingReads;
+    const untilMs = performance.now() + bounds.readsTurnMs;
+    let made = 0;
+    while (made < waiting.length && !this.#outflow.blocked && performance.now() < untilMs)
+      waiting[made++]?.();
+    waiting.splice(0, made);
+    if (waiting.length === 0 || this.#outflow.blocked) return;
+    this.#isReadingOn = true;
+    setImmediate(() => {
+      this.#isReadingOn = false;
+      this.#readOn();
+    });
+  }
+}

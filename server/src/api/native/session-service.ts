@@ -1,0 +1,268 @@
+import type { handleBidiStreamingCall, ServerDuplexStream } from "@grpc/grpc-js";
+import {
+  grpcServiceDefinition,
+  type SessionHello,
+  type SessionRequest,
+  SessionService,
+  type SessionWelcome,
+} from "@quorate/proto";
+import { bounds } from "../../bounds.js";
+import { overloaded, stopping } from "../../node/failure.js";
+import type { Node } from "../../node/node.js";
+import type { Caller, Callers } from "../../operations/auth/callers.js";
+import { type Problem, RequestError } from "../../operations/errors.js";
+import type { Limiter } from "../../operations/limits/limiters.js";
+import type { Operations } from "../../operations/operations.js";
+import type { Client } from "../../operations/origin.js";
+import { callerOf, type ServiceServer } from "../grpc/guarded-server.js";
+import { toGrpcError } from "./errors.js";
+import { boundToHistory } from "./history-binding.js";
+import type { LostRevisions } from "./lost-revisions.js";
+import { OpenSessions } from "./open-sessions.js";
+import { carryOut } from "./operation-call.js";
+import { outcomeCall } from "./outcome-call.js";
+import { type OpeningNode, SessionOpening } from "./session-opening.js";
+import { type Reply, SessionReplies } from "./session-replies.js";
+
+type Call = ServerDuplexStream<SessionRequest, Reply>;
+
+/** The parts of a node that a session stream needs. */
+type SessionNode = OpeningNode &
+  Pick<Node, "name" | "leaderEndpoint" | "memberEndpoints" | "onLeadershipChange" | "onStop">;
+
+/**
+ * Adds the session service to a gRPC server. Returns its open streams.
+ */
+export function addSessionService(
+  server: ServiceServer,
+  node: SessionNode,
+  operations: Operations,
+  callers: Callers,
+  lostRevisions: LostRevisions,
+): OpenSessions {
+  const sessions = new OpenSessions();
+  const connect: handleBidiStreamingCall<SessionRequest, Reply> = (call) => {
+    new SessionCall(call, node, operations, sessions, callers, lostRevisions);
+  };
+  const { connect: stream, outcome } = grpcServiceDefinition(SessionService);
+  server.addService(
+    { connect: { ...stream }, outcome: { ...outcome } },
+    { connect, outcome: boundToHistory(node, outcomeCall(node)) },
+  );
+  return sessions;
+}
+
+/** One session stream. It may end at any time: the session, and the operations requested on it, go on. */
+class SessionCall implements Client {
+  readonly #call: Call;
+  readonly #node: SessionNode;
+  readonly #operations: Operations;
+  readonly #sessions: OpenSessions;
+  readonly #lostRevisions: LostRevisions;
+  readonly #caller: Caller;
+  readonly user: string;
+  readonly address: string;
+  readonly limiter: Limiter;
+  readonly #unsubscribe: () => void;
+  #sessionId = 0;
+  /** `draining`: the client sends no more, and waits for the remaining answers. */
+  #state: "new" | "opening" | "open" | "draining" | "closed" = "new";
+  #inFlight = 0;
+  readonly #replies: SessionReplies;
+  #leaderEndpoint = "";
+  #memberEndpoints: readonly string[] = [];
+
+  constructor(
+    call: Call,
+    node: SessionNode,
+    operations: Operations,
+    sessions: OpenSessions,
+    callers: Callers,
+    lostRevisions: LostRevisions,
+  ) {
+    this.#call = call;
+    this.#lostRevisions = lostRevisions;
+    this.#sessions = sessions;
+    this.#caller = callerOf(call);
+    this.user = this.#caller.user;
+    this.address = call.getPeer();
+    this.limiter = callers.limiters.of(this.user, this.address);
+    this.#node = node;
+    this.#operations = operations;
+    this.#replies = new SessionReplies(call, node, () => {
+      if (this.#state === "draining" && this.#inFlight === 0) this.#end();
+    });
+    const forgetLeadership = node.onLeadershipChange(() => this.#tellEndpoints());
+    const forgetStop = node.onStop(() => this.#fail(stopping));
+    const forgetCaller = callers.whileOpen(() => {
+      const problem = callers.problemOf(this.#caller);
+      if (problem !== undefined) this.#fail(problem);
+    });
+    sessions.opened();
+    this.#unsubscribe = () => {
+      forgetCaller();
+      forgetLeadership();
+      forgetStop();
+      sessions.left(this.#sessionId, this.address);
+      sessions.closed();
+    };
+    call.on("data", (request: SessionRequest) => this.#receive(request));
+    call.on("end", () => this.#drain());
+    call.on("close", () => this.#ended());
+    call.on("cancelled", () => this.#ended());
+    call.on("error", () => this.#ended());
+  }
+
+  get isGone(): boolean {
+    return this.#state === "closed";
+  }
+
+  whenRoom(read: () => void): void {
+    this.#replies.whenRoom(read);
+  }
+
+  #receive(request: SessionRequest): void {
+    if (this.#state === "closed" || this.#state === "draining") return;
+    if (request.hello !== undefined) {
+      if (request.operations.length > 0 || request.close) this.#fail(tooEarly);
+      else this.#greet(request.hello);
+      return;
+    }
+    if (this.#state !== "open") {
+      this.#fail(tooEarly);
+      return;
+    }
+    if (request.operations.length > bounds.sessionBatchOperationsMax) {
+      this.#fail(
+        new RequestError("TOO_LARGE", `one message may carry ${bounds.sessionBatchOperationsMax} operations`),
+      );
+      return;
+    }
+    const lowestPending = Number(request.lowestPending);
+    if (!Number.isSafeInteger(lowestPending)) {
+      this.#fail(badLowestPending);
+      return;
+    }
+    for (const { sequence, operation, trace } of request.operations) {
+      const number = Number(sequence);
+      if (!(number >= 1 && Number.isSafeInteger(number))) {
+        this.#replies.answer(sequence, badSequence);
+        continue;
+      }
+      // Keepalives are never refused for load.
+      if (this.#inFlight >= bounds.sessionInFlightMax && operation.case !== "keepAlive") {
+        this.#replies.answer(sequence, streamFull);
+        continue;
+      }
+      this.#inFlight++;
+      carryOut(
+        this.#operations,
+        operation,
+        { client: this, sessionId: this.#sessionId, sequence: number, lowestPending, parent: trace },
+        (answer) => {
+          this.#inFlight--;
+          this.#replies.answer(sequence, answer);
+        },
+      );
+    }
+    if (request.close) this.#close();
+  }
+
+  // ---- Opening and closing ----
+
+  #greet(hello: SessionHello): void {
+    if (this.#state !== "new") {
+      this.#fail(new RequestError("INVALID_ARGUMENT", "hello comes once, in the first message of a stream"));
+      return;
+    }
+    this.#state = "opening";
+    const node = this.#node;
+    const lostRevisions = this.#lostRevisions;
+    const opening = new SessionOpening({
+      node,
+      lostRevisions,
+      client: this,
+      audit: this.#operations.observers.audit,
+      isWanted: () => this.#state === "opening",
+      opened: (id, ttlMs) => this.#welcome(id, ttlMs),
+      failed: (problem) => this.#fail(problem),
+    });
+    opening.begin(hello, this.#call.metadata);
+  }
+
+  #welcome(sessionId: number, ttlMs: number): void {
+    if (this.#state !== "opening") return;
+    this.#state = "open";
+    this.#sessionId = sessionId;
+    this.#sessions.joined(sessionId, this.address);
+    this.#leaderEndpoint = this.#node.leaderEndpoint;
+    this.#memberEndpoints = this.#node.memberEndpoints;
+    const welcome: SessionWelcome = {
+      $typeName: "quorate.v1.SessionWelcome",
+      sessionId: BigInt(sessionId),
+      ttlMs: BigInt(ttlMs),
+      node: this.#node.name,
+      leaderEndpoint: this.#leaderEndpoint,
+      sessions: BigInt(this.#sessions.count),
+    };
+    this.#replies.tell({ welcome, endpoints: [...this.#memberEndpoints] });
+  }
+
+  /** Tells the client if the leader or the members have changed. */
+  #tellEndpoints(): void {
+    if (this.#state !== "open") return;
+    const { leaderEndpoint, memberEndpoints } = this.#node;
+    const leader = leaderEndpoint === this.#leaderEndpoint ? "" : leaderEndpoint;
+    const members = memberEndpoints === this.#memberEndpoints ? [] : [...memberEndpoints];
+    this.#leaderEndpoint = leaderEndpoint;
+    this.#memberEndpoints = memberEndpoints;
+    if (leader !== "" || members.length > 0)
+      this.#replies.tell({ leaderEndpoint: leader, endpoints: members });
+  }
+
+  #close(): void {
+    // This reply counts as in flight, like any answer: the client may half-close the stream right after this
+    // request.
+    this.#inFlight++;
+    this.#node.submitBody({ kind: "revoke", lease: this.#sessionId }, undefined, (outcome) => {
+      this.#inFlight--;
+      if (outcome.kind === "failure") this.#fail(outcome);
+      else this.#end();
+    });
+  }
+
+  #drain(): void {
+    if (this.#state === "closed") return;
+    this.#state = "draining";
+    if (this.#inFlight === 0) this.#end();
+  }
+
+  #end(): void {
+    if (this.#state === "closed") return;
+    this.#replies.flush();
+    this.#ended();
+    this.#call.end();
+  }
+
+  #fail(problem: Problem): void {
+    if (this.#state === "closed") return;
+    this.#ended();
+    this.#call.emit("error", toGrpcError(problem));
+  }
+
+  #ended(): void {
+    if (this.#state === "closed") return;
+    this.#state = "closed";
+    this.#unsubscribe();
+    this.#replies.close();
+  }
+}
+
+const streamFull = overloaded("operations in flight on this stream", bounds.sessionInFlightMax);
+const badLowestPending = new RequestError("INVALID_ARGUMENT", "lowest_pending must be below 2^53");
+const badSequence = new RequestError("INVALID_ARGUMENT", "a sequence is a whole number from 1, below 2^53");
+
+const tooEarly = new RequestError(
+  "INVALID_ARGUMENT",
+  "operations came before the welcome: send hello and wait for it",
+);

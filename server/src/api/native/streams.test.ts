@@ -1,0 +1,795 @@
+import { create, type MessageInitShape } from "@bufbuild/protobuf";
+import {
+  Client,
+  type ClientDuplexStream,
+  credentials,
+  Server,
+  ServerCredentials,
+  type StatusObject,
+  status,
+} from "@grpc/grpc-js";
+import {
+  ErrorCode,
+  grpcServiceDefinition,
+  type SessionReply,
+  type SessionRequest,
+  SessionRequestSchema,
+  SessionService,
+  type WatchReply,
+  type WatchRequest,
+  WatchRequestSchema,
+  WatchService,
+} from "@quorate/proto";
+import { pino } from "pino";
+import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
+import { bounds } from "../../bounds.js";
+import { noQuorum } from "../../node/failure.js";
+import { HeldHistory } from "../../node/maintenance/held-history.js";
+import type { Done } from "../../node/requests/proposals.js";
+import type { Fresh } from "../../node/requests/reads.js";
+import { WatchHub } from "../../node/watches/watch-hub.js";
+import { Callers } from "../../operations/auth/callers.js";
+import { Guard } from "../../operations/auth/guard.js";
+import { Operations } from "../../operations/operations.js";
+import {
+  authKey,
+  authValue,
+  type Command,
+  type CommandBody,
+  finish,
+  type Range,
+} from "../../state-machine/index.js";
+import { put, TestMachine } from "../../state-machine/machine.test-support.js";
+import { LostRevisions } from "./lost-revisions.js";
+import { addSessionService } from "./session-service.js";
+import { addWatchService } from "./watch-service.js";
+
+const MIB = 1_048_576;
+/**
+ * Values of 1 MiB on their way to a client that takes nothing: the server's bound, and what gRPC buffers at
+ * the client.
+ */
+const UNREAD_MAX = bounds.streamUnsentBytesMax / MIB + 20;
+
+/** Milliseconds after which a watch stream is given up of which nothing is taken. */
+const STALLED_MS = 1_000;
+
+/** What the streams need of a node, over a state machine that is never written to by the way of a log. */
+class StubNode {
+  readonly state = new TestMachine();
+  readonly watches: WatchHub;
+  readonly name = "n1";
+  readonly leaderEndpoint = "";
+  readonly memberEndpoints: readonly string[] = [];
+  /** Values read, in number. */
+  valuesRead = 0;
+  /** Reads that wait, while the node has no quorum; else they are fresh at once. */
+  waiting: Fresh[] | undefined;
+  isHeard = false;
+  readonly machine = this.state.machine;
+  readonly heldHistory = new HeldHistory();
+
+  constructor() {
+    const { machine } = this;
+    this.watches = new WatchHub({
+      get revision() {
+        return machine.revision;
+      },
+      isWhole: true,
+      compactedRevision: 0,
+      changesFrom: (revision, limit, seq) => machine.changeLog.from(revision, limit, seq),
+      previousOf: () => undefined,
+    });
+    const read = machine.read.bind(machine);
+    machine.read = (range: Range) => {
+      const result = read(range);
+      if (result.kind === "range") this.valuesRead += result.entries.length;
+      return result;
+    };
+  }
+
+  read(fresh: Fresh): void {
+    if (this.waiting === undefined) fresh();
+    else this.waiting.push(fresh);
+  }
+
+  readAt(_revision: number, _waitMs: number, fresh: Fresh): void {
+    this.read(fresh);
+  }
+
+  whenWhole(read: Fresh): void {
+    read();
+  }
+
+  submit({ body, fence }: Command, done: Done): void {
+    this.submitBody(body, fence, done);
+  }
+
+  /** What sessions asked for: to begin and to end. */
+  readonly submitted: { readonly body: CommandBody; readonly done: Done }[] = [];
+  /** Whether they are answered at once. */
+  grants = true;
+
+  submitBody(body: CommandBody, _fence: unknown, done: Done): void {
+    this.submitted.push({ body, done });
+    if (this.grants) done({ kind: "grant", lease: 1, ttlMs: 10_000 });
+  }
+
+  renewLeases(): void {
+    throw new Error("nothing is renewed here");
+  }
+
+  onStop(): () => void {
+    return () => undefined;
+  }
+
+  onLeadershipChange(): () => void {
+    return () => undefined;
+  }
+
+  /** Puts `count` keys of 1 MiB below "/d". */
+  fill(count: number): void {
+    for (let i = 0; i < count; i++) this.state.run({ ...put(`/d/${i}`), value: new Uint8Array(MIB) });
+  }
+}
+
+let node: StubNode;
+let server: Server;
+let client: Client;
+let streamWatches: () => number;
+let callers: Callers;
+let limits: { userRequestsPerSecondMax: number; userRequestsInFlightMax: number };
+
+beforeEach(async () => {
+  node = new StubNode();
+  server = new Server();
+  limits = { userRequestsPerSecondMax: 0, userRequestsInFlightMax: 150 };
+  callers = new Callers(node, limits);
+  const operations = new Operations(node);
+  streamWatches = addWatchService(server, node, operations, new Guard(callers, node), STALLED_MS);
+  addSessionService(server, node, operations, callers, new LostRevisions(pino({ enabled: false })));
+  const port = await new Promise<number>((resolve, reject) => {
+    server.bindAsync("127.0.0.1:0", ServerCredentials.createInsecure(), (error, bound) => {
+      if (error === null) resolve(bound);
+      else reject(error);
+    });
+  });
+  client = new Client(`127.0.0.1:${port}`, credentials.createInsecure(), {
+    "grpc.max_receive_message_length": bounds.grpcMessageBytesMax,
+  });
+});
+
+afterEach(() => {
+  vi.restoreAllMocks();
+  client.close();
+  server.forceShutdown();
+});
+
+function openWatches(): ClientDuplexStream<WatchRequest, WatchReply> {
+  const { path, requestSerialize, responseDeserialize } = grpcServiceDefinition(WatchService).watch;
+  const call = client.makeBidiStreamRequest(path, requestSerialize, responseDeserialize);
+  call.on("error", () => undefined);
+  return call;
+}
+
+function request(init: NonNullable<MessageInitShape<typeof WatchRequestSchema>["request"]>): WatchRequest {
+  return create(WatchRequestSchema, { request: init });
+}
+
+function creation(watchId: bigint, path: string, initial = false): WatchRequest {
+  return request({ case: "create", value: { watchId, path, recursive: true, initial } });
+}
+
+async function until(condition: () => boolean): Promise<void> {
+  while (!condition()) await pause(5);
+}
+
+function pause(ms: number): Promise<void> {
+  return new Promise((resolve) => setTimeout(resolve, ms));
+}
+
+/** Waits until `measure` has stopped to rise. */
+async function settled(measure: () => number): Promise<number> {
+  for (let before = measure(), quiet = 0; ; ) {
+    await pause(20);
+    quiet = measure() === before ? quiet + 1 : 0;
+    before = measure();
+    if (quiet === 10) return before;
+  }
+}
+
+it("watches are counted by the stream that has most, for as long as it is open", async () => {
+  const [one, two] = [openWatches(), openWatches()];
+  one.write(creation(1n, "/a"));
+  for (const id of [1n, 2n, 3n]) two.write(creation(id, "/a"));
+  await vi.waitFor(() => expect(streamWatches()).toBe(3));
+  two.end();
+  await vi.waitFor(() => expect(streamWatches()).toBe(1));
+  one.end();
+});
+
+it("clients that are told something in one turn get each their own", async () => {
+  const names = ["a", "b", "c"];
+  const told = new Map<string, string>();
+  let begun = 0;
+  const calls = names.map((name) => {
+    const call = openWatches();
+    call.on("data", ({ reply }: WatchReply) => {
+      if (reply.case === "created") begun += 1;
+      if (reply.case !== "events") return;
+      told.set(
+        name,
+        reply.value.events.map(({ entry }) => Buffer.from(entry?.value ?? []).toString()).join(),
+      );
+    });
+    call.write(creation(1n, `/d/${name}`));
+    return call;
+  });
+  await until(() => begun === names.length);
+  for (const name of names) {
+    node.state.run(put(`/d/${name}`, name.repeat(100)));
+    finish(node.watches.changed(node.state.applied.changes));
+  }
+  await until(() => told.size === names.length);
+  expect([...told].sort()).toEqual(names.map((name) => [name, name.repeat(100)]));
+  for (const call of calls) call.cancel();
+});
+
+describe("a watch stream", () => {
+  it("takes a create, its cancel and another create under the same id for what they are", async () => {
+    node.waiting = [];
+    const replies: WatchReply[] = [];
+    const call = openWatches();
+    call.on("data", (reply: WatchReply) => replies.push(reply));
+    call.write(creation(1n, "/first"));
+    call.write(request({ case: "cancel", value: { watchId: 1n } }));
+    call.write(creation(1n, "/second"));
+    await until(() => node.waiting?.length === 2);
+    for (const fresh of node.waiting) fresh();
+    await until(() => replies.length === 2);
+    expect(replies.map(({ reply }) => reply.case)).toEqual(["ended", "created"]);
+    expect(node.watches.count).toBe(1);
+    node.state.run(put("/first/a"));
+    finish(node.watches.changed(node.state.applied.changes));
+    node.state.run(put("/second/a"));
+    finish(node.watches.changed(node.state.applied.changes));
+    await until(() => replies.length === 3);
+    expect(replies.at(-1)?.reply).toMatchObject({
+      case: "events",
+      value: { events: [{ entry: { path: "/second/a" } }] },
+    });
+    call.cancel();
+  });
+
+  it("reads no more initial entries than its client takes, and then all of them", async () => {
+    node.fill(20);
+    const entries = new Map<bigint, number>();
+    const whole = new Set<bigint>();
+    const call = openWatches();
+    call.on("data", ({ watchId, reply }: WatchReply) => {
+      if (reply.case !== "initial") return;
+      entries.set(watchId, (entries.get(watchId) ?? 0) + reply.value.entries.length);
+      if (!reply.value.more) whole.add(watchId);
+    });
+    call.pause();
+    for (const watchId of [1n, 2n, 3n]) call.write(creation(watchId, "/d", true));
+    await until(() => node.valuesRead > 0);
+    // A page fetches 16 to use one.
+    expect((await settled(() => node.valuesRead)) / 16).toBeLessThanOrEqual(UNREAD_MAX);
+    call.resume();
+    await until(() => whole.size === 3);
+    expect([...entries.values()]).toEqual([20, 20, 20]);
+    call.cancel();
+  });
+
+  it("gives way to everything else between the first entries of many watches that begin together", async () => {
+    const STREAMS = 10;
+    node.state.run(put("/d/a"));
+    node.waiting = [];
+    const calls = Array.from({ length: STREAMS }, openWatches);
+    let begun = 0;
+    for (const call of calls) {
+      call.on("data", ({ reply }: WatchReply) => (begun += reply.case === "initial" ? 1 : 0));
+      call.write(creation(1n, "/d", true));
+    }
+    await until(() => node.waiting?.length === STREAMS);
+    // Each page takes half of what a turn has for reads.
+    const realNow = performance.now.bind(performance);
+    vi.spyOn(performance, "now").mockImplementation(
+      () => realNow() + (node.valuesRead * bounds.readsTurnMs) / 2,
+    );
+    for (const fresh of node.waiting) fresh();
+    await new Promise((resolve) => setImmediate(resolve));
+    expect(node.valuesRead).toBeGreaterThan(0);
+    expect(node.valuesRead).toBeLessThanOrEqual(2);
+    await until(() => begun === STREAMS);
+    for (const call of calls) call.cancel();
+  });
+
+  it("serves no watch that goes on from another history, nor from any before it knows its own", async () => {
+    node.state.run(put("/d/a"));
+    const replies: WatchReply[] = [];
+    const call = openWatches();
+    call.on("data", (reply: WatchReply) => replies.push(reply));
+    const from = (watchId: bigint, historyId: string): WatchRequest =>
+      request({ case: "create", value: { watchId, path: "/d", recursive: true, historyId } });
+    call.write(from(1n, "aa"));
+    await until(() => replies.length === 1);
+    node.state.run({ kind: "historyId", id: "aa" });
+    call.write(from(2n, "bb"));
+    call.write(from(3n, "aa"));
+    await until(() => replies.length === 3);
+    const codes = replies.map(({ reply }) =>
+      reply.case === "ended" ? ErrorCode[reply.value.error?.code ?? 0] : reply.case,
+    );
+    expect(codes).toEqual(["UNAVAILABLE", "HISTORY_CHANGED", "created"]);
+    expect(replies[2]?.historyId).toBe("aa");
+    node.state.run(put("/d/b"));
+    finish(node.watches.changed(node.state.applied.changes));
+    await until(() => replies.length === 4);
+    expect(replies[3]).toMatchObject({ watchId: 3n, historyId: "aa" });
+    call.cancel();
+  });
+
+  it("brings what several watches see alike in one reply, to those whose client takes it", async () => {
+    const replies: WatchReply[] = [];
+    const call = openWatches();
+    call.on("data", (reply: WatchReply) => replies.push(reply));
+    const watches = [
+      { path: "/d/a" },
+      { path: "/d/a", previous: true, sharedReplies: true },
+      { path: "/d/a", sharedReplies: true },
+      { path: "/d/a", sharedReplies: true },
+      { path: "/d", recursive: true, sharedReplies: true },
+      { path: "/d/b", sharedReplies: true },
+    ];
+    for (const [at, watch] of watches.entries()) {
+      call.write(request({ case: "create", value: { watchId: BigInt(at + 1), ...watch } }));
+    }
+    await until(() => replies.length === watches.length);
+    node.state.run(put("/d/a"));
+    finish(node.watches.changed(node.state.applied.changes));
+    await until(() => replies.length >= watches.length + 3);
+    const told = replies.slice(watches.length).map(({ watchId, alsoFor }) => [watchId, ...alsoFor]);
+    expect(told).toEqual([[1n], [2n], [3n, 4n, 5n]]);
+    // A cancelled watch has its events before its end.
+    node.state.run(put("/d/a"));
+    finish(node.watches.changed(node.state.applied.changes));
+    call.write(request({ case: "cancel", value: { watchId: 4n } }));
+    await until(() => replies.length === watches.length + 7);
+    const ofOne = replies.filter(({ watchId, alsoFor }) => watchId === 4n || alsoFor.includes(4n));
+    expect(ofOne.map(({ reply }) => reply.case)).toEqual(["created", "events", "events", "ended"]);
+    call.cancel();
+  });
+
+  it("that goes on from a revision the node knows begins at once, if the leader hears the node", async () => {
+    node.state.run({ kind: "historyId", id: "aa" });
+    node.state.run(put("/d/a"));
+    node.waiting = [];
+    const replies: WatchReply[] = [];
+    const call = openWatches();
+    call.on("data", (reply: WatchReply) => replies.push(reply));
+    const from = (watchId: bigint, startRevision: bigint): WatchRequest =>
+      request({ case: "create", value: { watchId, path: "/d/a", startRevision } });
+    call.write(from(1n, 1n));
+    await until(() => node.waiting?.length === 1);
+    node.isHeard = true;
+    // The last of them is of a revision that has not happened as far as this node knows, and another now.
+    for (const [watchId, start] of [
+      [2n, 1n],
+      [3n, 2n],
+      [4n, 3n],
+      [5n, 0n],
+    ] as const) {
+      call.write(from(watchId, start));
+    }
+    await until(() => node.waiting?.length === 3 && replies.length === 3);
+    expect(replies.map(({ watchId, reply }) => `${watchId} ${reply.case}`).sort()).toEqual([
+      "2 created",
+      "2 events",
+      "3 created",
+    ]);
+    call.cancel();
+  });
+
+  it("of an empty store begins with nothing, and has the first change once", async () => {
+    node.waiting = [];
+    const replies: WatchReply[] = [];
+    const call = openWatches();
+    call.on("data", (reply: WatchReply) => replies.push(reply));
+    call.write(creation(1n, "/d", true));
+    await until(() => node.waiting?.length === 1);
+    // Between the answer that it was created and the first page: revision 0 must not be read as the current
+    // one.
+    for (const fresh of node.waiting) fresh();
+    node.state.run(put("/d/a"));
+    finish(node.watches.changed(node.state.applied.changes));
+    await until(() => replies.length === 3);
+    expect(replies.map(({ reply }) => [reply.case, reply.value])).toMatchObject([
+      ["created", { revision: 0n }],
+      ["initial", { entries: [], revision: 0n, more: false }],
+      ["events", { events: [{ entry: { path: "/d/a" } }], revision: 1n }],
+    ]);
+    call.cancel();
+  });
+
+  it("tells nothing that was changed after authentication was turned on to who is not known", async () => {
+    const replies: WatchReply[] = [];
+    const call = openWatches();
+    const ended = new Promise<StatusObject>((resolve) => call.once("status", resolve));
+    call.on("data", (reply: WatchReply) => replies.push(reply));
+    call.write(creation(1n, "/d"));
+    await until(() => replies.length === 1);
+    node.state.turnOn("root");
+    node.state.by("root", put("/d/a"));
+    finish(node.watches.changed(node.state.applied.changes));
+    expect((await ended).metadata.get("quorate-error")).toEqual(["UNAUTHENTICATED"]);
+    expect(replies.map(({ reply }) => reply.case)).toEqual(["created"]);
+  });
+
+  it("holds its watches against the rights of its caller when those have changed, not at every look", async () => {
+    vi.spyOn(bounds, "authLookMs", "get").mockReturnValue(1);
+    node.state.turnOn("root");
+    const looks = vi.spyOn(callers, "problemOf").mockReturnValue(undefined);
+    const held = vi.spyOn(node.machine.auth, "refusalOfScope").mockReturnValue(undefined);
+    const call = openWatches();
+    let begun = 0;
+    call.on("data", () => (begun += 1));
+    for (const id of [1n, 2n, 3n]) call.write(creation(id, "/d"));
+    await until(() => begun === 3);
+    const looked = async (): Promise<number> => {
+      const before = looks.mock.calls.length;
+      await until(() => looks.mock.calls.length > before + 1);
+      return held.mock.calls.length;
+    };
+    const before = await looked();
+    expect(await looked()).toBe(before);
+    node.state.by(
+      "root",
+      put(authKey("role", "none"), authValue<"role">({ administrator: false, rules: [] })),
+    );
+    expect(await looked()).toBe(before + 3);
+    call.cancel();
+  });
+
+  it("refuses a watch without a right to it also while there is no quorum that could tell of a new one", async () => {
+    vi.spyOn(bounds, "authLookMs", "get").mockReturnValue(1);
+    node.state.turnOn("root");
+    const looks = vi.spyOn(callers, "problemOf").mockReturnValue(undefined);
+    const replies: WatchReply[] = [];
+    const call = openWatches();
+    call.on("data", (reply: WatchReply) => replies.push(reply));
+    node.waiting = [];
+    for (const id of [1n, 2n]) {
+      // The rights that it lacks have long been looked at.
+      await until(() => looks.mock.calls.length > 5);
+      looks.mockClear();
+      call.write(creation(id, "/d"));
+      await until(() => replies.length === Number(id));
+    }
+    expect(replies.map(({ reply }) => reply.case === "ended" && reply.value.error?.code)).toEqual([
+      ErrorCode.PERMISSION_DENIED,
+      ErrorCode.PERMISSION_DENIED,
+    ]);
+    call.cancel();
+  });
+
+  it("delivers a revision that is larger than any message", async () => {
+    const replies: WatchReply[] = [];
+    const call = openWatches();
+    call.on("data", (reply: WatchReply) => replies.push(reply));
+    node.fill(20);
+    call.write(
+      request({ case: "create", value: { watchId: 1n, path: "/d", recursive: true, previous: true } }),
+    );
+    await until(() => replies.length === 1);
+    node.state.run({ kind: "delete", key: "/d", end: undefined, subtree: true, returnPrevious: false });
+    finish(node.watches.changed(node.state.applied.changes));
+    await until(() => {
+      const last = replies.at(-1)?.reply;
+      return last?.case === "events" && !last.value.more;
+    });
+    const events = replies.flatMap(({ reply }) => (reply.case === "events" ? reply.value.events : []));
+    expect(events.map(({ previous }) => previous?.value.length)).toEqual(Array(20).fill(MIB));
+    call.cancel();
+  });
+});
+
+it("has a bounded number of watches on one stream, and room for another when one ends", async () => {
+  vi.spyOn(bounds, "watchesPerStreamMax", "get").mockReturnValue(2);
+  const replies: [bigint, string | undefined, (ErrorCode | undefined)?][] = [];
+  const call = openWatches();
+  call.on("data", ({ watchId, reply }: WatchReply) => {
+    if (reply.case === "ended") replies.push([watchId, reply.case, reply.value.error?.code]);
+    else replies.push([watchId, reply.case]);
+  });
+  for (const watchId of [1n, 2n, 3n]) call.write(creation(watchId, "/d"));
+  await until(() => replies.length === 3);
+  expect(replies[2]).toEqual([3n, "ended", ErrorCode.OVERLOADED]);
+  call.write(request({ case: "cancel", value: { watchId: 1n } }));
+  call.write(creation(3n, "/d"));
+  await until(() => replies.length === 5);
+  expect(replies.slice(3)).toEqual([
+    [1n, "ended", ErrorCode.CANCELLED],
+    [3n, "created"],
+  ]);
+  expect(node.watches.count).toBe(2);
+  call.cancel();
+});
+
+it("who may ask for little a second begins as few sessions and watches with what is there, and goes on with any number", async () => {
+  limits.userRequestsPerSecondMax = 1;
+  const COUNT = 20;
+  const ends: bigint[] = [];
+  const begun: bigint[] = [];
+  const watches = openWatches();
+  watches.on("data", ({ watchId, reply }: WatchReply) => {
+    if (reply.case === "created") begun.push(watchId);
+    if (reply.case === "ended" && reply.value.error?.code === ErrorCode.OVERLOADED) ends.push(watchId);
+  });
+  for (let id = 1; id <= COUNT; id += 1) {
+    watches.write(creation(BigInt(id), "/d", true));
+    watches.write(creation(BigInt(COUNT + id), "/d"));
+  }
+  await until(() => ends.length + begun.length === 2 * COUNT);
+  expect(ends.length).toBeGreaterThan(0);
+  expect(ends.every((id) => id <= COUNT)).toBe(true);
+  watches.cancel();
+
+  const opened = node.submitted.length;
+  const { path, requestSerialize, responseDeserialize } = grpcServiceDefinition(SessionService).connect;
+  const calls = Array.from({ length: COUNT }, () => {
+    const call = client.makeBidiStreamRequest(path, requestSerialize, responseDeserialize);
+    call.write(create(SessionRequestSchema, { hello: {} }));
+    return new Promise<boolean>((resolve) => {
+      call.once("data", () => resolve(true));
+      call.once("error", () => resolve(false));
+    }).finally(() => call.cancel());
+  });
+  expect(await Promise.all(calls)).toContain(false);
+  expect(node.submitted.length - opened).toBeLessThan(COUNT);
+});
+
+describe("a watch stream whose client takes nothing", () => {
+  it("is cancelled with a reason that its client finds when it reads again, and no other stream is hurt", async () => {
+    node.fill(20);
+    const stalled = openWatches();
+    const ended = new Promise<StatusObject>((resolve) => stalled.on("status", resolve));
+    stalled.on("data", () => undefined);
+    stalled.pause();
+    // One that is live, and those whose entries fill what there is for the client.
+    stalled.write(creation(4n, "/e"));
+    for (const watchId of [1n, 2n, 3n]) stalled.write(creation(watchId, "/d", true));
+    await until(() => node.watches.count === 1);
+    const other = openWatches();
+    const replies: WatchReply[] = [];
+    other.on("data", (reply: WatchReply) => replies.push(reply));
+    other.write(creation(1n, "/e"));
+    await until(() => replies.length === 1);
+    expect(node.watches.count).toBe(2);
+    await until(() => node.watches.count === 1);
+    node.state.run(put("/e/a"));
+    finish(node.watches.changed(node.state.applied.changes));
+    await until(() => replies.length === 2);
+    stalled.resume();
+    const { code, details, metadata } = await ended;
+    expect([code, metadata.get("quorate-error")]).toEqual([status.CANCELLED, ["CANCELLED"]]);
+    expect(details).toMatch(/has read nothing for 1000 ms/);
+    other.cancel();
+  });
+});
+
+/** A session stream that is open. */
+async function openSession(): Promise<ClientDuplexStream<SessionRequest, SessionReply>> {
+  const { path, requestSerialize, responseDeserialize } = grpcServiceDefinition(SessionService).connect;
+  const call: ClientDuplexStream<SessionRequest, SessionReply> = client.makeBidiStreamRequest(
+    path,
+    requestSerialize,
+    responseDeserialize,
+  );
+  call.on("error", () => undefined);
+  const welcome = new Promise((resolve) => call.once("data", resolve));
+  call.write(create(SessionRequestSchema, { hello: {} }));
+  await welcome;
+  return call;
+}
+
+/** Gets under the sequences from `from` on. */
+function gets(from: number, count: number): SessionRequest {
+  return create(SessionRequestSchema, {
+    operations: Array.from({ length: count }, (_, i) => ({
+      sequence: BigInt(from + i),
+      operation: { case: "get", value: { path: "/d/0" } } as const,
+    })),
+  });
+}
+
+describe("a session stream", () => {
+  it("reads no more values than its client takes, and then all of them", async () => {
+    node.fill(1);
+    const answered = new Set<bigint>();
+    const call = await openSession();
+    call.on("data", ({ results }: SessionReply) => {
+      for (const { sequence, result } of results) if (result.case === "get") answered.add(sequence);
+    });
+    call.pause();
+    const COUNT = 100;
+    // In one message and in others after it: the first by itself would ask for too much.
+    call.write(gets(1, 50));
+    for (let sequence = 51; sequence <= COUNT; sequence++) call.write(gets(sequence, 1));
+    await until(() => node.valuesRead > 0);
+    expect(await settled(() => node.valuesRead)).toBeLessThanOrEqual(UNREAD_MAX);
+    call.resume();
+    await until(() => answered.size === COUNT);
+    call.cancel();
+  });
+
+  it("has a bounded number of operations in flight, and takes more when some are answered", async () => {
+    vi.spyOn(bounds, "sessionInFlightMax", "get").mockReturnValue(2);
+    node.fill(1);
+    const call = await openSession();
+    const answers: [bigint, string | undefined][] = [];
+    call.on("data", ({ results }: SessionReply) => {
+      for (const { sequence, result } of results) {
+        answers.push([sequence, result.case === "error" ? ErrorCode[result.value.code] : result.case]);
+      }
+    });
+    const waiting: Fresh[] = [];
+    node.waiting = waiting;
+    call.write(gets(1, 3));
+    await until(() => answers.length === 1);
+    expect(answers).toEqual([[3n, "OVERLOADED"]]);
+    for (const fresh of waiting.splice(0)) fresh();
+    await until(() => answers.length === 3);
+    call.write(gets(4, 1));
+    await until(() => waiting.length === 1);
+    waiting[0]?.();
+    await until(() => answers.length === 4);
+    expect(answers.slice(1)).toEqual([
+      [1n, "get"],
+      [2n, "get"],
+      [4n, "get"],
+    ]);
+    call.cancel();
+  });
+
+  it("counts towards its user's limit what was not answered, and no more once it is over", async () => {
+    node.fill(1);
+    const unread = await openSession();
+    unread.pause();
+    unread.write(gets(1, 200));
+    await settled(() => node.valuesRead);
+    unread.cancel();
+    const limiter = callers.limiters.of("", "127.0.0.1:1");
+    await until(() => limiter.isIdle(Number.POSITIVE_INFINITY));
+    expect(callers.limiters.refused.get("in flight")).toBeGreaterThan(0);
+    // Those that come to be read only after the end.
+    node.waiting = [];
+    const call = await openSession();
+    call.write(gets(1, 50));
+    await until(() => node.waiting?.length === 50);
+    expect(limiter.isIdle(Number.POSITIVE_INFINITY)).toBe(false);
+    call.cancel();
+    await openSession();
+    for (const fresh of node.waiting) fresh();
+    expect(limiter.isIdle(Number.POSITIVE_INFINITY)).toBe(true);
+  });
+
+  it("that ended before its session was made leaves none behind", async () => {
+    node.grants = false;
+    const { path, requestSerialize, responseDeserialize } = grpcServiceDefinition(SessionService).connect;
+    const call = client.makeBidiStreamRequest(path, requestSerialize, responseDeserialize);
+    call.on("error", () => undefined);
+    call.write(create(SessionRequestSchema, { hello: {} }));
+    await until(() => node.submitted.length === 1);
+    call.cancel();
+    // A call behind it on the same connection: the server has seen the end of the first.
+    node.grants = true;
+    const other = await openSession();
+    node.submitted[0]?.done({ kind: "grant", lease: 7, ttlMs: 10_000 });
+    expect(node.submitted.at(-1)?.body).toEqual({ kind: "revoke", lease: 7 });
+    other.cancel();
+  });
+
+  it("ends well only once its session has, also for a client that sends nothing after the goodbye", async () => {
+    const call = await openSession();
+    const ended = new Promise<StatusObject>((resolve) => call.on("status", resolve));
+    call.on("data", () => undefined);
+    node.grants = false;
+    call.end(create(SessionRequestSchema, { close: true }));
+    await until(() => node.submitted.at(-1)?.body.kind === "revoke");
+    const revoke = node.submitted.at(-1);
+    // A call behind it on the same connection: the server has seen that nothing more comes.
+    node.grants = true;
+    const other = await openSession();
+    revoke?.done(noQuorum);
+    expect((await ended).metadata.get("quorate-error")).toEqual(["NO_QUORUM"]);
+    other.cancel();
+  });
+
+  it.each([
+    ["and is answered when there is one", 3, "SESSION_EXPIRED"],
+    ["but not for ever", Number.POSITIVE_INFINITY, "NO_QUORUM"],
+  ])("waits without a leader to be resumed, %s", async (_, refusals, code) => {
+    vi.spyOn(bounds, "sessionLeaderWaitMs", "get").mockReturnValue(refusals === 3 ? 60_000 : 30);
+    let asked = 0;
+    vi.spyOn(node, "read").mockImplementation((fresh) => fresh(asked++ < refusals ? noQuorum : undefined));
+    const { path, requestSerialize, responseDeserialize } = grpcServiceDefinition(SessionService).connect;
+    const call = client.makeBidiStreamRequest(path, requestSerialize, responseDeserialize);
+    call.on("error", () => undefined);
+    call.on("data", () => undefined);
+    const ended = new Promise<StatusObject>((resolve) => call.on("status", resolve));
+    call.write(create(SessionRequestSchema, { hello: { sessionId: 7n } }));
+    expect((await ended).metadata.get("quorate-error")).toEqual([code]);
+    expect(asked).toBeGreaterThan(1);
+  });
+
+  it("tells its history as soon as the node knows it, once", async () => {
+    node.fill(1);
+    const call = await openSession();
+    const told: string[] = [];
+    call.on("data", ({ historyId }: SessionReply) => told.push(historyId));
+    for (const sequence of [1, 2, 3]) {
+      call.write(gets(sequence, 1));
+      await until(() => told.length === sequence);
+      if (sequence === 1) node.state.run({ kind: "historyId", id: "aa" });
+    }
+    expect(told).toEqual(["", "aa", ""]);
+    call.cancel();
+  });
+
+  it("is refused to who goes on from another history, whatever session that names", async () => {
+    node.state.run({ kind: "historyId", id: "aa" });
+    const { path, requestSerialize, responseDeserialize } = grpcServiceDefinition(SessionService).connect;
+    for (const sessionId of [0n, 1n]) {
+      const call = client.makeBidiStreamRequest(path, requestSerialize, responseDeserialize);
+      call.on("error", () => undefined);
+      call.on("data", () => undefined);
+      const ended = new Promise<StatusObject>((resolve) => call.on("status", resolve));
+      call.write(create(SessionRequestSchema, { hello: { sessionId, historyId: "bb" } }));
+      const { code, metadata } = await ended;
+      expect([code, metadata.get("quorate-error")]).toEqual([
+        status.FAILED_PRECONDITION,
+        ["HISTORY_CHANGED"],
+      ]);
+    }
+  });
+
+  it("is refused to who has seen more of its history than there is, and no session stays", async () => {
+    node.state.run({ kind: "historyId", id: "aa" });
+    node.state.run(put("/a"));
+    const { path, requestSerialize, responseDeserialize } = grpcServiceDefinition(SessionService).connect;
+    const answerTo = (seenRevision: bigint, sessionId = 0n): Promise<unknown> =>
+      new Promise((resolve) => {
+        const call = client.makeBidiStreamRequest(path, requestSerialize, responseDeserialize);
+        call.on("error", () => undefined);
+        call.on("data", ({ welcome }: SessionReply) => {
+          resolve(welcome?.sessionId);
+          call.cancel();
+        });
+        call.on("status", ({ metadata }) => resolve(metadata.get("quorate-error")[0]));
+        call.write(create(SessionRequestSchema, { hello: { historyId: "aa", seenRevision, sessionId } }));
+      });
+    expect(await answerTo(1n)).toBe(1n);
+    expect(await answerTo(2n)).toBe("HISTORY_CHANGED");
+    expect(node.submitted.map(({ body }) => body.kind)).toEqual(["grant", "grant", "revoke"]);
+    expect(await answerTo(2n, 7n)).toBe("HISTORY_CHANGED");
+    // A node that lags compares only what it has once it caught up with the majority.
+    node.waiting = [];
+    const answer = answerTo(2n, 7n);
+    await vi.waitFor(() => expect(node.waiting).toHaveLength(1));
+    node.state.run(put("/a"));
+    for (const fresh of node.waiting) fresh();
+    expect(await answer).toBe("SESSION_EXPIRED");
+  });
+
+  it("ends at a message of more operations than one may carry", async () => {
+    vi.spyOn(bounds, "sessionBatchOperationsMax", "get").mockReturnValue(2);
+    const call = await openSession();
+    const ended = new Promise<StatusObject>((resolve) => call.on("status", resolve));
+    call.on("data", () => undefined);
+    call.write(gets(1, 3));
+    expect((await ended).metadata.get("quorate-error")).toEqual(["TOO_LARGE"]);
+    expect(node.valuesRead).toBe(0);
+  });
+});

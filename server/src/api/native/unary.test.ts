@@ -1,0 +1,109 @@
+import { create } from "@bufbuild/protobuf";
+import { Metadata, type ServerUnaryCall, type ServiceError } from "@grpc/grpc-js";
+import { GrantRequestSchema, ListRequestSchema, RevokeRequestSchema } from "@quorate/proto";
+import { describe, expect, it, vi } from "vitest";
+import { bounds } from "../../bounds.js";
+import { HeldHistory } from "../../node/maintenance/held-history.js";
+import { Operations } from "../../operations/operations.js";
+import { put, TestMachine } from "../../state-machine/machine.test-support.js";
+import { unary } from "./unary.js";
+
+/** The calls of a node that applies at once what it is given. */
+function served() {
+  const t = new TestMachine();
+  const operations = new Operations({
+    machine: t.machine,
+    submit: (command, done) => done(t.command(command)),
+    read: (fresh) => fresh(),
+    readAt: (_revision, _patienceMs, fresh) => fresh(),
+    whenWhole: (read) => read(),
+    renewLeases: () => undefined,
+    heldHistory: new HeldHistory(),
+    onStop: () => () => undefined,
+  });
+  const call = <Request, Response>(
+    handler: (call: ServerUnaryCall<Request, Response>, done: (e: unknown, r?: unknown) => void) => void,
+    request: Request,
+  ): { code?: string; response?: unknown } => {
+    let answer: { code?: string; response?: unknown } = {};
+    handler(
+      { request, metadata: new Metadata() } as unknown as ServerUnaryCall<Request, Response>,
+      (error, response) => {
+        answer =
+          error === null
+            ? { response }
+            : { code: String((error as ServiceError).metadata.get("quorate-error")[0]) };
+      },
+    );
+    return answer;
+  };
+  return { t, operations, call };
+}
+
+describe("a unary call about leases", () => {
+  it("that is sent again under its number does what it did the first time, and no more", () => {
+    const { t, operations, call } = served();
+    const sessionId = BigInt(t.session());
+    const grant = create(GrantRequestSchema, {
+      ttlMs: 60_000n,
+      exactlyOnce: { sessionId, sequence: 1n, lowestPending: 1n },
+    });
+    const first = call(unary(operations, "grant"), grant);
+    expect(first.response).toMatchObject({ ttlMs: 60_000 });
+    expect(call(unary(operations, "grant"), grant)).toEqual(first);
+    expect([...t.machine.allLeases()]).toHaveLength(2);
+    const { leaseId } = first.response as { leaseId: bigint };
+    const revoke = create(RevokeRequestSchema, {
+      leaseId,
+      exactlyOnce: { sessionId, sequence: 2n, lowestPending: 2n },
+    });
+    const revoked = call(unary(operations, "revoke"), revoke);
+    expect(revoked.response).toBeDefined();
+    expect(call(unary(operations, "revoke"), revoke)).toEqual(revoked);
+  });
+
+  it("is refused when the ownership it depends on is not held", () => {
+    const { t, operations, call } = served();
+    const held = t.run(put("/lock", "me", { sequential: true }));
+    const token = held.kind === "put" ? BigInt(held.revision) : 0n;
+    const lease = BigInt(t.lease());
+    const fence = (offset: bigint) => ({ key: "/lock", token: token + offset });
+    const grant = (offset: bigint) =>
+      call(unary(operations, "grant"), create(GrantRequestSchema, { ttlMs: 5_000n, fence: fence(offset) }));
+    const revoke = (offset: bigint) =>
+      call(
+        unary(operations, "revoke"),
+        create(RevokeRequestSchema, { leaseId: lease, fence: fence(offset) }),
+      );
+    expect([grant(1n), revoke(1n)]).toEqual([{ code: "FENCED" }, { code: "FENCED" }]);
+    expect([...t.machine.allLeases()]).toHaveLength(1);
+    expect(grant(0n).response).toBeDefined();
+    expect(revoke(0n).response).toBeDefined();
+  });
+});
+
+it("a list whose client gives up before its turn is not made, and the others are", async () => {
+  const busy = vi.spyOn(bounds, "readsTurnMs", "get").mockReturnValue(0);
+  const { t, operations } = served();
+  const read = vi.spyOn(t.machine, "read");
+  const list = unary(operations, "list");
+  const answers: string[] = [];
+  const ask = (name: string): { cancelled: boolean } => {
+    const request = create(ListRequestSchema, { path: `/${name}` });
+    const call = { request, metadata: new Metadata(), cancelled: false };
+    list(call as unknown as Parameters<typeof list>[0], (error) => {
+      const code = (error as ServiceError | null)?.metadata.get("quorate-error")[0] ?? "ok";
+      answers.push(`${name}: ${code}`);
+    });
+    return call;
+  };
+  ask("first");
+  const gone = ask("gone");
+  ask("last");
+  expect(answers).toEqual([]);
+  gone.cancelled = true;
+  busy.mockRestore();
+  await vi.waitUntil(() => answers.length === 3);
+  expect(answers).toEqual(["first: ok", "gone: CANCELLED", "last: ok"]);
+  expect(read).toHaveBeenCalledTimes(2);
+});

@@ -1,0 +1,18 @@
+import { EventKind, type WatchCreate } from "@quorate/proto";
+import type { WatchSpec } from "../../node/watches/watch.js";
+import { BYTE_KEYS, firstKey } from "../../operations/byte-keys.js";
+import { directoryKeyOf, keyOf } from "../../operations/path.js";
+
+/** What a request asks to watch. */
+export function toSpec(request: WatchCreate): WatchSpec {
+  const delivery = {
+    previous: request.previous,
+    puts: !request.exclude.includes(EventKind.PUT),
+    deletes: !request.exclude.includes(EventKind.DELETE),
+    progress: request.progress,
+  };
+  const { path, recursive } = request;
+  // The whole store, as a list has it.
+  if (path === BYTE_KEYS && recursive) return { kind: "range", key: firstKey, end: undefined, ...delivery };
+  return { kind: "path", key: recursive ? directoryKeyOf(path) : keyOf(path), recursive, ...delivery };
+}

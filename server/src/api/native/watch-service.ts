@@ -1,0 +1,224 @@
+import type { handleBidiStreamingCall, ServerDuplexStream } from "@grpc/grpc-js";
+import {
+  grpcServiceDefinition,
+  type WatchCreate,
+  type WatchReply,
+  type WatchRequest,
+  WatchService,
+  type Written,
+} from "@quorate/proto";
+import { bounds } from "../../bounds.js";
+import type { Guard } from "../../operations/auth/guard.js";
+import { type Problem, problemOf, RequestError } from "../../operations/errors.js";
+import type { Operations } from "../../operations/operations.js";
+import {
+  type ClientWatch,
+  ClientWatches,
+  type ClientWatchSink,
+  type WatchNode,
+  type WatchStream,
+} from "../../operations/watches/client-watches.js";
+import { WatchAccess } from "../../operations/watches/watch-access.js";
+import type { Change, Entry } from "../../state-machine/index.js";
+import { callerOf, type ServiceServer } from "../grpc/guarded-server.js";
+import { toEntry } from "./answers/responses.js";
+import { WatchOutflow } from "./answers/watch-outflow.js";
+import { toEventsReply } from "./answers/watch-replies.js";
+import { toGrpcError, toWireError } from "./errors.js";
+import { problemOfHistory } from "./history-binding.js";
+import { revision } from "./requests.js";
+import { toSpec } from "./watch-request.js";
+
+type Reply = Written<WatchReply>;
+type Call = ServerDuplexStream<WatchRequest, Reply>;
+
+/**
+ * Adds the watch service to a gRPC server. A blocked stream whose client reads nothing for `stalledMs` is
+ * ended. Returns a function that tells how many watches the stream with the most watches has.
+ */
+export function addWatchService(
+  server: ServiceServer,
+  node: WatchNode,
+  operations: Pick<Operations, "pace">,
+  guard: Guard,
+  stalledMs: number = bounds.watchStalledMs,
+): () => number {
+  const { watch: method } = grpcServiceDefinition(WatchService);
+  const open = new Set<WatchConnection>();
+  const watch: handleBidiStreamingCall<WatchRequest, Reply> = (call) => {
+    const client = {
+      call: { method: method.path.slice(1) },
+      caller: callerOf(call),
+      address: call.getPeer(),
+    };
+    const access = new WatchAccess(node, guard, client);
+    const connection = new WatchConnection(call, node, access, operations, stalledMs);
+    open.add(connection);
+    call.once("close", () => open.delete(connection));
+  };
+  server.addService({ watch: { ...method } }, { watch });
+  return () => Math.max(0, ...[...open].map(({ count }) => count));
+}
+
+/** One stream with many watches, by the client's ids. An id may be reused after its watch has ended. */
+class WatchConnection implements WatchStream {
+  readonly #call: Call;
+  readonly #node: WatchNode;
+  readonly #watches: ClientWatches;
+  readonly #byId = new Map<bigint, WatchReplies>();
+  readonly outflow: WatchOutflow;
+  #closed = false;
+
+  constructor(
+    call: Call,
+    node: WatchNode,
+    access: WatchAccess,
+    { pace }: Pick<Operations, "pace">,
+    stalledMs: number,
+  ) {
+    this.#call = call;
+    this.#node = node;
+    const stalled = (): void => this.fail(stalledFor(stalledMs));
+    this.outflow = new WatchOutflow(call, node, () => this.#watches.drained(), { stalledMs, stalled });
+    this.#watches = new ClientWatches({ node, access, pace, stream: this });
+    call.on("data", (request: WatchRequest) => this.#receive(request));
+    call.on("end", () => {
+      this.#close();
+      call.end();
+    });
+    call.on("close", () => this.#close());
+    call.on("cancelled", () => this.#close());
+    call.on("error", () => this.#close());
+  }
+
+  get count(): number {
+    return this.#watches.count;
+  }
+
+  get blocked(): boolean {
+    return this.outflow.blocked;
+  }
+
+  #receive({ request }: WatchRequest): void {
+    switch (request.case) {
+      case "create":
+        this.#create(request.value);
+        return;
+      case "cancel":
+        this.#byId.get(request.value.watchId)?.watch?.cancel();
+        return;
+      case undefined:
+        this.fail(new RequestError("INVALID_ARGUMENT", "the watch request is empty"));
+    }
+  }
+
+  /** Ends the stream and every watch on it. The client can still read what was sent before. */
+  fail(problem: Problem): void {
+    if (this.#closed) return;
+    this.outflow.flush();
+    this.#close();
+    this.#call.emit("error", toGrpcError(problem));
+  }
+
+  #create(request: WatchCreate): void {
+    const { watchId, historyId, initial } = request;
+    const before = this.#byId.get(watchId);
+    if (before?.watch !== undefined) {
+      const message = `watch ${watchId} exists already on this stream`;
+      this.#watches.end(before.watch, new RequestError("INVALID_ARGUMENT", message));
+      return;
+    }
+    const replies = new WatchReplies(this.outflow, request, () => this.#byId.delete(watchId));
+    try {
+      if (initial && request.startRevision !== 0n) {
+        throw new RequestError("INVALID_ARGUMENT", "initial and start_revision exclude each other");
+      }
+      const problem = (): Problem | undefined => problemOfHistory(this.#node, historyId);
+      // This check needs no quorum: if the node has another history, nothing can be resumed here.
+      const strange = problem();
+      if (strange?.code === "HISTORY_CHANGED") throw strange;
+      const wanted = {
+        spec: toSpec(request),
+        startRevision: revision(request.startRevision),
+        initial,
+        problem,
+      };
+      this.#byId.set(watchId, replies);
+      replies.watch = this.#watches.add(wanted, replies);
+    } catch (thrown) {
+      replies.ended(problemOf(thrown));
+    }
+  }
+
+  #close(): void {
+    this.#closed = true;
+    this.outflow.close();
+    this.#watches.close();
+    this.#byId.clear();
+  }
+}
+
+/** Sends what one watch delivers. */
+class WatchReplies implements ClientWatchSink {
+  /** Undefined until it begins. */
+  watch: ClientWatch | undefined;
+  readonly #outflow: WatchOutflow;
+  readonly #watchId: bigint;
+  readonly #previous: boolean;
+  /** Whether the client accepts replies that are for several watches. */
+  readonly #takesShared: boolean;
+  readonly #forget: () => void;
+
+  constructor(outflow: WatchOutflow, request: WatchCreate, forget: () => void) {
+    this.#outflow = outflow;
+    this.#watchId = request.watchId;
+    this.#previous = request.previous;
+    this.#takesShared = request.sharedReplies;
+    this.#forget = forget;
+  }
+
+  created(at: number): void {
+    this.#outflow.write(this.#watchId, {
+      case: "created",
+      value: { $typeName: "quorate.v1.WatchCreated", revision: BigInt(at) },
+    });
+  }
+
+  initial(entries: readonly Entry[], at: number, more: boolean): void {
+    this.#outflow.write(this.#watchId, {
+      case: "initial",
+      value: {
+        $typeName: "quorate.v1.WatchInitial",
+        entries: entries.map(toEntry),
+        revision: BigInt(at),
+        more,
+      },
+    });
+  }
+
+  events(changes: readonly Change[], at: number, more: boolean): void {
+    const seen = { changes, revision: at, previous: this.#previous };
+    if (this.#takesShared && !more) this.#outflow.share(this.#watchId, seen);
+    else this.#outflow.write(this.#watchId, toEventsReply(seen, more));
+  }
+
+  progress(at: number): void {
+    this.#outflow.write(this.#watchId, {
+      case: "progress",
+      value: { $typeName: "quorate.v1.WatchProgress", revision: BigInt(at) },
+    });
+  }
+
+  ended(problem: Problem): void {
+    this.#forget();
+    this.#outflow.write(this.#watchId, {
+      case: "ended",
+      value: { $typeName: "quorate.v1.WatchEnded", error: toWireError(problem) },
+    });
+  }
+}
+
+function stalledFor(ms: number): RequestError {
+  const limit = `${bounds.streamUnsentBytesMax} bytes wait for this client`;
+  return new RequestError("CANCELLED", `${limit}, but it has read nothing for ${ms} ms: watch again`);
+}

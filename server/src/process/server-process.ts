@@ -1,0 +1,213 @@
+import { closeSync, openSync } from "node:fs";
+import { dirname, resolve } from "node:path";
+import { isatty } from "node:tty";
+import type { Logger } from "pino";
+import { MemberRemoved } from "../node/members/member-removed.js";
+import { AuditLog } from "../observability/audit-log.js";
+import { LiveHeap } from "../observability/live-heap.js";
+import { LogLevels } from "../observability/log-levels.js";
+import { createLogger } from "../observability/logger.js";
+import { MemberNames } from "../observability/member-names.js";
+import { tracesWanted } from "../observability/traces-wanted.js";
+import type { Tracing } from "../observability/tracing.js";
+import { TurnMeter } from "../observability/turn-meter.js";
+import type { Issuer } from "../operations/auth/callers.js";
+import { ConfigurationError, NotThereYet } from "../options/configuration-error.js";
+import { readOptions } from "../options/read-options.js";
+import type { ServerOptions } from "../options/server-options.js";
+import { type RunningServer, type ServerExtras, startServer } from "../server.js";
+import { CorruptData, SqliteMissing, UnusableDataDirectory } from "../storage/errors.js";
+import { makeDirectory } from "../storage/make-directory.js";
+import type { NodeStorage } from "../storage/node-storage.js";
+import { SystemRefusal } from "../storage/system-refusal.js";
+import { VERSION } from "../version.js";
+import { retainFreedMemory } from "./retained-memory.js";
+
+const EXIT_OK = 0;
+const EXIT_FATAL = 1;
+const EXIT_UNUSABLE = 2;
+const EXIT_REFUSED = 3;
+
+/** The command line, without the leading `server` of `quorate server`. */
+function ownArguments(): string[] {
+  const args = process.argv.slice(2);
+  return args[0] === "server" ? args.slice(1) : args;
+}
+
+async function main(storage: NodeStorage): Promise<void> {
+  // Only its user may read what this process creates: keys and values may be secrets.
+  process.umask(0o077);
+  const slips: string[] = [];
+  const options = await readOptions(ownArguments(), process.env, (slip) => slips.push(slip));
+  retainFreedMemory();
+  const names = new MemberNames();
+  const logLevels = new LogLevels(options.logLevel);
+  const logger = createLogger(
+    { level: options.logLevel, format: options.logFormat, node: options.name },
+    names,
+    undefined,
+    logLevels,
+  );
+  for (const slip of slips) logger.warn(slip);
+  process.on("SIGUSR2", () => logLevels.toggle());
+  if (options.unsafeSkipReadIndex) {
+    logger.warn(
+      "UNSAFE: QUORATE_UNSAFE_TEST=skip-read-index is set: reads may be stale. Never set this in production",
+    );
+  }
+  try {
+    await serve(options, storage, logger, names, logLevels);
+  } catch (error) {
+    refuse(told(error, options), options, logger);
+  }
+}
+
+/** Runs the node until a signal or an error ends the process. */
+async function serve(
+  options: ServerOptions,
+  storage: NodeStorage,
+  logger: Logger,
+  names: MemberNames,
+  logLevels: LogLevels,
+): Promise<void> {
+  // Checked now: once a terminal is gone, `isatty` no longer recognizes it.
+  const hasTerminal = [0, 1, 2].some(isatty);
+  const auditLog = openAuditLog(options, logger);
+  const tracer = await tracingOf(options.name, logger);
+  const backUp = await backingUp(options, logger);
+  let running: RunningServer | undefined;
+  let stopping = false;
+  const stop = (reason: string): void => {
+    if (stopping) return;
+    stopping = true;
+    logger.info({ reason }, "stopping");
+    const stopped = running?.stop() ?? Promise.resolve();
+    stopped
+      .then(() => Promise.all([auditLog?.close(), tracer?.close()]))
+      .then(() => process.exit(EXIT_OK), onFatal);
+  };
+  const onFatal = (thrown: unknown): void => {
+    const error = told(thrown, options);
+    if (error instanceof MemberRemoved) {
+      stop(error.message);
+      return;
+    }
+    if (exitCodeOf(error) !== EXIT_FATAL) refuse(error, options, logger);
+    logger.fatal({ err: error }, "stopping at once: the node cannot go on safely");
+    process.exit(EXIT_FATAL);
+  };
+  process.on("uncaughtException", onFatal);
+  process.on("unhandledRejection", onFatal);
+
+  process.on("SIGTERM", stop);
+  process.on("SIGINT", stop);
+  process.on("SIGHUP", (signal) => {
+    // The terminal was closed, so nobody watches the node any more. For services, SIGHUP is a request to
+    // reload files.
+    if (hasTerminal) stop(signal);
+    else
+      logger.info(
+        "SIGHUP changes nothing: certificates are read anew as soon as they change, options at the next start",
+      );
+  });
+  const turns = new TurnMeter(logger);
+  running = await startServer(options, logger, onFatal, storage, {
+    names,
+    auditSink: auditLog,
+    issuer: await issuerOf(options, logger),
+    heap: new LiveHeap(),
+    tracer,
+    backUp,
+    logLevels,
+    turns,
+    renderMetrics: async (measured) => {
+      // Loaded only when metrics are requested.
+      const { renderMetrics } = await import("../observability/metrics.js");
+      if (options.metricNames === "quorate") return renderMetrics(measured);
+      const { etcdMetricDefinitions } = await import("../observability/etcd-metrics.js");
+      return renderMetrics(measured, etcdMetricDefinitions);
+    },
+  });
+  // Not before: nobody waits yet for a node that loads its state.
+  turns.start();
+}
+
+/** Scheduled backups, if configured; their code is loaded only then. */
+async function backingUp(options: ServerOptions, logger: Logger): Promise<ServerExtras["backUp"]> {
+  const { backupDir: directory, backupEveryMs: everyMs, backupsKept: kept } = options;
+  if (directory === "") return undefined;
+  const { ScheduledBackups } = await import("../backup/scheduled-backups.js");
+  const spareBytes = options.diskSpaceMinBytes;
+  return (node) => new ScheduledBackups({ node, directory, everyMs, kept, spareBytes, logger });
+}
+
+/** Verifies tokens of `--jwt-issuer`, if there is one; its code is loaded only then. */
+async function issuerOf(options: ServerOptions, logger: Logger): Promise<Issuer | undefined> {
+  if (options.jwtIssuer === "") return undefined;
+  const { IssuedTokens } = await import("../operations/auth/issued-tokens.js");
+  return await IssuedTokens.open(options, logger);
+}
+
+/** Tracing, if OpenTelemetry's standard variables ask for it; its libraries are loaded only then. */
+async function tracingOf(node: string, logger: Logger): Promise<Tracing | undefined> {
+  const wanted = tracesWanted(process.env);
+  if (wanted === "no") return undefined;
+  if (wanted !== "yes") {
+    logger.warn(`no traces are sent: ${wanted.problem}`);
+    return undefined;
+  }
+  const { startTracing } = await import("../observability/tracing.js");
+  return startTracing(node, VERSION, logger);
+}
+
+/** The refusal by the operating system that caused an error, or else the error itself. */
+function told(error: unknown, { dataDir, name }: ServerOptions): unknown {
+  // The system may also refuse a port, but that does not concern the data directory.
+  return error instanceof ConfigurationError ? error : (SystemRefusal.of(error, dataDir, name) ?? error);
+}
+
+/** Exits with the reason on stderr for people, and in the JSON log for collectors that read only that. */
+function refuse(error: unknown, { logFormat }: ServerOptions, logger: Logger): never {
+  if (logFormat === "json") logger.fatal(describe(error));
+  return end(error);
+}
+
+/** Any code but EXIT_FATAL means that an operator can fix the cause: a stack trace would not help. */
+function exitCodeOf(error: unknown): typeof EXIT_UNUSABLE | typeof EXIT_REFUSED | typeof EXIT_FATAL {
+  if (error instanceof SystemRefusal || error instanceof NotThereYet) return EXIT_REFUSED;
+  const canBeSetRight = [ConfigurationError, UnusableDataDirectory, SqliteMissing];
+  return canBeSetRight.some((each) => error instanceof each) ? EXIT_UNUSABLE : EXIT_FATAL;
+}
+
+function describe(error: unknown): string {
+  if (!(error instanceof Error)) return String(error);
+  const expected = exitCodeOf(error) !== EXIT_FATAL || error instanceof CorruptData;
+  return expected ? error.message : (error.stack ?? error.message);
+}
+
+function end(error: unknown): never {
+  process.stderr.write(`quorate server: ${describe(error)}\n`);
+  process.exit(exitCodeOf(error));
+}
+
+/** Runs the server of this process, by its command line, on data that are kept so. */
+export function runServer(storage: NodeStorage): void {
+  main(storage).catch(end);
+}
+
+/**
+ * Undefined if none is configured. Throws ConfigurationError if it cannot be written: a node must not run
+ * without its audit log.
+ */
+function openAuditLog({ auditLog: file, dataDir }: ServerOptions, logger: Logger): AuditLog | undefined {
+  if (file === "") return undefined;
+  try {
+    // At the first start it is not there yet. Any other missing folder may be a volume that is not mounted.
+    if (dirname(resolve(file)) === resolve(dataDir)) makeDirectory(dataDir);
+    if (file !== "-") closeSync(openSync(file, "a", 0o600));
+  } catch (cause) {
+    const reason = cause instanceof Error ? cause.message : String(cause);
+    throw new ConfigurationError(`--audit-log ${file} cannot be written: ${reason}`, { cause });
+  }
+  return new AuditLog(file, logger);
+}
