@@ -4,6 +4,7 @@ WORKDIR /quorate
 # The manifests first, so that the dependencies are a layer of their own.
 COPY package.json package-lock.json ./
 COPY proto/package.json proto/
+COPY common/package.json common/
 COPY server/package.json server/
 COPY sdk/package.json sdk/
 COPY sdk/testing/package.json sdk/testing/
@@ -14,7 +15,7 @@ COPY jepsen-style/package.json jepsen-style/
 RUN npm ci --ignore-scripts --no-audit --no-fund \
   && npm_config_nodedir="$([ -d /usr/local/include/node ] && echo /usr/local || echo /usr)" npm rebuild better-sqlite3
 COPY . .
-RUN npx tsc -b proto server/src/raft server/src/state-machine server sdk cli && node scripts/bundle.mjs
+RUN npx tsc -b proto common server/src/raft server/src/state-machine server sdk cli && node scripts/bundle.mjs
 # What runs: the bundles of the command line and the server, and SQLite, which is native code. It is tried, as it lies there.
 RUN cd node_modules && mkdir -p /out/node_modules/@quorate \
   && cp --parents -r bindings file-uri-to-path better-sqlite3/package.json better-sqlite3/LICENSE better-sqlite3/lib \

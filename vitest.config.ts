@@ -32,7 +32,7 @@ const simulator = ["test/simulator/disk/{log-store,server-storage,simulated-disk
 /** They run after the other servers: they keep both cores busy, or must have done enough within a time. */
 const alone = ["test/cluster/sessions.test.ts", "test/day/day.test.ts", "test/jepsen/**/*.test.ts"];
 const inProcess = [
-  "{proto,server,sdk,cli,jepsen-style}/src/**/*.test.ts",
+  "{proto,common,server,sdk,cli,jepsen-style}/src/**/*.test.ts",
   "server/console/**/*.test.ts",
   "test/{architecture,bench,simulator,checkers,docs,promises}/**/*.test.ts",
 ];

@@ -25,7 +25,7 @@ const cli = {
   copied: [{ from: join(root, "docs/runbooks"), to: "runbooks" }],
   compiled: join(root, "cli/dist"),
   /** Workspaces whose compiled files are bundled. */
-  of: ["proto", "sdk", "cli"],
+  of: ["proto", "common", "sdk", "cli"],
   input: {
     main: "launch/launch.js",
     quorate: "main.js",
@@ -45,7 +45,7 @@ const cli = {
 const server = {
   dir: join(root, "server/bundle"),
   compiled: join(root, "server/dist"),
-  of: ["proto", "server"],
+  of: ["proto", "common", "server"],
   input: { main: "main.js", repair: "repair/index.js" },
   // Native code, installed as a dependency.
   external: ["better-sqlite3"],
@@ -66,7 +66,7 @@ const memory = {
 const testing = {
   dir: join(root, "sdk/testing/bundle"),
   compiled: join(root, "server/dist"),
-  of: ["proto", "server"],
+  of: ["proto", "common", "server"],
   input: { "in-process": "in-process.js" },
   external: [],
   plugins: [],
@@ -92,7 +92,7 @@ const page = {
     to: "console.css",
   },
   compiled: join(root, "server/console/dist"),
-  of: ["server/console"],
+  of: ["common", "server/console"],
   input: { console: "main.js" },
   external: [],
   plugins: [],

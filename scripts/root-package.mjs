@@ -36,7 +36,7 @@ function build() {
 
 /** Copies the folders that a package consists of when it is published by itself. */
 function copy(from, to) {
-  const { version, type, files } = JSON.parse(readFileSync(join(from, "package.json"), "utf8"));
+  const { version, type, imports, files } = JSON.parse(readFileSync(join(from, "package.json"), "utf8"));
   const folders = files.filter((name) => !name.startsWith("!") && !name.endsWith(".md"));
   for (const name of folders) {
     cpSync(join(from, name), join(to, name), {
@@ -44,7 +44,7 @@ function copy(from, to) {
       filter: (path) => !/\.(map|tsbuildinfo)$|\.test-/.test(path),
     });
   }
-  writeFileSync(join(to, "package.json"), `${JSON.stringify({ version, type })}\n`);
+  writeFileSync(join(to, "package.json"), `${JSON.stringify({ version, type, imports })}\n`);
   if (folders.includes("dist")) linkImports(join(to, "dist"));
 }
 

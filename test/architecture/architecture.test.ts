@@ -20,7 +20,7 @@ const shown = (violations: readonly Violation[]): string[] =>
 function declaredPackages(): DeclaredPackages {
   const manifest = (folder: string): Record<string, Record<string, string>> =>
     JSON.parse(readFileSync(join(root, folder, "package.json"), "utf8"));
-  const workspaces = ["proto", "server", "sdk", "sdk/testing", "cli", "jepsen-style"];
+  const workspaces = ["proto", "common", "server", "sdk", "sdk/testing", "cli", "jepsen-style"];
   return new Map([
     ["", new Set(Object.keys(manifest("").devDependencies ?? {}))],
     ...workspaces.map((name) => {
@@ -42,7 +42,16 @@ function declaredPackages(): DeclaredPackages {
 
 describe("the architecture", () => {
   it("is read from all workspaces", () => {
-    for (const workspace of ["proto", "server", "sdk", "sdk/testing", "cli", "jepsen-style", "test"]) {
+    for (const workspace of [
+      "proto",
+      "common",
+      "server",
+      "sdk",
+      "sdk/testing",
+      "cli",
+      "jepsen-style",
+      "test",
+    ]) {
       expect(
         sources.filter(({ path }) => path.startsWith(`${workspace}/`)).length,
         workspace,

@@ -6,12 +6,13 @@ import { tokenize } from "./tokens.js";
 /** The workspaces, and which others each may import. */
 export const workspaces: ReadonlyMap<string, readonly string[]> = new Map([
   ["proto", []],
-  ["server", ["proto"]],
-  ["sdk", ["proto"]],
+  ["common", []],
+  ["server", ["proto", "common"]],
+  ["sdk", ["proto", "common"]],
   ["sdk/testing", ["sdk"]],
-  ["cli", ["sdk"]],
+  ["cli", ["common", "sdk"]],
   ["jepsen-style", ["proto", "sdk"]],
-  ["test", ["proto", "sdk", "sdk/testing", "cli", "jepsen-style"]],
+  ["test", ["proto", "common", "sdk", "sdk/testing", "cli", "jepsen-style"]],
 ]);
 
 /**
@@ -30,18 +31,9 @@ const commandMain = "@quorate/cli/bundle/main.js";
 const serverRepair = "@quorate/server/repair";
 /** The API of etcd, from which the command line copies: nothing that the SDK would know. */
 const etcdProtocol = "@quorate/proto/etcd";
-/** The layout of the queues of locks, which every workspace reads in the same way. */
-const queueLayout = "@quorate/proto/queues";
-/** The checks of a backup's users, which the command line runs without a server. */
-const backupRecords = "@quorate/proto/backup";
-/** The reader of TLS files, which the server and the command line share. */
-const pemReader = "@quorate/proto/pem";
 /** Entry points besides the main one, as listed in the packages' `exports`. */
 const sideDoors: ReadonlySet<string> = new Set([
   etcdProtocol,
-  queueLayout,
-  backupRecords,
-  pemReader,
   "@quorate/sdk/grpc-resolver",
   "@quorate/sdk/openfeature",
   "@quorate/sdk/opentelemetry",
@@ -201,11 +193,7 @@ function packageProblem(
   }
   const [, target, inside] = /^@quorate\/([^/]+)(\/.*)?$/.exec(specifier) ?? [];
   if (target === undefined) return undefined;
-  if (
-    workspace === "cli" &&
-    [serverRepair, etcdProtocol, queueLayout, backupRecords, pemReader].includes(specifier)
-  )
-    return undefined;
+  if (workspace === "cli" && [serverRepair, etcdProtocol].includes(specifier)) return undefined;
   if (target === "server") {
     if (specifier !== serverMain)
       return `imports "${specifier}": nobody imports the server; start "${serverMain}" instead`;
@@ -215,7 +203,10 @@ function packageProblem(
       : undefined;
   }
   if (specifier === commandMain && kind !== "static" && operators.has(workspace)) return undefined;
-  if (inside !== undefined && !sideDoors.has(specifier))
+  if (target === "common" && workspace === "sdk")
+    return `imports "${specifier}", which is not published: import the SDK's own copy, "#common${inside ?? ""}"`;
+  // Every module of `common` is an entry point, so that a bundle contains only those that it uses.
+  if (inside !== undefined && target !== "common" && !sideDoors.has(specifier))
     return `imports "${specifier}" past its door: import "@quorate/${target}", and export there what you need`;
   // A test may import its own package by name, as users do.
   if (target === workspace && isTestFile(path)) return undefined;

@@ -55,7 +55,8 @@ type Problem = Omit<Violation, "path">;
 
 function nameProblems(path: string): Problem[] {
   const parts = path.split("/").map((part) => part.split(".", 1)[0] ?? "");
-  const empty = parts.find((part) => emptyNames.test(part));
+  // The workspace `common` is the one exception.
+  const empty = parts.slice(parts[0] === "common" ? 1 : 0).find((part) => emptyNames.test(part));
   if (empty === undefined) return [];
   return [{ line: 0, message: `is named "${empty}": name it after what is inside` }];
 }

@@ -66,6 +66,8 @@ describe("the arrows", () => {
     ["server/src/api/native/a.ts", 'import "@quorate/sdk";'],
     ["server/src/api/native/a.test.ts", 'import "@quorate/sdk";'],
     ["proto/src/a.ts", 'import "@quorate/sdk";'],
+    ["common/src/a.ts", 'import "@quorate/sdk";'],
+    ["sdk/src/a.ts", 'import "@quorate/common/recipes/lock-queues";'],
     ["cli/src/a.ts", 'import "@quorate/proto";'],
     ["cli/src/a.ts", 'import "@quorate/server/main";'],
     ["cli/src/a.ts", 'import("@quorate/server/dist/node/node.js");'],

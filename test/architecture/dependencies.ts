@@ -31,9 +31,8 @@ export function dependencyViolations(file: SourceFile, declared: DeclaredPackage
   });
 }
 
-/** The package of a specifier; undefined for relative paths and Node's built-in modules. */
+/** The package of a specifier; undefined for relative paths, subpath imports and Node's built-in modules. */
 function packageName(specifier: string): string | undefined {
-  if (specifier.startsWith(".") || specifier.startsWith("node:") || builtinModules.includes(specifier))
-    return undefined;
+  if (/^(?:[.#]|node:)/.test(specifier) || builtinModules.includes(specifier)) return undefined;
   return specifier.split("/", specifier.startsWith("@") ? 2 : 1).join("/");
 }

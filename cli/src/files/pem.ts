@@ -1,5 +1,5 @@
 import { readFileSync } from "node:fs";
-import { type PemKind, pemOf } from "@quorate/proto/pem";
+import { type PemKind, pemOf } from "@quorate/common/pem";
 import { CommandFailure } from "../errors/command-failure.js";
 import { exitCode } from "../errors/exit-code.js";
 

@@ -1,3 +1,4 @@
+import { decodeTextFile, encodingOf } from "@quorate/common/text-encoding";
 import { CommandFailure } from "../errors/command-failure.js";
 import { exitCode } from "../errors/exit-code.js";
 import { INPUT_BYTES_MAX, tooLong } from "./whole-input.js";
@@ -21,19 +22,13 @@ export function checkArguments(argv: readonly string[]): void {
   );
 }
 
-/** The encoding that a text begins with the mark of: UTF-16, which PowerShell writes, or else UTF-8. */
-function encodingOf([first, second]: Uint8Array): "utf-8" | "utf-16le" | "utf-16be" {
-  if (first === 0xff && second === 0xfe) return "utf-16le";
-  return first === 0xfe && second === 0xff ? "utf-16be" : "utf-8";
-}
-
 /**
  * Decodes UTF-8, or UTF-16 that says so. @throws CommandFailure (usage), which begins with `what`, when the
  * bytes are invalid.
  */
 export function textIn(bytes: Uint8Array, what: string): string {
   try {
-    return new TextDecoder(encodingOf(bytes), { fatal: true }).decode(bytes);
+    return decodeTextFile(bytes);
   } catch (cause) {
     throw new CommandFailure(exitCode.usage, `${what} is no text in UTF-8`, { cause });
   }

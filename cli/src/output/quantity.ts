@@ -1,42 +1,8 @@
-/** `1 key`, `2 keys`: a number with its noun. */
-export function count(number: number, noun: string): string {
-  return `${number} ${noun}${number === 1 ? "" : "s"}`;
-}
+import { span } from "@quorate/common/format";
 
-const units = [
-  ["d", 86_400_000],
-  ["h", 3_600_000],
-  ["m", 60_000],
-  ["s", 1_000],
-] as const;
+export { bytes, count, span } from "@quorate/common/format";
 
-/** A time span for people: `1.5s`, `2m 30s`, `400ms`. Shows at most the two largest units. */
-export function span(ms: number): string {
-  if (ms < 1_000) return `${Math.round(ms)}ms`;
-  if (ms < 10_000) return `${Number((ms / 1_000).toFixed(1))}s`;
-  let rest = Math.round(ms / 1_000) * 1_000;
-  const parts: string[] = [];
-  for (const [unit, unitMs] of units) {
-    const amount = Math.floor(rest / unitMs);
-    rest -= amount * unitMs;
-    if (amount > 0) parts.push(`${amount}${unit}`);
-  }
-  return parts.slice(0, 2).join(" ");
-}
-
-/** How long ago a time was, for people: `2h 5m ago`. */
+/** Formats the time since a timestamp: `2h 5m ago`. */
 export function ago(time: string, now = Date.now()): string {
-  return `${span(Math.max(0, now - Date.parse(time)))} ago`;
-}
-
-const byteUnits = ["KiB", "MiB", "GiB", "TiB"] as const;
-
-/** An amount of memory or disk for people: `512 bytes`, `1.5 GiB`. */
-export function bytes(number: number): string {
-  let [amount, unit] = [number, "bytes"];
-  for (const next of byteUnits) {
-    if (amount < 1_024) break;
-    [amount, unit] = [amount / 1_024, next];
-  }
-  return `${amount < 10 && unit !== "bytes" ? amount.toFixed(1) : Math.round(amount)} ${unit}`;
+  return `${span(now - Date.parse(time))} ago`;
 }

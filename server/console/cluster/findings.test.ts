@@ -28,7 +28,7 @@ it("says what is wrong before what is risky, and names the node", () => {
   expect(told(node("n1", {}, { certificates }), node("n2"), silent)).toEqual([
     "wrong n3: connection refused",
     "risky all: the cluster stops if one more voter fails: 2 of 3 work, and all of those are needed",
-    "risky n1: its certificate for the client port expires in 3 days",
+    "risky n1: its certificate for the client port expires in 3d",
   ]);
 });
 
@@ -46,7 +46,7 @@ it.each<[string, Report]>([
     { diskFreeBytes: "1610612736", diskMinBytes: "1073741824" },
   ],
   ["its state nearly fills its memory", { heapShare: 720 }],
-  ["keys and history take 900 B of 1000 B", { spaceBytes: "900", spaceBytesMax: "1000" }],
+  ["keys and history take 900 bytes of 1000 bytes", { spaceBytes: "900", spaceBytesMax: "1000" }],
   [
     "one of its clients has 90 watches on a connection; the limit is 100",
     { clientWatches: "90", clientWatchesMax: "100" },
@@ -74,7 +74,7 @@ it("compares clocks, versions and timings", () => {
   expect(told(node("n1", {}, timed), node("n2", version), other)).toEqual([
     "risky all: the nodes run different versions: n1 1.0.0, n2 0.9.0, n3 1.0.0",
     "risky all: nodes have different heartbeats and election timeouts: n1 50 and 1000 ms, n3 100 and 1000 ms",
-    "risky all: the clock of n3 is some 1 min ahead of that of n1",
+    "risky all: the clock of n3 is some 1m ahead of that of n1",
   ]);
 });
 
@@ -90,7 +90,7 @@ it("finds a leader that changes too often, but for planned changes", () => {
     told(node("n1", {}, { leaderships: changes(reason) }), node("n2"), node("n3"));
   expect(after("it handed over")).toEqual([]);
   expect(after("it was not heard")[0]).toContain(
-    "the leader changed 4 times within 15 min, last because it was not heard",
+    "the leader changed 4 times within 15m, last because it was not heard",
   );
 });
 

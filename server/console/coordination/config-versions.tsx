@@ -1,3 +1,5 @@
+import { parseObject } from "@quorate/common/json";
+import { ConfigPaths } from "@quorate/common/recipes/configurations";
 import { useState } from "preact/hooks";
 import { type Entry, numberOf } from "../api/messages.js";
 import { ask } from "../api/request.js";
@@ -7,7 +9,6 @@ import { count, moment } from "../parts/quantity.js";
 import { useLoaded } from "../parts/use-loaded.js";
 import { useTimes } from "../parts/use-times.js";
 import { Waiting } from "../parts/waiting.js";
-import { objectIn, parsed } from "./flags.js";
 
 /** States that the SDK keeps. */
 const KEPT = 20;
@@ -22,12 +23,13 @@ interface Version {
 /** Earlier states of a configuration, the newest first, each with what it changed. */
 export function ConfigVersions({ path }: { readonly path: string }) {
   const versions = useLoaded(async () => {
+    const paths = new ConfigPaths(path);
     const { nodes = [] } = await ask<{ nodes?: readonly { readonly entry?: Entry }[] }>("KV/list", {
-      path: `${path}/.versions`,
+      path: paths.versions,
       limit: KEPT,
     });
     return nodes
-      .flatMap(({ entry }) => (entry === undefined ? [] : [versionOf(entry)]))
+      .flatMap(({ entry }) => (entry === undefined ? [] : versionOf(entry, paths)))
       .sort((a, b) => numberOf(b.revision) - numberOf(a.revision));
   }, [path]);
   const { value } = versions;
@@ -66,17 +68,17 @@ export function ConfigVersions({ path }: { readonly path: string }) {
   );
 }
 
-/**
- * A state has the revision of the change that it was published with, or, if it was kept later, its own in its
- * name.
- */
-function versionOf({ path, value, modRevision = "0", user }: Entry): Version {
-  const name = path.slice(path.lastIndexOf("/") + 1);
-  const { note, documents } = objectIn(parsed(textOf(bytesOf(value)) ?? ""));
-  return {
-    revision: /^\d+$/.test(name) ? String(Number(name)) : modRevision,
-    note: typeof note === "string" ? note : "",
-    user,
-    text: JSON.stringify(documents, undefined, 2) ?? "",
-  };
+/** The version in an entry; none if the entry is something else. */
+function versionOf({ path, value, modRevision, user }: Entry, paths: ConfigPaths): Version[] {
+  const revision = paths.versionAt(path, numberOf(modRevision));
+  if (revision === undefined) return [];
+  const { note, documents } = parseObject(textOf(bytesOf(value)) ?? "");
+  return [
+    {
+      revision: String(revision),
+      note: typeof note === "string" ? note : "",
+      user,
+      text: JSON.stringify(documents, undefined, 2) ?? "",
+    },
+  ];
 }

@@ -1,4 +1,11 @@
-import { holdersAmong, type QueueKind, queuePositionOf } from "@quorate/proto/queues";
+import { parseObject } from "@quorate/common/json";
+import {
+  holdersAmong,
+  type QueueKind,
+  queuePositionOf,
+  releaseRequestTarget,
+} from "@quorate/common/recipes/lock-queues";
+import { isClaim } from "@quorate/common/recipes/message-queues";
 import { type Entry, numberOf } from "../api/messages.js";
 import { bytesOf, textOf } from "../keys/value.js";
 
@@ -33,9 +40,6 @@ export interface Instance {
   readonly metadata: string;
 }
 
-/** A message that somebody has received. */
-const claimed = /^(.+)\/messages\/(?:ready|later)-[^/]+\/\d{16}\/claim$/;
-
 /** What `quorate lock` says about itself: who, and since when. */
 const since = /^(.*) since (\d{4}-\d\d-\d\dT[\d:.]+Z)$/s;
 
@@ -43,7 +47,7 @@ const since = /^(.*) since (\d{4}-\d\d-\d\dT[\d:.]+Z)$/s;
 export function contendedIn(entries: readonly Entry[]): Contended[] {
   const requests = new Map(
     entries.flatMap((entry) => {
-      const place = /^(.+\/\d{16})\/release$/.exec(entry.path)?.[1];
+      const place = releaseRequestTarget(entry.path);
       return place === undefined ? [] : [[place, { entry, why: told(entry) }] as const];
     }),
   );
@@ -51,7 +55,7 @@ export function contendedIn(entries: readonly Entry[]): Contended[] {
   for (const entry of entries) {
     const [createRevision, lease] = [numberOf(entry.createRevision), numberOf(entry.leaseId)];
     const position = queuePositionOf({ path: entry.path, createRevision, lease });
-    if (position === undefined || claimed.test(position.key)) continue;
+    if (position === undefined || isClaim(position.key)) continue;
     const { key, kind } = position;
     const others = found.get(key) ?? [];
     others.push({ entry, kind });
@@ -65,7 +69,7 @@ export function contendedIn(entries: readonly Entry[]): Contended[] {
 
 /** etcd clients often name the instances of a service after their leases, too. */
 function isRegistration(entry: Entry): boolean {
-  const fields = fieldsOf(told(entry));
+  const fields = parseObject(told(entry));
   return "address" in fields || "Addr" in fields;
 }
 
@@ -96,7 +100,7 @@ function inOrder(
 export function servicesIn(entries: readonly Entry[]): ReadonlyMap<string, readonly Instance[]> {
   const services = new Map<string, Instance[]>();
   for (const entry of entries) {
-    const fields = fieldsOf(told(entry));
+    const fields = parseObject(told(entry));
     const { address, status = "up", metadata = {} } = fields;
     if (typeof address !== "string" || address === "" || !("weight" in fields)) continue;
     const cut = entry.path.lastIndexOf("/");
@@ -116,13 +120,4 @@ export function servicesIn(entries: readonly Entry[]): ReadonlyMap<string, reado
 
 function told({ value }: Entry): string {
   return textOf(bytesOf(value)) ?? "";
-}
-
-function fieldsOf(text: string): Readonly<Record<string, unknown>> {
-  try {
-    const value: unknown = JSON.parse(text);
-    return typeof value === "object" && value !== null ? { ...value } : {};
-  } catch {
-    return {};
-  }
 }

@@ -1,3 +1,4 @@
+import { releaseRequestPath } from "@quorate/common/recipes/lock-queues";
 import { useState } from "preact/hooks";
 import { numberOf } from "../api/messages.js";
 import { ask } from "../api/request.js";
@@ -22,7 +23,7 @@ export function ReleaseLock({ lock, holder, isForced, changed, close }: ReleaseL
     const compares = [{ path, relation: "RELATION_EQUAL", createRevision }];
     const change = isForced
       ? { delete: { path, recursive: true } }
-      : { put: { path: `${path}/release`, value: fieldOf(note), leaseId } };
+      : { put: { path: releaseRequestPath(path), value: fieldOf(note), leaseId } };
     const { succeeded } = await ask<{ succeeded?: boolean }>("KV/txn", { compares, then: [change] });
     changed();
     if (succeeded !== true) throw new Error("it has given the lock back already: nothing was done");

@@ -1,5 +1,7 @@
+import { exportRecord, exportValue, parseExportRecord } from "@quorate/common/backup/exported-key";
+import { parseObject } from "@quorate/common/json";
 import { type Entry, numberOf } from "../api/messages.js";
-import { bytesOf, fieldOf, textOf } from "./value.js";
+import { bytesOf, fieldOf } from "./value.js";
 
 /** A key of an export. */
 export interface ExportedKey {
@@ -11,16 +13,19 @@ export interface ExportedKey {
 }
 
 /** A line of an export, as `quorate export` prints it. */
-export function lineOf({ path, value = "", user, ...entry }: Entry): string {
-  const text = textOf(bytesOf(value));
-  const about = {
-    createRevision: numberOf(entry.createRevision),
-    modRevision: numberOf(entry.modRevision),
-    version: numberOf(entry.version),
-    lease: numberOf(entry.leaseId),
-  };
-  const said = text === undefined ? { value, encoding: "base64" } : { value: text };
-  return `${JSON.stringify({ key: path, ...said, ...about, user })}\n`;
+export function lineOf({ path, value = "", user = "", ...entry }: Entry): string {
+  const record = exportRecord(
+    path,
+    exportValue(bytesOf(value), () => value),
+    {
+      createRevision: numberOf(entry.createRevision),
+      modRevision: numberOf(entry.modRevision),
+      version: numberOf(entry.version),
+      lease: numberOf(entry.leaseId),
+      user,
+    },
+  );
+  return `${JSON.stringify(record)}\n`;
 }
 
 /**
@@ -43,13 +48,8 @@ export function exportedKeys(text: string): ExportedKey[] {
 }
 
 function keyIn(line: string): ExportedKey | undefined {
-  try {
-    const { key, value, encoding, lease = 0 } = Object(JSON.parse(line));
-    if (typeof key !== "string" || typeof value !== "string") return undefined;
-    if (encoding !== undefined && encoding !== "base64") return undefined;
-    const field = encoding === undefined ? fieldOf(value) : btoa(atob(value));
-    return { path: key, value: field, isLeased: lease !== 0 };
-  } catch {
-    return undefined;
-  }
+  const record = parseExportRecord(parseObject(line));
+  if ("problem" in record) return undefined;
+  const { key, value, encoding, leased } = record;
+  return { path: key, value: encoding === undefined ? fieldOf(value) : btoa(atob(value)), isLeased: leased };
 }

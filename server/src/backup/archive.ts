@@ -1,5 +1,6 @@
-import { createHash } from "node:crypto";
 import { setTimeout as sleep } from "node:timers/promises";
+import { BackupChecksum, backupHeader } from "@quorate/common/backup/archive";
+import { type ExportedValue, exportRecord, exportValue } from "@quorate/common/backup/exported-key";
 import { bounds } from "../bounds.js";
 import type { Node } from "../node/node.js";
 import { firstKey } from "../operations/byte-keys.js";
@@ -16,13 +17,6 @@ import {
   savedLine,
   type Value,
 } from "../state-machine/index.js";
-
-/**
- * Versions of the format with and without users, the same as in `quorate backup`, which reads it:
- * `cli/src/commands/backup/archive.ts`.
- */
-const FORMAT_VERSION = 2;
-const FORMAT_VERSION_WITHOUT_USERS = 1;
 
 /** What a backup is made of. */
 export interface ArchiveSource {
@@ -56,11 +50,7 @@ export interface ArchiveCount {
  */
 export async function* archiveOf(source: ArchiveSource, count: ArchiveCount): AsyncGenerator<string> {
   const { node, revision, created, goOn, withUsers } = source;
-  const hash = createHash("sha256");
-  const summed = (text: string): string => {
-    hash.update(text);
-    return text;
-  };
+  const checksum = new BackupChecksum();
   await goOn();
   const { machine } = node;
   const quotas = machine
@@ -70,15 +60,15 @@ export async function* archiveOf(source: ArchiveSource, count: ArchiveCount): As
   const ranges = revision === 0 ? [] : withUsers ? [authRange, ofClients] : [ofClients];
   const enabled =
     revision > 0 && read(machine, { key: authOnKey, end: undefined }, revision).entries.length > 0;
-  const hasUsers = revision > 0 && read(machine, authRange, revision).entries.length > 0;
-  const hasAuth = enabled || (withUsers && hasUsers);
-  const quorateBackup = hasAuth ? FORMAT_VERSION : FORMAT_VERSION_WITHOUT_USERS;
-  const auth = { enabled, isSaved: withUsers };
-  const head = { created, revision, history: machine.historyId, quotas, auth };
+  const hasRecords = revision > 0 && read(machine, authRange, revision).entries.length > 0;
+  const header = backupHeader(
+    { created, revision, history: machine.historyId, quotas },
+    { enabled, isSaved: withUsers, hasRecords },
+  );
   // The leases are the last field of the head, where versions that do not know them ignore them.
-  yield summed(`${JSON.stringify({ quorateBackup, ...head }).slice(0, -1)},"leases":[`);
-  for await (const text of leasesOf(source)) yield summed(text);
-  yield summed("]}\n");
+  yield checksum.add(`${JSON.stringify(header).slice(0, -1)},"leases":[`);
+  for await (const text of leasesOf(source)) yield checksum.add(text);
+  yield checksum.add("]}\n");
   for (const { key, end } of ranges) {
     for (let from: Key | undefined = key; from !== undefined; ) {
       await goOn();
@@ -86,13 +76,13 @@ export async function* archiveOf(source: ArchiveSource, count: ArchiveCount): As
       const piece = pieceOf(node.machine, revision, { key: from, end });
       from = piece.next;
       count.keys += piece.keys;
-      const text = summed(piece.text);
+      const text = checksum.add(piece.text);
       const workedMs = performance.now() - beganMs;
       yield text;
       await sleep(3 * workedMs);
     }
   }
-  yield `${JSON.stringify({ keys: count.keys, sha256: hash.digest("hex") })}\n`;
+  yield checksum.trailerLine(count.keys);
 }
 
 /**
@@ -160,21 +150,14 @@ function read(machine: StateMachine, range: KeyRange, revision: number): RangeRe
 }
 
 function lineOf({ key, value, createRevision, modRevision, version, lease }: Entry): string {
-  const record = { key: pathOf(key), ...valueFields(value), createRevision, modRevision, version, lease };
-  return JSON.stringify(record);
+  const metadata = { createRevision, modRevision, version, lease };
+  return JSON.stringify(exportRecord(pathOf(key), valueFields(value), metadata));
 }
 
 const ASCII = /^[\0-\x7f]*$/;
 
-/** Strict, and keeps a byte order mark: the text must become the same bytes again. */
-const utf8 = new TextDecoder("utf-8", { fatal: true, ignoreBOM: true });
-
-function valueFields(value: Value): { readonly value: string; readonly encoding?: "base64" } {
+function valueFields(value: Value): ExportedValue {
   if (typeof value === "string" && ASCII.test(value)) return { value };
   const bytes = typeof value === "string" ? Buffer.from(value, "latin1") : value;
-  try {
-    return { value: utf8.decode(bytes) };
-  } catch {
-    return { value: Buffer.from(bytes).toString("base64"), encoding: "base64" };
-  }
+  return exportValue(bytes, () => Buffer.from(bytes).toString("base64"));
 }

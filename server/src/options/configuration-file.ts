@@ -1,9 +1,9 @@
 import { readFileSync } from "node:fs";
+import { decodeTextFile } from "@quorate/common/text-encoding";
 import { closestMatch } from "leven";
 import { parse } from "yaml";
 import { ConfigurationError } from "./configuration-error.js";
 import { foreignOptions } from "./foreign-options.js";
-import { textOf } from "./text-file.js";
 
 /** Edit distance between two names up to which one counts as a typo. */
 const SLIP_EDITS_MAX = 3;
@@ -52,7 +52,7 @@ export function readConfigurationFile(path: string, known: readonly string[]): R
 function parsed(path: string, known: readonly string[]): unknown {
   let text = "";
   try {
-    text = textOf(readFileSync(path));
+    text = decodeTextFile(readFileSync(path));
     // In this schema every value stays the text that was written: a token of 0123 does not become a number.
     return parse(text, { schema: "failsafe", logLevel: "error" });
   } catch (cause) {

@@ -1,7 +1,7 @@
 import { existsSync } from "node:fs";
 import { homedir } from "node:os";
+import { parseDuration, parseSize } from "@quorate/common/units";
 import { ConfigurationError } from "./configuration-error.js";
-import { quantityOf } from "./quantity.js";
 
 /** A default that follows from other options, or from where the server runs. */
 export interface DerivedDefault {
@@ -125,7 +125,7 @@ export function wholeNumber(
     default: String(description.default),
     allowed: `${range}${unit === "" ? "" : ` ${unit}`}${zeroIsUnbounded ? ", or 0 for no bound" : ""}`,
     read: (given, flag) => {
-      const value = quantityOf(given, unit);
+      const value = parseQuantity(given, unit);
       if (zeroIsUnbounded && value === 0) return value;
       if (Number.isSafeInteger(value) && value >= min && value <= max) return value;
       const form = Number.isNaN(value) ? (forms[unit] ?? "") : "";
@@ -139,3 +139,9 @@ const forms: Partial<Record<NumberBounds["unit"], string>> = {
   bytes: " (bytes, or with a unit as in 8MiB or 2GB)",
   ms: " (milliseconds, or with a unit as in 90s or 1m30s)",
 };
+
+/** Parses a plain number, or a duration or size if the option has that unit. NaN if invalid. */
+function parseQuantity(text: string, unit: string): number {
+  const withUnit = unit === "ms" ? parseDuration(text) : unit === "bytes" ? parseSize(text) : undefined;
+  return withUnit ?? (text.trim() === "" ? Number.NaN : Number(text));
+}

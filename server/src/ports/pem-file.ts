@@ -1,4 +1,4 @@
-import { type PemKind, pemOf as read } from "@quorate/proto/pem";
+import { type PemKind, pemOf as read } from "@quorate/common/pem";
 
 /** The files of a port: its certificate, its key, the CAs that it trusts, and their revocation lists. */
 export type PemFile = "cert" | "key" | "ca" | "crl";

@@ -1,5 +1,5 @@
 import { generateKeyPairSync, X509Certificate } from "node:crypto";
-import { pemOf } from "@quorate/proto/pem";
+import { pemOf } from "@quorate/common/pem";
 import { expect, it } from "vitest";
 import { one, two } from "./revoked.test-support.js";
 

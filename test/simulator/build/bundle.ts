@@ -39,7 +39,6 @@ const replacedFiles: ReadonlyMap<string, string> = new Map([
 const workspaces: ReadonlyMap<string, string> = new Map([
   ["@quorate/proto", join(root, "proto/src/index.ts")],
   ["@quorate/proto/etcd", join(root, "proto/src/etcd.ts")],
-  ["@quorate/proto/queues", join(root, "proto/src/queues.ts")],
   ["@quorate/sdk", join(root, "sdk/src/index.ts")],
   ["@quorate/jepsen-style", join(root, "jepsen-style/src/index.ts")],
 ]);
@@ -74,6 +73,8 @@ function replacing(modules: ReadonlyMap<string, string>, files: ReadonlyMap<stri
     async resolveId(specifier, importer, options) {
       const workspace = workspaces.get(specifier);
       if (workspace !== undefined) return workspace;
+      const shared = /^(?:@quorate\/|#)common\/(.+)$/.exec(specifier)?.[1];
+      if (shared !== undefined) return join(root, "common/src", `${shared}.ts`);
       if (!specifier.startsWith(".") && !specifier.startsWith("/")) {
         const replaced = isMachinery(importer) ? undefined : modules.get(specifier);
         return replaced ?? { id: specifier, external: true };

@@ -1,8 +1,14 @@
-import { createHash } from "node:crypto";
 import { createReadStream } from "node:fs";
 import { Readable } from "node:stream";
 import { createGunzip } from "node:zlib";
-import type { Entry, Quota, SavedLease } from "@quorate/sdk";
+import {
+  BackupChecksum,
+  type BackupHeader,
+  backupHeader,
+  parseBackupHeader,
+  parseBackupTrailer,
+} from "@quorate/common/backup/archive";
+import type { Entry } from "@quorate/sdk";
 import { CommandFailure } from "../../errors/command-failure.js";
 import { exitCode } from "../../errors/exit-code.js";
 import { entryJson } from "../../output/entry.js";
@@ -10,72 +16,31 @@ import type { Terminal } from "../../terminal.js";
 import { type ExportedKey, exportedRecord, parsedLine } from "../keys/exported-key.js";
 
 /**
- * Versions of the format: with users, and without. A program that knows only the older one must not restore a
- * secured cluster's backup: the data would be open to everybody.
- */
-const FORMAT_VERSION = 2;
-const FORMAT_VERSION_WITHOUT_USERS = 1;
-
-/** The first line of a backup, which describes it. */
-export interface BackupHead {
-  readonly quorateBackup: number;
-  /** When it was made, in ISO 8601. */
-  readonly created: string;
-  /** The revision of all its keys, and the history that this belongs to. */
-  readonly revision: number;
-  readonly history: string | null;
-  readonly quotas: readonly Pick<Quota, "path" | "keysMax" | "bytesMax">[];
-  /** All leases except sessions. Undefined in backups of versions that did not save them. */
-  readonly leases?: readonly SavedLease[];
-  /** Undefined in the older version of the format. */
-  readonly auth?: {
-    /** Whether authentication was on. */
-    readonly enabled: boolean;
-    /** Whether users, roles, passwords and tokens follow, one per line, or were left out. */
-    readonly isSaved: boolean;
-  };
-}
-
-/** The last line of a backup, which reveals truncation and damage. */
-interface BackupEnd {
-  readonly keys: number;
-  /** The hash of all lines before, in hexadecimal. */
-  readonly sha256: string;
-}
-
-/**
  * The lines of a backup: the head, users and the like as the cluster saves them, one line per key as in
  * `quorate export`, and the checksum.
  */
 export async function* backupLines(
-  head: Omit<BackupHead, "quorateBackup" | "auth">,
+  head: Omit<BackupHeader, "quorateBackup" | "auth">,
   { enabled, records }: { readonly enabled: boolean; readonly records: readonly string[] | undefined },
   entries: AsyncIterable<Entry>,
   onKey: () => void,
 ): AsyncGenerator<string> {
-  const hash = createHash("sha256");
-  const summed = (line: string): string => {
-    hash.update(line);
-    return line;
-  };
-  const hasAuth = enabled || (records !== undefined && records.length > 0);
-  const quorateBackup = hasAuth ? FORMAT_VERSION : FORMAT_VERSION_WITHOUT_USERS;
-  const auth = { enabled, isSaved: records !== undefined };
-  yield summed(`${JSON.stringify({ quorateBackup, ...head, auth })}\n`);
-  for (const record of records ?? []) yield summed(`${record}\n`);
+  const checksum = new BackupChecksum();
+  const auth = { enabled, isSaved: records !== undefined, hasRecords: (records?.length ?? 0) > 0 };
+  yield checksum.add(`${JSON.stringify(backupHeader(head, auth))}\n`);
+  for (const record of records ?? []) yield checksum.add(`${record}\n`);
   let keys = 0;
   for await (const entry of entries) {
-    yield summed(`${JSON.stringify(entryJson(entry))}\n`);
+    yield checksum.add(`${JSON.stringify(entryJson(entry))}\n`);
     keys += 1;
     onKey();
   }
-  const end: BackupEnd = { keys, sha256: hash.digest("hex") };
-  yield `${JSON.stringify(end)}\n`;
+  yield checksum.trailerLine(keys);
 }
 
 /** A backup being read: first the head, then users and the like, then the keys. */
 export interface OpenBackup {
-  readonly head: BackupHead;
+  readonly head: BackupHeader;
   /**
    * Users, roles, passwords and tokens, as `client.auth.restore` takes them; undefined when the backup has
    * none.
@@ -120,7 +85,7 @@ export async function openBackup(file: string, terminal: Terminal): Promise<Open
     return done === true ? undefined : value;
   };
   const first = (await next()) ?? "";
-  const head = headOf(first);
+  const head = parseBackupHeader(first);
   if (head === undefined) throw broken("it does not begin like one, or is of a newer version");
   const begin = [first];
   let line = await next();
@@ -154,18 +119,18 @@ async function* keysOf(
   lines: AsyncIterable<string>,
   broken: (why: string) => CommandFailure,
 ): AsyncGenerator<SavedKey> {
-  const hash = createHash("sha256");
-  for (const line of begin) hash.update(`${line}\n`);
+  const checksum = new BackupChecksum();
+  for (const line of begin) checksum.add(`${line}\n`);
   let keys = 0;
   for await (const line of lines) {
-    const end = endOf(line);
-    if (end !== undefined) {
-      if (end.keys !== keys || end.sha256 !== hash.digest("hex")) throw broken("its checksum is wrong");
+    const trailer = parseBackupTrailer(line);
+    if (trailer !== undefined) {
+      if (!checksum.matches(trailer, keys)) throw broken("its checksum is wrong");
       // Reads to the last byte: truncation there shows only now.
       for await (const _ of lines) throw broken("something follows its end");
       return;
     }
-    hash.update(`${line}\n`);
+    checksum.add(`${line}\n`);
     yield keyOf(line, begin.length + keys + 1, broken);
     keys += 1;
   }
@@ -179,28 +144,5 @@ function keyOf(line: string, number: number, broken: (why: string) => CommandFai
     return { ...exportedRecord(record, number), line, lease, createRevision };
   } catch {
     throw broken(`its line ${number} is damaged`);
-  }
-}
-
-function headOf(line: string): BackupHead | undefined {
-  const record = fieldsOf(line);
-  if (record === undefined || !("quorateBackup" in record)) return undefined;
-  const { quorateBackup } = record;
-  if (quorateBackup !== FORMAT_VERSION && quorateBackup !== FORMAT_VERSION_WITHOUT_USERS) return undefined;
-  return Object.assign({ revision: 0, history: null, created: "", quotas: [] }, record, { quorateBackup });
-}
-
-function endOf(line: string): BackupEnd | undefined {
-  const record = fieldsOf(line);
-  if (record === undefined || !("sha256" in record) || !("keys" in record)) return undefined;
-  return { keys: Number(record.keys), sha256: String(record.sha256) };
-}
-
-function fieldsOf(line: string): object | undefined {
-  try {
-    const record: unknown = JSON.parse(line);
-    return typeof record === "object" && record !== null ? record : undefined;
-  } catch {
-    return undefined;
   }
 }

@@ -2,10 +2,11 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { gzipSync } from "node:zlib";
+import type { BackupHeader } from "@quorate/common/backup/archive";
 import { afterAll, expect, it } from "vitest";
 import { entry } from "../../testing/entry.js";
 import { memoryTerminal } from "../../testing/memory-terminal.js";
-import { type BackupHead, backupLines } from "./archive.js";
+import { backupLines } from "./archive.js";
 import { checkBackup } from "./checks.js";
 
 const directory = mkdtempSync(join(tmpdir(), "quorate-checks-"));
@@ -17,7 +18,7 @@ const role = (administrator: boolean, key: string): string => {
 };
 const user = JSON.stringify({ auth: "user", name: "u", record: { id: "0a", roles: ["r"] } });
 
-interface Contents extends Partial<Pick<BackupHead, "quotas" | "leases">> {
+interface Contents extends Partial<Pick<BackupHeader, "quotas" | "leases">> {
   readonly records?: readonly string[];
   readonly key?: string;
   readonly value?: string;

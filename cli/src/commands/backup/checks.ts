@@ -1,10 +1,11 @@
-import { administratorsIn, savedAuthRecord } from "@quorate/proto/backup";
+import type { BackupHeader } from "@quorate/common/backup/archive";
+import { administratorsIn, savedAuthRecord } from "@quorate/common/backup/auth-records";
 import { CommandFailure } from "../../errors/command-failure.js";
 import { exitCode } from "../../errors/exit-code.js";
 import { VALUE_BYTES_MAX } from "../../files/whole-input.js";
 import type { Terminal } from "../../terminal.js";
 import { isKeyName } from "../keys/foreign-names.js";
-import { type BackupHead, type OpenBackup, openBackup } from "./archive.js";
+import { type OpenBackup, openBackup } from "./archive.js";
 
 /** A backup that passed the checks, and the number of its keys. */
 export interface CheckedBackup extends Omit<OpenBackup, "keys"> {
@@ -41,9 +42,9 @@ export async function checkBackup(file: string, terminal: Terminal): Promise<Che
   );
 }
 
-function problemOfHead({ revision, quotas, leases = [] }: BackupHead): string | undefined {
+function problemOfHead({ revision, quotas, leases = [] }: BackupHeader): string | undefined {
   if (!isFrom(0, revision)) return "its revision is invalid";
-  const isQuota = ({ path, keysMax, bytesMax }: BackupHead["quotas"][number]): boolean =>
+  const isQuota = ({ path, keysMax, bytesMax }: BackupHeader["quotas"][number]): boolean =>
     typeof path === "string" && (path === "/" || isKeyName(path)) && isFrom(0, keysMax, bytesMax);
   if (!isListOf(quotas, isQuota)) return "a quota is invalid";
   const areLeases = isListOf(

@@ -1,3 +1,4 @@
+import type { BackupHeader } from "@quorate/common/backup/archive";
 import type { Quorate, SavedLease } from "@quorate/sdk";
 import { wholeNumber } from "../../arguments/whole-number.js";
 import { withClient } from "../../client/client.js";
@@ -12,7 +13,7 @@ import { hasFeature } from "../cluster/feature-level.js";
 import { allKeys } from "../keys/all-keys.js";
 import { batches } from "../keys/batches.js";
 import type { ExportedKey } from "../keys/exported-key.js";
-import { type BackupHead, type OpenBackup, openBackup } from "./archive.js";
+import { type OpenBackup, openBackup } from "./archive.js";
 import { checkBackup } from "./checks.js";
 import { type LeasedKey, restoreLeases } from "./leases.js";
 import { beginUsers, restoresUsers, usersIn, withUsers } from "./users.js";
@@ -157,7 +158,7 @@ async function write(
 
 async function restorableLeases(
   client: Quorate,
-  { leases = [] }: BackupHead,
+  { leases = [] }: BackupHeader,
   terminal: Terminal,
 ): Promise<readonly SavedLease[]> {
   if (leases.length === 0 || (await hasFeature(client, "restoredLeases"))) return leases;

@@ -1,3 +1,4 @@
+import { compileSchema, formatIssue, type SchemaValidator } from "@quorate/common/recipes/config-schema";
 import type { JsonSchema } from "@quorate/sdk";
 import type { Options } from "../../arguments/option.js";
 import { CommandFailure } from "../../errors/command-failure.js";
@@ -17,16 +18,13 @@ export const schemaOptions = {
   },
 } as const satisfies Options;
 
-/** Returns what is wrong with documents; an empty list if nothing is. */
-export type DocumentCheck = (documents: Readonly<Record<string, unknown>>) => readonly string[];
-
 /**
  * The check that a file with a JSON Schema describes, of draft 7 or 2020-12; `format` is ignored. Without a
  * file everything is valid.
  *
  * @throws CommandFailure (usage) when the file cannot be read or is not a JSON Schema.
  */
-export async function readSchema(file: string | undefined, terminal: Terminal): Promise<DocumentCheck> {
+export async function readSchema(file: string | undefined, terminal: Terminal): Promise<SchemaValidator> {
   return file === undefined
     ? () => []
     : checkOf(await schemaIn(file, "--schema", terminal), `--schema: ${file}`);
@@ -51,20 +49,9 @@ export async function schemaIn(file: string, what: string, terminal: Terminal): 
  * The check that a JSON Schema describes. @throws CommandFailure (usage), which begins with `what`, when it
  * is none.
  */
-export async function checkOf(schema: JsonSchema, what: string): Promise<DocumentCheck> {
-  const options = { allErrors: true, strict: false, validateFormats: false } as const;
-  const ajv = /draft-07/.test(JSON.stringify("$schema" in schema ? schema.$schema : ""))
-    ? new (await import("ajv")).Ajv(options)
-    : new (await import("ajv/dist/2020.js")).Ajv2020(options);
+export async function checkOf(schema: JsonSchema, what: string): Promise<SchemaValidator> {
   try {
-    const validate = ajv.compile(schema);
-    return (documents) => {
-      if (validate(documents)) return [];
-      return (validate.errors ?? []).map(({ instancePath, message = "is not valid" }) => {
-        const where = instancePath.slice(1).replaceAll("/", ".");
-        return where === "" ? message : `${where}: ${message}`;
-      });
-    };
+    return await compileSchema(schema);
   } catch (cause) {
     const reason = cause instanceof Error ? cause.message : String(cause);
     throw new CommandFailure(exitCode.usage, `${what} is no JSON Schema: ${reason}`, { cause });
@@ -74,10 +61,10 @@ export async function checkOf(schema: JsonSchema, what: string): Promise<Documen
 /** @throws CommandFailure when something is wrong with the documents. */
 export function mustBeRight(
   path: string,
-  check: DocumentCheck,
+  check: SchemaValidator,
   documents: Readonly<Record<string, unknown>>,
 ): void {
-  const problems = check(documents);
+  const problems = check(documents).map(formatIssue);
   if (problems.length === 0) return;
   throw new CommandFailure(exitCode.failed, `${path} is not as the schema says: ${problems.join("; ")}`);
 }

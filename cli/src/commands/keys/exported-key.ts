@@ -1,3 +1,4 @@
+import { parseExportRecord } from "@quorate/common/backup/exported-key";
 import { CommandFailure } from "../../errors/command-failure.js";
 import { exitCode } from "../../errors/exit-code.js";
 import { slipsIn } from "../../files/text.js";
@@ -29,24 +30,10 @@ export function parsedLine(line: string, number: number): unknown {
  * @throws CommandFailure (usage) that names the line.
  */
 export function exportedRecord(record: unknown, number: number): ExportedKey {
-  if (typeof record !== "object" || record === null) throw refused(number, "is no object");
-  const { key, value, encoding, lease } = {
-    key: null,
-    value: null,
-    encoding: undefined,
-    lease: 0,
-    ...record,
-  };
-  if (typeof key !== "string") throw refused(number, "has no key and value");
-  if (typeof value === "number" || typeof value === "boolean")
-    throw refused(number, `has the value ${value}, which is no text: write it in quotes`);
-  if (typeof value !== "string") throw refused(number, "has no key and value");
-  if (encoding !== undefined && encoding !== "base64") throw refused(number, `has an unknown encoding`);
-  const bytes = Buffer.from(value, encoding === "base64" ? "base64" : "utf8");
-  // Node.js skips invalid characters.
-  if (encoding === "base64" && bytes.toString("base64") !== value)
-    throw refused(number, "has a value that is no base64");
-  return { key, value: bytes, leased: lease !== 0 };
+  const parsed = parseExportRecord(record);
+  if ("problem" in parsed) throw refused(number, parsed.problem);
+  const { key, value, encoding, leased } = parsed;
+  return { key, value: Buffer.from(value, encoding), leased };
 }
 
 /** The failure for a line that does not belong in an export. */

@@ -1,3 +1,4 @@
+import { exportMetadata } from "@quorate/common/backup/exported-key";
 import type { Entry, ListedNode, WalkOptions } from "@quorate/sdk";
 import { readOf, readOptions } from "../../arguments/read-options.js";
 import { wholeNumber } from "../../arguments/whole-number.js";
@@ -5,7 +6,7 @@ import { withClient } from "../../client/client.js";
 import { type CommandContext, defineCommand } from "../../command.js";
 import { CommandFailure } from "../../errors/command-failure.js";
 import { exitCode } from "../../errors/exit-code.js";
-import { entryMetadataJson, keyJson, valueJson, valueLine } from "../../output/entry.js";
+import { keyJson, valueJson, valueLine } from "../../output/entry.js";
 import { historyJson } from "../../output/json.js";
 import type { ListOutput } from "../../output/output.js";
 import { type Column, tableLines } from "../../output/table.js";
@@ -142,5 +143,5 @@ function nodeRow(node: ListedNode): string[] {
 function nodeJson(node: ListedNode, withValue: boolean): object {
   const place = { key: node.path, children: node.childCount };
   if (node.entry === undefined) return place;
-  return { ...place, ...(withValue ? valueJson(node.entry.value) : {}), ...entryMetadataJson(node.entry) };
+  return { ...place, ...(withValue ? valueJson(node.entry.value) : {}), ...exportMetadata(node.entry) };
 }

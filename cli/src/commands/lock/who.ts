@@ -1,4 +1,4 @@
-import { holdersAmong, innerQueues, queuePositionOf } from "@quorate/proto/queues";
+import { holdersAmong, innerQueues, queuePositionOf } from "@quorate/common/recipes/lock-queues";
 import type { Entry } from "@quorate/sdk";
 import { readOptions } from "../../arguments/read-options.js";
 import { withClient } from "../../client/client.js";

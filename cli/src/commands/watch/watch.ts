@@ -1,3 +1,4 @@
+import { exportMetadata } from "@quorate/common/backup/exported-key";
 import type { WatchEvent } from "@quorate/sdk";
 import { parseDurationMs } from "../../arguments/duration.js";
 import { wholeNumber } from "../../arguments/whole-number.js";
@@ -5,7 +6,7 @@ import { withClient } from "../../client/client.js";
 import { defineCommand } from "../../command.js";
 import { CommandFailure } from "../../errors/command-failure.js";
 import { exitCode } from "../../errors/exit-code.js";
-import { entryMetadataJson, userJson, valueJson, valueLine } from "../../output/entry.js";
+import { userJson, valueJson, valueLine } from "../../output/entry.js";
 import { historyJson } from "../../output/json.js";
 import type { Output } from "../../output/output.js";
 import { type ProgramInput, runProgram } from "../../programs/run-program.js";
@@ -148,9 +149,9 @@ function eventJson(event: WatchEvent, history: string | undefined): object {
     ...userJson(user),
     ...historyJson(history),
     ...(synthesized ? { synthesized } : {}),
-    ...(entry === undefined ? {} : { ...valueJson(entry.value), ...entryMetadataJson(entry) }),
+    ...(entry === undefined ? {} : { ...valueJson(entry.value), ...exportMetadata(entry) }),
     ...(previous === undefined
       ? {}
-      : { previous: { ...valueJson(previous.value), ...entryMetadataJson(previous) } }),
+      : { previous: { ...valueJson(previous.value), ...exportMetadata(previous) } }),
   };
 }

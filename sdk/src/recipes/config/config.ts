@@ -1,4 +1,6 @@
 import diff from "microdiff";
+import { compileSchema } from "#common/recipes/config-schema";
+import { ConfigPaths } from "#common/recipes/configurations";
 import {
   Compacted,
   type DocumentIssue,
@@ -20,10 +22,10 @@ import { Cache } from "../cache/cache.js";
 import type { CachedClient } from "../cache/subtree-feed.js";
 import { configCalls } from "./arguments.js";
 import type { ConfigOptions, PublishOptions } from "./config-options.js";
-import { checkOf, type JsonSchema } from "./kept-schema.js";
 import { type Change, changed, publication, schemaChange } from "./publication.js";
+import type { JsonSchema } from "./schemas.js";
 import { type Documents, issuesShown, type PublishedDocuments, type Schemas, validated } from "./schemas.js";
-import { ConfigPaths, type ConfigVersion, type StoredState } from "./stored-state.js";
+import { type ConfigVersion, readStoredState, type StoredState } from "./stored-state.js";
 
 /** What a configuration needs from a client. */
 export interface ConfigClient extends CachedClient {
@@ -196,7 +198,7 @@ export class Config<Of extends Schemas> extends Handle implements AsyncDisposabl
     const stored = this.#stored;
     if (schema === undefined && stored.schema === undefined) return { revision: stored.revision };
     if (schema !== undefined) {
-      const check = await checkOf(schema).catch((cause: Error) => {
+      const check = await compileSchema(schema).catch((cause: Error) => {
         throw new InvalidArgument(`keepSchema: schema: it is no JSON Schema: ${cause.message}`, { cause });
       });
       this.#mustPass("keepSchema", check(Object.fromEntries(changed(stored))));
@@ -268,7 +270,7 @@ export class Config<Of extends Schemas> extends Handle implements AsyncDisposabl
   }
 
   get #stored(): StoredState {
-    return this.#paths.read(this.#cache.entries());
+    return readStoredState(this.#paths, this.#cache.entries());
   }
 
   #version(revision: number): ConfigVersion {
@@ -303,7 +305,7 @@ export class Config<Of extends Schemas> extends Handle implements AsyncDisposabl
       throw new InvalidDocument(`publish ${this.#path}: ${issuesShown(issues)}`, issues, undefined);
     }
     if (stored.schema !== undefined) {
-      const check = await checkOf(parsed(stored.schema.text));
+      const check = await compileSchema(parsed(stored.schema.text));
       this.#mustPass("publish", check(Object.fromEntries(changed(stored, change))));
     }
     const published = publication(this.#paths, stored, change, note);

@@ -1,10 +1,11 @@
+import type { ConfigPaths } from "#common/recipes/configurations";
 import { bounds } from "../../bounds.js";
 import { TooLarge } from "../../errors/quorate-error.js";
 import { compare } from "../../kv/compare.js";
 import { op } from "../../kv/op.js";
 import type { TxnCompare, TxnOp, TxnSpec } from "../../kv/txn.js";
-import type { JsonSchema } from "./kept-schema.js";
-import type { ConfigPaths, StoredState } from "./stored-state.js";
+import type { JsonSchema } from "./schemas.js";
+import type { StoredState } from "./stored-state.js";
 
 /** Documents by name, as JSON values; undefined for those to delete. */
 export type Change = ReadonlyMap<string, unknown>;

@@ -2,7 +2,7 @@ import type { StandardSchemaV1 } from "@standard-schema/spec";
 import { optional, readAt } from "../../arguments/readers.js";
 import { Refusal, unexpected } from "../../arguments/refusal.js";
 import { bounds } from "../../bounds.js";
-import type { JsonSchema } from "./kept-schema.js";
+import type { JsonSchema } from "./schemas.js";
 
 /** A document's name: valid as a part of a path, and never `__proto__`. */
 const documentName = /^[a-zA-Z0-9][\w-]{0,63}$/;

@@ -1,8 +1,12 @@
 import type { StandardSchemaV1 } from "@standard-schema/spec";
+import { formatIssue } from "#common/recipes/config-schema";
 import type { DocumentIssue } from "../../errors/quorate-error.js";
 
 /** The schema of each document of a configuration, by name: from zod, valibot, arktype and others. */
 export type Schemas = Readonly<Record<string, StandardSchemaV1>>;
+
+/** A JSON Schema, of draft 7 or 2020-12, of an object of the documents by name. */
+export type JsonSchema = Readonly<Record<string, unknown>>;
 
 /** The documents as their schemas return them. */
 export type Documents<Of extends Schemas> = {
@@ -68,10 +72,6 @@ function areDocumentsOf<Of extends Schemas>(
 
 /** The first few issues, in words. */
 export function issuesShown(issues: readonly DocumentIssue[]): string {
-  const shown = issues.slice(0, 3).map(({ document, path, message }) => {
-    // What a schema says of all documents together names none.
-    const where = [document, ...path].join(".");
-    return where === "" ? message : `${where}: ${message}`;
-  });
+  const shown = issues.slice(0, 3).map(formatIssue);
   return [...shown, ...(issues.length > 3 ? [`and ${issues.length - 3} more`] : [])].join("; ");
 }

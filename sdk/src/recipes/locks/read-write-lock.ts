@@ -1,3 +1,4 @@
+import { readersOf, writersOf } from "#common/recipes/lock-queues";
 import { Contender } from "../ownership/contender.js";
 import type { LockOptions } from "../ownership/options.js";
 import type { QueueClient } from "../ownership/queue-client.js";
@@ -7,9 +8,6 @@ import { Lock } from "./lock.js";
 // Readers and writers each have a queue below the key. Entries are named by the revision that created them,
 // so both queues share one order, and nobody overtakes: a reader that comes after a waiting writer waits for
 // it. An etcd client that queues for the key itself counts as a writer.
-
-export const readersOf = (key: string): string => `${key}/read`;
-export const writersOf = (key: string): string => `${key}/write`;
 
 /** Waits for a read lock: until every writer that came before is gone. */
 export async function acquireReadLock(client: QueueClient, key: string, options: LockOptions): Promise<Lock> {

@@ -1,4 +1,10 @@
-import { isEtcdContender } from "@quorate/proto/queues";
+import {
+  holdersOf,
+  isEtcdContender,
+  readersOf,
+  releaseRequestPath,
+  writersOf,
+} from "#common/recipes/lock-queues";
 import { compare } from "../../kv/compare.js";
 import type { Entry } from "../../kv/entry.js";
 import { op } from "../../kv/op.js";
@@ -7,9 +13,6 @@ import { etcdContenders } from "../ownership/etcd-contenders.js";
 import type { ReleaseRequestOptions } from "../ownership/options.js";
 import { isQueued, ownerOf, queuePages } from "../ownership/queue.js";
 import type { QueueClient } from "../ownership/queue-client.js";
-import { requestPath } from "../ownership/release-request.js";
-import { readersOf, writersOf } from "./read-write-lock.js";
-import { holdersOf } from "./semaphore.js";
 
 type AskingClient = Pick<QueueClient, "list" | "txn">;
 
@@ -29,7 +32,7 @@ export async function requestRelease(
     listening.map(({ path, createRevision, lease }) => {
       // An owner that is gone by now needs no request.
       const compares = [compare.createRevision(path).equals(createRevision)];
-      return client.txn({ compares, then: [op.put(requestPath(path), note, { lease })] }, options);
+      return client.txn({ compares, then: [op.put(releaseRequestPath(path), note, { lease })] }, options);
     }),
   );
   return owners.length > 0;

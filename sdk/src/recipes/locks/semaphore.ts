@@ -1,3 +1,4 @@
+import { holdersOf, waitersOf } from "#common/recipes/lock-queues";
 import { SessionExpired } from "../../errors/quorate-error.js";
 import { abortWith } from "../../process/abort-listeners.js";
 import { patiently } from "../../process/retry.js";
@@ -33,7 +34,7 @@ export class Permit extends Held {
     const semaphore = { client, holders: holdersOf(key), permits, value, onWait };
     return whileWaiting(client, key, options, async (stop) => {
       for (;;) {
-        const turn = await Contender.contend(client, `${key}/turn`, value, stop, {
+        const turn = await Contender.contend(client, waitersOf(key), value, stop, {
           ...exclusiveTurn,
           onWait,
         });
@@ -47,11 +48,6 @@ export class Permit extends Held {
   release(): Promise<void> {
     return this.giveUp();
   }
-}
-
-/** The key below which the taken permits of a semaphore have their entries. */
-export function holdersOf(key: string): string {
-  return `${key}/held`;
 }
 
 /** A semaphore, as seen by a client that wants a permit. */

@@ -1,4 +1,4 @@
-import { etcdEnd, etcdStart, isEtcdContender } from "@quorate/proto/queues";
+import { etcdEnd, etcdStart, isEtcdContender } from "#common/recipes/lock-queues";
 import { bounds } from "../../bounds.js";
 import type { Entry } from "../../kv/entry.js";
 import type { ListOptions } from "../../kv/options.js";

@@ -1,9 +1,9 @@
+import { releaseRequestPath } from "#common/recipes/lock-queues";
 import { Fenced, Internal, QuorateError, SessionExpired } from "../../errors/quorate-error.js";
 import type { Entry } from "../../kv/entry.js";
 import { patiently } from "../../process/retry.js";
 import { placeInQueue, type QueueEntry } from "./queue.js";
 import type { QueueClient } from "./queue-client.js";
-import { requestPath } from "./release-request.js";
 
 /** Why an entry is gone: it expired with its session, or somebody deleted it. */
 export function goneError(client: QueueClient, { key, path }: QueueEntry): QuorateError {
@@ -102,7 +102,7 @@ export class OwnEntry {
 
   #heed(entry: Entry | undefined): void {
     const { key, path } = this.#entry;
-    if (entry?.path !== requestPath(path)) return;
+    if (entry?.path !== releaseRequestPath(path)) return;
     const note = entry.text();
     const message = `${key}: ${entry.user || "somebody"} asks for it${note === "" ? "" : `: ${note}`}`;
     this.#releaseRequest.abort(new DOMException(message, "AbortError"));

@@ -1,4 +1,4 @@
-import { isEtcdContender } from "@quorate/proto/queues";
+import { isEtcdContender } from "#common/recipes/lock-queues";
 import { bounds } from "../../bounds.js";
 import { InvalidArgument } from "../../errors/quorate-error.js";
 import type { Entry } from "../../kv/entry.js";

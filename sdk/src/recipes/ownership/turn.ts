@@ -1,4 +1,4 @@
-import { isEtcdContender } from "@quorate/proto/queues";
+import { isEtcdContender } from "#common/recipes/lock-queues";
 import { duration } from "../../errors/duration.js";
 import {
   Compacted,

@@ -1,3 +1,4 @@
+import type { GroupPaths } from "#common/recipes/partition-groups";
 import type { QuorateError } from "../../errors/quorate-error.js";
 import { abortOf, onceAborted } from "../../process/abort-listeners.js";
 import { Deadline } from "../../process/deadline.js";
@@ -5,7 +6,7 @@ import { RefusalWarning } from "../../process/refusal-warning.js";
 import type { RunListeners } from "../ownership/options.js";
 import type { SessionSource } from "../ownership/queue-client.js";
 import { type OwnedWork, runWhileOwned } from "../ownership/run-while-owned.js";
-import type { Group, GroupPaths } from "./group.js";
+import type { Group } from "./group.js";
 import { Partition } from "./partition.js";
 
 /** Options of {@link PartitionRuns}. */

@@ -1,3 +1,4 @@
+import { GroupPaths } from "#common/recipes/partition-groups";
 import { Closed, HistoryChanged } from "../../errors/quorate-error.js";
 import { onceAborted } from "../../process/abort-listeners.js";
 import { Deadline } from "../../process/deadline.js";
@@ -9,7 +10,7 @@ import { PersistentKey } from "../discovery/persistent-key.js";
 import type { SessionSource } from "../ownership/queue-client.js";
 import type { OwnedWork } from "../ownership/run-while-owned.js";
 import { partitionWorkerCalls } from "./arguments.js";
-import { type Group, GroupPaths } from "./group.js";
+import { type Group, readGroup } from "./group.js";
 import { IdleWatch } from "./idle-watch.js";
 import type { PartitionsOptions } from "./options.js";
 import { OwnWork } from "./own-work.js";
@@ -71,7 +72,7 @@ export class PartitionWorker extends Handle implements AsyncDisposable {
       onChange: () => this.#changed(),
     });
     this.#idle = new IdleWatch(paths.root, listeners.onIdle);
-    this.#group = paths.read(cache.entries());
+    this.#group = readGroup(paths, cache.entries());
     this.#planner = new Planner({ sessions, path: paths.workers, id, settleMs, group: () => this.#group });
     cache.onChange(() => this.#look());
     for (const signal of [key.signal, cache.signal]) onceAborted(signal, () => this.#end(signal.reason));
@@ -193,7 +194,7 @@ export class PartitionWorker extends Handle implements AsyncDisposable {
 
   #look(): void {
     if (this.signal.aborted) return;
-    this.#group = this.#parts.paths.read(this.#parts.cache.entries());
+    this.#group = readGroup(this.#parts.paths, this.#parts.cache.entries());
     this.#runs.follow(this.#group);
     this.#planner.look();
     this.#changed();

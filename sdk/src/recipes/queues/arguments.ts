@@ -1,3 +1,4 @@
+import { PRIORITY_MAX } from "#common/recipes/message-queues";
 import { call, options } from "../../arguments/call.js";
 import { optionsOf } from "../../arguments/option-reader.js";
 import { callOptions, value, work } from "../../arguments/parameters.js";
@@ -17,7 +18,6 @@ import { bounds } from "../../bounds.js";
 import { mutationOptions } from "../../kv/option-readers.js";
 import { acquireOptions } from "../ownership/arguments.js";
 import type { ConsumeOptions, MessageOptions, QueueOptions, RetryOptions, SendOptions } from "./options.js";
-import { PRIORITY_MAX } from "./queue-paths.js";
 
 export const queueOptions = optionsOf<QueueOptions>({
   attemptsMax: positiveNumber,

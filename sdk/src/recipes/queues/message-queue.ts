@@ -1,3 +1,4 @@
+import { messageOfClaim, QueuePaths } from "#common/recipes/message-queues";
 import { bounds } from "../../bounds.js";
 import type { ClusterClock } from "../../cluster/cluster-clock.js";
 import { isFinal, isPassing } from "../../errors/classification.js";
@@ -25,7 +26,6 @@ import { whileWaiting } from "../ownership/waiting.js";
 import { queueCalls } from "./arguments.js";
 import { giveBack, Message } from "./message.js";
 import type { ConsumeOptions, MessageOptions, QueueCount, QueueOptions, SendOptions } from "./options.js";
-import { claimed, QueuePaths } from "./queue-paths.js";
 import { Claimant } from "./receive.js";
 
 /** The longest time before a message is delivered again, in milliseconds. */
@@ -190,7 +190,7 @@ export class MessageQueue extends Handle {
           last = { path, kind: place.dueMs > (nowMs ?? 0) ? "delayed" : "ready" };
           count[last.kind] += 1;
         } else if (this.#paths.isDeadLetter(path)) count.dead += 1;
-        else if (last !== undefined && claimed(path) === last.path) {
+        else if (last !== undefined && messageOfClaim(path) === last.path) {
           // A claim directly follows its message; other entries may wait behind the claim.
           count[last.kind] -= 1;
           count.taken += 1;

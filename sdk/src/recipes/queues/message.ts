@@ -1,3 +1,4 @@
+import { claimOf, deliveriesOf, type MessageLocation, type QueuePaths } from "#common/recipes/message-queues";
 import type { ClusterClock } from "../../cluster/cluster-clock.js";
 import { Closed, OutcomeUnknown, type QuorateError } from "../../errors/quorate-error.js";
 import type { Entry } from "../../kv/entry.js";
@@ -12,11 +13,10 @@ import { entryPath } from "../ownership/queue.js";
 import type { QueueClient } from "../ownership/queue-client.js";
 import { messageCalls } from "./arguments.js";
 import type { RetryOptions } from "./options.js";
-import { claimOf, deliveriesOf, type Place, type QueuePaths } from "./queue-paths.js";
 
 /** A message that was claimed. */
 export interface Claim {
-  readonly place: Place;
+  readonly place: MessageLocation;
   readonly entry: Entry;
   readonly token: number;
   readonly attempt: number;

@@ -1,3 +1,10 @@
+import {
+  claimOf,
+  deliveriesOf,
+  type MessageLocation,
+  messageOfClaim,
+  type QueuePaths,
+} from "#common/recipes/message-queues";
 import { bounds } from "../../bounds.js";
 import type { ClusterClock } from "../../cluster/cluster-clock.js";
 import { SessionExpired } from "../../errors/quorate-error.js";
@@ -9,7 +16,6 @@ import { untilDeadline } from "../../process/timeout.js";
 import type { WatchEvent } from "../../watch/watch-event.js";
 import type { QueueClient } from "../ownership/queue-client.js";
 import { type Claim, giveBack } from "./message.js";
-import { claimed, claimOf, deliveriesOf, type Place, type QueuePaths } from "./queue-paths.js";
 
 /** Fewest and most free messages that one look asks for: that many receivers can go for different ones. */
 const FREE_MIN = 32;
@@ -25,7 +31,7 @@ const MISSES_MAX = 8;
 /** The messages that can be delivered. */
 interface Look {
   /** In the order of delivery. */
-  readonly free: readonly Place[];
+  readonly free: readonly MessageLocation[];
   /** Changes after this revision may have been missed. */
   readonly revision: number;
   /** When the next one is due; Infinity if there is none. */
@@ -136,7 +142,7 @@ export class Claimant {
   }
 
   /** Returns whether nobody else was quicker. */
-  async #claim(receiver: Receiver, place: Place): Promise<boolean> {
+  async #claim(receiver: Receiver, place: MessageLocation): Promise<boolean> {
     const { signal } = receiver;
     try {
       const claim = await patiently(() => claimOrGiveBack(this.#client, place, signal), signal);
@@ -169,7 +175,7 @@ async function scan(
   from: string | undefined,
   count: number,
 ): Promise<Look> {
-  const free: Place[] = [];
+  const free: MessageLocation[] = [];
   const options = { recursive: true, keysOnly: true, signal } as const;
   let behind = from;
   let seen: number | undefined;
@@ -182,7 +188,7 @@ async function scan(
       if (from !== paths.ready && path > paths.ready)
         return { free, revision: seen, dueMs: Number.POSITIVE_INFINITY };
       // A claim directly follows its message.
-      if (claimed(path) === free.at(-1)?.path && free.length > 0) free.pop();
+      if (messageOfClaim(path) === free.at(-1)?.path && free.length > 0) free.pop();
       const place = paths.place(path);
       if (place === undefined) continue;
       // Only messages that were delayed have a time, and need a clock.
@@ -199,7 +205,7 @@ async function scan(
 /** Undefined when somebody else was quicker. */
 async function claimOrGiveBack(
   client: QueueClient,
-  place: Place,
+  place: MessageLocation,
   signal: AbortSignal,
 ): Promise<Claim | undefined> {
   // Wait until the outcome is known or the session over: a claim given up half-way could keep the message
@@ -217,7 +223,7 @@ async function claimOrGiveBack(
   }
 }
 
-async function claimPlace(client: QueueClient, place: Place): Promise<Claim | undefined> {
+async function claimPlace(client: QueueClient, place: MessageLocation): Promise<Claim | undefined> {
   const { path } = place;
   const outcome = await client.txn(
     {
@@ -271,6 +277,6 @@ async function untilNews(
 /** Whether a message was added, or a claim ended without its message, whose delete would come first. */
 function isNews({ kind, path }: WatchEvent, paths: QueuePaths, gone: string): boolean {
   if (kind === "put") return paths.place(path) !== undefined;
-  const message = claimed(path);
+  const message = messageOfClaim(path);
   return message !== undefined && message !== gone;
 }

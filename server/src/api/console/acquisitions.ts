@@ -1,4 +1,5 @@
 import type { JsonObject } from "@bufbuild/protobuf";
+import { parseSequentialPath, queueAt } from "@quorate/common/recipes/lock-queues";
 import { type Ask, each, numberIn, objectsIn, textIn } from "./ask.js";
 import { hadEtcdContender } from "./held-entries.js";
 
@@ -17,18 +18,20 @@ export async function acquisitions({ paths }: JsonObject, ask: Ask): Promise<Jso
 }
 
 async function acquired(path: string, oldest: number, newest: number, ask: Ask): Promise<number> {
-  const [, queue, created] = /^(.+)\/(\d{16})$/.exec(path) ?? [];
-  if (queue === undefined || Number(created) < oldest) return 0;
+  const entry = parseSequentialPath(path);
+  if (entry === undefined || entry.revision < oldest) return 0;
+  const { directory: queue, revision: created } = entry;
+  const { kind } = queueAt(queue);
   // A permit makes a place of its own. Readers and writers wait for the places of both their queues.
-  if (queue.endsWith("/held")) return Number(created);
-  if (/\/(?:read|write)$/.test(queue)) return 0;
+  if (kind === "held") return created;
+  if (kind === "read" || kind === "write") return 0;
   // The search below compares names, and those of etcd clients do not show their order.
-  if (await hadEtcdContender(queue, Number(created), ask)) return 0;
+  if (await hadEtcdContender(queue, created, ask)) return 0;
   const isFirst = async (revision: number): Promise<boolean> => {
     const { nodes } = await ask("KV/list", { path: queue, revision, keysOnly: true, limit: 1 });
     return objectsIn(nodes)[0]?.path === path;
   };
-  let waited = Number(created);
+  let waited = created;
   if (await isFirst(waited)) return waited;
   if (!(await isFirst(newest))) return 0;
   // Who is first stays first: all who come later are behind.

@@ -1,4 +1,5 @@
 import type { JsonObject } from "@bufbuild/protobuf";
+import { configDirectories } from "@quorate/common/recipes/configurations";
 import { type Ask, objectIn, objectsIn, textIn } from "./ask.js";
 import { findDirectories } from "./directories.js";
 
@@ -13,10 +14,15 @@ const DOCUMENTS_MAX = 200;
 export function configurations(request: JsonObject, ask: Ask): Promise<JsonObject> {
   return findDirectories(textIn(request.path, "path"), ask, async (path, children) => {
     const has = (wanted: string): boolean => children.some(({ name }) => name === wanted);
-    if (!has(".versions") && !has(".schema")) return undefined;
+    if (!has(configDirectories.versions) && !has(configDirectories.schema)) return undefined;
     const { nodes } = await ask("KV/list", { path, keysOnly: true, limit: DOCUMENTS_MAX });
     const documents = objectsIn(nodes).flatMap(({ entry }) => (entry === undefined ? [] : [objectIn(entry)]));
     const flags = has("flags") ? (await ask("KV/get", { path: `${path}/flags` })).entry : undefined;
-    return { path, documents, hasSchema: has(".schema"), ...(flags === undefined ? {} : { flags }) };
+    return {
+      path,
+      documents,
+      hasSchema: has(configDirectories.schema),
+      ...(flags === undefined ? {} : { flags }),
+    };
   });
 }

@@ -1,19 +1,22 @@
 import type { JsonObject } from "@bufbuild/protobuf";
-import { etcdStart, innerQueues, type QueuedEntry, queuePositionOf } from "@quorate/proto/queues";
+import {
+  etcdStart,
+  innerQueues,
+  mayBeEtcdContender,
+  parseSequentialPath,
+  type QueuedEntry,
+  queueAt,
+  queuePositionOf,
+  releaseRequestTarget,
+} from "@quorate/common/recipes/lock-queues";
+import { isClaim } from "@quorate/common/recipes/message-queues";
+import { groupOfWorker, parsePartitionLock } from "@quorate/common/recipes/partition-groups";
 import { RequestError } from "../../operations/errors.js";
 import { type Ask, directoryOf, each, numberIn, objectIn, objectsIn, textIn } from "./ask.js";
 
 /** Keys that are read of one directory at once: the first in the queue of a lock are who holds it. */
 const DIRECTORY_KEYS_MAX = 1_000;
 
-/** A place in the queue of a lock or election, or in one of those of a read-write lock or semaphore. */
-const queued = /^(.+?)(?:\/(read|write|held|turn))?\/(\d{16})$/;
-/** Who has received a message is in a queue alone. */
-const claimed = /\/messages\/(?:ready|later)-[^/]+\/\d{16}\/claim\/\d{16}$/;
-/** Asks whoever has the place above to release what it holds. */
-const requested = /\/\d{16}\/release$/;
-/** May be the entry of an etcd client, which is named after its lease. */
-const namedInHex = /^(.+)\/[1-9a-f][0-9a-f]{0,15}$/;
 /** For each kind of contender, the directories that can hold its rivals; "" is the key itself. */
 const beside: Readonly<Record<string, readonly string[]>> = {
   etcd: ["", ...innerQueues],
@@ -32,7 +35,7 @@ export async function heldEntries(of: string, paths: readonly string[], ask: Ask
       return await inQueues(paths, ask);
     case "services":
       return await together(
-        paths.filter((path) => !queued.test(path)),
+        paths.filter((path) => parseSequentialPath(path) === undefined),
         ask,
       );
     default:
@@ -45,29 +48,28 @@ export async function heldEntries(of: string, paths: readonly string[], ask: Ask
  * With them is who asks for the release of what these paths hold.
  */
 async function inQueues(paths: readonly string[], ask: Ask): Promise<JsonObject[]> {
-  const groups = new Set(paths.flatMap((path) => /^(.+)\/workers\/[^/]+$/.exec(path)?.[1] ?? []));
+  const groups = new Set(paths.flatMap((path) => groupOfWorker(path) ?? []));
   const queues = new Set<string>();
   const add = (lock: string, kind: string): void => {
     for (const name of beside[kind] ?? [""]) queues.add(name === "" ? lock : `${lock}/${name}`);
   };
   for (const path of paths) {
-    const [, lock, kind = ""] = claimed.test(path) ? [] : (queued.exec(path) ?? []);
+    const directory = parseSequentialPath(path)?.directory;
+    if (directory === undefined || isClaim(directory)) continue;
+    const { key: lock, kind } = queueAt(directory);
     // Partitions are shown with the group whose workers have them.
-    const group = /^(.+)\/partitions\/\d+$/.exec(lock ?? "")?.[1];
-    if (lock === undefined || (group !== undefined && groups.has(group))) continue;
+    const partition = parsePartitionLock(lock);
+    if (partition !== undefined && groups.has(partition.group)) continue;
     add(lock, kind);
   }
-  const candidates = await together(
-    paths.filter((path) => namedInHex.test(path)),
-    ask,
-  );
+  const candidates = await together(paths.filter(mayBeEtcdContender), ask);
   for (const entry of candidates) {
     const position = queuePositionOf(queuedEntry(entry));
     if (position?.kind === "etcd") add(position.key, position.kind);
   }
   const found = await each([...queues], (path) => contenders(path, ask));
   const requests = await together(
-    paths.filter((path) => requested.test(path)),
+    paths.filter((path) => releaseRequestTarget(path) !== undefined),
     ask,
   );
   return [...found.flat(), ...requests];

@@ -1,4 +1,5 @@
 import type { JsonObject } from "@bufbuild/protobuf";
+import { claimOf, parseLane, QueuePaths, queueDirectories } from "@quorate/common/recipes/message-queues";
 import { type Ask, each, numberIn, objectsIn, textIn } from "./ask.js";
 import { findDirectories, nameOf } from "./directories.js";
 
@@ -22,16 +23,17 @@ interface Counted {
 export function queues(request: JsonObject, ask: Ask): Promise<JsonObject> {
   const looks = { left: LOOKED_MAX };
   return findDirectories(textIn(request.path, "path"), ask, async (path, children) => {
-    if (!children.every(({ name }) => name === "messages" || name === "dead")) return undefined;
+    if (!children.every(({ name }) => Object.hasOwn(queueDirectories, name))) return undefined;
+    const paths = new QueuePaths(path);
     const { children: parts } = await countedIn(path, ask);
-    const dead = parts.find(({ name }) => name === "dead")?.children ?? 0;
-    const { children: lanes, more } = await countedIn(`${path}/messages`, ask);
+    const dead = parts.find(({ name }) => name === queueDirectories.dead)?.children ?? 0;
+    const { children: lanes, more } = await countedIn(paths.messages, ask);
     const counted = lanes.flatMap((lane) => countedLane(lane) ?? []);
     const sum = (isDelayed: boolean): number =>
       counted.reduce((all, lane) => all + (lane.isDelayed === isDelayed ? lane.messages : 0), 0);
     let received = 0;
     for (const { name, isDelayed } of counted) {
-      if (!isDelayed) received += await receivedIn(`${path}/messages/${name}`, looks, ask);
+      if (!isDelayed) received += await receivedIn(`${paths.messages}/${name}`, looks, ask);
     }
     return { path, waiting: sum(false), received, delayed: sum(true), dead, more };
   });
@@ -44,7 +46,7 @@ async function receivedIn(lane: string, looks: { left: number }, ask: Ask): Prom
   const tried = objectsIn(nodes).filter(({ isDirectory }) => isDirectory === true);
   looks.left -= 1 + tried.length;
   const claims = await each(tried, ({ path }) =>
-    ask("KV/children", { path: `${textIn(path)}/claim`, limit: 1 }),
+    ask("KV/children", { path: claimOf(textIn(path)), limit: 1 }),
   );
   return claims.filter((claim) => objectsIn(claim.nodes).length > 0).length;
 }
@@ -54,9 +56,9 @@ function countedLane({
   name,
   children,
 }: Counted): { name: string; messages: number; isDelayed: boolean } | undefined {
-  const [, due] = /^(?:ready-\d|later-(\d{16})-\d-\d+)$/.exec(name) ?? [""];
-  if (!/^(?:ready|later)-/.test(name) || children === 0) return undefined;
-  return { name, messages: children, isDelayed: due !== undefined && Number(due) > Date.now() };
+  const lane = parseLane(name);
+  if (lane === undefined || children === 0) return undefined;
+  return { name, messages: children, isDelayed: lane.dueMs > Date.now() };
 }
 
 async function countedIn(path: string, ask: Ask): Promise<{ children: Counted[]; more: boolean }> {

@@ -1,5 +1,5 @@
 import { randomBytes } from "node:crypto";
-import { administratorsIn, savedAuthRecord } from "@quorate/proto/backup";
+import { administratorsIn, savedAuthRecord } from "@quorate/common/backup/auth-records";
 import { bounds } from "../../bounds.js";
 import { freshToken } from "../../node/tokens/fresh-token.js";
 import {

@@ -1,9 +1,9 @@
 import { readFile, stat } from "node:fs/promises";
+import { decodeTextFile } from "@quorate/common/text-encoding";
 import { createLocalJWKSet, errors, type JSONWebKeySet, type JWTVerifyGetKey } from "jose";
 import type { Logger } from "pino";
 import { bounds } from "../../bounds.js";
 import { ConfigurationError } from "../../options/configuration-error.js";
-import { textOf } from "../../options/text-file.js";
 
 /** The source of an issuer's keys. */
 interface KeySource {
@@ -111,7 +111,7 @@ function fileSource(path: string): KeySource {
       const { mtimeMs, ino, size } = await stat(path);
       const now = `${mtimeMs} ${ino} ${size}`;
       if (now === seen) return undefined;
-      const text = textOf(await readFile(path));
+      const text = decodeTextFile(await readFile(path));
       seen = now;
       return text;
     },

@@ -1,4 +1,4 @@
-import { type SavedAuthRecord, savedAuthRecord } from "@quorate/proto/backup";
+import { type SavedAuthRecord, savedAuthRecord } from "@quorate/common/backup/auth-records";
 import { describe, expect, expectTypeOf, it } from "vitest";
 import {
   authKey,

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { textOf } from "./text-file.js";
+import { decodeTextFile } from "./text-encoding.js";
 
 const text = "name: ä\r\n";
 const bigEndian = Buffer.from(`\ufeff${text}`, "utf16le").swap16();
@@ -10,9 +10,11 @@ it.each([
   ["UTF-16", Buffer.from(`\ufeff${text}`, "utf16le")],
   ["UTF-16, big-endian", bigEndian],
 ])("a file in %s is read as its text", (_, bytes) => {
-  expect(textOf(bytes)).toBe(text);
+  expect(decodeTextFile(bytes)).toBe(text);
 });
 
-it("a file in Latin-1 is refused, with what to do", () => {
-  expect(() => textOf(Buffer.from(text, "latin1"))).toThrow("it is not in UTF-8: save it in that encoding");
+it("a file in Latin-1 is rejected with advice", () => {
+  expect(() => decodeTextFile(Buffer.from(text, "latin1"))).toThrow(
+    "it is not in UTF-8: save it in that encoding",
+  );
 });

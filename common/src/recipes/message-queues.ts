@@ -1,17 +1,39 @@
-/** The greatest priority. */
+// The key layout of a message queue: QUEUE/messages/LANE/SEQUENCE, and QUEUE/dead/NAME for dead letters.
+import { parseSequentialPath } from "./lock-queues.js";
+
+/** The children of a queue's key. */
+export const queueDirectories = { messages: "messages", dead: "dead" } as const;
+
+/** The highest priority. */
 export const PRIORITY_MAX = 9;
 
 const ready = "ready";
-const messagePattern = /^(?:ready-([0-9])|later-([0-9]{16})-([0-9])-([0-9]+))\/[0-9]{16}$/;
+const lanePattern = /^(?:ready-([0-9])|later-([0-9]{16})-([0-9])-([0-9]+))$/;
 
-/** What the path of a message says about it. */
-export interface Place {
-  readonly path: string;
+/** The properties that all messages of a lane share, which its name encodes. */
+export interface Lane {
   readonly priority: number;
   /** When it may be delivered, in milliseconds since 1970 by the clocks of the servers. */
   readonly dueMs: number;
-  /** How often it was delivered before it came to this place. */
+  /** How often it was delivered before it entered this lane. */
   readonly deliveries: number;
+}
+
+/** The path of a message, and its lane. */
+export interface MessageLocation extends Lane {
+  readonly path: string;
+}
+
+/** Parses the name of a lane; undefined for any other name. */
+export function parseLane(name: string): Lane | undefined {
+  const match = lanePattern.exec(name);
+  if (match === null) return undefined;
+  const [, rank, dueMs = "0", priority = "0", deliveries = "0"] = match;
+  return {
+    priority: rank === undefined ? Number(priority) : PRIORITY_MAX - Number(rank),
+    dueMs: Number(dueMs),
+    deliveries: Number(deliveries),
+  };
 }
 
 /** The paths of a message queue's keys. */
@@ -24,11 +46,11 @@ export class QueuePaths {
 
   /** Every message is below it, and a message's claim is below the message. */
   get messages(): string {
-    return `${this.root}/messages`;
+    return `${this.root}/${queueDirectories.messages}`;
   }
 
   get dead(): string {
-    return `${this.root}/dead`;
+    return `${this.root}/${queueDirectories.dead}`;
   }
 
   /** Sorts after all `later` lanes, and before all `ready` ones. */
@@ -42,7 +64,7 @@ export class QueuePaths {
   }
 
   /** The same for messages that wait: the earliest comes first. */
-  laterLane({ dueMs, priority, deliveries }: Omit<Place, "path">): string {
+  laterLane({ dueMs, priority, deliveries }: Lane): string {
     return `${this.messages}/later-${String(Math.ceil(dueMs)).padStart(16, "0")}-${priority}-${deliveries}`;
   }
 
@@ -63,16 +85,10 @@ export class QueuePaths {
   }
 
   /** The message at a path; undefined if there can be none. */
-  place(path: string): Place | undefined {
-    const match = messagePattern.exec(path.slice(this.messages.length + 1));
-    if (match === null) return undefined;
-    const [, behind, dueMs = "0", priority = "0", deliveries = "0"] = match;
-    return {
-      path,
-      priority: behind === undefined ? Number(priority) : PRIORITY_MAX - Number(behind),
-      dueMs: Number(dueMs),
-      deliveries: Number(deliveries),
-    };
+  place(path: string): MessageLocation | undefined {
+    const name = parseSequentialPath(path)?.directory.slice(this.messages.length + 1);
+    const lane = parseLane(name ?? "");
+    return lane === undefined ? undefined : { path, ...lane };
   }
 }
 
@@ -81,12 +97,17 @@ export function claimOf(message: string): string {
   return `${message}/claim`;
 }
 
-/** A key whose version says how often the message was delivered from its place. */
+/** Whether a lock is the claim of a message, in any queue. */
+export function isClaim(lock: string): boolean {
+  return parseLane(/.\/messages\/([^/]+)\/\d{16}\/claim$/.exec(lock)?.[1] ?? "") !== undefined;
+}
+
+/** The key whose version counts the deliveries of a message from its current lane. */
 export function deliveriesOf(message: string): string {
   return `${message}/deliveries`;
 }
 
 /** The message that a claim belongs to; undefined for any other key. */
-export function claimed(path: string): string | undefined {
+export function messageOfClaim(path: string): string | undefined {
   return /^(.*)\/claim\/[0-9]{16}$/.exec(path)?.[1];
 }

@@ -1,4 +1,5 @@
 // The one reader of TLS files, for the server and the command line.
+import { decodeTextFile } from "./text-encoding.js";
 
 /** What a file may hold, and its label in PEM. */
 const labels = {
@@ -61,10 +62,8 @@ function normalized(text: string): string {
 }
 
 function decoded(bytes: Buffer): string {
-  const mark = bytes.toString("hex", 0, 2);
-  const encoding = mark === "fffe" ? "utf-16le" : mark === "feff" ? "utf-16be" : "utf-8";
   try {
-    return new TextDecoder(encoding, { fatal: true }).decode(bytes);
+    return decodeTextFile(bytes);
   } catch {
     // Comments between the items may be in any encoding.
     return bytes.toString("latin1");

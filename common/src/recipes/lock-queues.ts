@@ -1,5 +1,4 @@
-// The layout of the queues of locks, elections and semaphores, for everything that reads them. It imports
-// nothing, so that the console's page can use it too.
+// The key layout of the queues of locks, elections and semaphores.
 
 /** What decides whether an entry is in a queue. */
 export interface QueuedEntry {
@@ -24,11 +23,46 @@ export interface QueuePosition {
 /** The queues that have a directory of their own below the key. */
 export const innerQueues = ["read", "write", "turn", "held"] as const;
 
-const sequential = /^(.+)\/(\d{16})$/s;
+/** The queues of a read-write lock. */
+export const readersOf = (key: string): string => `${key}/read`;
+export const writersOf = (key: string): string => `${key}/write`;
+/** The queues of a semaphore: the clients that wait for a permit, and those that hold one. */
+export const waitersOf = (key: string): string => `${key}/turn`;
+export const holdersOf = (key: string): string => `${key}/held`;
+
+/** The path of a release request: below the holder's entry, so that both are deleted together. */
+export function releaseRequestPath(entryPath: string): string {
+  return `${entryPath}/release`;
+}
+
+/** The entry that a release request is addressed to; undefined for any other path. */
+export function releaseRequestTarget(path: string): string | undefined {
+  return /^(.+\/\d{16})\/release$/s.exec(path)?.[1];
+}
+
+/** Splits the path that a sequential put created; undefined for any other path. */
+export function parseSequentialPath(
+  path: string,
+): { readonly directory: string; readonly revision: number } | undefined {
+  const [, directory, revision] = /^(.+)\/(\d{16})$/s.exec(path) ?? [];
+  return directory === undefined ? undefined : { directory, revision: Number(revision) };
+}
+
+/** The lock and the kind of contender for a directory of sequential entries. */
+export function queueAt(directory: string): QueuePosition {
+  const inner = innerQueues.find((name) => directory.endsWith(`/${name}`) && directory !== `/${name}`);
+  if (inner === undefined) return { key: directory, kind: "exclusive" };
+  return { key: directory.slice(0, -inner.length - 1), kind: inner };
+}
 
 /** Whether an etcd client queues for `key` with this entry: `<key>/<lease id in hex>`, on that lease. */
 export function isEtcdContender(key: string, { path, lease }: Omit<QueuedEntry, "createRevision">): boolean {
   return lease !== 0 && path === `${key}/${lease.toString(16)}`;
+}
+
+/** Whether a path ends like the entry of an etcd client. Only its lease shows whether it is one. */
+export function mayBeEtcdContender(path: string): boolean {
+  return /.\/[1-9a-f][0-9a-f]{0,15}$/s.test(path);
 }
 
 /**
@@ -49,10 +83,7 @@ export function queuePositionOf(entry: QueuedEntry): QueuePosition | undefined {
   const directory = entry.path.slice(0, Math.max(0, entry.path.lastIndexOf("/")));
   if (directory === "" || entry.lease === 0) return undefined;
   if (isEtcdContender(directory, entry)) return { key: directory, kind: "etcd" };
-  if (Number(sequential.exec(entry.path)?.[2]) !== entry.createRevision) return undefined;
-  const inner = innerQueues.find((name) => directory.endsWith(`/${name}`) && directory !== `/${name}`);
-  if (inner === undefined) return { key: directory, kind: "exclusive" };
-  return { key: directory.slice(0, -inner.length - 1), kind: inner };
+  return parseSequentialPath(entry.path)?.revision === entry.createRevision ? queueAt(directory) : undefined;
 }
 
 /** For each kind of contender, the kinds that it waits for. */

@@ -1,0 +1,93 @@
+// A backup is gzipped JSON lines: a header, the records of `auth-records.ts`, the records of
+// `exported-key.ts`, and a trailer with a checksum of all earlier lines.
+import { createHash } from "node:crypto";
+import { parseObject } from "../json.js";
+
+/**
+ * Format versions with and without users. A release that reads only version 1 must not restore the backup of
+ * a secured cluster, because it would leave the data unprotected.
+ */
+const FORMAT_VERSION = 2;
+const FORMAT_VERSION_WITHOUT_USERS = 1;
+
+/** The first line of a backup. */
+export interface BackupHeader {
+  /** The format version. */
+  readonly quorateBackup: number;
+  /** The creation time, in ISO 8601. */
+  readonly created: string;
+  /** The revision at which all keys were read, and the ID of its history. */
+  readonly revision: number;
+  readonly history: string | null;
+  readonly quotas: readonly { readonly path: string; readonly keysMax: number; readonly bytesMax: number }[];
+  /** All leases except sessions. Absent in backups of releases that did not save them. */
+  readonly leases?: readonly BackupLease[];
+  /** Absent in backups of releases without authentication. */
+  readonly auth?: {
+    readonly enabled: boolean;
+    /** Whether the backup includes users, roles, passwords and tokens. */
+    readonly isSaved: boolean;
+  };
+}
+
+/** A lease in the header. */
+export interface BackupLease {
+  readonly id: number;
+  readonly ttlMs: number;
+  readonly remainingMs: number;
+  /** Its owner; "" for none. */
+  readonly user: string;
+}
+
+/** Builds a header with the lowest format version that is safe for its contents. */
+export function backupHeader(
+  fields: Omit<BackupHeader, "quorateBackup" | "auth">,
+  { enabled, isSaved, hasRecords }: Required<BackupHeader>["auth"] & { readonly hasRecords: boolean },
+): BackupHeader {
+  const quorateBackup = enabled || (isSaved && hasRecords) ? FORMAT_VERSION : FORMAT_VERSION_WITHOUT_USERS;
+  return { quorateBackup, ...fields, auth: { enabled, isSaved } };
+}
+
+/** Parses the first line; undefined if it is not a header of a supported version. */
+export function parseBackupHeader(line: string): BackupHeader | undefined {
+  const fields = parseObject(line);
+  const { quorateBackup } = fields;
+  if (quorateBackup !== FORMAT_VERSION && quorateBackup !== FORMAT_VERSION_WITHOUT_USERS) return undefined;
+  return { revision: 0, history: null, created: "", quotas: [], ...fields, quorateBackup };
+}
+
+/** The last line of a backup, which reveals truncation and corruption. */
+export interface BackupTrailer {
+  readonly keys: number;
+  /** The hash of all earlier lines, in hexadecimal. */
+  readonly sha256: string;
+}
+
+/** Parses a trailer; undefined for any other line. */
+export function parseBackupTrailer(line: string): BackupTrailer | undefined {
+  const { keys, sha256 } = parseObject(line);
+  if (keys === undefined || sha256 === undefined) return undefined;
+  return { keys: Number(keys), sha256: String(sha256) };
+}
+
+/** The running checksum of a backup that is being written or read. */
+export class BackupChecksum {
+  readonly #hash = createHash("sha256");
+
+  /** Adds text, including its line feeds, and returns it. */
+  add(text: string): string {
+    this.#hash.update(text);
+    return text;
+  }
+
+  /** Finishes the checksum and returns the last line. */
+  trailerLine(keys: number): string {
+    const trailer: BackupTrailer = { keys, sha256: this.#hash.digest("hex") };
+    return `${JSON.stringify(trailer)}\n`;
+  }
+
+  /** Finishes the checksum and compares it, and the number of keys read, with a trailer. */
+  matches(trailer: BackupTrailer, keys: number): boolean {
+    return trailer.keys === keys && trailer.sha256 === this.#hash.digest("hex");
+  }
+}

@@ -1,0 +1,67 @@
+// One key as a line of JSON, in exports and in backups.
+import { decodeValue } from "../text-encoding.js";
+
+/** A value in JSON: text if it is valid UTF-8, otherwise base64. */
+export interface ExportedValue {
+  readonly value: string;
+  readonly encoding?: "base64";
+}
+
+/** The metadata of a key in JSON. */
+export interface ExportedMetadata {
+  readonly createRevision: number;
+  readonly modRevision: number;
+  readonly version: number;
+  /** The ID of its lease; 0 for none. */
+  readonly lease: number;
+  /** The user who wrote this version; absent if unknown. */
+  readonly user?: string;
+}
+
+/** The fields of a line. */
+export interface ExportRecord extends ExportedValue, ExportedMetadata {
+  readonly key: string;
+}
+
+/** Encodes a value. `toBase64` is a parameter because Node.js and browsers share no fast encoder. */
+export function exportValue(bytes: Uint8Array, toBase64: (bytes: Uint8Array) => string): ExportedValue {
+  const text = decodeValue(bytes);
+  return text === undefined ? { value: toBase64(bytes), encoding: "base64" } : { value: text };
+}
+
+/** Selects the metadata fields of an entry. */
+export function exportMetadata(entry: ExportedMetadata): ExportedMetadata {
+  const { createRevision, modRevision, version, lease, user = "" } = entry;
+  return { createRevision, modRevision, version, lease, ...(user === "" ? {} : { user }) };
+}
+
+/** Builds the record of a key, with its fields in the order of the format. */
+export function exportRecord(key: string, value: ExportedValue, metadata: ExportedMetadata): ExportRecord {
+  return { key, ...value, ...exportMetadata(metadata) };
+}
+
+/** The fields of a record that an import uses. */
+export interface ImportRecord extends ExportedValue {
+  readonly key: string;
+  /** Whether the key was attached to a lease. */
+  readonly leased: boolean;
+}
+
+/** Validates a parsed line. A `problem` continues the sentence "line 3 …". */
+export function parseExportRecord(record: unknown): ImportRecord | { readonly problem: string } {
+  if (typeof record !== "object" || record === null) return { problem: "is not an object" };
+  const { key, value, encoding, lease = 0 }: Readonly<Record<string, unknown>> = { ...record };
+  if (typeof key === "string" && (typeof value === "number" || typeof value === "boolean"))
+    return { problem: `has the value ${value}, which is not a string: write it in quotes` };
+  if (typeof key !== "string" || typeof value !== "string") return { problem: "has no key and value" };
+  const parsed = { key, value, leased: lease !== 0 };
+  if (encoding === undefined) return parsed;
+  if (encoding !== "base64") return { problem: "has an unknown encoding" };
+  try {
+    // Unlike Buffer.from, atob rejects invalid characters.
+    atob(value);
+  } catch {
+    return { problem: "has a value that is not valid base64" };
+  }
+  return { ...parsed, encoding };
+}

@@ -1,0 +1,83 @@
+// The key layout of a group of workers that share partitions.
+import { parseObject } from "../json.js";
+
+/** The children of a group's key. */
+export const groupDirectories = { workers: "workers", partitions: "partitions" } as const;
+
+/** The paths of a group's keys. */
+export class GroupPaths {
+  /** The key of the group. */
+  readonly root: string;
+
+  constructor(root: string) {
+    this.root = root;
+  }
+
+  /** The key of the assignment, below which every worker has its own key. */
+  get workers(): string {
+    return `${this.root}/${groupDirectories.workers}`;
+  }
+
+  worker(id: string): string {
+    return `${this.workers}/${id}`;
+  }
+
+  /** The directory of the partitions' locks. */
+  get partitions(): string {
+    return `${this.root}/${groupDirectories.partitions}`;
+  }
+
+  /** The lock that the owner of a partition holds. */
+  partition(id: number): string {
+    return `${this.partitions}/${id}`;
+  }
+}
+
+/** The key of the group that a worker's key belongs to; undefined for any other path. */
+export function groupOfWorker(path: string): string | undefined {
+  return /^(.+)\/workers\/[^/]+$/.exec(path)?.[1];
+}
+
+/** The partition that a lock protects; undefined for any other path. */
+export function parsePartitionLock(
+  path: string,
+): { readonly group: string; readonly id: number } | undefined {
+  const [, group, id] = /^(.+)\/partitions\/(\d+)$/.exec(path) ?? [];
+  return group === undefined ? undefined : { group, id: Number(id) };
+}
+
+/** The value of a worker's key. */
+export interface WorkerDetails {
+  readonly weight: number;
+  /** How many partitions the worker wants the group to have. */
+  readonly partitions: number;
+}
+
+/** Parses the value of a worker's key; undefined if it is invalid. */
+export function parseWorker(text: string): WorkerDetails | undefined {
+  const { weight, partitions } = parseObject(text);
+  if (typeof weight !== "number" || typeof partitions !== "number") return undefined;
+  return weight >= 0 && Number.isSafeInteger(partitions) ? { weight, partitions } : undefined;
+}
+
+/** The value of a group's `workers` key. */
+export interface StoredAssignment {
+  /** The number of partitions. */
+  readonly partitions: number;
+  /** The partitions of each worker, by worker ID. */
+  readonly workers: ReadonlyMap<string, readonly number[]>;
+}
+
+/** Parses an assignment. An invalid value counts as an empty assignment, which the next one replaces. */
+export function parseAssignment(text: string): StoredAssignment {
+  const { partitions, workers } = parseObject(text);
+  if (typeof workers !== "object" || workers === null) return { partitions: 0, workers: new Map() };
+  const assigned = Object.entries(workers).map(
+    ([id, own]: [string, unknown]) => [id, Array.isArray(own) ? own.filter(isCount) : []] as const,
+  );
+  return { partitions: isCount(partitions) ? partitions : 0, workers: new Map(assigned) };
+}
+
+function isCount(value: unknown): value is number {
+  return Number.isSafeInteger(value) && Number(value) >= 0;
+}
