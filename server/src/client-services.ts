@@ -54,7 +54,7 @@ export function addClientServices(
   addLeaseService(server, node, operations, open);
   const streamWatches = addWatchService(server, node, operations, guard);
   addSpaceService(server, node, operations);
-  addClusterService(server, node, identity, callers);
+  addClusterService(server, node, operations, identity, callers);
   return { open, streamWatches };
 }
 

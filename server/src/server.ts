@@ -240,7 +240,9 @@ export async function startServer(
     if (options.etcdListen !== undefined) {
       const { clusterId } = identity;
       const { createEtcdApi } = await import("./api/etcd/etcd-services.js");
-      etcd = createEtcdApi(clientServerOptions, { ...served, clusterId, options });
+      const { requestedBackups } = await import("./backup/requested-backup.js");
+      const beginBackup = requestedBackups(node);
+      etcd = createEtcdApi(clientServerOptions, { ...served, beginBackup, clusterId, options });
       await listenGrpc(etcd.grpc, ports.clients, options.etcdListen, "--etcd-listen", { http: etcd.gateway });
     }
     warnOfOpenPorts(options, logger, node.machine.auth.isOn);

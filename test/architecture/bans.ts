@@ -1,5 +1,5 @@
 import { isPure } from "./arrows.js";
-import type { SourceFile, Violation } from "./source-file.js";
+import { isTestFile, type SourceFile, type Violation } from "./source-file.js";
 import { type Token, tokenize } from "./tokens.js";
 
 /** Globals that pure code must not use, and what to do instead. */
@@ -25,6 +25,15 @@ const impureMembers: ReadonlyMap<string, string> = new Map([
 /** Names that say nothing about the contents. */
 const emptyNames = /^(?:utils?|helpers?|common|misc|shared)$/;
 
+/** Members of a node that only the operations layer may use, and what an API uses instead. */
+const nodeInternals: ReadonlyMap<string, string> = new Map([
+  ["machine", "read through operations.state"],
+  ["submit", "add a method to Operations"],
+  ["submitBody", "add a method to Operations"],
+  ["administer", "call operations.cluster.changeMembers"],
+  ["Node", "take a NodeInfo, and reach the state and the log through Operations"],
+]);
+
 const testFunctions = new Set(["it", "test", "describe", "suite", "bench"]);
 const testModifiers: ReadonlyMap<string, string> = new Map([
   ["only", "run one test with `npx vitest run -t NAME`"],
@@ -48,10 +57,20 @@ export function banViolations(file: SourceFile): Violation[] {
     ...tokens.filter(({ kind }) => kind === "comment").flatMap(commentProblems),
     ...code.flatMap((token, at) => codeProblems(code, token, at)),
     ...(isPure(file.path) ? code.flatMap((token, at) => purityProblems(code, token, at)) : []),
+    ...(isApi(file.path) ? code.flatMap(apiProblems) : []),
   ].map((problem) => ({ path: file.path, ...problem }));
 }
 
 type Problem = Omit<Violation, "path">;
+
+function isApi(path: string): boolean {
+  return path.startsWith("server/src/api/etcd/") && !isTestFile(path);
+}
+
+function apiProblems({ kind, text, line }: Token): Problem[] {
+  const instead = kind === "word" ? nodeInternals.get(text) : undefined;
+  return instead === undefined ? [] : [{ line, message: `uses ${text}: an API only translates; ${instead}` }];
+}
 
 function nameProblems(path: string): Problem[] {
   const parts = path.split("/").map((part) => part.split(".", 1)[0] ?? "");

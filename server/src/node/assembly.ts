@@ -30,12 +30,12 @@ import { PeerOutbox } from "./peer-outbox.js";
 import { PeerRoundTrips } from "./peer-round-trips.js";
 import { raftConfigOf, tickMsOf } from "./raft-options.js";
 import { Readiness } from "./readiness.js";
+import { ApplyBarrier } from "./requests/apply-barrier.js";
 import { ProposalRoute } from "./requests/proposal-route.js";
 import { Proposals } from "./requests/proposals.js";
 import { Reads } from "./requests/reads.js";
 import { Requests } from "./requests/requests.js";
 import { RevisionWaits } from "./requests/revision-waits.js";
-import { WholeWaits } from "./requests/whole-waits.js";
 import { OutgoingSnapshots } from "./snapshots/outgoing-snapshots.js";
 import { SnapshotInstallation } from "./snapshots/snapshot-installation.js";
 import { SnapshotReceiver } from "./snapshots/snapshot-receiver.js";
@@ -155,7 +155,7 @@ export function assemble(setting: NodeSetting): NodeAssembly {
     giveUpMs: 2 * electionTimeoutMs,
   });
   const revisionWaits = new RevisionWaits({ state });
-  const wholeWaits = new WholeWaits();
+  const applyBarrier = new ApplyBarrier();
   const { unsafeSkipReadIndex } = options;
   const requests = new Requests({
     turns,
@@ -164,7 +164,7 @@ export function assemble(setting: NodeSetting): NodeAssembly {
     proposals,
     reads,
     revisionWaits,
-    wholeWaits,
+    applyBarrier,
     unsafeSkipReadIndex,
   });
   const route = new ProposalRoute({ self, raft, proposals, outbox, traced });
@@ -283,7 +283,7 @@ export function assemble(setting: NodeSetting): NodeAssembly {
     lowSpace,
     lowSpaceHandOver,
     watches,
-    wholeWaits,
+    applyBarrier,
   };
   const order = orderOf(parts);
   const inbox = new PeerInbox({

@@ -26,7 +26,7 @@ const names = Object.keys({
   lowSpace: 0,
   lowSpaceHandOver: 0,
   watches: 0,
-  wholeWaits: 0,
+  applyBarrier: 0,
 } satisfies Record<keyof Parts, 0>);
 
 /** Which parts are told of an event, in order. */

@@ -13,10 +13,10 @@ import type { LowSpaceHandOver } from "./members/leadership/low-space-hand-over.
 import type { MemberPublisher } from "./members/member-publisher.js";
 import type { PartEvents } from "./part.js";
 import type { Readiness } from "./readiness.js";
+import type { ApplyBarrier } from "./requests/apply-barrier.js";
 import type { Proposals } from "./requests/proposals.js";
 import type { Reads } from "./requests/reads.js";
 import type { RevisionWaits } from "./requests/revision-waits.js";
-import type { WholeWaits } from "./requests/whole-waits.js";
 import type { StateAgreement } from "./state-check/state-agreement.js";
 import type { LeaderlessWatches } from "./watches/leaderless-watches.js";
 import type { WatchHub } from "./watches/watch-hub.js";
@@ -43,14 +43,14 @@ export interface Parts {
   readonly lowSpace: LowSpaceControl;
   readonly lowSpaceHandOver: LowSpaceHandOver;
   readonly watches: WatchHub;
-  readonly wholeWaits: WholeWaits;
+  readonly applyBarrier: ApplyBarrier;
 }
 
 /**
  * The parts that have a method for an event, in the order in which they are notified. Leaving out a part that
  * has the method is a compile error.
  */
-type Told<Event extends keyof PartEvents> = {
+type Listeners<Event extends keyof PartEvents> = {
   readonly [Name in keyof Parts as Parts[Name] extends Pick<PartEvents, Event> ? Name : never]: Pick<
     PartEvents,
     Event
@@ -71,7 +71,7 @@ export function orderOf(parts: Parts): PartEvents {
     maintenance,
   } = parts;
   const { membership, memory, preference, proposals, publisher, readiness, reads, revisionWaits } = parts;
-  const { lowSpace, lowSpaceHandOver, watches, wholeWaits } = parts;
+  const { lowSpace, lowSpaceHandOver, watches, applyBarrier } = parts;
 
   const applied = inOrder<"applied">({
     agreement,
@@ -148,7 +148,7 @@ export function orderOf(parts: Parts): PartEvents {
     leases,
     administration,
     revisionWaits,
-    wholeWaits,
+    applyBarrier,
     watches,
   });
 
@@ -174,6 +174,6 @@ export function orderOf(parts: Parts): PartEvents {
   };
 }
 
-function inOrder<Event extends keyof PartEvents>(told: Told<Event>): readonly Pick<PartEvents, Event>[] {
+function inOrder<Event extends keyof PartEvents>(told: Listeners<Event>): readonly Pick<PartEvents, Event>[] {
   return Object.values(told);
 }

@@ -93,8 +93,8 @@ export class Node {
 
   /** What a node does once per turn of the event loop. */
   #turn(): void {
-    const { route, reads, outbox, maintenance, state, wholeWaits } = this.#parts;
-    if (!wholeWaits.isWhole) {
+    const { route, reads, outbox, maintenance, state, applyBarrier } = this.#parts;
+    if (!applyBarrier.isWhole) {
       this.#turnWhileApplying();
       return;
     }
@@ -111,7 +111,7 @@ export class Node {
     }
     if (isBehind) this.#renewAhead();
     outbox.flush();
-    if (!wholeWaits.isWhole) return;
+    if (!applyBarrier.isWhole) return;
     this.#noticeLeader();
     if (this.#isReady) this.#turns.schedule();
     maintenance.flushIfDue();
@@ -213,7 +213,7 @@ export class Node {
   /** Applies an entry, in steps if it changes much, and then tells the parts. */
   *#applying({ index, term, kind, data }: LogEntry): Generator<void, void> {
     const { machine } = this;
-    const { wholeWaits, watches, proposals, traced, options, order } = this.#parts;
+    const { applyBarrier, watches, proposals, traced, options, order } = this.#parts;
     const isConfiguration = kind === "configuration";
     const batch = kind === "commands" ? decodeBatch(data, options.commandFormat) : undefined;
     traced?.committed(index);
@@ -221,20 +221,20 @@ export class Node {
     const entry = machine.begin(index, term, batch?.commands ?? [], isConfiguration ? data : undefined);
     let done = during("apply", () => entry.step());
     while (done === undefined) {
-      wholeWaits.begin();
+      applyBarrier.begin();
       yield;
       done = during("apply", () => entry.step());
     }
     // Before the proposals: a change is already on its way to the watches when its writer gets the answer.
     const telling = watches.changed(done.changes);
     while (during("watches", () => telling.next()).done !== true) {
-      wholeWaits.begin();
+      applyBarrier.begin();
       yield;
     }
     this.#raft.applied(index);
     const { revision, hash } = machine;
     order.applied({ index, revision, hash, batch, isConfiguration, ...done });
-    if (!wholeWaits.isWhole) yield* wholeWaits.ending();
+    if (!applyBarrier.isWhole) yield* applyBarrier.ending();
   }
 
   #noticeLeader(): void {
@@ -249,7 +249,7 @@ export class Node {
   /** Advances Raft's clock, notifies the parts, and does the resulting work at once. */
   #tick(): void {
     this.#raft.tick();
-    if (this.#parts.wholeWaits.isWhole) this.#parts.order.tick(performance.now());
+    if (this.#parts.applyBarrier.isWhole) this.#parts.order.tick(performance.now());
     this.#turn();
   }
 
@@ -348,14 +348,14 @@ export class Node {
    * come neither by `read` nor by `readAt` belong in it, or they would end the steps of that entry, and so
    * stop this node for as long as it takes.
    */
-  whenWhole(read: Fresh): void {
+  afterApply(read: Fresh): void {
     if (this.#turns.over) read(stopping);
-    else this.#parts.wholeWaits.add(read);
+    else this.#parts.applyBarrier.add(read);
   }
 
-  /** Resolves when `whenWhole` would make a read, or the node has stopped. */
+  /** Resolves when `afterApply` would make a read, or the node has stopped. */
   async whole(): Promise<void> {
-    await new Promise<void>((resolve) => this.whenWhole(() => resolve()));
+    await new Promise<void>((resolve) => this.afterApply(() => resolve()));
   }
 
   /**

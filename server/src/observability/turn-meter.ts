@@ -12,7 +12,7 @@ const LOOKS_LATE = 2;
 /** What took most of a turn; `collector` is the collection of garbage, whose time counts for itself. */
 export type TurnCause = TurnTask | "other" | "collector";
 
-interface Turn {
+interface TurnSample {
   readonly fromMs: number;
   readonly toMs: number;
   /** How much of that time the loop waited for something to do. */
@@ -29,7 +29,7 @@ interface Turn {
 export class TurnMeter {
   readonly #logger: Pick<Logger, "debug" | "warn">;
   #last: { readonly nowMs: number; readonly cpuMs: number; readonly idleMs: number } | undefined;
-  #unjudged: Turn[] = [];
+  #unjudged: TurnSample[] = [];
   #pauses: { readonly startMs: number; readonly ms: number }[] = [];
   #windowEndsMs = 0;
   #recent = new Map<TurnCause, number>();
@@ -97,7 +97,7 @@ export class TurnMeter {
     if (ended !== undefined) this.#judge(ended);
   }
 
-  #judge({ fromMs, toMs, idleMs, cpuMs, cause }: Turn): void {
+  #judge({ fromMs, toMs, idleMs, cpuMs, cause }: TurnSample): void {
     let pausedMs = 0;
     for (const { startMs, ms } of this.#pauses) if (startMs >= fromMs && startMs < toMs) pausedMs += ms;
     if (this.#pauses.length > 0) this.#pauses = this.#pauses.filter(({ startMs }) => startMs >= toMs);

@@ -54,14 +54,14 @@ export const operationCalls = {
   txn: change("txn", "quorate.v1.KVService/Txn"),
   grant: change("grant", "quorate.v1.LeaseService/Grant"),
   revoke: change("revoke", "quorate.v1.LeaseService/Revoke"),
-  get: question("get", "quorate.v1.KVService/Get", "get"),
-  list: question("list", "quorate.v1.KVService/List", "list"),
-  history: question("history", "quorate.v1.KVService/History"),
-  timeToLive: question("timeToLive", "quorate.v1.LeaseService/TimeToLive", "timeToLive"),
-  leases: question("leases", "quorate.v1.LeaseService/Leases"),
-  stat: question("stat", "quorate.v1.SpaceService/Stat"),
+  get: query("get", "quorate.v1.KVService/Get", "get"),
+  list: query("list", "quorate.v1.KVService/List", "list"),
+  history: query("history", "quorate.v1.KVService/History"),
+  timeToLive: query("timeToLive", "quorate.v1.LeaseService/TimeToLive", "timeToLive"),
+  leases: query("leases", "quorate.v1.LeaseService/Leases"),
+  stat: query("stat", "quorate.v1.SpaceService/Stat"),
   keepAlive: {
-    ...question("keepAlive", "quorate.v1.LeaseService/KeepAlive", "keepAlive"),
+    ...query("keepAlive", "quorate.v1.LeaseService/KeepAlive", "keepAlive"),
     isLimited: false,
   },
 } as const satisfies Readonly<Record<string, OperationCall>>;
@@ -78,6 +78,6 @@ function change(name: string, method: string): OperationCall {
   return { name, audited: name, method, policy: "user", changes: true, isLimited: true };
 }
 
-function question(name: string, method: string, audited = `/${method}`): OperationCall {
+function query(name: string, method: string, audited = `/${method}`): OperationCall {
   return { name, audited, method, policy: "user", changes: false, isLimited: true };
 }

@@ -38,6 +38,11 @@ export function problemOf(thrown: unknown): RequestError {
       );
 }
 
+/** The error of a call whose client no longer waits for the response. */
+export function cancelled(): RequestError {
+  return new RequestError("CANCELLED", "the client cancelled the call");
+}
+
 /** The problem as an error that can be thrown. */
 export function errorOf(problem: Problem): RequestError {
   if (problem instanceof RequestError) return problem;

@@ -18,6 +18,7 @@ import {
   txn,
 } from "../state-machine/machine.test-support.js";
 import { Limiters } from "./limits/limiters.js";
+import { partialNode } from "./node.test-support.js";
 import { Operations } from "./operations.js";
 import { type Origin, RequestClient } from "./origin.js";
 import { KeptLists } from "./reads/kept-lists.js";
@@ -38,19 +39,21 @@ beforeEach(() => {
   submitted = [];
   catchUp = () => undefined;
   limiters = new Limiters({ userRequestsPerSecondMax: 0, userRequestsInFlightMax: 0 }, state);
-  operations = new Operations({
-    machine: state.machine,
-    submit: (command, done) => void submitted.push(() => done(state.command(command))),
-    read: (fresh) => {
-      catchUp();
-      fresh();
-    },
-    readAt: (_revision, _waitMs, fresh) => fresh(),
-    whenWhole: (read) => read(),
-    renewLeases: (leases, _isQuestion, done) => done(leases.map(() => 1_000)),
-    heldHistory: new HeldHistory(),
-    onStop: () => () => undefined,
-  });
+  operations = new Operations(
+    partialNode({
+      machine: state.machine,
+      submit: (command, done) => void submitted.push(() => done(state.command(command))),
+      read: (fresh) => {
+        catchUp();
+        fresh();
+      },
+      readAt: (_revision, _waitMs, fresh) => fresh(),
+      afterApply: (read) => read(),
+      renewLeases: (leases, _isQuestion, done) => done(leases.map(() => 1_000)),
+      heldHistory: new HeldHistory(),
+      onStop: () => () => undefined,
+    }),
+  );
 });
 
 function clientOf(user = "", onEnd?: (ended: () => void) => void): RequestClient {

@@ -12,15 +12,15 @@ import {
   withdrawal,
 } from "../state-machine/index.js";
 import { isProblem, RequestError } from "./errors.js";
+import type { InFlightOperation } from "./in-flight-operation.js";
 import { checkEnd } from "./leases/ownerless-leases.js";
 import { checked } from "./limits/mutation-bounds.js";
 import { TxnRoom } from "./limits/txn-room.js";
-import type { Mutation, MutationResults } from "./question.js";
+import type { Mutation, MutationResults } from "./operation-request.js";
 import { readTxn } from "./reads/read-only-txns.js";
 import type { ReadPace } from "./reads/read-pace.js";
 import { checkSession, refusalOfSecret } from "./session-secret.js";
 import { SessionWrites } from "./session-writes.js";
-import type { Underway } from "./underway.js";
 
 /** The parts of a node that mutations need. */
 type ChangingNode = Pick<Node, "machine" | "submit" | "read">;
@@ -55,60 +55,60 @@ export class Mutations {
   }
 
   /** @throws RequestError for an invalid mutation. */
-  make(underway: Underway<Result>, mutation: Mutation, fence: Fence | undefined): void {
-    const body = checked(mutation, underway.origin.limits);
-    const { sessionId = 0, secret } = underway.origin;
+  make(operation: InFlightOperation<Result>, mutation: Mutation, fence: Fence | undefined): void {
+    const body = checked(mutation, operation.origin.limits);
+    const { sessionId = 0, secret } = operation.origin;
     if (sessionId === 0 || secret === undefined) {
-      this.#begin(underway, body, fence);
+      this.#begin(operation, body, fence);
       return;
     }
     checkSession(this.#node, sessionId, secret, refusalOfSecret, (problem) => {
-      if (problem === undefined) this.#begin(underway, body, fence);
-      else underway.end(problem);
+      if (problem === undefined) this.#begin(operation, body, fence);
+      else operation.end(problem);
     });
   }
 
-  #begin(underway: Underway<Result>, body: Mutation, fence: Fence | undefined): void {
-    if (body.kind === "txn") this.#txn(underway, body, fence);
-    else if (body.kind === "revoke") this.#revoke(underway, body, fence);
-    else this.#submit(underway, body, fence, 0);
+  #begin(operation: InFlightOperation<Result>, body: Mutation, fence: Fence | undefined): void {
+    if (body.kind === "txn") this.#txn(operation, body, fence);
+    else if (body.kind === "revoke") this.#revoke(operation, body, fence);
+    else this.#submit(operation, body, fence, 0);
   }
 
-  #revoke(underway: Underway<Result>, body: Revoke, fence: Fence | undefined): void {
-    const { client, sessionId } = underway.origin;
+  #revoke(operation: InFlightOperation<Result>, body: Revoke, fence: Fence | undefined): void {
+    const { client, sessionId } = operation.origin;
     const { machine } = this.#node;
     // On its own stream, a session has shown who it is. An owner is checked when the end is applied.
     const isCheckedLater =
       body.lease === sessionId || (machine.leaseWithoutKeys(body.lease)?.owner ?? "") !== "";
     if (!machine.auth.isOn || body.lease === 0 || isCheckedLater) {
-      this.#submit(underway, body, fence, 0);
+      this.#submit(operation, body, fence, 0);
       return;
     }
     checkEnd(this.#node, this.#pace, client, body.lease, (problem) => {
-      if (problem === undefined) this.#submit(underway, body, fence, 0);
-      else underway.end(problem);
+      if (problem === undefined) this.#submit(operation, body, fence, 0);
+      else operation.end(problem);
     });
   }
 
-  #txn(underway: Underway<Result>, txn: Txn, fence: Fence | undefined): void {
+  #txn(operation: InFlightOperation<Result>, txn: Txn, fence: Fence | undefined): void {
     const { machine } = this.#node;
     const reach = machine.reachOf(txn, bounds.txnKeysMax);
     // A caller without permission for these keys must not learn how many there are, so its transaction is
     // refused before any key is read.
     const isRefused =
       reach > bounds.txnKeysFree &&
-      machine.auth.refusalOf(underway.origin.client.user, txn, fence) !== undefined;
+      machine.auth.refusalOf(operation.origin.client.user, txn, fence) !== undefined;
     const keys = isRefused ? 0 : reach;
     if (keys <= bounds.txnKeysMax && isReadOnly(txn)) {
-      const { origin } = underway;
+      const { origin } = operation;
       this.#sessionWrites.after(origin.sessionId ?? 0, () =>
-        readTxn(this.#node, this.#pace, { origin, txn, fence }, (outcome) => underway.end(outcome)),
+        readTxn(this.#node, this.#pace, { origin, txn, fence }, (outcome) => operation.end(outcome)),
       );
       return;
     }
     const refusal = this.#txnRoom.begin(keys);
-    if (refusal === undefined) this.#submit(underway, txn, fence, keys);
-    else underway.end(refusal);
+    if (refusal === undefined) this.#submit(operation, txn, fence, keys);
+    else operation.end(refusal);
   }
 
   /**
@@ -116,8 +116,13 @@ export class Mutations {
    * the second gets the result of the first. A result of the wrong kind is then an error of that call, not of
    * the node.
    */
-  #submit(underway: Underway<Result>, body: Mutation, fence: Fence | undefined, keys: number): void {
-    const { client, sessionId = 0, sequence = 0, lowestPending = 0 } = underway.origin;
+  #submit(
+    operation: InFlightOperation<Result>,
+    body: Mutation,
+    fence: Fence | undefined,
+    keys: number,
+  ): void {
+    const { client, sessionId = 0, sequence = 0, lowestPending = 0 } = operation.origin;
     const { user } = client;
     const isNumbered = sessionId !== 0;
     const { auth, limits } = this.#node.machine;
@@ -127,9 +132,9 @@ export class Mutations {
       if (isNumbered) this.#sessionWrites.end(sessionId);
       if (keys > 0) this.#txnRoom.end(keys);
       const isItself = body.kind === "revoke" && body.lease === 0;
-      if (outcome.kind === "error" && isWithdrawn(outcome) && !isItself) underway.end(tooMuch ?? withdrawn);
-      else if (isProblem(outcome) || outcome.kind === resultKinds[body.kind]) underway.end(outcome);
-      else underway.end(new RequestError("INTERNAL", `a command returned ${outcome.kind}`));
+      if (outcome.kind === "error" && isWithdrawn(outcome) && !isItself) operation.end(tooMuch ?? withdrawn);
+      else if (isProblem(outcome) || outcome.kind === resultKinds[body.kind]) operation.end(outcome);
+      else operation.end(new RequestError("INTERNAL", `a command returned ${outcome.kind}`));
     };
     if (tooMuch !== undefined && !isNumbered) {
       done(tooMuch);
@@ -141,6 +146,6 @@ export class Mutations {
       tooMuch === undefined
         ? { user, sessionId, sequence, lowestPending, fence, body }
         : { user, sessionId, sequence, lowestPending, fence: undefined, body: withdrawal };
-    this.#node.submit(command, done, underway.trace);
+    this.#node.submit(command, done, operation.trace);
   }
 }

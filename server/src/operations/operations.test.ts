@@ -6,6 +6,7 @@ import { put, range, TestMachine } from "../state-machine/machine.test-support.j
 import { isProblem, outcomeOf, type Problem, RequestError } from "./errors.js";
 import type { LeaseState } from "./leases/lease-state.js";
 import { type Limiter, Limiters } from "./limits/limiters.js";
+import { partialNode } from "./node.test-support.js";
 import { Audit, type AuditRecord } from "./observers/audit.js";
 import { Operations } from "./operations.js";
 import { RequestClient } from "./origin.js";
@@ -19,16 +20,16 @@ beforeEach(() => {
   records = [];
   const audit = new Audit({ note: (record) => void records.push(record) }, () => "n1");
   operations = new Operations(
-    {
+    partialNode({
       machine: state.machine,
       submit: (command, done) => done(state.command(command)),
       read: (fresh) => fresh(),
       readAt: (_revision, _waitMs, fresh) => fresh(),
-      whenWhole: (read) => read(),
+      afterApply: (read) => read(),
       renewLeases: (leases, _isQuestion, done) => done(leases.map(() => 1_000)),
       heldHistory: new HeldHistory(),
       onStop: () => () => undefined,
-    },
+    }),
     0,
     { audit },
   );

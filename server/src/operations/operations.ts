@@ -1,6 +1,7 @@
 import { bounds } from "../bounds.js";
 import type { Node } from "../node/node.js";
 import type { Tracer } from "../node/traces/tracer.js";
+import type { WatchSpec } from "../node/watches/watch.js";
 import type {
   Fence,
   HistoryRange,
@@ -11,7 +12,9 @@ import type {
   Result,
 } from "../state-machine/index.js";
 import { type OperationCall, type OperationName, operationCalls } from "./calls.js";
+import { type ClusterNode, ClusterOperations } from "./cluster-operations.js";
 import { isProblem, type Problem } from "./errors.js";
+import { type Done, InFlightOperation, type Observers } from "./in-flight-operation.js";
 import { type KeptAlive, keepAlive } from "./leases/keep-alive.js";
 import { type LeaseState, leaseState } from "./leases/lease-state.js";
 import { findLeases, type LeasesPage } from "./leases/leases-page.js";
@@ -19,20 +22,28 @@ import { Mutations } from "./mutations.js";
 import type { Audit } from "./observers/audit.js";
 import { OperationMeter } from "./observers/operation-meter.js";
 import type { RequestLog } from "./observers/request-log.js";
-import type { Origin } from "./origin.js";
-import type { LeaseQuestion, Mutation, MutationResults, Outcome, Question } from "./question.js";
+import type {
+  LeaseRequest,
+  Mutation,
+  MutationResults,
+  OperationRequest,
+  Outcome,
+} from "./operation-request.js";
+import type { Client, Origin } from "./origin.js";
 import { type HistoryPage, historyPage } from "./reads/history-page.js";
 import { type Freshness, KeyReads } from "./reads/key-reads.js";
 import { ReadPace } from "./reads/read-pace.js";
 import { type SubtreeStat, statSubtree } from "./reads/subtree-walk.js";
 import { readingWhole } from "./reads/whole-read.js";
-import { type Done, type Observers, Underway } from "./underway.js";
+import { StateReader } from "./state-reader.js";
+import { ClientWatches, type WatchNode, type WatchStream } from "./watches/client-watches.js";
+import { nextChange } from "./watches/next-change.js";
+import type { WatchAccess } from "./watches/watch-access.js";
 
 /** The parts of a node that operations need. */
-export type OperatedNode = Pick<
-  Node,
-  "machine" | "submit" | "read" | "readAt" | "whenWhole" | "renewLeases" | "heldHistory" | "onStop"
->;
+export type OperatedNode = ClusterNode &
+  WatchNode &
+  Pick<Node, "readAt" | "afterApply" | "renewLeases" | "heldHistory">;
 
 /** What a subtree holds, and what there is room for. */
 export interface SubtreeSpace extends SubtreeStat {
@@ -58,6 +69,8 @@ export class Operations {
   readonly observers: Observers;
   /** For all reads that may take long, whichever call makes them. */
   readonly pace: ReadPace;
+  readonly state: StateReader;
+  readonly cluster: ClusterOperations;
   readonly #node: OperatedNode;
   readonly #mutations: Mutations;
   readonly #reads: KeyReads;
@@ -68,7 +81,9 @@ export class Operations {
     { audit, tracer, requestLog }: OperationExtras = {},
   ) {
     this.observers = { meter: new OperationMeter(), audit, tracer, requestLog };
-    this.pace = new ReadPace((read) => node.whenWhole(read));
+    this.pace = new ReadPace((read) => node.afterApply(read));
+    this.state = new StateReader(node);
+    this.cluster = new ClusterOperations(node);
     this.#node = node;
     this.#mutations = new Mutations(node, this.pace);
     this.#reads = new KeyReads({ node, pace: this.pace, requestLog, minRevisionWaitMs });
@@ -83,12 +98,12 @@ export class Operations {
     fence?: Fence,
   ): void;
   change(origin: Origin, mutation: Mutation, done: Done<Result>, fence?: Fence): void {
-    const underway = this.#begin(operationCalls[mutation.kind], mutation, origin, done);
-    if (underway === undefined) return;
+    const operation = this.#begin(operationCalls[mutation.kind], mutation, origin, done);
+    if (operation === undefined) return;
     try {
-      this.#mutations.make(underway, mutation, fence);
+      this.#mutations.make(operation, mutation, fence);
     } catch (thrown) {
-      underway.fail(thrown);
+      operation.fail(thrown);
     }
   }
 
@@ -99,10 +114,10 @@ export class Operations {
   read(origin: Origin, range: Range, done: Done<RangeResult>, freshness: Freshness = "linearizable"): void {
     const isList = range.end !== undefined;
     const call = isList ? operationCalls.list : operationCalls.get;
-    const underway = this.#begin(call, range, origin, done);
-    if (underway === undefined) return;
-    if (isList) this.#reads.list(underway, range, freshness);
-    else this.#reads.get(underway, range, freshness);
+    const operation = this.#begin(call, range, origin, done);
+    if (operation === undefined) return;
+    if (isList) this.#reads.list(operation, range, freshness);
+    else this.#reads.get(operation, range, freshness);
   }
 
   /**
@@ -115,40 +130,40 @@ export class Operations {
     done: Done<RangeResult>,
     freshness: Freshness = "linearizable",
   ): void {
-    const underway = this.#begin(operationCalls.list, range, origin, done);
-    if (underway !== undefined)
-      this.#reads.list(underway, range, freshness, readingWhole, bounds.wholeAnswerBytesMax);
+    const operation = this.#begin(operationCalls.list, range, origin, done);
+    if (operation !== undefined)
+      this.#reads.list(operation, range, freshness, readingWhole, bounds.wholeAnswerBytesMax);
   }
 
   /** The changes of one key that are still known: at most `limit`, 0 for as many as fit in one answer. */
   history(origin: Origin, range: HistoryRange, limit: number, done: Done<HistoryPage>): void {
     const { client } = origin;
-    this.#ask(operationCalls.history, { kind: "history", key: range.key }, origin, done, (underway) => {
+    this.#ask(operationCalls.history, { kind: "history", key: range.key }, origin, done, (operation) => {
       const answer = (): void => {
         const { machine } = this.#node;
         const scope = { key: range.key, recursive: false };
-        underway.end(
+        operation.end(
           machine.auth.refusalOfScope(client.user, "read", scope) ?? historyPage(machine, range, limit),
         );
       };
-      this.pace.make(answer, (failure) => underway.end(failure), client);
+      this.pace.make(answer, (failure) => operation.end(failure), client);
     });
   }
 
   /** How many keys and bytes a subtree has; "" for all there are. */
   stat(origin: Origin, key: Key, done: Done<SubtreeSpace>): void {
     const { client } = origin;
-    this.#ask(operationCalls.stat, { kind: "stat", key }, origin, done, (underway) => {
+    this.#ask(operationCalls.stat, { kind: "stat", key }, origin, done, (operation) => {
       const { auth } = this.#node.machine;
       const refusal = auth.refusalOfScope(client.user, "list", { key, recursive: true });
       if (refusal !== undefined) {
-        underway.end(refusal);
+        operation.end(refusal);
         return;
       }
       const counted = (outcome: SubtreeStat | Problem): void => {
         const { machine } = this.#node;
         const { spaceBytes, limits } = machine;
-        underway.end(
+        operation.end(
           isProblem(outcome)
             ? outcome
             : { ...outcome, quota: machine.quota(key), spaceBytes, spaceBytesMax: limits.spaceBytesMax },
@@ -160,37 +175,47 @@ export class Operations {
 
   /** The leases that the client may use: at most `limit` of those after the id `after`. */
   leases(origin: Origin, after: number, limit: number, done: Done<LeasesPage>): void {
-    this.#ask(operationCalls.leases, { kind: "leases" }, origin, done, (underway) =>
-      findLeases(this.#node, this.pace, origin.client, after, limit, (outcome) => underway.end(outcome)),
+    this.#ask(operationCalls.leases, { kind: "leases" }, origin, done, (operation) =>
+      findLeases(this.#node, this.pace, origin.client, after, limit, (outcome) => operation.end(outcome)),
     );
   }
 
   /** Renews leases to their full TTL. Those that are gone, or not the client's, have none afterwards. */
   keepAlive(origin: Origin, leases: readonly number[], done: Done<KeptAlive>): void {
-    const question = { kind: "keepAlive", leases } as const;
-    const underway = this.#begin(operationCalls.keepAlive, question, origin, done);
-    if (underway === undefined) return;
+    const request = { kind: "keepAlive", leases } as const;
+    const operation = this.#begin(operationCalls.keepAlive, request, origin, done);
+    if (operation === undefined) return;
     try {
-      keepAlive(this.#node, leases, origin, (outcome) => underway.end(outcome));
+      keepAlive(this.#node, leases, origin, (outcome) => operation.end(outcome));
     } catch (thrown) {
-      underway.fail(thrown);
+      operation.fail(thrown);
     }
   }
 
   /** The remaining time of a lease, and its keys. */
-  timeToLive(origin: Origin, question: LeaseQuestion, done: Done<LeaseState>): void {
+  timeToLive(origin: Origin, request: LeaseRequest, done: Done<LeaseState>): void {
     const { client } = origin;
-    const underway = this.#begin(operationCalls.timeToLive, question, origin, done);
-    if (underway === undefined) return;
-    this.#node.renewLeases([question.lease], true, (outcome) => {
+    const operation = this.#begin(operationCalls.timeToLive, request, origin, done);
+    if (operation === undefined) return;
+    this.#node.renewLeases([request.lease], true, (outcome) => {
       if ("kind" in outcome) {
-        underway.end(outcome);
+        operation.end(outcome);
         return;
       }
       const answer = (): void =>
-        underway.end(leaseState(this.#node.machine, client.user, question, outcome[0] ?? 0));
-      this.pace.make(answer, (failure) => underway.end(failure), client);
+        operation.end(leaseState(this.#node.machine, client.user, request, outcome[0] ?? 0));
+      this.pace.make(answer, (failure) => operation.end(failure), client);
     });
+  }
+
+  /** Opens the watches of a stream. */
+  watches(access: WatchAccess, stream: WatchStream): ClientWatches {
+    return new ClientWatches({ node: this.#node, access, pace: this.pace, stream });
+  }
+
+  /** See {@link nextChange}. */
+  nextChange(spec: WatchSpec, from: number, client: Client): Promise<void> {
+    return nextChange(this.#node, spec, from, client);
   }
 
   /**
@@ -211,30 +236,30 @@ export class Operations {
    * Begins an operation and calls `answer` once this node's state has everything that was acknowledged
    * before.
    */
-  #ask<Answer extends Outcome>(
+  #ask<Response extends Outcome>(
     call: OperationCall,
-    question: Question,
+    request: OperationRequest,
     origin: Origin,
-    done: Done<Answer>,
-    answer: (underway: Underway<Answer>) => void,
+    done: Done<Response>,
+    answer: (operation: InFlightOperation<Response>) => void,
   ): void {
-    const underway = this.#begin(call, question, origin, done);
-    if (underway === undefined) return;
+    const operation = this.#begin(call, request, origin, done);
+    if (operation === undefined) return;
     this.#node.read((failure) => {
-      if (failure === undefined) answer(underway);
-      else underway.end(failure);
+      if (failure === undefined) answer(operation);
+      else operation.end(failure);
     });
   }
 
   /** Returns undefined if the client's limits do not admit the operation: then it is answered. */
-  #begin<Answer extends Outcome>(
+  #begin<Response extends Outcome>(
     call: OperationCall,
-    question: Question,
+    request: OperationRequest,
     origin: Origin,
-    done: Done<Answer>,
-  ): Underway<Answer> | undefined {
+    done: Done<Response>,
+  ): InFlightOperation<Response> | undefined {
     const refusal = call.isLimited ? origin.client.limiter.begin() : undefined;
-    if (refusal === undefined) return new Underway(this.observers, call, question, origin, done);
+    if (refusal === undefined) return new InFlightOperation(this.observers, call, request, origin, done);
     done(refusal);
     return undefined;
   }

@@ -2,7 +2,7 @@ import { connect, createServer, type Server as NetServer } from "node:net";
 import type { Server } from "@grpc/grpc-js";
 import { hostAndPort } from "../options/addresses.js";
 import { type Dialling, plainDialling } from "../transport/dialling.js";
-import type { Besides, Port } from "../transport/port.js";
+import type { ExtraProtocol, Port } from "../transport/port.js";
 import type { ConnectionBounds, GrpcPortName } from "./connection-bounds.js";
 import { listenAt } from "./listening.js";
 import { type PortConnections, portConnections } from "./port-connections.js";
@@ -23,8 +23,8 @@ export class PlainPort implements Port {
     this.#connections = connections;
   }
 
-  async listen(server: Server, host: string, port: number, besides?: Besides): Promise<void> {
-    const taken = portConnections(this.#name, server, besides);
+  async listen(server: Server, host: string, port: number, extra?: ExtraProtocol): Promise<void> {
+    const taken = portConnections(this.#name, server, extra);
     this.#taken.push(taken);
     const listening = await listenAt(host, port, () => {
       const listener = createServer({ noDelay: true });

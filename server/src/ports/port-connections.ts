@@ -1,7 +1,7 @@
 import type { Socket } from "node:net";
 import { type Server, ServerCredentials } from "@grpc/grpc-js";
 import { bounds } from "../bounds.js";
-import type { Besides } from "../transport/port.js";
+import type { ExtraProtocol } from "../transport/port.js";
 import { tellCaller } from "./authority/repaired-connection.js";
 import type { GrpcPortName } from "./connection-bounds.js";
 import { MixedConnections } from "./mixed-connections.js";
@@ -17,11 +17,11 @@ export interface PortConnections {
 }
 
 /** Passes connections on to a gRPC server, or to what is served besides. */
-export function portConnections(name: GrpcPortName, server: Server, besides?: Besides): PortConnections {
+export function portConnections(name: GrpcPortName, server: Server, extra?: ExtraProtocol): PortConnections {
   const { injectConnection } = server.createConnectionInjector(ServerCredentials.createInsecure());
   widenWindows(server, bounds.windowBytes[name]);
-  if (besides === undefined) return { add: injectConnection, close: () => undefined };
-  if ("frames" in besides) return new PeerConnections(injectConnection, besides.frames);
+  if (extra === undefined) return { add: injectConnection, close: () => undefined };
+  if ("frames" in extra) return new PeerConnections(injectConnection, extra.frames);
   eachSession(server, tellCaller);
-  return new MixedConnections(injectConnection, besides.http);
+  return new MixedConnections(injectConnection, extra.http);
 }

@@ -6,7 +6,7 @@ import type { Logger } from "pino";
 import { bounds } from "../bounds.js";
 import { hostAndPort, type ListenAddress } from "../options/addresses.js";
 import type { Dialling } from "../transport/dialling.js";
-import type { Besides, Port } from "../transport/port.js";
+import type { ExtraProtocol, Port } from "../transport/port.js";
 import type { CertificateFiles } from "./certificate-files.js";
 import type { ConnectionBounds, GrpcPortName } from "./connection-bounds.js";
 import { Connections } from "./connections.js";
@@ -59,11 +59,11 @@ export class SecurePort implements Port {
     });
   }
 
-  async listen(server: Server, host: string, port: number, besides?: Besides): Promise<void> {
+  async listen(server: Server, host: string, port: number, extra?: ExtraProtocol): Promise<void> {
     this.#follow();
-    const taken = portConnections(this.#name, server, besides);
+    const taken = portConnections(this.#name, server, extra);
     this.#taken.push(taken);
-    const hasHttp = besides !== undefined && "http" in besides;
+    const hasHttp = extra !== undefined && "http" in extra;
     await listenAt(host, port, () => {
       const protocols = hasHttp ? { ALPNCallback: preferred } : { ALPNProtocols: ["h2"] };
       const secured = this.#securedServer((socket) => taken.add(socket), protocols);

@@ -4,7 +4,7 @@ import type { Server as GrpcServer } from "@grpc/grpc-js";
 import { bounds } from "../bounds.js";
 import type { ListenAddress } from "../options/addresses.js";
 import { type ConfigurationError, NotThereYet } from "../options/configuration-error.js";
-import type { Besides, Port } from "../transport/port.js";
+import type { ExtraProtocol, Port } from "../transport/port.js";
 
 /** @throws NotThereYet when it cannot; `flag` names the option that says where. */
 export async function listenGrpc(
@@ -12,10 +12,10 @@ export async function listenGrpc(
   port: Port,
   address: ListenAddress,
   flag: string,
-  besides?: Besides,
+  extra?: ExtraProtocol,
 ): Promise<void> {
   try {
-    await port.listen(server, address.host, address.port, besides);
+    await port.listen(server, address.host, address.port, extra);
   } catch (error) {
     throw cannotListen(`${address.host}:${address.port}`, flag, error);
   }

@@ -1,7 +1,7 @@
 import type { RaftConfig } from "./config.js";
 import { EarlyCampaigns } from "./early-campaigns.js";
 import type { HardState, LogEntry, LogPosition } from "./entry.js";
-import { Hearing } from "./hearing.js";
+import { LeaderContact } from "./hearing.js";
 import { invariant } from "./invariant.js";
 import { RaftLog } from "./log.js";
 import type { LogStorage } from "./log-storage.js";
@@ -87,7 +87,7 @@ export class RaftCore {
    */
   toldToStand = new Set<number>();
   /** Follower: whether the leader hears this node. */
-  readonly hearing: Hearing;
+  readonly hearing: LeaderContact;
   /** Follower or candidate: whether the leader's connections were closed, and what follows from that. */
   readonly early: EarlyCampaigns;
   /** Follower: the tick before which it does not campaign, after it stepped down because of a stall. */
@@ -126,7 +126,7 @@ export class RaftCore {
     this.#membershipNow = new Membership(this.log.configurations.newest.configuration, config.id);
     this.early = new EarlyCampaigns(config);
     this.resetElectionTimer();
-    this.hearing = new Hearing(config);
+    this.hearing = new LeaderContact(config);
   }
 
   /** The newest configuration of the log, whether or not it is committed, as this node sees it. */

@@ -1,5 +1,5 @@
 import { beforeEach, describe, expect, test } from "vitest";
-import { Hearing } from "./hearing.js";
+import { LeaderContact } from "./hearing.js";
 import type { Message } from "./index.js";
 import { Network } from "./network.test-support.js";
 
@@ -137,8 +137,8 @@ test("a leader that its followers do not hear steps down, though it hears them",
 });
 
 describe("what a leader gives back", () => {
-  const hearing = (random: number): Hearing =>
-    new Hearing({ electionTicks: 10, heartbeatTicks: 2, random: () => random });
+  const hearing = (random: number): LeaderContact =>
+    new LeaderContact({ electionTicks: 10, heartbeatTicks: 2, random: () => random });
 
   test("counts when it is of this run of the process, and not when it is of an earlier one", () => {
     const [earlier, now] = [hearing(0.9), hearing(0.1)];

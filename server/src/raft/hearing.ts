@@ -24,7 +24,7 @@ type HearingConfig = Pick<RaftConfig, "electionTicks" | "heartbeatTicks" | "rand
  * answers no request as if it had a leader, but keeps following: the cluster has a leader, and an election
  * that this node could not win would only disturb it.
  */
-export class Hearing {
+export class LeaderContact {
   readonly #patienceTicks: number;
   /** The number of tick 0: never 0, which means that nothing was heard. */
   readonly #origin: number;

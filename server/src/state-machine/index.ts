@@ -1,9 +1,9 @@
 export type { Auth } from "./auth/auth.js";
 export * from "./auth/auth-records.js";
 export { hasPartialRange, scopeOf } from "./auth/needs.js";
-export type { Person } from "./auth/person.js";
 export type { Scope } from "./auth/rule-index.js";
 export { type SavedRecord, savedLine } from "./auth/saved-auth.js";
+export type { UserPermissions } from "./auth/user-permissions.js";
 export type * from "./command.js";
 export { ChangeLog } from "./keys/change-log.js";
 export type { Change, Entry, HistoryReader } from "./keys/entry.js";

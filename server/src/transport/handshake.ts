@@ -1,7 +1,7 @@
 import type { PeerCertificate } from "node:tls";
 import { Metadata, type ServerUnaryCall, status } from "@grpc/grpc-js";
 import { idText } from "../raft/index.js";
-import { type Life, lifeText, lineageText, parseLife } from "./life.js";
+import { lifeText, lineageText, parseLife, type StartLineage } from "./life.js";
 import { judgeCertificate, type KnownNames } from "./member-certificate.js";
 
 /** Version of the peers' protocol; raised when messages change in a way that an older node would misread. */
@@ -28,7 +28,7 @@ export interface Handshake {
   /** Whether a configuration change set that address, so that it is valid for every peer. */
   readonly readdressed: boolean;
   /** Which run of a process on that directory the caller is. Some versions do not send it. */
-  readonly life?: Life;
+  readonly life?: StartLineage;
   /** The caller's. Some versions do not send it. */
   readonly timing?: Timing;
 }
@@ -40,7 +40,7 @@ export interface Caller {
   readonly address: string;
   readonly readdressed: boolean;
   /** Undefined for a version that does not send it. */
-  readonly life: Life | undefined;
+  readonly life: StartLineage | undefined;
   /** Undefined for a version that does not send it. */
   readonly timing: Timing | undefined;
   /**
@@ -71,7 +71,7 @@ export interface Admission extends KnownNames {
    * Notes this life as the newest of a member: durably, except for unknown callers beyond a limit. If the
    * life is no longer accepted, returns the one that is. Throws if it cannot be noted.
    */
-  meet(id: number, life: Life): Life | undefined;
+  meet(id: number, life: StartLineage): StartLineage | undefined;
   /** Whether a committed entry removed the member from the cluster. */
   isRemoved(id: number): boolean;
   /**
@@ -124,7 +124,7 @@ export function estrangement(clusterId: number, caller: Caller, details: string)
 }
 
 /** The refusal of a life that is no longer accepted, for people at both ends. */
-export function overtaken(clusterId: number, caller: Caller, newest: Life): Refusal {
+export function overtaken(clusterId: number, caller: Caller, newest: StartLineage): Refusal {
   const number = caller.life?.number ?? 0;
   return estrangement(
     clusterId,
@@ -148,7 +148,7 @@ function estrangementText(
   clusterId: number,
   id: number,
   incarnation: string,
-  life: Life | undefined,
+  life: StartLineage | undefined,
 ): string {
   return `${clusterId}/${id}/${incarnation}/${life === undefined ? "" : lifeText(life)}`;
 }
@@ -191,8 +191,8 @@ export function checkHandshake(call: IncomingCall, admission: Admission): Caller
 }
 
 /** Notes the life of an identified caller. Returns why the caller is refused; undefined if it is accepted. */
-export function heed(admission: Admission, caller: Caller, life: Life): Refusal | undefined {
-  let newest: Life | undefined;
+export function heed(admission: Admission, caller: Caller, life: StartLineage): Refusal | undefined {
+  let newest: StartLineage | undefined;
   try {
     newest = admission.meet(caller.id, life);
   } catch (error) {

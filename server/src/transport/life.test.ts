@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
-import { isHeeded, type Life, lifeText, lineageText, parseLife } from "./life.js";
+import { isHeeded, lifeText, lineageText, parseLife, type StartLineage } from "./life.js";
 
-const life = (number: number, ...nonces: string[]): Life => ({
+const life = (number: number, ...nonces: string[]): StartLineage => ({
   number,
   nonce: nonces[0] ?? "",
   before: nonces.slice(1),

@@ -17,7 +17,7 @@
  * of a copy, however often the copy was started, or one that has ended: it must stop for good. A copy that
  * was made while the node ran, and started after it stopped, cannot be told from the node's own next start.
  */
-export interface Life {
+export interface StartLineage {
   /** The number of this start of the directory. */
   readonly number: number;
   /**
@@ -39,24 +39,27 @@ export const NONCES_MAX = 64;
  * Whether a peer that knows the life `known` of a member accepts another one. If `known` is so old that the
  * other life no longer keeps its nonce, the other life is accepted: the peer was away for that long.
  */
-export function isHeeded({ number, nonce, before }: Life, known: Pick<Life, "number" | "nonce">): boolean {
+export function isHeeded(
+  { number, nonce, before }: StartLineage,
+  known: Pick<StartLineage, "number" | "nonce">,
+): boolean {
   if (number <= known.number) return number === known.number && nonce === known.nonce;
   const kept = before[number - known.number - 1];
   return kept === undefined || kept === known.nonce;
 }
 
 /** A life as it is noted: without earlier nonces, which its descendants send. */
-export function lifeText({ number, nonce }: Pick<Life, "number" | "nonce">): string {
+export function lifeText({ number, nonce }: Pick<StartLineage, "number" | "nonce">): string {
   return `${number}-${nonce}`;
 }
 
 /** A life with its earlier nonces, as it is sent. */
-export function lineageText(life: Life): string {
+export function lineageText(life: StartLineage): string {
   return [lifeText(life), ...life.before].join(".");
 }
 
 /** Parses what lifeText() or lineageText() wrote; undefined for any other text. */
-export function parseLife(text: string): Life | undefined {
+export function parseLife(text: string): StartLineage | undefined {
   const [own = "", ...before] = text.split(".", NONCES_MAX);
   const [, number, nonce] = /^(\d{1,15})-([0-9a-f]{1,16})$/.exec(own) ?? [];
   if (number === undefined || nonce === undefined) return undefined;

@@ -6,7 +6,7 @@ import type { LogEntry, Message } from "../raft/index.js";
 type Wire = PeerMessage["message"];
 
 /** What heartbeats and the answers to them carry besides Raft's own fields. */
-export interface Told {
+export interface SenderStatus {
   /** Whether this node is low on disk space. Sent only with answers. */
   readonly diskLow: boolean;
   /** Whether this node has no watches. Sent only with answers. */
@@ -16,13 +16,13 @@ export interface Told {
 }
 
 /** A Raft message in its wire form. Snapshots have a call of their own. */
-export function toPeerMessage(message: Message, told: Told): PeerMessage {
+export function toPeerMessage(message: Message, told: SenderStatus): PeerMessage {
   return create(PeerMessageSchema, { message: toWire(message, told) });
 }
 
 function toWire(
   message: Message,
-  { diskLow, unwatched, heldRevision }: Told,
+  { diskLow, unwatched, heldRevision }: SenderStatus,
 ): NonNullable<MessageInitShape<typeof PeerMessageSchema>["message"]> {
   switch (message.kind) {
     case "appendEntries":

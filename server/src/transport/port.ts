@@ -4,7 +4,7 @@ import type { Server } from "@grpc/grpc-js";
 import type { Dialling } from "./dialling.js";
 
 /** What a port serves besides gRPC. */
-export type Besides =
+export type ExtraProtocol =
   /** For clients that do not speak HTTP/2. */
   | { readonly http: HttpServer }
   /** For peers that send frames. It gets their connections paused, and nothing read. */
@@ -13,7 +13,7 @@ export type Besides =
 /** How a port is served, and how others of its kind are dialled. */
 export interface Port {
   /** Serves a gRPC server at this host and port. Rejects if it cannot listen there. */
-  listen(server: Server, host: string, port: number, besides?: Besides): Promise<void>;
+  listen(server: Server, host: string, port: number, extra?: ExtraProtocol): Promise<void>;
   readonly dialling: Dialling;
   /** Accepts no more connections. Existing ones belong to the gRPC server. */
   close(): void;

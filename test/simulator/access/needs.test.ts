@@ -1,6 +1,6 @@
 import fc from "fast-check";
 import { expect, it } from "vitest";
-import { Person } from "../../../server/src/state-machine/auth/person.js";
+import { UserPermissions } from "../../../server/src/state-machine/auth/user-permissions.js";
 import { mayDo } from "./needs.js";
 import type { RightsState } from "./rights-book.js";
 
@@ -37,7 +37,7 @@ it("rights mean to the checker what they mean to the servers, though neither kno
           roles: new Map(roles.map((each, at) => [String(at), each])),
         };
         const may = mayDo(state, "a", [{ right, path: wanted, recursive }]);
-        expect(may).toBe(new Person("a", roles).may(right, { key: wanted, recursive }));
+        expect(may).toBe(new UserPermissions("a", roles).may(right, { key: wanted, recursive }));
         seen[may ? "allowed" : "denied"] += 1;
       },
     ),

@@ -1,4 +1,4 @@
-import { type Life, parseLife } from "../../../server/src/transport/life.js";
+import { parseLife, type StartLineage } from "../../../server/src/transport/life.js";
 import { violated } from "./violation.js";
 
 /**
@@ -7,7 +7,7 @@ import { violated } from "./violation.js";
  */
 export class Lives {
   /** The newest life from which a message was accepted, by node and member. */
-  readonly #newest = new Map<string, Life>();
+  readonly #newest = new Map<string, StartLineage>();
 
   /** Number of the newest life of a member from which a node accepted a message; 0 for none. */
   numberTaken(node: number, member: number): number {

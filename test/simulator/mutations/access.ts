@@ -2,7 +2,7 @@ import type { Edit, Mutation } from "./mutation.js";
 
 const auth = "server/src/state-machine/auth/auth.ts";
 const needs = "server/src/state-machine/auth/needs.ts";
-const person = "server/src/state-machine/auth/person.ts";
+const person = "server/src/state-machine/auth/user-permissions.ts";
 const ruleIndex = "server/src/state-machine/auth/rule-index.ts";
 const callers = "server/src/operations/auth/callers.ts";
 const mutations = "server/src/operations/mutations.ts";
@@ -29,10 +29,10 @@ export const accessMutations: readonly Mutation[] = [
     heldWhereApplied,
     {
       file: mutations,
-      find: "    this.#node.submit(command, done, underway.trace);\n",
+      find: "    this.#node.submit(command, done, operation.trace);\n",
       replace: `    const refused = this.#node.machine.auth.refusalOf(user, body, fence);
     if (refused !== undefined) done(refused);
-    else this.#node.submit(command, done, underway.trace);\n`,
+    else this.#node.submit(command, done, operation.trace);\n`,
     },
   ),
   shown("get-needs-no-right", "who is known may read any key", {

@@ -12,7 +12,7 @@ export const stepMutations: readonly Mutation[] = [
     court: "simulator",
     edits: [
       {
-        file: "server/src/node/requests/whole-waits.ts",
+        file: "server/src/node/requests/apply-barrier.ts",
         find: "    if (this.#whole) read();",
         replace: "    if (this.#waiting.length === 0) read();",
       },

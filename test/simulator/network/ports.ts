@@ -13,14 +13,14 @@ import { CallingSocket } from "./frames/calling-socket.js";
 const forFrames = (address: string): string => `${address}/frames`;
 
 const plainPort: Port = {
-  listen: (server, host, port, besides) =>
+  listen: (server, host, port, extra) =>
     new Promise((resolve, reject) => {
       const network = currentNetwork();
-      if (besides !== undefined && "frames" in besides && !network.grpcOnlyProxy) {
+      if (extra !== undefined && "frames" in extra && !network.grpcOnlyProxy) {
         network.listen(forFrames(`${host}:${port}`), {
           process: currentProcess(),
           keepalive: undefined,
-          accept: (connection) => besides.frames(new CalledSocket().attach(connection)),
+          accept: (connection) => extra.frames(new CalledSocket().attach(connection)),
         });
       }
       server.bindAsync(`${host}:${port}`, ServerCredentials.createInsecure(), (error) => {

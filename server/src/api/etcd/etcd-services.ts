@@ -1,10 +1,11 @@
 import type { Server as HttpServer } from "node:http";
 import { type ServerOptions as GrpcOptions, Server } from "@grpc/grpc-js";
 import { Watch } from "@quorate/proto/etcd";
-import type { Node } from "../../node/node.js";
+import type { BeginBackup } from "../../backup/requested-backup.js";
 import type { Accounts } from "../../operations/auth/accounts.js";
 import type { Guard } from "../../operations/auth/guard.js";
 import { stream as watching } from "../../operations/calls.js";
+import type { NodeInfo } from "../../operations/node-info.js";
 import type { Operations } from "../../operations/operations.js";
 import { WatchAccess } from "../../operations/watches/watch-access.js";
 import type { ServerOptions } from "../../options/server-options.js";
@@ -15,10 +16,10 @@ import { whileAuthenticated } from "./authenticated-streams.js";
 import { maintenanceMethods } from "./cluster/maintenance-methods.js";
 import { MemberEndpoints } from "./cluster/member-endpoints.js";
 import { memberMethods } from "./cluster/member-methods.js";
-import { StoreCommands } from "./commands.js";
 import { electionMethods } from "./concurrency/election-methods.js";
 import { lockMethods } from "./concurrency/lock-methods.js";
 import { OwnerQueue } from "./concurrency/owner-queue.js";
+import { FirstRevision } from "./first-revision.js";
 import { createGateway } from "./gateway/gateway.js";
 import { Reports } from "./gateway/reports.js";
 import { addEtcdServices } from "./grpc-services.js";
@@ -31,10 +32,11 @@ import { EtcdWatchStream } from "./watch/watch-stream.js";
 
 /** What etcd's API is made of. */
 export interface EtcdParts {
-  readonly node: Node;
+  readonly node: NodeInfo;
   readonly operations: Operations;
   readonly guard: Guard;
   readonly accounts: Accounts;
+  readonly beginBackup: BeginBackup;
   readonly clusterId: number;
   readonly options: Pick<
     ServerOptions,
@@ -54,24 +56,27 @@ export interface EtcdApi {
 export function createEtcdApi(settings: GrpcOptions, parts: EtcdParts): EtcdApi {
   const { node, operations, guard, accounts, clusterId, options } = parts;
   const scheme = options.clientTlsCert === "" ? "http" : "https";
-  const endpoints = new MemberEndpoints(node, `${scheme}://${options.etcdAdvertise}`);
+  const endpoints = new MemberEndpoints(node, operations, `${scheme}://${options.etcdAdvertise}`);
   endpoints.publish();
-  const queue = new OwnerQueue(parts);
-  const headers = new Headers(node, clusterId);
-  const commands = new StoreCommands(node);
-  const serving = new Serving(node, commands, operations.pace);
+  const queue = new OwnerQueue(operations);
+  const headers = new Headers(node, operations.state, clusterId);
+  const serving = new Serving(node, new FirstRevision(operations), operations.pace);
   const served: (UnaryMethod | StreamMethod)[] = [
-    ...kvMethods(operations, headers, commands),
+    ...kvMethods(operations, headers),
     ...leaseMethods(operations, headers, Math.ceil((1.5 * options.electionTimeoutMs) / 1_000)),
     keepAliveMethod(operations, headers),
     streaming(Watch.method.watch, watchCall, (stream) => {
       const { caller, client } = stream;
-      const access = new WatchAccess(node, guard, { call: watchCall, caller, address: client.address });
-      return new EtcdWatchStream(stream, access, { node, headers, pace: operations.pace });
+      const access = new WatchAccess(operations.state, guard, {
+        call: watchCall,
+        caller,
+        address: client.address,
+      });
+      return new EtcdWatchStream(stream, access, { operations, headers });
     }),
-    ...memberMethods(node, headers, endpoints, options.peerTlsCert === "" ? "http" : "https"),
-    ...maintenanceMethods(node, headers),
-    ...userMethods(node, accounts, headers, options.clientTlsCa !== ""),
+    ...memberMethods(node, operations, headers, endpoints, options.peerTlsCert === "" ? "http" : "https"),
+    ...maintenanceMethods(node, operations, headers, parts.beginBackup),
+    ...userMethods(operations.state, accounts, headers, options.clientTlsCa !== ""),
     ...roleMethods(accounts, headers),
     ...lockMethods(operations, headers, queue),
     ...electionMethods(operations, headers, queue),

@@ -1,17 +1,20 @@
 import type { Written } from "@quorate/proto";
 import type { ResponseHeader } from "@quorate/proto/etcd";
-import type { Node } from "../../node/node.js";
+import type { NodeInfo } from "../../operations/node-info.js";
+import type { StateReader } from "../../operations/state-reader.js";
 
 /** Makes the header that every answer of etcd's API has. */
 export class Headers {
-  readonly #node: Pick<Node, "machine" | "status">;
+  readonly #node: Pick<NodeInfo, "status">;
+  readonly #state: Pick<StateReader, "revision">;
   readonly #clusterId: number;
   readonly #memberId: number;
   /** The newest revision that an answer had. */
   #latest = 0;
 
-  constructor(node: Pick<Node, "machine" | "status">, clusterId: number) {
+  constructor(node: Pick<NodeInfo, "status">, state: Pick<StateReader, "revision">, clusterId: number) {
     this.#node = node;
+    this.#state = state;
     this.#clusterId = clusterId;
     this.#memberId = node.status.id;
   }
@@ -30,7 +33,6 @@ export class Headers {
 
   /** For an answer that is about no revision. It waits for no entry that is applied in part. */
   now(): Written<ResponseHeader> {
-    const { machine } = this.#node;
-    return this.at(machine.isWhole ? machine.revision : this.#latest);
+    return this.at(this.#state.revision ?? this.#latest);
   }
 }

@@ -32,22 +32,15 @@ beforeEach(() => {
     submit: (command: never, done: (result: unknown) => void) => done(state.command(command)),
     read: (fresh: () => void) => fresh(),
     readAt: (_revision: number, _waitMs: number, fresh: () => void) => fresh(),
-    whenWhole: (read: () => void) => read(),
+    afterApply: (read: () => void) => read(),
     renewLeases: (leases: readonly number[], _isQuestion: boolean, done: (leftMs: number[]) => void) =>
       done(leases.map((id) => state.machine.leaseInfo(id)?.ttlMs ?? 0)),
     heldHistory: new HeldHistory(),
     onStop: () => () => undefined,
   } as unknown as ConstructorParameters<typeof Operations>[0] & ConstructorParameters<typeof Headers>[0];
   const operations = new Operations(node);
-  const headers = new Headers(node, 1);
-  const compact = async (revision: number): Promise<number> => {
-    const result = state.run({ kind: "compact", revision });
-    return result.kind === "done" ? result.revision : 0;
-  };
-  methods = [
-    ...kvMethods(operations, headers, { compact } as never),
-    ...leaseMethods(operations, headers, 2),
-  ];
+  const headers = new Headers(node, operations.state, 1);
+  methods = [...kvMethods(operations, headers), ...leaseMethods(operations, headers, 2)];
 });
 
 type Unary = typeof KV.method & Omit<typeof Lease.method, "leaseKeepAlive">;

@@ -1,22 +1,26 @@
-import type { Node } from "../../node/node.js";
 import { problemOf } from "../../operations/errors.js";
+import type { NodeInfo } from "../../operations/node-info.js";
 import type { Client } from "../../operations/origin.js";
 import { inTurns } from "../../operations/reads/paced-steps.js";
 import type { ReadPace } from "../../operations/reads/read-pace.js";
 import type { LongAnswer } from "./answers/long-answer.js";
 import { type Form, writing } from "./answers/long-writing.js";
-import type { StoreCommands } from "./commands.js";
 import { EtcdError, etcdError, etcdErrorOf } from "./errors.js";
+import type { FirstRevision } from "./first-revision.js";
 
 /** What must hold before a call is served, whatever protocol it comes by. */
 export class Serving {
-  readonly #node: Pick<Node, "leader">;
-  readonly #commands: StoreCommands;
+  readonly #node: Pick<NodeInfo, "leader">;
+  readonly #firstRevision: FirstRevision;
   readonly #pace: Pick<ReadPace, "makeLater">;
 
-  constructor(node: Pick<Node, "leader">, commands: StoreCommands, pace: Pick<ReadPace, "makeLater">) {
+  constructor(
+    node: Pick<NodeInfo, "leader">,
+    firstRevision: FirstRevision,
+    pace: Pick<ReadPace, "makeLater">,
+  ) {
     this.#node = node;
-    this.#commands = commands;
+    this.#firstRevision = firstRevision;
     this.#pace = pace;
   }
 
@@ -28,7 +32,7 @@ export class Serving {
   async begin<Answer>(needsLeader: boolean, serve: () => Answer | Promise<Answer>): Promise<Answer> {
     if (needsLeader && this.#node.leader === 0) throw etcdError("noLeader");
     try {
-      if (!this.#commands.hasBegun) await this.#commands.begin();
+      if (!this.#firstRevision.hasBegun) await this.#firstRevision.begin();
       return await serve();
     } catch (thrown) {
       throw toEtcdError(thrown);

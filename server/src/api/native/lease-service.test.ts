@@ -22,7 +22,7 @@ it("lists a caller's own leases, however many of others are between them", async
       auth: { refusalOfLease: (_user: string, id: number) => (id % between === 0 ? undefined : refused) },
     },
     read: (fresh: () => void) => fresh(),
-    whenWhole: (read: () => void) => read(),
+    afterApply: (read: () => void) => read(),
   };
   let list: List | undefined;
   const server = {

@@ -19,6 +19,7 @@ import { HeldHistory } from "../../node/maintenance/held-history.js";
 import type { Fresh } from "../../node/requests/reads.js";
 import { RevisionWaits } from "../../node/requests/revision-waits.js";
 import { unlimited } from "../../operations/limits/limiters.js";
+import { partialNode } from "../../operations/node.test-support.js";
 import { Operations } from "../../operations/operations.js";
 import { type Origin, RequestClient } from "../../operations/origin.js";
 import { authKey, authValue, GROWTH_STOPPED_BYTES } from "../../state-machine/index.js";
@@ -48,11 +49,11 @@ function standing(t = new TestMachine()) {
   const waits = new RevisionWaits({ state: t.machine });
   let stop = (): void => undefined;
   const operations = new Operations(
-    {
+    partialNode({
       machine: t.machine,
       submit: (command, done) => done(t.command(command)),
       read: (fresh) => fresh(),
-      whenWhole: (read) => read(),
+      afterApply: (read) => read(),
       readAt: (revision: number, waitMs: number, fresh: Fresh) => {
         if (t.machine.revision >= revision) fresh();
         else waits.add(revision, waitMs, fresh);
@@ -63,7 +64,7 @@ function standing(t = new TestMachine()) {
         stop = listener;
         return () => undefined;
       },
-    },
+    }),
     WAIT_MS,
   );
   const answers: Answer[] = [];
@@ -192,16 +193,18 @@ it("transactions that go over many keys are few at a time, and others go on", ()
     }),
   });
   const waiting: (() => void)[] = [];
-  const busy = new Operations({
-    machine: t.machine,
-    read: () => undefined,
-    readAt: () => undefined,
-    renewLeases: () => undefined,
-    heldHistory: new HeldHistory(),
-    onStop: () => () => undefined,
-    whenWhole: (read) => read(),
-    submit: (command, done) => void waiting.push(() => done(t.command(command))),
-  });
+  const busy = new Operations(
+    partialNode({
+      machine: t.machine,
+      read: () => undefined,
+      readAt: () => undefined,
+      renewLeases: () => undefined,
+      heldHistory: new HeldHistory(),
+      onStop: () => () => undefined,
+      afterApply: (read) => read(),
+      submit: (command, done) => void waiting.push(() => done(t.command(command))),
+    }),
+  );
   const answers: string[] = [];
   const ask = (asked: Operations, count: number): void =>
     execute(asked, compares(count), unnumbered, (answer) => {

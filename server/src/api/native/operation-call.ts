@@ -8,10 +8,10 @@ import {
   type Fence as WireFence,
 } from "@quorate/proto";
 import { isProblem, type Problem, RequestError } from "../../operations/errors.js";
+import type { LeaseRequest, Mutation } from "../../operations/operation-request.js";
 import type { Operations } from "../../operations/operations.js";
 import type { Origin } from "../../operations/origin.js";
 import { keyOf } from "../../operations/path.js";
-import type { LeaseQuestion, Mutation } from "../../operations/question.js";
 import { AnswerRoom } from "../../operations/reads/answer-room.js";
 import type { Freshness } from "../../operations/reads/key-reads.js";
 import { toListAnswer } from "./answers/list-answer.js";
@@ -114,7 +114,7 @@ function translate(
       );
       return;
     case "timeToLive":
-      operations.timeToLive(origin, toLeaseQuestion(value), (outcome) =>
+      operations.timeToLive(origin, toLeaseRequest(value), (outcome) =>
         reply(isProblem(outcome) ? outcome : { case: "timeToLive", value: toTimeToLiveResponse(outcome) }),
       );
   }
@@ -139,7 +139,7 @@ function freshnessOf({ consistency, minRevision }: GetRequest | ListRequest): Fr
   return consistency === Consistency.SERIALIZABLE ? revision(minRevision) : "linearizable";
 }
 
-function toLeaseQuestion({ leaseId: id, keys, after, limit }: TimeToLiveRequest): LeaseQuestion {
+function toLeaseRequest({ leaseId: id, keys, after, limit }: TimeToLiveRequest): LeaseRequest {
   const page = {
     after: after === "" ? "" : keyOf(after),
     limit: wholeNumber(limit, "a limit"),

@@ -28,6 +28,7 @@ import type { Credentials } from "../../operations/auth/credentials.js";
 import { Guard } from "../../operations/auth/guard.js";
 import { RequestError } from "../../operations/errors.js";
 import { Limiters } from "../../operations/limits/limiters.js";
+import { partialNode } from "../../operations/node.test-support.js";
 import { Audit, type AuditRecord } from "../../operations/observers/audit.js";
 import { Operations } from "../../operations/operations.js";
 import { put, TestMachine } from "../../state-machine/machine.test-support.js";
@@ -143,16 +144,18 @@ async function answeringNode() {
   const answer: handleUnaryCall<unknown, unknown> = (_call, callback) =>
     callback(null, create(GetResponseSchema, { entry }));
   node.run({ ...put("/a"), value: entry.value });
-  const operations = new Operations({
-    machine: node.machine,
-    submit: (command, done) => done(node.command(command)),
-    read: (fresh) => fresh(),
-    readAt: (_revision, _patienceMs, fresh) => fresh(),
-    whenWhole: (read) => read(),
-    renewLeases: () => undefined,
-    heldHistory: new HeldHistory(),
-    onStop: () => () => undefined,
-  });
+  const operations = new Operations(
+    partialNode({
+      machine: node.machine,
+      submit: (command, done) => done(node.command(command)),
+      read: (fresh) => fresh(),
+      readAt: (_revision, _patienceMs, fresh) => fresh(),
+      afterApply: (read) => read(),
+      renewLeases: () => undefined,
+      heldHistory: new HeldHistory(),
+      onStop: () => () => undefined,
+    }),
+  );
   guardedServer(
     server,
     new Guard({ identify, limiters } as unknown as Callers, node as unknown as IdentifyingNode),

@@ -16,33 +16,26 @@ import {
   type StatResponse,
   StatResponseSchema,
 } from "@quorate/proto";
-import { formatOf } from "../../codec/command-format.js";
-import type { Node } from "../../node/node.js";
-import { sessionless } from "../../node/requests/proposals.js";
-import { errorOf, isProblem, outcomeOf } from "../../operations/errors.js";
-import { freshly } from "../../operations/fresh-state.js";
+import { errorOf, outcomeOf } from "../../operations/errors.js";
 import type { Operations, SubtreeSpace } from "../../operations/operations.js";
 import { directoryKeyOf, directoryPathOf } from "../../operations/path.js";
-import { understood } from "../../operations/understanding.js";
 import type { Key, QuotaUsage, SetQuota } from "../../state-machine/index.js";
 import { callerOf, clientOf, type ServiceServer } from "../grpc/guarded-server.js";
 import { answered } from "./answered.js";
-import { allBound } from "./history-binding.js";
+import { allBound, type HistoryNode } from "./history-binding.js";
 import { toFence, wholeNumber } from "./requests.js";
-
-/** The parts of a node that the service needs. */
-type MeasuredNode = Pick<Node, "machine" | "read" | "memberList" | "submit">;
 
 /** Adds the calls about the size and quotas of subtrees to a gRPC server. */
 export function addSpaceService(
   server: ServiceServer,
-  node: MeasuredNode,
-  operations: Pick<Operations, "stat">,
+  node: HistoryNode,
+  operations: Pick<Operations, "stat" | "state" | "cluster">,
 ): void {
+  const { state, cluster } = operations;
   /** @throws RequestError if the caller may not list a subtree. */
   const checkList = (call: Parameters<typeof callerOf>[0], key: Key): void => {
     const scope = { key, recursive: true };
-    const refusal = node.machine.auth.refusalOfScope(callerOf(call).user, "list", scope);
+    const refusal = state.auth.refusalOfScope(callerOf(call).user, "list", scope);
     if (refusal !== undefined) throw errorOf(refusal);
   };
 
@@ -63,17 +56,17 @@ export function addSpaceService(
 
   const getQuota = answered<GetQuotaRequest, GetQuotaResponse>(async (call) => {
     const key = directoryKeyOf(call.request.path);
-    const quota = await freshly(node, () => {
+    const quota = await state.linearizableRead((view) => {
       checkList(call, key);
-      return node.machine.quota(key);
+      return view.quota(key);
     });
     return create(GetQuotaResponseSchema, quotaPart(quota));
   });
 
   const listQuotas = answered<ListQuotasRequest, ListQuotasResponse>(async (call) => {
-    const quotas = await freshly(node, () => {
+    const quotas = await state.linearizableRead((view) => {
       checkList(call, "");
-      return node.machine.quotas();
+      return view.quotas();
     });
     return create(ListQuotasResponseSchema, { quotas: quotas.map(toQuota) });
   });
@@ -81,18 +74,8 @@ export function addSpaceService(
   const setQuota = answered<SetQuotaRequest, SetQuotaResponse>(async (call) => {
     const command = toSetQuota(call.request);
     const fence = toFence(call.request.fence);
-    await understood(node, formatOf(command), "quotas");
-    return await new Promise((resolve, reject) => {
-      node.submit(sessionless(command, fence, callerOf(call).user), (outcome) => {
-        if (isProblem(outcome)) {
-          reject(errorOf(outcome));
-          return;
-        }
-        const { machine } = node;
-        const revision = BigInt(machine.revision);
-        resolve(create(SetQuotaResponseSchema, { revision, ...quotaPart(machine.quota(command.key)) }));
-      });
-    });
+    const { revision, quota } = await cluster.setQuota(callerOf(call).user, command, fence);
+    return create(SetQuotaResponseSchema, { revision: BigInt(revision), ...quotaPart(quota) });
   });
 
   server.addService(

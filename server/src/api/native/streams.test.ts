@@ -30,6 +30,7 @@ import type { Fresh } from "../../node/requests/reads.js";
 import { WatchHub } from "../../node/watches/watch-hub.js";
 import { Callers } from "../../operations/auth/callers.js";
 import { Guard } from "../../operations/auth/guard.js";
+import { partialNode } from "../../operations/node.test-support.js";
 import { Operations } from "../../operations/operations.js";
 import {
   authKey,
@@ -97,7 +98,7 @@ class StubNode {
     this.read(fresh);
   }
 
-  whenWhole(read: Fresh): void {
+  afterApply(read: Fresh): void {
     read();
   }
 
@@ -145,7 +146,7 @@ beforeEach(async () => {
   server = new Server();
   limits = { userRequestsPerSecondMax: 0, userRequestsInFlightMax: 150 };
   callers = new Callers(node, limits);
-  const operations = new Operations(node);
+  const operations = new Operations(partialNode(node));
   streamWatches = addWatchService(server, node, operations, new Guard(callers, node), STALLED_MS);
   addSessionService(server, node, operations, callers, new LostRevisions(pino({ enabled: false })));
   const port = await new Promise<number>((resolve, reject) => {

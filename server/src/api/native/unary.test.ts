@@ -4,6 +4,7 @@ import { GrantRequestSchema, ListRequestSchema, RevokeRequestSchema } from "@quo
 import { describe, expect, it, vi } from "vitest";
 import { bounds } from "../../bounds.js";
 import { HeldHistory } from "../../node/maintenance/held-history.js";
+import { partialNode } from "../../operations/node.test-support.js";
 import { Operations } from "../../operations/operations.js";
 import { put, TestMachine } from "../../state-machine/machine.test-support.js";
 import { unary } from "./unary.js";
@@ -11,16 +12,18 @@ import { unary } from "./unary.js";
 /** The calls of a node that applies at once what it is given. */
 function served() {
   const t = new TestMachine();
-  const operations = new Operations({
-    machine: t.machine,
-    submit: (command, done) => done(t.command(command)),
-    read: (fresh) => fresh(),
-    readAt: (_revision, _patienceMs, fresh) => fresh(),
-    whenWhole: (read) => read(),
-    renewLeases: () => undefined,
-    heldHistory: new HeldHistory(),
-    onStop: () => () => undefined,
-  });
+  const operations = new Operations(
+    partialNode({
+      machine: t.machine,
+      submit: (command, done) => done(t.command(command)),
+      read: (fresh) => fresh(),
+      readAt: (_revision, _patienceMs, fresh) => fresh(),
+      afterApply: (read) => read(),
+      renewLeases: () => undefined,
+      heldHistory: new HeldHistory(),
+      onStop: () => () => undefined,
+    }),
+  );
   const call = <Request, Response>(
     handler: (call: ServerUnaryCall<Request, Response>, done: (e: unknown, r?: unknown) => void) => void,
     request: Request,

@@ -39,7 +39,7 @@ type Call = ServerDuplexStream<WatchRequest, Reply>;
 export function addWatchService(
   server: ServiceServer,
   node: WatchNode,
-  operations: Pick<Operations, "pace">,
+  operations: Pick<Operations, "pace" | "state">,
   guard: Guard,
   stalledMs: number = bounds.watchStalledMs,
 ): () => number {
@@ -51,7 +51,7 @@ export function addWatchService(
       caller: callerOf(call),
       address: call.getPeer(),
     };
-    const access = new WatchAccess(node, guard, client);
+    const access = new WatchAccess(operations.state, guard, client);
     const connection = new WatchConnection(call, node, access, operations, stalledMs);
     open.add(connection);
     call.once("close", () => open.delete(connection));
@@ -73,7 +73,7 @@ class WatchConnection implements WatchStream {
     call: Call,
     node: WatchNode,
     access: WatchAccess,
-    { pace }: Pick<Operations, "pace">,
+    { pace }: Pick<Operations, "pace" | "state">,
     stalledMs: number,
   ) {
     this.#call = call;

@@ -38,7 +38,7 @@ export interface DueLeases {
 }
 
 /** A queued check of a lease. `dueMs` may be too early, since a renewal does not update it. */
-interface Look extends Queued {
+interface ScheduledCheck extends Queued {
   readonly timer: Timer;
 }
 
@@ -59,7 +59,7 @@ interface Timer {
   checkpointed: boolean;
   /** Proposals to clear the checkpoint that are under way. */
   resets: number;
-  looks: readonly [expiry: Look, checkpoint: Look] | undefined;
+  looks: readonly [expiry: ScheduledCheck, checkpoint: ScheduledCheck] | undefined;
 }
 
 /**
@@ -100,8 +100,8 @@ export class LeaseTimers {
   #timers = new IdTable<Timer>();
   /** The leases that this leadership began with, until all have a timer. */
   #inherited: Inherited | undefined;
-  #expiries = new TimerQueue<Look>();
-  #checkpoints = new TimerQueue<Look>();
+  #expiries = new TimerQueue<ScheduledCheck>();
+  #checkpoints = new TimerQueue<ScheduledCheck>();
   #running = false;
   #leaderTerm = 0;
   #lastTickMs = 0;
@@ -213,8 +213,8 @@ export class LeaseTimers {
       resets: 0,
       looks: undefined,
     };
-    const expiry: Look = { timer, dueMs: 0, at: -1 };
-    const checkpoint: Look = { timer, dueMs: 0, at: -1 };
+    const expiry: ScheduledCheck = { timer, dueMs: 0, at: -1 };
+    const checkpoint: ScheduledCheck = { timer, dueMs: 0, at: -1 };
     timer.looks = [expiry, checkpoint];
     this.#timers.set(lease.id, timer);
     this.#expiries.schedule(expiry, timer.deadlineMs);

@@ -1,7 +1,7 @@
 import { bounds } from "../../bounds.js";
 
 /** The oldest revision that another node reported as being read or kept, and when. */
-interface Told {
+interface ReportedHold {
   readonly revision: number;
   readonly toldMs: number;
 }
@@ -20,7 +20,7 @@ export class HeldHistory {
   readonly #holds = new Set<{ readonly revision: number }>();
   /** When each revision was last read. */
   readonly #readings = new Map<number, number>();
-  readonly #told = new Map<number | "leader", Told>();
+  readonly #told = new Map<number | "leader", ReportedHold>();
 
   /** Keeps `revision`, and all after it, while this node leads and until the returned function is called. */
   hold(revision: number): () => void {

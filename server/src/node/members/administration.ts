@@ -41,7 +41,7 @@ interface Wait {
 }
 
 /** A requested change that is not decided yet. */
-interface Asked {
+interface PendingChange {
   /** Whether it removes this very node. */
   readonly removesSelf: boolean;
   readonly done: AdministeredDone;
@@ -55,7 +55,7 @@ export class Administration implements Part {
   readonly #parts: AdministrationParts;
   #waits: Wait[] = [];
   /** Changes that the leader is deciding, or that wait for a read of the committed configuration. */
-  readonly #asked = new Set<Asked>();
+  readonly #asked = new Set<PendingChange>();
 
   constructor(parts: AdministrationParts) {
     this.#parts = parts;
@@ -71,7 +71,7 @@ export class Administration implements Part {
     const removesSelf =
       change.case === "remove" &&
       findMember(memberList.applied.configuration, change.value.member)?.id === self;
-    const asked: Asked = { removesSelf, done: answer };
+    const asked: PendingChange = { removesSelf, done: answer };
     this.#asked.add(asked);
     // Called once, whatever comes first: a node that is removed answers before its leader does.
     const done: AdministeredDone = (outcome) => {

@@ -10,7 +10,7 @@ import {
 import type { SetMember, StateMachine } from "../../state-machine/index.js";
 import type { Identity } from "../../storage/identity/identity-file.js";
 import type { KnownPeers } from "../../storage/identity/known-peers.js";
-import { isHeeded, type Life, lifeText, parseLife } from "../../transport/life.js";
+import { isHeeded, lifeText, parseLife, type StartLineage } from "../../transport/life.js";
 import type { PeerAddress } from "../../transport/peers.js";
 import type { StateKeeper } from "../state/state-keeper.js";
 import { formatInUse } from "./format-in-use.js";
@@ -44,7 +44,7 @@ export class MemberList {
   readonly #addressBook: ReadonlyMap<string, string>;
   readonly #notes: KnownPeers;
   /** The lives of callers that are not members as of the applied index, least recent first. */
-  readonly #strangers = new Map<number, Life>();
+  readonly #strangers = new Map<number, StartLineage>();
   #decodedFrom: Uint8Array | undefined;
   #decoded: ConfigurationAt;
 
@@ -202,7 +202,7 @@ export class MemberList {
    * be accepted after a restart either. But anybody may call, so beyond a limit these lives are only kept in
    * memory for a while.
    */
-  meet(id: number, life: Life): Life | undefined {
+  meet(id: number, life: StartLineage): StartLineage | undefined {
     const text = lifeText(life);
     const noted = this.#notes.lifeOf(id);
     if (noted === text) return undefined;

@@ -4,11 +4,11 @@ import { stopping, tooNew } from "../failure.js";
 import type { StateKeeper } from "../state/state-keeper.js";
 import type { OperationTrace } from "../traces/operation-trace.js";
 import type { Turns } from "../turns.js";
+import type { ApplyBarrier } from "./apply-barrier.js";
 import { withFirstLeaseId } from "./first-lease-id.js";
 import { type Done, type Proposals, sessionless } from "./proposals.js";
 import type { Confirmed, Fresh, Reads } from "./reads.js";
 import type { RevisionWaits } from "./revision-waits.js";
-import type { WholeWaits } from "./whole-waits.js";
 
 /** How a proposal of the leader's own ended: `unknown` if it may still be applied. */
 export type Settlement = "applied" | "refused" | "unknown";
@@ -22,7 +22,7 @@ export interface RequestsParts {
   readonly proposals: Proposals;
   readonly reads: Reads;
   readonly revisionWaits: RevisionWaits;
-  readonly wholeWaits: WholeWaits;
+  readonly applyBarrier: ApplyBarrier;
   /** Serves linearizable reads from this node's state as it is: to test the checkers. */
   readonly unsafeSkipReadIndex: boolean;
 }
@@ -92,10 +92,10 @@ export class Requests {
    * `waitMs`.
    */
   readAt(revision: number, waitMs: number, fresh: Fresh): void {
-    const { turns, state, revisionWaits, wholeWaits } = this.#parts;
+    const { turns, state, revisionWaits, applyBarrier } = this.#parts;
     if (turns.over) fresh(stopping);
-    else if (!wholeWaits.isWhole)
-      wholeWaits.add((failure) => (failure ? fresh(failure) : this.readAt(revision, waitMs, fresh)));
+    else if (!applyBarrier.isWhole)
+      applyBarrier.add((failure) => (failure ? fresh(failure) : this.readAt(revision, waitMs, fresh)));
     else if (state.revision >= revision) fresh();
     else revisionWaits.add(revision, performance.now() + waitMs, fresh);
   }

@@ -19,7 +19,7 @@ export interface Claim {
 
 /** What carrying out a claim needs. */
 export interface ClaimSurroundings {
-  readonly node: Pick<Node, "machine" | "read" | "whole" | "submit" | "memberList" | "onStop">;
+  readonly node: Pick<Node, "machine" | "read" | "afterApply" | "whole" | "submit" | "memberList" | "onStop">;
   readonly logger: Logger;
   readonly audit: Audit | undefined;
   /** Deletes the claim for good. */

@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
 import { bounds } from "../../bounds.js";
 import { nextTurn } from "../../node/next-turn.js";
-import { WholeWaits } from "../../node/requests/whole-waits.js";
+import { ApplyBarrier } from "../../node/requests/apply-barrier.js";
 import { authKey, authValue, type Command } from "../../state-machine/index.js";
 import { put, TestMachine } from "../../state-machine/machine.test-support.js";
 import { type AuthNode, AuthStore } from "./auth-store.js";
@@ -62,7 +62,7 @@ it.each<[string, (store: AuthStore) => Promise<unknown>]>([
   ["members that understand", (store) => store.understoodByAll("this")],
 ])("waits with %s while an entry is applied in part", async (_, ask) => {
   const t = new TestMachine();
-  const waits = new WholeWaits();
+  const waits = new ApplyBarrier();
   const store = new AuthStore({
     machine: t.machine,
     read: (fresh: () => void) => fresh(),

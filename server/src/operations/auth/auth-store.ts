@@ -22,9 +22,9 @@ import {
   type Result,
   subtreeEnd,
 } from "../../state-machine/index.js";
+import { requireClusterVersion } from "../cluster-version.js";
 import { RequestError } from "../errors.js";
-import { freshly } from "../fresh-state.js";
-import { understood } from "../understanding.js";
+import { StateReader } from "../state-reader.js";
 import type { Caller } from "./callers.js";
 
 /** The role of the first administrator. */
@@ -34,7 +34,7 @@ const ADMINISTRATOR_ROLE = "administrator";
 const LEASES_AT_A_TIME = 100;
 
 /** The parts of a node that changing users, roles and tokens needs. */
-export type AuthNode = Pick<Node, "machine" | "read" | "whole" | "submit" | "memberList">;
+export type AuthNode = Pick<Node, "machine" | "read" | "afterApply" | "whole" | "submit" | "memberList">;
 
 /** A record with its name, and the revision that last changed it. */
 export interface Named<Kind extends AuthKind> {
@@ -63,7 +63,7 @@ export class AuthStore {
 
   /** Resolves when this node's state reflects everything acknowledged before. */
   async fresh(): Promise<void> {
-    await freshly(this.#node, () => undefined);
+    await new StateReader(this.#node).linearizableRead(() => undefined);
     // The turn that answered may have begun the next entry.
     await this.#node.whole();
   }
@@ -194,14 +194,14 @@ export class AuthStore {
     compares: readonly Compare[],
     writes: readonly (Put | DeleteRange)[],
   ): Promise<boolean> {
-    await understood(this.#node, USER_FORMAT, "users");
+    await requireClusterVersion(this.#node, USER_FORMAT, "users");
     const txn = { kind: "txn", compares, then: writes, otherwise: [] } as const;
     return await this.#submit(sessionless(txn, undefined, user));
   }
 
   /** Resolves when every member understands the commands of `writeByOperator`. */
   async understoodByAll(what: string): Promise<void> {
-    await understood(this.#node, OPERATOR_FORMAT, what);
+    await requireClusterVersion(this.#node, OPERATOR_FORMAT, what);
     await this.#node.whole();
   }
 

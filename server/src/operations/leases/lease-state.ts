@@ -1,7 +1,7 @@
 import { bounds } from "../../bounds.js";
 import type { Key, LeaseInfo, StateMachine } from "../../state-machine/index.js";
 import type { Problem } from "../errors.js";
-import type { LeaseQuestion } from "../question.js";
+import type { LeaseRequest } from "../operation-request.js";
 import { AnswerRoom } from "../reads/answer-room.js";
 import { isOwnerless, refusalOfKeys } from "./ownerless-leases.js";
 
@@ -20,11 +20,11 @@ export interface LeaseState {
   readonly more: boolean;
 }
 
-/** Answers a question about a lease with this remaining time; or says why its user may not ask. */
+/** Answers a request about a lease with this remaining time; or says why its user may not ask. */
 export function leaseState(
   machine: StateMachine,
   user: string,
-  { lease: id, keys: asked }: LeaseQuestion,
+  { lease: id, keys: asked }: LeaseRequest,
   remainingMs: number,
 ): LeaseState | Problem {
   const refusal = machine.auth.refusalOfLease(user, id);

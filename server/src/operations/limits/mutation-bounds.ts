@@ -9,8 +9,8 @@ import {
 } from "../../state-machine/index.js";
 import { checkedName } from "../auth/names.js";
 import { RequestError } from "../errors.js";
+import type { Mutation } from "../operation-request.js";
 import { keyOf, pathOf } from "../path.js";
-import type { Mutation } from "../question.js";
 import type { MutationLimits } from "./mutation-limits.js";
 
 /**

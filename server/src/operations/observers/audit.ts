@@ -1,8 +1,14 @@
 import { bounds } from "../../bounds.js";
 import type { Call } from "../calls.js";
 import { isProblem, type Problem } from "../errors.js";
+import {
+  isGranted,
+  type OperationRequest,
+  type Outcome,
+  type RequestInfo,
+  subjectsOf,
+} from "../operation-request.js";
 import { pathOf } from "../path.js";
-import { type Asked, isGranted, type Outcome, type Question, subjectsOf } from "../question.js";
 
 /** Who did what, when, from where, and with what outcome. Never contains a value or a token. */
 export interface AuditRecord {
@@ -73,7 +79,7 @@ export class Audit {
   }
 
   /** An operation was answered. */
-  operation({ call, question, origin }: Asked, outcome: Outcome | Problem): void {
+  operation({ call, request, origin }: RequestInfo, outcome: Outcome | Problem): void {
     const code = isProblem(outcome) ? outcome.code : undefined;
     const isRefused = code !== undefined && refusals.has(code);
     if (!call.changes && !isRefused) return;
@@ -83,10 +89,10 @@ export class Audit {
       address: client.address,
       call: call.audited,
       outcome: code ?? "ok",
-      subjects: isGranted(outcome) ? [`lease ${outcome.lease}`] : subjectsOf(question, isRefused),
+      subjects: isGranted(outcome) ? [`lease ${outcome.lease}`] : subjectsOf(request, isRefused),
       ...(sessionId === 0 ? {} : { session: sessionId, sequence }),
       ...(code !== undefined || outcome.revision === undefined ? {} : { revision: outcome.revision }),
-      ...extentOf(question, outcome),
+      ...extentOf(request, outcome),
     });
   }
 
@@ -154,13 +160,13 @@ export class Audit {
 
 /** What the keys alone do not tell of a change. */
 function extentOf(
-  question: Question,
+  request: OperationRequest,
   outcome: Outcome | Problem,
 ): Pick<AuditRecord, "recursive" | "end" | "deleted" | "succeeded"> {
   if ("succeeded" in outcome && typeof outcome.succeeded === "boolean")
     return { succeeded: outcome.succeeded };
-  if (question.kind !== "delete") return {};
-  const { subtree, end } = question;
+  if (request.kind !== "delete") return {};
+  const { subtree, end } = request;
   return {
     ...(subtree ? { recursive: true } : {}),
     ...(end === undefined ? {} : { end: end && pathOf(end).slice(0, bounds.pathBytesMax) }),

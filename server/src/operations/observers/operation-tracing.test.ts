@@ -5,9 +5,9 @@ import type { Span, Tracer } from "../../node/traces/tracer.js";
 import { put } from "../../state-machine/machine.test-support.js";
 import { operationCalls } from "../calls.js";
 import { RequestError } from "../errors.js";
+import { InFlightOperation } from "../in-flight-operation.js";
 import { unlimited } from "../limits/limiters.js";
 import { RequestClient } from "../origin.js";
-import { Underway } from "../underway.js";
 import { OperationMeter } from "./operation-meter.js";
 import { traceOf } from "./operation-tracing.js";
 
@@ -43,17 +43,23 @@ it("names the call and its path, unless that is too long to be one", () => {
 
 it("tells of a keepalive only where its client does", () => {
   const { tracer, context } = noting();
-  const question = { kind: "keepAlive", leases: [1] } as const;
-  expect(traceOf(tracer, operationCalls.keepAlive, question, undefined)).toBeUndefined();
-  expect(traceOf(tracer, operationCalls.keepAlive, question, context)).toBeDefined();
+  const request = { kind: "keepAlive", leases: [1] } as const;
+  expect(traceOf(tracer, operationCalls.keepAlive, request, undefined)).toBeUndefined();
+  expect(traceOf(tracer, operationCalls.keepAlive, request, context)).toBeDefined();
 });
 
 it("ends with the code of the error, after the answer has left", async () => {
   const { tracer, notes } = noting();
   const done = (): void => process.nextTick(() => notes.push("sent"));
-  const underway = new Underway({ ...observers, tracer }, operationCalls.put, put("/a"), { client }, done);
+  const operation = new InFlightOperation(
+    { ...observers, tracer },
+    operationCalls.put,
+    put("/a"),
+    { client },
+    done,
+  );
   notes.length = 0;
-  underway.end(new RequestError("FENCED", "no"));
+  operation.end(new RequestError("FENCED", "no"));
   await new Promise(setImmediate);
   expect(notes).toEqual(["sent", ["answer", undefined], ["quorate.v1.KVService/Put", "FENCED"]]);
 });

@@ -2,18 +2,18 @@ import { bounds } from "../../bounds.js";
 import { OperationTrace } from "../../node/traces/operation-trace.js";
 import type { TraceParent, Tracer } from "../../node/traces/tracer.js";
 import { type OperationCall, operationCalls } from "../calls.js";
-import { pathIn, type Question } from "../question.js";
+import { type OperationRequest, pathIn } from "../operation-request.js";
 
 /** Begins the trace of an operation at this node; undefined when it is not sampled. */
 export function traceOf(
   tracer: Tracer,
   call: OperationCall,
-  question: Question,
+  request: OperationRequest,
   parent: TraceParent | undefined,
 ): OperationTrace | undefined {
   // Every client sends these all the time, independently of any call.
   if (call === operationCalls.keepAlive && parent === undefined) return undefined;
-  const path = pathIn(question);
+  const path = pathIn(request);
   // The path may be invalid: one that is too long could take the room of thousands of spans.
   const shown = path === "" || (path ?? "").length > bounds.pathBytesMax ? undefined : path;
   const span = tracer.serve(call.method, shown, parent);

@@ -5,8 +5,8 @@ import type { SettledBatch } from "../../node/requests/proposals.js";
 import { put, range } from "../../state-machine/machine.test-support.js";
 import { operationCalls } from "../calls.js";
 import { unlimited } from "../limits/limiters.js";
+import type { RequestInfo } from "../operation-request.js";
 import { type Origin, RequestClient } from "../origin.js";
-import type { Asked } from "../question.js";
 import { RequestLog } from "./request-log.js";
 
 const { put: putCall, get: getCall } = operationCalls;
@@ -15,7 +15,7 @@ const of = (user: string, numbers: Partial<Origin> = {}): Origin => ({
   ...numbers,
 });
 const anna = of("anna", { sessionId: 7, sequence: 9 });
-const aPut: Asked = { call: putCall, question: put("/a"), origin: anna };
+const aPut: RequestInfo = { call: putCall, request: put("/a"), origin: anna };
 const refused = "OVERLOADED";
 
 let lines: Record<string, unknown>[];
@@ -36,7 +36,7 @@ it("tells whose a request was that took long, and what it waited for", () => {
   const beganMs = performance.now();
   const parent = { traceparent: "00-ab-cd-01", tracestate: "" };
   const wrote = { ...aPut, origin: { ...anna, parent } };
-  const read: Asked = { call: getCall, question: range("/b"), origin: of("") };
+  const read: RequestInfo = { call: getCall, request: range("/b"), origin: of("") };
   vi.advanceTimersByTime(99);
   slow.ended(read, refused, beganMs, performance.now());
   vi.advanceTimersByTime(201);

@@ -1,8 +1,8 @@
 import type { Logger } from "pino";
 import { bounds } from "../../bounds.js";
 import type { SettledBatch } from "../../node/requests/proposals.js";
+import { pathIn, type RequestInfo } from "../operation-request.js";
 import type { Origin } from "../origin.js";
-import { type Asked, pathIn } from "../question.js";
 
 /** What a request log needs. */
 export interface RequestLogParts {
@@ -33,12 +33,12 @@ export class RequestLog {
   }
 
   /** An operation is answered. Logs it if it was slow. */
-  ended(asked: Asked, code: string | undefined, beganMs: number, nowMs: number): void {
+  ended(info: RequestInfo, code: string | undefined, beganMs: number, nowMs: number): void {
     if (nowMs - beganMs < this.#thresholdMs) return;
     const stagesMs = Object.fromEntries(
       Object.entries(this.stages(beganMs, nowMs)).map(([stage, ms]) => [stage, Math.round(ms)]),
     );
-    const facts = { ...factsOf(asked, code), ...askerOf(asked.origin) };
+    const facts = { ...factsOf(info, code), ...askerOf(info.origin) };
     const tookMs = Math.round(nowMs - beganMs);
     this.#log("warn", { ...facts, tookMs, stagesMs }, "a request was slow");
   }
@@ -54,7 +54,7 @@ export class RequestLog {
   }
 
   /** A request failed with an unexpected error. Its client is told, but can do nothing about it. */
-  defect(err: unknown, { call, origin }: Asked): void {
+  defect(err: unknown, { call, origin }: RequestInfo): void {
     this.#log(
       "error",
       { operation: call.name, ...askerOf(origin), err },
@@ -93,8 +93,8 @@ export class RequestLog {
   }
 }
 
-function factsOf({ call, question, origin: { parent } }: Asked, code: string | undefined): object {
-  const path = pathIn(question);
+function factsOf({ call, request, origin: { parent } }: RequestInfo, code: string | undefined): object {
+  const path = pathIn(request);
   return {
     operation: call.name,
     // The path may be invalid.

@@ -3,8 +3,8 @@ import { type Failure, unawaited } from "../../node/failure.js";
 import type { Node } from "../../node/node.js";
 import type { Range, RangeResult, StateMachine, Steps } from "../../state-machine/index.js";
 import type { Problem } from "../errors.js";
+import type { InFlightOperation } from "../in-flight-operation.js";
 import type { RequestLog } from "../observers/request-log.js";
-import type { Underway } from "../underway.js";
 import { readingBounded } from "./bounded-read.js";
 import { KeptLists } from "./kept-lists.js";
 import type { ReadPace } from "./read-pace.js";
@@ -19,7 +19,7 @@ export type Freshness = "linearizable" | number;
 
 /** What reading keys needs. */
 export interface KeyReadsParts {
-  readonly node: Pick<Node, "machine" | "read" | "readAt" | "whenWhole" | "heldHistory">;
+  readonly node: Pick<Node, "machine" | "read" | "readAt" | "afterApply" | "heldHistory">;
   readonly pace: ReadPace;
   readonly requestLog: RequestLog | undefined;
   /** Milliseconds that a read waits for this node to reach a revision. */
@@ -38,40 +38,40 @@ export class KeyReads {
     this.#parts = parts;
   }
 
-  get(underway: Underway<RangeResult>, range: Range, freshness: Freshness): void {
-    const { client } = underway.origin;
+  get(operation: InFlightOperation<RangeResult>, range: Range, freshness: Freshness): void {
+    const { client } = operation.origin;
     const get = (): void => {
       const { machine } = this.#parts.node;
-      underway.end(machine.auth.refusalOf(client.user, range) ?? advised(machine.read(range), freshness));
+      operation.end(machine.auth.refusalOf(client.user, range) ?? advised(machine.read(range), freshness));
     };
-    this.#whenFresh(underway, freshness, () =>
+    this.#whenFresh(operation, freshness, () =>
       client.whenRoom(() => {
-        if (client.isGone) underway.end(unawaited);
-        else this.#whenWhole(underway, get);
+        if (client.isGone) operation.end(unawaited);
+        else this.#afterApply(operation, get);
       }),
     );
   }
 
   /** `reading` makes the answer, in steps. */
   list(
-    underway: Underway<RangeResult>,
+    operation: InFlightOperation<RangeResult>,
     range: Range,
     freshness: Freshness,
     reading: Reading = readingBounded,
     bytesMax: number = bounds.answerBytesMax,
   ): void {
     const { node, pace } = this.#parts;
-    const { client } = underway.origin;
-    const refuse = (failure: Failure): void => underway.end(failure);
+    const { client } = operation.origin;
+    const refuse = (failure: Failure): void => operation.end(failure);
     const list = (): void => {
       const refusal = node.machine.auth.refusalOf(client.user, range);
       if (refusal !== undefined) {
-        underway.end(refusal);
+        operation.end(refusal);
         return;
       }
       const kept = this.#kept.find(node.machine, range, bytesMax);
       if (kept !== undefined) {
-        underway.end(kept);
+        operation.end(kept);
         return;
       }
       const done = (outcome: RangeResult | Problem): void => {
@@ -80,31 +80,31 @@ export class KeyReads {
         const hasRest = outcome.kind === "range" && outcome.more && range.revision !== 0;
         if (hasRest) node.heldHistory.readOn(range.revision, performance.now());
         if (outcome.kind === "range") this.#kept.keep(node.machine, range, bytesMax, outcome);
-        underway.end(advised(outcome, freshness));
+        operation.end(advised(outcome, freshness));
       };
       const begin = () => reading(() => node.machine, range, bytesMax);
       readInSteps<RangeResult>(pace, { client, bytesMax, begin, done });
     };
-    this.#whenFresh(underway, freshness, () =>
-      pace.make(() => this.#whenWhole(underway, list), refuse, client),
+    this.#whenFresh(operation, freshness, () =>
+      pace.make(() => this.#afterApply(operation, list), refuse, client),
     );
   }
 
-  #whenFresh(underway: Underway<RangeResult>, freshness: Freshness, read: () => void): void {
+  #whenFresh(operation: InFlightOperation<RangeResult>, freshness: Freshness, read: () => void): void {
     const { node, minRevisionWaitMs } = this.#parts;
     const fresh = (failure?: Failure): void => {
       if (failure === undefined) read();
-      else underway.end(failure);
+      else operation.end(failure);
     };
     if (freshness === "linearizable") node.read(fresh);
     else node.readAt(freshness, minRevisionWaitMs, fresh);
   }
 
   /** Once more, since the read may have waited. */
-  #whenWhole(underway: Underway<RangeResult>, read: () => void): void {
+  #afterApply(operation: InFlightOperation<RangeResult>, read: () => void): void {
     const { node, requestLog } = this.#parts;
-    node.whenWhole((failure) => {
-      if (failure !== undefined) underway.end(failure);
+    node.afterApply((failure) => {
+      if (failure !== undefined) operation.end(failure);
       else if (requestLog === undefined) read();
       else requestLog.reading(read);
     });

@@ -24,16 +24,16 @@ interface PacedRead {
  * be taken for damaged data.
  */
 export class ReadPace {
-  readonly #whenWhole: Node["whenWhole"];
+  readonly #afterApply: Node["afterApply"];
   readonly #waiting: PacedRead[] = [];
   /** Milliseconds that reads took in this turn. */
   #tookMs = 0;
   #isScheduled = false;
   #isOver = false;
 
-  /** `whenWhole` makes a read of the state once no entry is applied in part. */
-  constructor(whenWhole: Node["whenWhole"] = (read) => read()) {
-    this.#whenWhole = whenWhole;
+  /** `afterApply` makes a read of the state once no entry is applied in part. */
+  constructor(afterApply: Node["afterApply"] = (read) => read()) {
+    this.#afterApply = afterApply;
   }
 
   /**
@@ -74,7 +74,7 @@ export class ReadPace {
       refuse(this.#isOver ? stopping : unawaited);
       return;
     }
-    this.#whenWhole((failure) => {
+    this.#afterApply((failure) => {
       if (failure === undefined) this.#count(make);
       else refuse(failure);
     });

@@ -1,4 +1,3 @@
-import type { Node } from "../../node/node.js";
 import type { WatchSpec } from "../../node/watches/watch.js";
 import { type Auth, type Scope, scopeOf } from "../../state-machine/index.js";
 import type { Caller } from "../auth/callers.js";
@@ -7,6 +6,7 @@ import type { Call } from "../calls.js";
 import type { Problem } from "../errors.js";
 import type { Limiter } from "../limits/limiters.js";
 import { directoryPathOf } from "../path.js";
+import type { StateReader } from "../state-reader.js";
 
 /** Who has the watches of a stream, and by which call. */
 export interface WatchingClient {
@@ -18,15 +18,15 @@ export interface WatchingClient {
 
 /** The caller of a watch stream, and what it may watch. Permissions can change while the stream is open. */
 export class WatchAccess {
-  readonly #node: Pick<Node, "machine">;
+  readonly #state: Pick<StateReader, "auth">;
   readonly #guard: Guard;
   readonly #client: WatchingClient;
   readonly #limiter: Limiter;
   /** The permissions that the stream's watches were last checked against. */
   #seen: { readonly auth: Auth; readonly version: number } | undefined;
 
-  constructor(node: Pick<Node, "machine">, guard: Guard, client: WatchingClient) {
-    this.#node = node;
+  constructor(state: Pick<StateReader, "auth">, guard: Guard, client: WatchingClient) {
+    this.#state = state;
     this.#guard = guard;
     this.#client = client;
     this.#limiter = guard.callers.limiters.of(client.caller.user, client.address);
@@ -42,7 +42,7 @@ export class WatchAccess {
 
   /** Whether permissions may have changed since `renew` was called. */
   get isOutdated(): boolean {
-    const { auth } = this.#node.machine;
+    const { auth } = this.#state;
     return this.#seen?.auth !== auth || this.#seen.version !== auth.version;
   }
 
@@ -51,14 +51,14 @@ export class WatchAccess {
    * be refused now, if so.
    */
   renew(): Problem | undefined {
-    const { auth } = this.#node.machine;
+    const { auth } = this.#state;
     this.#seen = { auth, version: auth.version };
     return this.#guard.callers.problemOf(this.#client.caller);
   }
 
   /** Why the caller may not watch something; undefined if it may. */
   refusalOf(spec: WatchSpec): Problem | undefined {
-    return this.#node.machine.auth.refusalOfScope(this.#client.caller.user, "watch", scopeOfWatch(spec));
+    return this.#state.auth.refusalOfScope(this.#client.caller.user, "watch", scopeOfWatch(spec));
   }
 
   /**

@@ -15,8 +15,8 @@ import {
   type TokenRecord,
 } from "./auth-records.js";
 import { needsOf } from "./needs.js";
-import { Person } from "./person.js";
 import type { Scope } from "./rule-index.js";
+import { UserPermissions } from "./user-permissions.js";
 
 /**
  * Who may do what, according to the state. Commands are checked when they are applied, so that a revoked
@@ -29,7 +29,7 @@ export class Auth {
   readonly #mvcc: Mvcc;
   readonly #leases: LeaseTable;
   /** Caches of what was derived from the records since any of them last changed. */
-  readonly #people = new Map<string, Person>();
+  readonly #people = new Map<string, UserPermissions>();
   readonly #tokens = new Map<string, TokenRecord>();
   readonly #passwords = new Map<string, PasswordRecord>();
   #on: boolean | undefined;
@@ -70,12 +70,13 @@ export class Auth {
   }
 
   /** What a user may do; undefined for an unknown user. */
-  person(name: string): Person | undefined {
+  person(name: string): UserPermissions | undefined {
     const known = this.#people.get(name);
     if (known !== undefined) return known;
     const user = this.#record("user", name);
     const roles = user?.roles.flatMap((role) => this.#record("role", role) ?? []);
-    const person = roles === undefined ? undefined : new Person(name, roles, user?.requestsPerSecondMax);
+    const person =
+      roles === undefined ? undefined : new UserPermissions(name, roles, user?.requestsPerSecondMax);
     // Unknown names are not cached: there is no end to them.
     if (person !== undefined) this.#people.set(name, person);
     return person;
@@ -225,7 +226,7 @@ function unknown(user: string): string {
   return user === "" ? "a call without credentials may do nothing here" : `there is no user ${user}`;
 }
 
-function denied({ name }: Person, right: Right, { key, recursive }: Scope): ErrorResult {
+function denied({ name }: UserPermissions, right: Right, { key, recursive }: Scope): ErrorResult {
   const path = isAuthKey(key)
     ? "what is no path"
     : `${shownKey(key) || "/"}${recursive ? " and all below it" : ""}`;

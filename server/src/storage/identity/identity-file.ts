@@ -18,7 +18,7 @@ const DATA_FORMAT_MIN = 2;
  * cluster knows it. `formed`: it takes part. With the others it never will again: `removed` from the cluster;
  * `diverged`, its state was found to be wrong; `disowned`, the cluster knows another copy of it.
  */
-export type Standing = "fresh" | "formed" | "removed" | "diverged" | "disowned";
+export type MemberState = "fresh" | "formed" | "removed" | "diverged" | "disowned";
 
 const standings: readonly unknown[] = [
   "fresh",
@@ -26,7 +26,7 @@ const standings: readonly unknown[] = [
   "removed",
   "diverged",
   "disowned",
-] satisfies Standing[];
+] satisfies MemberState[];
 
 /** One of the members that a cluster began with. */
 export interface Founder {
@@ -45,7 +45,7 @@ export interface Identity {
    * another one.
    */
   readonly incarnation: string;
-  readonly standing: Standing;
+  readonly standing: MemberState;
   /** How often a process was started on it; 0 if only versions that do not count have run. */
   readonly starts: number;
   /**

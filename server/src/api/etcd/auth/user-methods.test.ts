@@ -24,7 +24,12 @@ it("authentication is enabled once root can log in, and adds no token or role", 
   state.run(put(authKey("user", "root"), authValue<"user">({ id: "1", roles: ["root"] })));
   const accounts = new Accounts(node);
   const enable = async (hasCertificates: boolean): Promise<unknown> => {
-    const methods = userMethods(node, accounts, new Headers(node, 1), hasCertificates);
+    const methods = userMethods(
+      state.machine,
+      accounts,
+      new Headers(node, state.machine, 1),
+      hasCertificates,
+    );
     const method = methods.find(({ desc }) => desc === Auth.method.authEnable);
     return await method?.serve({} as never, new RequestClient("", "127.0.0.1:1", unlimited));
   };

@@ -13,13 +13,13 @@ import {
   type AuthUserListResponse,
   type AuthUserRevokeRoleResponse,
 } from "@quorate/proto/etcd";
-import type { Node } from "../../../node/node.js";
 import type { Accounts } from "../../../operations/auth/accounts.js";
 import { checkAdministratorIsLeft } from "../../../operations/auth/last-administrator.js";
 import { TooManyPasswords } from "../../../operations/auth/login-failures.js";
 import { checkNewPassword } from "../../../operations/auth/password-checks.js";
 import { changes, reads } from "../../../operations/calls.js";
 import { RequestError } from "../../../operations/errors.js";
+import type { StateReader } from "../../../operations/state-reader.js";
 import { etcdError, tooManyPasswords, unimplemented } from "../errors.js";
 import type { Headers } from "../header.js";
 import { type UnaryMethod, unary } from "../method.js";
@@ -33,7 +33,7 @@ const { method } = Auth;
  * clients may show who they are by one.
  */
 export function userMethods(
-  node: Pick<Node, "machine">,
+  state: Pick<StateReader, "auth">,
   { store, administration, logins }: Accounts,
   headers: Headers,
   hasCertificates: boolean,
@@ -51,7 +51,7 @@ export function userMethods(
         const root = store.find("user", ROOT);
         if (root === undefined) throw etcdError("rootUserMissing");
         if (!root.record.roles.includes(ROOT)) throw etcdError("rootRoleMissing");
-        const canLogIn = hasCertificates || node.machine.auth.password(ROOT) !== undefined;
+        const canLogIn = hasCertificates || state.auth.password(ROOT) !== undefined;
         if (!canLogIn) throw etcdError("rootPasswordMissing");
         await administration.enable(ROOT, undefined, ROOT);
       }
@@ -67,7 +67,7 @@ export function userMethods(
       },
     ),
     unary(method.authStatus, reads("user"), async (): Promise<Written<AuthStatusResponse>> => {
-      const { isOn, version } = node.machine.auth;
+      const { isOn, version } = state.auth;
       return {
         $typeName: "etcdserverpb.AuthStatusResponse",
         header: headers.now(),

@@ -11,13 +11,16 @@ import {
   type MoveLeaderResponse,
   type StatusResponse,
 } from "@quorate/proto/etcd";
-import type { Node } from "../../../node/node.js";
+import type { BeginBackup } from "../../../backup/requested-backup.js";
 import { changes, reads } from "../../../operations/calls.js";
+import type { NodeInfo } from "../../../operations/node-info.js";
+import type { Operations } from "../../../operations/operations.js";
+import type { StateView } from "../../../operations/state-reader.js";
 import { etcdError, unimplemented } from "../errors.js";
 import { ETCD_VERSION } from "../etcd-version.js";
 import type { Headers } from "../header.js";
 import { type StreamMethod, streaming, type UnaryMethod, unary } from "../method.js";
-import { administer, memberOf } from "./member-methods.js";
+import { memberOf } from "./member-methods.js";
 import { SnapshotStream } from "./snapshot.js";
 
 const { method } = Maintenance;
@@ -26,30 +29,33 @@ const { method } = Maintenance;
 const probe = { ...reads("user"), isLimited: false };
 
 /** The calls of etcd's Maintenance service. */
-export function maintenanceMethods(node: Node, headers: Headers): (UnaryMethod | StreamMethod)[] {
+export function maintenanceMethods(
+  node: NodeInfo,
+  { state, cluster }: Pick<Operations, "state" | "cluster">,
+  headers: Headers,
+  beginBackup: BeginBackup,
+): (UnaryMethod | StreamMethod)[] {
   /** The same on all nodes that have applied the same entries. */
-  const stateHash = async (): Promise<number> => {
-    await node.whole();
-    return Number.parseInt(node.machine.hash.slice(-8), 16);
-  };
+  const stateHash = (view: StateView): number => Number.parseInt(view.hash.slice(-8), 16);
   return [
-    unary(method.status, probe, async (): Promise<Written<StatusResponse>> => {
-      await node.whole();
-      const { machine, status, leader, isLearner } = node;
-      return {
-        $typeName: "etcdserverpb.StatusResponse",
-        header: headers.now(),
-        version: ETCD_VERSION,
-        dbSize: machine.spaceBytes,
-        leader,
-        raftIndex: status.commitIndex,
-        raftTerm: status.term,
-        raftAppliedIndex: machine.appliedIndex,
-        errors: leader === 0 ? ["etcdserver: no leader"] : [],
-        dbSizeInUse: machine.spaceBytes - machine.historyBytes,
-        isLearner,
-      };
-    }),
+    unary(method.status, probe, () =>
+      state.afterApply((view): Written<StatusResponse> => {
+        const { status, leader, isLearner } = node;
+        return {
+          $typeName: "etcdserverpb.StatusResponse",
+          header: headers.now(),
+          version: ETCD_VERSION,
+          dbSize: view.spaceBytes,
+          leader,
+          raftIndex: status.commitIndex,
+          raftTerm: status.term,
+          raftAppliedIndex: view.appliedIndex,
+          errors: leader === 0 ? ["etcdserver: no leader"] : [],
+          dbSizeInUse: view.spaceBytes - view.historyBytes,
+          isLearner,
+        };
+      }),
+    ),
     unary(method.alarm, probe, async ({ action }): Promise<Written<AlarmResponse>> => {
       if (action === Action.ACTIVATE) throw unimplemented("alarms are raised by the nodes themselves");
       // There is nothing to disarm: an alarm ends when its cause does.
@@ -75,25 +81,27 @@ export function maintenanceMethods(node: Node, headers: Headers): (UnaryMethod |
       }),
     ),
     unary(method.hash, reads("administrator"), async (): Promise<Written<HashResponse>> => {
-      const hash = await stateHash();
+      const hash = await state.afterApply(stateHash);
       return { $typeName: "etcdserverpb.HashResponse", header: headers.now(), hash };
     }),
-    unary(method.hashKV, reads("administrator"), async ({ revision }): Promise<Written<HashKVResponse>> => {
-      const hash = await stateHash();
-      const { compactedRevision: compactRevision, revision: now } = node.machine;
-      if (revision !== 0n && revision !== BigInt(now)) {
-        throw unimplemented("only the hash of the current state is known");
-      }
-      return { $typeName: "etcdserverpb.HashKVResponse", header: headers.now(), hash, compactRevision };
-    }),
+    unary(method.hashKV, reads("administrator"), ({ revision }) =>
+      state.afterApply((view): Written<HashKVResponse> => {
+        const hash = stateHash(view);
+        const { compactedRevision: compactRevision, revision: now } = view;
+        if (revision !== 0n && revision !== BigInt(now)) {
+          throw unimplemented("only the hash of the current state is known");
+        }
+        return { $typeName: "etcdserverpb.HashKVResponse", header: headers.now(), hash, compactRevision };
+      }),
+    ),
     unary(
       method.moveLeader,
       changes("administrator"),
       async ({ targetID }): Promise<Written<MoveLeaderResponse>> => {
-        const target = await memberOf(node, targetID);
+        const target = await state.linearizableRead(() => memberOf(node, targetID));
         if (target === undefined || target.role === "learner") throw etcdError("badLeaderTransferee");
         const value = { $typeName: "quorate.v1.TransferLeadershipRequest", member: target.name } as const;
-        if (target.id !== node.leader) await administer(node, { case: "transfer", value });
+        if (target.id !== node.leader) await cluster.changeMembers({ case: "transfer", value });
         return { $typeName: "etcdserverpb.MoveLeaderResponse", header: headers.now() };
       },
     ),
@@ -106,7 +114,7 @@ export function maintenanceMethods(node: Node, headers: Headers): (UnaryMethod |
     streaming(
       method.snapshot,
       changes("administrator"),
-      (stream) => new SnapshotStream(stream, node, headers),
+      (stream) => new SnapshotStream(stream, beginBackup, headers),
     ),
   ];
 }

@@ -1,13 +1,12 @@
 import { bounds } from "../../../bounds.js";
 import { asBuffer, valueToBytes } from "../../../codec/bytes.js";
-import { OPERATOR_FORMAT } from "../../../codec/command-format.js";
-import type { Node } from "../../../node/node.js";
-import { sessionless } from "../../../node/requests/proposals.js";
-import { freshly } from "../../../operations/fresh-state.js";
+import type { NodeInfo } from "../../../operations/node-info.js";
+import type { Operations } from "../../../operations/operations.js";
 import { keyRange } from "../../../operations/ranges.js";
+import type { StateView } from "../../../operations/state-reader.js";
 import { type Key, keyOfCluster, type Put } from "../../../state-machine/index.js";
 
-type PublishingNode = Pick<Node, "machine" | "memberList" | "onStop" | "read" | "status" | "submit">;
+type PublishingNode = Pick<NodeInfo, "onStop" | "status">;
 
 /**
  * Where etcd's clients reach the members. Each member keeps its own endpoint in an entry of the cluster's
@@ -15,18 +14,20 @@ type PublishingNode = Pick<Node, "machine" | "memberList" | "onStop" | "read" | 
  */
 export class MemberEndpoints {
   readonly #node: PublishingNode;
+  readonly #operations: Operations;
   readonly #own: string;
 
   /** `own`: the URL of this node. */
-  constructor(node: PublishingNode, own: string) {
+  constructor(node: PublishingNode, operations: Operations, own: string) {
     this.#node = node;
+    this.#operations = operations;
     this.#own = own;
   }
 
-  /** The URL of a member; undefined if it has told none. To be asked when no entry is applied in part. */
-  of(memberId: number): string | undefined {
+  /** The URL of a member; undefined if it has published none. */
+  of(view: StateView, memberId: number): string | undefined {
     if (memberId === this.#node.status.id) return this.#own;
-    return this.#stored(keyFor(memberId));
+    return stored(view, keyFor(memberId));
   }
 
   /** Tells the cluster where this node is, and tries again until it knows. */
@@ -48,12 +49,9 @@ export class MemberEndpoints {
 
   /** Returns whether the cluster knows. */
   async #publishOnce(): Promise<boolean> {
-    const { memberList, status } = this.#node;
-    const key = keyFor(status.id);
-    const known = await freshly(this.#node, () => this.#stored(key));
-    if (known === this.#own) return true;
-    const { isOn } = this.#node.machine.auth;
-    if (isOn && !memberList.understands(OPERATOR_FORMAT)) return false;
+    const { state, cluster } = this.#operations;
+    const key = keyFor(this.#node.status.id);
+    if ((await state.linearizableRead((view) => stored(view, key))) === this.#own) return true;
     const put: Put = {
       kind: "put",
       key,
@@ -64,17 +62,14 @@ export class MemberEndpoints {
       ignoreValue: false,
       ignoreLease: false,
     };
-    const command = isOn ? { ...sessionless(put), byOperator: true as const } : sessionless(put);
-    return await new Promise((resolve) =>
-      this.#node.submit(command, (outcome) => resolve(outcome.kind === "put")),
-    );
+    return await cluster.putInternal(put);
   }
+}
 
-  #stored(key: Key): string | undefined {
-    const found = this.#node.machine.read(keyRange(key));
-    const value = found.kind === "range" ? found.entries[0]?.entry?.value : undefined;
-    return value === undefined ? undefined : asBuffer(valueToBytes(value)).toString("latin1");
-  }
+function stored(view: StateView, key: Key): string | undefined {
+  const found = view.read(keyRange(key));
+  const value = found.kind === "range" ? found.entries[0]?.entry?.value : undefined;
+  return value === undefined ? undefined : asBuffer(valueToBytes(value)).toString("latin1");
 }
 
 function keyFor(memberId: number): Key {

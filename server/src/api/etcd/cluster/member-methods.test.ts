@@ -2,6 +2,7 @@ import { Cluster, type MemberListResponse } from "@quorate/proto/etcd";
 import { expect, it, vi } from "vitest";
 import type { KnownMember } from "../../../node/members/member-list.js";
 import { unlimited } from "../../../operations/limits/limiters.js";
+import { Operations } from "../../../operations/operations.js";
 import { RequestClient } from "../../../operations/origin.js";
 import { Headers } from "../header.js";
 import { memberMethods } from "./member-methods.js";
@@ -16,11 +17,19 @@ function serviceWith(member: Partial<KnownMember>) {
   const node = {
     machine: { isWhole: true, revision: 1 },
     status: { id: 1, term: 1 },
-    whole: async () => undefined,
+    afterApply: (read: () => void) => read(),
+    onStop: () => undefined,
     memberList: { members: () => [{ id: 1, name: "n1", role: "voter", ...member }] },
     administer,
   } as never;
-  const methods = memberMethods(node, new Headers(node, 1), { of: () => undefined } as never, "https");
+  const operations = new Operations(node);
+  const methods = memberMethods(
+    node,
+    operations,
+    new Headers(node, operations.state, 1),
+    { of: () => undefined } as never,
+    "https",
+  );
   const call = async (desc: object, request: object): Promise<unknown> =>
     methods.find((method) => method.desc === desc)?.serve(request as never, client);
   return { call, administer };

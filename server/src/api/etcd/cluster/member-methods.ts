@@ -11,57 +11,41 @@ import {
 import type { AdministeredChange } from "../../../node/members/administration.js";
 import { learnerBehind } from "../../../node/members/administrative-decision.js";
 import type { KnownMember } from "../../../node/members/member-list.js";
-import type { Node } from "../../../node/node.js";
 import { changes, reads } from "../../../operations/calls.js";
-import { errorOf, RequestError } from "../../../operations/errors.js";
-import { freshly } from "../../../operations/fresh-state.js";
-import { checkPeerAddress, peerAddressOf } from "../../../operations/peer-address.js";
+import { RequestError } from "../../../operations/errors.js";
+import type { NodeInfo } from "../../../operations/node-info.js";
+import type { Operations } from "../../../operations/operations.js";
+import { peerAddressOf } from "../../../operations/peer-address.js";
+import type { StateView } from "../../../operations/state-reader.js";
 import { etcdError, unimplemented } from "../errors.js";
 import type { Headers } from "../header.js";
 import { type UnaryMethod, unary } from "../method.js";
 import type { MemberEndpoints } from "./member-endpoints.js";
 
-/**
- * Changes the members or the leader, as `quorate member` does. Resolves to the id of the member that it was
- * about.
- */
-export async function administer(
-  node: Pick<Node, "administer">,
-  change: AdministeredChange,
-): Promise<number> {
-  return await new Promise((resolve, reject) => {
-    node.administer(change, (outcome) => {
-      if (outcome.kind === "done") resolve(outcome.memberId);
-      else reject(errorOf(outcome));
-    });
-  });
-}
-
-/** The member of this id, as of all changes that were acknowledged before. */
-export async function memberOf(node: Node, id: bigint): Promise<KnownMember | undefined> {
-  await freshly(node, () => undefined);
-  await node.whole();
+/** The member with this ID. */
+export function memberOf(node: Pick<NodeInfo, "memberList">, id: bigint): KnownMember | undefined {
   return node.memberList.members().find((known) => BigInt(known.id) === id);
 }
 
 /** A member as administration names it. */
-function nameOf(node: Pick<Node, "memberList">, id: bigint): string {
-  const member = node.memberList.members().find((known) => BigInt(known.id) === id);
+function nameOf(node: Pick<NodeInfo, "memberList">, id: bigint): string {
+  const member = memberOf(node, id);
   if (member === undefined) throw etcdError("memberNotFound");
   return member.name;
 }
 
 /** The calls of etcd's Cluster service. `peerScheme`: "https" if nodes speak TLS with each other. */
 export function memberMethods(
-  node: Node,
+  node: NodeInfo,
+  { state, cluster }: Pick<Operations, "state" | "cluster">,
   headers: Headers,
   endpoints: MemberEndpoints,
   peerScheme: "http" | "https",
 ): UnaryMethod[] {
-  const members = (): Written<Member>[] =>
+  const members = (view?: StateView): Written<Member>[] =>
     node.memberList.members().map((member) => {
       const { id, name, role, record } = member;
-      const client = endpoints.of(id);
+      const client = view && endpoints.of(view, id);
       return {
         $typeName: "etcdserverpb.Member",
         ID: id,
@@ -73,18 +57,17 @@ export function memberMethods(
       };
     });
   const changed = async (change: AdministeredChange): Promise<Written<Member>[]> => {
-    await administer(node, change);
-    await node.whole();
-    return members();
+    await cluster.changeMembers(change);
+    // The change was made, so the call must not fail for lack of the client URLs.
+    return await state.afterApply(members).catch(() => members());
   };
   return [
     unary(
       Cluster.method.memberList,
       reads("user"),
       async ({ linearizable }): Promise<Written<MemberListResponse>> => {
-        if (linearizable) await freshly(node, () => undefined);
-        await node.whole();
-        return { $typeName: "etcdserverpb.MemberListResponse", header: headers.now(), members: members() };
+        const all = await (linearizable ? state.linearizableRead(members) : state.afterApply(members));
+        return { $typeName: "etcdserverpb.MemberListResponse", header: headers.now(), members: all };
       },
     ),
     unary(
@@ -108,7 +91,6 @@ export function memberMethods(
       async ({ ID, peerURLs }): Promise<Written<MemberUpdateResponse>> => {
         const [address, ...others] = peerURLs.map((url) => url.replace(/^https?:\/\//, ""));
         if (address === undefined || others.length > 0) throw unimplemented("a member has one peer address");
-        checkPeerAddress(address);
         const value = {
           $typeName: "quorate.v1.UpdateMemberRequest",
           member: nameOf(node, ID),
@@ -122,7 +104,7 @@ export function memberMethods(
       Cluster.method.memberPromote,
       changes("administrator"),
       async ({ ID }): Promise<Written<MemberPromoteResponse>> => {
-        const member = await memberOf(node, ID);
+        const member = await state.linearizableRead(() => memberOf(node, ID));
         if (member === undefined) throw etcdError("memberNotFound");
         if (member.role !== "learner") throw etcdError("memberNotLearner");
         const value = { $typeName: "quorate.v1.PromoteMemberRequest", member: member.name } as const;

@@ -1,5 +1,6 @@
 import { gunzipSync, gzipSync } from "node:zlib";
 import { expect, it, vi } from "vitest";
+import { requestedBackups } from "../../../backup/requested-backup.js";
 import { bounds } from "../../../bounds.js";
 import { HeldHistory } from "../../../node/maintenance/held-history.js";
 import { put, TestMachine } from "../../../state-machine/machine.test-support.js";
@@ -14,6 +15,7 @@ function snapshotAtLateFollower(isRead: boolean) {
   const node = {
     machine: new TestMachine().machine,
     heldHistory: new HeldHistory(),
+    afterApply: (read: () => void) => read(),
     whole: () => Promise.resolve(),
     renewLeases: (ids: readonly number[], _peek: boolean, done: (timesMs: number[]) => void) =>
       done(ids.map(() => 1_500)),
@@ -29,7 +31,11 @@ function snapshotAtLateFollower(isRead: boolean) {
     if (isRead) sent();
   };
   const headers = { now: () => undefined };
-  const call = new SnapshotStream({ client: { user: "" }, write, end } as never, node, headers as never);
+  const call = new SnapshotStream(
+    { client: { user: "" }, write, end } as never,
+    requestedBackups(node),
+    headers as never,
+  );
   call.request();
   return { call, blobs, end, lease, held: () => node.heldHistory.own(performance.now()) };
 }

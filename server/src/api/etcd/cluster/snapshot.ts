@@ -2,16 +2,12 @@ import { Readable } from "node:stream";
 import { constants, createGzip } from "node:zlib";
 import type { Written } from "@quorate/proto";
 import type { SnapshotResponse } from "@quorate/proto/etcd";
-import { archiveOf } from "../../../backup/archive.js";
+import type { BeginBackup } from "../../../backup/requested-backup.js";
 import { bounds } from "../../../bounds.js";
-import type { Node } from "../../../node/node.js";
 import { RequestError } from "../../../operations/errors.js";
-import { freshly } from "../../../operations/fresh-state.js";
 import type { Headers } from "../header.js";
 import type { EtcdStream, StreamHandler } from "../method.js";
 import { toEtcdError } from "../serving.js";
-
-type SavedNode = Pick<Node, "machine" | "read" | "whole" | "heldHistory" | "renewLeases">;
 
 /** Bytes of a piece. */
 const PIECE_BYTES = 65_536;
@@ -22,16 +18,16 @@ const SUM_BYTES = 32;
 /** Sends a backup as of the present revision, which `quorate backup restore` reads. */
 export class SnapshotStream implements StreamHandler<unknown> {
   readonly #stream: EtcdStream<Written<SnapshotResponse>>;
-  readonly #node: SavedNode;
+  readonly #beginBackup: BeginBackup;
   readonly #headers: Headers;
   #isBegun = false;
   #isOver = false;
   /** Ends the wait for the client to read a piece. */
   #interrupt: (() => void) | undefined;
 
-  constructor(stream: EtcdStream<Written<SnapshotResponse>>, node: SavedNode, headers: Headers) {
+  constructor(stream: EtcdStream<Written<SnapshotResponse>>, beginBackup: BeginBackup, headers: Headers) {
     this.#stream = stream;
-    this.#node = node;
+    this.#beginBackup = beginBackup;
     this.#headers = headers;
   }
 
@@ -53,20 +49,9 @@ export class SnapshotStream implements StreamHandler<unknown> {
   }
 
   async #send(): Promise<void> {
-    const node = this.#node;
-    await freshly(node, () => undefined);
-    await node.whole();
-    // Only now: the wait may have installed a snapshot, which replaces the state machine.
-    const { revision, auth, spaceBytes } = node.machine;
-    const release = node.heldHistory.hold(revision);
-    const goOn = async (): Promise<void> => {
+    const { lines, spaceBytes, release } = await this.#beginBackup(this.#stream.client.user, () => {
       if (this.#isOver) throw gone();
-      await node.whole();
-    };
-    // While authentication is off, everybody may ask, but not for what passwords can be guessed from.
-    const withUsers = auth.person(this.#stream.client.user)?.isAdministrator === true;
-    const created = new Date().toISOString();
-    const lines = archiveOf({ node, revision, created, goOn, withUsers }, { keys: 0 });
+    });
     const packed = createGzip({ level: constants.Z_BEST_SPEED, chunkSize: PIECE_BYTES });
     const source = Readable.from(lines).on("error", (error) => packed.destroy(error));
     let bytes = 0;

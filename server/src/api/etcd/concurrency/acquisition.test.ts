@@ -1,6 +1,5 @@
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import type { Node } from "../../../node/node.js";
 import { unlimited } from "../../../operations/limits/limiters.js";
 import type { Operations } from "../../../operations/operations.js";
 import { RequestClient } from "../../../operations/origin.js";
@@ -30,11 +29,10 @@ class Store {
           const result = this.t.run(txn([], [range]));
           done(result.kind === "txn" ? result.results[0] : result);
         }),
+      nextChange: ({ key }: { key: string }) =>
+        new Promise<void>((wake) => this.#watches.push({ key, wake })),
     } as unknown as Operations;
-    const add = ({ key }: { key: string }, _from: number, { events }: { events: () => void }) =>
-      this.#watches.push({ key, wake: events });
-    const node = { whenWhole: (read: () => void) => read(), watches: { add, remove: () => undefined } };
-    this.#queue = new OwnerQueue({ node: node as unknown as Node, operations: this.#operations });
+    this.#queue = new OwnerQueue(this.#operations);
   }
 
   lock(lease: number) {

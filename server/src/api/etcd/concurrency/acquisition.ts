@@ -1,4 +1,4 @@
-import { outcomeOf, RequestError } from "../../../operations/errors.js";
+import { cancelled, outcomeOf, RequestError } from "../../../operations/errors.js";
 import { unlimited } from "../../../operations/limits/limiters.js";
 import type { Operations } from "../../../operations/operations.js";
 import { type Client, RequestClient } from "../../../operations/origin.js";
@@ -12,7 +12,7 @@ import {
   type Value,
 } from "../../../state-machine/index.js";
 import { originOf } from "../limits.js";
-import { cancelled, createdAt, deleteOf, type OwnerQueue, putOf } from "./owner-queue.js";
+import { createdAt, deleteOf, type OwnerQueue, putOf } from "./owner-queue.js";
 
 /** TTL of the lease that a call without one gets, as in etcd. Nothing renews it unless the client does. */
 const DEFAULT_LEASE_TTL_MS = 60_000;

@@ -1,6 +1,4 @@
-import type { Node } from "../../../node/node.js";
-import type { WatchSpec } from "../../../node/watches/watch.js";
-import { errorOf, outcomeOf, RequestError } from "../../../operations/errors.js";
+import { outcomeOf } from "../../../operations/errors.js";
 import type { Operations } from "../../../operations/operations.js";
 import type { Client } from "../../../operations/origin.js";
 import { keyRange } from "../../../operations/ranges.js";
@@ -19,34 +17,32 @@ import {
 } from "../../../state-machine/index.js";
 import { originOf } from "../limits.js";
 
-/** What a queue needs. */
-export interface OwnerQueueParts {
-  readonly node: Pick<Node, "watches" | "whenWhole">;
-  readonly operations: Operations;
-}
-
 /**
  * Reads and changes the queues of locks and elections. As in etcd, every key below the name is in the queue,
  * so the entries of Quorate's own clients are too. The oldest key owns the lock.
  */
 export class OwnerQueue {
-  readonly #parts: OwnerQueueParts;
+  readonly #operations: Operations;
 
-  constructor(parts: OwnerQueueParts) {
-    this.#parts = parts;
+  constructor(operations: Operations) {
+    this.#operations = operations;
   }
 
   /** Resolves when a key that existed at `revision` has been deleted, or may have been. */
   async deleted(key: Key, revision: number, client: Client): Promise<void> {
     const deletes = { previous: false, puts: false, deletes: true, progress: false } as const;
-    await this.#changed({ kind: "path", key, recursive: false, ...deletes }, revision + 1, client);
+    await this.#operations.nextChange(
+      { kind: "path", key, recursive: false, ...deletes },
+      revision + 1,
+      client,
+    );
   }
 
   /** Resolves when any entry of a queue has changed since a revision. */
   async changed(name: Key, revision: number, client: Client): Promise<void> {
     const all = { previous: false, puts: true, deletes: true, progress: false } as const;
     const range = { key: subtreeStart(name), end: subtreeEnd(name) };
-    await this.#changed({ kind: "range", ...range, ...all }, revision + 1, client);
+    await this.#operations.nextChange({ kind: "range", ...range, ...all }, revision + 1, client);
   }
 
   /** The entries of a queue, the owner's first, and the revision at which they were read. */
@@ -58,7 +54,7 @@ export class OwnerQueue {
     const start = subtreeStart(name);
     const range = { ...keyRange(start), end: subtreeEnd(name), limit: 0, keysOnly };
     const { entries, revision } = await outcomeOf<RangeResult>((done) =>
-      this.#parts.operations.readWhole({ client }, range, done),
+      this.#operations.readWhole({ client }, range, done),
     );
     const sorted = entries
       .flatMap(({ entry }) => entry ?? [])
@@ -74,51 +70,7 @@ export class OwnerQueue {
     otherwise: readonly TxnOperation[] = [],
   ): Promise<TxnResult> {
     const txn = { kind: "txn", compares, then, otherwise } as const;
-    return await outcomeOf<TxnResult>((done) => this.#parts.operations.change(originOf(client), txn, done));
-  }
-
-  /**
-   * Resolves at the first change from a revision on. Nothing of it is told: whoever waits reads again, and
-   * needs the right to.
-   */
-  #changed(spec: WatchSpec, from: number, client: Client): Promise<void> {
-    return new Promise<void>((resolve, reject) => {
-      // Adding a watch during a large delete would make the node finish that at once.
-      this.#parts.node.whenWhole((failure) => {
-        if (failure === undefined) this.#watch(spec, from, client).then(resolve, reject);
-        else reject(errorOf(failure));
-      });
-    });
-  }
-
-  #watch(spec: WatchSpec, from: number, client: Client): Promise<void> {
-    const { watches } = this.#parts.node;
-    return new Promise<void>((resolve, reject) => {
-      const over = (): void => {
-        clearInterval(looks);
-        watches.remove(watch);
-      };
-      // Nobody tells when a client that waits for an answer is gone.
-      const looks = setInterval(() => {
-        if (!client.isGone) return;
-        over();
-        reject(cancelled());
-      }, 1_000).unref();
-      const watch = watches.add(spec, from, {
-        blocked: false,
-        events: () => {
-          over();
-          resolve();
-        },
-        progress: () => undefined,
-        // Whoever waits looks again.
-        end: (code, message) => {
-          over();
-          if (code === "COMPACTED") resolve();
-          else reject(errorOf({ kind: "failure", code, message }));
-        },
-      });
-    });
+    return await outcomeOf<TxnResult>((done) => this.#operations.change(originOf(client), txn, done));
   }
 }
 
@@ -135,9 +87,4 @@ export function putOf(key: Key, value: Value, lease: number): Put {
 
 export function deleteOf(key: Key): DeleteRange {
   return { kind: "delete", key, end: undefined, subtree: false, returnPrevious: false };
-}
-
-/** The error of a call whose client no longer waits for the response. */
-export function cancelled(): RequestError {
-  return new RequestError("CANCELLED", "the client cancelled the call");
 }

@@ -65,7 +65,10 @@ it("ends a stream once, however much follows a request that it cannot read", asy
         requests.push(request);
         // The client has yet to read this when its next requests come.
         const cancelReason = "x".repeat(16 * 1024 * 1024);
-        write(toWatchResponse(0n, new Headers(node, 1).at(1), { cancelReason }), () => undefined);
+        write(
+          toWatchResponse(0n, new Headers(node, { revision: 1 }, 1).at(1), { cancelReason }),
+          () => undefined,
+        );
       },
       finished: () => undefined,
       closed: () => undefined,

@@ -36,7 +36,7 @@ export function createGateway(
   guard: Guard,
   reports: Reports,
 ): Server {
-  const door = new Door(serving, guard);
+  const authorizer = new GatewayAuthorizer(serving, guard);
   const routes = new Routes(methods);
   const server = createServer((request, response) => {
     const [path = "", query = ""] = (request.url ?? "").split("?");
@@ -51,8 +51,8 @@ export function createGateway(
     if (method === undefined) fail(response, new EtcdError(status.NOT_FOUND, "Not Found"));
     else if (request.method !== "POST")
       fail(response, new EtcdError(status.UNIMPLEMENTED, "Method Not Allowed"));
-    else if ("serve" in method) serveOne(method, door, request, response);
-    else serveStream(method, door, request, response);
+    else if ("serve" in method) serveOne(method, authorizer, request, response);
+    else serveStream(method, authorizer, request, response);
   });
   server.headersTimeout = HEAD_MAX_MS;
   // The body of a watch may stay open for as long as the watch.
@@ -60,15 +60,20 @@ export function createGateway(
   return server;
 }
 
-function serveOne(method: UnaryMethod, door: Door, request: IncomingMessage, response: ServerResponse): void {
+function serveOne(
+  method: UnaryMethod,
+  authorizer: GatewayAuthorizer,
+  request: IncomingMessage,
+  response: ServerResponse,
+): void {
   bodyOf(request)
     .then((text) => requestOf(method.desc.input, text))
     .then((message) =>
-      door.admit(method, request, response, ({ client }) =>
-        door.recorded(method.call, client, message, async () => {
+      authorizer.admit(method, request, response, ({ client }) =>
+        authorizer.recorded(method.call, client, message, async () => {
           const result = await method.serve(message, client);
           return result instanceof LongAnswer
-            ? await door.serving.written(result, inJson, client)
+            ? await authorizer.serving.written(result, inJson, client)
             : answerJson(method.desc.output, result);
         }),
       ),
@@ -98,7 +103,7 @@ async function bodyOf(request: IncomingMessage): Promise<string> {
 /** Streams: each answer is one line in a chunk of its own, since clients read a chunk as one document. */
 function serveStream(
   method: StreamMethod,
-  door: Door,
+  authorizer: GatewayAuthorizer,
   request: IncomingMessage,
   response: ServerResponse,
 ): void {
@@ -122,7 +127,7 @@ function serveStream(
   const serve = ({ caller, client }: Admitted): void => {
     if (response.destroyed) return;
     const answers = new OrderedAnswers(
-      (answer) => door.serving.written(answer, inJsonLine, client),
+      (answer) => authorizer.serving.written(answer, inJsonLine, client),
       (thrown) => end(toEtcdError(thrown)),
     );
     const handler = method.open({
@@ -155,7 +160,7 @@ function serveStream(
     });
     request.on("end", () => handler.finished());
   };
-  door.admit(method, request, response, serve).catch((thrown: unknown) => end(toEtcdError(thrown)));
+  authorizer.admit(method, request, response, serve).catch((thrown: unknown) => end(toEtcdError(thrown)));
 }
 
 /** Who makes a call that was admitted. */
@@ -165,7 +170,7 @@ interface Admitted {
 }
 
 /** Lets the calls of the gateway in. */
-class Door {
+class GatewayAuthorizer {
   readonly serving: Serving;
   readonly #guard: Guard;
 

@@ -1,4 +1,4 @@
-import type { Node } from "../../../node/node.js";
+import type { NodeInfo } from "../../../operations/node-info.js";
 import { ETCD_VERSION } from "../etcd-version.js";
 
 interface Report {
@@ -7,7 +7,7 @@ interface Report {
   readonly body: object | string;
 }
 
-type ReportingNode = Pick<Node, "readiness" | "leader" | "isLearner" | "disk" | "memory">;
+type ReportingNode = Pick<NodeInfo, "readiness" | "leader" | "isLearner" | "disk" | "memory">;
 
 /** The checks of a probe by their names in etcd, each with why it fails; "" if it does not. */
 type Checks = Readonly<Record<string, string>>;

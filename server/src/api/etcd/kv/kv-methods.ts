@@ -15,7 +15,6 @@ import {
   type TxnResult,
 } from "../../../state-machine/index.js";
 import { reserved, reservedFor } from "../answers/reserving.js";
-import type { StoreCommands } from "../commands.js";
 import { answerTooLarge } from "../errors.js";
 import type { Headers } from "../header.js";
 import { originOf } from "../limits.js";
@@ -27,7 +26,7 @@ import { answeringTxn, toTxn } from "./transactions.js";
 import { toDelete, toDeleteResponse, toPut, toPutResponse } from "./writes.js";
 
 /** The calls of etcd's KV service. */
-export function kvMethods(operations: Operations, headers: Headers, commands: StoreCommands): UnaryMethod[] {
+export function kvMethods(operations: Operations, headers: Headers): UnaryMethod[] {
   return [
     unary(KV.method.range, operationCalls.list, async (request, client) => {
       const range = translated(operations, "list", client, request, toRange);
@@ -75,7 +74,7 @@ export function kvMethods(operations: Operations, headers: Headers, commands: St
       changes("administrator"),
       async ({ revision }, client): Promise<Written<CompactionResponse>> => ({
         $typeName: "etcdserverpb.CompactionResponse",
-        header: headers.at(await commands.compact(numberOf(revision), client)),
+        header: headers.at(await operations.cluster.compact(client.user, numberOf(revision))),
       }),
     ),
   ];

@@ -3,12 +3,12 @@ import type { Written } from "@quorate/proto";
 import { WatchCreateRequestSchema, type WatchRequest, type WatchResponse } from "@quorate/proto/etcd";
 import { expect, it, vi } from "vitest";
 import type { WatchSink, WatchSpec } from "../../../node/watches/watch.js";
-import { ReadPace } from "../../../operations/reads/read-pace.js";
+import { type OperatedNode, Operations } from "../../../operations/operations.js";
 import type { WatchAccess } from "../../../operations/watches/watch-access.js";
 import type { Change } from "../../../state-machine/index.js";
 import { LongAnswer } from "../answers/long-answer.js";
 import { Headers } from "../header.js";
-import { EtcdWatchStream, type WatchStreamParts } from "./watch-stream.js";
+import { EtcdWatchStream } from "./watch-stream.js";
 
 const megabyte = "x".repeat(1_048_576);
 
@@ -23,6 +23,7 @@ async function watching(request: object = {}) {
     machine,
     status: { id: 1, term: 1 },
     isHeard: true,
+    afterApply: (read: () => void) => read(),
     onStop: () => () => undefined,
     read: (fresh: () => void) => fresh(),
     watches: {
@@ -34,7 +35,7 @@ async function watching(request: object = {}) {
       remove: () => undefined,
       syncedRevision: () => synced.revision,
     },
-  } as unknown as WatchStreamParts["node"] & ConstructorParameters<typeof Headers>[0];
+  } as unknown as OperatedNode & ConstructorParameters<typeof Headers>[0];
   const access = { whileOpen: () => () => undefined, refusalOf: () => undefined, refused: () => undefined };
   const stream = new EtcdWatchStream(
     {
@@ -49,7 +50,7 @@ async function watching(request: object = {}) {
       end: () => undefined,
     },
     access as unknown as WatchAccess,
-    { node, headers: new Headers(node, 1), pace: new ReadPace() },
+    { operations: new Operations(node), headers: new Headers(node, machine, 1) },
   );
   const value = create(WatchCreateRequestSchema, { key: Buffer.from("/a"), ...request });
   stream.request({ requestUnion: { case: "createRequest", value } } as unknown as WatchRequest);

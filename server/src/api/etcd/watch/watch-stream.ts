@@ -3,13 +3,12 @@ import type { WatchCreateRequest, WatchRequest, WatchResponse } from "@quorate/p
 import { bounds } from "../../../bounds.js";
 import type { WatchSpec } from "../../../node/watches/watch.js";
 import type { Problem } from "../../../operations/errors.js";
-import type { ReadPace } from "../../../operations/reads/read-pace.js";
-import {
-  type ClientWatch,
+import type { Operations } from "../../../operations/operations.js";
+import type {
+  ClientWatch,
   ClientWatches,
-  type ClientWatchSink,
-  type WatchNode,
-  type WatchStream,
+  ClientWatchSink,
+  WatchStream,
 } from "../../../operations/watches/client-watches.js";
 import type { WatchAccess } from "../../../operations/watches/watch-access.js";
 import type { Change } from "../../../state-machine/index.js";
@@ -35,9 +34,8 @@ const REQUESTS_MAX = 1_024;
 type Reply = Written<WatchResponse> | LongAnswer;
 
 export interface WatchStreamParts {
-  readonly node: WatchNode;
+  readonly operations: Pick<Operations, "pace" | "watches">;
   readonly headers: Headers;
-  readonly pace: ReadPace;
 }
 
 /**
@@ -66,7 +64,7 @@ export class EtcdWatchStream implements StreamHandler<WatchRequest>, WatchStream
       stalledMs: bounds.watchStalledMs,
       stalled,
     });
-    this.#watches = new ClientWatches({ node: parts.node, access, pace: parts.pace, stream: this });
+    this.#watches = parts.operations.watches(access, this);
   }
 
   get blocked(): boolean {
@@ -156,7 +154,7 @@ export class EtcdWatchStream implements StreamHandler<WatchRequest>, WatchStream
    */
   #progress(): void {
     if (this.#progressTimer !== undefined || this.#byId.size === 0) return;
-    this.#parts.pace.make(
+    this.#parts.operations.pace.make(
       () => {
         if (this.#isOver || this.#progressTimer !== undefined) return;
         const revision = this.#watches.syncedRevision;
@@ -181,7 +179,7 @@ export class EtcdWatchStream implements StreamHandler<WatchRequest>, WatchStream
   }
 
   /** Tells a watch changes of this many bytes, which end with `revision`. */
-  tell(id: bigint, { changes, revision, more, bytes }: Told, withPrevious: boolean): void {
+  tell(id: bigint, { changes, revision, more, bytes }: EventBatch, withPrevious: boolean): void {
     this.#write(toEvents(id, this.#parts.headers.at(revision), more, changes, withPrevious), bytes);
   }
 
@@ -193,7 +191,7 @@ export class EtcdWatchStream implements StreamHandler<WatchRequest>, WatchStream
 }
 
 /** Changes that a watch is told at once. */
-interface Told {
+interface EventBatch {
   readonly changes: readonly Change[];
   readonly revision: number;
   /** Whether the revision has more. */
@@ -252,7 +250,7 @@ class EtcdWatch implements ClientWatchSink {
     else this.#collect({ changes, revision, more, bytes });
   }
 
-  #collect({ changes, revision, more, bytes }: Told): void {
+  #collect({ changes, revision, more, bytes }: EventBatch): void {
     for (const change of changes) this.#begun.push(change);
     this.#begunBytes += bytes;
     if (this.#begunBytes > REVISION_BYTES_MAX) {
@@ -266,7 +264,7 @@ class EtcdWatch implements ClientWatchSink {
     }
   }
 
-  #tell(told: Told): void {
+  #tell(told: EventBatch): void {
     this.#stream.tell(this.#id, told, this.#withPrevious);
   }
 

@@ -17,8 +17,8 @@ import type {
 import { RequestError } from "../../../operations/errors.js";
 import type { KeptAlive } from "../../../operations/leases/keep-alive.js";
 import type { LeaseState } from "../../../operations/leases/lease-state.js";
+import type { Mutation } from "../../../operations/operation-request.js";
 import { pathOf } from "../../../operations/path.js";
-import type { Mutation } from "../../../operations/question.js";
 import { AnswerRoom, ENTRY_OVERHEAD_BYTES } from "../../../operations/reads/answer-room.js";
 import { bytesOf } from "../../../operations/reads/bounded-read.js";
 import type {

@@ -19,10 +19,8 @@ import {
   UpdateMemberResponseSchema,
 } from "@quorate/proto";
 import type { AdministeredChange } from "../../../node/members/administration.js";
-import type { Node } from "../../../node/node.js";
-import { outcomeOf, RequestError } from "../../../operations/errors.js";
-import { checkPeerAddress } from "../../../operations/peer-address.js";
-import { isMemberName } from "../../../options/addresses.js";
+import type { ClusterOperations } from "../../../operations/cluster-operations.js";
+import type { NodeInfo } from "../../../operations/node-info.js";
 import { answered } from "../answered.js";
 import { toMember } from "./member-response.js";
 
@@ -35,36 +33,30 @@ export interface AdministrationCalls {
   readonly transferLeadership: handleUnaryCall<TransferLeadershipRequest, TransferLeadershipResponse>;
 }
 
-export function administrationCalls(node: Node): AdministrationCalls {
+export function administrationCalls(node: NodeInfo, cluster: ClusterOperations): AdministrationCalls {
   return {
     addMember: administered(
-      node,
-      (value) => {
-        checkNewMember(value.name, value.peerAddress);
-        return { case: "add", value };
-      },
+      cluster,
+      (value) => ({ case: "add", value }),
       (id) => create(AddMemberResponseSchema, memberPart(node, id)),
     ),
     promoteMember: administered(
-      node,
-      (value) => ({ case: "promote", value: named(value) }),
+      cluster,
+      (value) => ({ case: "promote", value }),
       (id) => create(PromoteMemberResponseSchema, memberPart(node, id)),
     ),
     updateMember: administered(
-      node,
-      (value) => {
-        checkPeerAddress(value.peerAddress);
-        return { case: "update", value: named(value) };
-      },
+      cluster,
+      (value) => ({ case: "update", value }),
       (id) => create(UpdateMemberResponseSchema, memberPart(node, id)),
     ),
     removeMember: administered(
-      node,
-      (value) => ({ case: "remove", value: named(value) }),
+      cluster,
+      (value) => ({ case: "remove", value }),
       (id) => create(RemoveMemberResponseSchema, { memberId: BigInt(id) }),
     ),
     transferLeadership: administered(
-      node,
+      cluster,
       (value) => ({ case: "transfer", value }),
       (id) => {
         const { member } = memberPart(node, id);
@@ -80,34 +72,14 @@ export function administrationCalls(node: Node): AdministrationCalls {
 
 /** A unary call that asks the node for a change, and is answered when the node has applied it. */
 function administered<Request, Response>(
-  node: Node,
+  cluster: ClusterOperations,
   toChange: (request: Request) => AdministeredChange,
   toResponse: (memberId: number) => Response,
 ): handleUnaryCall<Request, Response> {
-  return answered(async ({ request }) => {
-    const { memberId } = await outcomeOf<{ readonly kind: string; readonly memberId: number }>((done) =>
-      node.administer(toChange(request), done),
-    );
-    return toResponse(memberId);
-  });
+  return answered(async ({ request }) => toResponse(await cluster.changeMembers(toChange(request))));
 }
 
-function memberPart(node: Node, id: number): { member?: MessageInitShape<typeof MemberSchema> } {
+function memberPart(node: NodeInfo, id: number): { member?: MessageInitShape<typeof MemberSchema> } {
   const member = node.memberList.members().find((known) => known.id === id);
   return member === undefined ? {} : { member: toMember(member, node.leader) };
-}
-
-function checkNewMember(name: string, peerAddress: string): void {
-  if (!isMemberName(name)) {
-    throw new RequestError(
-      "INVALID_ARGUMENT",
-      'a member\'s name is 1 to 64 letters, digits, "_", "." or "-"',
-    );
-  }
-  checkPeerAddress(peerAddress);
-}
-
-function named<Value extends { readonly member: string }>(value: Value): Value {
-  if (value.member === "") throw new RequestError("INVALID_ARGUMENT", "name a member");
-  return value;
 }

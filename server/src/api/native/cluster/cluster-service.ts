@@ -3,9 +3,15 @@ import type { handleUnaryCall, ServerUnaryCall } from "@grpc/grpc-js";
 import {
   ClusterService,
   grpcServiceDefinition,
+  type JoinRequest,
+  type JoinResponse,
+  JoinResponseSchema,
   type MembersRequest,
   type MembersResponse,
   MembersResponseSchema,
+  type RaiseRevisionRequest,
+  type RaiseRevisionResponse,
+  RaiseRevisionResponseSchema,
   Role,
   type StatusRequest,
   type StatusResponse,
@@ -13,15 +19,16 @@ import {
 } from "@quorate/proto";
 import type { Node } from "../../../node/node.js";
 import type { Callers } from "../../../operations/auth/callers.js";
+import type { Operations } from "../../../operations/operations.js";
+import type { StateView } from "../../../operations/state-reader.js";
 import { credentialsOf } from "../../grpc/credentials.js";
-import type { ServiceServer } from "../../grpc/guarded-server.js";
+import { callerOf, type ServiceServer } from "../../grpc/guarded-server.js";
 import { answered } from "../answered.js";
 import { allBound } from "../history-binding.js";
+import { revision } from "../requests.js";
 import { administrationCalls } from "./administration-calls.js";
-import { joinCall } from "./join-call.js";
 import { type LogLevelSetting, logLevelCall } from "./log-level-call.js";
 import { toMember } from "./member-response.js";
-import { raiseRevisionCall } from "./raise-call.js";
 import { type Reported, reportCall } from "./report-call.js";
 
 /** What the cluster service reports besides the state of the node. */
@@ -39,17 +46,17 @@ export interface ClusterIdentity {
 export function addClusterService(
   server: ServiceServer,
   node: Node,
+  { state, cluster }: Pick<Operations, "state" | "cluster">,
   identity: ClusterIdentity,
   callers: Callers,
 ): void {
   /** Whoever knows all keys and values but one could use the hash to find that one by trying. */
   const mayHaveHash = async (call: ServerUnaryCall<StatusRequest, StatusResponse>): Promise<boolean> => {
-    if (!node.machine.auth.isOn) return true;
+    if (!state.auth.isOn) return true;
     const { user } = await callers.recognize(credentialsOf(call));
-    return node.machine.auth.refusalOfAdministration(user) === undefined;
+    return state.auth.refusalOfAdministration(user) === undefined;
   };
-  const statusWith = (stateHash: string): StatusResponse => {
-    const { machine } = node;
+  const statusWith = (view: StateView, stateHash: string): StatusResponse => {
     const raft = node.status;
     return create(StatusResponseSchema, {
       name: node.name,
@@ -61,17 +68,17 @@ export function addClusterService(
       leaderId: BigInt(raft.leader),
       unheard: raft.unheard,
       stalled: raft.stalled,
-      revision: BigInt(machine.revision),
-      compactedRevision: BigInt(machine.compactedRevision),
-      appliedIndex: BigInt(machine.appliedIndex),
+      revision: BigInt(view.revision),
+      compactedRevision: BigInt(view.compactedRevision),
+      appliedIndex: BigInt(view.appliedIndex),
       commitIndex: BigInt(raft.commitIndex),
       stateHash,
       version: identity.version,
-      keyCount: BigInt(machine.keyCount),
-      leaseCount: BigInt(machine.leaseCount),
+      keyCount: BigInt(view.keyCount),
+      leaseCount: BigInt(view.leaseCount),
       logFirstIndex: BigInt(raft.firstIndex),
       watchCount: BigInt(node.watches.count),
-      historyId: machine.historyId,
+      historyId: view.historyId,
       diskLow: node.disk.isLow,
       memoryLow: node.memory.isLow,
       timeMs: BigInt(Date.now()),
@@ -79,8 +86,7 @@ export function addClusterService(
   };
   const status = answered<StatusRequest, StatusResponse>(async (call) => {
     const mayHave = await mayHaveHash(call);
-    await node.whole();
-    return statusWith(mayHave ? node.machine.hash : "");
+    return await state.afterApply((view) => statusWith(view, mayHave ? view.hash : ""));
   });
 
   const members: handleUnaryCall<MembersRequest, MembersResponse> = (_call, callback) => {
@@ -92,6 +98,19 @@ export function addClusterService(
     );
   };
 
+  const raiseRevision = answered<RaiseRevisionRequest, RaiseRevisionResponse>(async (call) => {
+    const raised = await cluster.raiseRevision(callerOf(call).user, revision(call.request.revision));
+    return create(RaiseRevisionResponseSchema, { revision: BigInt(raised) });
+  });
+
+  const join = answered<JoinRequest, JoinResponse>(async ({ request }) => {
+    const member = await cluster.join(identity.clusterId, request.name, request.incarnation);
+    return create(JoinResponseSchema, {
+      clusterId: BigInt(identity.clusterId),
+      member: toMember(member, node.leader),
+    });
+  });
+
   server.addService(
     { ...grpcServiceDefinition(ClusterService) },
     // The first three concern the node, whatever its history, and a joining node has no history yet.
@@ -99,8 +118,8 @@ export function addClusterService(
       status,
       report: reportCall(identity.reported),
       logLevel: logLevelCall(identity.logLevels),
-      ...allBound(node, { members, ...administrationCalls(node), raiseRevision: raiseRevisionCall(node) }),
-      join: joinCall(node, identity.clusterId),
+      ...allBound(node, { members, ...administrationCalls(node, cluster), raiseRevision }),
+      join,
     },
   );
 }

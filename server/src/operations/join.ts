@@ -1,15 +1,14 @@
-import { create } from "@bufbuild/protobuf";
-import type { handleUnaryCall } from "@grpc/grpc-js";
-import { type JoinRequest, type JoinResponse, JoinResponseSchema } from "@quorate/proto";
-import { replaceWords } from "../../../node/members/directory-words.js";
-import { firstMemberJoins, isFirstMember } from "../../../node/members/first-members.js";
-import type { KnownMember } from "../../../node/members/member-list.js";
-import type { Node } from "../../../node/node.js";
-import { outcomeOf, RequestError } from "../../../operations/errors.js";
-import { freshly } from "../../../operations/fresh-state.js";
-import type { Result } from "../../../state-machine/index.js";
-import { answered } from "../answered.js";
-import { toMember } from "./member-response.js";
+import { replaceWords } from "../node/members/directory-words.js";
+import { firstMemberJoins, isFirstMember } from "../node/members/first-members.js";
+import type { KnownMember } from "../node/members/member-list.js";
+import type { Node } from "../node/node.js";
+import { sessionless } from "../node/requests/proposals.js";
+import type { Result } from "../state-machine/index.js";
+import { outcomeOf, RequestError } from "./errors.js";
+import { StateReader } from "./state-reader.js";
+
+/** The parts of a node that joining needs. */
+export type JoinedNode = Pick<Node, "machine" | "read" | "afterApply" | "memberList" | "submit">;
 
 /**
  * Tells a joining node which member it is, by name; with an incarnation, claims the member for that data
@@ -21,22 +20,23 @@ import { toMember } from "./member-response.js";
  * incarnation. That is long before its record is in the log, and members that were added later cannot see it.
  * So a first member can never join by this call.
  */
-export function joinCall(node: Node, clusterId: number): handleUnaryCall<JoinRequest, JoinResponse> {
-  return answered(async ({ request }) => {
-    const { name, incarnation } = request;
-    if (!/^[0-9a-f]{0,64}$/.test(incarnation)) throw noIncarnation;
-    // The member may have been added a moment ago, at another node.
-    const member = await freshly(node, () => memberToJoin(node, clusterId, name, incarnation));
-    if (incarnation !== "" && member.record === undefined) await claim(node, member, incarnation);
-    return create(JoinResponseSchema, {
-      clusterId: BigInt(clusterId),
-      member: toMember(member, node.leader),
-    });
-  });
+export async function join(
+  node: JoinedNode,
+  clusterId: number,
+  name: string,
+  incarnation: string,
+): Promise<KnownMember> {
+  if (!/^[0-9a-f]{0,64}$/.test(incarnation)) throw noIncarnation;
+  // The member may have been added a moment ago, at another node.
+  const member = await new StateReader(node).linearizableRead(() =>
+    memberToJoin(node, clusterId, name, incarnation),
+  );
+  if (incarnation !== "" && member.record === undefined) await claim(node, member, incarnation);
+  return member;
 }
 
 /** @throws RequestError if nobody may join under this name, with this data directory. */
-function memberToJoin(node: Node, clusterId: number, name: string, incarnation: string): KnownMember {
+function memberToJoin(node: JoinedNode, clusterId: number, name: string, incarnation: string): KnownMember {
   const member = node.memberList.members().find((known) => known.name === name);
   if (member === undefined) throw notAdded(name);
   const problem = firstMember(member, clusterId) ?? claimedBefore(node, member, incarnation);
@@ -49,12 +49,12 @@ function memberToJoin(node: Node, clusterId: number, name: string, incarnation: 
  * the request: anybody may send it, and clients would send their tokens to any endpoint that it names.
  */
 async function claim(
-  node: Node,
+  node: JoinedNode,
   { id: memberId, name, address: peerAddress }: KnownMember,
   incarnation: string,
 ): Promise<void> {
   const record = { memberId, name, peerAddress, clientEndpoint: "", format: 0, incarnation };
-  await outcomeOf<Result>((done) => node.submitBody({ kind: "member", ...record }, undefined, done));
+  await outcomeOf<Result>((done) => node.submit(sessionless({ kind: "member", ...record }), done));
 }
 
 const noIncarnation = new RequestError(
@@ -74,7 +74,11 @@ function firstMember({ id, name }: KnownMember, clusterId: number): RequestError
   return new RequestError("MEMBERSHIP_REFUSED", firstMemberJoins(name));
 }
 
-function claimedBefore(node: Node, { id, name }: KnownMember, incarnation: string): RequestError | undefined {
+function claimedBefore(
+  node: JoinedNode,
+  { id, name }: KnownMember,
+  incarnation: string,
+): RequestError | undefined {
   if (node.memberList.otherIncarnationOf(id, incarnation) === undefined) return undefined;
   return new RequestError(
     "MEMBERSHIP_REFUSED",

@@ -6,8 +6,8 @@ import type { Audit } from "./observers/audit.js";
 import type { OperationMeter } from "./observers/operation-meter.js";
 import { traceOf } from "./observers/operation-tracing.js";
 import type { RequestLog } from "./observers/request-log.js";
+import type { OperationRequest, Outcome, RequestInfo } from "./operation-request.js";
 import type { Origin } from "./origin.js";
-import type { Asked, Outcome, Question } from "./question.js";
 
 /** Everything that is told of every operation. */
 export interface Observers {
@@ -23,9 +23,9 @@ export interface Observers {
 export type Done<Answer extends Outcome> = (outcome: Answer | Problem) => void;
 
 /** An operation from the moment when it was admitted until it is answered. */
-export class Underway<Answer extends Outcome> implements Asked {
+export class InFlightOperation<Answer extends Outcome> implements RequestInfo {
   readonly call: OperationCall;
-  readonly question: Question;
+  readonly request: OperationRequest;
   readonly origin: Origin;
   readonly trace: OperationTrace | undefined;
   readonly #observers: Observers;
@@ -37,17 +37,17 @@ export class Underway<Answer extends Outcome> implements Asked {
   constructor(
     observers: Observers,
     call: OperationCall,
-    question: Question,
+    request: OperationRequest,
     origin: Origin,
     done: Done<Answer>,
   ) {
     const { meter, tracer, requestLog } = observers;
     this.#observers = observers;
     this.call = call;
-    this.question = question;
+    this.request = request;
     this.origin = origin;
     this.#done = done;
-    this.trace = tracer === undefined ? undefined : traceOf(tracer, call, question, origin.parent);
+    this.trace = tracer === undefined ? undefined : traceOf(tracer, call, request, origin.parent);
     this.#isMeasured = meter.begin(call.name);
     this.#beganMs = this.#isMeasured || requestLog !== undefined ? performance.now() : undefined;
   }

@@ -5,7 +5,7 @@ import { RuleIndex, type Scope } from "./rule-index.js";
 const SLASH = 0x2f;
 
 /** What a user may do, by the rules of all the user's roles. */
-export class Person {
+export class UserPermissions {
   readonly name: string;
   readonly isAdministrator: boolean;
   /** Undefined for the node's general limit. */

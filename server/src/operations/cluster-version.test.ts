@@ -1,7 +1,7 @@
 import { describe, expect, it, vi } from "vitest";
 import { bounds } from "../bounds.js";
 import type { Node } from "../node/node.js";
-import { understood } from "./understanding.js";
+import { requireClusterVersion } from "./cluster-version.js";
 
 const FORMAT = 5;
 
@@ -19,7 +19,7 @@ function clusterOf(formats: Record<string, number>): Pick<Node, "memberList"> {
 describe("a change that not every version knows", () => {
   it("waits for a member of a new cluster that has not told its version yet", async () => {
     const formats = { n1: FORMAT, n2: 0 };
-    const asked = understood(clusterOf(formats), FORMAT, "users");
+    const asked = requireClusterVersion(clusterOf(formats), FORMAT, "users");
     setTimeout(() => {
       formats.n2 = FORMAT;
     }, bounds.formatsLookMs);
@@ -27,16 +27,16 @@ describe("a change that not every version knows", () => {
   });
 
   it("is refused at once where a member is too old, by its name", async () => {
-    const asked = understood(clusterOf({ n1: FORMAT, n2: 0, n3: 4 }), FORMAT, "users");
+    const asked = requireClusterVersion(clusterOf({ n1: FORMAT, n2: 0, n3: 4 }), FORMAT, "users");
     await expect(asked).rejects.toThrow("n3 runs a version that does not know users: upgrade it");
   });
 
   it("is refused in the end where one never comes", async () => {
     vi.useFakeTimers();
     try {
-      const asked = expect(understood(clusterOf({ n1: FORMAT, n2: 0 }), FORMAT, "quotas")).rejects.toThrow(
-        "n2 has not joined yet, and may not know quotas: start it, or remove it",
-      );
+      const asked = expect(
+        requireClusterVersion(clusterOf({ n1: FORMAT, n2: 0 }), FORMAT, "quotas"),
+      ).rejects.toThrow("n2 has not joined yet, and may not know quotas: start it, or remove it");
       await vi.advanceTimersByTimeAsync(bounds.formatsWaitMs + bounds.formatsLookMs);
       await asked;
     } finally {

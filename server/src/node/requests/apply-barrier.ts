@@ -10,7 +10,7 @@ const READS_AT_ONCE = 64;
  * Reads that wait while an entry is applied in steps. The state machine shows no reader a part of an entry:
  * it would take all steps that are left at once, while the node stands still.
  */
-export class WholeWaits implements Part {
+export class ApplyBarrier implements Part {
   #waiting: Fresh[] = [];
   #whole = true;
 

@@ -1,8 +1,8 @@
 import { expect, it } from "vitest";
 import { type Right, type Rule, rights } from "./auth-records.js";
 import { scopeOf } from "./needs.js";
-import { Person } from "./person.js";
 import type { Scope } from "./rule-index.js";
+import { UserPermissions } from "./user-permissions.js";
 
 it("may do what the rule that decides allows, whatever rules there are", () => {
   let state = 7;
@@ -20,7 +20,7 @@ it("may do what the rule that decides allows, whatever rules there are", () => {
     const rules = Array.from({ length: below(6) }, (): Rule => {
       return { deny: below(4) === 0, rights: [right()], key: key(), recursive: below(2) === 0 };
     });
-    const person = new Person("ann", [{ administrator: false, rules }]);
+    const person = new UserPermissions("ann", [{ administrator: false, rules }]);
     for (let question = 0; question < 5; question += 1) {
       const wanted = right();
       const scope = below(3) === 0 ? partOf(key(), key()) : { key: key(), recursive: below(2) === 0 };

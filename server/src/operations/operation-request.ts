@@ -31,8 +31,8 @@ export interface MutationResults {
   readonly revoke: DoneResult;
 }
 
-/** A question about one lease. */
-export interface LeaseQuestion {
+/** A request about one lease. */
+export interface LeaseRequest {
   readonly kind: "timeToLive";
   readonly lease: number;
   /**
@@ -42,11 +42,11 @@ export interface LeaseQuestion {
   readonly keys?: { readonly after: Key; readonly limit: number } | undefined;
 }
 
-/** Whatever an operation is about, as far as records of it need that. */
-export type Question =
+/** The request of an operation, as far as logs and traces need it. */
+export type OperationRequest =
   | Mutation
   | Range
-  | LeaseQuestion
+  | LeaseRequest
   | { readonly kind: "history" | "stat"; readonly key: Key }
   | { readonly kind: "keepAlive"; readonly leases: readonly number[] }
   | { readonly kind: "leases" }
@@ -60,7 +60,7 @@ export interface Untranslated {
   readonly paths: readonly string[];
 }
 
-/** What an operation may be answered with, besides a problem. */
+/** The result of an operation that succeeded. */
 export interface Outcome {
   readonly kind: string;
   /** The store's revision after a change. */
@@ -72,10 +72,10 @@ export function isGranted(outcome: object): outcome is GrantResult {
   return "kind" in outcome && outcome.kind === "grant";
 }
 
-/** An operation, as observers are told of it. */
-export interface Asked {
+/** An operation, as its observers see it. */
+export interface RequestInfo {
   readonly call: OperationCall;
-  readonly question: Question;
+  readonly request: OperationRequest;
   readonly origin: Origin;
 }
 
@@ -83,44 +83,44 @@ export interface Asked {
 const SUBJECTS_MAX = 32;
 
 /**
- * The one path that a question names; undefined if it names none, or several. It may be invalid, and of any
+ * The one path that a request names; undefined if it names none, or several. It may be invalid, and of any
  * length.
  */
-export function pathIn(question: Question): string | undefined {
-  switch (question.kind) {
+export function pathIn(request: OperationRequest): string | undefined {
+  switch (request.kind) {
     case "put":
     case "delete":
     case "history":
-      return pathOf(question.key);
+      return pathOf(request.key);
     case "range":
-      return pathOfRange(question);
+      return pathOfRange(request);
     case "stat":
-      return directoryPathOf(question.key);
+      return directoryPathOf(request.key);
     case "untranslated":
-      return question.paths.length === 1 ? question.paths[0] : undefined;
+      return request.paths.length === 1 ? request.paths[0] : undefined;
     default:
       return undefined;
   }
 }
 
 /**
- * The paths and leases that a question names. If it was refused for lack of a right, that includes what a
+ * The paths and leases that a request names. If it was refused for lack of a right, that includes what a
  * transaction only reads or compares: that may be why.
  */
-export function subjectsOf(question: Question, isRefused: boolean): readonly string[] {
-  switch (question.kind) {
+export function subjectsOf(request: OperationRequest, isRefused: boolean): readonly string[] {
+  switch (request.kind) {
     case "txn":
-      return [...pathsIn(question, isRefused)].slice(0, SUBJECTS_MAX);
+      return [...pathsIn(request, isRefused)].slice(0, SUBJECTS_MAX);
     case "grant":
     case "revoke":
     case "timeToLive":
-      return question.lease === 0 ? [] : [`lease ${question.lease}`];
+      return request.lease === 0 ? [] : [`lease ${request.lease}`];
     case "keepAlive":
-      return question.leases.slice(0, SUBJECTS_MAX).map((id) => `lease ${id}`);
+      return request.leases.slice(0, SUBJECTS_MAX).map((id) => `lease ${id}`);
     case "untranslated":
-      return question.paths.slice(0, SUBJECTS_MAX);
+      return request.paths.slice(0, SUBJECTS_MAX);
     default: {
-      const path = pathIn(question);
+      const path = pathIn(request);
       return path === undefined ? [] : [path];
     }
   }

@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
 import { compare, del, put, range, txn } from "../state-machine/machine.test-support.js";
-import { pathIn, subjectsOf } from "./question.js";
+import { pathIn, subjectsOf } from "./operation-request.js";
 import { listRange } from "./ranges.js";
 
 it("a list is recorded under its directory, wherever the page begins", () => {

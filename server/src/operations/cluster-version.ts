@@ -7,7 +7,7 @@ import { RequestError } from "./errors.js";
  * theirs. Waits a moment for voters to report, as those of a new cluster do. Otherwise rejects, and names a
  * member that lacks `what`.
  */
-export async function understood(
+export async function requireClusterVersion(
   { memberList }: Pick<Node, "memberList">,
   format: number,
   what: string,

@@ -1,0 +1,37 @@
+import type { Operations } from "../../operations/operations.js";
+
+/** An empty store of etcd is at this revision, and many of its clients take 0 for none. */
+const FIRST_REVISION = 1;
+
+/** Raises an empty store to etcd's first revision before any request is served. */
+export class FirstRevision {
+  readonly #operations: Pick<Operations, "state" | "cluster">;
+  #begun: Promise<void> | undefined;
+  #hasBegun = false;
+
+  constructor(operations: Pick<Operations, "state" | "cluster">) {
+    this.#operations = operations;
+  }
+
+  /** Whether the store has a revision. */
+  get hasBegun(): boolean {
+    this.#hasBegun ||= (this.#operations.state.revision ?? 0) >= FIRST_REVISION;
+    return this.#hasBegun;
+  }
+
+  /** Resolves once the store has a revision. */
+  begin(): Promise<void> {
+    this.#begun ??= this.#begin().finally(() => {
+      this.#begun = undefined;
+    });
+    return this.#begun;
+  }
+
+  async #begin(): Promise<void> {
+    const { state, cluster } = this.#operations;
+    if ((await state.linearizableRead(({ revision }) => revision)) < FIRST_REVISION) {
+      await cluster.raiseRevision("", FIRST_REVISION);
+    }
+    this.#hasBegun = true;
+  }
+}

@@ -1,0 +1,34 @@
+import type { Node } from "../node/node.js";
+import { StateReader } from "../operations/state-reader.js";
+import { archiveOf } from "./archive.js";
+
+/** A backup that a client is downloading. */
+export interface RequestedBackup {
+  readonly lines: AsyncIterable<string>;
+  /** The size of the store, as an estimate of the backup's. */
+  readonly spaceBytes: number;
+  /** Allows compaction of the backup's revision. Must be called. */
+  readonly release: () => void;
+}
+
+/** Starts a backup for a user. `checkWanted` is called before each piece, and ends the backup by throwing. */
+export type BeginBackup = (user: string, checkWanted: () => void) => Promise<RequestedBackup>;
+
+/** Makes backups that include every write acknowledged before the request. */
+export function requestedBackups(
+  node: Pick<Node, "machine" | "read" | "afterApply" | "whole" | "heldHistory" | "renewLeases">,
+): BeginBackup {
+  const state = new StateReader(node);
+  return (user, checkWanted) =>
+    state.linearizableRead(({ revision, spaceBytes }) => {
+      const goOn = async (): Promise<void> => {
+        checkWanted();
+        await node.whole();
+      };
+      // With authentication off anybody may request a backup, but it must not contain password hashes.
+      const withUsers = state.auth.person(user)?.isAdministrator === true;
+      const created = new Date().toISOString();
+      const lines = archiveOf({ node, revision, created, goOn, withUsers }, { keys: 0 });
+      return { lines, spaceBytes, release: node.heldHistory.hold(revision) };
+    });
+}

@@ -1,0 +1,99 @@
+import { formatOf, OPERATOR_FORMAT } from "../codec/command-format.js";
+import type { AdministeredChange } from "../node/members/administration.js";
+import type { KnownMember } from "../node/members/member-list.js";
+import type { Node } from "../node/node.js";
+import { sessionless } from "../node/requests/proposals.js";
+import { isMemberName } from "../options/addresses.js";
+import type { CommandBody, Fence, Put, QuotaUsage, Result, SetQuota } from "../state-machine/index.js";
+import { requireClusterVersion } from "./cluster-version.js";
+import { isProblem, outcomeOf, RequestError } from "./errors.js";
+import { type JoinedNode, join } from "./join.js";
+import { checkPeerAddress } from "./peer-address.js";
+
+/** The parts of a node that cluster operations need. */
+export type ClusterNode = JoinedNode & Pick<Node, "administer">;
+
+/** Changes to the whole cluster: members, compaction, quotas. Every method rejects with a RequestError. */
+export class ClusterOperations {
+  readonly #node: ClusterNode;
+
+  constructor(node: ClusterNode) {
+    this.#node = node;
+  }
+
+  /** Changes the members or the leader. Resolves to the ID of the affected member. */
+  async changeMembers(change: AdministeredChange): Promise<number> {
+    checkChange(change);
+    const { memberId } = await outcomeOf<{ readonly kind: string; readonly memberId: number }>((done) =>
+      this.#node.administer(change, done),
+    );
+    return memberId;
+  }
+
+  /** See {@link join}. */
+  join(clusterId: number, name: string, incarnation: string): Promise<KnownMember> {
+    return join(this.#node, clusterId, name, incarnation);
+  }
+
+  /** Discards the history before a revision. Resolves to the store's revision. */
+  compact(user: string, revision: number): Promise<number> {
+    return this.#submit(user, { kind: "compact", revision });
+  }
+
+  /** Raises the store's revision to at least `revision`. Resolves to the store's revision. */
+  async raiseRevision(user: string, revision: number): Promise<number> {
+    const command = { kind: "raise", revision } as const;
+    await requireClusterVersion(this.#node, formatOf(command), "revisions that are raised");
+    return await this.#submit(user, command);
+  }
+
+  /** Sets or removes a quota. Resolves to the quota and the revision right after the change. */
+  async setQuota(
+    user: string,
+    command: SetQuota,
+    fence: Fence | undefined,
+  ): Promise<{ readonly revision: number; readonly quota: QuotaUsage | undefined }> {
+    await requireClusterVersion(this.#node, formatOf(command), "quotas");
+    return await outcomeOf<{ revision: number; quota: QuotaUsage | undefined }>((done) =>
+      this.#node.submit(sessionless(command, fence, user), (outcome) => {
+        const { machine } = this.#node;
+        done(
+          isProblem(outcome) ? outcome : { revision: machine.revision, quota: machine.quota(command.key) },
+        );
+      }),
+    );
+  }
+
+  /**
+   * Writes one of the cluster's internal keys on behalf of this node. Resolves to whether it was written.
+   */
+  async putInternal(put: Put): Promise<boolean> {
+    const { isOn } = this.#node.machine.auth;
+    if (isOn && !this.#node.memberList.understands(OPERATOR_FORMAT)) return false;
+    const command = isOn ? { ...sessionless(put), byOperator: true as const } : sessionless(put);
+    return await new Promise((resolve) =>
+      this.#node.submit(command, (outcome) => resolve(outcome.kind === "put")),
+    );
+  }
+
+  async #submit(user: string, body: CommandBody): Promise<number> {
+    const result = await outcomeOf<Result>((done) =>
+      this.#node.submit(sessionless(body, undefined, user), done),
+    );
+    if (result.kind !== "done") throw new RequestError("INTERNAL", `a command returned ${result.kind}`);
+    return result.revision;
+  }
+}
+
+function checkChange(change: AdministeredChange): void {
+  if (change.case === "add" && !isMemberName(change.value.name)) {
+    throw new RequestError(
+      "INVALID_ARGUMENT",
+      'a member\'s name is 1 to 64 letters, digits, "_", "." or "-"',
+    );
+  }
+  if (change.case === "add" || change.case === "update") checkPeerAddress(change.value.peerAddress);
+  if (change.case !== "add" && change.case !== "transfer" && change.value.member === "") {
+    throw new RequestError("INVALID_ARGUMENT", "name a member");
+  }
+}

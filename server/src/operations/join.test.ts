@@ -1,0 +1,34 @@
+import { expect, it } from "vitest";
+import type { Command, CommandBody } from "../state-machine/index.js";
+import { type JoinedNode, join } from "./join.js";
+
+/** What becomes of a request to join as n4, which an administrator has added: the commands, and the error. */
+async function joinWith(incarnation: string) {
+  const commands: CommandBody[] = [];
+  const node = {
+    machine: {},
+    read: (fresh: () => void) => fresh(),
+    memberList: {
+      members: () => [{ id: 4, name: "n4", address: "h4:7401", role: "learner", record: undefined }],
+      otherIncarnationOf: () => undefined,
+    },
+    submit: ({ body }: Command, done: (outcome: object) => void) => {
+      commands.push(body);
+      done({ kind: "done" });
+    },
+  };
+  const error = await join(node as unknown as JoinedNode, 1, "n4", incarnation).then(() => "", String);
+  return { commands, error };
+}
+
+it("an unauthenticated join publishes no client endpoint", async () => {
+  const { commands, error } = await joinWith("00ff");
+  expect(error).toBe("");
+  expect(commands).toMatchObject([{ kind: "member", name: "n4", incarnation: "00ff", clientEndpoint: "" }]);
+});
+
+it("what is kept of a member for ever is no longer than its directory's number", async () => {
+  const { commands, error } = await joinWith("f".repeat(1_000_000));
+  expect(commands).toEqual([]);
+  expect(error).toMatch(/up to 64 hexadecimal digits/);
+});

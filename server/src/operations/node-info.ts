@@ -1,0 +1,20 @@
+import type { Node } from "../node/node.js";
+
+/** What the APIs may use of a node directly. State and commands are reached only through `Operations`. */
+export type NodeInfo = Pick<
+  Node,
+  | "disk"
+  | "isLearner"
+  | "leader"
+  | "leaderEndpoint"
+  | "leadership"
+  | "logWrites"
+  | "memberEndpoints"
+  | "memberList"
+  | "memory"
+  | "name"
+  | "onLeadershipChange"
+  | "onStop"
+  | "readiness"
+  | "status"
+> & { readonly watches: Pick<Node["watches"], "count"> };

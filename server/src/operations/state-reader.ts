@@ -1,0 +1,101 @@
+import type { Node } from "../node/node.js";
+import type { Auth, StateMachine } from "../state-machine/index.js";
+import { errorOf } from "./errors.js";
+
+/**
+ * The state between two log entries. A view is valid only during the callback that receives it, and throws
+ * afterwards: by then an entry may be half applied, or a snapshot may have replaced the state.
+ */
+export type StateView = Pick<
+  StateMachine,
+  | "appliedIndex"
+  | "changeLog"
+  | "compactedRevision"
+  | "hash"
+  | "historyBytes"
+  | "historyId"
+  | "keyCount"
+  | "lastSeq"
+  | "leaseCount"
+  | "limits"
+  | "quota"
+  | "quotas"
+  | "read"
+  | "revision"
+  | "spaceBytes"
+>;
+
+/** The state of this node, as the APIs may read it. */
+export class StateReader {
+  readonly #node: Pick<Node, "machine" | "read" | "afterApply">;
+
+  constructor(node: Pick<Node, "machine" | "read" | "afterApply">) {
+    this.#node = node;
+  }
+
+  /** Users and their permissions. Each changes in one step, so they can be read at any time. */
+  get auth(): Auth {
+    return this.#node.machine.auth;
+  }
+
+  /** "" while the state has none. */
+  get historyId(): string {
+    return this.#node.machine.historyId;
+  }
+
+  /** The current revision, for callers that cannot wait; undefined while an entry is half applied. */
+  get revision(): number | undefined {
+    const { machine } = this.#node;
+    return machine.isWhole ? machine.revision : undefined;
+  }
+
+  /**
+   * Reads the local state, which may lag behind the leader's: immediately, unless an entry is half applied.
+   * @throws RequestError if the read must wait and cannot; and what `read` throws.
+   */
+  afterApply<Found>(read: (view: StateView) => Found): Promise<Found> {
+    return new Promise((resolve, reject) => {
+      this.#node.afterApply((failure) => {
+        // A node that has stopped, such as a member that removed itself, still has its last state.
+        if (failure === undefined || this.#node.machine.isWhole) this.#view(read, resolve, reject);
+        else reject(errorOf(failure));
+      });
+    });
+  }
+
+  /**
+   * Reads a state that includes every write acknowledged before this call.
+   * @throws RequestError if no quorum confirms that; and what `read` throws.
+   */
+  linearizableRead<Found>(read: (view: StateView) => Found): Promise<Found> {
+    return new Promise((resolve, reject) => {
+      this.#node.read((failure) => {
+        if (failure === undefined) this.#view(read, resolve, reject);
+        else reject(errorOf(failure));
+      });
+    });
+  }
+
+  #view<Found>(
+    read: (view: StateView) => Found,
+    resolve: (found: Found) => void,
+    reject: (thrown: unknown) => void,
+  ): void {
+    const { proxy, revoke } = Proxy.revocable<StateView>(this.#node.machine, forwarding);
+    try {
+      resolve(read(proxy));
+    } catch (thrown) {
+      reject(thrown);
+    } finally {
+      revoke();
+    }
+  }
+}
+
+/** Private fields need the state machine itself as `this`. */
+const forwarding: ProxyHandler<StateView> = {
+  get(machine, name) {
+    const member: unknown = Reflect.get(machine, name);
+    return typeof member === "function" ? member.bind(machine) : member;
+  },
+};

@@ -1,0 +1,44 @@
+import type { Node } from "../../node/node.js";
+import type { WatchSpec } from "../../node/watches/watch.js";
+import { cancelled, errorOf } from "../errors.js";
+import type { Client } from "../origin.js";
+
+/** Milliseconds between checks for a disconnected client: a unary call has no event for that. */
+const CLIENT_CHECK_MS = 1_000;
+
+/**
+ * Resolves at the first change from revision `from` on, or when that revision has been compacted. The change
+ * is not returned: the caller reads again, and needs permission for that read.
+ */
+export function nextChange(
+  node: Pick<Node, "watches" | "afterApply">,
+  spec: WatchSpec,
+  from: number,
+  client: Client,
+): Promise<void> {
+  return new Promise<void>((resolve, reject) => {
+    // Adding a watch during a large delete would force the node to finish the delete at once.
+    node.afterApply((failure) => {
+      if (failure !== undefined) {
+        reject(errorOf(failure));
+        return;
+      }
+      const settle = (error?: Error): void => {
+        clearInterval(checks);
+        node.watches.remove(watch);
+        if (error === undefined) resolve();
+        else reject(error);
+      };
+      const checks = setInterval(() => {
+        if (client.isGone) settle(cancelled());
+      }, CLIENT_CHECK_MS).unref();
+      const watch = node.watches.add(spec, from, {
+        blocked: false,
+        events: () => settle(),
+        progress: () => undefined,
+        end: (code, message) =>
+          settle(code === "COMPACTED" ? undefined : errorOf({ kind: "failure", code, message })),
+      });
+    });
+  });
+}
