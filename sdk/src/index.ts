@@ -38,6 +38,7 @@ export { compare } from "./kv/compare.js";
 export { CompareFailed } from "./kv/compare-failed.js";
 export type { Entry } from "./kv/entry.js";
 export type { HistoryOptions, Version } from "./kv/history.js";
+export type { LeaseId } from "./kv/lease-id.js";
 export { op } from "./kv/op.js";
 export type {
   DeleteOptions,

@@ -72,8 +72,6 @@ describe("a client that does not use the SDK", () => {
     });
     const calls: readonly (readonly [string, () => Promise<unknown>, RegExp])[] = [
       ["a negative fencing token", () => put({ path: "/x", fence: { key: "/l", token: -1n } }), /positive/],
-      ["a negative lease", () => put({ path: "/x", leaseId: -1n }), /lease id/],
-      ["a lease id beyond 2^53", () => put({ path: "/x", leaseId: 2n ** 60n }), /lease id/],
       [
         "an exactly-once mutation of sequence 0",
         () => put({ path: "/x", exactlyOnce: { sessionId: 1n, sequence: 0n } }),
@@ -144,17 +142,6 @@ describe("a client that does not use the SDK", () => {
         "a lease of more than a day",
         () => client.unary(leases.grant, create(GrantRequestSchema, { ttlMs: 86_400_001n })),
         /between 1 and 86400000/,
-      ],
-      [
-        "a lease id that leaves no room for others",
-        () =>
-          client.unary(leases.grant, create(GrantRequestSchema, { ttlMs: 5_000n, leaseId: 2n ** 52n + 1n })),
-        /lease id/,
-      ],
-      [
-        "a keepalive of a negative lease",
-        () => client.unary(leases.keepAlive, create(KeepAliveRequestSchema, { leaseIds: [-1n] })),
-        /lease id/,
       ],
     ];
     await changesNothing(cluster, async () => {

@@ -72,8 +72,8 @@ async function liveWords(
             return (await client.members()).map(({ name, clientEndpoint }) => [name, clientEndpoint]);
           case "lease": {
             const ids: Word[] = [];
-            for await (const { id, session } of client.leases()) {
-              ids.push([String(id), session ? "session" : "lease"]);
+            for await (const { id, exactId, session } of client.leases()) {
+              ids.push([String(exactId ?? id), session ? "session" : "lease"]);
               if (ids.length === CANDIDATES_MAX) break;
             }
             return ids;

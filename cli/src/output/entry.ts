@@ -57,7 +57,7 @@ export function entryFields(entry: Entry): string {
     ["created", `revision ${createRevision}`],
     ["modified", `revision ${modRevision}, version ${version}`],
     ...(user === "" ? [] : [["by", user] as const]),
-    ["lease", lease === 0 ? "none" : String(lease)],
+    ["lease", lease === 0 ? "none" : String(entry.exactLease ?? lease)],
   ]);
 }
 

@@ -32,7 +32,8 @@ export interface BackupHeader {
 
 /** A lease in the header. */
 export interface BackupLease {
-  readonly id: number;
+  /** As decimal text if it is negative or above 2^53 - 1. */
+  readonly id: number | `${bigint}`;
   readonly ttlMs: number;
   readonly remainingMs: number;
   /** Its owner; "" for none. */

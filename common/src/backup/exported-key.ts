@@ -12,8 +12,8 @@ export interface ExportedMetadata {
   readonly createRevision: number;
   readonly modRevision: number;
   readonly version: number;
-  /** The ID of its lease; 0 for none. */
-  readonly lease: number;
+  /** The ID of its lease; 0 for none. As decimal text if it is negative or above 2^53 - 1. */
+  readonly lease: number | `${bigint}`;
   /** The user who wrote this version; absent if unknown. */
   readonly user?: string;
 }
@@ -30,9 +30,9 @@ export function exportValue(bytes: Uint8Array, toBase64: (bytes: Uint8Array) => 
 }
 
 /** Selects the metadata fields of an entry. */
-export function exportMetadata(entry: ExportedMetadata): ExportedMetadata {
+export function exportMetadata(entry: ExportedMetadata & { readonly exactLease?: `${bigint}` }): ExportedMetadata {
   const { createRevision, modRevision, version, lease, user = "" } = entry;
-  return { createRevision, modRevision, version, lease, ...(user === "" ? {} : { user }) };
+  return { createRevision, modRevision, version, lease: entry.exactLease ?? lease, ...(user === "" ? {} : { user }) };
 }
 
 /** Builds the record of a key, with its fields in the order of the format. */

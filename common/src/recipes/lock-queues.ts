@@ -4,7 +4,10 @@
 export interface QueuedEntry {
   readonly path: string;
   readonly createRevision: number;
-  readonly lease: number;
+  /** The id of its lease, 0 for none; as decimal text if a number cannot hold it. */
+  readonly lease: number | string;
+  /** The SDK's entries have such an id here. */
+  readonly exactLease?: string;
 }
 
 /**
@@ -56,8 +59,9 @@ export function queueAt(directory: string): QueuePosition {
 }
 
 /** Whether an etcd client queues for `key` with this entry: `<key>/<lease id in hex>`, on that lease. */
-export function isEtcdContender(key: string, { path, lease }: Omit<QueuedEntry, "createRevision">): boolean {
-  return lease !== 0 && path === `${key}/${lease.toString(16)}`;
+export function isEtcdContender(key: string, entry: Omit<QueuedEntry, "createRevision">): boolean {
+  const lease = BigInt(entry.exactLease ?? entry.lease);
+  return lease !== 0n && entry.path === `${key}/${lease.toString(16)}`;
 }
 
 /** Whether a path ends like the entry of an etcd client. Only its lease shows whether it is one. */
@@ -81,7 +85,7 @@ export function etcdEnd(key: string): string {
 /** What an entry queues for; undefined if it is ordinary data. */
 export function queuePositionOf(entry: QueuedEntry): QueuePosition | undefined {
   const directory = entry.path.slice(0, Math.max(0, entry.path.lastIndexOf("/")));
-  if (directory === "" || entry.lease === 0) return undefined;
+  if (directory === "" || Number(entry.lease) === 0) return undefined;
   if (isEtcdContender(directory, entry)) return { key: directory, kind: "etcd" };
   return parseSequentialPath(entry.path)?.revision === entry.createRevision ? queueAt(directory) : undefined;
 }

@@ -1,15 +1,7 @@
 import type { CallOptions } from "../process/call-options.js";
 import { argument } from "./call.js";
 import { optionsOf } from "./option-reader.js";
-import {
-  abortSignal,
-  absolutePath,
-  bytesOrText,
-  callable,
-  positiveNumber,
-  type Reader,
-  timeout,
-} from "./readers.js";
+import { abortSignal, absolutePath, bytesOrText, callable, type Reader, timeout } from "./readers.js";
 import { Refusal } from "./refusal.js";
 
 // What calls of several folders take. All else is in `arguments.ts` of the folder that it belongs to.
@@ -26,6 +18,5 @@ export const queueKey: Reader<string> = (given) => {
 
 export const path = argument("path", absolutePath);
 export const key = argument("key", queueKey);
-export const id = argument("id", positiveNumber);
 export const value = argument("value", bytesOrText);
 export const work = argument("work", callable);

@@ -1,6 +1,6 @@
 import { argument, call, options } from "../arguments/call.js";
 import { fieldsOf } from "../arguments/option-reader.js";
-import { callOptions, id, key, path, queueKey, value, work } from "../arguments/parameters.js";
+import { callOptions, key, path, queueKey, value, work } from "../arguments/parameters.js";
 import {
   callableAtOnce,
   duration,
@@ -28,7 +28,7 @@ import {
   walkOptions,
 } from "../kv/option-readers.js";
 import { txnCall } from "../kv/txn-reader.js";
-import { savedLease } from "../lease/arguments.js";
+import { leaseId, savedLease } from "../lease/arguments.js";
 import { parties } from "../recipes/barriers/arguments.js";
 import type { Condition } from "../recipes/barriers/until.js";
 import { cacheOptions } from "../recipes/cache/arguments.js";
@@ -84,11 +84,11 @@ export const clientCalls = {
   config: call("config", path, argument("schemas", schemas), options(configOptions)),
   lease: call("lease", argument("ttlMs", duration), options(mutationOptions)),
   leases: call("leases", options(callOptions)),
-  leaseStatus: call("leaseStatus", id, options(callOptions)),
-  leaseKeys: call("leaseKeys", id, options(callOptions)),
+  leaseStatus: call("leaseStatus", leaseId, options(callOptions)),
+  leaseKeys: call("leaseKeys", leaseId, options(callOptions)),
   grantLease: call("grantLease", argument("ttlMs", duration), options(mutationOptions)),
-  keepLeaseAlive: call("keepLeaseAlive", id, options(callOptions)),
-  revokeLease: call("revokeLease", id, options(mutationOptions)),
+  keepLeaseAlive: call("keepLeaseAlive", leaseId, options(callOptions)),
+  revokeLease: call("revokeLease", leaseId, options(mutationOptions)),
   saveLeases: call("saveLeases", options(callOptions)),
   restoreLease: call("restoreLease", argument("lease", savedLease), options(mutationOptions)),
   lock: call("lock", key, options(lockOptions)),

@@ -1,6 +1,7 @@
 import type { Entry as WireEntry } from "@quorate/proto";
 import { TooLarge } from "../errors/quorate-error.js";
 import { keptBytes } from "./kept-bytes.js";
+import { exactLeaseId } from "./lease-id.js";
 
 /** Keeps a byte order mark: what is read is what was put. */
 const decoder = new TextDecoder("utf-8", { ignoreBOM: true });
@@ -17,8 +18,10 @@ export class Entry {
   readonly modRevision: number;
   /** 1 for a key just created, one more at each change since. */
   readonly version: number;
-  /** Id of the lease the key lives on, 0 for none. */
+  /** Id of the lease the key lives on, 0 for none. It is rounded if the entry has an `exactLease`. */
   readonly lease: number;
+  /** The id of the lease as decimal text, if it is negative or above 2^53 - 1, as those from etcd are. */
+  declare readonly exactLease?: `${bigint}`;
   /**
    * Name of the user who made this version. Empty when unknown: for changes made without credentials or by
    * the cluster itself, and where the call asked for keys only.
@@ -37,6 +40,8 @@ export class Entry {
     this.modRevision = Number(wire.modRevision);
     this.version = Number(wire.version);
     this.lease = Number(wire.leaseId);
+    const exactLease = wire.leaseId === 0n ? undefined : exactLeaseId(wire.leaseId);
+    if (exactLease !== undefined) this.exactLease = exactLease;
     this.user = wire.user;
     this.valueOmitted = wire.valueOmitted;
   }

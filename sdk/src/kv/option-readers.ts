@@ -14,6 +14,7 @@ import {
 } from "../arguments/readers.js";
 import { unexpected } from "../arguments/refusal.js";
 import type { HistoryOptions } from "./history.js";
+import { isLeaseIdText, type LeaseId } from "./lease-id.js";
 import type {
   DeleteFields,
   DeleteOptions,
@@ -36,9 +37,13 @@ export const ownership: Reader<Ownership> = fieldsOf<Ownership>({
   shared: optional(flag),
 });
 
+/** The id of a lease. */
+export const leaseIdReader: Reader<LeaseId> = (value) =>
+  isLeaseIdText(value) ? value : positiveNumber(value);
+
 /** A lease's id, a `Lease`, which is reduced to its id, or "session". */
 export const leaseChoice: Reader<LeaseChoice> = (value) => {
-  if (value === "session") return value;
+  if (value === "session" || isLeaseIdText(value)) return value;
   if (typeof value === "object" && value !== null && "id" in value) {
     return readAt(positiveNumber, value.id, ".id");
   }

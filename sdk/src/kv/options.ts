@@ -1,4 +1,5 @@
 import type { CallOptions } from "../process/call-options.js";
+import type { LeaseId } from "./lease-id.js";
 
 /**
  * Ownership of a lock or a leadership, as a fence names it. You can pass a `Lock`, a `Permit` of a semaphore
@@ -14,7 +15,7 @@ export interface Ownership {
 }
 
 /** The lease a key lives on: an id, a `Lease`, or the client's own session. */
-export type LeaseChoice = number | { readonly id: number } | "session";
+export type LeaseChoice = LeaseId | { readonly id: number } | "session";
 
 /** How fresh a read must be, and of which revision. */
 export interface ReadOptions extends CallOptions {

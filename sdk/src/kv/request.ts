@@ -11,6 +11,7 @@ import {
   type TxnRequest,
 } from "@quorate/proto";
 import { InvalidArgument } from "../errors/quorate-error.js";
+import { wireLeaseId } from "./lease-id.js";
 import type {
   DeleteFields,
   GetOptions,
@@ -79,7 +80,7 @@ function leaseOf(lease: LeaseChoice | undefined, sessionId: number): bigint {
     if (sessionId === 0) throw new InvalidArgument('lease "session": this client has no session');
     return BigInt(sessionId);
   }
-  return int64("lease", typeof lease === "number" ? lease : lease.id);
+  return wireLeaseId(typeof lease === "object" ? lease.id : lease);
 }
 
 export function getRequest(path: string, options: GetOptions): GetRequest {

@@ -1,12 +1,15 @@
-import { call, options } from "../arguments/call.js";
+import { argument, call, options } from "../arguments/call.js";
 import { fieldsOf } from "../arguments/option-reader.js";
 import { positiveNumber, text } from "../arguments/readers.js";
-import { mutationOptions } from "../kv/option-readers.js";
+import { leaseIdReader, mutationOptions } from "../kv/option-readers.js";
 import type { SavedLease } from "./leases.js";
+
+/** The id of a lease, as an argument. */
+export const leaseId = argument("id", leaseIdReader);
 
 /** A lease of a backup. */
 export const savedLease = fieldsOf<SavedLease>({
-  id: positiveNumber,
+  id: leaseIdReader,
   ttlMs: positiveNumber,
   remainingMs: positiveNumber,
   user: text,

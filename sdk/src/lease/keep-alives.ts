@@ -5,6 +5,7 @@ import { duration } from "../errors/duration.js";
 import { gaveUp } from "../errors/give-up.js";
 import { Cancelled, Closed, HistoryChanged, type QuorateError } from "../errors/quorate-error.js";
 import { tellingTrouble } from "../errors/telling-trouble.js";
+import type { LeaseId } from "../kv/lease-id.js";
 import { onAbort } from "../process/abort-listeners.js";
 import type { BackoffOptions } from "../process/backoff.js";
 import { Deadline } from "../process/deadline.js";
@@ -58,7 +59,7 @@ export class KeepAlives implements Renewer {
     this.#preferred = preferred;
   }
 
-  renew(id: number, options: RenewOptions): Promise<Renewal> {
+  renew(id: LeaseId, options: RenewOptions): Promise<Renewal> {
     return new Promise((resolve, reject) => {
       if (this.#closed) {
         reject(new Closed("the client is closed"));

@@ -2,6 +2,7 @@ import type { Fence } from "@quorate/proto";
 import { bounds } from "../bounds.js";
 import { type OperationRunner, unexpectedResponse } from "../calls/operation.js";
 import { InvalidArgument, LeaseNotFound } from "../errors/quorate-error.js";
+import { type LeaseId, wireLeaseId } from "../kv/lease-id.js";
 import type { MutationOptions } from "../kv/options.js";
 import { fenceOf, int64 } from "../kv/request.js";
 import type { SavedLease } from "./leases.js";
@@ -69,7 +70,7 @@ export async function restoreLease(
 /** Ends a lease. Rejects with LeaseNotFound when it does not exist, and with Fenced like `grantLease`. */
 export async function revokeLease(
   runner: OperationRunner,
-  id: number,
+  id: LeaseId,
   options: MutationOptions,
 ): Promise<void> {
   const value = {
@@ -91,7 +92,7 @@ export async function revokeLease(
  * HistoryChanged if the nodes have another history. Another user's lease is refused with PermissionDenied, or
  * counts as missing if it was asked about together with leases of this client.
  */
-export async function keepLeaseAlive(renewer: Renewer, id: number, options: RenewOptions): Promise<number> {
+export async function keepLeaseAlive(renewer: Renewer, id: LeaseId, options: RenewOptions): Promise<number> {
   leaseId(id);
   const { ttlMs, changed } = await renewer.renew(id, options);
   if (changed !== undefined) throw changed;
@@ -108,7 +109,7 @@ function fencePart({ fence }: MutationOptions): { readonly fence?: Fence } {
 }
 
 /** A lease id in its wire form. Throws InvalidArgument if it is not valid. */
-export function leaseId(id: number): bigint {
+export function leaseId(id: LeaseId): bigint {
   if (id === 0) throw new InvalidArgument("0 is no lease: ids begin at 1");
-  return int64("lease", id);
+  return wireLeaseId(id);
 }

@@ -7,6 +7,7 @@ import {
 import { bounds } from "../bounds.js";
 import { type OperationRunner, unexpectedResponse } from "../calls/operation.js";
 import type { UnaryRunner } from "../calls/unary-runner.js";
+import { exactLeaseId, type LeaseId } from "../kv/lease-id.js";
 import { int64, wirePath } from "../kv/request.js";
 import type { CallOptions } from "../process/call-options.js";
 import { interruptible } from "../process/interruptible-generator.js";
@@ -25,8 +26,13 @@ export function allLeases(
 
 async function* leases(unary: UnaryRunner, options: CallOptions): AsyncGenerator<LeaseInfo, void, undefined> {
   for await (const { leaseId: id, grantedTtlMs, session, keyCount } of listed(unary, false, options)) {
-    yield { id: Number(id), ttlMs: Number(grantedTtlMs), session, keyCount: Number(keyCount) };
+    yield { ...idFields(id), ttlMs: Number(grantedTtlMs), session, keyCount: Number(keyCount) };
   }
+}
+
+function idFields(id: bigint): Pick<LeaseInfo, "id" | "exactId"> {
+  const exactId = exactLeaseId(id);
+  return { id: Number(id), ...(exactId !== undefined && { exactId }) };
 }
 
 /** Every lease that is not a session, with its remaining time. */
@@ -39,7 +45,7 @@ export async function saveLeases(unary: UnaryRunner, options: CallOptions): Prom
   )) {
     if (session) continue;
     saved.push({
-      id: Number(id),
+      id: exactLeaseId(id) ?? Number(id),
       ttlMs: Number(grantedTtlMs),
       remainingMs: Number(remainingMs || grantedTtlMs),
       user,
@@ -67,13 +73,13 @@ async function* listed(
 /** One lease; undefined when it does not exist. */
 export async function leaseStatus(
   runner: OperationRunner,
-  id: number,
+  id: LeaseId,
   options: CallOptions,
 ): Promise<LeaseStatus | undefined> {
   const { remainingMs, grantedTtlMs, session, keyCount } = await timeToLive(runner, id, undefined, options);
   if (remainingMs < 0n) return undefined;
   return {
-    id,
+    ...idFields(BigInt(id)),
     ttlMs: Number(grantedTtlMs),
     session,
     keyCount: Number(keyCount),
@@ -84,7 +90,7 @@ export async function leaseStatus(
 /** The keys of a lease, a page at a time. */
 export function leaseKeys(
   runner: OperationRunner,
-  id: number,
+  id: LeaseId,
   options: CallOptions,
 ): AsyncGenerator<string, void, undefined> {
   return interruptible((signal) => keysOf(runner, id, { ...options, signal }), options.signal);
@@ -92,7 +98,7 @@ export function leaseKeys(
 
 async function* keysOf(
   runner: OperationRunner,
-  id: number,
+  id: LeaseId,
   options: CallOptions,
 ): AsyncGenerator<string, void, undefined> {
   for (let after = ""; ; ) {
@@ -107,7 +113,7 @@ async function* keysOf(
 /** Asks for a lease; with `after`, also for its keys after that path. */
 function timeToLive(
   runner: OperationRunner,
-  id: number,
+  id: LeaseId,
   after: string | undefined,
   options: CallOptions,
 ): Promise<TimeToLiveResponse> {

@@ -1,9 +1,13 @@
+import type { LeaseId } from "../kv/lease-id.js";
 import type { MutationOptions } from "../kv/options.js";
 import type { CallOptions } from "../process/call-options.js";
 
 /** A lease or session in a list. */
 export interface LeaseInfo {
+  /** Rounded if the lease has an `exactId`. */
   readonly id: number;
+  /** The id as decimal text, if it is negative or above 2^53 - 1, as those from etcd are. */
+  readonly exactId?: `${bigint}`;
   /** Granted time to live, in milliseconds. */
   readonly ttlMs: number;
   /** Whether it is a session. */
@@ -20,7 +24,7 @@ export interface LeaseStatus extends LeaseInfo {
 
 /** A lease as a backup stores it. */
 export interface SavedLease {
-  readonly id: number;
+  readonly id: LeaseId;
   /** Granted time to live, in milliseconds. */
   readonly ttlMs: number;
   /** Milliseconds until it expires without a keepalive. */
@@ -39,18 +43,18 @@ export interface Leases {
    */
   leases(options?: CallOptions): AsyncIterableIterator<LeaseInfo>;
   /** A lease and its remaining time; undefined if it does not exist. */
-  leaseStatus(id: number, options?: CallOptions): Promise<LeaseStatus | undefined>;
+  leaseStatus(id: LeaseId, options?: CallOptions): Promise<LeaseStatus | undefined>;
   /** The paths of the keys that live on a lease, in order, read page by page; none when it does not exist. */
-  leaseKeys(id: number, options?: CallOptions): AsyncIterableIterator<string>;
+  leaseKeys(id: LeaseId, options?: CallOptions): AsyncIterableIterator<string>;
   /** Grants a lease that nothing keeps alive. A `ttlMs` below the servers' minimum is raised to it. */
   grantLease(
     ttlMs: number,
     options?: MutationOptions,
   ): Promise<{ readonly id: number; readonly ttlMs: number }>;
   /** Renews a lease for its full TTL, and resolves with that. Throws LeaseNotFound when it does not exist. */
-  keepLeaseAlive(id: number, options?: CallOptions): Promise<number>;
+  keepLeaseAlive(id: LeaseId, options?: CallOptions): Promise<number>;
   /** Ends a lease and deletes its keys. Throws LeaseNotFound when it does not exist. */
-  revokeLease(id: number, options?: MutationOptions): Promise<void>;
+  revokeLease(id: LeaseId, options?: MutationOptions): Promise<void>;
   /**
    * The leases that the caller may use, without sessions, for a backup. Servers below feature level 13 report
    * the full TTL as the remaining time.

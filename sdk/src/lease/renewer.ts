@@ -1,4 +1,5 @@
 import type { HistoryChanged, QuorateError } from "../errors/quorate-error.js";
+import type { LeaseId } from "../kv/lease-id.js";
 import type { CallOptions } from "../process/call-options.js";
 
 /** A keepalive that was answered. */
@@ -23,5 +24,5 @@ export interface RenewOptions extends CallOptions {
 /** Renews leases without waiting for any operation of the client. */
 export interface Renewer {
   /** Renews one lease. Rejects with a QuorateError when nobody answered in time. */
-  renew(leaseId: number, options: RenewOptions): Promise<Renewal>;
+  renew(leaseId: LeaseId, options: RenewOptions): Promise<Renewal>;
 }

@@ -2,6 +2,7 @@ import { bounds } from "../bounds.js";
 import type { EndpointPool } from "../endpoints/endpoint-pool.js";
 import { duration } from "../errors/duration.js";
 import { Unavailable } from "../errors/quorate-error.js";
+import type { LeaseId } from "../kv/lease-id.js";
 import type { SendOnStream } from "../lease/keep-alive-connections.js";
 import { KeepAlives } from "../lease/keep-alives.js";
 import type { Renewal, Renewer, RenewOptions } from "../lease/renewer.js";
@@ -53,7 +54,7 @@ export class SessionRenewals implements Renewer {
     for (const go of [...this.#waiting]) go();
   }
 
-  async renew(leaseId: number, options: RenewOptions): Promise<Renewal> {
+  async renew(leaseId: LeaseId, options: RenewOptions): Promise<Renewal> {
     // However many sessions the node has, a second node is asked in the last quarter of the TTL at the
     // latest.
     const turnMs = Math.min(this.#options.stagger.suspicionMs, options.timeoutMs / 4);

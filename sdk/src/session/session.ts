@@ -14,6 +14,7 @@ import {
 } from "../errors/quorate-error.js";
 import { tellingTrouble } from "../errors/telling-trouble.js";
 import type { CallFailure } from "../errors/wire-error.js";
+import type { LeaseId } from "../kv/lease-id.js";
 import { LeaseKeeper } from "../lease/lease-keeper.js";
 import type { Renewal, Renewer, RenewOptions } from "../lease/renewer.js";
 import { LeaseThread } from "../lease/thread/lease-thread.js";
@@ -201,7 +202,7 @@ export class Session implements OperationRunner, Renewer {
   }
 
   /** Renews a lease, the session's own or another one, as long as the session is not over. */
-  async renew(leaseId: number, options: RenewOptions): Promise<Renewal> {
+  async renew(leaseId: LeaseId, options: RenewOptions): Promise<Renewal> {
     const refusal = this.refusal;
     // While the client is closing, keep renewing: operations under way still need the session.
     if (refusal instanceof HistoryChanged) return { ttlMs: 0, sentAtMs: performance.now(), changed: refusal };

@@ -53,7 +53,7 @@ export function contendedIn(entries: readonly Entry[]): Contended[] {
   );
   const found = new Map<string, { readonly entry: Entry; readonly kind: QueueKind }[]>();
   for (const entry of entries) {
-    const [createRevision, lease] = [numberOf(entry.createRevision), numberOf(entry.leaseId)];
+    const [createRevision, lease] = [numberOf(entry.createRevision), entry.leaseId ?? "0"];
     const position = queuePositionOf({ path: entry.path, createRevision, lease });
     if (position === undefined || isClaim(position.key)) continue;
     const { key, kind } = position;

@@ -12,6 +12,10 @@ export interface ExportedKey {
   readonly isLeased: boolean;
 }
 
+function leaseOf(id: bigint): number | `${bigint}` {
+  return id >= 0n && Number.isSafeInteger(Number(id)) ? Number(id) : `${id}`;
+}
+
 /** A line of an export, as `quorate export` prints it. */
 export function lineOf({ path, value = "", user = "", ...entry }: Entry): string {
   const record = exportRecord(
@@ -21,7 +25,7 @@ export function lineOf({ path, value = "", user = "", ...entry }: Entry): string
       createRevision: numberOf(entry.createRevision),
       modRevision: numberOf(entry.modRevision),
       version: numberOf(entry.version),
-      lease: numberOf(entry.leaseId),
+      lease: leaseOf(BigInt(entry.leaseId ?? 0)),
       user,
     },
   );

@@ -213,14 +213,14 @@ function Way({ path }: { readonly path: string }) {
 }
 
 function Facts({ entry, size }: { readonly entry: Entry; readonly size: number }) {
-  const lease = numberOf(entry.leaseId);
+  const lease = entry.leaseId ?? "0";
   const facts = [
     ["Revision", count(numberOf(entry.modRevision))],
     ["Version", count(numberOf(entry.version))],
     ["Created at", count(numberOf(entry.createRevision))],
     ["Size", bytes(size)],
     ...(entry.user === undefined ? [] : [["Written by", entry.user]]),
-    ...(lease === 0 ? [] : [["On lease", String(lease)]]),
+    ...(lease === "0" ? [] : [["On lease", lease]]),
   ];
   return (
     <dl class="facts">

@@ -1,4 +1,4 @@
-import { type Entry, numberOf } from "../api/messages.js";
+import type { Entry } from "../api/messages.js";
 import { ask } from "../api/request.js";
 
 interface TxnAnswer {
@@ -22,7 +22,7 @@ export type Saved =
 export async function save(path: string, value: string, seen: Entry | undefined): Promise<Saved> {
   const { succeeded, results } = await ask<TxnAnswer>("KV/txn", {
     compares: [{ path, relation: "RELATION_EQUAL", modRevision: seen?.modRevision ?? "0" }],
-    then: [{ put: { path, value, leaseId: String(numberOf(seen?.leaseId)) } }],
+    then: [{ put: { path, value, leaseId: seen?.leaseId ?? "0" } }],
     otherwise: [{ get: { path } }],
   });
   return succeeded === true ? { isSaved: true } : { isSaved: false, current: results?.[0]?.get?.entry };

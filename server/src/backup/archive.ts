@@ -12,6 +12,7 @@ import {
   type Entry,
   type Key,
   type KeyRange,
+  type LeaseId,
   type RangeResult,
   type StateMachine,
   savedLine,
@@ -91,7 +92,7 @@ export async function* archiveOf(source: ArchiveSource, count: ArchiveCount): As
  */
 async function* leasesOf({ node, goOn }: ArchiveSource): AsyncGenerator<string> {
   let separator = "";
-  for (let after: number | undefined = 0; after !== undefined; ) {
+  for (let after: LeaseId | undefined = 0; after !== undefined; ) {
     await goOn();
     const page = node.machine.leasesAfter(after, bounds.backupPageLeases);
     after = page[bounds.backupPageLeases - 1]?.id;

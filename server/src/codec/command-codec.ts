@@ -5,6 +5,7 @@ import {
   codecOf,
 } from "@quorate/proto";
 import type { Command, CommandBody } from "../state-machine/command.js";
+import { leaseIdOf } from "../state-machine/leases/lease-id.js";
 import { asBuffer, keyFromBytes, keyToBytes } from "./bytes.js";
 import { COMMAND_FORMAT, formatOfCommand, UnknownFormat } from "./command-format.js";
 import { memberFromMessage, memberToMessage } from "./member-codec.js";
@@ -97,6 +98,7 @@ function bodyToCase(body: CommandBody): CommandMessage["command"] {
           session: body.session,
           secretHash: body.secretHash ?? "",
           firstId: BigInt(body.firstId ?? 0),
+          allowsAnyId: body.allowsAnyId === true,
           restored: body.restored && {
             $typeName: "quorate.v1.RestoredState",
             remainingMs: BigInt(body.restored.remainingMs),
@@ -175,24 +177,25 @@ function bodyFromCase(command: CommandMessage["command"]): CommandBody {
     case "txn":
       return txnFromMessage(command.value);
     case "grant": {
-      const { ttlMs, leaseId, session, secretHash, firstId, restored } = command.value;
+      const { ttlMs, leaseId, session, secretHash, firstId, restored, allowsAnyId } = command.value;
       return {
         kind: "grant",
         ttlMs: Number(ttlMs),
-        lease: Number(leaseId),
+        lease: leaseIdOf(leaseId),
         session,
         ...(secretHash !== "" && { secretHash }),
+        ...(allowsAnyId && { allowsAnyId }),
         ...(firstId !== 0n && { firstId: Number(firstId) }),
         ...(restored && { restored: { remainingMs: Number(restored.remainingMs), owner: restored.user } }),
       };
     }
     case "revoke":
-      return { kind: "revoke", lease: Number(command.value.leaseId) };
+      return { kind: "revoke", lease: leaseIdOf(command.value.leaseId) };
     case "expire":
       return {
         kind: "expire",
         term: Number(command.value.term),
-        leases: command.value.leaseIds.map(Number),
+        leases: command.value.leaseIds.map(leaseIdOf),
         asOfIndex: Number(command.value.asOfIndex),
       };
     case "checkpoint": {
@@ -200,7 +203,7 @@ function bodyFromCase(command: CommandMessage["command"]): CommandBody {
       return {
         kind: "checkpoint",
         term: Number(term),
-        leases: leaseIds.map((id, at) => ({ id: Number(id), remainingMs: Number(remainingMs[at] ?? 0n) })),
+        leases: leaseIds.map((id, at) => ({ id: leaseIdOf(id), remainingMs: Number(remainingMs[at] ?? 0n) })),
         asOfIndex: Number(asOfIndex),
       };
     }

@@ -1,6 +1,6 @@
 import { hasPartialRange } from "../state-machine/auth/needs.js";
 import type { Command, CommandBody } from "../state-machine/command.js";
-import type { TxnOperation } from "../state-machine/index.js";
+import type { LeaseId, TxnOperation } from "../state-machine/index.js";
 import { LEASE_ID_MAX } from "../state-machine/limits.js";
 import { readsPast } from "../state-machine/txn/txn-kind.js";
 import { checksEtcdQueue, withoutEtcdQueueChecks } from "./etcd-queue-checks.js";
@@ -58,7 +58,10 @@ export const RANGE_RIGHTS_FORMAT = 11;
 /** From this format on, a transaction can use the reserve beyond quotas and the space limit. */
 export const RESERVE_FORMAT = 12;
 
-/** From this format on, generated lease ids start at random, and a lease can be restored from a backup. */
+/**
+ * From this format on, generated lease ids start at random, a chosen id can be any 64-bit integer, and a
+ * lease can be restored from a backup.
+ */
 export const LEASE_IDS_FORMAT = 13;
 
 /** From this format on, members reject a transaction that reads too many bytes at past revisions. */
@@ -72,6 +75,11 @@ export const LARGE_VALUE_FORMAT = 12;
 
 /** The largest value that members before {@link LARGE_VALUE_FORMAT} accept. */
 const SMALL_VALUE_BYTES_MAX = 1_048_576;
+
+/** Whether members before {@link LEASE_IDS_FORMAT} refuse to grant a lease with this id. */
+function isLargeId(id: LeaseId): boolean {
+  return typeof id !== "number" || id > LEASE_ID_MAX;
+}
 
 function hasLargeValue(operation: CommandBody | TxnOperation): boolean {
   if (operation.kind === "put") return operation.value.length > SMALL_VALUE_BYTES_MAX;
@@ -98,7 +106,8 @@ export function formatOf(body: CommandBody): number {
     case "member":
       return body.placement === undefined ? 1 : PLACEMENT_FORMAT;
     case "grant":
-      if (body.firstId !== undefined || body.restored !== undefined) return LEASE_IDS_FORMAT;
+      if (body.firstId !== undefined || body.restored !== undefined || body.allowsAnyId)
+        return LEASE_IDS_FORMAT;
       return body.secretHash === undefined ? 1 : SESSION_SECRET_FORMAT;
     case "txn":
       if (body.limitsPastReads === true) return PAST_READS_FORMAT;
@@ -127,7 +136,7 @@ export function formatOfCommand({ body, fence, user, attributed, byOperator }: C
  * one does not know the reserve, a transaction does without; if one does not limit reads of past revisions,
  * none does; and queues and fences are checked in the way that all of them know. Undefined when that is
  * impossible, because the ownership is shared, or because a user's rights to a part of a directory are asked
- * for, a lease is restored, or a value exceeds 1 MiB.
+ * for, a lease is restored or has a large id, or a value exceeds 1 MiB.
  */
 export function asUnderstood(
   command: Command,
@@ -136,6 +145,9 @@ export function asUnderstood(
   const { user, fence, body } = command;
   // While a voter of a new cluster has not announced any format, no member is known to be too old.
   if (hasLargeValue(body) && understands(1) && !understands(LARGE_VALUE_FORMAT)) return undefined;
+  if (body.kind === "grant" && body.allowsAnyId !== true && isLargeId(body.lease)) {
+    return asUnderstood({ ...command, body: { ...body, allowsAnyId: true } }, understands);
+  }
   if (body.kind === "grant" && formatOf(body) === LEASE_IDS_FORMAT && !understands(LEASE_IDS_FORMAT)) {
     const { firstId, ...grant } = body;
     if (firstId === undefined || grant.restored !== undefined) return undefined;

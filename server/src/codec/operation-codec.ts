@@ -1,6 +1,7 @@
 import type { DeleteRangeCommand, FenceCommand, PutCommand, RangeCommand } from "@quorate/proto";
 import type { DeleteRange, Fence, Put, Range } from "../state-machine/command.js";
 import type { Key } from "../state-machine/keys/key.js";
+import { leaseIdOf } from "../state-machine/leases/lease-id.js";
 import { keyFromBytes, keyToBytes, valueFromBytes, valueToBytes } from "./bytes.js";
 
 const oneKey = new Uint8Array(0);
@@ -57,7 +58,7 @@ export function putFromMessage(message: PutCommand): Put {
     kind: "put",
     key: keyFromBytes(message.key),
     value: valueFromBytes(message.value),
-    lease: Number(message.leaseId),
+    lease: leaseIdOf(message.leaseId),
     sequential: message.sequential,
     returnPrevious: message.returnPrevious,
     ignoreValue: message.ignoreValue,

@@ -6,6 +6,7 @@ import {
   type StoredEntry,
 } from "@quorate/proto";
 import { attributed, type Entry } from "../state-machine/keys/entry.js";
+import { leaseIdOf } from "../state-machine/leases/lease-id.js";
 import {
   type RangeEntry,
   type RefusalCode,
@@ -130,7 +131,7 @@ export function resultFromRecord(record: CommandResult): Result {
     case "range":
       return rangeFromRecord(result.value);
     case "grant":
-      return { kind: "grant", lease: Number(result.value.leaseId), ttlMs: Number(result.value.ttlMs) };
+      return { kind: "grant", lease: leaseIdOf(result.value.leaseId), ttlMs: Number(result.value.ttlMs) };
     case "done":
       return { kind: "done", revision: Number(result.value.revision) };
     case undefined:
@@ -178,7 +179,7 @@ function entryFromRecord(record: StoredEntry): Entry {
     createRevision: Number(record.createRevision),
     modRevision: Number(record.modRevision),
     version: Number(record.version),
-    lease: Number(record.leaseId),
+    lease: leaseIdOf(record.leaseId),
   };
   const entry = attributed(ofNobody, record.user);
   return record.valueOmitted ? { ...entry, valueOmitted: true } : entry;

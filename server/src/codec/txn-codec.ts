@@ -1,5 +1,6 @@
 import type { CompareCommand, TxnCommand, TxnOperationCommand } from "@quorate/proto";
 import type { Compare, Relation, Txn, TxnOperation } from "../state-machine/command.js";
+import { leaseIdOf } from "../state-machine/leases/lease-id.js";
 import { keyFromBytes, keyToBytes } from "./bytes.js";
 import { UnknownFormat } from "./command-format.js";
 import {
@@ -124,7 +125,7 @@ function targetFromCase(target: CompareCommand["target"]): Compare["target"] {
     case "value":
       return { kind: "value", value: new Uint8Array(target.value) };
     case "leaseId":
-      return { kind: "lease", number: Number(target.value) };
+      return { kind: "lease", number: leaseIdOf(target.value) };
     case "version":
     case "createRevision":
     case "modRevision":

@@ -1,7 +1,7 @@
 import { bounds } from "../bounds.js";
 import { decodeBatch } from "../codec/command-codec.js";
 import type { FollowerStatus, LogEntry, Outgoing, Persist, Raft, RaftStatus, Ready } from "../raft/index.js";
-import type { Command, CommandBody, Fence, StateMachine } from "../state-machine/index.js";
+import type { Command, CommandBody, Fence, LeaseId, StateMachine } from "../state-machine/index.js";
 import type { Peers } from "../transport/peers.js";
 import { assemble, type NodeAssembly, type NodeSetting } from "./assembly.js";
 import { Durations } from "./durations.js";
@@ -362,7 +362,7 @@ export class Node {
    * Renews leases at the leader, or with `peek` only asks for their remaining time. Answered only once
    * leadership has been confirmed after the call came in.
    */
-  renewLeases(ids: readonly number[], peek: boolean, done: Renewed): void {
+  renewLeases(ids: readonly LeaseId[], peek: boolean, done: Renewed): void {
     if (this.#turns.over) done(stopping);
     else if (!this.#raft.isLed) done(noQuorum);
     else this.#parts.leases.renew(ids, peek, done);

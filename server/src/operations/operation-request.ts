@@ -5,6 +5,7 @@ import {
   type Grant,
   type GrantResult,
   type Key,
+  type LeaseId,
   noPath,
   type Put,
   type PutResult,
@@ -34,7 +35,7 @@ export interface MutationResults {
 /** A request about one lease. */
 export interface LeaseRequest {
   readonly kind: "timeToLive";
-  readonly lease: number;
+  readonly lease: LeaseId;
   /**
    * Which of its keys to tell: up to `limit`, 0 for as many as fit, after the key `after`, "" for the first
    * ones. Absent for none.
@@ -48,7 +49,7 @@ export type OperationRequest =
   | Range
   | LeaseRequest
   | { readonly kind: "history" | "stat"; readonly key: Key }
-  | { readonly kind: "keepAlive"; readonly leases: readonly number[] }
+  | { readonly kind: "keepAlive"; readonly leases: readonly LeaseId[] }
   | { readonly kind: "leases" }
   | Untranslated;
 

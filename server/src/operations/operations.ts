@@ -6,6 +6,7 @@ import type {
   Fence,
   HistoryRange,
   Key,
+  LeaseId,
   QuotaUsage,
   Range,
   RangeResult,
@@ -174,14 +175,14 @@ export class Operations {
   }
 
   /** The leases that the client may use: at most `limit` of those after the id `after`. */
-  leases(origin: Origin, after: number, limit: number, done: Done<LeasesPage>): void {
+  leases(origin: Origin, after: LeaseId, limit: number, done: Done<LeasesPage>): void {
     this.#ask(operationCalls.leases, { kind: "leases" }, origin, done, (operation) =>
       findLeases(this.#node, this.pace, origin.client, after, limit, (outcome) => operation.end(outcome)),
     );
   }
 
   /** Renews leases to their full TTL. Those that are gone, or not the client's, have none afterwards. */
-  keepAlive(origin: Origin, leases: readonly number[], done: Done<KeptAlive>): void {
+  keepAlive(origin: Origin, leases: readonly LeaseId[], done: Done<KeptAlive>): void {
     const request = { kind: "keepAlive", leases } as const;
     const operation = this.#begin(operationCalls.keepAlive, request, origin, done);
     if (operation === undefined) return;

@@ -1,6 +1,6 @@
 import type { Node } from "../node/node.js";
 import { hashOf } from "../node/tokens/fresh-token.js";
-import type { KeylessLease, StateMachine } from "../state-machine/index.js";
+import type { KeylessLease, LeaseId, StateMachine } from "../state-machine/index.js";
 import { type Problem, RequestError } from "./errors.js";
 
 // Invariant: a session that was opened with a secret can be resumed, kept alive and queried only by callers
@@ -70,7 +70,7 @@ export interface LeaseKnowingNode extends Pick<Node, "read"> {
  */
 export function whenKnown(
   node: LeaseKnowingNode,
-  ids: readonly number[],
+  ids: readonly LeaseId[],
   done: (failure?: Problem) => void,
   ofLeases = false,
 ): void {

@@ -83,7 +83,7 @@ it("generates lease ids that neither the lost members nor another recovery gener
     await recovered(survivor);
     const machine = readState(join(survivor.folder, "new", "state.db"))?.machine;
     const applied = machine?.apply(machine.appliedIndex + 1, machine.appliedTerm, [sessionless(grant)]);
-    for (const id of applied?.leasesGranted ?? []) ids.add(id);
+    for (const id of applied?.leasesGranted ?? []) ids.add(Number(id));
   }
   expect(ids.size).toBe(3);
 });

@@ -19,6 +19,7 @@ import { subtreeEnd, subtreeStart } from "./keys/key.js";
 import type { Mvcc } from "./keys/mvcc.js";
 import type { Lease, LeaseTable } from "./leases/lease.js";
 import { endingLease } from "./leases/lease-end.js";
+import type { LeaseId } from "./leases/lease-id.js";
 import type { Session } from "./leases/session.js";
 import { type LeaseBounds, QUOTA_COUNTED_KEYS_MAX, RAISED_REVISION_MAX } from "./limits.js";
 import type { MemberTable } from "./members.js";
@@ -68,9 +69,9 @@ export class Applier {
   #term = 0;
   readonly #budget: StepBudget;
   /** Ids of the leases granted by the current entry. */
-  leasesGranted: number[] = [];
+  leasesGranted: LeaseId[] = [];
   /** Ids of the leases ended by it. */
-  leasesEnded: number[] = [];
+  leasesEnded: LeaseId[] = [];
 
   /** `budget` divides the steps of commands. */
   constructor(tables: StateTables, budget: StepBudget) {

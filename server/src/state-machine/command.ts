@@ -1,5 +1,6 @@
 import type { Key } from "./keys/key.js";
 import type { Value } from "./keys/value.js";
+import type { LeaseId } from "./leases/lease-id.js";
 import type { Limits } from "./space/agreed-limits.js";
 import type { Quota } from "./space/quota.js";
 
@@ -81,7 +82,7 @@ export interface Put {
   readonly key: Key;
   readonly value: Value;
   /** 0 for none: a put without a lease detaches the key from any. */
-  readonly lease: number;
+  readonly lease: LeaseId;
   /** Write `key`/NNNNNNNNNNNNNNNN instead, the number being this change's revision. */
   readonly sequential: boolean;
   readonly returnPrevious: boolean;
@@ -159,7 +160,8 @@ export interface Compare extends KeyRange {
   readonly subtree: boolean;
   readonly relation: Relation;
   readonly target:
-    | { readonly kind: "version" | "createRevision" | "modRevision" | "lease"; readonly number: number }
+    | { readonly kind: "version" | "createRevision" | "modRevision"; readonly number: number }
+    | { readonly kind: "lease"; readonly number: LeaseId }
     | { readonly kind: "value"; readonly value: Uint8Array };
 }
 
@@ -167,7 +169,7 @@ export interface Grant {
   readonly kind: "grant";
   readonly ttlMs: number;
   /** The requested id, 0 to let the state machine choose. */
-  readonly lease: number;
+  readonly lease: LeaseId;
   readonly session: boolean;
   /** For a session: the hash of its secret; absent if it has none. */
   readonly secretHash?: string;
@@ -175,6 +177,8 @@ export interface Grant {
   readonly firstId?: number;
   /** Present if the lease comes from a backup: `lease` may then be an id that another history generated. */
   readonly restored?: RestoredLease;
+  /** Whether `lease` may be any 64-bit integer. Grants of older formats are refused above 2^52 and below 0. */
+  readonly allowsAnyId?: true;
 }
 
 /** The state of a lease in a backup, besides its id and TTL. */
@@ -187,14 +191,14 @@ export interface RestoredLease {
 
 export interface Revoke {
   readonly kind: "revoke";
-  readonly lease: number;
+  readonly lease: LeaseId;
 }
 
 /** The leader of `term` saw these leases run out. Void when the entry that carries it is of another term. */
 export interface Expire {
   readonly kind: "expire";
   readonly term: number;
-  readonly leases: readonly number[];
+  readonly leases: readonly LeaseId[];
   /**
    * The leader's applied index at that moment: a lease granted later under the same id is a different one.
    */
@@ -209,7 +213,7 @@ export interface Checkpoint {
   readonly kind: "checkpoint";
   readonly term: number;
   /** Milliseconds; 0 restores the full TTL. */
-  readonly leases: readonly { readonly id: number; readonly remainingMs: number }[];
+  readonly leases: readonly { readonly id: LeaseId; readonly remainingMs: number }[];
   /** As in Expire. */
   readonly asOfIndex: number;
 }

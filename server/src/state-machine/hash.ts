@@ -1,4 +1,5 @@
 import type { Value } from "./keys/value.js";
+import type { LeaseId } from "./leases/lease-id.js";
 
 /**
  * Digest of one element of the state: two lanes of 32 bits, so that every step is one integer multiplication.
@@ -18,6 +19,12 @@ export class Digest {
   number(value: number): void {
     this.#word(value | 0);
     this.#word((value / 4_294_967_296) | 0);
+  }
+
+  /** Feeds all 64 bits of a lease id. */
+  leaseId(id: LeaseId): void {
+    if (typeof id === "number") this.number(id);
+    else this.text(id);
   }
 
   /** Feeds a string, by code units, with its length. */

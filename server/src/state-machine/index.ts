@@ -11,6 +11,7 @@ export { isSequential, type Key, sequentialKey, subtreeEnd, subtreeStart } from 
 export { compareValues, type Value } from "./keys/value.js";
 export { IdTable } from "./leases/id-table.js";
 export type { KeylessLease, LeaseInfo } from "./leases/lease.js";
+export { type LeaseId, leaseIdField, leaseIdHex, leaseIdOf } from "./leases/lease-id.js";
 export * from "./limits.js";
 export { isWithdrawn, withdrawal } from "./mutation-withdrawal.js";
 export type { HistoryRange } from "./reads/history-read.js";

@@ -56,7 +56,7 @@ export const GROWTH_STOPPED_BYTES = 1;
 /** The highest revision that a store may be raised to: it leaves as many again for changes. Replicated. */
 export const RAISED_REVISION_MAX = 2 ** 52;
 
-/** The highest lease id a caller may choose. Generated ids are above it. Replicated. */
+/** The highest lease id that a caller may choose below format 13. Generated ids are above it. Replicated. */
 export const LEASE_ID_MAX = 2 ** 52;
 
 /**

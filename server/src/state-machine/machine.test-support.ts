@@ -71,7 +71,7 @@ export class TestMachine {
   lease(options: Partial<Grant> = {}): number {
     const result = this.run({ kind: "grant", ttlMs: 10_000, lease: 0, session: false, ...options });
     if (result.kind !== "grant") throw new Error(`no lease: ${JSON.stringify(result)}`);
-    return result.lease;
+    return Number(result.lease);
   }
 
   session(): number {
@@ -105,7 +105,7 @@ export class TestMachine {
 /** Does in memory what the state store does on disk. */
 export class MemoryDisk {
   readonly #changes = new Map<number, Change>();
-  readonly #leases = new Map<number, LeaseImage>();
+  readonly #leases = new Map<LeaseImage["id"], LeaseImage>();
   #last: StateDelta | undefined = undefined;
   #members: StateDelta["members"] = undefined;
   #quotas: StateDelta["quotas"] = undefined;

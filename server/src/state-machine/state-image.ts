@@ -1,5 +1,6 @@
 import type { SetMember } from "./command.js";
 import type { Change } from "./keys/entry.js";
+import type { LeaseId } from "./leases/lease-id.js";
 import type { Result } from "./results/result.js";
 import type { Limits } from "./space/agreed-limits.js";
 import type { Quota } from "./space/quota.js";
@@ -24,7 +25,7 @@ export interface StateMeta {
 
 /** A lease and, if it is a session, what it remembers. */
 export interface LeaseImage {
-  readonly id: number;
+  readonly id: LeaseId;
   readonly ttlMs: number;
   /** Index of the log entry that granted it. */
   readonly grantedIndex: number;
@@ -64,7 +65,7 @@ export interface StateDelta {
   /** Seqs of changes that are no longer needed; some may be among the new ones. */
   readonly forgotten: readonly number[];
   /** Ids of leases that ended. An id may have been granted again, and is then also in `leases`. */
-  readonly leasesRemoved: readonly number[];
+  readonly leasesRemoved: readonly LeaseId[];
   /** Leases that are new or changed. */
   readonly leases: readonly LeaseImage[];
   /** All members, when any changed. */

@@ -13,6 +13,7 @@ import type { Change, Entry, HistoryReader } from "./keys/entry.js";
 import type { Key } from "./keys/key.js";
 import { Mvcc } from "./keys/mvcc.js";
 import { type KeylessLease, type LeaseInfo, LeaseTable } from "./leases/lease.js";
+import type { LeaseId } from "./leases/lease-id.js";
 import { SharedEntries } from "./leases/shared-entries.js";
 import { type LeaseBounds, leaseBounds } from "./limits.js";
 import { MemberTable } from "./members.js";
@@ -46,9 +47,9 @@ export interface Applied {
   /** The changes of all commands, in order. */
   readonly changes: readonly Change[];
   /** Ids of the leases granted, sessions included. */
-  readonly leasesGranted: readonly number[];
+  readonly leasesGranted: readonly LeaseId[];
   /** Ids of the leases that ended. */
-  readonly leasesEnded: readonly number[];
+  readonly leasesEnded: readonly LeaseId[];
 }
 
 /**
@@ -400,7 +401,7 @@ export class StateMachine {
   }
 
   /** A lease or session; undefined when it does not exist. */
-  leaseInfo(id: number): LeaseInfo | undefined {
+  leaseInfo(id: LeaseId): LeaseInfo | undefined {
     return this.#whole(this.#leases).get(id);
   }
 
@@ -408,12 +409,12 @@ export class StateMachine {
    * The same without its keys. Between the steps of an entry, too: a lease begins and ends in one step each,
    * and keepalives must not wait.
    */
-  leaseWithoutKeys(id: number): KeylessLease | undefined {
+  leaseWithoutKeys(id: LeaseId): KeylessLease | undefined {
     return this.#leases.get(id);
   }
 
   /** Up to `max` leases and sessions with an id above `id`, in the order of their ids. */
-  leasesAfter(id: number, max: number): readonly LeaseInfo[] {
+  leasesAfter(id: LeaseId, max: number): readonly LeaseInfo[] {
     return this.#whole(this.#leases).after(id, max);
   }
 

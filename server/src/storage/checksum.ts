@@ -12,12 +12,17 @@ const rowsByLength: (Uint8Array | undefined)[] = [];
 
 /**
  * The CRC-32 of numbers and the bytes after them, stored beside the data: damage on disk is found on reading,
- * and never served. The numbers are exact up to 2^53.
+ * and never served. A 64-bit integer beyond 2^53, or below 0, is given as its decimal text.
  */
-export function checksumOf(numbers: readonly number[], ...parts: readonly Uint8Array[]): number {
+export function checksumOf(
+  numbers: readonly (number | `${bigint}`)[],
+  ...parts: readonly Uint8Array[]
+): number {
   let length = 0;
   for (; length < 8 * numbers.length; length += 8) {
-    rowNumbers.setFloat64(length, numbers[length / 8] ?? 0, true);
+    const number = numbers[length / 8] ?? 0;
+    if (typeof number === "number") rowNumbers.setFloat64(length, number, true);
+    else rowNumbers.setBigInt64(length, BigInt(number), true);
   }
   let at = 0;
   for (let part = parts[0]; part !== undefined && length + part.length <= ROW_BYTES_MAX; part = parts[++at]) {

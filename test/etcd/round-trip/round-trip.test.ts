@@ -96,7 +96,7 @@ it.each(seeds)(
       expect(await withClients(target, 0, token, contentsOf)).toEqual(written);
       const { id } = await withClients(target, 0, token, ({ quorate }) => quorate.grantLease(60_000));
       // Neither the source nor another restore counts anywhere near this id.
-      expect([...generated].filter((other) => Math.abs(other - id) < 1_000)).toEqual([]);
+      expect([...generated].filter((other) => Math.abs(Number(other) - id) < 1_000)).toEqual([]);
       generated.add(id);
     }
 

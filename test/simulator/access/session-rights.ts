@@ -27,7 +27,7 @@ export class SessionRights {
   /** A command was applied for the first time. */
   applied({ command, result, changes }: CommandEffect): void {
     const { user = "", attributed } = command;
-    if (result.kind === "grant") this.#owners.set(result.lease, user);
+    if (result.kind === "grant") this.#owners.set(Number(result.lease), user);
     const expected = this.#book.latest.on && attributed === true ? user : "";
     const wrong = changes.find((change) => userOf(change) !== expected);
     if (wrong === undefined) return;

@@ -79,9 +79,9 @@ function here(): { readonly renewals: Renewals; readonly nowMs: number } {
 const plainRenew = Lessor.prototype.renew;
 Lessor.prototype.renew = function (this: Lessor, ids, peek, done): void {
   const { renewals: mine, nowMs } = here();
-  if (!peek) mine.begin(ids, nowMs);
+  if (!peek) mine.begin(ids.map(Number), nowMs);
   plainRenew.call(this, ids, peek, (outcome) => {
-    if (!peek) mine.end(ids);
+    if (!peek) mine.end(ids.map(Number));
     done(outcome);
   });
 };
@@ -113,8 +113,8 @@ Requests.prototype.proposeOfLeases = function (this: Requests, command, settled)
   if (command.kind === "expire") {
     const { renewals: mine, nowMs } = here();
     for (const id of command.leases) {
-      const underWayMs = mine.forMs(id, nowMs);
-      if (underWayMs !== undefined) told(currentProcess(), id, underWayMs);
+      const underWayMs = mine.forMs(Number(id), nowMs);
+      if (underWayMs !== undefined) told(currentProcess(), Number(id), underWayMs);
     }
   }
   plainPropose.call(this, command, settled);

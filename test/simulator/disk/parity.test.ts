@@ -115,7 +115,7 @@ describe.each(SEEDS)("the simulated state and the one on SQLite, seed %i", (seed
     const commands = Array.from({ length: below(4) }, () => {
       const session = random() < 0.5 ? sessions[below(sessions.length)] : undefined;
       return {
-        sessionId: session?.id ?? 0,
+        sessionId: Number(session?.id ?? 0),
         sequence: session === undefined ? 0 : 1 + below(10) + Math.floor(index / 20),
         lowestPending: session === undefined ? 0 : Math.floor(index / 20),
         fence: undefined,

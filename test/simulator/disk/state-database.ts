@@ -12,7 +12,7 @@ import { decodeState, encodeState, type StateContent } from "./state-bytes.js";
 
 interface Tables {
   readonly changes: ChangeTable;
-  readonly leases: Map<number, LeaseImage>;
+  readonly leases: Map<LeaseImage["id"], LeaseImage>;
   members: readonly SetMember[];
   quotas: readonly Quota[];
   limits: Limits | undefined;
@@ -83,7 +83,7 @@ export class StateDatabase {
 
   /** Sorted by id. */
   leases(): LeaseImage[] {
-    return [...this.#tables.leases.values()].sort((left, right) => left.id - right.id);
+    return [...this.#tables.leases.values()].sort((left, right) => Number(left.id) - Number(right.id));
   }
 
   /** Sorted by id. */

@@ -104,6 +104,6 @@ export class AppliedChecks {
       this.rights.changed(effect.changes);
     }
     leases.settle(entry, outcome);
-    this.#leaseKeys.ended(outcome.leasesEnded, alive);
+    this.#leaseKeys.ended(outcome.leasesEnded.map(Number), alive);
   }
 }

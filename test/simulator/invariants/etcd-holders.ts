@@ -84,7 +84,7 @@ export class EtcdHolders {
 
   #checkKept(client: string, key: string): void {
     const held = this.#held.get(key);
-    if (held === undefined || this.#broken.has(key) || !this.#leases.alive(held.lease)) return;
+    if (held === undefined || this.#broken.has(key) || !this.#leases.alive(Number(held.lease))) return;
     if (this.#history.live.get(key)?.createRevision === held.createRevision) return;
     violated("MUTEX", `${client} lost its entry ${key}, which nobody released and whose lease exists`, {
       client,

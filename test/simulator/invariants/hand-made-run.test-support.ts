@@ -171,7 +171,7 @@ export class HandMadeRun {
   grant(session = false, ttlMs = 2_000): number {
     const [result] = this.run(command({ kind: "grant", ttlMs, lease: 0, session })).results;
     if (result?.kind !== "grant") throw new Error(`no lease: ${JSON.stringify(result)}`);
-    return result.lease;
+    return Number(result.lease);
   }
 
   /** The entry of a key, as a client would see it. */
@@ -184,7 +184,9 @@ export class HandMadeRun {
       childrenOf: undefined,
     });
     const entry = read.kind === "range" ? read.entries[0]?.entry : undefined;
-    return entry === undefined ? undefined : { ...entry, path: entry.key, value: valueToBytes(entry.value) };
+    return entry === undefined
+      ? undefined
+      : { ...entry, lease: Number(entry.lease), path: entry.key, value: valueToBytes(entry.value) };
   }
 
   client(event: ClientEventWithoutTime): void {

@@ -39,7 +39,7 @@ export class HeldOwnerships {
     const end = versions.find(({ entry, revision }) => entry === undefined && revision > token);
     if (end === undefined) return;
     const goneMs = this.#history.appliedMs(end.revision) ?? 0;
-    const expiry = this.#leases.expiry(end.previous?.lease ?? 0);
+    const expiry = this.#leases.expiry(Number(end.previous?.lease ?? 0));
     const isExpired = expiry?.trueMs === goneMs;
     if (!isExpired && contested.includes(path)) return;
     if (trueMs <= (isExpired ? expiry.knownMs : goneMs)) return;

@@ -8,8 +8,8 @@ export class LeaseKeys {
   /** A command made these changes. */
   changed(changes: readonly Change[], alive: (lease: number) => boolean): void {
     for (const { key, entry, previous } of changes) {
-      const before = previous?.lease ?? 0;
-      const after = entry?.lease ?? 0;
+      const before = Number(previous?.lease ?? 0);
+      const after = Number(entry?.lease ?? 0);
       if (before !== 0) this.#keys.get(before)?.delete(key);
       if (after === 0) continue;
       if (!alive(after)) {

@@ -138,15 +138,15 @@ export class LeaseTimes {
     switch (body.kind) {
       case "grant":
         if (result.kind === "grant")
-          this.#grant(result.lease, result.ttlMs, body.session, entry.index, trueMs);
+          this.#grant(Number(result.lease), result.ttlMs, body.session, entry.index, trueMs);
         return;
       case "revoke":
-        if (this.#alive.has(body.lease)) this.#end(body.lease, "revoked", trueMs);
+        if (this.#alive.has(Number(body.lease))) this.#end(Number(body.lease), "revoked", trueMs);
         return;
       case "expire":
         // In another term the command has no effect; if leases end all the same, `settle` notices.
         if (body.term !== entry.term) return;
-        for (const id of body.leases) {
+        for (const id of body.leases.map(Number)) {
           const life = this.#lives.get(id);
           if (life === undefined || life.end !== undefined || life.grantedIndex > body.asOfIndex) continue;
           this.#checkDue(life, entry.term, trueMs);
@@ -157,10 +157,10 @@ export class LeaseTimes {
       case "checkpoint":
         if (body.term !== entry.term) return;
         for (const { id, remainingMs } of body.leases) {
-          const life = this.#lives.get(id);
+          const life = this.#lives.get(Number(id));
           if (life === undefined || life.end !== undefined || life.grantedIndex > body.asOfIndex) continue;
           if (remainingMs === 0 && this.#isAwaited(entry, trueMs))
-            this.#renewals.applied(id, this.#mayEndMs(life, entry.term), trueMs);
+            this.#renewals.applied(Number(id), this.#mayEndMs(life, entry.term), trueMs);
           this.#checkpoint(life, entry.term, remainingMs === 0 ? life.ttlMs : remainingMs);
         }
         return;

@@ -45,7 +45,8 @@ class OwnershipQueue {
   }
 
   get ownerLease(): number | undefined {
-    return this.#contenders()[0]?.lease;
+    const first = this.#contenders()[0];
+    return first && Number(first.lease);
   }
 
   /** The entries of both APIs, oldest first. */

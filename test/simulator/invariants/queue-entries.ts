@@ -55,7 +55,7 @@ export class QueueEntries {
   #created({ key, value, lease, createRevision: token }: Entry): void {
     const [, attempt] = named.exec(textOf({ value }) ?? "") ?? [];
     if (attempt === undefined) return;
-    const entry = { key, token, lease, goneMs: undefined, rewritten: false };
+    const entry = { key, token, lease: Number(lease), goneMs: undefined, rewritten: false };
     this.#byAttempt.set(Number(attempt), entry);
     this.#byKey.set(key, entry);
   }

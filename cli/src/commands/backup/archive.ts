@@ -8,7 +8,7 @@ import {
   parseBackupHeader,
   parseBackupTrailer,
 } from "@quorate/common/backup/archive";
-import type { Entry } from "@quorate/sdk";
+import { type Entry, type LeaseId } from "@quorate/sdk";
 import { CommandFailure } from "../../errors/command-failure.js";
 import { exitCode } from "../../errors/exit-code.js";
 import { entryJson } from "../../output/entry.js";
@@ -54,7 +54,7 @@ export interface OpenBackup {
 export interface SavedKey extends ExportedKey {
   readonly line: string;
   /** The id of its lease; 0 for none. */
-  readonly lease: number;
+  readonly lease: LeaseId;
   readonly createRevision: number;
 }
 

@@ -1,3 +1,4 @@
+import { isLeaseId } from "../lease/lease-id.js";
 import type { BackupHeader } from "@quorate/common/backup/archive";
 import { administratorsIn, savedAuthRecord } from "@quorate/common/backup/auth-records";
 import { CommandFailure } from "../../errors/command-failure.js";
@@ -49,7 +50,7 @@ function problemOfHead({ revision, quotas, leases = [] }: BackupHeader): string 
   if (!isListOf(quotas, isQuota)) return "a quota is invalid";
   const areLeases = isListOf(
     leases,
-    ({ id, ttlMs, remainingMs, user }) => typeof user === "string" && isFrom(1, id, ttlMs, remainingMs),
+    ({ id, ttlMs, remainingMs, user }) => typeof user === "string" && isLeaseId(id) && isFrom(1, ttlMs, remainingMs),
   );
   return areLeases ? undefined : "a lease is invalid";
 }

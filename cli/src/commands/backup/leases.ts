@@ -1,4 +1,4 @@
-import type { Quorate, SavedLease } from "@quorate/sdk";
+import type { LeaseId, Quorate, SavedLease } from "@quorate/sdk";
 import { hasCode } from "../../errors/has-code.js";
 import { batches } from "../keys/batches.js";
 import { bytesOfName } from "../keys/foreign-names.js";
@@ -19,7 +19,7 @@ export async function restoreLeases(
   leases: readonly SavedLease[],
   keys: readonly LeasedKey[],
 ): Promise<{ readonly leases: number; readonly keys: number }> {
-  const restored = new Set<number>();
+  const restored = new Set<LeaseId>();
   const restore = async (lease: SavedLease): Promise<void> => {
     try {
       await client.restoreLease(lease);
@@ -47,7 +47,7 @@ export async function restoreLeases(
  */
 export function rounds(keys: readonly LeasedKey[]): LeasedKey[][] {
   const all: LeasedKey[][] = [];
-  const newest = new Map<string, { readonly lease: number; readonly round: number }>();
+  const newest = new Map<string, { readonly lease: LeaseId; readonly round: number }>();
   for (const key of keys.toSorted((a, b) => a.createRevision - b.createRevision)) {
     const bytes = bytesOfName(key.key).toString("latin1");
     const directory = bytes.slice(0, bytes.lastIndexOf("/") + 1);

@@ -41,7 +41,7 @@ export const rollback = defineCommand({
       if (now === undefined && then !== undefined && then.lease !== 0) {
         throw new CommandFailure(
           exitCode.failed,
-          `${key} was attached to lease ${then.lease}, and was deleted with it: to keep the value for good, put it`,
+          `${key} was attached to lease ${then.exactLease ?? then.lease}, and was deleted with it: to keep the value for good, put it`,
         );
       }
       const change =

@@ -122,8 +122,11 @@ export function addEntry(
   );
 }
 
-function entryLine({ path, version, createRevision, modRevision, lease }: Entry, long: boolean): string {
-  return (long ? [path, version, createRevision, modRevision, lease] : [path]).join("\t");
+function entryLine(
+  { path, version, createRevision, modRevision, lease, exactLease }: Entry,
+  long: boolean,
+): string {
+  return (long ? [path, version, createRevision, modRevision, exactLease ?? lease] : [path]).join("\t");
 }
 
 function nodeName(node: ListedNode): string {
@@ -136,7 +139,7 @@ function nodeRow(node: ListedNode): string[] {
   const attributes =
     entry === undefined
       ? ["-", "-", "-", "-"]
-      : [entry.version, entry.createRevision, entry.modRevision, entry.lease];
+      : [entry.version, entry.createRevision, entry.modRevision, entry.exactLease ?? entry.lease];
   return [nodeName(node), String(node.childCount), ...attributes.map((attribute) => String(attribute))];
 }
 

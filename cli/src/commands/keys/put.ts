@@ -7,6 +7,7 @@ import { exitCode } from "../../errors/exit-code.js";
 import { wholeFile } from "../../files/whole-input.js";
 import { entryJson } from "../../output/entry.js";
 import { historyJson } from "../../output/json.js";
+import { leaseId } from "../lease/lease-id.js";
 
 /** `quorate put KEY VALUE`: writes a key, with `-` from stdin. */
 export const put = defineCommand({
@@ -46,7 +47,7 @@ export const put = defineCommand({
   async run(argv, context) {
     const value = await readValue(argv.value, argv.file, context);
     const fenced = readFence(argv.fenceKey, argv.fenceToken);
-    const lease = wholeNumber("lease", argv.lease, 1);
+    const lease = argv.lease === undefined ? undefined : leaseId(argv.lease, "lease");
     const ifModRevision = wholeNumber("if-mod-revision", argv.ifModRevision, 0);
     const { outcome, history } = await withClient(context, { session: "brief" }, async (client) => ({
       outcome: await client.put(argv.key, value, {

@@ -86,7 +86,7 @@ async function entriesAt(client: Quorate, from: string): Promise<Entry[]> {
   if (leased === undefined) return entries;
   throw new CommandFailure(
     exitCode.failed,
-    `${leased.path} lives on lease ${leased.lease}, which a copy would not: leave it out`,
+    `${leased.path} lives on lease ${leased.exactLease ?? leased.lease}, which a copy would not: leave it out`,
   );
 }
 

@@ -31,7 +31,7 @@ export const leaseGet = defineCommand({
   },
 });
 
-function leaseLine({ id, remainingMs, ttlMs, keyCount, session }: LeaseStatus): string {
+function leaseLine({ id, exactId, remainingMs, ttlMs, keyCount, session }: LeaseStatus): string {
   const kind = session ? "session" : "lease";
-  return `${kind} ${id}: ${span(remainingMs)} left of ${span(ttlMs)}, ${count(keyCount, "key")}\n`;
+  return `${kind} ${exactId ?? id}: ${span(remainingMs)} left of ${span(ttlMs)}, ${count(keyCount, "key")}\n`;
 }

@@ -1,4 +1,4 @@
-import type { Quorate } from "@quorate/sdk";
+import type { LeaseId, Quorate } from "@quorate/sdk";
 import { withClient } from "../../client/client.js";
 import { defineCommand } from "../../command.js";
 import { hasCode } from "../../errors/has-code.js";
@@ -47,7 +47,7 @@ export const leaseKeepAlive = defineCommand({
   },
 });
 
-async function keepAlive(client: Quorate, id: number, signal: AbortSignal): Promise<number> {
+async function keepAlive(client: Quorate, id: LeaseId, signal: AbortSignal): Promise<number> {
   try {
     return await client.keepLeaseAlive(id, { signal });
   } catch (error) {

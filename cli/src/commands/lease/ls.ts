@@ -35,6 +35,6 @@ export const leaseLs = defineCommand({
   },
 });
 
-function row({ id, ttlMs, keyCount, session }: LeaseInfo): string[] {
-  return [String(id), span(ttlMs), String(keyCount), session ? "session" : "lease"];
+function row({ id, exactId, ttlMs, keyCount, session }: LeaseInfo): string[] {
+  return [String(exactId ?? id), span(ttlMs), String(keyCount), session ? "session" : "lease"];
 }

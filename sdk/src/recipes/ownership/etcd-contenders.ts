@@ -20,7 +20,8 @@ export async function etcdContenders(
 ): Promise<EtcdContenders> {
   const entries: Entry[] = [];
   let { revision } = options;
-  for (let after = etcdStart(key); ; ) {
+  // The names of negative lease ids begin with "-", and sort before the sequential entries.
+  for (let after = `${key}/-`; ; ) {
     const asOf = revision === undefined ? {} : { revision };
     const page = await client.list(key, { ...options, ...asOf, limit: bounds.listPageNodes, after });
     revision ??= page.revision;
@@ -31,7 +32,8 @@ export async function etcdContenders(
     if (!page.more || last === undefined || last >= etcdEnd(key)) {
       return { entries: entries.sort(oldestFirst), revision };
     }
-    after = last;
+    const isAmongSequential = last >= `${key}/.` && last < etcdStart(key);
+    after = isAmongSequential ? etcdStart(key) : last;
   }
 }
 

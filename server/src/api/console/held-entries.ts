@@ -94,7 +94,7 @@ export async function hadEtcdContender(key: string, revision: number, ask: Ask):
 }
 
 function queuedEntry({ path, createRevision, leaseId }: JsonObject): QueuedEntry {
-  return { path: textIn(path), createRevision: numberIn(createRevision), lease: numberIn(leaseId) };
+  return { path: textIn(path), createRevision: numberIn(createRevision), lease: textIn(leaseId ?? "0") };
 }
 
 /** The entries of these paths: those of one directory are read together. */

@@ -1,5 +1,5 @@
 /**
- * A 64-bit number as the state machine has them: exact below 2^53, beyond which no revision, lease or version
+ * A 64-bit number as the state machine has them: exact below 2^53, beyond which no revision or version
  * lies, so that another large number means the same.
  */
 export function numberOf(value: bigint): number {

@@ -12,11 +12,12 @@ import { outcomeOf } from "../../operations/errors.js";
 import type { LeasesPage } from "../../operations/leases/leases-page.js";
 import { remainingTimes } from "../../operations/leases/remaining-times.js";
 import type { Operations } from "../../operations/operations.js";
+import { leaseIdOf } from "../../state-machine/index.js";
 import { clientOf, type ServiceServer } from "../grpc/guarded-server.js";
 import { answered } from "./answered.js";
 import { allBound, type HistoryNode } from "./history-binding.js";
 import type { OpenSessions } from "./open-sessions.js";
-import { leaseId, limitWithin } from "./requests.js";
+import { limitWithin } from "./requests.js";
 import { unary } from "./unary.js";
 
 /** Adds the lease calls to a gRPC server. */
@@ -28,7 +29,7 @@ export function addLeaseService(
 ): void {
   const leases = answered<LeasesRequest, LeasesResponse>(async (call) => {
     const limit = limitWithin(call.request.limit, bounds.listLeasesMax);
-    const after = leaseId(call.request.after);
+    const after = leaseIdOf(call.request.after);
     const page = await outcomeOf<LeasesPage>((done) =>
       operations.leases({ client: clientOf(call) }, after, limit, done),
     );
@@ -60,7 +61,7 @@ function responseOf(
       session: lease.isSession,
       keyCount: BigInt(lease.keyCount),
       user: lease.owner,
-      address: sessions.addressOf(lease.id),
+      address: sessions.addressOf(Number(lease.id)),
       remainingMs: BigInt(remainingMs[at] ?? 0),
     })),
   });

@@ -128,7 +128,7 @@ describe("a user who has half of what there is for all", () => {
     };
     const sessionOf = (user: string): number => {
       const granted = t.by(user, { kind: "grant", ttlMs: 60_000, lease: 0, session: true });
-      return granted.kind === "grant" ? granted.lease : 0;
+      return granted.kind === "grant" ? Number(granted.lease) : 0;
     };
     return { t, ask, sessionOf };
   }
@@ -324,7 +324,7 @@ it("answers a transaction that came under the number of another one with an erro
   const kept = { kind: "txn", compares: [], then: [], otherwise: [] } as const;
   const session = t.run({ kind: "grant", ttlMs: 10_000, lease: 0, session: true });
   if (session.kind !== "grant") throw new Error("no session");
-  const number = { sessionId: session.lease, sequence: 1, lowestPending: 1 };
+  const number = { sessionId: Number(session.lease), sequence: 1, lowestPending: 1 };
   t.command({ user: "", ...number, fence: undefined, body: { ...kept, then: [kept, kept] } });
   execute(
     operations,

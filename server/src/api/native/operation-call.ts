@@ -14,6 +14,7 @@ import type { Origin } from "../../operations/origin.js";
 import { keyOf } from "../../operations/path.js";
 import { AnswerRoom } from "../../operations/reads/answer-room.js";
 import type { Freshness } from "../../operations/reads/key-reads.js";
+import { leaseIdOf } from "../../state-machine/index.js";
 import { toListAnswer } from "./answers/list-answer.js";
 import {
   type Answer,
@@ -23,7 +24,6 @@ import {
   toTimeToLiveResponse,
 } from "./answers/responses.js";
 import {
-  leaseId,
   revision,
   toDelete,
   toFence,
@@ -87,7 +87,7 @@ function translate(
       change(operations, origin, toGrant(value), value.fence, reply);
       return;
     case "revoke":
-      change(operations, origin, { kind: "revoke", lease: leaseId(value.leaseId) }, value.fence, reply);
+      change(operations, origin, { kind: "revoke", lease: leaseIdOf(value.leaseId) }, value.fence, reply);
       return;
     case "get":
       operations.read(
@@ -109,7 +109,7 @@ function translate(
       );
       return;
     case "keepAlive":
-      operations.keepAlive(origin, value.leaseIds.map(leaseId), (outcome) =>
+      operations.keepAlive(origin, value.leaseIds.map(leaseIdOf), (outcome) =>
         reply(isProblem(outcome) ? outcome : { case: "keepAlive", value: toKeepAliveResponse(outcome) }),
       );
       return;
@@ -144,7 +144,7 @@ function toLeaseRequest({ leaseId: id, keys, after, limit }: TimeToLiveRequest):
     after: after === "" ? "" : keyOf(after),
     limit: wholeNumber(limit, "a limit"),
   };
-  return { kind: "timeToLive", lease: leaseId(id), keys: keys ? page : undefined };
+  return { kind: "timeToLive", lease: leaseIdOf(id), keys: keys ? page : undefined };
 }
 
 /** The paths that an operation changes, before they are checked. */

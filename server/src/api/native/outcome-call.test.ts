@@ -109,11 +109,11 @@ describe("the outcome of a mutation", () => {
     }
     const session = machine.by("anna", { kind: "grant", ttlMs: 10_000, lease: 0, session: true });
     if (session.kind !== "grant") throw new Error("no session");
-    expect(ask(machine, session.lease, 1, "bert")).toMatchObject({
+    expect(ask(machine, Number(session.lease), 1, "bert")).toMatchObject({
       kind: "failed",
       problem: { code: "PERMISSION_DENIED" },
     });
-    expect(ask(machine, session.lease, 1, "anna")).toMatchObject({
+    expect(ask(machine, Number(session.lease), 1, "anna")).toMatchObject({
       response: { verdict: Verdict.NOT_APPLIED },
     });
   });

@@ -17,7 +17,7 @@ import { callerOf } from "../grpc/guarded-server.js";
 import { answered } from "./answered.js";
 import { toAnswer } from "./answers/responses.js";
 import { toWireError } from "./errors.js";
-import { leaseId, wholeNumber } from "./requests.js";
+import { toSessionId, wholeNumber } from "./requests.js";
 
 // The query goes through the log as a withdrawal with the mutation's sequence number. It returns the result
 // of the mutation or, if there is none, takes its place.
@@ -54,7 +54,7 @@ export function tellOutcome(
   done: (answer: Told) => void,
 ): void {
   try {
-    const sessionId = leaseId(request.sessionId);
+    const sessionId = toSessionId(request.sessionId);
     const sequence = wholeNumber(request.sequence, "a sequence");
     if (sessionId === 0 || sequence === 0) {
       throw new RequestError("INVALID_ARGUMENT", "an outcome is that of a session and a sequence from 1");

@@ -16,16 +16,17 @@ import { BYTE_KEYS } from "../../operations/byte-keys.js";
 import { RequestError } from "../../operations/errors.js";
 import { directoryKeyOf, keyOf } from "../../operations/path.js";
 import { keyRange, listRange, storeRange } from "../../operations/ranges.js";
-import type {
-  Compare,
-  DeleteRange,
-  Fence,
-  Grant,
-  Put,
-  Range,
-  Relation,
-  Txn,
-  TxnOperation,
+import {
+  type Compare,
+  type DeleteRange,
+  type Fence,
+  type Grant,
+  leaseIdOf,
+  type Put,
+  type Range,
+  type Relation,
+  type Txn,
+  type TxnOperation,
 } from "../../state-machine/index.js";
 
 /** Converts requests for the state machine. */
@@ -35,7 +36,7 @@ export function toPut(request: PutRequest): Put {
     kind: "put",
     key: keyOf(request.path),
     value: request.value,
-    lease: leaseId(request.leaseId),
+    lease: leaseIdOf(request.leaseId),
     sequential: request.sequential,
     returnPrevious: request.returnPrevious,
     ignoreValue: false,
@@ -147,7 +148,7 @@ function toTarget({ target }: CompareRequest): Compare["target"] {
     case "modRevision":
       return { kind: target.case, number: wholeNumber(target.value, "a number to compare with") };
     case "leaseId":
-      return { kind: "lease", number: leaseId(target.value) };
+      return { kind: "lease", number: leaseIdOf(target.value) };
     case "value":
       return { kind: "value", value: target.value };
     case undefined:
@@ -171,7 +172,7 @@ export function toGrant(request: GrantRequest): Grant {
   return {
     kind: "grant",
     ttlMs: Number(request.ttlMs),
-    lease: leaseId(request.leaseId),
+    lease: leaseIdOf(request.leaseId),
     session: false,
     ...(request.restored && {
       restored: {
@@ -182,8 +183,8 @@ export function toGrant(request: GrantRequest): Grant {
   };
 }
 
-/** A lease id: 0 for none. */
-export function leaseId(id: bigint): number {
+/** A session id: 0 for none. Unlike other leases, a session never has a chosen id. */
+export function toSessionId(id: bigint): number {
   return wholeNumber(id, "a lease id");
 }
 

@@ -12,7 +12,7 @@ import { expired, noSecret, refusalOfSecret } from "../../operations/session-sec
 import { secretIn } from "../grpc/credentials.js";
 import { problemOfHistory } from "./history-binding.js";
 import type { LostRevisions } from "./lost-revisions.js";
-import { leaseId } from "./requests.js";
+import { toSessionId } from "./requests.js";
 
 const CONNECT_PATH = grpcServiceDefinition(SessionService).connect.path;
 
@@ -58,7 +58,7 @@ export class SessionOpening {
     try {
       this.#secret = secretIn(metadata);
       if (hello.historyId !== "") this.#seenRevision = Number(hello.seenRevision);
-      const resumed = leaseId(hello.sessionId);
+      const resumed = toSessionId(hello.sessionId);
       if (resumed === 0) this.#open(hello.ttlMs);
       else this.#resume(resumed);
     } catch (thrown) {
@@ -88,7 +88,7 @@ export class SessionOpening {
         const lost = this.#problemOfRevisions();
         // If the client gave up meanwhile, it never learned of the session, and nobody else could end it
         // before its TTL.
-        if (isWanted() && lost === undefined) opened(outcome.lease, outcome.ttlMs);
+        if (isWanted() && lost === undefined) opened(Number(outcome.lease), outcome.ttlMs);
         else node.submitBody({ kind: "revoke", lease: outcome.lease }, undefined, () => undefined);
         if (lost !== undefined) failed(lost);
       } else if (isProblem(outcome)) failed(outcome);

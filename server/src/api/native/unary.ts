@@ -9,7 +9,7 @@ import { clientOf } from "../grpc/guarded-server.js";
 import type { Answer } from "./answers/responses.js";
 import { toGrpcError } from "./errors.js";
 import { carryOut } from "./operation-call.js";
-import { leaseId, wholeNumber } from "./requests.js";
+import { toSessionId, wholeNumber } from "./requests.js";
 
 type Case = Exclude<Operation["operation"]["case"], undefined>;
 type RequestOf<Name extends Case> = Extract<Operation["operation"], { case: Name }>["value"];
@@ -40,7 +40,7 @@ function originOf(call: ServerUnaryCall<object, unknown>, { observers }: Operati
   const once = (call.request as { exactlyOnce?: ExactlyOnce }).exactlyOnce;
   const secret = secretIn(call.metadata);
   if (once === undefined) return { client, secret, parent };
-  const sessionId = leaseId(once.sessionId);
+  const sessionId = toSessionId(once.sessionId);
   const sequence = wholeNumber(once.sequence, "a sequence");
   const lowestPending = wholeNumber(once.lowestPending, "a lowest pending sequence");
   if (sessionId === 0 || sequence === 0) {

@@ -1,3 +1,4 @@
+import { type LeaseId } from "../../state-machine/index.js";
 import { describe, expect, test } from "vitest";
 import { bounds } from "../../bounds.js";
 import { LeaseTimers, type StoredLeases, type TimedLease } from "./lease-timers.js";
@@ -23,8 +24,8 @@ function started(leases: readonly TimedLease[] = [lease]): LeaseTimers {
 }
 
 /** Ticks every 100 ms from `fromMs` to `toMs`; every proposal is applied at once. Returns what ran out. */
-function run(clock: LeaseTimers, fromMs: number, toMs: number): number[] {
-  const expired: number[] = [];
+function run(clock: LeaseTimers, fromMs: number, toMs: number): LeaseId[] {
+  const expired: LeaseId[] = [];
   for (let now = fromMs; now <= toMs; now += 100) {
     const due = clock.tick(now, true, HELD_MS_MAX);
     expired.push(...due.expired);
@@ -108,7 +109,7 @@ test("a leader that stood still first hears what piled up", () => {
 
 test("a lease expires although the leader stalls before every tick, and a renewed one does not", () => {
   const clock = started([lease, timed(2, 1_000)]);
-  const expiredAt: [number, readonly number[]][] = [];
+  const expiredAt: [number, readonly LeaseId[]][] = [];
   for (let tick = 1; tick <= 20; tick++) {
     const { expired } = clock.tick(tick * 2_000, false, HELD_MS_MAX);
     if (expired.length > 0) expiredAt.push([tick, expired]);
@@ -191,7 +192,7 @@ describe("many at once", () => {
       timed(4, 1_003, { keyCount: 1 }),
     ]);
     run(clock, 100, 900);
-    const batches: number[][] = [];
+    const batches: LeaseId[][] = [];
     for (let now = 1_010; now < 1_100; now += 25) {
       const { expired } = clock.tick(now, true, HELD_MS_MAX);
       if (expired.length > 0) batches.push([...expired]);

@@ -1,12 +1,12 @@
 import { bounds } from "../../bounds.js";
-import { IdTable } from "../../state-machine/index.js";
+import { IdTable, type LeaseId } from "../../state-machine/index.js";
 import type { Settlement } from "../requests/requests.js";
 import { RenewalsUnderWay } from "./renewals-under-way.js";
 import { type Queued, TimerQueue } from "./timer-queue.js";
 
 /** What the clock needs to know about a lease. */
 export interface TimedLease {
-  readonly id: number;
+  readonly id: LeaseId;
   readonly ttlMs: number;
   /** Its remaining time according to the log, in milliseconds; 0 for its full TTL. */
   readonly remainingMs: number;
@@ -18,7 +18,7 @@ export interface TimedLease {
 export interface StoredLeases {
   /** All of them. They may be read in parts, while others are granted and end. */
   all(): Iterable<TimedLease>;
-  get(id: number): TimedLease | undefined;
+  get(id: LeaseId): TimedLease | undefined;
 }
 
 interface Inherited {
@@ -32,9 +32,9 @@ interface Inherited {
 /** What should be proposed now. */
 export interface DueLeases {
   /** Leases whose time is up. Each is returned only once until `expirySettled`. */
-  readonly expired: readonly number[];
+  readonly expired: readonly LeaseId[];
   /** Leases nobody has renewed for a while, with their remaining time. */
-  readonly unrenewed: readonly { readonly id: number; readonly remainingMs: number }[];
+  readonly unrenewed: readonly { readonly id: LeaseId; readonly remainingMs: number }[];
 }
 
 /** A queued check of a lease. `dueMs` may be too early, since a renewal does not update it. */
@@ -176,7 +176,7 @@ export class LeaseTimers {
    * The timer of a lease, started now if it is an inherited one whose turn has not come; undefined if there
    * is no such lease.
    */
-  #timerOf(id: number): Timer | undefined {
+  #timerOf(id: LeaseId): Timer | undefined {
     const timer = this.#timers.get(id);
     if (timer !== undefined || this.#inherited === undefined) return timer;
     const lease = this.#inherited.leases.get(id);
@@ -222,7 +222,7 @@ export class LeaseTimers {
       this.#checkpoints.schedule(checkpoint, timer.checkpointMs);
   }
 
-  ended(id: number): void {
+  ended(id: LeaseId): void {
     const timer = this.#timers.get(id);
     if (timer?.looks === undefined) return;
     this.#timers.delete(id);
@@ -232,7 +232,7 @@ export class LeaseTimers {
   }
 
   /** The leases among these that only a log entry can renew, because the log has a checkpoint of them. */
-  checkpointed(ids: readonly number[]): number[] {
+  checkpointed(ids: readonly LeaseId[]): LeaseId[] {
     return ids.filter((id) => this.#timerOf(id)?.checkpointed === true);
   }
 
@@ -240,17 +240,17 @@ export class LeaseTimers {
    * Renewals came in at the leader of `term`, whose clock may not run yet; they count only once leadership
    * was confirmed after that.
    */
-  renewalBegins(ids: readonly number[], term: number, nowMs: number): void {
+  renewalBegins(ids: readonly LeaseId[], term: number, nowMs: number): void {
     this.#renewals.begin(ids, term, nowMs);
   }
 
   /** They were confirmed in the leadership of `term`, or failed. */
-  renewalEnded(ids: readonly number[], term: number): void {
+  renewalEnded(ids: readonly LeaseId[], term: number): void {
     this.#renewals.end(ids, term);
   }
 
   /** An entry that clears checkpoints is about to be proposed. */
-  resetBegins(ids: readonly number[]): void {
+  resetBegins(ids: readonly LeaseId[]): void {
     for (const id of ids) {
       const timer = this.#timerOf(id);
       if (timer !== undefined) timer.resets += 1;
@@ -258,7 +258,7 @@ export class LeaseTimers {
   }
 
   /** That entry was applied, or is not known to have been. */
-  resetEnded(ids: readonly number[], term: number, applied: boolean): void {
+  resetEnded(ids: readonly LeaseId[], term: number, applied: boolean): void {
     if (term !== this.#leaderTerm) return;
     for (const id of ids) {
       const timer = this.#timers.get(id);
@@ -271,12 +271,12 @@ export class LeaseTimers {
   /**
    * Whether one of the leases may be about to end: its expiry may take effect, or be lost with this leader.
    */
-  undecided(ids: readonly number[]): boolean {
+  undecided(ids: readonly LeaseId[]): boolean {
     return ids.some((id) => (this.#timers.get(id)?.expiry ?? "none") !== "none");
   }
 
   /** Whether the lease has a timer, and neither an expiry under way nor a checkpoint to clear. */
-  isPlainlyAlive(id: number): boolean {
+  isPlainlyAlive(id: LeaseId): boolean {
     const timer = this.#timers.get(id);
     return timer?.expiry === "none" && !timer.checkpointed;
   }
@@ -287,7 +287,7 @@ export class LeaseTimers {
    * others are renewed all the same). If a lease has a checkpoint, its renewal counts in this leadership
    * only: it must not be answered before the checkpoint is cleared.
    */
-  renew(ids: readonly number[], nowMs: number): number[] | undefined {
+  renew(ids: readonly LeaseId[], nowMs: number): number[] | undefined {
     const ttlsMs = ids.map((id) => {
       const timer = this.#timerOf(id);
       if (timer === undefined) return 0;
@@ -306,13 +306,13 @@ export class LeaseTimers {
    * Milliseconds since the lease was last renewed, as far as this leader knows: at most since it began to
    * lead.
    */
-  silentMs(id: number, nowMs: number): number {
+  silentMs(id: LeaseId, nowMs: number): number {
     const timer = this.#timers.get(id);
     return timer === undefined ? 0 : Math.round(nowMs - timer.sinceMs);
   }
 
   /** Milliseconds the lease still has, 0 when it is gone. */
-  remaining(id: number, nowMs: number): number {
+  remaining(id: LeaseId, nowMs: number): number {
     const timer = this.#timerOf(id);
     return timer === undefined ? 0 : Math.max(1, Math.ceil(timer.deadlineMs - nowMs));
   }
@@ -410,7 +410,7 @@ export class LeaseTimers {
    * followed by an expiry proposed before it. Once one was applied, no earlier one can follow, since a leader
    * proposes in the order of the log.
    */
-  expirySettled(ids: readonly number[], term: number, settlement: Settlement): void {
+  expirySettled(ids: readonly LeaseId[], term: number, settlement: Settlement): void {
     if (term !== this.#leaderTerm) return;
     this.#expiryUnderWay = false;
     for (const id of ids) {
@@ -430,8 +430,8 @@ export class LeaseTimers {
 
 /** What one tick returns. */
 class DueBatch implements DueLeases {
-  readonly expired: number[] = [];
-  readonly unrenewed: { readonly id: number; readonly remainingMs: number }[] = [];
+  readonly expired: LeaseId[] = [];
+  readonly unrenewed: { readonly id: LeaseId; readonly remainingMs: number }[] = [];
   #keys = 0;
 
   /**

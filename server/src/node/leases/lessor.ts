@@ -3,7 +3,7 @@ import type { Logger } from "pino";
 import { bounds } from "../../bounds.js";
 import { formatOf } from "../../codec/command-format.js";
 import type { Raft } from "../../raft/index.js";
-import type { Applied, Checkpoint } from "../../state-machine/index.js";
+import { type Applied, type Checkpoint, type LeaseId, leaseIdOf } from "../../state-machine/index.js";
 import { expiryUndecided, type Failure, noQuorum, stopping } from "../failure.js";
 import type { MemberList } from "../members/member-list.js";
 import type { Part } from "../part.js";
@@ -40,7 +40,7 @@ export interface LessorParts {
 
 /** A keepalive for which leadership is confirmed, and whose read index is not applied yet. */
 interface ConfirmedRenewal {
-  readonly ids: readonly number[];
+  readonly ids: readonly LeaseId[];
   /** The term in which it arrived. */
   readonly term: number;
   readonly index: number;
@@ -70,7 +70,7 @@ export class Lessor implements Part {
    * Renews leases at the leader, or with `peek` only asks for their remaining time. Answered only once
    * leadership has been confirmed after the call came in.
    */
-  renew(ids: readonly number[], peek: boolean, done: Renewed): void {
+  renew(ids: readonly LeaseId[], peek: boolean, done: Renewed): void {
     if (peek || !this.#isOneOfManySessions(ids)) {
       this.#passOn(ids, peek, done);
       return;
@@ -85,13 +85,13 @@ export class Lessor implements Part {
   }
 
   /** Only sessions are gathered: a client may renew other leases one after the other, and would be slowed. */
-  #isOneOfManySessions(ids: readonly number[]): boolean {
+  #isOneOfManySessions(ids: readonly LeaseId[]): boolean {
     const { machine } = this.#parts.state;
     if (ids.length !== 1 || machine.roughLeaseCount < bounds.keepAlivesGatheredLeasesMin) return false;
     return ids.every((id) => machine.leaseWithoutKeys(id)?.isSession === true);
   }
 
-  #passOn(ids: readonly number[], peek: boolean, done: Renewed): void {
+  #passOn(ids: readonly LeaseId[], peek: boolean, done: Renewed): void {
     const { raft, self, outbox } = this.#parts;
     const { leader } = raft;
     if (leader === 0) {
@@ -107,7 +107,7 @@ export class Lessor implements Part {
     }
   }
 
-  #renewHere(ids: readonly number[], peek: boolean, done: Renewed): void {
+  #renewHere(ids: readonly LeaseId[], peek: boolean, done: Renewed): void {
     const { raft, requests } = this.#parts;
     const { term } = raft;
     if (!peek) this.#clock.renewalBegins(ids, term, performance.now());
@@ -162,7 +162,7 @@ export class Lessor implements Part {
     return this.#confirmed.size > 0;
   }
 
-  #mustReset(ids: readonly number[]): boolean {
+  #mustReset(ids: readonly LeaseId[]): boolean {
     return this.#clock.checkpointed(ids).length > 0 && !this.#clock.undecided(ids);
   }
 
@@ -171,7 +171,7 @@ export class Lessor implements Part {
    * cannot miss, and answered once it is applied. The entry covers all of the leases, since others may get
    * their first checkpoint meanwhile.
    */
-  #resetAndRenew(ids: readonly number[], done: Renewed): void {
+  #resetAndRenew(ids: readonly LeaseId[], done: Renewed): void {
     const clock = this.#clock;
     const { term } = clock;
     const alive = ids.filter((id) => this.#parts.state.machine.leaseWithoutKeys(id) !== undefined);
@@ -202,7 +202,7 @@ export class Lessor implements Part {
       const value = { context, rejected, ttlsMs: rejected ? [] : outcome.map(BigInt) };
       outbox.queue(from, { case: "renewLeasesResult", value });
     };
-    if (raft.leader === self) this.#renewHere(leaseIds.map(Number), peek, answer);
+    if (raft.leader === self) this.#renewHere(leaseIds.map(leaseIdOf), peek, answer);
     else answer(noQuorum);
   }
 
@@ -223,7 +223,7 @@ export class Lessor implements Part {
       const { state, raft } = this.#parts;
       const leases = {
         all: () => state.machine.allLeases(),
-        get: (id: number) => state.machine.leaseInfo(id),
+        get: (id: LeaseId) => state.machine.leaseInfo(id),
       };
       during("leases", () => this.#clock.start(leases, performance.now(), raft.term));
     }
@@ -265,7 +265,7 @@ export class Lessor implements Part {
    * An expired lease as the log line shows it: its owner, how many keys end with it, and how long nobody
    * renewed it.
    */
-  #lost(lease: number, nowMs: number): object {
+  #lost(lease: LeaseId, nowMs: number): object {
     const info = this.#parts.state.machine.leaseInfo(lease);
     if (info === undefined) return { lease };
     const { isSession, owner, keyCount: keys, ttlMs } = info;

@@ -1,13 +1,14 @@
 import { bounds } from "../../bounds.js";
 import { decodeBatch } from "../../codec/command-codec.js";
 import type { Raft } from "../../raft/index.js";
+import type { LeaseId } from "../../state-machine/index.js";
 
 /** The leases that committed entries revoke, as long as this node has not finished applying those entries. */
 export class PendingRevocations {
   readonly #raft: Pick<Raft, "status" | "unappliedEntries">;
   readonly #commandFormat: number;
   /** The index of the last entry that revokes each lease, in ascending order. */
-  readonly #indexes = new Map<number, number>();
+  readonly #indexes = new Map<LeaseId, number>();
   #scannedIndex = 0;
 
   constructor(raft: Pick<Raft, "status" | "unappliedEntries">, commandFormat: number) {
@@ -36,7 +37,7 @@ export class PendingRevocations {
     return this.#scannedIndex;
   }
 
-  has(lease: number): boolean {
+  has(lease: LeaseId): boolean {
     return this.#indexes.has(lease);
   }
 }

@@ -1,4 +1,4 @@
-import { IdTable } from "../../state-machine/index.js";
+import { IdTable, type LeaseId } from "../../state-machine/index.js";
 
 /** The renewals of one lease that are under way. */
 interface UnderWay {
@@ -17,7 +17,7 @@ export class RenewalsUnderWay {
   #leases = new IdTable<UnderWay>();
 
   /** Renewals came in at the leader of `term`. */
-  begin(ids: readonly number[], term: number, nowMs: number): void {
+  begin(ids: readonly LeaseId[], term: number, nowMs: number): void {
     if (term !== this.#term) {
       this.#term = term;
       this.#leases = new IdTable();
@@ -30,7 +30,7 @@ export class RenewalsUnderWay {
   }
 
   /** They were confirmed in the leadership of `term`, or failed. */
-  end(ids: readonly number[], term: number): void {
+  end(ids: readonly LeaseId[], term: number): void {
     if (term !== this.#term) return;
     for (const id of ids) {
       const known = this.#leases.get(id);
@@ -41,7 +41,7 @@ export class RenewalsUnderWay {
   }
 
   /** When the first of the lease's renewals under way in `term` came in; undefined when there is none. */
-  since(id: number, term: number): number | undefined {
+  since(id: LeaseId, term: number): number | undefined {
     return term === this.#term ? this.#leases.get(id)?.sinceMs : undefined;
   }
 }

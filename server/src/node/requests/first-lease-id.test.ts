@@ -22,7 +22,7 @@ function firstIdAt(level: number): number {
     decodeBatch(bytes, level).commands,
   ).results;
   if (result?.kind !== "grant") throw new Error("no lease was granted");
-  return result.lease;
+  return Number(result.lease);
 }
 
 it.each([1, 12, 13])("new clusters at level %i generate different lease ids, all safe integers", (level) => {

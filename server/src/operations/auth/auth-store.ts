@@ -16,6 +16,8 @@ import {
   type DeleteRange,
   type Entry,
   type Key,
+  type LeaseId,
+  type LeaseInfo,
   type Put,
   type Range,
   type RangeResult,
@@ -174,11 +176,11 @@ export class AuthStore {
   }
 
   /** The leases of a user, looked for among all of them, some in each turn of the event loop. */
-  async #leasesOf(name: string): Promise<number[]> {
-    const found: number[] = [];
-    for (let last = 0; ; ) {
+  async #leasesOf(name: string): Promise<LeaseId[]> {
+    const found: LeaseId[] = [];
+    for (let last: LeaseId = 0; ; ) {
       await this.#node.whole();
-      const part = this.#node.machine.leasesAfter(last, bounds.searchedLeasesMax);
+      const part: readonly LeaseInfo[] = this.#node.machine.leasesAfter(last, bounds.searchedLeasesMax);
       for (const { id, owner } of part) {
         if (owner === name) found.push(id);
         last = id;

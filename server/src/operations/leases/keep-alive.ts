@@ -1,5 +1,6 @@
 import { bounds } from "../../bounds.js";
 import type { Node } from "../../node/node.js";
+import type { LeaseId } from "../../state-machine/index.js";
 import { type Problem, RequestError } from "../errors.js";
 import type { Origin } from "../origin.js";
 import { noSecret, refusalOfSecret, whenKnown } from "../session-secret.js";
@@ -33,7 +34,7 @@ interface Renewal {
  */
 export function keepAlive(
   node: RenewingNode,
-  ids: readonly number[],
+  ids: readonly LeaseId[],
   origin: Origin,
   done: (outcome: KeptAlive | Problem) => void,
 ): void {
@@ -59,7 +60,7 @@ export function keepAlive(
 
 function renew(
   node: RenewingNode,
-  ids: readonly number[],
+  ids: readonly LeaseId[],
   origin: Origin,
   failed: (problem: Problem) => void,
   done: (renewal: Renewal) => void,
@@ -72,7 +73,7 @@ function renew(
         failed(failure);
         return;
       }
-      const refusals = new Map<number, Problem>();
+      const refusals = new Map<LeaseId, Problem>();
       for (const id of ids) {
         const refusal = refusalOfRenewal(node, id, origin);
         if (refusal !== undefined) refusals.set(id, refusal);
@@ -100,7 +101,7 @@ function renew(
 
 function refusalOfRenewal(
   { machine }: RenewingNode,
-  id: number,
+  id: LeaseId,
   { client, sessionId, secret = noSecret }: Origin,
 ): Problem | undefined {
   const refusal = machine.auth.refusalOfLease(client.user, id);

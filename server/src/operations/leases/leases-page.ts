@@ -1,7 +1,7 @@
 import { bounds } from "../../bounds.js";
 import type { Failure } from "../../node/failure.js";
 import type { Node } from "../../node/node.js";
-import type { LeaseInfo } from "../../state-machine/index.js";
+import type { LeaseId, LeaseInfo } from "../../state-machine/index.js";
 import type { Client } from "../origin.js";
 import type { ReadPace } from "../reads/read-pace.js";
 
@@ -20,12 +20,12 @@ export function findLeases(
   node: Pick<Node, "machine">,
   pace: Pick<ReadPace, "make" | "makeLater">,
   client: Client,
-  after: number,
+  after: LeaseId,
   limit: number,
   done: (outcome: LeasesPage | Failure) => void,
 ): void {
   const found: LeaseInfo[] = [];
-  const lookAfter = (id: number): void => {
+  const lookAfter = (id: LeaseId): void => {
     const { machine } = node;
     const part = machine.leasesAfter(id, bounds.searchedLeasesMax);
     for (const lease of part) {

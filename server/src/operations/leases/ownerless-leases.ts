@@ -1,5 +1,5 @@
 import type { Node } from "../../node/node.js";
-import type { Key, LeaseInfo, Right, StateMachine } from "../../state-machine/index.js";
+import type { Key, LeaseId, LeaseInfo, Right, StateMachine } from "../../state-machine/index.js";
 import type { Problem } from "../errors.js";
 import type { Client } from "../origin.js";
 import type { ReadPace } from "../reads/read-pace.js";
@@ -39,7 +39,7 @@ export function checkEnd(
   node: Pick<Node, "machine" | "read">,
   pace: Pick<ReadPace, "make" | "makeLater">,
   client: Client,
-  id: number,
+  id: LeaseId,
   done: (problem?: Problem) => void,
 ): void {
   const lookAfter = (after: Key): void => {

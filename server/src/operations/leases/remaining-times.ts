@@ -1,4 +1,5 @@
 import type { Node } from "../../node/node.js";
+import type { LeaseId } from "../../state-machine/index.js";
 import { errorOf } from "../errors.js";
 
 /**
@@ -7,7 +8,7 @@ import { errorOf } from "../errors.js";
  */
 export async function remainingTimes(
   node: Pick<Node, "renewLeases">,
-  leases: readonly { readonly id: number }[],
+  leases: readonly { readonly id: LeaseId }[],
 ): Promise<number[]> {
   if (leases.length === 0) return [];
   const ids = leases.map(({ id }) => id);

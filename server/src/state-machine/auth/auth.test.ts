@@ -196,7 +196,7 @@ it("leases and sessions are those of who was granted them, also after a restart"
     fence: undefined,
     body: { kind: "grant", ttlMs: 10_000, lease: 0, session: true },
   });
-  const lease = granted.kind === "grant" ? granted.lease : 0;
+  const lease = granted.kind === "grant" ? Number(granted.lease) : 0;
   machine.flush();
   machine.restart();
   const onSession = (user: string): Result =>
@@ -227,7 +227,7 @@ it("a session with a secret is ended on its own stream or by an administrator, n
     fence: undefined,
     body: { kind: "grant", ttlMs: 10_000, lease: 0, session: true, secretHash: "5e" },
   });
-  const lease = granted.kind === "grant" ? granted.lease : 0;
+  const lease = granted.kind === "grant" ? Number(granted.lease) : 0;
   machine.flush();
   machine.restart();
   const end = { kind: "revoke", lease } as const;

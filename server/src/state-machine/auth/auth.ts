@@ -2,6 +2,7 @@ import type { Command, CommandBody, Fence, Range, TxnOperation } from "../comman
 import { shownKey, subtreeEnd } from "../keys/key.js";
 import type { Mvcc } from "../keys/mvcc.js";
 import type { LeaseTable } from "../leases/lease.js";
+import type { LeaseId } from "../leases/lease-id.js";
 import { refuse } from "../results/refusal.js";
 import type { ErrorResult } from "../results/result.js";
 import {
@@ -142,7 +143,7 @@ export class Auth {
   }
 
   /** Why a user may not use a lease or session; one without an owner is open to everybody. */
-  refusalOfLease(user: string, id: number): ErrorResult | undefined {
+  refusalOfLease(user: string, id: LeaseId): ErrorResult | undefined {
     if (!this.isOn) return undefined;
     const owner = this.#leases.get(id)?.owner ?? "";
     if (owner === "" || owner === user || this.person(user)?.isAdministrator === true) return undefined;

@@ -1,3 +1,4 @@
+import type { LeaseId } from "../leases/lease-id.js";
 import type { Key } from "./key.js";
 import type { Value } from "./value.js";
 
@@ -9,7 +10,7 @@ export interface Entry {
   readonly modRevision: number;
   readonly version: number;
   /** 0 for none. */
-  readonly lease: number;
+  readonly lease: LeaseId;
   /** Name of the user who made this version. Undefined if none was recorded, and in keys-only reads. */
   readonly user?: string;
   /** The value was left out of a result that had no room for it. Never set in the store. */

@@ -1,3 +1,4 @@
+import { leaseIdHex } from "../leases/lease-id.js";
 import type { Entry } from "./entry.js";
 import { type Key, sequentialKey } from "./key.js";
 import { OrderedKeys } from "./ordered-keys.js";
@@ -32,7 +33,7 @@ export class EtcdContenders {
 /** The lock that an etcd client queues for with this entry; undefined for any other entry. */
 function etcdLockOf({ key, lease }: Pick<Entry, "key" | "lease">): Key | undefined {
   if (lease === 0) return undefined;
-  const name = `/${lease.toString(16)}`;
+  const name = `/${leaseIdHex(lease)}`;
   return key.endsWith(name) ? key.slice(0, -name.length) : undefined;
 }
 

@@ -1,3 +1,4 @@
+import type { LeaseId } from "../leases/lease-id.js";
 import { attributed, type Entry } from "./entry.js";
 import type { Key } from "./key.js";
 import { OlderVersions } from "./older-versions.js";
@@ -19,6 +20,9 @@ const HASH_A = 5;
 const HASH_B = 6;
 const NUMBERS = 7;
 
+/** In place of a lease id that is in `largeLeases`. */
+const LARGE_LEASE = -1;
+
 /**
  * The records of some keys, stored by column. An object for each record and another for its current version
  * took 90 bytes more per key, and gave the garbage collector millions of objects to move and mark. Not typed
@@ -29,7 +33,9 @@ export class RecordBlock {
   readonly keys = new Array<Key>(BLOCK_RECORDS).fill("");
   /** Undefined for a deleted key. */
   readonly values = new Array<Value | undefined>(BLOCK_RECORDS).fill(undefined);
-  // These two grow only as needed: they hold nothing for most keys.
+  // These grow only as needed: they hold nothing for most keys.
+  /** The lease ids that are not numbers. */
+  readonly largeLeases: (LeaseId | undefined)[] = [];
   readonly users: (string | undefined)[] = [];
   readonly older: (OlderVersions | undefined)[] = [];
 }
@@ -88,8 +94,9 @@ export class KeyRecord {
   }
 
   /** Lease of the current version; 0 for none, and for a deleted key. */
-  get lease(): number {
-    return this.#number(LEASE);
+  get lease(): LeaseId {
+    const lease = this.#number(LEASE);
+    return lease === LARGE_LEASE ? (this.#block.largeLeases[this.#row] ?? 0) : lease;
   }
 
   /** Digest of the current version, kept so that replacing it need not read its value again. */
@@ -108,13 +115,15 @@ export class KeyRecord {
 
   /** Applies the key's next change, undefined for a delete, with the digest of the new version. */
   change(seq: number, revision: number, entry: Entry | undefined, hashA: number, hashB: number): void {
-    const { numbers, values, users } = this.#block;
+    const { numbers, values, users, largeLeases } = this.#block;
     const at = this.#row * NUMBERS;
     numbers[at + SEQ] = seq;
     numbers[at + REVISION] = revision;
     numbers[at + CREATE_REVISION] = entry?.createRevision ?? 0;
     numbers[at + VERSION] = entry?.version ?? 0;
-    numbers[at + LEASE] = entry?.lease ?? 0;
+    const lease = entry?.lease ?? 0;
+    numbers[at + LEASE] = typeof lease === "number" ? lease : LARGE_LEASE;
+    if (typeof lease !== "number") largeLeases[this.#row] = lease;
     numbers[at + HASH_A] = hashA;
     numbers[at + HASH_B] = hashB;
     values[this.#row] = entry?.value;

@@ -1,5 +1,6 @@
 import { Digest, ENTRY_TAG, type StateHash } from "../hash.js";
 import { invariant } from "../invariant.js";
+import type { LeaseId } from "../leases/lease-id.js";
 import { CHANGE_LOG_COUNT_MAX, VERSION_OVERHEAD_BYTES } from "../limits.js";
 import type { StateMeta } from "../state-image.js";
 import type { StepBudget } from "../step-budget.js";
@@ -23,7 +24,7 @@ export function versionBytes(key: Key, value?: Value): number {
 /** A key and the lease that it is attached to. */
 interface KeyOnLease {
   readonly key: Key;
-  readonly lease: number;
+  readonly lease: LeaseId;
 }
 
 /**
@@ -170,7 +171,7 @@ export class Mvcc {
   }
 
   /** Writes a key; returns the entry before. At most one change of a key in one command. */
-  put(key: Key, value: Value, lease: number): Entry | undefined {
+  put(key: Key, value: Value, lease: LeaseId): Entry | undefined {
     const revision = this.#raise();
     const known = this.#records.get(key);
     const previous = known?.current;
@@ -383,7 +384,7 @@ export class Mvcc {
       digest.number(entry.createRevision);
       digest.number(entry.modRevision);
       digest.number(entry.version);
-      digest.number(entry.lease);
+      digest.leaseId(entry.lease);
       if (entry.user !== undefined) digest.text(entry.user);
       digest.finish();
       this.#hash.add(digest.a, digest.b);

@@ -1,3 +1,5 @@
+import type { LeaseId } from "./lease-id.js";
+
 /**
  * Number of parts, a power of two: with a million leases, each holds some 16,000 and grows within a
  * millisecond or two.
@@ -8,6 +10,8 @@ const PARTS = 64;
  * neighbours in memory.
  */
 const RUN_IDS = 256;
+/** Of an id that is not a number, so many digits decide its part. */
+const LAST_DIGITS = 15;
 
 /**
  * A map by id, in parts. A Map that grows moves everything it holds at once, which at a million leases stops
@@ -15,25 +19,25 @@ const RUN_IDS = 256;
  * evenly would all grow at the same moment.
  */
 export class IdTable<Value> {
-  readonly #parts: Map<number, Value>[] = Array.from({ length: PARTS }, () => new Map<number, Value>());
+  readonly #parts: Map<LeaseId, Value>[] = Array.from({ length: PARTS }, () => new Map<LeaseId, Value>());
   #size = 0;
 
   get size(): number {
     return this.#size;
   }
 
-  get(id: number): Value | undefined {
+  get(id: LeaseId): Value | undefined {
     return this.#partOf(id).get(id);
   }
 
-  set(id: number, value: Value): void {
+  set(id: LeaseId, value: Value): void {
     const part = this.#partOf(id);
     const before = part.size;
     part.set(id, value);
     this.#size += part.size - before;
   }
 
-  delete(id: number): void {
+  delete(id: LeaseId): void {
     if (this.#partOf(id).delete(id)) this.#size -= 1;
   }
 
@@ -45,8 +49,8 @@ export class IdTable<Value> {
     for (const part of this.#parts) yield* part.values();
   }
 
-  #partOf(id: number): Map<number, Value> {
-    const run = Math.floor(id / RUN_IDS);
+  #partOf(id: LeaseId): Map<LeaseId, Value> {
+    const run = Math.floor((typeof id === "number" ? id : Number(id.slice(-LAST_DIGITS))) / RUN_IDS);
     let mix = (run | 0) ^ Math.floor(run / 2 ** 32);
     mix = Math.imul(mix ^ (mix >>> 16), 0x45d9f3b);
     mix = Math.imul(mix ^ (mix >>> 16), 0x45d9f3b);

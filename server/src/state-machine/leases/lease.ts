@@ -10,16 +10,17 @@ import { feedResult } from "../results/result-digest.js";
 import type { LeaseImage } from "../state-image.js";
 import type { StepBudget } from "../step-budget.js";
 import { IdTable } from "./id-table.js";
+import { type LeaseId, leaseIdOf } from "./lease-id.js";
 import { OwnerShares } from "./owner-shares.js";
 import { Session } from "./session.js";
 import type { SharedEntries } from "./shared-entries.js";
 
-/** Digits of the largest lease id. */
-const ID_DIGITS = String(LEASE_ID_MAX).length;
+/** Digits of the largest unsigned 64-bit integer. */
+const ID_DIGITS = 20;
 
 /** A lease as the rest of the server sees it. */
 export interface LeaseInfo {
-  readonly id: number;
+  readonly id: LeaseId;
   readonly ttlMs: number;
   /** The remaining time that the next leader gives it, in milliseconds; 0 for its full TTL. */
   readonly remainingMs: number;
@@ -41,7 +42,7 @@ export type KeylessLease = Omit<LeaseInfo, "keyCount" | "keys">;
 
 /** A lease. Its time is not tracked here: the leader tracks it, and proposes the expiry. */
 export class Lease implements LeaseInfo {
-  readonly id: number;
+  readonly id: LeaseId;
   readonly ttlMs: number;
   /** Index of the log entry that granted it. */
   readonly grantedIndex: number;
@@ -86,7 +87,7 @@ export class Lease implements LeaseInfo {
 /**
  * All leases, sessions included, and their changes since the last delta.
  *
- * Invariant: a generated id is not one that a caller may choose, nor one that another history generated.
+ * Invariant: a generated id is not one that a caller counts up to, nor one that another history generated.
  * Each history counts up from a random start among almost 2^52 ids, so two histories of n leases each share
  * an id with a probability of about n / 2^51. Grants of older formats carry no start, and count up from 1.
  */
@@ -99,7 +100,7 @@ export class LeaseTable {
   readonly #digest = new Digest();
   #nextId = 1;
   #dirty: Lease[] = [];
-  #removed: number[] = [];
+  #removed: LeaseId[] = [];
   // Invariant: the sum of the sessions' resultBytes.
   #resultBytes = 0;
   readonly #shares = new OwnerShares();
@@ -123,7 +124,7 @@ export class LeaseTable {
     return this.#leases.size;
   }
 
-  get(id: number): Lease | undefined {
+  get(id: LeaseId): Lease | undefined {
     return this.#leases.get(id);
   }
 
@@ -132,12 +133,12 @@ export class LeaseTable {
     return this.#leases.values();
   }
 
-  /** Up to `max` leases with an id above `id`, in the order of their ids. */
-  after(id: number, max: number): Lease[] {
+  /** Up to `max` leases with an id above `id`, in the order of their ids; negative ids come last. */
+  after(id: LeaseId, max: number): Lease[] {
     const found: Lease[] = [];
-    for (const key of this.#ids.from(idKey(id + 1))) {
+    for (const key of this.#ids.from(`${idKey(id)}\0`)) {
       if (found.length === max) break;
-      const lease = this.#leases.get(Number(key));
+      const lease = this.#leases.get(leaseIdOf(BigInt.asIntN(64, BigInt(key))));
       invariant(lease !== undefined, `lease ${key} is missing`);
       found.push(lease);
     }
@@ -169,7 +170,9 @@ export class LeaseTable {
     if (!Number.isSafeInteger(ttlMs) || ttlMs < 1)
       return refuse("INVALID_ARGUMENT", "the TTL must be at least 1 ms");
     const idMax = restored === undefined ? LEASE_ID_MAX : Number.MAX_SAFE_INTEGER - 1;
-    if (wished < (restored === undefined ? 0 : 1) || wished > idMax) {
+    const isInRange =
+      typeof wished === "number" && wished >= (restored === undefined ? 0 : 1) && wished <= idMax;
+    if (!isInRange && command.allowsAnyId !== true) {
       return refuse("INVALID_ARGUMENT", `a lease id must be between 1 and ${idMax}`);
     }
     if (session && wished !== 0) {
@@ -189,8 +192,8 @@ export class LeaseTable {
     const { secretHash = "" } = command;
     const granted = { id, ttlMs, grantedIndex: index, owner, secretHash };
     const lease = new Lease(granted, session ? new Session() : undefined);
-    if (restored === undefined) this.#nextId = Math.max(this.#nextId, id + 1);
-    else if (restored.remainingMs < ttlMs) lease.remainingMs = restored.remainingMs;
+    if (restored !== undefined) lease.remainingMs = restored.remainingMs < ttlMs ? restored.remainingMs : 0;
+    else if (isInRange && typeof id === "number") this.#nextId = Math.max(this.#nextId, id + 1);
     this.#add(lease);
     this.#shares.add(owner, 1, 0);
     this.#addHash(lease);
@@ -213,14 +216,14 @@ export class LeaseTable {
   }
 
   /** Moves a key from the lease it had to the one it gets; 0 for none. */
-  move(key: Key, from: number, to: number): void {
+  move(key: Key, from: LeaseId, to: LeaseId): void {
     if (from === to) return;
     if (from !== 0) this.#leases.get(from)?.attached?.delete(key);
     if (to !== 0) this.attach(key, to);
   }
 
   /** Attaches a key to an existing lease. */
-  attach(key: Key, id: number): void {
+  attach(key: Key, id: LeaseId): void {
     const lease = this.#leases.get(id);
     invariant(lease !== undefined, `lease ${id} of a key does not exist`);
     lease.attached ??= new OrderedKeys();
@@ -264,7 +267,7 @@ export class LeaseTable {
   }
 
   /** The records that changed and the ids that ended since the last call. */
-  takeDelta(): { changed: LeaseImage[]; removed: number[] } {
+  takeDelta(): { changed: LeaseImage[]; removed: LeaseId[] } {
     const changed: LeaseImage[] = [];
     for (const lease of this.#dirty) {
       lease.dirty = false;
@@ -309,7 +312,7 @@ export class LeaseTable {
 
   #generatedId({ firstId }: Grant): number {
     let id = this.#nextId < FIRST_LEASE_ID_MIN ? (firstId ?? this.#nextId) : this.#nextId;
-    // Only a lease from another history can be in the way.
+    // Only a lease from another history, or with a chosen id, can be in the way.
     while (this.#leases.get(id) !== undefined) id += 1;
     return id;
   }
@@ -333,7 +336,7 @@ export class LeaseTable {
   #addHash(lease: Lease): void {
     const digest = this.#digest;
     digest.start(LEASE_TAG);
-    digest.number(lease.id);
+    digest.leaseId(lease.id);
     digest.number(lease.ttlMs);
     digest.number(lease.grantedIndex);
     digest.number(lease.session === undefined ? 0 : lease.session.lowestPending);
@@ -354,16 +357,16 @@ export class LeaseTable {
   #digestResult(lease: Lease, sequence: number, result: Result): void {
     const digest = this.#digest;
     digest.start(RESULT_TAG);
-    digest.number(lease.id);
+    digest.leaseId(lease.id);
     digest.number(sequence);
     feedResult(digest, result);
     digest.finish();
   }
 }
 
-/** An id as a key that sorts as the ids do. */
-function idKey(id: number): Key {
-  return String(id).padStart(ID_DIGITS, "0");
+/** An id as a key that sorts as the ids do when they are read as unsigned. */
+function idKey(id: LeaseId): Key {
+  return String(typeof id === "number" ? id : BigInt.asUintN(64, BigInt(id))).padStart(ID_DIGITS, "0");
 }
 
 function imageOf(lease: Lease): LeaseImage {

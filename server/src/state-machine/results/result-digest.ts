@@ -43,7 +43,7 @@ export function feedResult(digest: Digest, result: Result): void {
       }
       return;
     case "grant":
-      digest.number(result.lease);
+      digest.leaseId(result.lease);
       digest.number(result.ttlMs);
       return;
     case "done":
@@ -58,7 +58,7 @@ function feedEntry(digest: Digest, entry: Entry | undefined): void {
   digest.text(entry.key);
   digest.number(entry.createRevision);
   digest.number(entry.version);
-  digest.number(entry.lease);
+  digest.leaseId(entry.lease);
   digest.number(entry.value.length);
   if (entry.user !== undefined) digest.text(entry.user);
 }

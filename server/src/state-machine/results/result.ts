@@ -1,5 +1,6 @@
 import type { Entry } from "../keys/entry.js";
 import type { Key } from "../keys/key.js";
+import type { LeaseId } from "../leases/lease-id.js";
 
 /** What a command or a read returned. */
 export type Result =
@@ -95,7 +96,7 @@ export interface RangeEntry {
 
 export interface GrantResult {
   readonly kind: "grant";
-  readonly lease: number;
+  readonly lease: LeaseId;
   readonly ttlMs: number;
 }
 

@@ -3,6 +3,7 @@ import type { Entry } from "../keys/entry.js";
 import { type Key, subtreeEnd, subtreeStart } from "../keys/key.js";
 import type { Mvcc } from "../keys/mvcc.js";
 import { compareValues } from "../keys/value.js";
+import { compareLeaseIds } from "../leases/lease-id.js";
 import type { StepBudget } from "../step-budget.js";
 import type { Steps } from "../steps.js";
 
@@ -63,8 +64,9 @@ export function holdsFor(entry: Entry | undefined, compare: Compare): boolean {
     case "version":
     case "createRevision":
     case "modRevision":
-    case "lease":
       return related((entry === undefined ? 0 : entry[target.kind]) - target.number, compare.relation);
+    case "lease":
+      return related(compareLeaseIds(entry?.lease ?? 0, target.number), compare.relation);
   }
 }
 

@@ -5,6 +5,7 @@ import type { UserNames } from "../../state-machine/keys/user-names.js";
 import { checksumOf } from "../checksum.js";
 import { CorruptData } from "../errors.js";
 import { type ChangeNumbers, damagedChange, deletion, noBytes } from "./change-row.js";
+import { leaseIdIn } from "./state-tables.js";
 
 /**
  * Changes read at once, and bytes of a value above which it is read by itself: a page has at most 1.3 MiB.
@@ -43,7 +44,7 @@ export function* readChanges(
     `SELECT
        json_group_array(CASE WHEN ${isLarge} THEN json_array(seq, 0, 0, 0, 0, 0, length(key), length(value), 0)
          ELSE json_array(
-           seq, revision, put, create_revision, version, lease, length(key), coalesce(length(value), -1),
+           seq, revision, put, create_revision, version, ${leaseIdIn("lease")}, length(key), coalesce(length(value), -1),
            checksum${hasUsers ? ", user" : ""}) END) AS numbers,
        CAST(group_concat(key || CASE WHEN ${isLarge} THEN x'' ELSE coalesce(value, x'') END, '') AS BLOB) AS bytes
      FROM change WHERE seq BETWEEN @next AND (

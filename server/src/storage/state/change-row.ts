@@ -2,6 +2,7 @@ import { keyFromBytes, valueFromBytes } from "../../codec/bytes.js";
 import { attributed, type Change } from "../../state-machine/keys/entry.js";
 import type { Key } from "../../state-machine/keys/key.js";
 import type { UserNames } from "../../state-machine/keys/user-names.js";
+import type { LeaseId } from "../../state-machine/leases/lease-id.js";
 import { checksumOf } from "../checksum.js";
 import { CorruptData } from "../errors.js";
 
@@ -17,7 +18,7 @@ export interface ChangeRow {
   readonly value: Buffer | null;
   readonly create_revision: number;
   readonly version: number;
-  readonly lease: number;
+  readonly lease: LeaseId;
   /** Of all columns before it, and of `user`. */
   readonly checksum: number;
   /** The user who made the change, "" for none; undefined in a table without this column. */
@@ -35,7 +36,7 @@ export type ChangeNumbers = readonly [
   put: number,
   createRevision: number,
   version: number,
-  lease: number,
+  lease: LeaseId,
   keyBytes: number,
 ];
 

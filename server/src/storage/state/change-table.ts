@@ -4,6 +4,7 @@ import { UserNames } from "../../state-machine/keys/user-names.js";
 import { ChangeInsert } from "./change-insert.js";
 import { readChanges } from "./change-pages.js";
 import { type ChangeRow, toChange } from "./change-row.js";
+import { leaseIdIn } from "./state-tables.js";
 
 /**
  * The history on disk, by change number. The constructor finds out whether the table has a column for users:
@@ -27,9 +28,11 @@ export class ChangeTable {
     this.#file = file;
     this.hasUsers =
       db.prepare("SELECT 1 FROM pragma_table_info('change') WHERE name = 'user'").get() !== undefined;
-    this.#select = db.prepare("SELECT * FROM change WHERE seq = ?");
-    this.#selectFrom = db.prepare("SELECT * FROM change WHERE seq >= ? ORDER BY seq");
-    this.#selectBefore = db.prepare("SELECT * FROM change WHERE seq < ? ORDER BY seq DESC LIMIT 1");
+    const columns = `seq, revision, key, put, value, create_revision, version, ${leaseIdIn("lease")} AS lease,
+      checksum${this.hasUsers ? ", user" : ""}`;
+    this.#select = db.prepare(`SELECT ${columns} FROM change WHERE seq = ?`);
+    this.#selectFrom = db.prepare(`SELECT ${columns} FROM change WHERE seq >= ? ORDER BY seq`);
+    this.#selectBefore = db.prepare(`SELECT ${columns} FROM change WHERE seq < ? ORDER BY seq DESC LIMIT 1`);
     this.#selectPosition = db.prepare("SELECT seq, revision FROM change WHERE seq >= ? ORDER BY seq LIMIT 1");
     this.#insert = new ChangeInsert(db, this.hasUsers);
     this.#delete = db.prepare("DELETE FROM change WHERE seq BETWEEN ? AND ?");

@@ -1,6 +1,7 @@
 import { bounds } from "../../bounds.js";
 import type { SetMember } from "../../state-machine/command.js";
 import type { Change } from "../../state-machine/keys/entry.js";
+import type { LeaseId } from "../../state-machine/leases/lease-id.js";
 import type { LeaseImage, StateDelta, StateImage, StateMeta } from "../../state-machine/state-image.js";
 import type { StateStorage } from "../../state-machine/state-storage.js";
 import { StepBudget } from "../../state-machine/step-budget.js";
@@ -13,7 +14,7 @@ import type { Steps } from "../../state-machine/steps.js";
 export class MemoryState implements StateStorage {
   /** By change number, ascending. */
   readonly #changes = new Map<number, Change>();
-  readonly #leases = new Map<number, LeaseImage>();
+  readonly #leases = new Map<LeaseId, LeaseImage>();
   #members: readonly SetMember[] = [];
   #last: StateDelta | undefined;
 

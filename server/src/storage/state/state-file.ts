@@ -3,6 +3,7 @@ import { bounds } from "../../bounds.js";
 import { keyFromBytes, keyToBytes } from "../../codec/bytes.js";
 import type { SetMember } from "../../state-machine/command.js";
 import type { Change } from "../../state-machine/keys/entry.js";
+import type { LeaseId } from "../../state-machine/leases/lease-id.js";
 import type { Limits } from "../../state-machine/space/agreed-limits.js";
 import type { Quota } from "../../state-machine/space/quota.js";
 import type { LeaseImage, StateDelta, StateImage, StateMeta } from "../../state-machine/state-image.js";
@@ -17,10 +18,12 @@ import { ChangeTable } from "./change-table.js";
 import { decodeLease, decodeMember, encodeLease, encodeMember } from "./state-records.js";
 import {
   addHistoryId,
+  addLargeIds,
   addSecrets,
   addUsers,
   formatOf,
   HISTORY_ID_STATE_FORMAT,
+  leaseIdIn,
   prepareTables,
   SECRETS_STATE_FORMAT,
 } from "./state-tables.js";
@@ -57,7 +60,9 @@ interface RecordRow {
   readonly record: Buffer;
 }
 
-interface LeaseRow extends RecordRow {
+interface LeaseRow {
+  readonly id: LeaseId;
+  readonly record: Buffer;
   readonly checksum: number;
 }
 
@@ -75,8 +80,8 @@ export class StateFile implements StateStorage {
   readonly #sync: BackgroundSync;
   #changes: ChangeTable;
   #hasSecrets: boolean;
-  readonly #putLease: Statement<[number, Uint8Array, number]>;
-  readonly #deleteLease: Statement<[number]>;
+  readonly #putLease: Statement<[LeaseId, Uint8Array, number]>;
+  readonly #deleteLease: Statement<[LeaseId]>;
   readonly #putMember: Statement<[number, Uint8Array]>;
   readonly #deleteMembers: Statement<[]>;
   readonly #putQuota: Statement<[Uint8Array, number, number]>;
@@ -286,6 +291,10 @@ export class StateFile implements StateStorage {
       const statements = this.#changes.delete(seqs);
       if (budget.ends(seqs.length / FORGOTTEN_PER_ROW + ROWS_PER_SEEK * statements)) yield;
     }
+    // A lease that ended within this delta may still be named in the history.
+    const isLarge = (id: LeaseId): boolean => typeof id !== "number";
+    if (delta.leasesRemoved.some(isLarge) || delta.leases.some(({ id }) => isLarge(id)))
+      addLargeIds(this.#db);
     for (const id of delta.leasesRemoved) {
       if (budget.ends(1)) yield;
       this.#deleteLease.run(id);
@@ -334,7 +343,9 @@ export class StateFile implements StateStorage {
   }
 
   *#leases(): Generator<LeaseImage> {
-    const rows = this.#db.prepare<[], LeaseRow>("SELECT id, record, checksum FROM lease ORDER BY id");
+    const rows = this.#db.prepare<[], LeaseRow>(
+      `SELECT ${leaseIdIn("id")} AS id, record, checksum FROM lease ORDER BY lease.id`,
+    );
     for (const { id, record, checksum } of rows.iterate()) {
       if (checksumOf([id], record) !== checksum) {
         throw new CorruptData(`${this.#file}: lease ${id} does not match its checksum`);

@@ -3,6 +3,7 @@ import { asBuffer } from "../../codec/bytes.js";
 import { memberFromMessage, memberToMessage } from "../../codec/member-codec.js";
 import { resultFromRecord, resultToRecord } from "../../codec/result-codec.js";
 import type { SetMember } from "../../state-machine/command.js";
+import type { LeaseId } from "../../state-machine/leases/lease-id.js";
 import type { LeaseImage } from "../../state-machine/state-image.js";
 import { CorruptData } from "../errors.js";
 
@@ -33,7 +34,7 @@ export function encodeLease(lease: LeaseImage): Uint8Array {
  * The lease of that id and record.
  * @throws CorruptData when the record is invalid.
  */
-export function decodeLease(id: number, bytes: Uint8Array): LeaseImage {
+export function decodeLease(id: LeaseId, bytes: Uint8Array): LeaseImage {
   const record = leases.decode(asBuffer(bytes));
   const results = record.results.map(({ sequence, result }) => {
     if (result === undefined)

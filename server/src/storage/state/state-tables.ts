@@ -18,6 +18,19 @@ export const USERS_STATE_FORMAT = 6;
  * members read this format.
  */
 export const SECRETS_STATE_FORMAT = 7;
+/**
+ * Adds lease ids that are negative or above 2^53. Used from the first one on, once all members read this
+ * format.
+ */
+export const LARGE_IDS_STATE_FORMAT = 8;
+
+/**
+ * SQL that reads a column as a `LeaseId`. Writing needs nothing of the kind: SQLite converts the text of an
+ * id to an integer.
+ */
+export function leaseIdIn(column: string): string {
+  return `iif(${column} BETWEEN 0 AND ${Number.MAX_SAFE_INTEGER}, ${column}, CAST(${column} AS TEXT))`;
+}
 
 /**
  * Creates the tables if there are none.
@@ -54,9 +67,9 @@ export function prepareTables(db: Database, file: string): void {
     })();
   }
   const format = formatOf(db);
-  if (format < STATE_FORMAT || format > SECRETS_STATE_FORMAT) {
+  if (format < STATE_FORMAT || format > LARGE_IDS_STATE_FORMAT) {
     throw new UnusableDataDirectory(
-      `${file} has state format ${format}, this version of Quorate reads formats ${STATE_FORMAT} to ${SECRETS_STATE_FORMAT}`,
+      `${file} has state format ${format}, this version of Quorate reads formats ${STATE_FORMAT} to ${LARGE_IDS_STATE_FORMAT}`,
     );
   }
 }
@@ -118,6 +131,16 @@ export function addSecrets(db: Database): void {
     db.exec(historyTable);
     raiseFormat(db, SECRETS_STATE_FORMAT);
   })();
+}
+
+/**
+ * Raises the format, in the transaction of a delta: an older version would round the ids, and take the state
+ * for damaged.
+ */
+export function addLargeIds(db: Database): void {
+  if (formatOf(db) >= LARGE_IDS_STATE_FORMAT) return;
+  db.exec(historyTable);
+  raiseFormat(db, LARGE_IDS_STATE_FORMAT);
 }
 
 function raiseFormat(db: Database, format: number): void {

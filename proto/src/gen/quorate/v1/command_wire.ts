@@ -682,6 +682,9 @@ export function readTxnOperationCommand(r: WireReader, end: number): TxnOperatio
 
 export function writeGrantCommand(w: WireWriter, m: Written<GrantCommand>): void {
   if (m.$unknown !== undefined) w.unknown(m.$unknown);
+  if (m.allowsAnyId !== false) {
+    w.bool(m.allowsAnyId, 56);
+  }
   if (m.restored !== undefined) {
     const end = w.length;
     writeRestoredState(w, m.restored);
@@ -712,6 +715,7 @@ export function readGrantCommand(r: WireReader, end: number): GrantCommand {
     session: false,
     secretHash: "",
     firstId: 0n,
+    allowsAnyId: false,
   };
   while (r.at < end) {
     switch (r.tag()) {
@@ -733,6 +737,9 @@ export function readGrantCommand(r: WireReader, end: number): GrantCommand {
       case 50:
         if (m.restored !== undefined) r.leave();
         m.restored = readRestoredState(r, r.end(end));
+        break;
+      case 56:
+        m.allowsAnyId = r.bool();
         break;
       default:
         r.leave();

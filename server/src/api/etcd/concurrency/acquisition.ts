@@ -7,6 +7,8 @@ import {
   type DoneResult,
   type GrantResult,
   type Key,
+  type LeaseId,
+  leaseIdHex,
   type Put,
   subtreeStart,
   type Value,
@@ -25,7 +27,7 @@ const CLEANUP_PAUSE_MS = 500;
 export interface AcquireRequest {
   readonly name: Key;
   /** 0 for a new lease. */
-  readonly lease: number;
+  readonly lease: LeaseId;
   /** The value of a campaign; undefined keeps that of an existing entry. */
   readonly value: Value | undefined;
   readonly client: Client;
@@ -34,7 +36,7 @@ export interface AcquireRequest {
 /** The entry that owns a lock or election. */
 export interface Acquired {
   readonly key: Key;
-  readonly lease: number;
+  readonly lease: LeaseId;
   /** The fencing token. */
   readonly createRevision: number;
   /** A revision at which the entry was the owner. */
@@ -89,7 +91,7 @@ class Acquisition {
     const { name, lease, value } = request;
     this.#queue = queue;
     this.#request = request;
-    this.#key = `${subtreeStart(name)}${lease.toString(16)}`;
+    this.#key = `${subtreeStart(name)}${leaseIdHex(lease)}`;
     this.#create = putOf(this.#key, value ?? "", lease);
     this.#rewrite = { ...this.#create, ignoreValue: value === undefined };
   }

@@ -11,6 +11,7 @@ import {
 import { valueFromBytes } from "../../../codec/bytes.js";
 import { operationCalls } from "../../../operations/calls.js";
 import type { Operations } from "../../../operations/operations.js";
+import { leaseIdField, leaseIdOf } from "../../../state-machine/index.js";
 import { EtcdError, etcdError } from "../errors.js";
 import type { Headers } from "../header.js";
 import { keyFromEtcd, keyToEtcd } from "../keys.js";
@@ -42,14 +43,14 @@ export function electionMethods(
       operationCalls.txn,
       async ({ name, lease, value }, client): Promise<Written<CampaignResponse>> => {
         if (name.length === 0) throw etcdError("emptyKey");
-        const request = { name: keyFromEtcd(name), lease: numberOf(lease), value: valueFromBytes(value) };
+        const request = { name: keyFromEtcd(name), lease: leaseIdOf(lease), value: valueFromBytes(value) };
         const entry = await acquire(operations, queue, { ...request, client });
         const rev = entry.createRevision;
         const key = keyToEtcd(entry.key);
         return {
           $typeName: "v3electionpb.CampaignResponse",
           header: headers.at(entry.revision),
-          leader: { $typeName: "v3electionpb.LeaderKey", name, key, rev, lease: entry.lease },
+          leader: { $typeName: "v3electionpb.LeaderKey", name, key, rev, lease: leaseIdField(entry.lease) },
         };
       },
     ),
@@ -100,7 +101,7 @@ function leadership(leader: LeaderKey | undefined) {
   if (leader === undefined) throw new EtcdError(UNKNOWN, '"leader" field must be provided');
   if (leader.key.length === 0) throw etcdError("emptyKey");
   const key = keyFromEtcd(leader.key);
-  return { key, isLed: createdAt(key, numberOf(leader.rev)), lease: numberOf(leader.lease) };
+  return { key, isLed: createdAt(key, numberOf(leader.rev)), lease: leaseIdOf(leader.lease) };
 }
 
 /** Tells who leads, and each time that this changes. */

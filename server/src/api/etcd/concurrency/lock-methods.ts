@@ -3,13 +3,12 @@ import { Lock, type LockResponse, type UnlockResponse } from "@quorate/proto/etc
 import { operationCalls } from "../../../operations/calls.js";
 import { outcomeOf } from "../../../operations/errors.js";
 import type { Operations } from "../../../operations/operations.js";
-import type { DeleteResult } from "../../../state-machine/index.js";
+import { type DeleteResult, leaseIdOf } from "../../../state-machine/index.js";
 import { etcdError } from "../errors.js";
 import type { Headers } from "../header.js";
 import { keyFromEtcd, keyToEtcd } from "../keys.js";
 import { originOf } from "../limits.js";
 import { type UnaryMethod, unary } from "../method.js";
-import { numberOf } from "../numbers.js";
 import { acquire } from "./acquisition.js";
 import { deleteOf, type OwnerQueue } from "./owner-queue.js";
 
@@ -21,7 +20,7 @@ export function lockMethods(operations: Operations, headers: Headers, queue: Own
       operationCalls.txn,
       async ({ name, lease }, client): Promise<Written<LockResponse>> => {
         if (name.length === 0) throw etcdError("emptyKey");
-        const request = { name: keyFromEtcd(name), lease: numberOf(lease), value: undefined, client };
+        const request = { name: keyFromEtcd(name), lease: leaseIdOf(lease), value: undefined, client };
         const { key, revision } = await acquire(operations, queue, request);
         return { $typeName: "v3lockpb.LockResponse", header: headers.at(revision), key: keyToEtcd(key) };
       },

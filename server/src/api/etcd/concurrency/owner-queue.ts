@@ -7,6 +7,7 @@ import {
   type DeleteRange,
   type Entry,
   type Key,
+  type LeaseId,
   type Put,
   type RangeResult,
   subtreeEnd,
@@ -80,7 +81,7 @@ export function createdAt(key: Key, revision: number): Compare {
   return { key, end: undefined, subtree: false, relation: "equal", target };
 }
 
-export function putOf(key: Key, value: Value, lease: number): Put {
+export function putOf(key: Key, value: Value, lease: LeaseId): Put {
   const plain = { sequential: false, returnPrevious: false, ignoreValue: false, ignoreLease: false } as const;
   return { kind: "put", key, value, lease, ...plain };
 }

@@ -3,7 +3,7 @@ import {
   Compare_CompareTarget as CompareTarget,
   type Compare as EtcdCompare,
 } from "@quorate/proto/etcd";
-import type { Compare, Relation } from "../../../state-machine/index.js";
+import { type Compare, leaseIdOf, type Relation } from "../../../state-machine/index.js";
 import { etcdError } from "../errors.js";
 import { endFromEtcd, keyFromEtcd } from "../keys.js";
 import { numberOf } from "../numbers.js";
@@ -39,7 +39,7 @@ function targetOf({ target, targetUnion: given }: EtcdCompare): Compare["target"
     case CompareTarget.MOD:
       return { kind: "modRevision", number: given.case === "modRevision" ? numberOf(given.value) : 0 };
     case CompareTarget.LEASE:
-      return { kind: "lease", number: given.case === "lease" ? numberOf(given.value) : 0 };
+      return { kind: "lease", number: given.case === "lease" ? leaseIdOf(given.value) : 0 };
     case CompareTarget.VALUE:
       return { kind: "value", value: given.case === "value" ? given.value : new Uint8Array(0) };
     default:

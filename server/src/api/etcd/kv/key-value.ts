@@ -1,6 +1,6 @@
 import type { Written } from "@quorate/proto";
 import type { KeyValue } from "@quorate/proto/etcd";
-import type { Entry } from "../../../state-machine/index.js";
+import { type Entry, leaseIdField } from "../../../state-machine/index.js";
 import type { ListOf } from "../answers/long-answer.js";
 import { keyToEtcd } from "../keys.js";
 
@@ -13,7 +13,7 @@ export function toKeyValue(entry: Entry, keysOnly = false): Written<KeyValue> {
     modRevision: entry.modRevision,
     version: entry.version,
     value: keysOnly ? "" : entry.value,
-    lease: entry.lease,
+    lease: leaseIdField(entry.lease),
   };
 }
 

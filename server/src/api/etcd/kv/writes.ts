@@ -8,11 +8,17 @@ import {
   type ResponseHeader,
 } from "@quorate/proto/etcd";
 import { valueFromBytes } from "../../../codec/bytes.js";
-import type { DeleteRange, DeleteResult, Entry, Put, PutResult } from "../../../state-machine/index.js";
+import {
+  type DeleteRange,
+  type DeleteResult,
+  type Entry,
+  leaseIdOf,
+  type Put,
+  type PutResult,
+} from "../../../state-machine/index.js";
 import { answerWith, type LongAnswer } from "../answers/long-answer.js";
 import { etcdError } from "../errors.js";
 import { endFromEtcd, keyFromEtcd } from "../keys.js";
-import { numberOf } from "../numbers.js";
 import { listOf, toKeyValue } from "./key-value.js";
 
 /** @throws EtcdError for a request that etcd refuses. */
@@ -24,7 +30,7 @@ export function toPut(request: PutRequest): Put {
     kind: "put",
     key: keyFromEtcd(request.key),
     value: valueFromBytes(request.value),
-    lease: numberOf(request.lease),
+    lease: leaseIdOf(request.lease),
     sequential: false,
     returnPrevious: request.prevKv,
     ignoreValue: request.ignoreValue,

@@ -18,7 +18,14 @@ import type { LeaseState } from "../../../operations/leases/lease-state.js";
 import type { LeasesPage } from "../../../operations/leases/leases-page.js";
 import type { Operations } from "../../../operations/operations.js";
 import type { Client } from "../../../operations/origin.js";
-import type { DoneResult, GrantResult, Key } from "../../../state-machine/index.js";
+import {
+  type DoneResult,
+  type GrantResult,
+  type Key,
+  type LeaseId,
+  leaseIdField,
+  leaseIdOf,
+} from "../../../state-machine/index.js";
 import { answerWith, type LongAnswer } from "../answers/long-answer.js";
 import { etcdError, etcdErrorOf } from "../errors.js";
 import type { Headers } from "../header.js";
@@ -47,7 +54,7 @@ export function leaseMethods(operations: Operations, headers: Headers, ttlMin: n
         const grant = translated(operations, "grant", client, request, ({ TTL, ID }) => {
           const ttl = Math.max(ttlMin, numberOf(TTL));
           if (ttl > TTL_MAX) throw etcdError("leaseTtlTooLarge");
-          return { kind: "grant", ttlMs: ttl * 1_000, lease: numberOf(ID), session: false } as const;
+          return { kind: "grant", ttlMs: ttl * 1_000, lease: leaseIdOf(ID), session: false } as const;
         });
         const { lease, ttlMs } = await outcomeOf<GrantResult>((done) =>
           operations.change(originOf(client), grant, done),
@@ -55,7 +62,7 @@ export function leaseMethods(operations: Operations, headers: Headers, ttlMin: n
         return {
           $typeName: "etcdserverpb.LeaseGrantResponse",
           header: headers.now(),
-          ID: lease,
+          ID: leaseIdField(lease),
           TTL: secondsOf(ttlMs),
           error: "",
         };
@@ -68,7 +75,7 @@ export function leaseMethods(operations: Operations, headers: Headers, ttlMin: n
         const revoke = translated(operations, "revoke", client, request, ({ ID }) => {
           // To the state machine, 0 is no lease but a mutation that was withdrawn.
           if (ID === 0n) throw etcdError("leaseNotFound");
-          return { kind: "revoke", lease: numberOf(ID) } as const;
+          return { kind: "revoke", lease: leaseIdOf(ID) } as const;
         });
         const { revision } = await outcomeOf<DoneResult>((done) =>
           operations.change(originOf(client), revoke, done),
@@ -83,7 +90,7 @@ export function leaseMethods(operations: Operations, headers: Headers, ttlMin: n
         const { lease, remainingMs, keys } = await stateOf(
           operations,
           client,
-          numberOf(request.ID),
+          leaseIdOf(request.ID),
           request.keys,
         );
         const head = {
@@ -110,7 +117,7 @@ export function leaseMethods(operations: Operations, headers: Headers, ttlMin: n
       Lease.method.leaseLeases,
       operationCalls.leases,
       async (_request, client): Promise<Written<LeaseLeasesResponse> | LongAnswer> => {
-        const ids: number[] = [];
+        const ids: LeaseId[] = [];
         for (let more = true; more; ) {
           const page = await outcomeOf<LeasesPage>((done) =>
             operations.leases({ client }, ids.at(-1) ?? 0, bounds.listLeasesMax, done),
@@ -119,14 +126,14 @@ export function leaseMethods(operations: Operations, headers: Headers, ttlMin: n
           more = page.more;
         }
         const head = { $typeName: "etcdserverpb.LeaseLeasesResponse", header: headers.now() } as const;
-        return answerWith<LeaseLeasesResponse, number>(
+        return answerWith<LeaseLeasesResponse, LeaseId>(
           LeaseLeasesResponseSchema,
           { ...head, leases: [] },
           "leases",
           {
             items: ids,
             bytesOf: () => 0,
-            make: (ID) => ({ $typeName: "etcdserverpb.LeaseStatus", ID }),
+            make: (id) => ({ $typeName: "etcdserverpb.LeaseStatus", ID: leaseIdField(id) }),
           },
         );
       },
@@ -138,7 +145,7 @@ export function leaseMethods(operations: Operations, headers: Headers, ttlMin: n
 async function stateOf(
   operations: Operations,
   client: Client,
-  lease: number,
+  lease: LeaseId,
   withKeys: boolean,
 ): Promise<Pick<LeaseState, "lease" | "remainingMs" | "keys">> {
   const keys: Key[] = [];
@@ -208,7 +215,7 @@ class KeepAlives implements StreamHandler<LeaseKeepAliveRequest> {
     }
     this.#isRenewing = true;
     const origin = { client: this.#stream.client };
-    this.#operations.keepAlive(origin, ids.map(numberOf), (outcome) => {
+    this.#operations.keepAlive(origin, ids.map(leaseIdOf), (outcome) => {
       this.#isRenewing = false;
       if (this.#isOver) return;
       if (outcome.kind !== "keptAlive") {

@@ -21,20 +21,21 @@ import type { Mutation } from "../../../operations/operation-request.js";
 import { pathOf } from "../../../operations/path.js";
 import { AnswerRoom, ENTRY_OVERHEAD_BYTES } from "../../../operations/reads/answer-room.js";
 import { bytesOf } from "../../../operations/reads/bounded-read.js";
-import type {
-  DeleteResult,
-  DoneResult,
-  Entry,
-  ErrorResult,
-  GrantResult,
-  PutResult,
-  RangeEntry,
-  RangeResult,
-  Result,
-  Txn,
-  TxnOperation,
-  TxnResult,
-  Value,
+import {
+  type DeleteResult,
+  type DoneResult,
+  type Entry,
+  type ErrorResult,
+  type GrantResult,
+  leaseIdField,
+  type PutResult,
+  type RangeEntry,
+  type RangeResult,
+  type Result,
+  type Txn,
+  type TxnOperation,
+  type TxnResult,
+  type Value,
 } from "../../../state-machine/index.js";
 
 /**
@@ -61,7 +62,7 @@ function toWireEntry(entry: Entry, value: Value, valueOmitted: boolean): Written
     createRevision: entry.createRevision,
     modRevision: entry.modRevision,
     version: entry.version,
-    leaseId: entry.lease,
+    leaseId: leaseIdField(entry.lease),
     valueOmitted,
     user: entry.user ?? "",
   };
@@ -168,7 +169,7 @@ function toNode(
 function toGrantResponse(result: GrantResult): Written<GrantResponse> {
   return {
     $typeName: "quorate.v1.GrantResponse",
-    leaseId: result.lease,
+    leaseId: leaseIdField(result.lease),
     ttlMs: result.ttlMs,
   };
 }

@@ -1,0 +1,24 @@
+import { InvalidArgument } from "../errors/quorate-error.js";
+
+/**
+ * The id of a lease. The ids that Quorate generates are numbers. An etcd client may choose any 64-bit integer:
+ * an id that is negative or above `Number.MAX_SAFE_INTEGER` is its decimal text.
+ */
+export type LeaseId = number | `${bigint}`;
+
+/** The text of an id that is not a number; undefined for any other id. */
+export function exactLeaseId(id: bigint): `${bigint}` | undefined {
+  return id >= 0n && Number.isSafeInteger(Number(id)) ? undefined : `${id}`;
+}
+
+/** Whether a value is the decimal text of a 64-bit integer other than 0, and not one that a number holds. */
+export function isLeaseIdText(value: unknown): value is `${bigint}` {
+  if (typeof value !== "string" || !/^-?[1-9]\d{0,18}$/.test(value)) return false;
+  return exactLeaseId(BigInt.asIntN(64, BigInt(value))) === value;
+}
+
+/** An id in its wire form. Throws InvalidArgument if it is not valid. */
+export function wireLeaseId(id: LeaseId): bigint {
+  if (typeof id === "number" ? Number.isSafeInteger(id) && id >= 0 : isLeaseIdText(id)) return BigInt(id);
+  throw new InvalidArgument(`lease: ${id} is not a whole number from 0`);
+}
