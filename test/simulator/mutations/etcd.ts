@@ -33,7 +33,7 @@ export const etcdMutations: readonly Mutation[] = [
   }),
   wrongAnswer("lease-left-behind", "a key that is put with a lease outlives it", semantics, {
     file: "server/src/api/etcd/kv/writes.ts",
-    find: "lease: numberOf(request.lease),",
+    find: "lease: leaseIdOf(request.lease),",
     replace: "lease: 0,",
   }),
   wrongAnswer(
