@@ -30,9 +30,17 @@ export function exportValue(bytes: Uint8Array, toBase64: (bytes: Uint8Array) => 
 }
 
 /** Selects the metadata fields of an entry. */
-export function exportMetadata(entry: ExportedMetadata & { readonly exactLease?: `${bigint}` }): ExportedMetadata {
+export function exportMetadata(
+  entry: ExportedMetadata & { readonly exactLease?: `${bigint}` },
+): ExportedMetadata {
   const { createRevision, modRevision, version, lease, user = "" } = entry;
-  return { createRevision, modRevision, version, lease: entry.exactLease ?? lease, ...(user === "" ? {} : { user }) };
+  return {
+    createRevision,
+    modRevision,
+    version,
+    lease: entry.exactLease ?? lease,
+    ...(user === "" ? {} : { user }),
+  };
 }
 
 /** Builds the record of a key, with its fields in the order of the format. */

@@ -8,7 +8,7 @@ import {
   parseBackupHeader,
   parseBackupTrailer,
 } from "@quorate/common/backup/archive";
-import { type Entry, type LeaseId } from "@quorate/sdk";
+import type { Entry, LeaseId } from "@quorate/sdk";
 import { CommandFailure } from "../../errors/command-failure.js";
 import { exitCode } from "../../errors/exit-code.js";
 import { entryJson } from "../../output/entry.js";

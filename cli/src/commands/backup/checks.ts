@@ -1,4 +1,3 @@
-import { isLeaseId } from "../lease/lease-id.js";
 import type { BackupHeader } from "@quorate/common/backup/archive";
 import { administratorsIn, savedAuthRecord } from "@quorate/common/backup/auth-records";
 import { CommandFailure } from "../../errors/command-failure.js";
@@ -6,6 +5,7 @@ import { exitCode } from "../../errors/exit-code.js";
 import { VALUE_BYTES_MAX } from "../../files/whole-input.js";
 import type { Terminal } from "../../terminal.js";
 import { isKeyName } from "../keys/foreign-names.js";
+import { isLeaseId } from "../lease/lease-id.js";
 import { type OpenBackup, openBackup } from "./archive.js";
 
 /** A backup that passed the checks, and the number of its keys. */
@@ -50,7 +50,8 @@ function problemOfHead({ revision, quotas, leases = [] }: BackupHeader): string 
   if (!isListOf(quotas, isQuota)) return "a quota is invalid";
   const areLeases = isListOf(
     leases,
-    ({ id, ttlMs, remainingMs, user }) => typeof user === "string" && isLeaseId(id) && isFrom(1, ttlMs, remainingMs),
+    ({ id, ttlMs, remainingMs, user }) =>
+      typeof user === "string" && isLeaseId(id) && isFrom(1, ttlMs, remainingMs),
   );
   return areLeases ? undefined : "a lease is invalid";
 }

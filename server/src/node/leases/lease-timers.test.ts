@@ -1,6 +1,6 @@
-import { type LeaseId } from "../../state-machine/index.js";
 import { describe, expect, test } from "vitest";
 import { bounds } from "../../bounds.js";
+import type { LeaseId } from "../../state-machine/index.js";
 import { LeaseTimers, type StoredLeases, type TimedLease } from "./lease-timers.js";
 
 function timed(id: number, ttlMs: number, options: Partial<TimedLease> = {}): TimedLease {
