@@ -177,7 +177,9 @@ export interface Grant {
   readonly firstId?: number;
   /** Present if the lease comes from a backup: `lease` may then be an id that another history generated. */
   readonly restored?: RestoredLease;
-  /** Whether `lease` may be any 64-bit integer. Grants of older formats are refused above 2^52 and below 0. */
+  /**
+   * Whether `lease` may be any 64-bit integer. Grants of older formats are refused above 2^52 and below 0.
+   */
   readonly allowsAnyId?: true;
 }
 
