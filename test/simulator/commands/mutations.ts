@@ -15,7 +15,7 @@ const SEEDS_MAX = 5_000;
 const given = await yargs(hideBin(process.argv))
   .scriptName("npm run mutations --")
   .usage(
-    "$0 [names..]\n\nSeeds each known bug into the real code, and says which promise it broke and how soon that was seen.",
+    "$0 [names..]\n\nPlants each known bug in the real code, and prints the invariant or assertion that detected it. A crash does not count.",
   )
   .option("seeds", {
     type: "number",
@@ -59,6 +59,11 @@ const chosen = mutations.filter(
     (names.length === 0 || names.includes(mutation.name)) &&
     (given.servers === undefined || isOfServers(mutation)),
 );
+/**
+ * Mutations tested at the same time. Most are caught by their first seeds, so that one thread for each wastes
+ * less than several threads for one. Real servers use every CPU by themselves.
+ */
+const lanes = given.servers === undefined ? Math.min(given.workers, chosen.length) : 1;
 if (given.list) {
   for (const { name, wrong, trips, court } of chosen)
     console.log(`${name.padEnd(44)} ${court.padEnd(13)} ${trips.join(" ").padEnd(14)} ${wrong}`);
@@ -78,14 +83,14 @@ async function huntOne(mutation: Mutation, folder: string): Promise<Caught | und
     return huntOnServers(given.api === undefined ? mutation : { ...mutation, api: given.api }, given.servers);
   }
   if (mutation.court !== "simulator") return huntInTests(mutation);
-  const pool = new Pool(await bundleSimulation(folder, mutation), given.workers);
+  const pool = new Pool(await bundleSimulation(folder, mutation), Math.floor(given.workers / lanes));
   return huntInSimulation(pool, given.first, given.seeds, mutation);
 }
 
 async function hunt(folder: string): Promise<number> {
   const seeds: number[] = [];
   const escaped: string[] = [];
-  for (const mutation of chosen) {
+  const test = async (mutation: Mutation): Promise<void> => {
     // If the simulation itself fails on one mutation, the others are still tested.
     const caught = await huntOne(mutation, folder).catch((error: Error) => {
       console.log(`${mutation.name}: ${error.message.split("\n", 1)[0]}`);
@@ -97,7 +102,13 @@ async function hunt(folder: string): Promise<number> {
       caught === undefined ? "NOT CAUGHT" : `caught by ${caught.by}${surprise(mutation, caught)}`;
     const needed = caught?.seeds === undefined ? "" : `${caught.seeds} seed${caught.seeds === 1 ? "" : "s"}`;
     console.log(`${mutation.name.padEnd(44)} ${verdict.padEnd(28)} ${needed}`);
-  }
+  };
+  const remaining = chosen.values();
+  await Promise.all(
+    Array.from({ length: lanes }, async () => {
+      for (const mutation of remaining) await test(mutation);
+    }),
+  );
   seeds.sort((a, b) => a - b);
   const median = seeds[Math.floor(seeds.length / 2)] ?? 0;
   console.log(

@@ -3,29 +3,37 @@ import type { Mutation } from "./mutation.js";
 
 /** How a mutation was caught. */
 export interface Caught {
-  /** The invariant that tripped, or the test that failed. */
+  /** The invariant that was violated, or the test whose assertion failed. */
   readonly by: string;
   /** How many seeds it took, counted from the first; undefined outside the simulator. */
   readonly seeds: number | undefined;
 }
 
+/** The number of crashed runs after which a mutation is taken to cause nothing but crashes. */
+const CRASHES_MAX = 25;
+
 /**
- * Runs seeds until one trips an invariant, or a process ends for no reason that anybody knows: that is caught
- * as well, by UNEXPECTED. Undefined when nothing of the kind happens. The seeds draw what a
- * mutation leaves open.
+ * Runs seeds until one violates an invariant or an assertion, and returns undefined if none does. A crash
+ * does not count: it shows that the mutated code is broken, not that a checker detects the bug.
+ *
+ * @throws Error if the mutation keeps crashing the runs.
  */
 export async function huntInSimulation(
-  pool: Pool,
+  pool: Pick<Pool, "run">,
   first: number,
   count: number,
   { theme, options }: Pick<Mutation, "theme" | "options"> = {},
 ): Promise<Caught | undefined> {
   let found: { readonly seed: number; readonly invariant: string } | undefined;
+  const crashes: string[] = [];
   const overrides = { ...options, ...(theme === undefined ? {} : { theme }) };
   await pool.run(seedsFrom(first, count), overrides, ({ seed, violation }) => {
-    if (violation === undefined) return found === undefined;
-    if (found === undefined || seed < found.seed) found = { seed, invariant: violation.invariant };
-    return false;
+    if (violation?.invariant === "UNEXPECTED") crashes.push(`seed ${seed}: ${violation.message}`);
+    else if (violation !== undefined && (found === undefined || seed < found.seed))
+      found = { seed, invariant: violation.invariant };
+    return found === undefined && crashes.length < CRASHES_MAX;
   });
-  return found === undefined ? undefined : { by: found.invariant, seeds: found.seed - first + 1 };
+  if (found !== undefined) return { by: found.invariant, seeds: found.seed - first + 1 };
+  if (crashes.length > 0) throw new Error(`runs crashed, but none violated an invariant; ${crashes[0]}`);
+  return undefined;
 }

@@ -52,8 +52,8 @@ export function isOfServers({ edits }: Mutation): boolean {
 
 /**
  * Has real servers with the mutation judged by `quorate-jepsen`, after so many seconds of load and faults.
- * Servers that end by themselves, or are not well again in the end, are caught as well. Undefined when
- * nothing is found.
+ * A cluster that does not recover after the faults counts as caught; a crash alone does not. Returns
+ * undefined if nothing is found.
  */
 export async function huntOnServers(mutation: Mutation, seconds: number): Promise<Caught | undefined> {
   const folder = await mkdtemp(join(root, "test", "dist", "bundle-"));
@@ -69,7 +69,7 @@ export async function huntOnServers(mutation: Mutation, seconds: number): Promis
     const found =
       verdict === "illegal"
         ? reasons[0]
-        : reasons.find((reason) => /by itself|cluster was not ready|final operations|in vain/.test(reason));
+        : reasons.find((reason) => /cluster was not ready|final operations|in vain/.test(reason));
     if (verdict === "unknown" && found === undefined) console.log(`${mutation.name}: ${reasons.join("; ")}`);
     return found === undefined ? undefined : { by: found.split("\n", 1)[0] ?? "", seeds: undefined };
   } finally {

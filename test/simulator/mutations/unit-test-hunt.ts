@@ -1,16 +1,41 @@
 import { spawn } from "node:child_process";
+import { join } from "node:path";
 import { root } from "../build/bundle.js";
 import type { Caught } from "./hunt.js";
 import type { Mutation } from "./mutation.js";
 
+/** A test in vitest's JSON report. */
+export interface TestResult {
+  readonly status: string;
+  readonly fullName: string;
+  readonly failureMessages: readonly string[];
+}
+
+/** How the message of a failed `expect`, property or invariant begins. */
+const ASSERTION =
+  /^(?:AssertionError|InvariantViolat(?:ion|ed)\b|Error: (?:Property failed|promise (?:resolved|rejected)|Snapshot))/;
+
 /**
- * Runs the mutation's own tests with it in place, and returns the first that fails; undefined when all pass.
+ * Returns the first test whose assertion failed, or undefined if all tests passed.
+ *
+ * @throws Error if no test ran, or if tests failed only by a crash or a timeout.
  */
+export function judgeTests(results: readonly TestResult[]): Caught | undefined {
+  if (results.length === 0) throw new Error("no test was run");
+  const failed = results.filter(({ status }) => status === "failed");
+  const caught = failed.find(({ failureMessages }) => failureMessages.some((text) => ASSERTION.test(text)));
+  if (caught !== undefined) return { by: `test "${caught.fullName.trim()}"`, seeds: undefined };
+  const [crashed] = failed;
+  if (crashed === undefined) return undefined;
+  throw new Error(`"${crashed.fullName.trim()}" failed, but by no assertion: ${crashed.failureMessages[0]}`);
+}
+
+/** Runs the mutation's own tests against the mutated source, and judges them by `judgeTests`. */
 export async function huntInTests(mutation: Mutation): Promise<Caught | undefined> {
   const child = spawn(
-    "npx",
+    process.execPath,
     [
-      "vitest",
+      join(root, "node_modules", "vitest", "vitest.mjs"),
       "run",
       ...["unit", "thorough", "simulator"].flatMap((name) => ["--project", name]),
       "--reporter=json",
@@ -29,10 +54,7 @@ export async function huntInTests(mutation: Mutation): Promise<Caught | undefine
   await new Promise((resolve) => child.once("close", resolve));
   const start = report.indexOf("{");
   const { testResults } = JSON.parse(report.slice(start)) as {
-    testResults: { assertionResults: { status: string; fullName: string }[] }[];
+    testResults: { assertionResults: TestResult[] }[];
   };
-  const results = testResults.flatMap(({ assertionResults }) => assertionResults);
-  if (results.length === 0) throw new Error(`mutation ${mutation.name}: no test was run`);
-  const failed = results.find(({ status }) => status === "failed");
-  return failed === undefined ? undefined : { by: `test "${failed.fullName.trim()}"`, seeds: undefined };
+  return judgeTests(testResults.flatMap(({ assertionResults }) => assertionResults));
 }

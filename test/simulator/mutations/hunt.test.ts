@@ -1,0 +1,74 @@
+import { describe, expect, it } from "vitest";
+import { drawOptions } from "../run/options.js";
+import type { Pool } from "../run/pool.js";
+import type { SeedResult } from "../run/result.js";
+import { huntInSimulation } from "./hunt.js";
+import { judgeTests, type TestResult } from "./unit-test-hunt.js";
+
+function resultOf(seed: number, invariant: string | undefined): SeedResult {
+  return {
+    seed,
+    options: drawOptions(seed, {}),
+    traceHash: "",
+    violation:
+      invariant === undefined ? undefined : { invariant, message: "why", details: "", stack: "", trace: [] },
+    simulatedMs: 0,
+    realMs: 0,
+    events: 0,
+    messages: 0,
+    membershipChanges: 0,
+    transfers: 0,
+    faults: {},
+    counts: {},
+  };
+}
+
+/** A pool in which each seed violates the invariant that `violatedBy` names. */
+function poolOf(violatedBy: (seed: number) => string | undefined): Pick<Pool, "run"> {
+  return {
+    async run(seeds, _overrides, onResult) {
+      for (const seed of seeds) if (!onResult(resultOf(seed, violatedBy(seed)))) return;
+    },
+  };
+}
+
+describe("a mutation in the simulator", () => {
+  it("is caught by the first violated invariant, and not by an earlier crash", async () => {
+    const pool = poolOf((seed) => [undefined, "UNEXPECTED", "LIN", "DUR"][seed - 1]);
+    expect(await huntInSimulation(pool, 1, 10)).toEqual({ by: "LIN", seeds: 3 });
+  });
+
+  it("is reported if it only crashes, without trying every seed", async () => {
+    const pool = poolOf((seed) => (seed < 1_000 ? "UNEXPECTED" : "LIN"));
+    await expect(huntInSimulation(pool, 1, 5_000)).rejects.toThrow("none violated an invariant; seed 1");
+  });
+
+  it("is not caught if every run passes", async () => {
+    const pool = poolOf(() => undefined);
+    expect(await huntInSimulation(pool, 1, 10)).toBeUndefined();
+  });
+});
+
+describe("a mutation in unit tests", () => {
+  const passed: TestResult = { status: "passed", fullName: "passes", failureMessages: [] };
+  const failed = (fullName: string, message: string): TestResult => ({
+    status: "failed",
+    fullName,
+    failureMessages: [message],
+  });
+  const crashed = failed("crashes", "TypeError: next is not a function");
+
+  it("is caught by a failed assertion", () => {
+    const results = [passed, crashed, failed("compares", "AssertionError: expected 1 to be 2")];
+    expect(judgeTests(results)?.by).toBe('test "compares"');
+  });
+
+  it("is not caught by a crash, a timeout or an empty run", () => {
+    expect(judgeTests([passed])).toBeUndefined();
+    expect(() => judgeTests([passed, crashed])).toThrow("by no assertion: TypeError");
+    expect(() => judgeTests([failed("hangs", "Error: Test timed out in 5000ms.")])).toThrow(
+      "by no assertion",
+    );
+    expect(() => judgeTests([])).toThrow("no test was run");
+  });
+});
