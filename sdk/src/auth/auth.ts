@@ -1,24 +1,27 @@
 import type { CallOptions } from "../process/call-options.js";
 
 /**
- * What a rule allows or denies. `list`: see which keys exist. `read`: read values, past ones included;
- * implies `list`. `watch`: receive changes. `write`: put. `delete`: delete. `quota`: set the quota of a
- * subtree. Holding locks below a path takes all of these there but `quota`.
+ * A permission that a rule allows or denies. `list`: list keys. `read`: read current and past values; implies
+ * `list`. `watch`: receive changes. `write`: put keys. `delete`: delete keys. `quota`: set the quota of a
+ * subtree. Holding locks below a path requires all of these except `quota`.
  */
 export type Right = "list" | "read" | "watch" | "write" | "delete" | "quota";
 
-/** Allows or denies rights. A right is denied unless a rule allows it, and always if any rule denies it. */
+/**
+ * Allows or denies permissions. Access is denied unless a rule allows it, and a deny rule overrides all allow
+ * rules.
+ */
 export interface RoleRule {
   readonly rights: readonly Right[];
   /** The key or, with `recursive`, the root of the subtree. `${user}` in it stands for the user's name. */
   readonly path: string;
   /** The key and everything below it. Default false. */
   readonly recursive?: boolean | undefined;
-  /** Deny the rights rather than allow them. Default false. */
+  /** Deny the permissions instead of allowing them. Default false. */
   readonly deny?: boolean | undefined;
 }
 
-/** What a role allows and denies. */
+/** The settings of a role. */
 export interface RoleOptions extends CallOptions {
   /** Users with this role may do everything, and change users, roles, tokens and members. Default false. */
   readonly administrator?: boolean | undefined;
@@ -33,7 +36,7 @@ export interface UserRole {
   readonly rules: readonly Required<RoleRule>[];
 }
 
-/** A person or program known to the cluster. */
+/** A person or application that can authenticate. */
 export interface User {
   readonly name: string;
   /** The names of its roles. */
@@ -49,9 +52,9 @@ export interface UserOptions extends CallOptions {
   readonly requestsPerSecondMax?: number | undefined;
 }
 
-/** Who the client is to the cluster. */
+/** The identity of this client. */
 export interface Identity {
-  /** Whether authentication is on. If not, everybody may do everything. */
+  /** Whether authentication is enabled. If it is not, every client has full access. */
   readonly enabled: boolean;
   /** Name of the user; "" for none. */
   readonly user: string;
@@ -63,7 +66,7 @@ export interface Identity {
 export interface Token {
   readonly id: string;
   readonly user: string;
-  /** What it is for. */
+  /** A description of the token's purpose. */
   readonly note: string;
   readonly createdAt: Date;
   /** Undefined if it never expires. */
@@ -72,14 +75,14 @@ export interface Token {
 
 export interface EnableOptions extends CallOptions {
   /**
-   * A token for the first administrator that your program has made, at least 40 random characters, and keeps
-   * already: so nobody is locked out if the answer is lost. By default the cluster makes one.
+   * A token for the first administrator, of at least 40 random characters. Generate and store it before the
+   * call, so that a lost response cannot lock you out. By default the cluster generates the token.
    */
   readonly token?: string | undefined;
 }
 
 export interface TokenOptions extends CallOptions {
-  /** What it is for, in up to 256 characters. */
+  /** A description of the token's purpose, of up to 256 characters. */
   readonly note?: string | undefined;
   /** Milliseconds for which it is valid. Default forever. */
   readonly ttlMs?: number | undefined;
@@ -96,7 +99,7 @@ export interface SetPasswordOptions extends CallOptions {
 }
 
 export interface CheckOptions extends CallOptions {
-  /** Ask about the key and everything below it. Default false. */
+  /** Check the key and all keys below it. Default false. */
   readonly recursive?: boolean | undefined;
 }
 
@@ -120,17 +123,17 @@ export interface RestoreAuthOptions extends CallOptions {
   readonly add?: boolean | undefined;
 }
 
-/** Whether a user has a right, and why. */
+/** Whether a user has a permission, and why. */
 export interface Decision {
   readonly allowed: boolean;
-  /** The rule that decided; undefined for an administrator, and when no rule applies, which denies. */
+  /** The deciding rule. Undefined for an administrator, and when access is denied because no rule matches. */
   readonly rule: Required<RoleRule> | undefined;
 }
 
 /**
- * Who may do what. For administrators only, except `whoAmI`, `enable`, `login` and, for one's own password,
- * `setPassword`. Changes apply from the next operation on; sessions and watches affected by them end within a
- * second.
+ * Authentication and role-based access control (RBAC). Only administrators may use these calls, except
+ * `whoAmI`, `enable`, `login`, and `setPassword` for the caller's own password. A change applies to the next
+ * operation; affected sessions and watches are closed within a second.
  *
  * ```ts
  * const { token } = await quorate.auth.enable("root");
@@ -143,24 +146,24 @@ export interface Decision {
  * ```
  */
 export interface Auth {
-  /** Returns who this client is to the cluster. */
+  /** Returns the identity of this client. */
   whoAmI(options?: CallOptions): Promise<Identity>;
   /**
    * Turns authentication on and creates the first administrator, by default "root". Resolves with that user's
    * token, which is never shown again. Rejects with PermissionDenied when authentication is already on.
    */
   enable(user?: string, options?: EnableOptions): Promise<{ readonly user: string; readonly token: string }>;
-  /** Turns authentication off, so that everybody may do everything. Users, roles and tokens are kept. */
+  /** Disables authentication, which gives every client full access. Users, roles and tokens are kept. */
   disable(options?: CallOptions): Promise<void>;
   /** Adds a user, or replaces the roles and the request limit of an existing one. */
   setUser(name: string, roles: readonly string[], options?: UserOptions): Promise<void>;
-  /** Deletes a user and all its tokens. A missing user is no error. */
+  /** Deletes a user and the user's tokens. Deleting a user that does not exist is not an error. */
   deleteUser(name: string, options?: CallOptions): Promise<void>;
   /** All users, by name. */
   listUsers(options?: CallOptions): Promise<User[]>;
-  /** Adds a role, or replaces what an existing one allows and denies. */
+  /** Adds a role, or replaces the rules of an existing one. */
   setRole(name: string, options?: RoleOptions): Promise<void>;
-  /** Deletes a role, and takes it from its users. A missing role is no error. */
+  /** Deletes a role and removes it from its users. Deleting a role that does not exist is not an error. */
   deleteRole(name: string, options?: CallOptions): Promise<void>;
   /** All roles, by name. */
   listRoles(options?: CallOptions): Promise<UserRole[]>;
@@ -171,15 +174,15 @@ export interface Auth {
   /** All tokens, without their secrets. */
   listTokens(options?: CallOptions): Promise<Token[]>;
   /**
-   * Sets a user's password, of 8 to 1,024 bytes, which `connect` then accepts; undefined removes it. Whatever
-   * began with the old password ends. Users who are not administrators can change their own by giving
-   * `currentPassword`; Unauthenticated when that is wrong.
+   * Sets a user's password, which `connect` then accepts; undefined removes the password. Logins made with
+   * the old password are revoked. Users who are not administrators can change their own password by passing
+   * `currentPassword`; the call rejects with Unauthenticated if that is wrong.
    */
   setPassword(user: string, password: string | undefined, options?: SetPasswordOptions): Promise<void>;
   /**
-   * Exchanges any user's password for a token that expires. The token is "" while authentication is off.
-   * Rejects with Unauthenticated when the password is wrong, and for some minutes after ten wrong ones.
-   * `connect` does this by itself.
+   * Exchanges a user's password for a temporary token. The token is "" while authentication is disabled.
+   * Rejects with Unauthenticated if the password is wrong, and for some minutes after ten wrong passwords.
+   * `connect` logs in automatically when it is given a password.
    */
   login(
     user: string,
@@ -201,6 +204,6 @@ export interface Auth {
     records: readonly string[],
     options?: RestoreAuthOptions,
   ): Promise<{ readonly id: string; readonly secret: string } | undefined>;
-  /** Returns whether a user has a right, and which rule decides. */
+  /** Checks whether a user has a permission, and returns the deciding rule. */
   check(user: string, right: Right, path: string, options?: CheckOptions): Promise<Decision>;
 }

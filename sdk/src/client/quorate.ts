@@ -72,16 +72,15 @@ export interface Quorate extends Cluster, Leases, AsyncDisposable {
   /** Id of the session, and of its lease; 0 without one. */
   readonly sessionId: number;
   /**
-   * Id of the history that this client works in, 16 hexadecimal digits. Store it with every revision from
-   * which you want to continue elsewhere. Undefined before the first answer, and while the cluster has no
-   * history id: for a moment after it was formed, and as long as one of its members is too old to know about
-   * histories.
+   * The cluster's history ID, as 16 hexadecimal digits. Store it with any revision from which another client
+   * will continue. Undefined before the first response, and while the cluster has no history ID: briefly
+   * after it first starts, and while a member runs a version without history IDs.
    */
   readonly historyId: string | undefined;
   /**
-   * `expired` is followed by `connected`, with a new session, unless `reopenSession` is false or the nodes
-   * now have another history: then every call fails with SessionExpired or HistoryChanged, and you need a new
-   * client.
+   * The state of the session. `expired` is followed by `connected` with a new session. If `reopenSession` is
+   * false or the history ID has changed, every call fails with SessionExpired or HistoryChanged instead, and
+   * you need a new client.
    */
   readonly state: ConnectionState;
   /**
@@ -95,9 +94,8 @@ export interface Quorate extends Cluster, Leases, AsyncDisposable {
   /** Reads a page of the direct children of a path or, with `recursive`, of every entry below it. */
   list(path: string, options?: ListOptions): Promise<Listing>;
   /**
-   * Reads a key and everything below it, however much that is: in path order, all as of one revision,
-   * fetching a page at a time as you iterate. Throws Compacted if that revision is compacted before the end
-   * is reached.
+   * Iterates over a key and all keys below it in path order, at one revision, fetching one page at a time.
+   * Throws Compacted if that revision is compacted during the iteration.
    */
   walk(path: string, options?: WalkOptions): Walk;
   /**
@@ -107,35 +105,38 @@ export interface Quorate extends Cluster, Leases, AsyncDisposable {
   history(path: string, options?: HistoryOptions): AsyncGenerator<Version, void, undefined>;
   /** Counts, linearizably, the keys and bytes of a subtree: a key and everything below it. */
   stat(path: string, options?: CallOptions): Promise<SubtreeStat>;
-  /** How much subtrees may hold. */
+  /** Quotas, which limit the size of subtrees. */
   readonly quota: Quotas;
-  /** Who may do what. */
+  /** Users, roles and tokens. */
   readonly auth: Auth;
   /**
-   * Writes one key. Throws CompareFailed when `ifModRevision` does not hold, Fenced when `fence` does not.
+   * Writes one key. Throws CompareFailed if `ifModRevision` does not match, and Fenced if `fence` is stale.
    */
   put(path: string, value: string | Uint8Array, options?: PutOptions): Promise<PutOutcome>;
-  /** Deletes one key or, with `recursive`, it and everything below it. A missing key is no error. */
+  /**
+   * Deletes one key or, with `recursive`, a whole subtree. Deleting a key that does not exist is not an
+   * error.
+   */
   delete(path: string, options?: DeleteOptions): Promise<DeleteOutcome>;
   /**
-   * Compares, then applies one of two lists of operations as one atomic change. Throws Fenced when `fence`
-   * does not hold, whatever the comparisons say.
+   * Evaluates the comparisons, then applies one of two lists of operations atomically. Throws Fenced if
+   * `fence` is stale, regardless of the comparisons.
    */
   txn(spec: TxnSpec, options?: MutationOptions): Promise<TxnOutcome>;
   /**
-   * Runs `work`, which reads and writes keys, and commits its writes if nothing that it read has changed in
-   * the meantime; otherwise runs `work` again. Resolves with what `work` returned. Calls of one client that
-   * want the same key take turns. `timeoutMs` bounds the whole call, repetitions included; by default, the
-   * client's own counts only from the last answer on, so that many callers are slower and all succeed. When
-   * `work` throws, nothing is written. Rejects with CompareFailed after losing to other writers 300 times,
-   * and for every reason that `txn` does; after OutcomeUnknown it does not try again.
+   * Runs an optimistic transaction. `work` reads and writes keys, and its writes are committed if none of the
+   * keys that it read has changed; otherwise `work` runs again. Resolves with the result of `work`. If `work`
+   * throws, nothing is written. Transactions of one client that use the same key run one at a time.
+   * `timeoutMs` limits the whole call, including retries. Without it, the client's default timeout counts
+   * from the latest response, so that contention makes calls slower but does not fail them. Rejects with
+   * CompareFailed after 300 conflicts, and with any error of `txn`. It does not retry after OutcomeUnknown.
    */
   transact<Result>(work: TransactionWork<Result>, options?: MutationOptions): Promise<Result>;
   /**
-   * Tells what became of the `mutation` of an OutcomeUnknown; any client can ask. The answer is final: a
-   * mutation that has not been applied by the time you ask never will be. The servers keep the result until
-   * somebody has asked for it, or until the client that sent the mutation has issued some 32,000 further
-   * operations: ask before that.
+   * Returns the outcome of the `mutation` of an OutcomeUnknown error. Any client can call this. The outcome
+   * is final: if the mutation has not been applied yet, this call prevents it from being applied. The servers
+   * keep the result until it has been queried, or until the client that sent the mutation has issued about
+   * 32,000 more operations.
    */
   outcome(mutation: MutationId, options?: CallOptions): Promise<MutationOutcome>;
   /**
@@ -147,16 +148,15 @@ export interface Quorate extends Cluster, Leases, AsyncDisposable {
   /** The same without progress events. */
   watch(path: string, options?: WatchOptions): Watch;
   /**
-   * Reads a key and everything below it and keeps that copy up to date, for data that a program reads again
-   * and again. Resolves when the copy is complete. The copy is kept up to date across reconnects, compaction
-   * and, once open, a change of history. Rejects with TooLarge when the subtree exceeds the limits in the
-   * options.
+   * Creates a local copy of a subtree and keeps it up to date, for data that the application reads often.
+   * Resolves when the copy is complete. The copy survives reconnects, compaction and, once it is open, a
+   * change of the history ID. Rejects with TooLarge if the subtree exceeds the limits in the options.
    */
   cache(path: string, options?: CacheOptions): Promise<Cache>;
   /**
-   * Reads the documents below a directory, one for each schema, and keeps them up to date. Resolves once
-   * there is a valid state to show: the present one or, if that is invalid, the newest valid one among the
-   * earlier states that are kept. Rejects with InvalidDocument when there is none.
+   * Loads the documents in a directory, one for each schema, and keeps them up to date. Resolves with the
+   * current version or, if that is invalid, with the newest valid version that is kept. Rejects with
+   * InvalidDocument if no version is valid.
    */
   config<Of extends Schemas>(path: string, schemas: Of, options?: ConfigOptions): Promise<Config<Of>>;
   /**
@@ -166,7 +166,7 @@ export interface Quorate extends Cluster, Leases, AsyncDisposable {
   lease(ttlMs: number, options?: MutationOptions): Promise<Lease>;
   /** Waits for a mutex. `timeoutMs` bounds the wait; by default it is unbounded. */
   lock(key: string, options?: LockOptions): Promise<Lock>;
-  /** Takes a mutex if nobody has it or waits for it; otherwise resolves with undefined at once. */
+  /** Acquires a mutex if it has no holder and no waiters; otherwise resolves with undefined immediately. */
   tryLock(key: string, options?: LockOptions): Promise<Lock | undefined>;
   /**
    * Waits for a read lock. Any number of readers can hold it together, but never while there is a writer. A
@@ -176,26 +176,27 @@ export interface Quorate extends Cluster, Leases, AsyncDisposable {
   /** Waits for the write lock of the same key, which excludes every reader and writer. */
   writeLock(key: string, options?: LockOptions): Promise<Lock>;
   /**
-   * Waits for several mutexes, 100 at most, and holds them together: all of them or none. Other clients can
-   * ask for some of the same mutexes in any order without a deadlock.
+   * Acquires up to 100 mutexes together: either all of them or none. Other clients can request overlapping
+   * sets in any order without a deadlock.
    */
   lockAll(keys: readonly string[], options?: LockOptions): Promise<MultiLock>;
   /**
-   * Asks the owners of a lock, a leadership or permits of a semaphore to let go. They are told through
-   * `releaseRequested`, and decide for themselves. Resolves with whether there was any owner. An owner that
-   * uses etcd's API is not notified.
+   * Requests that the holders of a lock, leadership or semaphore release it. They are notified through
+   * `releaseRequested`, and are free to ignore the request. Resolves with whether there was a holder. A
+   * holder that uses the etcd API is not notified.
    */
   requestRelease(key: string, options?: ReleaseRequestOptions): Promise<boolean>;
   /**
-   * This client's writes under an ownership (a lock or leadership): each one carries the fence automatically,
-   * so that you cannot forget it. They throw Fenced, and change nothing, once the key has another owner.
+   * Returns write methods that attach the fencing token of a lock or leadership automatically. They throw
+   * Fenced and change nothing once the key has another owner.
    */
   fenced(ownership: Ownership): FencedWrites;
   /** Waits for one of `permits` permits. Every client must give the same number for a key. */
   semaphore(key: string, permits: number, options?: LockOptions): Promise<Permit>;
   /**
-   * Waits until `parties` callers, 100 at most, have called this with the same key: then all go on together.
-   * Every caller must give the same number. `timeoutMs` bounds the wait; by default it is unbounded.
+   * Waits until `parties` callers (at most 100) have called this with the same key, and then releases them
+   * together. Every caller must pass the same number. `timeoutMs` limits the wait; by default there is no
+   * limit.
    */
   barrier(key: string, parties: number, options?: AcquireOptions): Promise<Barrier>;
   /**
@@ -205,21 +206,21 @@ export interface Quorate extends Cluster, Leases, AsyncDisposable {
    */
   until(path: string, condition: Condition, options?: AcquireOptions): Promise<Entry | undefined>;
   /**
-   * Hands out unique numbers: nobody else gets the same number from this key. One call to the cluster
-   * reserves many of them.
+   * Returns an allocator of numbers that are unique for this key across all clients. It reserves a block of
+   * numbers with each request to the cluster.
    */
   ids(key: string, options?: IdOptions): IdAllocator;
   /** Waits to be elected leader under `name`. `timeoutMs` bounds the wait; by default it is unbounded. */
   campaign(key: string, name: string, options?: CampaignOptions): Promise<Leadership>;
   /**
-   * Runs `work` whenever this client leads under `name`. When the leadership is lost, the client stands for
-   * election again, on a new session if need be, and runs `work` anew after winning. This goes on until
-   * `signal` is aborted or `work` ends by itself. To stop `work`, the client aborts the signal it was given
-   * and waits for it to end; somebody else may lead soon after that signal. If an outage fails `work`, with
-   * NoQuorum or OutcomeUnknown for example, it runs again after a pause, and `onFailure` is called. Resolves
-   * with what `work` returned, or undefined when it was stopped before. Rejects with any other error of
-   * `work`, including its own `until` or `lock` timeout and another lock's stale fence, or with Closed,
-   * HistoryChanged or, with `reopenSession: false`, SessionExpired.
+   * Campaigns under `name` and runs `work` while this client is the leader. If leadership is lost, the client
+   * aborts the signal of `work`, waits for `work` to return, campaigns again (on a new session if necessary)
+   * and restarts `work` when it wins. Another client may become the leader soon after the signal is aborted.
+   * The loop continues until `signal` is aborted or `work` returns while it is still the leader. If an outage
+   * fails `work`, for example with NoQuorum or OutcomeUnknown, `onFailure` is called and `work` restarts
+   * after a delay. Resolves with the result of `work`, or with undefined if it was stopped first. Rejects
+   * with any other error from `work`, including a timeout of its own `until` or `lock` and a stale fence of
+   * another lock. Also rejects with Closed, HistoryChanged or, with `reopenSession: false`, SessionExpired.
    */
   runWhileLeading<Result>(
     key: string,
@@ -227,15 +228,16 @@ export interface Quorate extends Cluster, Leases, AsyncDisposable {
     work: OwnedWork<Leadership, Result>,
     options?: RunOptions,
   ): Promise<Result | undefined>;
-  /** The same for a mutex. */
+  /** Like `runWhileLeading`, but for a mutex. */
   runWhileLocked<Result>(
     key: string,
     work: OwnedWork<Lock, Result>,
     options?: RunLockedOptions,
   ): Promise<Result | undefined>;
   /**
-   * Registers an instance of a service until it leaves or the program ends. `service` is a path; `address` is
-   * "host:port", or whatever callers of the service understand. Resolves once callers can find the instance.
+   * Registers an instance of a service until it leaves or the application exits. `service` is a path;
+   * `address` is "host:port" or any other string that the service's clients understand. Resolves once the
+   * instance can be discovered.
    */
   register(service: string, address: string, options?: RegisterOptions): Promise<Registration>;
   /**
@@ -244,12 +246,11 @@ export interface Quorate extends Cluster, Leases, AsyncDisposable {
    */
   discover(service: string, options?: DiscoverOptions): Promise<DiscoveredService>;
   /**
-   * Joins a group of workers that share `partitions` partitions, and runs `work` for each partition assigned
-   * to this worker, for as long as it is assigned. When a partition moves, the signal given to `work` is
-   * aborted, and the next worker begins only after `work` has ended. All workers must give the same number of
-   * partitions; while programs are being replaced by ones that give another number, the greater one applies.
-   * Resolves once this worker has joined. If `work` throws an error that passes, it begins again, as with
-   * `runWhileLeading`; any other ends the worker.
+   * Joins a group of workers that share `partitions` partitions, and runs `work` for each partition while it
+   * is assigned to this worker. When a partition moves, the signal of `work` is aborted, and the next worker
+   * starts only after `work` has returned. All workers must pass the same number of partitions; during a
+   * rollout that changes the number, the greater one applies. Resolves once this worker has joined. After a
+   * transient error `work` restarts, as with `runWhileLeading`; any other error stops the worker.
    */
   partitions(
     key: string,
@@ -258,25 +259,28 @@ export interface Quorate extends Cluster, Leases, AsyncDisposable {
     options?: PartitionsOptions,
   ): Promise<PartitionWorker>;
   /**
-   * Runs `work` at every time that matches a cron pattern, at most once for each time, in only one of the
-   * programs that call this with the same key; programs may come and go. Ends when `signal` is aborted, after
-   * any run under way has ended, or when the pattern matches no further time. Rejects with what `work` threw,
+   * Runs `work` on a cron schedule. Of all processes that call this with the same key, at most one runs it
+   * for each scheduled time; processes may join and leave. Resolves when the pattern has no more matching
+   * times, or when `signal` is aborted and the current run has finished. Rejects with an error from `work`,
    * or with Closed, HistoryChanged or, with `reopenSession: false`, SessionExpired.
    */
   everyCron(key: string, pattern: string, work: CronWork, options?: CronOptions): Promise<void>;
   /** Returns a queue of messages below a path. The cluster is not contacted until you use it. */
   queue(key: string, options?: QueueOptions): MessageQueue;
   /**
-   * Who leads now, read linearizably; undefined when nobody does. For a mutex: who holds it, with the `value`
-   * given to `lock` as the name.
+   * Returns the current leader by a linearizable read, or undefined if there is none. For a mutex it returns
+   * the holder, whose name is the `value` passed to `lock`.
    */
   leader(key: string, options?: CallOptions): Promise<Leader | undefined>;
-  /** Follows who leads, from now on; undefined while nobody does. */
+  /**
+   * Iterates over leader changes, starting with the current leader. Yields undefined while there is no
+   * leader.
+   */
   observe(key: string, options?: ObserveOptions): AsyncGenerator<Leader | undefined, void, undefined>;
   /**
-   * Ends the session, which frees its keys and locks at once, and ends every watch. A loop over a watch then
-   * throws Closed, because it was cut short: call the watch's `return()` beforehand, or catch the error.
-   * Never rejects.
+   * Closes the session, which deletes its keys and releases its locks immediately, and closes all watches. A
+   * loop over a watch then throws Closed; call the watch's `return()` first, or catch the error. Never
+   * rejects.
    */
   close(): Promise<void>;
 }

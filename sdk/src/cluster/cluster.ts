@@ -18,47 +18,53 @@ export type LogLevel = "trace" | "debug" | "info" | "warn" | "error" | "fatal" |
  * ```
  */
 export interface Cluster {
-  /** A node's own view of itself: the one at `endpoint`, or any that answers. Needs no quorum. */
+  /** Returns the local status of the node at `endpoint`, or of any reachable node. Works without a quorum. */
   status(endpoint?: string, options?: CallOptions): Promise<NodeStatus>;
   /**
-   * A node's health, and its activity since it started: the one at `endpoint`, or any that answers. For
-   * administrators only, while authentication is on. Needs no quorum.
+   * Returns the health and statistics of the node at `endpoint`, or of any reachable node. Requires an
+   * administrator if authentication is enabled. Works without a quorum.
    */
   report(endpoint?: string, options?: CallOptions): Promise<NodeReport>;
   /**
-   * Returns the log level of a node, the one at `endpoint` or any that answers. A given `level` is set until
-   * the node restarts. For administrators only, while authentication is on.
+   * Returns the log level of the node at `endpoint`, or of any reachable node. If `level` is given, sets it
+   * until the node restarts. Requires an administrator if authentication is enabled.
    */
   logLevel(level?: LogLevel, endpoint?: string, options?: CallOptions): Promise<LogLevel>;
   /**
-   * The members, as any node that answers knows them. Needs no quorum. The client uses their endpoints from
-   * then on.
+   * Lists the members that any reachable node knows, and adds their endpoints to those that the client uses.
+   * Works without a quorum.
    */
   members(options?: CallOptions): Promise<Member[]>;
   /**
-   * Adds a member as a learner, whose peers will dial it at `peerAddress`. If a member of that name and
-   * address exists, it is returned as it is, so the call may be repeated.
+   * Adds a member as a learner, which the other members will connect to at `peerAddress`. Idempotent: an
+   * existing member with that name and address is returned unchanged.
    */
   addMember(name: string, peerAddress: string, options?: CallOptions): Promise<Member>;
-  /** Gives a learner, by name or id, a vote. Refused until it has caught up with the log. */
+  /**
+   * Promotes a learner, given by name or ID, to a voter. Rejects until the learner has caught up with the
+   * log.
+   */
   promoteMember(member: string, options?: CallOptions): Promise<Member>;
   /**
-   * Changes the address at which peers dial a member, by name or id; restart its node there afterwards.
-   * Refused when the other voters that are up would have no quorum. May be repeated.
+   * Changes the peer address of a member, given by name or ID. Restart its node at the new address
+   * afterwards. Rejects if the other running voters would not form a quorum. Idempotent.
    */
   updateMember(member: string, peerAddress: string, options?: CallOptions): Promise<Member>;
-  /** Removes a member, by name or id, for good. Refused when the rest would have no quorum. */
+  /**
+   * Permanently removes a member, given by name or ID. Rejects if the remaining members would not form a
+   * quorum.
+   */
   removeMember(member: string, options?: CallOptions): Promise<void>;
   /**
-   * Makes a voter, by name or id, the leader; without one, the leader chooses. Resolves with the leader.
-   * Rejects with OutcomeUnknown when the voter may have taken over, or may yet do so: `members` tells who
-   * leads.
+   * Transfers leadership to a voter, given by name or ID, or to one that the leader chooses. Resolves with
+   * the new leader. Rejects with OutcomeUnknown if the transfer may have happened or may still happen; call
+   * `members` to find the leader.
    */
   transferLeadership(member?: string, options?: CallOptions): Promise<Member>;
   /**
-   * Raises the store's revision to `revision`, up to 2^52, unless it is there already, and marks everything
-   * before as compacted. Resolves with the resulting revision. For restoring a backup: revisions of the old
-   * cluster are then refused with Compacted, and its tokens are lower than all new ones. May be repeated.
+   * Raises the store's revision to at least `revision` (at most 2^52), and marks all earlier revisions as
+   * compacted. Resolves with the resulting revision. This is used after a restore, so that revisions from the
+   * old cluster fail with Compacted and its fencing tokens are lower than all new ones. Idempotent.
    */
   raiseRevision(revision: number, options?: CallOptions): Promise<number>;
 }

@@ -12,13 +12,13 @@ export interface Member {
   readonly clientEndpoint: string;
   /** Whether it has no vote: it receives everything, but does not count for a quorum. */
   readonly learner: boolean;
-  /** Whether the node asked considers it the leader. */
+  /** Whether the responding node considers it the leader. */
   readonly leader: boolean;
   /** The newest command format it understands; 0 until it first joined. */
   readonly format: number;
   /** Its failure zone, as named by the operator; empty for none. */
   readonly zone: string;
-  /** Its priority as leader, from 0 to 100; undefined from servers that do not report it. */
+  /** Its leader priority, from 0 to 100; undefined for servers that do not report it. */
   readonly leaderPriority: number | undefined;
 }
 
@@ -27,7 +27,7 @@ export function hexId(id: bigint): string {
   return id.toString(16).padStart(16, "0");
 }
 
-/** The member in an answer. */
+/** Converts a member from a response. */
 export function memberOf(message: MemberMessage | undefined): Member {
   if (message === undefined) throw new Internal("the server's answer names no member");
   const { name, peerAddress, clientEndpoint, learner, leader, format, zone, leaderPriority } = message;

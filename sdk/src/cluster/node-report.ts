@@ -8,7 +8,7 @@ export interface DurationCounts {
   readonly counts: readonly number[];
 }
 
-/** The backups that a node makes by itself while it leads. */
+/** The scheduled backups that a node takes while it is the leader. */
 export interface BackupStatus {
   /** Interval in milliseconds. */
   readonly everyMs: number;
@@ -53,8 +53,8 @@ export interface NodeReport {
   /** Bytes of keys, values and history. */
   readonly spaceBytes: number;
   /**
-   * Limit on `spaceBytes`, 0 for none; 1 while nothing may grow because too many nodes are almost out of
-   * room.
+   * The limit for `spaceBytes`; 0 for none. It is 1 while growth is blocked because too many nodes are low on
+   * disk or memory.
    */
   readonly spaceBytesMax: number;
   /** Limit on the number of leases, sessions included. */
@@ -72,22 +72,26 @@ export interface NodeReport {
   readonly certificates: readonly {
     readonly port: string;
     readonly expires: Date;
-    /** Set if the port has revocation lists, but none of a CA that it trusts. */
+    /** Set if the port has revocation lists, but none of them is from a trusted CA. */
     readonly foreignRevocationLists?: true;
-    /** How many certificates its lists revoke; absent if the port asks callers for none. */
+    /**
+     * Number of certificates in its revocation lists; absent if the port does not request client
+     * certificates.
+     */
     readonly revoked?: number;
     /**
-     * Why its files cannot be used as they are now, so that it keeps what it read last; absent if they can.
+     * Why its files could not be reloaded; the port keeps using the last valid ones. Absent if they are
+     * valid.
      */
     readonly filesProblem?: string;
   }[];
   /**
-   * Milliseconds of processor time of the longest turns of its event loop within the last ten minutes or
-   * more, by what took most of each: such as `apply`, `reads`, or `collector` for the collection of garbage.
-   * Everybody who asked the node waited as long.
+   * CPU time in milliseconds of the longest event-loop iterations of at least the last ten minutes, by their
+   * main cause, such as `apply`, `reads` or `collector` (garbage collection). Every request to the node was
+   * delayed by that long.
    */
   readonly turns: readonly { readonly cause: string; readonly cpuMs: number }[];
-  /** Its `--heartbeat-ms` and `--election-timeout-ms`; undefined for a version that does not tell. */
+  /** Its `--heartbeat-ms` and `--election-timeout-ms`; undefined for versions that do not report them. */
   readonly heartbeatMs: number | undefined;
   readonly electionTimeoutMs: number | undefined;
   /** Undefined if it makes no backups. */

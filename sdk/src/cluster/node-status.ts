@@ -41,15 +41,19 @@ export interface NodeStatus {
   /** Index of the first entry still in its log. */
   readonly logFirstIndex: number;
   readonly watchCount: number;
-  /** The leader does not hear it, though it hears the leader: it serves nothing that needs the leader. */
-  readonly unheard: boolean;
-  /** It receives the leader's heartbeats but not its log entries: it serves nothing that needs the leader. */
-  readonly stalled?: boolean;
-  /** Too little space is left on the disk of its data directory: free some, or puts will soon be refused. */
-  readonly diskLow: boolean;
   /**
-   * Its state nearly fills the memory that its process may use: beyond that, puts are refused, as for disks.
+   * The node receives the leader's messages, but the leader does not receive the node's. The node rejects
+   * requests that need the leader.
    */
+  readonly unheard: boolean;
+  /**
+   * The node receives the leader's heartbeats but not its log entries. It rejects requests that need the
+   * leader.
+   */
+  readonly stalled?: boolean;
+  /** The disk of its data directory is almost full. Free some space, or puts will soon be rejected. */
+  readonly diskLow: boolean;
+  /** The process is close to its memory limit. As with a full disk, puts will soon be rejected. */
   readonly memoryLow: boolean;
 }
 

@@ -5,31 +5,31 @@ export { type Outcome, OwnershipLost, QuorateError, type QuorateErrorCode } from
 // One class for each code of `errorDefinitions`: `wire-error.ts` does not compile when one is missing. All
 // are public. CompareFailed, which has an entry, is in `kv/`.
 
-/** An argument is missing, malformed or out of its bounds. */
+/** An argument is missing, malformed or out of range. */
 export class InvalidArgument extends errorClass("INVALID_ARGUMENT") {}
 
-/** A value, request or transaction is over its limit. */
+/** A value, request or transaction exceeds its size limit. */
 export class TooLarge extends errorClass("TOO_LARGE") {}
 
-/** The lease does not exist: it expired, was revoked, or never was. */
+/** The lease expired, was revoked, or never existed. */
 export class LeaseNotFound extends errorClass("LEASE_NOT_FOUND") {}
 
-/** A lease of that id exists already. */
+/** A lease with this ID already exists. */
 export class LeaseExists extends errorClass("LEASE_EXISTS") {}
 
 /**
- * The session ended; its keys and locks are gone. The client opens a new one by itself, unless
- * `reopenSession` is false: then connect again.
+ * The session expired, and its keys and locks were deleted. The client opens a new session automatically. If
+ * `reopenSession` is false, connect again.
  */
 export class SessionExpired extends errorClass("SESSION_EXPIRED", OwnershipLost) {}
 
-/** The result of the sequence was already acknowledged and forgotten. */
+/** The client already acknowledged the result for this sequence number, and the server discarded it. */
 export class SequenceForgotten extends errorClass("SEQUENCE_FORGOTTEN") {}
 
-/** The ownership named by the fence is not held under its token. */
+/** The fencing token is stale: the lock or leadership is no longer held under it. */
 export class Fenced extends errorClass("FENCED", OwnershipLost) {}
 
-/** The asked revision was compacted away. */
+/** The requested revision was compacted. */
 export class Compacted extends errorClass("COMPACTED") {
   /** The compacted revision, the oldest that can still be read or watched from; 0 when unknown. */
   readonly revision: number;
@@ -39,9 +39,9 @@ export class Compacted extends errorClass("COMPACTED") {
   }
 }
 
-/** The asked revision has not happened yet. */
+/** The requested revision is newer than the current one. */
 export class FutureRevision extends errorClass("FUTURE_REVISION") {
-  /** The current revision of the node that answered, 0 when unknown. */
+  /** The current revision of the responding node; 0 if unknown. */
   readonly revision: number;
   constructor(message: string, revision: number, options?: ErrorOptions) {
     super(message, options);
@@ -49,7 +49,7 @@ export class FutureRevision extends errorClass("FUTURE_REVISION") {
   }
 }
 
-/** No leader that a majority follows could be reached in time. */
+/** The client could not reach a leader that has a quorum before the deadline. */
 export class NoQuorum extends errorClass("NO_QUORUM") {}
 
 /**
@@ -68,9 +68,9 @@ export interface MutationId {
 /** The mutation may or may not have been applied. It will not be sent again. */
 export class OutcomeUnknown extends errorClass("OUTCOME_UNKNOWN") {
   /**
-   * Pass this to `Quorate.outcome` to learn what happened. Undefined when that cannot be found out, as for a
-   * client without a session, and for the release of a lock or leadership: the client goes on releasing it by
-   * itself, and asking would stop that.
+   * Pass this to `Quorate.outcome` to find out whether the mutation was applied. Undefined for a client
+   * without a session. Also undefined for the release of a lock or leadership, because the client keeps
+   * retrying the release, and querying its outcome would cancel it.
    */
   readonly mutation: MutationId | undefined;
   constructor(message: string, options?: ErrorOptions & { readonly mutation?: MutationId }) {
@@ -95,13 +95,13 @@ export class Overloaded extends errorClass("OVERLOADED") {
 /** No endpoint could be reached, or the node is starting or stopping. */
 export class Unavailable extends errorClass("UNAVAILABLE") {}
 
-/** The deadline passed before an answer came. */
+/** The deadline expired before a response arrived. */
 export class DeadlineExceeded extends errorClass("DEADLINE_EXCEEDED") {}
 
 /** The caller's signal was aborted; its reason is the `cause`. */
 export class Cancelled extends errorClass("CANCELLED") {}
 
-/** A defect of the server, or an answer that the protocol does not allow. */
+/** A bug in the server, or a response that violates the protocol. */
 export class Internal extends errorClass("INTERNAL") {}
 
 /**
@@ -112,35 +112,37 @@ export class MembershipRefused extends errorClass("MEMBERSHIP_REFUSED") {}
 /** The put or transaction would exceed the quota of a subtree. The message names path and limit. */
 export class QuotaExceeded extends errorClass("QUOTA_EXCEEDED") {}
 
-/** The put or transaction would exceed the cluster's space. Deletes and compaction make room. */
+/** The put or transaction would exceed the cluster's storage limit. Delete keys and compact to free space. */
 export class SpaceExceeded extends errorClass("SPACE_EXCEEDED") {}
 
 /**
- * The session holds as many results for retries as it may. The client acknowledges what it can, and tries
- * again.
+ * The session has stored the maximum number of results for retries. The client acknowledges finished
+ * operations and retries.
  */
 export class SessionFull extends errorClass("SESSION_FULL") {}
 
-/** The cluster holds as many leases, sessions included, as it may. Those that end make room. */
+/**
+ * The cluster has reached its limit of leases and sessions. Retry after some have expired or been revoked.
+ */
 export class LeasesExceeded extends errorClass("LEASES_EXCEEDED") {}
 
 /** A put was to keep the value or lease of a key that does not exist. */
 export class KeyNotFound extends errorClass("KEY_NOT_FOUND") {}
 
 /**
- * The call or watch continues from a history that the nodes do not have: the cluster lost its data or was
- * restored from a backup, or another cluster answers at the endpoints. Revisions, leases and the like from
- * the old history mean nothing there: connect again and read everything anew.
+ * The cluster's history ID has changed: it lost its data or was restored from a backup, or the endpoints
+ * belong to another cluster. Earlier revisions, leases and fencing tokens are invalid. Connect again and
+ * reload all data.
  */
 export class HistoryChanged extends errorClass("HISTORY_CHANGED") {}
 
 /** Authentication is on, and the client has no valid token or certificate. */
 export class Unauthenticated extends errorClass("UNAUTHENTICATED") {}
 
-/** The client's user lacks a right that the call needs. */
+/** The client's user lacks a permission that the call requires. */
 export class PermissionDenied extends errorClass("PERMISSION_DENIED") {}
 
-/** What is wrong with a document, and where. */
+/** A validation error in a document. */
 export interface DocumentIssue {
   /** The name of the document. */
   readonly document: string;
@@ -153,7 +155,7 @@ export interface DocumentIssue {
 export class InvalidDocument extends errorClass("INVALID_DOCUMENT") {
   /** At least one. */
   readonly issues: readonly DocumentIssue[];
-  /** The revision of what was read; undefined for what was to be published. */
+  /** The revision of the invalid documents that were read; undefined if they were being published. */
   readonly revision: number | undefined;
   constructor(message: string, issues: readonly DocumentIssue[], revision: number | undefined) {
     super(message);

@@ -10,13 +10,14 @@ import type { DiscoveredService } from "../recipes/discovery/discovered-service.
 import { serviceConfigFor } from "./grpc-balancing.js";
 
 /**
- * What is needed from `experimental` of `@grpc/grpc-js` 1.14 or newer. It is passed in rather than imported:
- * a program may have another copy than the SDK, and each copy uses only the resolvers registered with it.
+ * The required part of the `experimental` export of `@grpc/grpc-js` 1.14 or newer. The caller passes it in
+ * because the application may use a different copy of grpc-js than the SDK, and each copy has its own
+ * resolvers.
  */
 export interface GrpcExperimental {
   /** Registers the class that resolves the targets of a scheme. */
   registerResolver(scheme: string, resolver: ResolverClass): void;
-  /** Converts an error into what resolvers report. */
+  /** Converts an error to the status that resolvers report. */
   statusOrFromError(error: { readonly code: number; readonly details: string }): object;
 }
 

@@ -10,7 +10,7 @@ const decoder = new TextDecoder("utf-8", { ignoreBOM: true });
 export class Entry {
   /** Absolute path, for example "/app/db/primary". */
   readonly path: string;
-  /** The value. Empty when the call asked for keys only, or when `valueOmitted`. */
+  /** The value. Empty if the request was for keys only, or if `valueOmitted` is set. */
   readonly value: Uint8Array;
   /** Revision at which the key was created: it changes when a deleted key is created again. */
   readonly createRevision: number;
@@ -23,13 +23,13 @@ export class Entry {
   /** The id of the lease as decimal text, if it is negative or above 2^53 - 1, as those from etcd are. */
   declare readonly exactLease?: `${bigint}`;
   /**
-   * Name of the user who made this version. Empty when unknown: for changes made without credentials or by
-   * the cluster itself, and where the call asked for keys only.
+   * Name of the user who wrote this version. Empty for unauthenticated clients, for changes that the cluster
+   * made, and if the request was for keys only.
    */
   readonly user: string;
   /**
-   * The value was left out because a transaction's answer, of about 4 MiB, had no room for it: get the key
-   * alone.
+   * The value was omitted because the transaction's response reached its limit of about 4 MiB. Use `get` to
+   * read the value.
    */
   readonly valueOmitted: boolean;
 

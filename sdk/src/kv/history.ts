@@ -13,7 +13,7 @@ const service = grpcServiceDefinition(KVService);
 export interface HistoryOptions extends CallOptions {
   /** Only changes from this revision on. Default the oldest that is kept. */
   readonly fromRevision?: number | undefined;
-  /** Only changes up to this revision. Default the current one when the history is first asked for. */
+  /** The last revision to return. Default: the current revision when the iteration starts. */
   readonly toRevision?: number | undefined;
   /** The history that these revisions belong to: throws HistoryChanged when the nodes have another one. */
   readonly history?: string | undefined;

@@ -20,8 +20,8 @@ export type LeaseChoice = LeaseId | { readonly id: number } | "session";
 /** How fresh a read must be, and of which revision. */
 export interface ReadOptions extends CallOptions {
   /**
-   * `linearizable` (default): reflects every write acknowledged before the read began. `serializable`: the
-   * asked node's own state, which may lag; works without a quorum.
+   * `linearizable` (default) reflects every write that was acknowledged before the read began. `serializable`
+   * reads the local state of one node, which may be stale, and works without a quorum.
    */
   readonly consistency?: "linearizable" | "serializable" | undefined;
   /**
@@ -42,7 +42,7 @@ export interface ReadOptions extends CallOptions {
 
 /** Options of `get`. */
 export interface GetOptions extends ReadOptions {
-  /** Leave the value out, for which the right `list` is enough. Default false. */
+  /** Omit the value. The request then needs only the `list` permission. Default false. */
   readonly keysOnly?: boolean | undefined;
 }
 
@@ -52,13 +52,13 @@ export interface ListOptions extends ReadOptions {
   readonly recursive?: boolean | undefined;
   /** Most nodes to return; default, and with 0, the server's maximum. */
   readonly limit?: number | undefined;
-  /** Only what sorts after this path: the last one of the page before. */
+  /** List only paths that sort after this one, which is the last path of the previous page. */
   readonly after?: string | undefined;
   /** Leave the values out. Default false. */
   readonly keysOnly?: boolean | undefined;
 }
 
-/** What a put inside or outside a transaction can ask for. */
+/** Options of a put, inside or outside a transaction. */
 export interface PutFields {
   /** Lease to attach the key to. Default none: a put without one detaches the key. */
   readonly lease?: LeaseChoice | undefined;
@@ -71,9 +71,9 @@ export interface PutFields {
 /** Options of a mutation. */
 export interface MutationOptions extends CallOptions {
   /**
-   * Apply only while this ownership is held; otherwise the mutation fails with FENCED. Default none. Once the
-   * client has called `tryLock`, an explicit undefined is refused: it may be what `tryLock` returned for a
-   * lock that is taken.
+   * Apply the mutation only while this lock or leadership is held; otherwise it fails with FENCED. Default
+   * none. After the client has called `tryLock`, an explicit undefined is rejected, because it may be the
+   * result of a `tryLock` that failed.
    */
   readonly fence?: Ownership | undefined;
 }
@@ -84,7 +84,7 @@ export interface PutOptions extends PutFields, MutationOptions {
   readonly ifModRevision?: number | undefined;
 }
 
-/** What a delete inside or outside a transaction can ask for. */
+/** Options of a delete, inside or outside a transaction. */
 export interface DeleteFields {
   /** Also delete everything below the path. Default false. */
   readonly recursive?: boolean | undefined;

@@ -9,7 +9,7 @@ import type {
 import { Internal } from "../errors/quorate-error.js";
 import { Entry, entryOf } from "./entry.js";
 
-/** What a get found. */
+/** The result of a get. */
 export interface GetOutcome {
   /** The store's revision at the read. */
   readonly revision: number;
@@ -30,38 +30,36 @@ export interface ListedNode {
 /** One page of a list. */
 export interface Listing {
   /**
-   * The store's revision at the read, even if the list shows an earlier one. To read several pages as of one
-   * revision, ask for the later ones with the `revision` that the first asked for, or else with this one.
+   * The store's current revision, even if the list was read at an earlier one. To read several pages at one
+   * revision, pass the same `revision` option for each page, or this value if the first page had none.
    */
   readonly revision: number;
   /** The nodes, in path order. */
   readonly nodes: readonly ListedNode[];
   /**
-   * True when the limit, or the size of one answer (about 4 MiB), cut the page short: continue with `after`
-   * set to the last node's path.
+   * True if `limit` or the response size limit (about 4 MiB) truncated the page. To continue, set `after` to
+   * the path of the last node.
    */
   readonly more: boolean;
 }
 
-/** What a put did. */
+/** The result of a put. */
 export interface PutOutcome {
   /** The revision of the change. */
   readonly revision: number;
   /** The key written: of interest when it was sequential. */
   readonly path: string;
-  /** The entry before, if asked for and present. */
+  /** The previous entry, if it was requested and existed. */
   readonly previous: Entry | undefined;
 }
 
-/** What a delete did. */
+/** The result of a delete. */
 export interface DeleteOutcome {
   /** The store's revision after the call; unchanged when nothing was deleted. */
   readonly revision: number;
   /** How many keys were deleted. */
   readonly deleted: number;
-  /**
-   * The entries deleted, if asked for: in path order, about 4 MiB of them at most; `deleted` counts them all.
-   */
+  /** The deleted entries in path order, if requested, up to about 4 MiB. `deleted` has the full count. */
   readonly previous: readonly Entry[];
 }
 
@@ -73,7 +71,7 @@ export type TxnResult =
   | ({ readonly kind: "delete" } & DeleteOutcome)
   | ({ readonly kind: "txn" } & TxnOutcome);
 
-/** What a transaction did. */
+/** The result of a transaction. */
 export interface TxnOutcome {
   /** Whether every compare held, so that `then` was applied; otherwise `otherwise` was. */
   readonly succeeded: boolean;

@@ -29,7 +29,7 @@ export type TxnOp =
   | { readonly kind: "delete"; readonly path: string; readonly options: DeleteFields }
   | { readonly kind: "txn"; readonly spec: TxnBranches };
 
-/** What a list inside a transaction can ask for. */
+/** Options of a list inside a transaction. */
 export type TxnListOptions = Pick<ListOptions, "recursive" | "limit" | "after" | "keysOnly" | "revision">;
 
 /** The conditions and the two branches of a transaction. */

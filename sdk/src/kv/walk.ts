@@ -16,15 +16,15 @@ export interface Walk extends AsyncIterableIterator<Entry> {
   readonly revision: number | undefined;
 }
 
-/** What walking needs from a client. */
+/** The client methods that a walk uses. */
 export interface WalkedClient {
   get(path: string, options?: GetOptions): Promise<Entry | undefined>;
   list(path: string, options?: ListOptions): Promise<Listing>;
 }
 
 /**
- * Reads a key and everything below it, fetching each page only when it is needed, so that at most one is in
- * memory. All pages are read as of one revision: the one asked for, or that of the first page.
+ * Iterates over a subtree, fetching each page when it is needed, so that at most one page is in memory. All
+ * pages are read at the requested revision, or at that of the first page.
  */
 export function walkSubtree(client: WalkedClient, path: string, options: WalkOptions): Walk {
   return new SubtreeWalk(client, path, options);

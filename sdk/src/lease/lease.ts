@@ -15,8 +15,8 @@ import { LeaseKeeper } from "./lease-keeper.js";
 import type { Renewer } from "./renewer.js";
 
 /**
- * A lease: keys put with it are deleted together when it ends. Kept alive until it is revoked or the client
- * is closed.
+ * A lease. Its keys are deleted together when it expires or is revoked. The client renews it until it is
+ * revoked or the client is closed.
  *
  * @example
  * await using lease = await quorate.lease(15_000);
@@ -83,9 +83,9 @@ export class Lease extends Handle implements AsyncDisposable {
   }
 
   /**
-   * Aborted once the lease has ended, or may have expired by the client's own conservative clock. From then
-   * on the client no longer keeps it alive, so that its keys do not live on after the application has given
-   * the lease up for lost.
+   * Aborted once the lease is gone, or may have expired according to the client's conservative clock. The
+   * client then stops renewing it, so that its keys do not outlive a lease that the application considers
+   * lost.
    */
   get signal(): AbortSignal {
     return this.#lost.signal;
@@ -96,10 +96,10 @@ export class Lease extends Handle implements AsyncDisposable {
   }
 
   /**
-   * Ends the lease and deletes its keys. Succeeds if the lease is gone already. If the call is refused,
-   * because of its fence or for want of a quorum, nothing has happened: the lease lives on and is kept alive.
-   * After OutcomeUnknown the lease may be gone: it is no longer kept alive, `signal` is aborted, and the
-   * lease ends about a TTL later at the latest. You can call `revoke` again.
+   * Revokes the lease and deletes its keys. Succeeds if the lease is already gone. If the call is rejected
+   * because of a stale fence or a lost quorum, the lease is unchanged and the client keeps renewing it. After
+   * OutcomeUnknown the client stops renewing it and aborts `signal`, so the lease expires within about one
+   * TTL. It is safe to call `revoke` again.
    */
   async revoke(...given: [options?: MutationOptions]): Promise<void> {
     const [taken] = leaseCalls.revoke(...given);
@@ -114,7 +114,7 @@ export class Lease extends Handle implements AsyncDisposable {
     this.end(new LeaseNotFound(`lease ${this.id} was revoked`));
   }
 
-  /** Stops keeping the lease alive, without telling the servers: it ends by its TTL. */
+  /** Stops renewing the lease without notifying the servers, so that it expires after its TTL. */
   end(reason: QuorateError): void {
     if (this.#lost.signal.aborted) return;
     this.#lost.abort(reason);
@@ -123,8 +123,8 @@ export class Lease extends Handle implements AsyncDisposable {
   }
 
   /**
-   * Revokes the lease. A session or client that is gone is no error, since the lease then ends by its TTL.
-   * After any other error, too, the lease is no longer kept alive, since nobody is left to end it.
+   * Revokes the lease. An expired session or a closed client is not an error, because the lease then expires
+   * after its TTL. The client also stops renewing the lease after any other error.
    */
   async [Symbol.asyncDispose](): Promise<void> {
     try {

@@ -33,10 +33,7 @@ export interface SavedLease {
   readonly user: string;
 }
 
-/**
- * Leases by their ids, whoever granted them. Unlike `Quorate.lease`, these calls keep nothing alive: whoever
- * grants a lease renews it or lets it end.
- */
+/** Operations on any lease, by ID. Unlike `Quorate.lease`, these calls do not renew leases automatically. */
 export interface Leases {
   /**
    * All leases and sessions in the order of their ids, read page by page during iteration: not a snapshot.

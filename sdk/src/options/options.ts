@@ -10,10 +10,9 @@ import type { BackoffOptions } from "../process/backoff.js";
 export type ConnectionState = "connected" | "suspended" | "expired" | "closed";
 
 /**
- * What `onStateChange` is called with. Each session begins with `connected`. Then `suspended` and `resumed`
+ * The argument of `onStateChange`. Each session starts with `connected`. Then `suspended` and `resumed`
  * alternate; after `resumed` the state is `connected` again, with the same session. The session ends with
- * `expired`, `closed`, or one after the other. If a new session follows `expired`, it begins with `connected`
- * again.
+ * `expired`, `closed`, or both in that order. A new session after `expired` starts with `connected` again.
  */
 export type StateChange = ConnectionState | "resumed";
 
@@ -42,18 +41,18 @@ export interface ConnectOptions {
   /** How long `connect` tries before it fails, in milliseconds. Default 5,000. */
   readonly connectTimeoutMs?: number | undefined;
   /**
-   * The history to continue in, as an earlier client's `historyId` gave it: for bookmarks, revisions, leases
-   * and tokens that outlived that client. Every call fails with HistoryChanged if the nodes have another
-   * history. Default: the history named in the first answer.
+   * The history ID that the client expects, from an earlier client's `historyId`. Pass it when you reuse
+   * revisions, bookmarks, leases or fencing tokens from that client. Every call fails with HistoryChanged if
+   * the cluster has a different history ID. Default: the history ID in the first response.
    */
   readonly history?: string | undefined;
   /**
-   * Whether the client opens a new session by itself once one has expired. Calls then wait for the new
-   * session, as long as their timeouts allow; with false, every call fails with SessionExpired from then on.
-   * Whatever was under way or lived on the old session is lost with it: keys, locks and leaderships. A
-   * mutation whose outcome was unknown stays unknown. `onStateChange` is called with `expired`, then
-   * `connected`; by then `sessionId` and `sessionSignal` are those of the new session. A new session is never
-   * opened in another history. Default true.
+   * Whether the client opens a new session automatically after one expires. Calls then wait for the new
+   * session, up to their timeouts; if this is false, every later call fails with SessionExpired. In-flight
+   * calls, ephemeral keys, locks and leaderships of the old session are lost, and unknown outcomes stay
+   * unknown. `onStateChange` is called with `expired` and then `connected`, at which point `sessionId` and
+   * `sessionSignal` belong to the new session. The client never opens a new session under a different history
+   * ID. Default true.
    */
   readonly reopenSession?: boolean | undefined;
   /**
@@ -79,10 +78,10 @@ export interface ConnectOptions {
   /** Pauses between attempts, of operations and of connections. Default 20 ms to 1,000 ms. */
   readonly backoff?: Partial<BackoffOptions> | undefined;
   /**
-   * Whether the client connects to nodes that the servers tell it about: its session moves to the leader's
-   * endpoint and, when the nodes it was given are gone, the client uses the cluster's other members. A
-   * session hears of them at once; without one, the client asks every few seconds while it makes calls or
-   * watches. Default true.
+   * Whether the client connects to the endpoints that the servers advertise. If true, the session moves to
+   * the leader, and the client uses the other members when the configured nodes are gone. A client with a
+   * session is notified of endpoint changes immediately; one without a session polls every few seconds while
+   * it has calls or watches. Default true.
    */
   readonly followLeader?: boolean | undefined;
   /**
@@ -93,7 +92,7 @@ export interface ConnectOptions {
   readonly onStateChange?: ((change: StateChange) => void) | undefined;
 }
 
-/** What the thread needs that renews the session while the application's own is busy. */
+/** Options of the thread that renews the session while the application's thread is blocked. */
 export interface BusyOptions extends Pick<ConnectOptions, "tls"> {
   readonly busyForMs: number;
   readonly tokens: TokenSource | undefined;

@@ -29,18 +29,17 @@ export type MutationResult =
 /** The outcome of a mutation that was given up. */
 export type MutationOutcome =
   | { readonly kind: "applied"; readonly result: MutationResult }
-  /** It was not applied and never will be; `refusal` is why, where the servers refused it. */
+  /** The mutation was not applied and never will be. `refusal` is the error, if the servers rejected it. */
   | { readonly kind: "not-applied"; readonly refusal: QuorateError | undefined }
   /**
-   * Nobody knows any more: the session ended, or its result was not kept, because somebody asked before or
-   * the client has issued too many operations since. If it was not applied by now, it never will be.
+   * The result is no longer stored: the session ended, the outcome was already queried, or the client has
+   * issued too many operations since. If the mutation has not been applied, it never will be.
    */
   | { readonly kind: "forgotten" };
 
 /**
- * Asks for the outcome of a mutation. The answer is final because asking makes it so: a mutation that has not
- * been applied by then never will be. So the question can be repeated safely, and does not count as a
- * mutation when errors are classified.
+ * Queries the outcome of a mutation. The query prevents a pending mutation from being applied, so the outcome
+ * is final. The query is therefore idempotent, and is not treated as a mutation when errors are classified.
  */
 export async function outcomeOf(
   mutation: MutationId,

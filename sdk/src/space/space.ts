@@ -9,7 +9,7 @@ export interface QuotaLimits {
   readonly bytesMax?: number | undefined;
 }
 
-/** The quota of a subtree, and what the subtree holds. */
+/** The quota of a subtree, and its current usage. */
 export interface Quota {
   /** The subtree: this key and everything below it; "/" for all keys that begin with a slash. */
   readonly path: string;
@@ -22,7 +22,7 @@ export interface Quota {
   readonly bytes: number;
 }
 
-/** What a subtree holds. */
+/** The storage usage of a subtree. */
 export interface SubtreeStat {
   /** The revision that was counted. */
   readonly revision: number;
@@ -34,16 +34,16 @@ export interface SubtreeStat {
   /** Bytes that everything retained takes in the whole store, history included. */
   readonly spaceBytes: number;
   /**
-   * The limit of `spaceBytes`, 0 for none; 1 while puts are refused because too many nodes are almost out of
-   * space.
+   * The limit for `spaceBytes`; 0 for none. It is 1 while puts are rejected because too many nodes are almost
+   * out of space.
    */
   readonly spaceBytesMax: number;
 }
 
 /**
- * Quotas of subtrees: a key and everything below it. A put or transaction that would exceed the quota of any
- * subtree around a key fails with QuotaExceeded and changes nothing. Deletes, puts that do not add to what is
- * exceeded, and the ends of leases always pass.
+ * Quotas of subtrees. A put or transaction that would exceed the quota of any enclosing subtree fails with
+ * QuotaExceeded and changes nothing. Deletes, lease expiry, and puts that do not increase the exceeded amount
+ * are always allowed.
  *
  * ```ts
  * await quorate.quota.set("/tenants/a", { keysMax: 10_000, bytesMax: 16 * 1024 * 1024 });
@@ -59,6 +59,6 @@ export interface Quotas {
   get(path: string, options?: CallOptions): Promise<Quota | undefined>;
   /** All quotas, in path order, linearizably. */
   list(options?: CallOptions): Promise<Quota[]>;
-  /** Removes the quota of a subtree. It is no error if there is none. */
+  /** Removes the quota of a subtree. Removing a quota that does not exist is not an error. */
   delete(path: string, options?: MutationOptions): Promise<void>;
 }

@@ -3,7 +3,7 @@ import type { Entry } from "../kv/entry.js";
 /** What every event of a watch has. */
 interface Change {
   readonly path: string;
-  /** The entry before the change, when the watch asked for it and history still holds it. */
+  /** The entry before the change, if the watch requested it and that version has not been compacted. */
   readonly previous: Entry | undefined;
   /**
    * The revision of the change or, for an initial or synthesized event, of the state that it was taken from.
@@ -11,8 +11,8 @@ interface Change {
    */
   readonly revision: number;
   /**
-   * Name of the user who made the change, empty when that is not known: for changes without credentials,
-   * those that the cluster made itself, such as when a lease ends, and synthesized deletes.
+   * Name of the user who made the change. Empty for unauthenticated clients, for changes that the cluster
+   * made (such as lease expiry), and for synthesized deletes.
    */
   readonly user: string;
   /** Whether the event belongs to the initial snapshot. */
@@ -49,7 +49,7 @@ export interface WatchProgress {
   readonly initial: boolean;
 }
 
-/** What a watch delivers: marks only if asked for. */
+/** The items that a watch yields. Progress notifications are included only if requested. */
 export type Delivered = WatchEvent | WatchProgress;
 
 /** Options of `watch`. */
@@ -76,25 +76,25 @@ export interface WatchOptions {
   /** Deliver only events of these kinds; others are left out by the servers. Default both. */
   readonly events?: readonly WatchEvent["kind"][] | undefined;
   /**
-   * What to do when changes were compacted before they could be delivered, because the start lies too far
-   * back or no node was reached for too long. `fail` (default): the iteration throws Compacted. `relist`: the
-   * SDK reads what is watched as of one revision, compares it with what it has delivered, delivers the
-   * difference as synthesized events, and goes on from there. For that it remembers the path and mod revision
-   * of every watched key. A change of the history throws HistoryChanged with either setting.
+   * The behaviour when changes are compacted before they can be delivered, because the start revision is too
+   * old or no node was reachable for too long. With `fail` (default), the iteration throws Compacted. With
+   * `relist`, the SDK reads the watched keys at one revision, delivers the difference as synthesized events,
+   * and continues from there; for this it keeps the path and mod revision of every watched key in memory. A
+   * changed history ID throws HistoryChanged with either setting.
    */
   readonly onCompacted?: "fail" | "relist" | undefined;
   /**
-   * With `relist` and `fromRevision`: the paths that the application knew as of the revision before
-   * `fromRevision`. If the changes since then were compacted, those paths that no longer exist are delivered
-   * as deletes. Default: as far as the servers can tell.
+   * With `relist` and `fromRevision`: the paths that the application knew just before `fromRevision`. If
+   * later changes were compacted, those that no longer exist are delivered as deletes. Default: the paths
+   * that the servers can still determine.
    */
   readonly knownPaths?: Iterable<string> | undefined;
   /**
-   * How long the watch may go without a node that serves it, in milliseconds, before the iteration ends with
-   * NoQuorum or Unavailable rather than stay silent. A node that hangs is noticed earlier: mostly within two
-   * seconds, when the client's session leaves it, or after up to thirteen by a client without a session.
-   * Default 30,000: enough for several elections, and a rolling restart. With Infinity the watch waits, and
-   * goes on without a gap once a node serves it again, or ends with HistoryChanged when none can.
+   * Milliseconds that the watch may be without a working node before the iteration throws NoQuorum or
+   * Unavailable. A hung node is usually detected within two seconds by a client with a session, and within
+   * thirteen by a client without one. Default 30,000, which covers several elections or a rolling restart.
+   * With Infinity the watch waits indefinitely and resumes without a gap, or throws HistoryChanged if it
+   * cannot resume.
    */
   readonly unservedTimeoutMs?: number | undefined;
   /** Ends the iteration with Cancelled when aborted. */
@@ -104,8 +104,8 @@ export interface WatchOptions {
 /** Options of a `watch` that delivers progress marks too. */
 export interface ProgressWatchOptions extends WatchOptions {
   /**
-   * Deliver a mark after some seconds without events, so that the application knows how far it is; with
-   * `initial`, also one right after the current entries, even if there are none.
+   * Deliver a progress notification with the current revision after some seconds without events. With
+   * `initial`, also deliver one directly after the initial entries, even if there are none.
    */
   readonly progress: true;
 }
@@ -115,7 +115,10 @@ export interface WatcherOptions extends WatchOptions {
   readonly progress?: boolean | undefined;
 }
 
-/** A running watch: iterate it once. Leaving the loop, or disposing of it, ends it at the server. */
+/**
+ * A running watch, which can be iterated once. Leaving the loop or disposing of the watch cancels it on the
+ * server.
+ */
 export interface Watch<Event = WatchEvent> extends AsyncIterableIterator<Event>, AsyncDisposable {
   /** The history that `revision` belongs to: keep both together. Undefined while that is not known. */
   readonly history: string | undefined;

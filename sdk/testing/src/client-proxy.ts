@@ -2,7 +2,7 @@ import { once } from "node:events";
 import { connect, createServer, type Server, type Socket } from "node:net";
 import { setTimeout as sleep } from "node:timers/promises";
 
-/** What a test's clients connect to: forwards everything to a server, with the faults that the test wants. */
+/** The proxy that a test's clients connect to. It forwards traffic to a server and injects faults. */
 export class ClientProxy {
   readonly #server: Server;
   readonly #targetPort: number;
@@ -31,12 +31,12 @@ export class ClientProxy {
     return typeof address === "object" && address !== null ? address.port : 0;
   }
 
-  /** Ends all connections. */
+  /** Closes all connections. */
   drop(): void {
     for (const socket of [...this.#sockets]) socket.destroy();
   }
 
-  /** Whether new connections end at once. */
+  /** Whether new connections are closed immediately. */
   get refusing(): boolean {
     return this.#refusing;
   }

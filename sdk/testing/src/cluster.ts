@@ -32,10 +32,10 @@ const LOOKS_MAX = 250;
 const LOST_ANSWERS_MS = 150;
 
 /**
- * A cluster inside this process, for tests: the real servers, with their state in memory, and faults for them
- * and their connections to clients. Clients connect to `endpoints` as to any other cluster. It has room for 8
- * MiB, including history, which is dropped when room is needed. Close clients first: each would otherwise
- * look for the cluster for seconds.
+ * An in-process cluster for tests. It runs the real servers with their state in memory, and can inject faults
+ * into them and into client connections. Clients connect to `endpoints` as usual. The cluster stores up to 8
+ * MiB including old versions, which it compacts when it needs space. Close clients before the cluster, or
+ * each will spend seconds trying to reconnect.
  *
  * @example
  * await using cluster = await startCluster();
@@ -76,12 +76,12 @@ export class TestCluster implements AsyncDisposable {
     }
   }
 
-  /** Ends all connections of clients, which may connect again at once. */
+  /** Closes all client connections. Clients can reconnect immediately. */
   dropConnections(): void {
     for (const proxy of this.#parts.proxies) proxy.drop();
   }
 
-  /** Whether clients may connect. Setting it to false ends all connections of clients, and every new one. */
+  /** Whether clients can connect. Setting this to false closes all existing and new client connections. */
   get reachable(): boolean {
     return this.#parts.proxies.every(({ refusing }) => !refusing);
   }
@@ -103,9 +103,9 @@ export class TestCluster implements AsyncDisposable {
   }
 
   /**
-   * Runs `work` so that its requests are carried out but the answers get lost: what the servers send
-   * meanwhile is dropped, and then the connections end. Settles as `work` does, whose client reconnects and
-   * finds out.
+   * Runs `work` so that its requests are applied but the responses are lost: the proxy drops the servers'
+   * traffic and then closes the connections. Settles with `work`, whose client reconnects and retrieves the
+   * results.
    */
   async loseAnswers<T>(work: () => T): Promise<T> {
     for (const proxy of this.#parts.proxies) proxy.losing = true;
@@ -118,15 +118,15 @@ export class TestCluster implements AsyncDisposable {
     return begun.work;
   }
 
-  /** Ends the session of a client, by its `sessionId`, with all that lives on it. */
+  /** Expires the session with this `sessionId`, which deletes its keys and releases its locks. */
   async expireSession(sessionId: number): Promise<void> {
     await this.#operator.revokeLease(sessionId);
   }
 
   /**
-   * Advances the servers' clock for leases and sessions by `ms`, at most 20,000 a second. Leases with a
-   * shorter TTL end, including the sessions of running clients, since those renew them by the real clock:
-   * give clients that must keep theirs a longer `sessionTtlMs`. All clusters of a process share one clock.
+   * Advances the servers' lease clock by `ms`, at a rate of at most 20,000 ms per second. Leases with a
+   * shorter TTL expire. This includes the sessions of running clients, which renew by the real clock, so give
+   * clients that must survive a longer `sessionTtlMs`. All clusters in a process share one clock.
    */
   async advance(ms: number): Promise<void> {
     checkMs("cluster.advance", ms);
@@ -183,7 +183,7 @@ export class TestCluster implements AsyncDisposable {
     }
   }
 
-  /** Deletes what `fillSpace` has written, and resolves when there is room again. */
+  /** Deletes the keys that `fillSpace` wrote, and resolves when writes are accepted again. */
   async freeSpace(): Promise<void> {
     await this.#operator.delete(fillerPath, { recursive: true });
     // Deleted data takes room until the servers compact it. Before that they accept one put, to have a

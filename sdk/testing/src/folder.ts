@@ -23,9 +23,7 @@ const removeAll = (): void => {
   for (const folder of used) rmSync(folder, { recursive: true, force: true });
 };
 
-/**
- * Makes a folder for the logs of the servers: in memory, if the system has a memory folder with enough room.
- */
+/** Creates a directory for the servers' logs, on a RAM disk if the system has one with enough space. */
 export async function makeFolder(): Promise<string> {
   const parent = (await hasMemory()) ? memoryFolder : tmpdir();
   await removeStale(parent);

@@ -5,9 +5,7 @@ import { removeFolder } from "./folder.js";
 import { freePorts } from "./ports.js";
 import type { InProcessServer, ServerBundle } from "./server-bundle.js";
 
-/**
- * Servers take a larger step of the clock for a standstill of their process, during which no lease may end.
- */
+/** Servers treat a larger clock step as a process pause, during which no lease may expire. */
 export const CLOCK_STEP_MS = 400;
 export const HEARTBEAT_MS = 20;
 const ELECTION_TIMEOUT_MS = 200;
@@ -16,7 +14,7 @@ const ELECTION_TIMEOUT_MS = 200;
  * stays free.
  */
 const SPACE_BYTES = 8_388_608;
-/** Any key will do: only the answer counts. */
+/** Only the response matters, so this can be any key. */
 export const readyPath = "/quorate-testing/ready";
 
 /** The servers of a cluster, and the proxies between them and their clients. */
@@ -71,7 +69,7 @@ export class Parts {
     return operator;
   }
 
-  /** Stops what was started, and leaves nothing behind. Never rejects. */
+  /** Stops the servers and removes their files. Never rejects. */
   async stop(): Promise<void> {
     for (const proxy of this.proxies) proxy.close();
     await Promise.allSettled(this.#servers.map((server) => server.stop()));

@@ -11,7 +11,7 @@ const PORT_MAX = 32_000;
 /** Far more than ports in use could explain. */
 const FAILURES_MAX = 100;
 
-/** Returns `count` different ports of this machine that nobody listens on. */
+/** Returns `count` distinct free local ports. */
 export async function freePorts(count: number): Promise<number[]> {
   const ports = new Set<number>();
   for (let failures = 0; ports.size < count; ) {

@@ -3,7 +3,7 @@ export interface InProcessServer {
   stop(): Promise<void>;
 }
 
-/** What the bundle of the server offers: `server/src/in-process.ts`. */
+/** The exports of the server bundle; see `server/src/in-process.ts`. */
 export interface ServerBundle {
   startInProcess(
     options: Readonly<Record<string, string>>,

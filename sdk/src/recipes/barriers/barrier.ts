@@ -19,8 +19,8 @@ import { barrierCalls } from "./arguments.js";
 import { arrive, withdraw } from "./arrival.js";
 
 /**
- * One party's place in a round of a double barrier: a given number of parties enter together, and go on
- * together once all have left.
+ * One party in a round of a double barrier: a fixed number of parties enter together, and continue together
+ * once all have left.
  *
  * Each party puts a sequential entry below the barrier's key, on its session. Once enough are waiting, the
  * first one writes the number of the round into the entries of all parties of the round, in one transaction.

@@ -10,7 +10,7 @@ import { untilDeadline } from "../../process/timeout.js";
 import type { Watch, WatchOptions } from "../../watch/watch-event.js";
 import type { AcquireOptions } from "../ownership/options.js";
 
-/** What waiting for a condition needs from a client, across any number of sessions. */
+/** The client methods that `until` uses, across any number of sessions. */
 export interface ConditionClient {
   /** Reads a key, and returns the revision of the read with it. */
   read(path: string, options: ReadOptions): Promise<GetOutcome>;

@@ -9,11 +9,11 @@ export interface CacheOptions {
    * 30,000. Once open, it waits for as long as it takes; see `silentMs`.
    */
   readonly unservedTimeoutMs?: number | undefined;
-  /** Aborting it cancels the opening or, later, ends the cache with Cancelled. */
+  /** Aborting this signal cancels opening the cache or, once it is open, closes it with Cancelled. */
   readonly signal?: AbortSignal | undefined;
 }
 
-/** What a cache may hold. */
+/** The size limits of a cache. */
 export interface CacheLimits {
   readonly entriesMax: number;
   readonly bytesMax: number;

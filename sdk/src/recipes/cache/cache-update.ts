@@ -5,7 +5,7 @@ export interface CacheChange {
   readonly path: string;
   /** Undefined when the key is gone. */
   readonly entry: Entry | undefined;
-  /** What the cache had before; undefined when it had none. */
+  /** The previous entry in the cache; undefined if there was none. */
   readonly previous: Entry | undefined;
 }
 
@@ -15,6 +15,6 @@ export interface CacheUpdate {
   readonly changes: readonly CacheChange[];
   /** The revision of the new state. */
   readonly revision: number;
-  /** The history that `revision` belongs to. When it changes, revisions start anew. */
+  /** The history ID that `revision` belongs to. Revisions under different history IDs are not comparable. */
   readonly history: string | undefined;
 }

@@ -23,8 +23,7 @@ interface Waiter {
 }
 
 /**
- * A copy of a key and everything below it, kept up to date: what a program reads again and again can be read
- * here at once, without asking the cluster.
+ * A local copy of a subtree that is kept up to date. Reads are synchronous and do not contact the cluster.
  *
  * Invariant: whenever you look, the copy equals the whole subtree as it was at `revision` of `history`. It
  * never goes back to an older revision of the same history. While no node serves it, the copy stays as it is;
@@ -129,8 +128,9 @@ export class Cache extends Handle implements AsyncDisposable {
   }
 
   /**
-   * Calls `listener` after every change, once the cache and its indexes are up to date; the returned function
-   * unsubscribes it. What it throws becomes an uncaught exception, and does not disturb the cache.
+   * Calls `listener` after every change, once the cache and its indexes are up to date. Returns a function
+   * that unsubscribes it. An error from `listener` becomes an uncaught exception and does not affect the
+   * cache.
    */
   onChange(...given: [listener: (update: CacheUpdate) => void]): () => void {
     const [told] = cacheCalls.onChange(...given);
@@ -164,7 +164,7 @@ export class Cache extends Handle implements AsyncDisposable {
     }
   }
 
-  /** Ends the cache. Never rejects. */
+  /** Closes the cache. Never rejects. */
   async close(): Promise<void> {
     this.#end(new Closed(`cache ${this.#path}: closed`));
   }

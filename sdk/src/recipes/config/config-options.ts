@@ -7,9 +7,9 @@ export type ConfigOptions = Pick<CacheOptions, "unservedTimeoutMs" | "signal">;
 /** Options of `publish` and `rollback`. */
 export interface PublishOptions extends MutationOptions {
   /**
-   * Publish only if nobody has changed the configuration after this revision; otherwise CompareFailed.
-   * Default the revision shown. To replace an invalid state, which is not shown, give the `revision` of
-   * `problem`.
+   * Publish only if the configuration has not changed since this revision; otherwise reject with
+   * CompareFailed. Default: the revision of the current `documents`. To replace an invalid version, pass the
+   * `revision` of `problem`.
    */
   readonly ifRevision?: number | undefined;
   /** A note on the new state, for example who wanted it and why. */

@@ -27,7 +27,7 @@ import type { JsonSchema } from "./schemas.js";
 import { type Documents, issuesShown, type PublishedDocuments, type Schemas, validated } from "./schemas.js";
 import { type ConfigVersion, readStoredState, type StoredState } from "./stored-state.js";
 
-/** What a configuration needs from a client. */
+/** The client methods that a configuration uses. */
 export interface ConfigClient extends CachedClient {
   txn(spec: TxnSpec, options?: MutationOptions): Promise<TxnOutcome>;
 }
@@ -36,7 +36,7 @@ export interface ConfigClient extends CachedClient {
 export interface ConfigState<Of extends Schemas> {
   readonly documents: Documents<Of>;
   readonly revision: number;
-  /** The history that `revision` belongs to. When it changes, revisions start anew. */
+  /** The history ID that `revision` belongs to. Revisions under different history IDs are not comparable. */
   readonly history: string | undefined;
 }
 
@@ -109,7 +109,7 @@ export class Config<Of extends Schemas> extends Handle implements AsyncDisposabl
     return this.#current.documents;
   }
 
-  /** The revision at which the documents became what they are. */
+  /** The revision at which the current documents were written. */
   get revision(): number {
     return this.#current.revision;
   }
@@ -154,10 +154,10 @@ export class Config<Of extends Schemas> extends Handle implements AsyncDisposabl
   }
 
   /**
-   * Writes some of the documents at one revision, and keeps the resulting state among `versions`. Give
-   * undefined for a document to delete it. When this resolves, `documents` shows the change too, unless no
-   * node serves the cache. Throws InvalidDocument when a schema refuses a document, CompareFailed when
-   * somebody else published first, TooLarge, and whatever a transaction throws.
+   * Writes some of the documents atomically, and records the result in `versions`. Pass undefined for a
+   * document to delete it. When this resolves, `documents` includes the change, unless the cache cannot reach
+   * a node. Throws InvalidDocument if a schema rejects a document, CompareFailed if another client published
+   * first, TooLarge, or any error of a transaction.
    */
   async publish(
     ...given: [documents: PublishedDocuments<Of>, options?: PublishOptions]
@@ -174,8 +174,8 @@ export class Config<Of extends Schemas> extends Handle implements AsyncDisposabl
   }
 
   /**
-   * The JSON Schema that everybody who publishes keeps to, in any program and on the command line; undefined
-   * if there is none.
+   * The JSON Schema that is stored in the cluster and applies to every publisher, including the CLI;
+   * undefined if there is none.
    */
   get schema(): JsonSchema | undefined {
     const { schema } = this.#stored;
@@ -183,10 +183,9 @@ export class Config<Of extends Schemas> extends Handle implements AsyncDisposabl
   }
 
   /**
-   * Keeps a JSON Schema in the cluster, of an object of the documents by name: from then on nobody can
-   * publish documents that it refuses, whatever schemas they have themselves. `undefined` takes it away.
-   * Throws InvalidDocument when the present documents do not match it, and CompareFailed when somebody else
-   * publishes meanwhile.
+   * Stores a JSON Schema in the cluster for an object that maps names to documents. Every later publish must
+   * match it, in addition to the publisher's own schemas. `undefined` removes it. Throws InvalidDocument if
+   * the current documents do not match it, and CompareFailed if another client publishes concurrently.
    *
    * @example
    * await config.keepSchema(z.toJSONSchema(z.object({ limits: z.object({ requests: z.number() }) })));
@@ -240,8 +239,8 @@ export class Config<Of extends Schemas> extends Handle implements AsyncDisposabl
   }
 
   /**
-   * Publishes all documents again as they were in a state that is kept. Throws CompareFailed if somebody has
-   * changed the configuration since the newest state that was seen here, valid or not.
+   * Publishes all documents of an earlier version again. Throws CompareFailed if the configuration has
+   * changed since the newest version, valid or not, that this client has seen.
    */
   async rollback(
     ...given: [revision: number, options?: PublishOptions]

@@ -98,9 +98,9 @@ export class DiscoveredService extends Handle implements AsyncDisposable {
   }
 
   /**
-   * Tells that an instance has failed you: it could not be reached, or gave no answer. It is not picked for a
-   * second, and for longer each time that it fails again, up to half a minute; unless no other is left. For
-   * errors that every instance would answer with, do not call this.
+   * Reports that an instance was unreachable or did not respond. The instance is not picked for one second,
+   * and for longer after each further failure, up to 30 seconds, unless it is the only one left. Do not call
+   * this for errors that every instance would return.
    */
   reportFailure(...given: [instance: Pick<ServiceInstance, "id" | "address">]): void {
     const [{ id, address }] = discoveredServiceCalls.reportFailure(...given);
@@ -110,8 +110,8 @@ export class DiscoveredService extends Handle implements AsyncDisposable {
   }
 
   /**
-   * Calls `listener` with all instances after every change; the returned function unsubscribes it. What it
-   * throws becomes an uncaught exception, and disturbs nothing else.
+   * Calls `listener` with all instances after every change. Returns a function that unsubscribes it. An error
+   * from `listener` becomes an uncaught exception and does not affect discovery.
    */
   onChange(...given: [listener: (instances: readonly ServiceInstance[]) => void]): () => void {
     const [told] = discoveredServiceCalls.onChange(...given);

@@ -39,7 +39,7 @@ export class HealthCheck {
     }, this.#options.intervalMs);
   }
 
-  /** Also gives up the check under way. */
+  /** Also abandons the check in progress. */
   stop(): void {
     this.#stopped = true;
     clearTimeout(this.#timer);

@@ -3,7 +3,7 @@ import type { Entry } from "../../kv/entry.js";
 /** Whether an instance takes work. Only one that is `up` is picked. */
 export type InstanceStatus = "up" | "unhealthy" | "draining";
 
-/** What an instance reports about itself. */
+/** The details that an instance publishes. */
 export interface InstanceDetails {
   /** Where it is reached: "host:port", or whatever its callers understand. */
   readonly address: string;

@@ -1,7 +1,7 @@
 import type { CallOptions } from "../../process/call-options.js";
 import type { Check } from "./health-check.js";
 
-/** What an instance may change while it is registered. */
+/** The details that an instance can change while it is registered. */
 export interface InstanceUpdate {
   /** Anything that its callers want to know, as text: a version, a zone. Default nothing. */
   readonly metadata?: Readonly<Record<string, string>> | undefined;

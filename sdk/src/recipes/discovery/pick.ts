@@ -16,7 +16,7 @@ export interface PickOptions {
   readonly key?: string | undefined;
 }
 
-/** Chooses an instance; undefined when there are none. Each picker takes turns independently. */
+/** Chooses an instance; undefined if there are none. Each picker has its own rotation. */
 export class Picker {
   readonly #random: () => number;
   #turn: number;

@@ -11,9 +11,9 @@ import type { InstanceUpdate, LeaveOptions, RegisterOptions } from "./options.js
 import { PersistentKey } from "./persistent-key.js";
 
 /**
- * A registered instance of a service. If its session expires or somebody deletes its key, it is registered
- * again automatically. It disappears when the program ends: at once after `leave` or the client's `close`,
- * otherwise once the session's TTL has passed.
+ * A registered instance of a service. If its session expires or its key is deleted, it is registered again
+ * automatically. It is removed immediately by `leave` or the client's `close`, and after the session's TTL if
+ * the application exits without them.
  *
  * @example
  * await using registration = await quorate.register("/services/orders", "10.0.0.7:8080");
@@ -104,9 +104,8 @@ export class Registration extends Handle implements AsyncDisposable {
   }
 
   /**
-   * Changes what callers see of it; fields left out stay as they are. Resolves once the change is written,
-   * which may have to wait for a new session. Rejects with why it was refused, or with the reason of
-   * `signal`.
+   * Updates the instance's details; omitted fields are unchanged. Resolves once the change is written, which
+   * may have to wait for a new session. Rejects with the server's error, or with the reason of `signal`.
    */
   async update(...given: [update: InstanceUpdate]): Promise<void> {
     const [update] = registrationCalls.update(...given);
@@ -124,9 +123,9 @@ export class Registration extends Handle implements AsyncDisposable {
   }
 
   /**
-   * Stops the instance from being picked, waits for the drain time so that callers that picked it before can
-   * still be served, and then deletes it. Rejects with OutcomeUnknown when no node answers in time; the
-   * deletion then goes on in the background, and another call waits for it again.
+   * Stops clients from picking the instance, waits for the drain time so that it can serve clients that
+   * already picked it, and then deletes it. Rejects with OutcomeUnknown if no node responds in time; the
+   * deletion then continues in the background, and another call waits for it again.
    */
   async leave(...given: [options?: LeaveOptions]): Promise<void> {
     const [{ drainMs = this.#drainMs }] = registrationCalls.leave(...given);

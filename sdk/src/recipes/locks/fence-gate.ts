@@ -9,14 +9,12 @@ const statement = (key: string, token: string): string =>
    RETURNING token`;
 
 /**
- * A fence for data outside the cluster, for example in a database: it refuses writes made there under a lock
- * or leadership once an owner with a higher token has written. In the transaction of every such write,
- * execute the statement for your database with the key and the token of the ownership, and pass the rows that
- * it returned to `check`.
+ * Fencing for data outside the cluster, such as a SQL database. It rejects a write once an owner with a
+ * higher token has written. In the transaction of every write, execute the statement for your database with
+ * the key and token of the lock or leadership, and pass the returned rows to `check`.
  *
- * Invariant: an owner that was overtaken can write no more, since the statement locks the row until the end
- * of the transaction. The owner with the highest token seen so far is let through: a new owner shuts out the
- * old one by its own first write.
+ * Invariant: a superseded owner cannot write, because the statement locks the row until the transaction ends
+ * and accepts only the highest token seen so far. A new owner's first write fences out the old owner.
  *
  * @example
  * db.exec(fenceGate.table);

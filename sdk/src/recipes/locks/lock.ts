@@ -24,7 +24,7 @@ export class Lock extends Held {
     return new Lock(await Contender.acquire(client, key, options.value ?? "", options));
   }
 
-  /** Takes the lock if nobody has it or waits for it; see `Quorate.tryLock`. */
+  /** Acquires the lock if it has no holder and no waiters; see `Quorate.tryLock`. */
   static async tryAcquire(client: QueueClient, key: string, options: LockOptions): Promise<Lock | undefined> {
     // Check first: an entry that is added and removed again could make another `tryLock` fail on a lock that
     // is free by then.

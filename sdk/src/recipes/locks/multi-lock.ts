@@ -63,7 +63,7 @@ export class MultiLock extends Handle implements AsyncDisposable {
     return this.#lost.signal;
   }
 
-  /** What is held, and whether it still is, as far as this client knows. */
+  /** Describes the lock, and whether this client believes that it still holds it. */
   toJSON(): Readonly<Record<string, unknown>> {
     return {
       locks: this.locks.map(({ key, token }): Ownership => ({ key, token })),

@@ -11,8 +11,8 @@ import { exclusiveTurn, type Turn, waitForDelete } from "../ownership/turn.js";
 import { atFirst, whileWaiting } from "../ownership/waiting.js";
 
 /**
- * A permit of a semaphore, held by this client. Fair: permits are given out in the order in which they were
- * asked for. Pass it as `fence` with every write that only a holder may do.
+ * A semaphore permit that this client holds. Permits are granted in FIFO order. Pass it as `fence` with every
+ * write that only a holder may make.
  *
  * Clients that want a permit queue for the turn to take the next one. The client whose turn it is waits until
  * a permit is free, and takes it under the fence of its turn. So a free permit wakes only one client, and

@@ -7,11 +7,11 @@ export interface AcquireOptions extends CallOptions {
   readonly timeoutMs?: number | undefined;
 }
 
-/** Who is told that a call has to wait for others. */
+/** A callback for calls that have to wait for other clients. */
 export interface WaitListener {
   /**
-   * Called once, when somebody else is seen to have the ownership, so that this call begins to wait. If it
-   * throws itself, that is an uncaught exception of the process. Default none.
+   * Called once when the call starts to wait because another client is the owner. An error from it becomes an
+   * uncaught exception. Default none.
    */
   readonly onWait?: (() => void) | undefined;
 }
@@ -30,7 +30,7 @@ export interface ReleaseRequestOptions extends CallOptions {
 
 /** A run of owned work that failed for a reason that passes. The work begins again. */
 export interface RunFailure {
-  /** What the work threw. */
+  /** The error that the work threw. */
   readonly error: QuorateError;
   /** Key of the lock, leadership or partition that it owned. */
   readonly key: string;
@@ -38,7 +38,7 @@ export interface RunFailure {
   readonly attempt: number;
 }
 
-/** What a call that begins its work again and again tells about it. */
+/** Callbacks of a call that restarts its work. */
 export interface RunListeners {
   /**
    * Called when the work failed for a reason that passes, before it begins again. If it throws itself, that
@@ -50,7 +50,10 @@ export interface RunListeners {
 
 /** Options of `runWhileLeading` and similar calls. */
 export interface RunOptions extends RunListeners {
-  /** Ends the run: stops the work through its own signal, waits for it, and gives the ownership up. */
+  /**
+   * Aborting this signal aborts the work's own signal, waits for the work, and releases the lock or
+   * leadership.
+   */
   readonly signal?: AbortSignal | undefined;
 }
 

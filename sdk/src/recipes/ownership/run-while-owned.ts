@@ -11,8 +11,9 @@ import { comesOfOutage } from "./outage.js";
 import type { SessionClient, SessionSource } from "./queue-client.js";
 
 /**
- * Work to do while something is owned. Stop soon after `signal` is aborted: somebody else may own it by then.
- * Pass the ownership as `fence` with every write that only its owner may do.
+ * Work to run while holding a lock or leadership. Stop promptly when `signal` is aborted, because another
+ * client may already be the owner. Pass the ownership as `fence` with every write that only the owner may
+ * make.
  */
 export type OwnedWork<Owned, Result> = (signal: AbortSignal, owned: Owned) => Result | Promise<Result>;
 
@@ -24,20 +25,18 @@ const FAILURES_TO_WARN = 3;
 
 /** Options of {@link runWhileOwned}. */
 interface RunWhileOwnedOptions extends RunOptions {
-  /** Whether the program has already stored something there. Default false. */
+  /** Whether the application has already stored data there. Default false. */
   readonly hasRoom?: boolean;
 }
 
 /**
- * Runs `work` whenever something is owned, and again each time that it was lost and acquired anew, on another
- * session if need be. `action` is the call that asks for it. Resolves with the result of `work` once that has
- * ended without losing the ownership, though it may have released it; or with undefined if `signal` was
- * aborted while nothing ran, or made the work fail. Rejects if it is refused at the very beginning, for lack
- * of a right or of space.
+ * Runs `work` after each acquisition, and acquires again after a loss, on a new session if necessary.
+ * `action` names the call. Resolves with the result of `work` if it returns without having lost the ownership
+ * (it may have released it). Resolves with undefined if `signal` was aborted between runs or made the work
+ * fail. Rejects if the first attempt is denied permission or storage is full.
  *
- * Invariants: only one run of the work is under way at a time, each with its own ownership and token. It has
- * ended before the next begins, and before this call settles. An outage ends a run at most: the work begins
- * again.
+ * Invariants: only one run of the work is in progress at a time, each with its own ownership and token. A run
+ * returns before the next starts and before this call settles. An outage aborts only the current run.
  */
 export async function runWhileOwned<Owned extends Held, Result>(
   sessions: SessionSource,
@@ -132,8 +131,8 @@ async function acquireInTheEnd<Owned>(
 }
 
 /**
- * Whether work that was told to stop failed because of that: a call it made refused to go on, or threw the
- * signal's reason.
+ * Whether the work failed because it was stopped: one of its calls was cancelled, or threw the signal's
+ * reason.
  */
 export function comesOfStopping(thrown: unknown, { reason }: AbortSignal): boolean {
   return errorsIn(thrown).every(

@@ -12,8 +12,8 @@ export interface PartitionsOptions extends CallOptions, RunListeners {
   /** Its share of the partitions relative to the other workers: a whole number from 1 to 1,000. Default 1. */
   readonly weight?: number | undefined;
   /**
-   * How long the work on a partition may go on after it was told to stop, in milliseconds. After that the
-   * partition is given up anyway, and fences refuse what the work still writes. Default 30,000.
+   * Milliseconds that the work on a partition may continue after its signal is aborted. The partition is then
+   * released anyway, and fencing rejects further writes. Default 30,000.
    */
   readonly drainMs?: number | undefined;
   /**
@@ -22,9 +22,9 @@ export interface PartitionsOptions extends CallOptions, RunListeners {
    */
   readonly settleMs?: number | undefined;
   /**
-   * Called when the worker should have partitions but has owned none for half a minute, and again after each
-   * further one. The error says what is in the way, as far as that is known. If it throws itself, that is an
-   * uncaught exception of the process. Default: a warning of the process, the first time.
+   * Called every 30 seconds while the worker should have partitions but owns none. The error gives the cause,
+   * if it is known. An error from this callback becomes an uncaught exception. Default: emit a process
+   * warning the first time.
    */
   readonly onIdle?: ((reason: QuorateError) => void) | undefined;
 }

@@ -126,9 +126,9 @@ export class PartitionWorker extends Handle implements AsyncDisposable {
   }
 
   /**
-   * Aborted once it has left the group: by `leave`, because its client was closed or its history changed,
-   * because somebody else joined under its id (Fenced), or because its work threw, with that error as the
-   * reason.
+   * Aborted once the worker has left the group: `leave` was called, the client was closed, the history ID
+   * changed, another worker joined with the same ID (Fenced), or the work threw, in which case its error is
+   * the reason.
    */
   get signal(): AbortSignal {
     return this.#over.signal;
@@ -145,9 +145,9 @@ export class PartitionWorker extends Handle implements AsyncDisposable {
   }
 
   /**
-   * Hands its partitions over to the other workers, and resolves once it has given up all of them. Rejects
-   * with the error of the work if that ended it. Called by the work itself, it resolves at once: the work has
-   * to end first.
+   * Hands the partitions over to the other workers, and resolves once all are released. Rejects with the
+   * work's error if that stopped the worker. If the work itself calls this, it resolves immediately, because
+   * the handover waits for the work to return.
    */
   leave(...given: []): Promise<void> {
     partitionWorkerCalls.leave(...given);

@@ -10,8 +10,8 @@ interface Assigned {
 }
 
 /**
- * A partition that this worker owns. Pass it as `fence` with every write of the work on it: the cluster
- * refuses those of an owner that was paused, or learned too late that it had to stop.
+ * A partition that this worker owns. Pass it as `fence` with every write for the partition, so that the
+ * cluster rejects writes from a former owner that was paused or notified late.
  */
 export class Partition extends Held {
   /** Its number, from 0. */

@@ -31,7 +31,7 @@ import { Claimant } from "./receive.js";
 /** The longest time before a message is delivered again, in milliseconds. */
 const RETRY_DELAY_MAX_MS = 3_600_000;
 
-/** What a message queue needs from a client, besides its session. */
+/** The client methods that a message queue uses, besides the session. */
 export interface MessageClient {
   list(path: string, options?: ListOptions): Promise<Listing>;
   put(path: string, value: string | Uint8Array, options?: PutOptions): Promise<PutOutcome>;
@@ -42,8 +42,8 @@ export interface MessageClient {
 /**
  * A queue of messages, each delivered at least once, and again until a receiver says that it is done.
  *
- * Invariant: a sent message is in the queue, or among the dead letters, until a receiver that has it calls
- * `done`. Nobody else gets it while its receiver's session lives.
+ * Invariant: a sent message stays in the queue or among the dead letters until its receiver calls `done`. No
+ * other receiver gets it while that receiver's session is alive.
  *
  * @example
  * const mail = quorate.queue("/queues/mail");
@@ -149,12 +149,13 @@ export class MessageQueue extends Handle {
   }
 
   /**
-   * Runs `work` on one message after the other. When `work` returns, the message is done, even if `work` was
-   * told to stop: if it has not finished then, let it throw, as `signal.throwIfAborted()` does. When it
-   * throws, the message is delivered again later. Ends when `signal` is aborted, once the work under way has
-   * ended, or after `countMax` messages; if no node answers then, the outcome of the last work is reported in
-   * the background. Rejects when the client is over, or if no message could ever be taken for lack of a right
-   * or of space: taking one writes two keys. If that begins later, it waits, and the process warns.
+   * Runs `work` on one message at a time. If `work` returns, the message is acknowledged, even if its signal
+   * was aborted; so unfinished work must throw, for example with `signal.throwIfAborted()`. If `work` throws,
+   * the message is redelivered later. Resolves after `countMax` messages, or when `signal` is aborted and the
+   * current work has returned. If no node responds at that point, the last outcome is reported in the
+   * background. Rejects if the client is closed, or if permission is denied or storage is full before the
+   * first message is received (receiving writes two keys). If that happens later, the call waits and emits a
+   * process warning.
    */
   async consume(...given: [work: OwnedWork<Message, unknown>, options?: ConsumeOptions]): Promise<void> {
     const [, { signal, concurrency = 1, countMax = Number.POSITIVE_INFINITY, ...failing }] =

@@ -24,8 +24,8 @@ export interface Claim {
 
 /**
  * A delivered message. It belongs to this receiver until the receiver reports the outcome or its session
- * ends. Pass it as `fence` with every write of the work on it: the cluster refuses those of a receiver that
- * was paused while somebody else got the message.
+ * ends. Pass it as `fence` with every write for the message, so that the cluster rejects writes from a
+ * receiver that was paused while the message was redelivered.
  *
  * @example
  * await using message = await mail.receive();
@@ -85,7 +85,10 @@ export class Message extends Handle implements Ownership, AsyncDisposable {
     return this.#claim.place.priority;
   }
 
-  /** Which delivery this is: 1 for the first, more if somebody may have worked on the message before. */
+  /**
+   * The delivery count: 1 for the first delivery, and higher if another receiver may already have processed
+   * the message.
+   */
   get attempt(): number {
     return this.#claim.attempt;
   }
@@ -95,9 +98,9 @@ export class Message extends Handle implements Ownership, AsyncDisposable {
   }
 
   /**
-   * Aborted once the outcome was reported, or once somebody else may get the message: then it is given back.
-   * A revoked session shows only with its next keepalive, up to a third of its TTL later; fences refuse at
-   * once.
+   * Aborted once the outcome has been reported, or once the message may be redelivered, in which case it is
+   * returned to the queue. The client notices a revoked session at its next keepalive, up to a third of the
+   * TTL later; fencing takes effect immediately.
    */
   get signal(): AbortSignal {
     // Looks at the session's clock, so that a process that was paused sees it even before its timers run.
@@ -109,7 +112,7 @@ export class Message extends Handle implements Ownership, AsyncDisposable {
     return this.#lost.signal;
   }
 
-  /** What was sent, as text. */
+  /** The message body as text. */
   text(): string {
     return this.#claim.entry.text();
   }
@@ -125,8 +128,9 @@ export class Message extends Handle implements Ownership, AsyncDisposable {
   }
 
   /**
-   * Removes the message for good. Rejects with Fenced when somebody else has it by now, or its outcome was
-   * reported before, and with OutcomeUnknown when no answer came: then it may be delivered again.
+   * Acknowledges the message, which deletes it. Rejects with Fenced if another receiver has it or its outcome
+   * was already reported. Rejects with OutcomeUnknown if there was no response; the message may then be
+   * redelivered.
    */
   done(...given: [options?: CallOptions]): Promise<void> {
     return this.#settle([], ...messageCalls.done(...given));
@@ -152,8 +156,8 @@ export class Message extends Handle implements Ownership, AsyncDisposable {
   }
 
   /**
-   * Gives it back at once, unless its outcome was reported. If that takes too long, it goes on in the
-   * background.
+   * Returns the message to the queue, unless its outcome was reported. If that takes too long, it continues
+   * in the background.
    */
   async [Symbol.asyncDispose](): Promise<void> {
     if (this.#retried !== undefined) await this.#retried;
@@ -184,8 +188,8 @@ export class Message extends Handle implements Ownership, AsyncDisposable {
 }
 
 /**
- * Gives a message back, and resolves once somebody else can have it. Never rejects. `unseen`: the claim came
- * too late for its receiver, so nobody saw the message; if it was the first claim at this place, it does not
+ * Returns a message to the queue, and resolves once another receiver can get it. Never rejects. `unseen`
+ * means that the claim completed too late for its receiver to see the message; a first claim then does not
  * count as a delivery.
  */
 export function giveBack(

@@ -49,7 +49,7 @@ export interface QueueCount {
 
 /** A message whose work threw. */
 export interface ConsumeFailure {
-  /** What it threw. */
+  /** The error that the work threw. */
   readonly error: unknown;
   /** Path of the message. */
   readonly path: string;
@@ -61,11 +61,11 @@ export interface ConsumeFailure {
 
 /** Options of `consume`. */
 export interface ConsumeOptions {
-  /** Ends the call: stops the work through its own signal, and waits for it. */
+  /** Aborting this signal aborts the work's own signal, waits for the work, and resolves the call. */
   readonly signal?: AbortSignal | undefined;
   /** How many messages are worked on at a time, from 1 to 1,000. Default 1. */
   readonly concurrency?: number | undefined;
-  /** Ends the call once this many messages are done; those whose work threw do not count. Default: no end. */
+  /** Resolve after this many messages have been processed successfully. Default: no limit. */
   readonly countMax?: number | undefined;
   /**
    * How long to wait before a message whose work threw is delivered again, in milliseconds: this long the

@@ -27,8 +27,8 @@ export interface CronRun extends Ownership {
 }
 
 /**
- * The work done at each due time; the signal is aborted when somebody else may do it next, or when it has to
- * end.
+ * The work to run at each scheduled time. The signal is aborted when the job is stopped, or when another
+ * process may take it over.
  */
 export type CronWork = (signal: AbortSignal, run: CronRun) => unknown;
 
@@ -39,10 +39,10 @@ interface RunRecord {
 }
 
 /**
- * Does `work` whenever it is due, in one of the programs that call this with the same key.
+ * Runs `work` at each scheduled time in one of the processes that call this with the same key.
  *
- * Invariant: for each due time, the work begins at most once, as long as the machines' clocks differ by less
- * than `clocksDifferMaxMs`. The run is recorded before it begins, under the lock of whoever does it.
+ * Invariant: the work starts at most once for each scheduled time, as long as the machines' clocks differ by
+ * less than `clocksDifferMaxMs`. The process that holds the lock records the run before starting it.
  */
 export async function everyCron(
   sessions: SessionSource,

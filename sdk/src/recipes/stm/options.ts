@@ -3,8 +3,8 @@ import type { PutFields } from "../../kv/options.js";
 /** Options of `ids`. */
 export interface IdOptions {
   /**
-   * How many numbers the client reserves at once, to give out without asking the cluster. Up to that many are
-   * lost when the program ends. Default 100.
+   * How many numbers the client reserves with one request. Up to that many are skipped when the application
+   * exits. Default 100.
    */
   readonly block?: number | undefined;
 }

@@ -12,7 +12,7 @@ import type { TransactionPutOptions } from "./options.js";
 import type { Snapshot } from "./snapshot.js";
 import type { Turns } from "./turns.js";
 
-/** What a transaction needs from a client. */
+/** The client methods that a transaction uses. */
 export interface TransactionClient {
   /** Reads a key, and says as of which revision. */
   read(path: string, options: ReadOptions): Promise<GetOutcome>;
@@ -27,14 +27,14 @@ export interface TransactionClient {
 
 interface Write {
   readonly operation: TxnOp;
-  /** What the transaction itself reads there from now on. */
+  /** The entry that later reads in this transaction return. */
   readonly entry: Entry | undefined;
 }
 
 /**
- * Carries the reads and writes of the function of `transact`. All reads are as of one revision, so that the
- * function never sees a state that never existed. Its own writes are visible to its later reads, and to
- * nobody else before the end.
+ * The reads and writes of a `transact` function. All reads use one revision, so the function sees a
+ * consistent snapshot. Its writes are visible to its own later reads, and to other clients only after the
+ * commit.
  */
 export class Transaction extends Handle {
   readonly #client: TransactionClient;
@@ -83,7 +83,7 @@ export class Transaction extends Handle {
     });
   }
 
-  /** Writes a key when the transaction ends. */
+  /** Writes a key when the transaction commits. */
   put(...given: [path: string, value: string | Uint8Array, options?: TransactionPutOptions]): void {
     const [path, value, options] = transactionCalls.put(...given);
     this.#checkOpen("put", path);
@@ -93,7 +93,7 @@ export class Transaction extends Handle {
     });
   }
 
-  /** Deletes a key when the transaction ends, if it exists then. */
+  /** Deletes a key, if it exists, when the transaction commits. */
   delete(...given: [path: string]): void {
     const [path] = transactionCalls.delete(...given);
     this.#checkOpen("delete", path);
@@ -101,8 +101,8 @@ export class Transaction extends Handle {
   }
 
   /**
-   * Carries out an operation when the transaction ends, such as `queue.sendOp` makes, after its own writes.
-   * What the transaction reads does not show it.
+   * Adds an operation, such as one from `queue.sendOp`, to run after the transaction's own writes when it
+   * commits. Reads in the transaction do not see its effect.
    */
   add(...given: [operation: TxnOp]): void {
     const [operation] = transactionCalls.add(...given);
@@ -110,7 +110,7 @@ export class Transaction extends Handle {
     this.#added.push(operation);
   }
 
-  /** The function has ended, and may not read or write any more. */
+  /** Rejects further reads and writes, because the function has returned. */
   end(): void {
     this.#ended = true;
   }
