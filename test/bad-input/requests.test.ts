@@ -30,7 +30,7 @@ interface Case {
 /** What is no path, and what the refusal says of it. */
 const badPaths: readonly (readonly [what: string, path: string, says: RegExp])[] = [
   ["an empty path", "", /missing/],
-  ["a relative path", "a/b", /begins with "\/"/],
+  ["a relative path", "a/b", /must begin with "\/"/],
   ["only slashes", "//", /slash|empty/],
   ["an empty segment", "/a//b", /empty segment/],
   ["a dot segment", "/a/./b", /"\." or "\.\."/],

@@ -77,7 +77,7 @@ it("keeps a JSON Schema in the cluster, which then holds for everybody who publi
   const refused = await config("set", web, "limits", "{requests: many}");
   expect(refused).toMatchObject({
     code: 1,
-    stderr: expect.stringContaining("its schema in the cluster refuses"),
+    stderr: expect.stringContaining("the schema stored in the cluster rejects"),
   });
   expect(await output("get", web, "limits", "-o", "yaml")).toBe("requests: 5\n");
   await output("schema", web, "--remove");

@@ -211,7 +211,7 @@ describe("wrong usage", () => {
       [["nonsense"], /nonsense/],
       [[], /command/],
       [["get"], /missing/],
-      [["get", "no-slash"], /begins with/],
+      [["get", "no-slash"], /must begin with/],
       [["get", "/x", "--revision", "-1"], /revision/],
       [["get", "/x", "--consistency", "eventual"], /consistency|eventual/],
       [["put", "/x"], /value/],

@@ -61,7 +61,7 @@ it("says why a node's certificate, or that of the command, is not accepted", asy
 
 it("tells a node that hangs from one that is gone, and from one that asks who calls", async () => {
   plain.signal(0, "SIGSTOP");
-  await expectReason(plain, [], /^no (?:connection|answer) within/);
+  await expectReason(plain, [], /^no (?:connection|response) within/);
   plain.signal(0, "SIGCONT");
   await using anybody = await plain.connect();
   await anybody.auth.enable();
@@ -77,5 +77,5 @@ it("ends with its answer, though the connection to a machine that drops packets 
   const endpoints = [`127.0.0.1:${silent.port}`];
   // The system would go on for more than two minutes.
   const { code, stderr } = await cliProcess(["status", "--timeout", "1s"], { endpoints });
-  expect([code, stderr]).toEqual([3, expect.stringMatching(/no (?:connection|answer) within/)]);
+  expect([code, stderr]).toEqual([3, expect.stringMatching(/no (?:connection|response) within/)]);
 });

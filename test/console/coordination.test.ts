@@ -18,7 +18,7 @@ describe.runIf(program !== undefined)("the page of coordination", () => {
     await page.getByRole("button", { name: "Ask", exact: true }).click();
     await eventually(() => holder.releaseRequested.aborted, "the request");
     expect(String(holder.releaseRequested.reason)).toContain("the disk is needed");
-    await card.getByText("somebody asks for it: the disk is needed").waitFor();
+    await card.getByText("another client requests its release: the disk is needed").waitFor();
     await site.quorate.requestRelease("/locks/handover", { note: "x".repeat(200) });
     await card.getByText("xxx").waitFor();
     await page.setViewportSize({ width: 390, height: 800 });

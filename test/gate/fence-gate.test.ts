@@ -27,10 +27,10 @@ describe("the gate on SQLite", () => {
     expect(state()).toBe("anew");
     write({ key: "/locks/other", token: 1 }, "another lock");
     expect(() => write({ ...next, token: 11 }, "late")).toThrow(
-      "/locks/report: somebody with a higher token than 11",
+      "/locks/report: an owner with a higher token than 11",
     );
     expect(state()).toBe("another lock");
-    expect(() => fenceGate.check({ ...next, shared: true }, [])).toThrow(/several own/);
+    expect(() => fenceGate.check({ ...next, shared: true }, [])).toThrow(/has shared owners/);
     db.close();
   });
 });

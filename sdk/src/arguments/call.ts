@@ -45,9 +45,12 @@ function refuseSurplus(parameters: readonly Argument<unknown>[], given: readonly
   const index = given.findIndex((each, at) => at >= parameters.length && each !== undefined);
   if (index < 0) return;
   const taken = parameters.map((each) => each.name).join(", ") || "nothing";
-  throw new Refusal(`the call takes ${taken}, and no more: got ${shown(given[index], { fields: true })}`, {
-    place: `argument ${index + 1}`,
-  });
+  throw new Refusal(
+    `too many arguments: the call takes ${taken}, but also got ${shown(given[index], { fields: true })}`,
+    {
+      place: `argument ${index + 1}`,
+    },
+  );
 }
 
 export function argument<T>(name: string, reader: Reader<T>): Argument<T> {

@@ -12,7 +12,7 @@ export const callOptions = optionsOf<CallOptions>({ timeoutMs: timeout, signal: 
 /** The path of a queue of contenders. Not the root directory, which is not a key that a fence could name. */
 export const queueKey: Reader<string> = (given) => {
   const key = absolutePath(given);
-  if (key === "/") throw new Refusal('expected a path of its own, as "/locks/a", got the root');
+  if (key === "/") throw new Refusal('expected a path below the root, such as "/locks/a", got "/"');
   return key;
 };
 

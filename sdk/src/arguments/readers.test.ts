@@ -34,10 +34,10 @@ describe("an argument", () => {
     ["half of a pair in a value", () => put("/a", "\ud83d"), "put: value: expected well-formed text"],
     ["half of a pair in a path", () => get("/\udc00"), "get: path: expected well-formed text"],
     ["a path that is none", () => get(undefined), "get: path: expected a string, got nothing"],
-    ["a relative path", () => watch("a"), 'watch: path: a path begins with "/"'],
-    ["a path of a directory", () => lock("/a/"), "lock: key: a path does not end with a slash"],
+    ["a relative path", () => watch("a"), 'watch: path: a path must begin with "/"'],
+    ["a path of a directory", () => lock("/a/"), "lock: key: a path must not end with a slash"],
     ["a class", () => until("/a", class {}), "until: condition: expected a function, got a class"],
-    ["the root as a lock", () => lock("/"), 'lock: key: expected a path of its own, as "/locks/a"'],
+    ["the root as a lock", () => lock("/"), 'lock: key: expected a path below the root, such as "/locks/a"'],
     [
       "no plain object",
       () => get("/a", new AbortController().signal),
@@ -82,7 +82,7 @@ describe("an argument", () => {
     [
       "a condition that answers later",
       () => until("/a", async () => false),
-      "until: condition: expected a function that answers at once, got an async one",
+      "until: condition: expected a synchronous function, got an async one",
     ],
     [
       "no kind of event",

@@ -14,7 +14,7 @@ const loneSurrogate = /\p{Surrogate}/u;
 
 function checkWellFormed(text: string): void {
   if (loneSurrogate.test(text)) {
-    throw new Refusal("expected well-formed text, got a string with half of a surrogate pair");
+    throw new Refusal("expected well-formed text, got a string with an unpaired surrogate");
   }
 }
 
@@ -22,7 +22,7 @@ function checkWellFormed(text: string): void {
 export function text(value: unknown): string {
   if (typeof value !== "string") throw unexpected("a string", value);
   if (value.length > bounds.textUnitsMax) {
-    throw new Refusal(`it has ${value.length} characters, at most ${bounds.textUnitsMax}`);
+    throw new Refusal(`too long: ${value.length} characters (at most ${bounds.textUnitsMax})`);
   }
   checkWellFormed(value);
   return value;
@@ -38,10 +38,10 @@ export function absolutePath(value: unknown): string {
   if (given === "") throw new Refusal("a path is missing");
   if (!given.startsWith("/"))
     throw new Refusal(
-      `a path begins with "/", got ${shown(given)}; a key of etcd's clients that does not has the name etcd:…`,
+      `a path must begin with "/", got ${shown(given)}; for an etcd key without a leading slash, use "etcd:KEY"`,
     );
   if (given.length > 1 && given.endsWith("/")) {
-    throw new Refusal(`a path does not end with a slash, got ${shown(given)}`);
+    throw new Refusal(`a path must not end with a slash, got ${shown(given)}`);
   }
   return given;
 }
@@ -49,7 +49,7 @@ export function absolutePath(value: unknown): string {
 /** The last part of a path. */
 export function pathSegment(value: unknown): string {
   const given = text(value);
-  if (given === "" || given.includes("/")) throw unexpected('a part of a path, without "/"', value);
+  if (given === "" || given.includes("/")) throw unexpected('a path segment without "/"', value);
   return given;
 }
 
@@ -81,12 +81,12 @@ export function bytesOrText(value: unknown): string | Uint8Array {
     copy.set(value);
     return copy;
   } catch (cause) {
-    throw new Refusal("its buffer was transferred elsewhere", { cause });
+    throw new Refusal("its buffer is detached (it was transferred to another thread)", { cause });
   }
 }
 
 function tooLong(length: number, unit: string): Refusal {
-  return new Refusal(`it has ${length} ${unit}, at most ${bounds.operationBytesMax} bytes are possible`, {
+  return new Refusal(`too large: ${length} ${unit} (at most ${bounds.operationBytesMax} bytes)`, {
     tooLarge: true,
   });
 }
@@ -103,7 +103,7 @@ function isWholeFrom(value: unknown, from: number): value is number {
 /** The id of a history. */
 export function historyId(value: unknown): string {
   if (typeof value !== "string" || !/^[0-9a-f]{16}$/.test(value)) {
-    throw unexpected("the id of a history, 16 hexadecimal digits as `historyId` tells it", value);
+    throw unexpected("a history ID of 16 hexadecimal digits, as in `historyId`", value);
   }
   return value;
 }
@@ -141,7 +141,7 @@ export function upTo(max: number): Reader<number> {
  */
 export function timeout(value: unknown): number | undefined {
   if (typeof value !== "number") {
-    throw unexpected("a number of milliseconds, or Infinity for no bound", value);
+    throw unexpected("a number of milliseconds, or Infinity for no limit", value);
   }
   if (Number.isNaN(value)) return undefined;
   return value > 0 ? value : bounds.durationMinMs;
@@ -194,7 +194,7 @@ export function callable<Given extends (...given: never[]) => unknown>(value: un
 export function callableAtOnce<Given extends (...given: never[]) => unknown>(value: unknown): Given {
   const given = callable<Given>(value);
   if (Object.prototype.toString.call(given) !== "[object AsyncFunction]") return given;
-  throw new Refusal("expected a function that answers at once, got an async one");
+  throw new Refusal("expected a synchronous function, got an async one");
 }
 
 function isCallable<Given>(value: unknown): value is Given {
@@ -224,10 +224,10 @@ export function listener<Told>(value: unknown): (told: Told) => void {
 export function textsByName(textsMax: number): Reader<Record<string, string>> {
   return (value) => {
     if (typeof value !== "object" || value === null || Array.isArray(value)) {
-      throw unexpected("an object of texts", value);
+      throw unexpected("an object with string values", value);
     }
     const given = Object.entries(value);
-    if (given.length > textsMax) throw new Refusal(`it has ${given.length} texts, at most ${textsMax}`);
+    if (given.length > textsMax) throw new Refusal(`too many strings: ${given.length} (at most ${textsMax})`);
     return Object.fromEntries(given.map(([name, each]) => [text(name), readAt(text, each, `.${name}`)]));
   };
 }
@@ -257,7 +257,7 @@ export function listOf<T>(reader: Reader<T>, itemsMax: number): Reader<T[]> {
     if (!Array.isArray(value)) throw unexpected("an array", value);
     const { length } = value;
     if (length > itemsMax)
-      throw new Refusal(`it has ${length} items, at most ${itemsMax}`, { tooLarge: true });
+      throw new Refusal(`too many items: ${length} (at most ${itemsMax})`, { tooLarge: true });
     // By index, so that holes count as missing items and no custom iterator runs.
     return Array.from({ length }, (_, index) => readAt(reader, value[index], `[${index}]`));
   };

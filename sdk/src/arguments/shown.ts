@@ -33,13 +33,13 @@ function shownObject(value: object, fields: boolean): string {
     if (name === "Promise") return "a Promise: is an `await` missing?";
     if (typeof name !== "string" || name === "" || name === "Object") {
       const names = fields ? Object.keys(value).join(", ") : "";
-      if (names === "") return isPlain(value) ? "an object" : "an object with a prototype of its own";
+      if (names === "") return isPlain(value) ? "an object" : "an object with a custom prototype";
       return `an object with ${names.slice(0, SHOWN_UNITS_MAX)}`;
     }
     return `an object of class ${name.slice(0, SHOWN_UNITS_MAX)}`;
   } catch {
     // A revoked proxy, or a getter that throws.
-    return "an object that cannot be looked at";
+    return "an object that cannot be inspected";
   }
 }
 

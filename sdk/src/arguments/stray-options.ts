@@ -25,9 +25,9 @@ export function warnOfStray(name: string, known: readonly string[]): void {
     meant !== undefined
       ? `did you mean \`${meant}\`?`
       : known.length === 0
-        ? "there are none here"
-        : `there are ${known.join(", ")}`;
-  process.emitWarning(`${said} is ignored, as this call has none of that name: ${advice}`, {
+        ? "this call has no options"
+        : `the options are ${known.join(", ")}`;
+  process.emitWarning(`unknown option ${said} is ignored: ${advice}`, {
     type: "QuorateWarning",
     code: "QUORATE_STRAY_OPTION",
   });

@@ -33,7 +33,7 @@ import type {
 export const token: Reader<string> = (given) => {
   const content = nonEmptyText(given);
   if (/^[\x21-\x7e]+$/.test(content)) return content;
-  throw new Refusal("expected a token, which has no spaces, line ends or characters beyond ASCII");
+  throw new Refusal("expected a token of ASCII characters without spaces or line breaks");
 };
 
 /** Characters of a token that a program makes itself: shorter ones could be guessed. */
@@ -49,7 +49,7 @@ const ownToken: Reader<string> = (given) => {
 /** A password. Messages never show what was given. */
 export const password: Reader<string> = (given) => {
   if (typeof given === "string" && given !== "" && given.length <= bounds.textUnitsMax) return given;
-  throw new Refusal("expected a password, which is a string that is not empty");
+  throw new Refusal("expected a password as a non-empty string");
 };
 
 const right = oneOf("list", "read", "watch", "write", "delete", "quota") satisfies Reader<Right>;

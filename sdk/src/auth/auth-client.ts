@@ -121,7 +121,7 @@ export class AuthClient implements Auth {
       ttlMs: BigInt(Math.ceil(ttlMs)),
     };
     const { token, secret } = await this.#change(service.createToken, request, options);
-    if (token === undefined) throw new Internal("auth.createToken: the answer has no token");
+    if (token === undefined) throw new Internal("auth.createToken: the response has no token");
     return { ...tokenOf(token), secret };
   }
 

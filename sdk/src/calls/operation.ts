@@ -30,12 +30,13 @@ export function unexpectedResponse(
   expected: OperationRequest["case"],
   response: OperationResponse,
 ): Internal {
-  return new Internal(`protocol violation: a ${response.case} answers a ${expected}`);
+  return new Internal(`protocol violation: got a ${response.case} response to a ${expected} request`);
 }
 
 /** Turns a wire result into a response or an error. */
 export function responseOf(result: OperationResult["result"]): OperationResponse | QuorateError {
-  if (result.case === undefined) return new Internal("the answer carries no case that this client knows");
+  if (result.case === undefined)
+    return new Internal("the response has a type that this client does not know");
   if (result.case === "error") return errorOfWire(result.value);
   return result;
 }
@@ -54,7 +55,7 @@ export function converted<T>(
     return convert(response);
   } catch (cause) {
     if (!isMutation(request)) throw cause;
-    const message = `${callName(request.case)}: the answer cannot be read: ${String(cause)}`;
+    const message = `${callName(request.case)}: cannot decode the response: ${String(cause)}`;
     throw new OutcomeUnknown(message, mutation === undefined ? { cause } : { cause, mutation });
   }
 }

@@ -82,11 +82,11 @@ export function sendUnary<Request extends Message, Response extends Message>(
         return { error: cancelled, fromServer: false };
       }
       if (late) {
-        const exceeded = new DeadlineExceeded(`${endpoint}: no answer within ${duration(timeoutMs)}`);
+        const exceeded = new DeadlineExceeded(`${endpoint}: no response within ${duration(timeoutMs)}`);
         return { error: exceeded, fromServer: false };
       }
       if (error !== null) return failureOfStatus(error, endpoint);
-      return { error: new Unavailable(`${endpoint}: no answer`), fromServer: false };
+      return { error: new Unavailable(`${endpoint}: no response`), fromServer: false };
     };
     const grpcCall = channel.makeUnaryRequest(
       method.path,

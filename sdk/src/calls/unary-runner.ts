@@ -101,7 +101,9 @@ export class UnaryRunner implements OperationRunner {
     const mutation = isMutation(request);
     const bytes = operationBytes(request);
     if (bytes > bounds.operationBytesMax) {
-      throw new TooLarge(`${request.case}: about ${bytes} bytes, at most ${bounds.operationBytesMax}`);
+      throw new TooLarge(
+        `${request.case}: the request is too large: about ${bytes} bytes (at most ${bounds.operationBytesMax})`,
+      );
     }
     switch (request.case) {
       case "get":
@@ -250,7 +252,7 @@ export class UnaryRunner implements OperationRunner {
     const { error, fromServer } = attempt.failure;
     if (call.mutation && attempt.sent && (!fromServer || leavesOpen(error))) {
       throw new OutcomeUnknown(
-        `${callName(call.method.path)}: sent, but no answer says what happened: ${error.message}`,
+        `${callName(call.method.path)}: the request was sent, but its outcome is unknown: ${error.message}`,
         { cause: error },
       );
     }
@@ -304,9 +306,12 @@ type EncodedCall<Request extends Message, Response extends Message> = UnaryCall<
  * history it was applied in.
  */
 function doneElsewhere(name: string, cause: QuorateError): OutcomeUnknown {
-  return new OutcomeUnknown(`${name}: it may have been applied in another history: ${cause.message}`, {
-    cause,
-  });
+  return new OutcomeUnknown(
+    `${name}: the request may have been applied before the history ID changed: ${cause.message}`,
+    {
+      cause,
+    },
+  );
 }
 
 /**
@@ -320,6 +325,8 @@ function encoded<Request extends Message, Response extends Message>({
   try {
     return method.requestSerialize(request);
   } catch (cause) {
-    throw new InvalidArgument(`${callName(method.path)}: it cannot be sent: ${String(cause)}`, { cause });
+    throw new InvalidArgument(`${callName(method.path)}: cannot send the request: ${String(cause)}`, {
+      cause,
+    });
   }
 }

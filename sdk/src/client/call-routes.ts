@@ -82,7 +82,7 @@ export class CallRoutes implements SessionSource, TransactionClient {
   checkFence(action: string, options: MutationOptions): void {
     if (!this.#triesLocks || !("fence" in options) || options.fence !== undefined) return;
     throw new InvalidArgument(
-      `${action}: options.fence: it is undefined, as \`tryLock\` returns it for a lock that is taken: leave it out to write without a fence`,
+      `${action}: options.fence is undefined, which \`tryLock\` returns when the lock is taken; omit the option to write without a fence`,
     );
   }
 

@@ -24,7 +24,7 @@ import type { ConnectOptions } from "../options/options.js";
 /** The endpoints given to a client. */
 export const endpoints: Reader<string[]> = (given) => {
   if (typeof given !== "string" && !Array.isArray(given)) {
-    throw unexpected('"host:port,host:port…" or an array of such', given);
+    throw unexpected('"host:port,host:port…" or an array of endpoints', given);
   }
   return parseEndpoints(typeof given === "string" ? text(given) : listOf(text, ENDPOINTS_MAX)(given));
 };
@@ -97,8 +97,9 @@ const anyConnectOptions = optionsOf<ConnectOptions>({
 /** How a client connects. */
 export const connectOptions = consistent(anyConnectOptions, (options) => {
   const { token, user: name, password: secret } = options;
-  if ((name === undefined) !== (secret === undefined)) throw new Refusal("user and password go together");
+  if ((name === undefined) !== (secret === undefined))
+    throw new Refusal("user and password must be given together");
   if (name !== undefined && token !== undefined) {
-    throw new Refusal("a client has a token, or user and password, not both", { place: ".token" });
+    throw new Refusal("give either a token, or a user and password, but not both", { place: ".token" });
   }
 });

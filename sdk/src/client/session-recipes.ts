@@ -62,7 +62,7 @@ export abstract class SessionRecipes extends Handle implements CachedClient {
     ...given: [key: string, name: string, work: OwnedWork<Leadership, Result>, options?: RunOptions]
   ): Promise<Result | undefined> {
     const [queue, candidate, , taken] = clientCalls.runWhileLeading(...given);
-    const refusals = new RefusalWarning(`runWhileLeading ${queue}: this program cannot lead`);
+    const refusals = new RefusalWarning(`runWhileLeading ${queue}: cannot campaign`);
     const lead = (client: SessionClient, waiting: AcquireOptions): Promise<Leadership> =>
       refusals.of(Leadership.campaign(client, queue, candidate, waiting));
     return runWhileOwned(this.routes, "runWhileLeading", lead, given[2], taken);
@@ -72,7 +72,7 @@ export abstract class SessionRecipes extends Handle implements CachedClient {
     ...given: [key: string, work: OwnedWork<Lock, Result>, options?: RunLockedOptions]
   ): Promise<Result | undefined> {
     const [queue, , { value, ...taken }] = clientCalls.runWhileLocked(...given);
-    const refusals = new RefusalWarning(`runWhileLocked ${queue}: this program cannot get the lock`);
+    const refusals = new RefusalWarning(`runWhileLocked ${queue}: cannot acquire the lock`);
     const lock = (client: SessionClient, waiting: AcquireOptions): Promise<Lock> =>
       refusals.of(Lock.acquire(client, queue, { ...waiting, value }));
     return runWhileOwned(this.routes, "runWhileLocked", lock, given[1], taken);

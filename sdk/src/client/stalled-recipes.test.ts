@@ -24,7 +24,7 @@ function useUpQuota(node: FakeNode): () => string[] {
   return () =>
     warn.mock.calls
       .map(([message]) => String(message))
-      .filter((message) => message.includes("until this is mended"))
+      .filter((message) => message.includes("until this is fixed"))
       .map((message) => message.split(":")[0] ?? "")
       .sort();
 }

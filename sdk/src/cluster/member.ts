@@ -29,7 +29,7 @@ export function hexId(id: bigint): string {
 
 /** Converts a member from a response. */
 export function memberOf(message: MemberMessage | undefined): Member {
-  if (message === undefined) throw new Internal("the server's answer names no member");
+  if (message === undefined) throw new Internal("the server's response has no member");
   const { name, peerAddress, clientEndpoint, learner, leader, format, zone, leaderPriority } = message;
   const memberId = hexId(message.memberId);
   return { name, memberId, peerAddress, clientEndpoint, learner, leader, format, zone, leaderPriority };

@@ -49,7 +49,7 @@ function connectionSecurity(tls: boolean | TlsOptions | undefined): ChannelSecur
   }
   const { ca, cert, key, serverName } = tls === true ? {} : tls;
   if ((cert === undefined) !== (key === undefined)) {
-    throw new InvalidArgument("connect: options.tls: cert and key go together");
+    throw new InvalidArgument("connect: options.tls: cert and key must be given together");
   }
   const context = contextOf({
     ...(ca === undefined ? {} : { ca: Buffer.from(ca) }),

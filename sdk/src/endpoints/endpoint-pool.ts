@@ -16,7 +16,7 @@ export function parseEndpoints(endpoints: string | readonly string[]): string[] 
   const unique = [...new Set(list.filter((part) => part !== ""))];
   if (unique.length === 0) throw new InvalidArgument("no endpoint given: expected host:port[,host:port…]");
   if (unique.length > ENDPOINTS_MAX)
-    throw new InvalidArgument(`${unique.length} endpoints, at most ${ENDPOINTS_MAX}`);
+    throw new InvalidArgument(`too many endpoints: ${unique.length} (at most ${ENDPOINTS_MAX})`);
   for (const endpoint of unique) {
     const port = /^(?:\[[0-9a-fA-F:.]+\]|[^\s:/]+):(\d{1,5})$/.exec(endpoint)?.[1];
     if (port === undefined || Number(port) < 1 || Number(port) > 65_535) {

@@ -43,7 +43,7 @@ export class HistoryBinding {
     if (wanted === undefined) return this.#id;
     if (this.#id === "" || this.#id === wanted) return wanted;
     throw new HistoryChanged(
-      `the call goes on from the history ${wanted}, and this client from ${this.#id}: what was read from ${wanted} does not go on here; read anew`,
+      `the call expects history ID ${wanted}, but this client is bound to ${this.#id}; revisions from ${wanted} are not valid here, so read the data again`,
     );
   }
 
@@ -59,7 +59,7 @@ export class HistoryBinding {
       return undefined;
     }
     return new HistoryChanged(
-      `${endpoint} answered from history ${told || "(none)"}, but this client is bound to history ${expected}: the cluster lost its data or was restored from a backup, or another cluster answers there; check the endpoints, then reconnect and read again`,
+      `${endpoint} responded with history ID ${told || "(none)"}, but this client is bound to history ID ${expected}: the cluster lost its data or was restored from a backup, or another cluster is at that address; check the endpoints, then reconnect and read again`,
     );
   }
 }

@@ -164,7 +164,7 @@ export class QuorateProvider implements Provider {
 /** Why the flags may be out of date; undefined while they are not. */
 function staleness({ problem, silentMs }: Config<typeof flagSchemas>): string | undefined {
   if (problem !== undefined) return problem.message;
-  return silentMs > SILENT_MAX_MS ? "no node of the cluster confirms the flags at present" : undefined;
+  return silentMs > SILENT_MAX_MS ? "the flags may be stale: no node of the cluster is reachable" : undefined;
 }
 
 function client(value: unknown): Pick<Quorate, "config"> {

@@ -69,7 +69,7 @@ type Discoverer = Pick<Quorate, "discover">;
 
 const client: Reader<Discoverer> = (value) => {
   if (isDiscoverer(value)) return value;
-  throw unexpected("a client, as `connect` resolves with it", value);
+  throw unexpected("a client returned by `connect`", value);
 };
 
 function isDiscoverer(value: unknown): value is Discoverer {

@@ -49,7 +49,9 @@ export class Entry {
   /** The value as UTF-8 text. Throws TooLarge when the value was omitted. */
   text(): string {
     if (this.valueOmitted) {
-      throw new TooLarge(`the value of ${this.path} was left out of a transaction's answer: get it alone`);
+      throw new TooLarge(
+        `the value of ${this.path} was omitted because the transaction's response was too large; read it with get`,
+      );
     }
     return decoder.decode(this.value);
   }

@@ -77,7 +77,7 @@ async function readPage(
   } catch (cause) {
     if (!(cause instanceof Compacted)) throw cause;
     throw new Compacted(
-      `history ${path}: what was changed before revision ${cause.revision} is compacted: ${cause.message}`,
+      `history ${path}: changes before revision ${cause.revision} were compacted: ${cause.message}`,
       cause.revision,
       { cause },
     );
@@ -85,7 +85,7 @@ async function readPage(
 }
 
 function versionOf({ kind, entry }: HistoryResponse["events"][number]): Version {
-  if (entry === undefined) throw new Internal("a version of the server's answer has no entry");
+  if (entry === undefined) throw new Internal("a version in the server's response has no entry");
   const { user } = entry;
   const revision = Number(entry.modRevision);
   return kind === EventKind.DELETE

@@ -139,6 +139,6 @@ function toTxnOutcome(response: OperationResponse): TxnOutcome {
 function compareFailed(action: string, path: string, expected: number, outcome: TxnOutcome): CompareFailed {
   const result = outcome.results[0];
   const current = result?.kind === "get" ? result.entry : undefined;
-  const found = current === undefined ? "it does not exist" : `it is ${current.modRevision}`;
+  const found = current === undefined ? "the key does not exist" : `it is ${current.modRevision}`;
   return new CompareFailed(`${action} ${path}: mod revision is not ${expected}: ${found}`, current);
 }

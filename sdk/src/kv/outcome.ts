@@ -134,6 +134,6 @@ function txnResult({ result }: TxnOperationResult): TxnResult {
     case "txn":
       return { kind: "txn", ...txnOutcome(result.value) };
     case undefined:
-      throw new Internal("a transaction's result carries no case that this client knows");
+      throw new Internal("a transaction's result has a type that this client does not know");
   }
 }

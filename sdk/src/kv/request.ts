@@ -47,7 +47,7 @@ export function int64(name: string, value: number | undefined): bigint {
 export function wirePath(path: string): string {
   if (/\p{Surrogate}/u.test(path)) {
     throw new InvalidArgument(
-      `a path is well-formed text; ${JSON.stringify(path)} has half of a surrogate pair`,
+      `a path must be well-formed text, but ${JSON.stringify(path)} has an unpaired surrogate`,
     );
   }
   return path;

@@ -81,7 +81,7 @@ class TxnReading {
   #deeper(spec: unknown): TxnBranches {
     this.#depth += 1;
     if (this.#depth > bounds.txnDepthMax) {
-      throw new Refusal(`transactions are nested in each other more than ${bounds.txnDepthMax} deep`);
+      throw new Refusal(`transactions are nested more than ${bounds.txnDepthMax} levels deep`);
     }
     const branches = this.#nested(spec);
     this.#depth -= 1;

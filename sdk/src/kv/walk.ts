@@ -118,7 +118,7 @@ class SubtreeWalk extends Handle implements Walk {
       if (!(cause instanceof Compacted) || this.#revision === undefined) throw cause;
       throw new Compacted(
         `walk ${this.#path}: revision ${this.#revision} was compacted while it was being read, at ${place}: ` +
-          "walk again, faster or less at a time, or keep more history",
+          "retry with a smaller subtree, consume it faster, or keep more history",
         cause.revision,
         { cause },
       );

@@ -98,7 +98,7 @@ export async function keepLeaseAlive(renewer: Renewer, id: LeaseId, options: Ren
   if (changed !== undefined) throw changed;
   if (ttlMs === 0)
     throw new LeaseNotFound(
-      `lease ${id} does not exist: it expired, was revoked, never was, or is another user's`,
+      `lease ${id} does not exist: it expired, was revoked, was never granted, or belongs to another user`,
     );
   return ttlMs;
 }
@@ -110,6 +110,6 @@ function fencePart({ fence }: MutationOptions): { readonly fence?: Fence } {
 
 /** A lease id in its wire form. Throws InvalidArgument if it is not valid. */
 export function leaseId(id: LeaseId): bigint {
-  if (id === 0) throw new InvalidArgument("0 is no lease: ids begin at 1");
+  if (id === 0) throw new InvalidArgument("0 is not a valid lease ID");
   return wireLeaseId(id);
 }

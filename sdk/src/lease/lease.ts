@@ -51,7 +51,7 @@ export class Lease extends Handle implements AsyncDisposable {
       ttlMs,
       sentAtMs,
       onLapse: (trouble) => {
-        const problem = `lease ${id} may have expired: no keepalive was answered in time`;
+        const problem = `lease ${id} may have expired: no keepalive succeeded in time`;
         this.end(
           trouble instanceof HistoryChanged
             ? new HistoryChanged(`${problem}; last: ${trouble.message}`, { cause: trouble })
@@ -130,7 +130,7 @@ export class Lease extends Handle implements AsyncDisposable {
     try {
       await this.revoke();
     } catch (error) {
-      this.end(new LeaseNotFound(`lease ${this.id} was let go: it ends by its TTL`));
+      this.end(new LeaseNotFound(`lease ${this.id} is no longer renewed, and expires after its TTL`));
       if (!isWithoutSession(error)) throw error;
     }
   }

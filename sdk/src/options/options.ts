@@ -118,7 +118,7 @@ export interface ClientOptions {
 function warnOfLoss(change: StateChange): void {
   if (change !== "expired") return;
   process.emitWarning(
-    'a session expired: its locks, leaderships and keys put with `lease: "session"` are gone. Listen with `onStateChange` to put them back, or connect with `reopenSession: false` to have calls fail from then on',
+    'a session expired, and its locks, leaderships and keys put with `lease: "session"` are gone. Use `onStateChange` to recreate them, or connect with `reopenSession: false` to make later calls fail',
     { type: "QuorateWarning", code: "QUORATE_SESSION_EXPIRED" },
   );
 }

@@ -22,7 +22,7 @@ it("warns once of refusals that last, and again only after a success", async () 
   expect(warn).not.toHaveBeenCalled();
   await fail(full, full);
   const said = [
-    "work: it waits until this is mended: full",
+    "work: it waits until this is fixed: full",
     { type: "QuorateWarning", code: "QUOTA_EXCEEDED" },
   ];
   expect(warn.mock.calls).toEqual([said]);

@@ -50,7 +50,7 @@ export class RefusalWarning {
     if (this.#hasWarned || performance.now() - this.#sinceMs < REFUSED_TO_WARN_MS) return;
     this.#hasWarned = true;
     const { message, code } = refusal;
-    process.emitWarning(`${this.#stalled} until this is mended: ${message}`, {
+    process.emitWarning(`${this.#stalled} until this is fixed: ${message}`, {
       type: "QuorateWarning",
       code,
     });

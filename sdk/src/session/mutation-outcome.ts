@@ -71,7 +71,7 @@ export async function outcomeOf(
  */
 function checkGivenUp(session: Session, sequence: number): void {
   if (!session.isPending(sequence) && sequence < session.nextSequence) return;
-  throw new InvalidArgument(`outcome: sequence ${sequence} of this session was not given up: await its call`);
+  throw new InvalidArgument(`outcome: sequence ${sequence} of this session is still pending; await its call`);
 }
 
 function outcomeFrom({ verdict, result, refusal }: OutcomeResponse): MutationOutcome {
@@ -105,6 +105,6 @@ function resultFrom(response: OperationResponse): MutationResult {
     case "revoke":
       return { kind: "revoke", revision: Number(response.value.revision) };
     default:
-      throw new Internal(`protocol violation: a ${response.case} is the result of a mutation`);
+      throw new Internal(`protocol violation: got a ${response.case} response as the result of a mutation`);
   }
 }

@@ -395,7 +395,7 @@ export class OperationQueue {
   #givenUpError(operation: PendingOperation, reason: QuorateError): QuorateError {
     const mayHaveHappened = operation.uncertain || operation.stream !== undefined;
     if (!mayHaveHappened || !isMutation(operation.request)) return reason;
-    return this.#unknown(operation, "sent, but no answer says whether it was applied", reason);
+    return this.#unknown(operation, "the request was sent, but its outcome is unknown", reason);
   }
 
   /**
@@ -405,7 +405,8 @@ export class OperationQueue {
    */
   #finalError(operation: PendingOperation, error: QuorateError): QuorateError {
     if (!isMutation(operation.request)) return error;
-    if (leavesOpen(error)) return this.#unknown(operation, "the answer leaves open what happened", error);
+    if (leavesOpen(error))
+      return this.#unknown(operation, "the response does not say whether the request was applied", error);
     if (!operation.uncertain || isDecided(error)) return error;
     return this.#unknown(operation, "an earlier attempt may have been applied", error);
   }

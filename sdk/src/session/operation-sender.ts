@@ -67,7 +67,7 @@ export class OperationSender {
       if (bytes > bounds.operationBytesMax) {
         reject(
           new TooLarge(
-            `${callName(request.case)}: about ${bytes} bytes, at most ${bounds.operationBytesMax}`,
+            `${callName(request.case)}: the request is too large: about ${bytes} bytes (at most ${bounds.operationBytesMax})`,
           ),
         );
         return;
@@ -152,7 +152,7 @@ export class OperationSender {
 
   /** An operation cannot be encoded. */
   unsendable({ sequence, operation }: Operation, cause: unknown): void {
-    const message = `${callName(operation.case ?? "")}: it cannot be sent: ${String(cause)}`;
+    const message = `${callName(operation.case ?? "")}: cannot send the request: ${String(cause)}`;
     this.queue.unsendable(Number(sequence), new InvalidArgument(message, { cause }));
   }
 

@@ -128,7 +128,7 @@ export class Mover {
         const { hello, handlers, pool, expired, adopt } = this.#options;
         const dialled = await dialOne(target, hello(), handlers, pool);
         if (!(dialled instanceof Error)) {
-          if (this.#stopped) dialled.stream.destroy(new Unavailable("the session is over"));
+          if (this.#stopped) dialled.stream.destroy(new Unavailable("the session has ended"));
           else if (!isBetter(dialled.welcome)) dialled.stream.destroy(new Unavailable("no longer needed"));
           else {
             this.#unreachableUntilMs.delete(target);

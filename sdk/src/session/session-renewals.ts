@@ -108,7 +108,7 @@ export class SessionRenewals implements Renewer {
       performance.now() - stream.heardAtMs,
     );
     if (silentMs < patienceMs * SILENT_SHARE) return;
-    stream.destroy(new Unavailable(`${stream.endpoint}: no sign of life for ${duration(silentMs)}`));
+    stream.destroy(new Unavailable(`${stream.endpoint}: no response for ${duration(silentMs)}`));
     this.#options.pool.hangs(stream.endpoint);
   }
 }

@@ -20,7 +20,7 @@ import { encodeRequest } from "./request-encoder.js";
 import { sessionSecretHeader } from "./session-secret.js";
 import { StreamKeepAlives } from "./stream-keep-alives.js";
 
-const abandoned = new Unavailable("the session was not wanted any more");
+const abandoned = new Unavailable("the session is no longer needed");
 const connectMethod = grpcServiceDefinition(SessionService).connect;
 
 /** Which session to open a stream for: `sessionId` 0 for a new one. */
@@ -136,9 +136,7 @@ export class SessionStream {
       );
       const welcomeTimeoutMs = patience * bounds.welcomeTimeoutMs;
       const deadline = new Deadline(welcomeTimeoutMs, () => {
-        const error = new DeadlineExceeded(
-          `${endpoint}: no session within ${duration(welcomeTimeoutMs)} of asking`,
-        );
+        const error = new DeadlineExceeded(`${endpoint}: no session within ${duration(welcomeTimeoutMs)}`);
         stream.#finish({ error, fromServer: false });
       });
       stream.#write({

@@ -277,7 +277,7 @@ export class Session implements OperationRunner, Renewer {
   /** Makes a welcomed stream the current one. The one before, if any, delivers what it still owes. */
   #adopt({ stream, welcome, askedAtMs }: Dialled): void {
     if (this.#states.over || (this.#closing && this.#current !== undefined)) {
-      stream.destroy(new Closed("the session is over"));
+      stream.destroy(new Closed("the session has ended"));
       return;
     }
     if (stream.ended) {
@@ -391,9 +391,7 @@ export class Session implements OperationRunner, Renewer {
     }
     const reason =
       this.#endReason ??
-      new SessionExpired(
-        `session ${this.sessionId} may have expired: no keepalive was answered within its TTL`,
-      );
+      new SessionExpired(`session ${this.sessionId} may have expired: no keepalive succeeded within its TTL`);
     this.#lost.abort(reason);
     for (const listener of [...this.#lapseListeners]) listener(reason);
   }

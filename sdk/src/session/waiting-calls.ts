@@ -38,7 +38,7 @@ export class WaitingCalls {
     if (this.#waiters.size >= bounds.pendingOperationsMax) {
       // In a later turn: a caller that retries in a tight loop would otherwise block everything else.
       await new Promise<void>((resolve) => immediately(resolve));
-      throw new Overloaded(`${this.#waiters.size} calls wait for a session already`);
+      throw new Overloaded(`${this.#waiters.size} calls are already waiting for a session`);
     }
     let waiter: Waiter | undefined;
     const event = new Promise<void>((resolve, reject) => {

@@ -44,7 +44,9 @@ type Call = (...given: readonly unknown[]) => Promise<unknown>;
 function callOf(client: object, name: string): Call {
   const method: unknown = Reflect.get(client, name);
   if (typeof method !== "function")
-    throw new InvalidArgument(`instrument: expected a client of connect(): it has no ${name}`);
+    throw new InvalidArgument(
+      `instrument: expected a client returned by connect(), but this object has no ${name}`,
+    );
   return (...given) => Reflect.apply(method, client, given);
 }
 

@@ -40,7 +40,7 @@ function knownPaths(value: unknown): string[] {
     // Counts some overhead for each path, so that even endless empty ones reach the limit.
     units += path.length + 64;
     if (2 * units > bounds.watchKnownBytesMax) {
-      throw new Refusal(`it has more than ${bounds.watchKnownBytesMax} bytes of paths`, { tooLarge: true });
+      throw new Refusal(`the paths exceed ${bounds.watchKnownBytesMax} bytes`, { tooLarge: true });
     }
   }
   return paths;

@@ -34,9 +34,7 @@ export class KnownKeys {
     this.#modRevisions.set(path, modRevision);
     if (this.#bytes <= bounds.watchKnownBytesMax) return;
     const limit = `${bounds.watchKnownBytesMax} bytes (watchKnownBytesMax)`;
-    throw new TooLarge(
-      `watch ${this.#watched}: to relist, it would have to remember more than ${limit} of keys`,
-    );
+    throw new TooLarge(`watch ${this.#watched}: relisting would need more than ${limit} of memory for keys`);
   }
 
   delete(path: string): void {

@@ -5,13 +5,11 @@ import type { WatchOptions } from "./watch-event.js";
 /** Throws InvalidArgument when the options contradict each other or are out of their bounds. */
 export function checkWatchOptions(options: WatchOptions): void {
   if (options.initial === true && options.fromRevision !== undefined) {
-    throw new InvalidArgument("watch: `initial` and `fromRevision` exclude each other");
+    throw new InvalidArgument("watch: `initial` and `fromRevision` cannot be combined");
   }
-  if (options.events?.length === 0) throw new InvalidArgument("watch: `events` names no kind");
+  if (options.events?.length === 0) throw new InvalidArgument("watch: `events` must name at least one kind");
   if (options.knownPaths !== undefined && !(options.onCompacted === "relist" && options.fromRevision)) {
-    throw new InvalidArgument(
-      'watch: `knownPaths` are those as of `fromRevision` - 1, for `onCompacted: "relist"`: give both',
-    );
+    throw new InvalidArgument('watch: `knownPaths` requires both `fromRevision` and `onCompacted: "relist"`');
   }
   const { unservedTimeoutMs = bounds.watchUnservedMs } = options;
   if (

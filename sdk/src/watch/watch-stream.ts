@@ -152,7 +152,7 @@ export class WatchStream {
     const forget = this.#pool.onHang((hanging) => {
       const isSilent = performance.now() - present.heardAtMs >= bounds.silencePatienceMs;
       if (hanging !== endpoint || present !== this.#present || !isSilent) return;
-      this.replace(new Unavailable(`${endpoint}: its node hangs`));
+      this.replace(new Unavailable(`${endpoint}: the node is not responding`));
     });
     const heardAtMs = performance.now();
     const present: Present = { endpoint, channel, call, letIn: false, heardAtMs, forget };

@@ -212,7 +212,7 @@ export class Watcher extends Handle implements Watch<Delivered> {
     }
     if (this.#initialBytes > bounds.watchInitialBytesMax) {
       const limit = `${bounds.watchInitialBytesMax} bytes`;
-      this.end(new TooLarge(`watch ${this.#path}: its initial entries take more than ${limit}`));
+      this.end(new TooLarge(`watch ${this.#path}: the initial entries exceed ${limit}`));
       return;
     }
     if (more) return;
@@ -255,7 +255,7 @@ export class Watcher extends Handle implements Watch<Delivered> {
     }
     if (this.#partsBytes <= bounds.watchRevisionBytesMax) return;
     const limit = `${bounds.watchRevisionBytesMax} bytes`;
-    this.end(new TooLarge(`watch ${this.#path}: the events of one revision take more than ${limit}`));
+    this.end(new TooLarge(`watch ${this.#path}: the events of one revision exceed ${limit}`));
   }
 
   #dropParts(): void {

@@ -248,7 +248,7 @@ function nodesOf(options: TestClusterOptions): number {
   }
   const unknown = Object.keys(options).find((name) => name !== "nodes");
   if (unknown !== undefined) {
-    throw new InvalidArgument(`startCluster: options.${unknown}: there is no such option: there is nodes`);
+    throw new InvalidArgument(`startCluster: options.${unknown}: unknown option; the only option is nodes`);
   }
   const { nodes = 1 } = options;
   if (!nodeCounts.includes(nodes))

@@ -42,7 +42,7 @@ function program(): URL {
   const url = URL.canParse(name, beside) ? new URL(name, beside) : undefined;
   if (url !== undefined && existsSync(url)) return url;
   throw new Internal(
-    "connect: options.busyForMs: the file of its thread is not beside the SDK's own: whoever bundles a program must leave @quorate/sdk out of it",
+    "connect: options.busyForMs: cannot find the worker thread's script next to the SDK; if you bundle the application, mark @quorate/sdk as external",
   );
 }
 
@@ -108,7 +108,7 @@ export class LeaseThread {
         resolve();
         worker.once("exit", () => this.#replace(leaseId, secret));
       });
-      worker.once("exit", () => reject(new Internal("connect: options.busyForMs: the thread ended")));
+      worker.once("exit", () => reject(new Internal("connect: options.busyForMs: the thread exited")));
       worker.on("error", (cause) => {
         reject(new Internal(`connect: options.busyForMs: the thread failed: ${cause.message}`, { cause }));
       });

@@ -107,7 +107,7 @@ export class Barrier extends Handle implements AsyncDisposable {
     if (this.#isOver) return;
     void this.#depart(new Closed(`${this.key}: left`));
     const empty = firstSeen(this.#cache, () => (this.#isEmpty() ? true : undefined));
-    await within(empty, `${this.key}: others have not left`, options, Number.POSITIVE_INFINITY);
+    await within(empty, `${this.key}: the other parties have not left`, options, Number.POSITIVE_INFINITY);
     this.#isOver = true;
     await this.#cache.close();
   }

@@ -96,7 +96,7 @@ describe("waiting until a key is as it should be", () => {
   it("takes no promise for an answer", async () => {
     const client = await one();
     const later = (): boolean => Object(Promise.reject(new Error("no")));
-    await expect(client.until("/gate", later)).rejects.toThrow("it must answer at once");
+    await expect(client.until("/gate", later)).rejects.toThrow("it must be synchronous");
   });
 
   it("ends as its options and its condition say", async () => {

@@ -77,7 +77,7 @@ function says(path: string, holds: Condition, entry: Entry | undefined): boolean
   const answer: unknown = holds(entry);
   if (answer instanceof Promise) {
     answer.catch(() => undefined);
-    throw new InvalidArgument(`until ${path}: the condition returned a promise: it must answer at once`);
+    throw new InvalidArgument(`until ${path}: the condition returned a promise: it must be synchronous`);
   }
   return Boolean(answer);
 }

@@ -155,7 +155,8 @@ export class Cache extends Handle implements AsyncDisposable {
       this.#waiters.add(waiter);
     });
     try {
-      const late = () => waitTimeout(`${what}: it is at ${this.revision} after ${duration(timeoutMs)}`);
+      const late = () =>
+        waitTimeout(`${what}: the cache is still at revision ${this.revision} after ${duration(timeoutMs)}`);
       await untilDeadline(reached, timeoutMs, late, signal);
     } catch (error) {
       throw signal?.aborted ? new Cancelled(`${what}: aborted`, { cause: signal.reason }) : error;
@@ -244,7 +245,7 @@ export class Cache extends Handle implements AsyncDisposable {
   #wake(left: string | undefined): void {
     for (const { revision, resolve, reject } of this.#waiters) {
       if (left !== undefined) {
-        const message = `cache ${this.#path}: it left the history ${left}, of which revision ${revision} is`;
+        const message = `cache ${this.#path}: revision ${revision} belongs to the previous history ID ${left}`;
         reject(new HistoryChanged(message));
       } else if (this.revision >= revision) resolve();
     }

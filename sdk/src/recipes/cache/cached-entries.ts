@@ -52,7 +52,9 @@ export class CachedEntries {
   }
 
   #refuse(limit: string): never {
-    throw new TooLarge(`cache ${this.#root}: there are more than ${limit}: cache less of it, or allow more`);
+    throw new TooLarge(
+      `cache ${this.#root}: the subtree has more than ${limit}; cache a smaller subtree or raise the limit`,
+    );
   }
 }
 

@@ -145,7 +145,7 @@ describe("a configuration", () => {
     const wrong = config.publish({ database: JSON.parse('{"url":5}') });
     await expect(wrong).rejects.toMatchObject({ code: "INVALID_DOCUMENT", revision: undefined });
     await expect(config.publish({ database: undefined })).rejects.toThrow(/database/);
-    await expect(config.publish(JSON.parse('{"databse":{}}'))).rejects.toThrow(/no such document/);
+    await expect(config.publish(JSON.parse('{"databse":{}}'))).rejects.toThrow(/unknown document/);
     const large = { url: "x".repeat(bounds.configUnitsMax) };
     await expect(config.publish({ database: large })).rejects.toBeInstanceOf(TooLarge);
     expect([config.documents.limits.requests, node.store.revision]).toEqual([6, 3]);
@@ -191,7 +191,7 @@ describe("a configuration", () => {
       undefined,
     ]);
     expect(config.versions()[0]?.note).toBe("rolled back to revision 3");
-    expect(() => config.diff(1)).toThrow(/revision 1 is not kept: there are 6, 5, 4, 3, 2/);
+    expect(() => config.diff(1)).toThrow(/revision 1 is not kept; the kept revisions are 6, 5, 4, 3, 2/);
   });
 
   it("has no document that was deleted by hand, and goes back to the state that had it", async () => {
@@ -263,7 +263,7 @@ describe("a configuration", () => {
     for (const unwritable of [{ maximum: 1n }, { toJSON: () => undefined }]) {
       await expect(config.keepSchema(unwritable)).rejects.toMatchObject({
         code: "INVALID_ARGUMENT",
-        message: "config.keepSchema: schema: it cannot be written as JSON",
+        message: "config.keepSchema: schema: cannot be serialized as JSON",
       });
     }
     await expect(config.keepSchema({ required: ["other"] })).rejects.toMatchObject({

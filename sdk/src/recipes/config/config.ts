@@ -167,7 +167,7 @@ export class Config<Of extends Schemas> extends Handle implements AsyncDisposabl
     if (unknown !== undefined) {
       const names = Object.keys(this.#schemas).join(", ");
       throw new InvalidArgument(
-        `publish: documents.${unknown}: there is no such document: there are ${names}`,
+        `publish: documents.${unknown}: unknown document; the documents are ${names}`,
       );
     }
     return this.#publish(new Map(Object.entries(documents)), options);
@@ -198,7 +198,7 @@ export class Config<Of extends Schemas> extends Handle implements AsyncDisposabl
     if (schema === undefined && stored.schema === undefined) return { revision: stored.revision };
     if (schema !== undefined) {
       const check = await compileSchema(schema).catch((cause: Error) => {
-        throw new InvalidArgument(`keepSchema: schema: it is no JSON Schema: ${cause.message}`, { cause });
+        throw new InvalidArgument(`keepSchema: schema: not a valid JSON Schema: ${cause.message}`, { cause });
       });
       this.#mustPass("keepSchema", check(Object.fromEntries(changed(stored))));
     }
@@ -206,7 +206,7 @@ export class Config<Of extends Schemas> extends Handle implements AsyncDisposabl
       schemaChange(this.#paths, stored, schema),
       options,
     );
-    if (!succeeded) this.#refuse("keepSchema", stored.revision, "somebody else was quicker");
+    if (!succeeded) this.#refuse("keepSchema", stored.revision, "another client published first");
     await this.#shownAt(revision, options);
     return { revision };
   }
@@ -278,7 +278,7 @@ export class Config<Of extends Schemas> extends Handle implements AsyncDisposabl
     const found = versions.findLast((each) => each.revision === revision);
     if (found !== undefined) return found;
     const kept = versions.map((each) => each.revision);
-    const message = `config ${this.#path}: revision ${revision} is not kept: there are ${kept.join(", ")}`;
+    const message = `config ${this.#path}: revision ${revision} is not kept; the kept revisions are ${kept.join(", ")}`;
     throw new Compacted(message, kept.at(-1) ?? 0);
   }
 
@@ -289,14 +289,14 @@ export class Config<Of extends Schemas> extends Handle implements AsyncDisposabl
     if (stored.revision > ifRevision) {
       const isKnown = this.problem?.revision === stored.revision;
       const way = isKnown
-        ? `, which is not valid: give ifRevision ${stored.revision} to replace it, or roll back`
+        ? `, which is not valid: pass ifRevision ${stored.revision} to replace it, or roll back`
         : "";
-      this.#refuse("publish", ifRevision, `revision ${stored.revision} followed${way}`);
+      this.#refuse("publish", ifRevision, `the current revision is ${stored.revision}${way}`);
     }
     const unreadable = stored.issues.filter(({ document }) => !change.has(document));
     const { issues } = await within(
       validated(this.#schemas, changed(stored, change), unreadable),
-      `publish ${this.#path}: its schemas had not answered`,
+      `publish ${this.#path}: schema validation did not finish`,
       mutation,
       this.#client.requestTimeoutMs,
     );
@@ -310,7 +310,7 @@ export class Config<Of extends Schemas> extends Handle implements AsyncDisposabl
     const published = publication(this.#paths, stored, change, note);
     const outcome = await this.#client.txn(published, { ...mutation, ...left() });
     const { revision } = outcome;
-    if (!outcome.succeeded) this.#refuse("publish", ifRevision, "somebody else was quicker");
+    if (!outcome.succeeded) this.#refuse("publish", ifRevision, "another client published first");
     await this.#shownAt(revision, { signal: mutation.signal, ...left() });
     return { revision };
   }
@@ -325,12 +325,12 @@ export class Config<Of extends Schemas> extends Handle implements AsyncDisposabl
   /** Throws InvalidDocument if the kept schema refuses something. */
   #mustPass(action: string, issues: readonly DocumentIssue[]): void {
     if (issues.length === 0) return;
-    const message = `${action} ${this.#path}: its schema in the cluster refuses ${issuesShown(issues)}`;
+    const message = `${action} ${this.#path}: the schema stored in the cluster rejects ${issuesShown(issues)}`;
     throw new InvalidDocument(message, issues, undefined);
   }
 
   #refuse(action: string, revision: number, why: string): never {
-    const message = `${action} ${this.#path}: it is not as it was at revision ${revision} any more: ${why}`;
+    const message = `${action} ${this.#path}: the configuration has changed since revision ${revision}: ${why}`;
     throw new CompareFailed(message, undefined);
   }
 
@@ -365,7 +365,7 @@ export class Config<Of extends Schemas> extends Handle implements AsyncDisposabl
       this.#show({ documents, revision, history });
       return;
     }
-    const message = `config ${this.#path}: its state at revision ${revision} is not valid: ${issuesShown(issues)}`;
+    const message = `config ${this.#path}: the version at revision ${revision} is not valid: ${issuesShown(issues)}`;
     this.#problem = new InvalidDocument(message, issues, revision);
     tellAll(this.#problemListeners, this.#problem);
     // A client that starts now has no last valid state of its own: show the newest valid one that was
@@ -394,7 +394,7 @@ function parsed(text: string): JsonSchema {
   try {
     return JSON.parse(text);
   } catch (cause) {
-    throw new Internal("the schema kept in the cluster is no JSON: keep another one", { cause });
+    throw new Internal("the schema stored in the cluster is not valid JSON; replace it", { cause });
   }
 }
 

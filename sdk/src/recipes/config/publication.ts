@@ -90,5 +90,7 @@ function stateText(documents: ReadonlyMap<string, unknown>, note: string | undef
 }
 
 function refuse(what: string, max: number): never {
-  throw new TooLarge(`publish: the configuration would have ${what}, at most ${max}: make two of it`);
+  throw new TooLarge(
+    `publish: the configuration would have ${what} (at most ${max}); split it into two configurations`,
+  );
 }

@@ -10,7 +10,7 @@ const documentName = /^[a-zA-Z0-9][\w-]{0,63}$/;
 /** A snapshot of the caller's object. */
 function namedValues(value: unknown): Readonly<Record<string, unknown>> {
   if (typeof value !== "object" || value === null || Array.isArray(value)) {
-    throw unexpected("an object with documents by their names", value);
+    throw unexpected("an object that maps names to documents", value);
   }
   return { ...value };
 }
@@ -39,16 +39,16 @@ function asWritten(value: unknown): unknown {
   try {
     return JSON.parse(JSON.stringify(value));
   } catch {
-    throw new Refusal("it cannot be written as JSON");
+    throw new Refusal("cannot be serialized as JSON");
   }
 }
 
 /** Schemas of documents, by name. */
 export function schemas(value: unknown): Readonly<Record<string, StandardSchemaV1>> {
   const named = Object.entries(namedValues(value));
-  if (named.length === 0) throw new Refusal("it names no document");
+  if (named.length === 0) throw new Refusal("expected at least one document");
   if (named.length > bounds.configDocumentsMax) {
-    throw new Refusal(`it has ${named.length} documents, at most ${bounds.configDocumentsMax}`);
+    throw new Refusal(`too many documents: ${named.length} (at most ${bounds.configDocumentsMax})`);
   }
   return Object.fromEntries(
     named.map(([name, each]) => {
@@ -63,7 +63,7 @@ export function schemas(value: unknown): Readonly<Record<string, StandardSchemaV
 function schema(value: unknown): StandardSchemaV1 {
   if (isSchema(value)) return value;
   throw unexpected(
-    "a schema with the interface `~standard`, as those of zod, valibot and arktype have",
+    "a Standard Schema (with the `~standard` property), such as one from zod, valibot or arktype",
     value,
   );
 }

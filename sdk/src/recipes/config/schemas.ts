@@ -42,7 +42,7 @@ export async function validated<Of extends Schemas>(
     }
     try {
       const result: Answer = await schema["~standard"].validate(given.get(name));
-      if (result === undefined) throw new Error("its schema answered with nothing");
+      if (result === undefined) throw new Error("the schema returned no result");
       if (result.issues === undefined) documents[name] = result.value;
       else issues.push(...result.issues.map((issue) => issueOf(name, issue)));
     } catch (error) {

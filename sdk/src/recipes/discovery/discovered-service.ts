@@ -92,7 +92,9 @@ export class DiscoveredService extends Handle implements AsyncDisposable {
   pick(...given: [options?: PickOptions]): ServiceInstance | undefined {
     const [options] = discoveredServiceCalls.pick(...given);
     if ((options.strategy === "rendezvous") !== (options.key !== undefined)) {
-      throw new InvalidArgument('pick: options.key: the strategy "rendezvous" takes one, and no other does');
+      throw new InvalidArgument(
+        'pick: options.key is required with the strategy "rendezvous", and not allowed with any other',
+      );
     }
     return this.#picker.pick(this.#ejections.without(this.#current.up, performance.now()), options);
   }

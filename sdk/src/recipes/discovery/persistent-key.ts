@@ -139,7 +139,7 @@ export class PersistentKey {
     const timeoutMs = this.#sessions.requestTimeoutMs;
     return this.#sessions.departures.wait(this.#ended, () => {
       return new OutcomeUnknown(
-        `${this.path}: no answer to its delete within ${duration(timeoutMs)}; it goes on in the background`,
+        `${this.path}: no response to the delete within ${duration(timeoutMs)}; the delete continues in the background`,
       );
     });
   }
@@ -151,7 +151,7 @@ export class PersistentKey {
    */
   async #giveWay(): Promise<SessionClient | undefined> {
     this.#isReplaced = true;
-    this.#leaving.abort(new Fenced(`${this.path}: this client has put it anew`));
+    this.#leaving.abort(new Fenced(`${this.path}: this client has written the key again`));
     this.#wake();
     await this.#ended;
     return this.#session;
@@ -241,7 +241,7 @@ export class PersistentKey {
         const { current } = error;
         const isOwn = current?.lease === client.sessionId || current?.modRevision === this.#ownRevision;
         if (current !== undefined && !isOwn) {
-          throw new Fenced(`${this.path}: somebody else has put it since`, { cause: error });
+          throw new Fenced(`${this.path}: another client has overwritten the key`, { cause: error });
         }
         this.#modRevision = current?.modRevision ?? 0;
         return;

@@ -35,10 +35,10 @@ export const fenceGate = {
     const [{ key, token, shared }, rows] = fenceGateCalls.check(...given);
     if (shared) {
       throw new InvalidArgument(
-        `fenceGate.check: ownership: several own ${key} at once, and a gate lets one through`,
+        `fenceGate.check: ownership: ${key} has shared owners, but a gate admits only one`,
       );
     }
     if (rows.length > 0) return;
-    throw new Fenced(`${key}: somebody with a higher token than ${token} has written since`);
+    throw new Fenced(`${key}: an owner with a higher token than ${token} has already written`);
   },
 };

@@ -180,7 +180,7 @@ describe("a lock", () => {
     await client.put("/l/a", "two shirts", { sequential: true });
     await expect(client.lock("/l/a")).rejects.toMatchObject({
       code: "INVALID_ARGUMENT",
-      message: expect.stringContaining("is an item of a sequence"),
+      message: expect.stringContaining("is a sequential key"),
     });
     await expect(client.tryLock("/l/a")).rejects.toMatchObject({ code: "INVALID_ARGUMENT" });
     expect(await client.leader("/l/a")).toBeUndefined();
@@ -282,7 +282,7 @@ describe("a lock", () => {
     const node = await startNode();
     const [owner, other] = await Promise.all([open(node), open(node)]);
     const lock = await owner.lock("/l");
-    await expect(owner.lock("/l", { timeoutMs: 50 })).rejects.toThrow(/this client owns it itself/);
+    await expect(owner.lock("/l", { timeoutMs: 50 })).rejects.toThrow(/this client already holds it/);
     await expect(other.lock("/l", { timeoutMs: 50 })).rejects.not.toThrow(/itself/);
     await lock.release();
     await using _taken = await other.lock("/l");

@@ -74,7 +74,7 @@ describe("a read-write lock", () => {
   it("tells a reader who wants to write as well that it waits for itself", async () => {
     const { clients } = await cluster(1);
     await using _reading = await at(clients, 0).readLock("/rw");
-    await expect(at(clients, 0).writeLock("/rw", { timeoutMs: 50 })).rejects.toThrow(/owns it itself/);
+    await expect(at(clients, 0).writeLock("/rw", { timeoutMs: 50 })).rejects.toThrow(/already holds it/);
   });
 
   it("fences what its readers and its writer write, until they let go", async () => {

@@ -146,7 +146,7 @@ export class Contender implements Ownership {
  * end stops the wait before the missing entry does.
  */
 function leftQueue(client: QueueClient, entry: QueueEntry, signal: AbortSignal): Promise<void> {
-  const unanswered = (): QuorateError => new DeadlineExceeded(`${entry.key}: no answer`);
+  const unanswered = (): QuorateError => new DeadlineExceeded(`${entry.key}: no response`);
   const left = leaveQueue(client, entry);
   return untilDeadline(left, client.requestTimeoutMs, unanswered, signal).catch(() => undefined);
 }

@@ -29,7 +29,7 @@ export function leaveQueue(
 export function untilLeft(client: QueueClient, key: string, departure: Promise<void>): Promise<void> {
   const { requestTimeoutMs } = client;
   return client.departures.wait(departure, () => {
-    const message = `release ${key}: no answer within ${duration(requestTimeoutMs)}; it goes on in the background`;
+    const message = `release ${key}: no response within ${duration(requestTimeoutMs)}; the release continues in the background`;
     return new OutcomeUnknown(message, { cause: client.trouble(message) });
   });
 }

@@ -61,5 +61,5 @@ function under<Options extends object>(
   if (typeof options !== "object" || options === null) return options;
   const { fence: other } = options as { readonly fence?: unknown };
   if (other === undefined || other === fence) return { ...options, fence };
-  throw new InvalidArgument(`fence: these writes carry that of ${fence.key} already`);
+  throw new InvalidArgument(`fence: these writes already carry the fence of ${fence.key}`);
 }

@@ -23,7 +23,7 @@ it("long-running recipes resume after an outage in which too many calls waited f
   const rejected = new Set<string>();
   const full = vi.spyOn(SessionSuccession.prototype, "ready").mockImplementation(async (action) => {
     rejected.add(action);
-    throw new Overloaded(`${bounds.pendingOperationsMax} calls wait for a session already`);
+    throw new Overloaded(`${bounds.pendingOperationsMax} calls are already waiting for a session`);
   });
   node.store.endLease(BigInt(client.sessionId));
   node.breakSessions();

@@ -9,8 +9,8 @@ import type { QueueClient } from "./queue-client.js";
 export function goneError(client: QueueClient, { key, path }: QueueEntry): QuorateError {
   // The session's own clock runs out before the servers' do, so no entry expires before `lapsed` is true.
   return client.lapsed
-    ? new SessionExpired(`${key}: the session expired, and the entry ${path} with it`)
-    : new Fenced(`${key}: the entry ${path} was deleted, by somebody or with a session that was revoked`);
+    ? new SessionExpired(`${key}: the session expired, which deleted the entry ${path}`)
+    : new Fenced(`${key}: the entry ${path} was deleted by another client, or its session was revoked`);
 }
 
 /**
@@ -104,7 +104,7 @@ export class OwnEntry {
     const { key, path } = this.#entry;
     if (entry?.path !== releaseRequestPath(path)) return;
     const note = entry.text();
-    const message = `${key}: ${entry.user || "somebody"} asks for it${note === "" ? "" : `: ${note}`}`;
+    const message = `${key}: ${entry.user || "another client"} requests its release${note === "" ? "" : `: ${note}`}`;
     this.#releaseRequest.abort(new DOMException(message, "AbortError"));
   }
 

@@ -155,7 +155,7 @@ async function lookAt(
       if (!isQueued(key, node.entry)) continue;
       if (isItem(node.entry)) {
         throw new InvalidArgument(
-          `${key}: ${node.path} is an item of a sequence: a lock or election needs a path of its own`,
+          `${key}: ${node.path} is a sequential key; use a separate path for a lock or election`,
         );
       }
       predecessor = node.path;

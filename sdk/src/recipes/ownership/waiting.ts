@@ -44,7 +44,7 @@ export async function whileWaiting<T>(
   const forget = signal === undefined ? undefined : onAbort(signal, abort);
   const deadline = new Deadline(timeoutMs, () => {
     const message = `${key}: not acquired within ${duration(timeoutMs)}`;
-    const own = "; this client owns it itself, and who owns a key does not get it a second time";
+    const own = "; this client already holds it, and locks are not reentrant";
     const late = waitTimeout(ownsAny(client, awaited) ? message + own : message);
     stop.abort(client.trouble(message) ?? late);
   });

@@ -20,7 +20,7 @@ it("tells again and again of a worker that owns nothing for long, and why", () =
   idle.look(true, trouble);
   expect(told).toEqual([]);
   vi.advanceTimersByTime(1 + IDLE_MAX_MS);
-  const since = "partitions /work: this worker should own some, and has owned none for";
+  const since = "partitions /work: this worker should own partitions, but has owned none for";
   expect(told).toEqual([`${since} 30 s; last: no leader`, `${since} 60 s; last: no leader`]);
   idle.look(false, trouble);
   vi.advanceTimersByTime(10 * IDLE_MAX_MS);

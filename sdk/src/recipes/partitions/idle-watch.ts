@@ -32,7 +32,7 @@ export class IdleWatch {
       const cause = trouble();
       const since = duration(this.#times * IDLE_MAX_MS);
       const why = cause === undefined ? "" : `; last: ${cause.message}`;
-      const message = `partitions ${this.#root}: this worker should own some, and has owned none for ${since}${why}`;
+      const message = `partitions ${this.#root}: this worker should own partitions, but has owned none for ${since}${why}`;
       this.#tell(new DeadlineExceeded(message, { cause }));
     }, IDLE_MAX_MS);
     this.#timer.unref();

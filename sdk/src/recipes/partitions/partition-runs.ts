@@ -43,7 +43,7 @@ export class PartitionRuns {
   constructor(options: PartitionRunsOptions) {
     this.#options = options;
     this.#refusals = new RefusalWarning(
-      `partitions ${options.paths.root}: this worker cannot take all of its own`,
+      `partitions ${options.paths.root}: this worker cannot acquire all of its assigned partitions`,
     );
   }
 

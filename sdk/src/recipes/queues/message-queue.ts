@@ -140,7 +140,7 @@ export class MessageQueue extends Handle {
           this.#next(client, stop.signal),
         );
         if (message.attempt <= this.#attemptsMax) return message;
-        const reason = "no receiver said what became of it";
+        const reason = "no receiver reported an outcome";
         await message.retry({ reason, ...waiting }).finally(() => message[Symbol.asyncDispose]());
       }
     } finally {
@@ -162,7 +162,7 @@ export class MessageQueue extends Handle {
       queueCalls.consume(...given);
     const { signal: stopped } = signal === undefined ? new AbortController() : { signal };
     const { departures } = this.#sessions;
-    const refusals = new RefusalWarning(`queue.consume ${this.#paths.root}: no message can be taken`);
+    const refusals = new RefusalWarning(`queue.consume ${this.#paths.root}: cannot receive messages`);
     const shared = { stopped, failing, departures, refusals };
     const consuming = { ...shared, work: given[0], hasBegun: false, left: countMax };
     const consumers = Array.from({ length: concurrency }, () => this.#consume(consuming));
@@ -306,7 +306,7 @@ export class MessageQueue extends Handle {
     this.#trouble = undefined;
     const room = this.#lengthMax - keys;
     if (room <= 0) {
-      const message = `queue ${this.#paths.root}: it has ${keys} keys, at most ${this.#lengthMax} (lengthMax)`;
+      const message = `queue ${this.#paths.root} is full: it has ${keys} keys (lengthMax is ${this.#lengthMax})`;
       throw new QuotaExceeded(`${message}: wait until some messages are done`);
     }
     this.#credit = Math.ceil(room / 10);
@@ -369,7 +369,8 @@ async function deal(message: Message, consuming: Consuming): Promise<boolean> {
  */
 function untilReported(report: Promise<void>, { stopped, departures }: Consuming): Promise<void> {
   return new Promise((resolve, reject) => {
-    const late = (): QuorateError => new OutcomeUnknown("queue.consume: it reports in the background");
+    const late = (): QuorateError =>
+      new OutcomeUnknown("queue.consume: the outcome is being reported in the background");
     const forget = onceAborted(stopped, () => void departures.wait(report, late).catch(reject));
     report.then(resolve, reject).finally(forget);
   });
@@ -387,6 +388,6 @@ function reasonOf(error: unknown): string {
     // Half of a surrogate pair becomes a replacement character.
     return Buffer.from(String(error).slice(0, REASON_UNITS_MAX)).toString();
   } catch {
-    return "it threw something that cannot be told";
+    return "the work threw a value that cannot be converted to text";
   }
 }

@@ -105,9 +105,7 @@ export class Message extends Handle implements Ownership, AsyncDisposable {
   get signal(): AbortSignal {
     // Looks at the session's clock, so that a process that was paused sees it even before its timers run.
     if (this.#client.lapsed && !this.#lost.signal.aborted) {
-      this.#end(
-        new Closed(`${this.path}: the session may have expired, and somebody else may get the message`),
-      );
+      this.#end(new Closed(`${this.path}: the session may have expired, and the message may be redelivered`));
     }
     return this.#lost.signal;
   }
@@ -162,7 +160,8 @@ export class Message extends Handle implements Ownership, AsyncDisposable {
   async [Symbol.asyncDispose](): Promise<void> {
     if (this.#retried !== undefined) await this.#retried;
     this.#end(new Closed(`${this.path}: given back`));
-    const late = (): QuorateError => new OutcomeUnknown(`${this.path}: it is given back in the background`);
+    const late = (): QuorateError =>
+      new OutcomeUnknown(`${this.path}: the message is being returned to the queue in the background`);
     await this.#client.departures.wait(this.#givenBack, late).catch(() => undefined);
   }
 

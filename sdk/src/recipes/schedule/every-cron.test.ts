@@ -94,7 +94,7 @@ describe("a job of the cluster", () => {
     expect(runs).toHaveLength(1);
     expect((await client.get("/jobs/a"))?.text()).toBe(runs[0]?.toISOString());
     expect(warnings).toHaveBeenCalledExactlyOnceWith(
-      expect.stringMatching(/^everyCron \/jobs\/a: it was last done for 2999-/),
+      expect.stringMatching(/^everyCron \/jobs\/a: the last run was for 2999-/),
       { type: "QuorateWarning", code: "CLOCK_DIFFERS" },
     );
     warnings.mockRestore();

@@ -53,7 +53,7 @@ export async function everyCron(
   options: RunOptions,
 ): Promise<void> {
   let isFirst = true;
-  const refusals = new RefusalWarning(`everyCron ${key}: this program cannot run the job`);
+  const refusals = new RefusalWarning(`everyCron ${key}: cannot run the job`);
   const turn = async (stop: AbortSignal, lock: Lock): Promise<void> => {
     const begin = (at: Date): Promise<void> =>
       note(() => refusals.of(record.put(key, at.toISOString(), { fence: lock })), stop, isFirst);
@@ -113,7 +113,7 @@ async function note(write: () => Promise<PutOutcome>, signal: AbortSignal, isFir
 /** The clock that recorded the last run, or this one, was wrong. The job must not stand still until then. */
 function warnOfClock(key: string, last: Date, now: Date): void {
   process.emitWarning(
-    `everyCron ${key}: it was last done for ${last.toISOString()}, and it is ${now.toISOString()} here: the clock of one of the machines is wrong. The next run is as if it had been done now.`,
+    `everyCron ${key}: the last run was for ${last.toISOString()}, but the local time is ${now.toISOString()}; the clock of one of the machines is wrong. The next run is scheduled from the local time.`,
     { type: "QuorateWarning", code: "CLOCK_DIFFERS" },
   );
 }

@@ -62,7 +62,7 @@ export class IdAllocator extends Handle {
       this.#end = first + this.#block;
     } catch (error) {
       if (!(error instanceof OutcomeUnknown)) throw error;
-      throw new DeadlineExceeded(`ids ${this.key}: no answer; the next call takes other numbers`, {
+      throw new DeadlineExceeded(`ids ${this.key}: no response; the next call reserves a new block`, {
         cause: error,
       });
     }
@@ -73,10 +73,11 @@ export class IdAllocator extends Handle {
     const first = Number(text);
     if (!/^[1-9][0-9]*$/.test(text)) {
       throw new InvalidArgument(
-        `ids ${this.key}: the key holds ${JSON.stringify(text.slice(0, 64))}, no number`,
+        `ids ${this.key}: the key holds ${JSON.stringify(text.slice(0, 64))}, which is not a number`,
       );
     }
-    if (!Number.isSafeInteger(first + this.#block)) throw new TooLarge(`ids ${this.key}: there are no more`);
+    if (!Number.isSafeInteger(first + this.#block))
+      throw new TooLarge(`ids ${this.key}: all numbers have been used`);
     tx.put(this.key, String(first + this.#block));
     return first;
   }

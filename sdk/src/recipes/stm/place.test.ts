@@ -78,7 +78,7 @@ it("waits as long as others are answered, unless its caller gave it a time", asy
   const waiting = patient.queueFor("/a");
   const refused = expect(hurried.queueFor("/a")).rejects.toMatchObject({
     code: "DEADLINE_EXCEEDED",
-    message: "transact: others that want /a had not ended within 5 s",
+    message: "transact: other transactions on /a did not finish within 5 s",
   });
   for (let second = 0; second < 12; second += 1) {
     turns.answered();

@@ -82,7 +82,7 @@ export class Place {
     const patience = this.#patience;
     const late = (): DeadlineExceeded =>
       new DeadlineExceeded(
-        `transact: others that want ${key} had not ended within ${duration(patience.timeoutMs)}`,
+        `transact: other transactions on ${key} did not finish within ${duration(patience.timeoutMs)}`,
       );
     for (;;) {
       const sinceMs = performance.now();

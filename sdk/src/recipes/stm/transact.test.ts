@@ -253,7 +253,7 @@ describe("a transaction that reads first", () => {
     const stuck = (): Promise<never> => new Promise(() => undefined);
     await expect(client.transact(stuck, { timeoutMs: 30 })).rejects.toMatchObject({
       code: "DEADLINE_EXCEEDED",
-      message: "transact: its function had not ended within 30 ms",
+      message: "transact: the function did not finish within 30 ms",
     });
     const giveUp = new AbortController();
     const aborted = client.transact(stuck, { signal: giveUp.signal });

@@ -49,7 +49,7 @@ export async function transact<Result>(
 ): Promise<Result> {
   const patience = new Patience(timeoutMs, client.requestTimeoutMs);
   const within = `within ${duration(patience.timeoutMs)}`;
-  const late = (): DeadlineExceeded => waitTimeout(`transact: its function had not ended ${within}`);
+  const late = (): DeadlineExceeded => waitTimeout(`transact: the function did not finish ${within}`);
   const { stop, forget } = stopOf(client, signal);
   const place = new Place(isInsideTurn() ? new Turns() : client.turns, patience, stop);
   const left = (): CallOptions => ({ timeoutMs: patience.leftMs, signal });
@@ -100,7 +100,7 @@ export async function transact<Result>(
         if (!tx.compacted) throw error;
       }
       await pause(pauseMs);
-      const tried = `transact: what it read had changed at the end, ${tries} times in a row`;
+      const tried = `transact: the keys that it read changed before the commit, ${tries} times in a row`;
       if (signal?.aborted) throw new Cancelled(`${tried}: aborted`, { cause: signal.reason });
       if (patience.passed) throw new DeadlineExceeded(`${tried} ${within}`);
       if (tries >= bounds.transactTriesMax) throw new CompareFailed(tried, undefined);

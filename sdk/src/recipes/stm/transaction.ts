@@ -156,7 +156,9 @@ export class Transaction extends Handle {
 
   #checkOpen(action: string, path: string): void {
     if (!this.#ended) return;
-    throw new Closed(`transact: ${action} ${path}: the function has ended: wait in it for all that it does`);
+    throw new Closed(
+      `transact: ${action} ${path}: the function has already returned; await every operation inside it`,
+    );
   }
 }
 
