@@ -23,13 +23,13 @@ function problemOf(error: unknown): { readonly message: string; readonly exitCod
     return {
       exitCode: 2,
       message:
-        "SQLite, which keeps the data, is not installed: it was left out, as by `--omit=optional`, or could be neither downloaded nor compiled. Run `npm install better-sqlite3@12` where Quorate is installed; if it has to be compiled, that takes a C++ compiler, make and Python 3. Without it, `quorate dev --memory` runs a server that keeps nothing",
+        "better-sqlite3, which stores the data, is not installed: it was omitted (for example by `--omit=optional`), or could not be downloaded or compiled. Run `npm install better-sqlite3@12` where Quorate is installed; compiling it requires a C++ compiler, make and Python 3. Without it, `quorate dev --memory` runs a server that does not persist data",
     };
   }
   if ((error as NodeJS.ErrnoException).code !== "EMFILE") return undefined;
   return {
     exitCode: 3,
     message:
-      "too few files may be open to load the program: raise the limit (`ulimit -n 65536`, or LimitNOFILE= of its systemd unit)",
+      "the open file limit is too low to start the server: raise the limit (`ulimit -n 65536`, or LimitNOFILE= of its systemd unit)",
   };
 }

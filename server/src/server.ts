@@ -159,7 +159,7 @@ export async function startServer(
       await stop();
       tidy();
     } catch (error) {
-      logger.warn({ err: error }, "the start that failed could not be taken back whole");
+      logger.warn({ err: error }, "could not clean up completely after the failed start");
     }
   };
   try {
@@ -288,7 +288,7 @@ function regainAdministration(node: Node, directory: string, audit: Audit | unde
     if (claim === undefined) return;
     void carryOut(claim, { node, audit, logger, forget: () => file.remove() });
   } catch (err) {
-    logger.error({ err }, "what `quorate auth regain` left cannot be read");
+    logger.error({ err }, "cannot read the file that `quorate auth regain` wrote");
   }
 }
 
@@ -359,15 +359,15 @@ function warnOfOpenPorts(options: ServerOptions, logger: Logger, asksWhoCalls: b
   const client = `${options.clientListen.host}:${options.clientListen.port}`;
   if (/^(?:0\.0\.0\.0|\[?::\]?):/.test(options.clientAdvertise)) {
     logger.warn(
-      `clients are told to connect to ${options.clientAdvertise}, which is their own machine: see --client-advertise`,
+      `the advertised endpoint ${options.clientAdvertise} is not reachable from other machines: set --client-advertise`,
     );
   }
   if (isOpen(options.clientListen) && options.clientTlsCa === "" && !asksWhoCalls) {
     logger.warn(
-      `whoever reaches ${client} can read and write everything: see --client-tls-ca and \`quorate auth enable\``,
+      `anyone who can reach ${client} can read and write everything: see --client-tls-ca and \`quorate auth enable\``,
     );
   } else if (isOpen(options.clientListen) && options.clientTlsCert === "") {
-    logger.warn(`whoever sees the traffic of ${client} can take the tokens in it: see --client-tls-cert`);
+    logger.warn(`anyone who can observe the traffic of ${client} can steal the tokens in it: see --client-tls-cert`);
   }
   if (exposesKeys(options, asksWhoCalls)) {
     const address = `${options.httpListen.host}:${options.httpListen.port}`;
@@ -378,6 +378,6 @@ function warnOfOpenPorts(options: ServerOptions, logger: Logger, asksWhoCalls: b
   }
   if (isOpen(options.peerListen) && options.peerTlsCa === "") {
     const address = `${options.peerListen.host}:${options.peerListen.port}`;
-    logger.warn(`whoever reaches ${address} can pass for a member of the cluster: see --peer-tls-ca`);
+    logger.warn(`anyone who can reach ${address} can impersonate a cluster member: see --peer-tls-ca`);
   }
 }

@@ -100,7 +100,7 @@ describe("a stopped node refuses to start", () => {
 
   it("on a file that is no log, or no database", async () => {
     for (const [name, problem] of [
-      [join("log", FIRST_SEGMENT), /is damaged: .* does not begin with a sound group/],
+      [join("log", FIRST_SEGMENT), /is damaged: .* does not begin with a valid group/],
       ["state.db", /is damaged: file is not a database/],
     ] as const) {
       const file = join(dataDir, name);

@@ -75,6 +75,6 @@ it("a file that may not grow is told with the limit", async () => {
 it("too few open files are told in one line", async () => {
   // Enough for Node.js to begin, and not to load the program.
   const { code, stderr } = await runServer(cluster.flags(0), {}, "-n 26");
-  expect(stderr).toMatch(/^quorate server: too few files may be open .*ulimit -n.*\n$/);
+  expect(stderr).toMatch(/^quorate server: the open file limit is too low .*ulimit -n.*\n$/);
   expect(code).toBe(3);
 });

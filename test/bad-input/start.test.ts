@@ -123,7 +123,7 @@ describe("a server refuses to start with", () => {
     const end = await runServer(sound, { NODE_OPTIONS: `--require ${hook}` });
     expectRefusal(
       end,
-      /different Node\.js version using NODE_MODULE_VERSION 1\..*npm rebuild better-sqlite3.*none are damaged/,
+      /different Node\.js version using NODE_MODULE_VERSION 1\..*npm rebuild better-sqlite3.*The data directory is unchanged/,
     );
     expect(end.log).toContain('"level":"fatal"');
     expect(end.log).toContain("npm rebuild");

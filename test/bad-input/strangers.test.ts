@@ -44,7 +44,7 @@ it("refuses a node of another cluster, whose own log says why, and is not distur
   await changesNothing(cluster, async () => {
     await using stranger = new ServerRun(flags);
     await stranger.says(/check --cluster-token/);
-    await eventually(() => /refused a call on the peer port/.test(logOf("n1")), "the refusal in a log");
+    await eventually(() => /rejected a call on the peer port/.test(logOf("n1")), "the refusal in a log");
   });
   expect((await cluster.status(leader))?.term).toBe(term);
   await expectHealthy(cluster);

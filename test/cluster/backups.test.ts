@@ -99,7 +99,7 @@ it.runIf(SmallDisk.isPossible)("do not hurt the node when their disk is full", a
   await client.put("/a", "2");
   expect(await cluster.answer(0)).toMatchObject({ role: "leader", diskLow: false });
   expect(readdirSync(path).filter((name) => name.endsWith(".part"))).toEqual([]);
-  expect(cluster.log(0)).toMatch(/the backup failed, and is tried again: \d+ bytes are free in/);
+  expect(cluster.log(0)).toMatch(/the backup failed and will be retried: \d+ bytes are free in/);
   const before = backupsIn(path);
   disk.makeRoom();
   await eventually(() => backupsIn(path).some((file) => !before.includes(file)), "another backup");

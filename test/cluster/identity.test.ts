@@ -47,7 +47,7 @@ describe("a first member that lost its disk", () => {
     expect(code).toBe(2);
     expect(readdirSync(dataDir)).toEqual([]);
     await expect(quorate.addMember(name, cluster.peerAddress(lost))).rejects.toThrow(
-      /there is a member .* already/,
+      /a member .* already exists/,
     );
     expect(await roleOf(quorate, name)).toBe("voter");
   });
@@ -130,7 +130,7 @@ describe("the old command line of a member that was removed", () => {
     expect(readdirSync(dataDir)).toContain("identity.json");
     await quorate.addMember(name, cluster.peerAddress(lost));
     await using node = new ServerRun(joining(cluster, lost));
-    await node.says(new RegExp(`forgetting member .*${name}.*, which never took part`));
+    await node.says(new RegExp(`forgetting member .*${name}.*, which never joined the cluster`));
     await eventually(async () => (await cluster.status(lost))?.role === "learner", "the learner to join");
   });
 });
@@ -150,7 +150,7 @@ describe("a node that is told to join", () => {
     // From then on the option is of no use, and says so.
     await cluster.kill(index);
     cluster.launch(index);
-    await eventually(() => /--join ignored: .* is that of member ..n2/.test(cluster.log(index)), "a warning");
+    await eventually(() => /--join ignored: .* already belongs to member ..n2/.test(cluster.log(index)), "a warning");
     await cluster.waitForAgreement();
   });
 });
@@ -195,7 +195,7 @@ describe("a copy of a data directory", () => {
     const first = await runServer(elsewhere(cluster, 1, copy));
     expect(first.code).toBe(2);
     expect(first.stderr).toMatch(
-      /copy is not the newest directory of member .*is heard from another process.*quorate member remove n2/,
+      /copy is not the newest directory of member .*is already connected from another process.*quorate member remove n2/,
     );
     expect(identityOf(copy).standing).toBe("disowned");
     expect(await runServer(elsewhere(cluster, 1, copy))).toMatchObject({

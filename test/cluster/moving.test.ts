@@ -57,7 +57,7 @@ it("moves a follower and the leader to other addresses under load, and forgets n
   const other = cluster.node(leader).name;
   const taken = quorate.updateMember(other, "127.0.0.1:1");
   await expect(taken).rejects.toThrow(
-    new MembershipRefused(`member "${name}" has the peer address 127.0.0.1:1 already`),
+    new MembershipRefused(`member "${name}" already has the peer address 127.0.0.1:1`),
   );
   await caughtUp(cluster, follower);
   await move(cluster, quorate, follower);

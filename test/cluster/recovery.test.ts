@@ -135,7 +135,7 @@ it("a survivor's data become a new cluster: nothing acknowledged is lost, old cl
   // The old member finds nobody of its cluster, and the new one does not hear it.
   cluster.launch(lost, ["--data-dir", returning]);
   await eventually(
-    () => /refused a call on the peer port/.test(cluster.log(survivor)),
+    () => /rejected a call on the peer port/.test(cluster.log(survivor)),
     "the new cluster to refuse the old member",
   );
   expect((await cluster.status(lost))?.role).not.toBe("leader");

@@ -31,8 +31,8 @@ it.concurrent("puts a node that is added in the place of one that is gone, and a
     90_000,
   );
   const log = (): string => [0, 1, 2, added].map((index) => cluster.log(index)).join("");
-  await eventually(() => /promoted a learner to voter/.test(log()), "the log to tell of the vote");
-  await eventually(() => /removed a voter that was silent for too long/.test(log()), "the log to say why");
+  await eventually(() => /promoted a learner/.test(log()), "the log to tell of the vote");
+  await eventually(() => /removed a voter that was unreachable for too long/.test(log()), "the log to say why");
 });
 
 it.concurrent("adds a member that gets its vote by itself", async () => {
@@ -44,7 +44,7 @@ it.concurrent("adds a member that gets its vote by itself", async () => {
   expect(added.stdout).toMatch(/--promotion automatic\n\nIt gets its vote by itself/);
   growing.launch(index, ["--promotion", "automatic"]);
   await eventually(async () => / voter /.test((await grow("list")).stdout), `${name} to vote`, 60_000);
-  await eventually(() => /promoted a learner to voter/.test(growing.log(0)), "the log to tell of it");
+  await eventually(() => /promoted a learner/.test(growing.log(0)), "the log to tell of it");
 });
 
 const placements: Readonly<Record<string, readonly string[]>> = {

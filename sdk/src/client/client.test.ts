@@ -91,7 +91,7 @@ describe("keys", () => {
     await client.tryLock("/lock").catch(() => undefined);
     const refused = {
       code: "INVALID_ARGUMENT",
-      message: expect.stringMatching(/options\.fence: .*`tryLock`/),
+      message: expect.stringMatching(/options\.fence is undefined.*`tryLock`/),
     };
     await expect(client.put("/a", "2", { fence: undefined })).rejects.toMatchObject(refused);
     await expect(client.delete("/a", { fence: undefined })).rejects.toMatchObject(refused);

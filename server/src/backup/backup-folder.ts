@@ -76,9 +76,9 @@ export class BackupFolder {
     const disk = await statfs(this.#path);
     const freeBytes = disk.bavail * (await blockBytesLater(this.#path, disk));
     if (freeBytes >= bytes + spareBytes) return;
-    const wanted = bytes === 0 ? "" : `one takes about ${bytes}, and `;
+    const wanted = bytes === 0 ? "" : `a backup needs about ${bytes}, and `;
     throw new Error(
-      `${freeBytes} bytes are free in ${this.#path}: ${wanted}${spareBytes} must stay free (--disk-space-min-bytes). Make room, or keep fewer (--backups-kept)`,
+      `${freeBytes} bytes are free in ${this.#path}: ${wanted}${spareBytes} must stay free (--disk-space-min-bytes). Free some space, or keep fewer backups (--backups-kept)`,
     );
   }
 

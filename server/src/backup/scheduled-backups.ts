@@ -112,7 +112,7 @@ export class ScheduledBackups {
       this.#isFailing = true;
       leading.dueMs = Date.now() + Math.min(everyMs, bounds.backupRetryMs);
       const problem = error instanceof Error ? error.message : String(error);
-      logger.error({ directory: this.#parts.directory }, `the backup failed, and is tried again: ${problem}`);
+      logger.error({ directory: this.#parts.directory }, `the backup failed and will be retried: ${problem}`);
     }
   }
 
@@ -128,7 +128,7 @@ export class ScheduledBackups {
     const count = { keys: 0 };
     let pieces = 0;
     const goOn = async (): Promise<void> => {
-      if (!this.#leads) throw new Error("this node does not lead any more");
+      if (!this.#leads) throw new Error("this node is no longer the leader");
       pieces += 1;
       if (pieces % bounds.backupRoomPieces === 0) await folder.checkRoom(0, spareBytes);
       await node.whole();

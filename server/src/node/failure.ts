@@ -22,7 +22,7 @@ export const noQuorum: Failure = {
   kind: "failure",
   code: "NO_QUORUM",
   message:
-    "no quorum: this node knows no leader that a majority follows; retry, or bring a majority of the nodes back",
+    "no quorum: this node cannot reach a leader; retry, or restore a majority of the nodes",
 };
 
 export const leaderLost: Failure = {
@@ -40,7 +40,7 @@ export const handingOver: Failure = {
 export const expiryUndecided: Failure = {
   kind: "failure",
   code: "NO_QUORUM",
-  message: "a lease has reached its TTL, and whether it expires is not decided yet: retry after a moment",
+  message: "a lease has reached its TTL, and its expiry has not been decided yet: retry after a moment",
 };
 
 export const leaderOverloaded: Failure = {
@@ -58,7 +58,7 @@ export const stopping: Failure = {
 export const unawaited: Failure = {
   kind: "failure",
   code: "CANCELLED",
-  message: "not read: the client cancelled the call, or its deadline passed, while it was queued",
+  message: "the read was dropped from the queue because the client cancelled it or its deadline expired",
 };
 
 export function overloaded(what: string, limit: number): Failure {

@@ -52,7 +52,7 @@ export class NodeStartup {
       });
       await this.#bootstrap.run();
       if (this.#stopped) return;
-      if (founders.length > 1) logger.info("all members of the new cluster know each other");
+      if (founders.length > 1) logger.info("all members of the new cluster have connected");
     }
     if (standing === "fresh") {
       // Before the first vote, but after the log was created: from now on, a missing log means that it was

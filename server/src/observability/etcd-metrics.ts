@@ -33,7 +33,7 @@ export const etcdMetricDefinitions: Readonly<Record<string, MetricDefinition>> =
   },
   grpc_server_handled_total: {
     type: "counter",
-    help: "Operations that were answered, by the status that gRPC has for how",
+    help: "Completed operations, by gRPC status code",
     read: ({ operations }) => {
       const byStatus = new Map([["OK", operations.succeeded]]);
       for (const [code, count] of operations.failures) {
@@ -45,7 +45,7 @@ export const etcdMetricDefinitions: Readonly<Record<string, MetricDefinition>> =
   },
   grpc_server_handling_seconds: {
     type: "histogram",
-    help: "Seconds from an operation's arrival to its answer, by kind; one operation in 16 is sampled",
+    help: "Operation latency in seconds, by kind; one operation in 16 is sampled",
     read: ({ operations }: Measured) =>
       [...operations.durations].map(([grpc_method, taken]) => [{ ...calls, grpc_method }, taken]),
   },

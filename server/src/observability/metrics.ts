@@ -64,7 +64,7 @@ const flag = (value: boolean): number => (value ? 1 : 0);
 export const metricDefinitions = {
   build_info: {
     type: "gauge",
-    help: "1, with the version of Quorate",
+    help: "Always 1; the label has the version of Quorate",
     read: ({ version }) => [[{ version }, 1]],
   },
   ready: {
@@ -84,12 +84,12 @@ export const metricDefinitions = {
   },
   is_leader: {
     type: "gauge",
-    help: "1 while it leads",
+    help: "1 while the node is the leader",
     read: ({ node }) => flag(node.status.role === "leader"),
   },
   term: {
     type: "gauge",
-    help: "Raft's term; each election makes it greater",
+    help: "The current Raft term, which increases with each election",
     read: ({ node }) => node.status.term,
   },
   leader_changes_total: {
@@ -99,7 +99,7 @@ export const metricDefinitions = {
   },
   leader_preference_transfers_total: {
     type: "counter",
-    help: "Transfers of leadership to a node of higher priority, made by this node",
+    help: "Leadership transfers from this node to a node of higher priority",
     read: ({ node }) => node.preference.transfers,
   },
   autopilot_promotions_total: {
@@ -109,12 +109,12 @@ export const metricDefinitions = {
   },
   autopilot_removals_total: {
     type: "counter",
-    help: "Silent voters removed automatically by this node as the leader",
+    help: "Unreachable voters removed automatically by this node as the leader",
     read: ({ node }) => node.autopilot.removals,
   },
   zone_voters: {
     type: "gauge",
-    help: "Voters by zone; those without a zone under an empty name",
+    help: "Voters by zone; the zone label is empty for voters without one",
     read: ({ node }) => {
       const voters = new Map<string, number>();
       for (const { role, record } of node.memberList.members()) {
@@ -136,7 +136,7 @@ export const metricDefinitions = {
   },
   follower_lag_entries: {
     type: "gauge",
-    help: "At the leader: log entries that each other member lacks, by its name",
+    help: "Replication lag in log entries, by member; reported by the leader",
     read: ({ node }) =>
       node.followers.map(({ id, matchIndex }) => [
         { member: node.memberName(id) ?? String(id) },
@@ -145,7 +145,7 @@ export const metricDefinitions = {
   },
   revision: {
     type: "gauge",
-    help: "Revision of the store, which each change makes greater",
+    help: "Current revision of the store",
     read: ({ node }) => node.machine.revision,
   },
   compacted_revision: {
@@ -153,7 +153,7 @@ export const metricDefinitions = {
     help: "Revision up to which history is compacted",
     read: ({ node }) => node.machine.compactedRevision,
   },
-  keys: { type: "gauge", help: "Keys that exist", read: ({ node }) => node.machine.keyCount },
+  keys: { type: "gauge", help: "Number of keys", read: ({ node }) => node.machine.keyCount },
   space_bytes: {
     type: "gauge",
     help: "Bytes of keys, values and history",
@@ -161,7 +161,7 @@ export const metricDefinitions = {
   },
   space_max_bytes: {
     type: "gauge",
-    help: "Limit of these bytes, beyond which puts are refused; 0 for none",
+    help: "Storage limit in bytes, above which puts are rejected; 0 for none",
     read: ({ node }) => node.machine.limits.spaceBytesMax,
   },
   console_exposed: {
@@ -176,10 +176,10 @@ export const metricDefinitions = {
   },
   memory_low: {
     type: "gauge",
-    help: "1 while the state takes four fifths of the heap of Node.js or of the container's memory",
+    help: "1 while memory use exceeds 80% of the Node.js heap limit or of the container's memory limit",
     read: ({ node }) => flag(node.memory.isLow),
   },
-  leases: { type: "gauge", help: "Leases, sessions among them", read: ({ node }) => node.machine.leaseCount },
+  leases: { type: "gauge", help: "Number of leases, including sessions", read: ({ node }) => node.machine.leaseCount },
   session_streams: {
     type: "gauge",
     help: "Clients whose session is served by this node",
@@ -188,13 +188,13 @@ export const metricDefinitions = {
   watches: { type: "gauge", help: "Watches that this node serves", read: ({ node }) => node.watches.count },
   certificate_expiry_seconds: {
     type: "gauge",
-    help: "Seconds until the certificate of a port expires, by the port: client, peer or http; below 0 once it has",
+    help: "Seconds until the certificate of a port expires, by port: client, peer or http; negative if it has expired",
     read: ({ certificateExpiries }) =>
       [...certificateExpiries()].map(([port, expiresMs]) => [{ port }, (expiresMs - Date.now()) / 1_000]),
   },
   backup_age_seconds: {
     type: "gauge",
-    help: "At the leader, if it makes backups: age of the newest, or seconds since it leads if there is none",
+    help: "Age in seconds of the newest backup, or time as the leader if there is none; reported by a leader that takes backups",
     read: ({ backups }) => {
       const ageMs = backups?.report.ageMs;
       return ageMs === undefined ? [] : ageMs / 1_000;
@@ -202,7 +202,7 @@ export const metricDefinitions = {
   },
   backup_interval_seconds: {
     type: "gauge",
-    help: "Interval of the backups, at each node that makes them",
+    help: "Backup interval of a node that takes backups",
     read: ({ backups }) => (backups === undefined ? [] : backups.report.everyMs / 1_000),
   },
   backup_failures_total: {
@@ -212,12 +212,12 @@ export const metricDefinitions = {
   },
   operations_total: {
     type: "counter",
-    help: "Operations that clients asked this node for, by kind",
+    help: "Client operations received by this node, by kind",
     read: ({ operations }) => [...operations.counts].map(([operation, count]) => [{ operation }, count]),
   },
   operation_failures_total: {
     type: "counter",
-    help: "Those that failed, by the code of the error",
+    help: "Failed client operations, by error code",
     read: ({ operations }) => [...operations.failures].map(([code, count]) => [{ code }, count]),
   },
   connections_refused_total: {
@@ -227,27 +227,27 @@ export const metricDefinitions = {
   },
   calls_refused_total: {
     type: "counter",
-    help: "Calls without a valid token or an administrator's rights, by code",
+    help: "Calls rejected for lack of a valid token or administrator permissions, by code",
     read: ({ refusedCalls }) => [...refusedCalls].map(([code, count]) => [{ code }, count]),
   },
   requests_over_share_total: {
     type: "counter",
-    help: "Requests refused by a per-user limit, by limit: rate, in flight or answers (unread)",
+    help: "Requests rejected by a per-user limit, by limit: rate, in flight or answers (unread responses)",
     read: ({ refusedByLimits }) => [...refusedByLimits].map(([bound, count]) => [{ bound }, count]),
   },
   operation_duration_seconds: {
     type: "histogram",
-    help: "Seconds from an operation's arrival to its answer, by kind; one operation in 16 is sampled",
+    help: "Operation latency in seconds, by kind; one operation in 16 is sampled",
     read: ({ operations }) => [...operations.durations].map(([operation, taken]) => [{ operation }, taken]),
   },
   operation_stage_duration_seconds: {
     type: "histogram",
-    help: "Seconds that such an operation was at each stage: queue, commit and apply of a change, confirm and read of a read",
+    help: "Seconds that sampled operations spent in each stage: queue, commit and apply for writes, confirm and read for reads",
     read: ({ operations }) => [...operations.stages].map(([stage, taken]) => [{ stage }, taken]),
   },
   peer_round_trip_seconds: {
     type: "histogram",
-    help: "At the leader: seconds from a heartbeat to its answer, by the name of the other member",
+    help: "Heartbeat round-trip time in seconds, by member; reported by the leader",
     read: ({ node }) =>
       [...node.roundTrips.durations].map(([id, taken]) => [
         { member: node.memberName(id) ?? String(id) },
@@ -256,7 +256,7 @@ export const metricDefinitions = {
   },
   state_write_duration_seconds: {
     type: "histogram",
-    help: "Duration of writes to the state's copy on disk; it is synced in the background",
+    help: "Duration of writes to the state file, which is synced in the background",
     read: ({ node }) => [[{}, node.stateWrites]],
   },
   log_write_duration_seconds: {
@@ -266,12 +266,12 @@ export const metricDefinitions = {
   },
   longest_turn_seconds: {
     type: "gauge",
-    help: "Processor time of the longest turn of the event loop in the last ten minutes or more, by cause; garbage collection is a cause of its own, collector",
+    help: "CPU time of the longest event-loop iteration in at least the last ten minutes, by cause; the cause collector is garbage collection",
     read: ({ turns }) => [...(turns?.longest ?? [])].map(([cause, ms]) => [{ cause }, ms / 1_000]),
   },
   trace_spans_dropped_total: {
     type: "counter",
-    help: "Spans dropped because the collector did not take them in time",
+    help: "Spans dropped because the collector did not accept them in time",
     read: ({ tracer }) => tracer?.dropped ?? 0,
   },
 } as const satisfies Readonly<Record<string, MetricDefinition>>;

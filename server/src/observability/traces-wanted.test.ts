@@ -29,7 +29,7 @@ it.each([
   [{ OTEL_TRACES_EXPORTER: "zipkin" }, "OTEL_TRACES_EXPORTER is zipkin: set it to otlp, or to none"],
   [
     { OTEL_TRACES_EXPORTER: "otlp", OTEL_EXPORTER_OTLP_PROTOCOL: "grpc" },
-    "OTEL_EXPORTER_OTLP_PROTOCOL is grpc: set it to http/protobuf, and the endpoint to the port for that, mostly 4318",
+    "OTEL_EXPORTER_OTLP_PROTOCOL is grpc: set it to http/protobuf, and the endpoint to the collector's HTTP port, usually 4318",
   ],
 ])("what cannot be done is told with what to do instead: %j", (environment, problem) => {
   expect(tracesWanted(environment)).toEqual({ problem });

@@ -22,6 +22,6 @@ export function tracesWanted(environment: NodeJS.ProcessEnv): TracesWanted {
   const protocol = either("PROTOCOL") || "http/protobuf";
   if (protocol === "http/protobuf") return "yes";
   return {
-    problem: `OTEL_EXPORTER_OTLP_PROTOCOL is ${protocol}: set it to http/protobuf, and the endpoint to the port for that, mostly 4318`,
+    problem: `OTEL_EXPORTER_OTLP_PROTOCOL is ${protocol}: set it to http/protobuf, and the endpoint to the collector's HTTP port, usually 4318`,
   };
 }

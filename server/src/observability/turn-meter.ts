@@ -119,7 +119,7 @@ export class TurnMeter {
     if (ms > bounds.turnMsMax) {
       this.#logger.warn(
         { cause, cpuMs: Math.round(ms) },
-        "a turn of the event loop took long: all else waited",
+        "an event-loop iteration was slow and delayed all other work",
       );
     }
   }

@@ -40,7 +40,7 @@ export function parseHost(text: string, flag: string): string {
   const host = text.trim().toLowerCase();
   if (/^[\w.-]+$/.test(host)) return host;
   throw new ConfigurationError(
-    `${flag} must be names of hosts, for example quorate.example.com; got "${text}"`,
+    `${flag} must be host names, for example quorate.example.com; got "${text}"`,
   );
 }
 

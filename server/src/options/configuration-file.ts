@@ -16,7 +16,7 @@ export function unknownOption(given: string, known: readonly string[]): string {
     .replaceAll("_", "-")
     .toLowerCase();
   if (spelled === "initial-cluster-state") {
-    return `there is no option "${given}": the first nodes have "initial-cluster", those added later "join"`;
+    return `there is no option "${given}": use "initial-cluster" for the first nodes and "join" for nodes added later`;
   }
   const ours = known.find((name) => name === foreignOptions.get(spelled));
   const near = ours ?? closestMatch(spelled, known, { maxDistance: SLIP_EDITS_MAX });
@@ -41,7 +41,7 @@ export function readConfigurationFile(path: string, known: readonly string[]): R
       if (!known.includes(name)) throw new ConfigurationError(`${path}: ${unknownOption(name, known)}`);
       const parts: readonly unknown[] = Array.isArray(value) ? value : [value];
       if (!parts.every((part) => typeof part === "string")) {
-        throw new ConfigurationError(`${path}: ${name} must be a text, a number or a list of them`);
+        throw new ConfigurationError(`${path}: ${name} must be a string, a number or a list of them`);
       }
       return [name, parts.join(",")];
     }),
@@ -67,17 +67,17 @@ function parsed(path: string, known: readonly string[]): unknown {
 /** The usual slips of those who do not write YAML every day, as a further sentence; "" for none. */
 function slips(text: string, known: readonly string[]): string {
   if (/\r[^\n]/.test(text)) return ". Its lines end in carriage returns alone: save it with line feeds";
-  if (/^\s*```/.test(text)) return ". It begins with a code fence of Markdown: delete the lines with ```";
-  if (/^\s*\/[/*]\s/m.test(text)) return ". It has a comment with a slash: begin it with #";
+  if (/^\s*```/.test(text)) return ". It begins with a Markdown code fence: delete the lines with ```";
+  if (/^\s*\/[/*]\s/m.test(text)) return ". It has a comment that starts with a slash: start comments with #";
   if (/^(?:export )?QUORATE_\w+=/m.test(text)) {
-    return ". It is a file of variables: those are for the environment, as by EnvironmentFile= of systemd";
+    return ". It looks like an environment file: load it into the environment instead, for example with systemd's EnvironmentFile=";
   }
   const dashed = /^([a-z-]+): +-\s*$/m.exec(text);
   if (dashed !== null) return `. A dash alone needs quotes: ${dashed[1]}: "-"`;
-  if (/^[a-z][\s\S]*^---/m.test(text)) return ". It has several documents: give each node a file of its own";
+  if (/^[a-z][\s\S]*^---/m.test(text)) return ". It has several documents: give each node its own file";
   const glued = [...text.matchAll(/^([a-z-]+):(?=\S)(.*)$/gm)].find(([, name = ""]) => known.includes(name));
-  if (glued !== undefined) return `. After a colon comes a blank: "${glued[1]}: ${glued[2]}"`;
+  if (glued !== undefined) return `. A colon must be followed by a space: "${glued[1]}: ${glued[2]}"`;
   if (text.includes("\u00a0"))
-    return ". It has no-break spaces, as texts from web pages do: write ordinary ones";
-  return /^ *\t/m.test(text) ? ". It has lines that begin with a tab: write spaces" : "";
+    return ". It has no-break spaces, as text copied from web pages often does: replace them with ordinary spaces";
+  return /^ *\t/m.test(text) ? ". It has lines that begin with a tab: indent with spaces" : "";
 }

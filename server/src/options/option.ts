@@ -117,7 +117,7 @@ export function wholeNumber(
   const { unit, min, max = Number.MAX_SAFE_INTEGER, zeroIsUnbounded = false } = description;
   const range = max === Number.MAX_SAFE_INTEGER ? `from ${min}` : `${min} to ${max}`;
   const must = range.startsWith("from")
-    ? `${zeroIsUnbounded ? "0 for no bound, or " : ""}a whole number ${range}`
+    ? `${zeroIsUnbounded ? "0 for no limit, or " : ""}a whole number ${range}`
     : `between ${min} and ${max}`;
   return {
     help: description.help,

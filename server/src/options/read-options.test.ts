@@ -134,9 +134,9 @@ describe("the options of a server", () => {
     ];
     const told = misspeltVariables(Object.fromEntries([...wrong, ...ofOthers].map((name) => [name, "1"])));
     expect(told).toEqual([
-      "QUORATE_CLUSTER_TOKN is no option of the server: is it to be QUORATE_CLUSTER_TOKEN?",
-      "QUORATE_PEER_TLS_CERTT is no option of the server: is it to be QUORATE_PEER_TLS_CERT?",
-      "QUORATE_DATADIR is no option of the server: is it to be QUORATE_DATA_DIR?",
+      "QUORATE_CLUSTER_TOKN is not a server option: did you mean QUORATE_CLUSTER_TOKEN?",
+      "QUORATE_PEER_TLS_CERTT is not a server option: did you mean QUORATE_PEER_TLS_CERT?",
+      "QUORATE_DATADIR is not a server option: did you mean QUORATE_DATA_DIR?",
     ]);
   });
 
@@ -146,14 +146,14 @@ describe("the options of a server", () => {
     ["config: other.yaml", /there is no option "config"/],
     ["something-else-altogether: 1", /there is no option "something-else-altogether"$/],
     ["name: n1\nname: n2", /cannot read .*unique/],
-    ["name: {a: b}", /name must be a text, a number or a list of them/],
+    ["name: {a: b}", /name must be a string, a number or a list of them/],
     ["- name", /must name options and their values/],
     ["name: [", /--config: cannot read/],
-    ["name: n1\nlog-level:\u00a0info\nzone: a\n", /no-break spaces, .*: write ordinary ones/],
-    ["name: n1\njoin:\n\t- a:7400\n\t- b:7400\n", /begin with a tab: write spaces/],
+    ["name: n1\nlog-level:\u00a0info\nzone: a\n", /no-break spaces, .*: replace them with ordinary spaces/],
+    ["name: n1\njoin:\n\t- a:7400\n\t- b:7400\n", /begin with a tab: indent with spaces/],
     [
       "zone: a\nname:n1\nlog-level: info\n",
-      /line \d+, column \d+\. After a colon comes a blank: "name: n1"$/,
+      /line \d+, column \d+\. A colon must be followed by a space: "name: n1"$/,
     ],
     ["name: n1\nspace-bytes-max: 8 Megs", /with a unit as in 8MiB or 2GB\); got 8 Megs/],
     ["name: n1\nheartbeat-ms: soon", /with a unit as in 90s or 1m30s\); got soon/],
@@ -163,7 +163,7 @@ describe("the options of a server", () => {
 
   it.each([
     [["--name", "n1", "--space-byte-max", "0"], /"space-byte-max"; did you mean "space-bytes-max"\?/],
-    [["--name", "n1", "more"], /"more" belongs to no option/],
+    [["--name", "n1", "more"], /"more" is not the value of any option/],
     [["--name"], /name/],
     [["--name", "n1", "--constructor", "x"], /there is no option "constructor"/],
     [["--name", "n1", "--data-dir="], /--data-dir is empty/],
@@ -175,7 +175,7 @@ describe("the options of a server", () => {
     [["--name", "n1", "--peer-listen", "127.0.0.1:7400"], /--client-listen and --peer-listen are both 127/],
     [["--name", "n1", "--join", "user@b:2"], /--join must be host:port/],
     [["--name", "n1", "--log-level", "loud"], /--log-level must be one of trace, .*; got "loud"/],
-    [["--name", "n1", "--initial-cluster", "n1=a:1", "--join", "b:2"], /give one of them/],
+    [["--name", "n1", "--initial-cluster", "n1=a:1", "--join", "b:2"], /use only one of them/],
     [["--name", "n1", "--election-timeout-ms", "499"], /at least five heartbeats \(500\)/],
     [["--name", "n1", "--log-bytes-kept", "1048575"], /must be a whole number from 1048576/],
     [["--name", "n1", "--history-kept-ms", "999"], /must be 0 for no bound, or a whole number from 1000/],
@@ -213,16 +213,16 @@ it("options of other services are answered with those that take their place", as
     await expect(readOptions([`--${theirs}=x`], {})).rejects.toThrow(`did you mean "${ours}"?`);
   }
   const path = fileOf("initial-cluster-state: existing\n");
-  await expect(readOptions(["--config", path], {})).rejects.toThrow('those added later "join"');
+  await expect(readOptions(["--config", path], {})).rejects.toThrow('"join" for nodes added later');
 });
 
 it.each([
   ["audit-log: -\n", 'A dash alone needs quotes: audit-log: "-"'],
-  ["name: n1\n---\nname: n2\n", "give each node a file of its own"],
+  ["name: n1\n---\nname: n2\n", "give each node its own file"],
   ["name: n1\rzone: a\r", "carriage returns alone"],
-  ["```yaml\nname: n1\n```\n", "code fence of Markdown"],
-  ['// n1\n{"name":"n1"}\n', "a comment with a slash"],
-  ["# n1\nQUORATE_NAME=n1\nQUORATE_ZONE=a\n", "a file of variables"],
+  ["```yaml\nname: n1\n```\n", "Markdown code fence"],
+  ['// n1\n{"name":"n1"}\n', "a comment that starts with a slash"],
+  ["# n1\nQUORATE_NAME=n1\nQUORATE_ZONE=a\n", "an environment file"],
 ])("a configuration of %j is refused for its cause: %s", async (text, cause) => {
   await expect(readOptions(["--config", fileOf(text)], {})).rejects.toThrow(cause);
 });
@@ -242,7 +242,7 @@ describe("values that are valid, but hardly meant", () => {
   it("an empty TLS option is warned of, with what its port lacks", async () =>
     expect(await slipsOf(["--client-tls-cert", ""], { QUORATE_PEER_TLS_CA: "" })).toEqual([
       "--client-tls-cert is empty: that port is not encrypted",
-      "--peer-tls-ca is empty (from QUORATE_PEER_TLS_CA): that port asks callers for no certificate",
+      "--peer-tls-ca is empty (from QUORATE_PEER_TLS_CA): that port does not request client certificates",
     ]));
 
   it("a switch in place of a path is warned of, with the file that it names", async () => {

@@ -36,7 +36,7 @@ const memberName = '1 to 64 letters, digits, "_", "." or "-"';
  */
 export const optionDefinitions = {
   name: structured({
-    help: "This node's name: one of --initial-cluster, or as it was added",
+    help: "This node's name, as in --initial-cluster or `quorate member add`",
     default: undefined,
     allowed: memberName,
     read: (given, flag) => {
@@ -45,29 +45,29 @@ export const optionDefinitions = {
     },
   }),
   initialCluster: structured({
-    help: "The first members' names and the peer addresses at which this node dials them",
+    help: "Names and peer addresses of the initial members",
     advice:
-      "Names and token make the cluster's identity; addresses may change, and may differ from node to node",
+      "The names and the cluster token determine the cluster's identity. Addresses may change, and may differ from node to node",
     default: "",
     allowed: "name=host:port,…",
     read: (given) => (given === "" ? [] : parseInitialCluster(given)),
   }),
   join: structured({
-    help: "Client endpoints of members, for the first start of a node that was added",
-    advice: "The node asks them which member it is. Excludes `--initial-cluster`",
+    help: "Client endpoints of existing members, for the first start of an added node",
+    advice: "The node looks up its member ID there. Cannot be combined with `--initial-cluster`",
     default: "",
     allowed: "host:port,…",
     read: (given) => (given === "" ? [] : parseJoin(given)),
   }),
   dataDir: path({
-    help: "Where log and state are kept",
+    help: "Directory for the log and the state",
     advice: "See [Data directory](backup.md#data-directory)",
     default: { description: "./<name>.quorate", derive: (textOf) => `./${textOf("name")}.quorate` },
   }),
   zone: structured({
-    help: "What the node fails together with: a rack, a building, a region",
+    help: "The node's failure domain, such as a rack, a building or a region",
     advice:
-      "`member list` shows it, and says when the loss of one zone would stop the cluster. See [Zones](operations.md#zones-and-leader-preference)",
+      "`member list` shows it, and warns if the loss of one zone would stop the cluster. See [Zones](operations.md#zones-and-leader-preference)",
     default: "",
     allowed: memberName,
     read: (given, flag) => {
@@ -78,41 +78,41 @@ export const optionDefinitions = {
   leaderPriority: wholeNumber({
     help: "Preference for this node as leader: a leader hands over to a node of higher priority",
     advice:
-      "With 0 a node leads only while no other can. See [Zones](operations.md#zones-and-leader-preference)",
+      "A node with priority 0 is the leader only while no other node can be. See [Zones](operations.md#zones-and-leader-preference)",
     unit: "",
     default: LEADER_PRIORITY_USUAL,
     min: 0,
     max: 100,
   }),
   promotion: choice(promotions, {
-    help: "How an added node gets its vote: manually by `quorate member promote`, or automatically from the leader",
+    help: "How a learner becomes a voter: manually by `quorate member promote`, or automatically once it has caught up",
     advice: "See [Members](operations.md#members)",
     default: "manual",
   }),
   removeDeadAfterMs: wholeNumber({
-    help: "Milliseconds of silence after which the leader removes a voter that has been replaced by another",
+    help: "Milliseconds after which the leader removes an unreachable voter that has been replaced",
     advice:
-      "Never by default, as removal is permanent. Give every node the same, much longer than a machine takes to come back. See [Members](operations.md#members)",
+      "Disabled by default, because removal is permanent. Use the same value on every node, and make it much longer than a machine takes to restart. See [Members](operations.md#members)",
     unit: "ms",
     default: 0,
     min: 10_000,
     zeroIsUnbounded: true,
   }),
   clientListen: structured({
-    help: "Where clients connect, by gRPC",
+    help: "Address on which to listen for gRPC clients",
     default: "127.0.0.1:7400",
     allowed: "host:port",
     read: parseListenAddress,
   }),
   clientAdvertise: structured({
-    help: "Endpoint told to clients",
-    advice: "Set it if clients cannot dial the address that the node listens on, such as `0.0.0.0`",
+    help: "Endpoint advertised to clients",
+    advice: "Set it if clients cannot connect to the listen address, such as `0.0.0.0`",
     default: { description: "--client-listen", derive: (textOf) => textOf("client-listen") },
     allowed: "host:port",
     read: dialledAddress,
   }),
   etcdListen: structured({
-    help: "Where clients of etcd v3 connect, by gRPC and by the JSON gateway",
+    help: "Address on which to listen for etcd v3 clients (gRPC and the JSON gateway)",
     advice:
       "Off unless given. The same keys, leases, users and certificates as at `--client-listen`. See [etcd's API](etcd.md)",
     default: "",
@@ -120,14 +120,14 @@ export const optionDefinitions = {
     read: (given, flag) => (given === "" ? undefined : parseListenAddress(given, flag)),
   }),
   etcdAdvertise: structured({
-    help: "Endpoint told to clients of etcd v3, which ask for those of all members",
+    help: "Endpoint advertised to etcd v3 clients in the member list",
     default: { description: "--etcd-listen", derive: (textOf) => textOf("etcd-listen") },
     allowed: "host:port",
     read: (given, flag) => (given === "" ? "" : dialledAddress(given, flag)),
   }),
   peerListen: structured({
-    help: "Where the other nodes connect",
-    advice: "Nobody else needs to reach it",
+    help: "Address on which to listen for the other nodes",
+    advice: "Only the other nodes need to reach it",
     default: "127.0.0.1:7401",
     allowed: "host:port",
     read: parseListenAddress,
@@ -144,16 +144,16 @@ export const optionDefinitions = {
       "Include intermediate certificates. Its SANs must include the hosts by which clients reach the node. Like all certificate files, it is read again when it changes",
     default: "",
   }),
-  clientTlsKey: path({ help: "Its private key, in PEM", default: "" }),
+  clientTlsKey: path({ help: "Private key (PEM) of the HTTP port", default: "" }),
   clientTlsCa: path({
     help: "CA certificates (PEM) that client certificates are verified against",
     advice:
-      "If set, clients must present a certificate. A node that joins presents its own, and expects one signed by these CAs",
+      "If set, clients must present a certificate (mTLS). A node that joins presents its own, and expects one signed by these CAs",
     default: "",
   }),
   clientTlsCrl: path({
-    help: "Revocation lists (CRL, PEM) for client certificates, one after the other",
-    advice: "Signed by the same CAs. Connections with a revoked certificate end within a second",
+    help: "Concatenated revocation lists (CRL, PEM) for client certificates",
+    advice: "They must be signed by the same CAs. Connections with a revoked certificate are closed within a second",
     default: "",
   }),
   peerTlsCert: path({
@@ -161,43 +161,43 @@ export const optionDefinitions = {
     advice: "Its SANs must include the host of the peer address or the node's name, preferably both",
     default: "",
   }),
-  peerTlsKey: path({ help: "Its private key, in PEM", default: "" }),
+  peerTlsKey: path({ help: "Private key (PEM) of the HTTP port", default: "" }),
   peerTlsCa: path({
     help: "CA certificates (PEM) that peer certificates are verified against",
-    advice: "Use a CA that signs nothing else, least of all client certificates",
+    advice: "Use a dedicated CA that does not sign client certificates",
     default: "",
   }),
   peerTlsCrl: path({
-    help: "Revocation lists (CRL, PEM) for peer certificates, one after the other",
+    help: "Concatenated revocation lists (CRL, PEM) for peer certificates",
     default: "",
   }),
   auditLog: optionalOutput({
-    help: "A file for a record of every change that clients make, and of every refusal; - for stdout",
+    help: "File in which to record every change and every denied request; - for stdout",
     advice: "JSON lines, see [Security](security.md#audit-log). None by default",
     default: "",
   }),
   jwtIssuer: text({
-    help: "Issuer of the users' tokens (JWT), as in their `iss`: an OpenID Connect provider, for example",
+    help: "Issuer (`iss`) of the users' JWTs, such as an OpenID Connect provider",
     advice: "See [Security](security.md#tokens-of-an-issuer). Needs `--jwt-keys` and `--jwt-audience`",
     default: "",
   }),
   jwtKeys: path({
     help: "The issuer's public keys (JWKS): a file, or an https URL",
-    advice: "Read again when the file changes; from a URL every five minutes, and for a key that is new",
+    advice: "A file is reloaded when it changes. A URL is fetched every five minutes, and when a token uses an unknown key",
     default: "",
   }),
   jwtAudience: text({
     help: "Audience that tokens must have in `aud`",
-    advice: "Tokens that the same issuer signs for other services are refused",
+    advice: "Tokens that the same issuer signs for other services are rejected",
     default: "",
   }),
   jwtUserClaim: text({
     help: "The claim in such tokens that holds the user's name",
-    advice: "A user of that name must exist; its rights are those of its roles here",
+    advice: "A user of that name must exist in Quorate; that user's roles determine the permissions",
     default: "sub",
   }),
   jwtClockSkewMs: wholeNumber({
-    help: "Milliseconds by which the issuer's clock may differ",
+    help: "Allowed clock skew of the issuer, in milliseconds",
     advice: "A token stays valid for this much longer",
     unit: "ms",
     default: 30_000,
@@ -213,15 +213,15 @@ export const optionDefinitions = {
     zeroIsUnbounded: true,
   }),
   userRequestsInFlightMax: wholeNumber({
-    help: "Concurrent requests of one user, or address",
-    advice: "By default half of what the node accepts in all",
+    help: "Maximum concurrent requests of one user; without authentication, of one address",
+    advice: "By default half of the node's total limit",
     unit: "requests",
     default: 100_000,
     min: 1,
     zeroIsUnbounded: true,
   }),
   httpListen: structured({
-    help: "Where the console, /livez, /readyz and /metrics are",
+    help: "Address on which to serve the console, /livez, /readyz and /metrics",
     default: "127.0.0.1:7402",
     allowed: "host:port",
     read: parseListenAddress,
@@ -235,7 +235,7 @@ export const optionDefinitions = {
   consoleHosts: structured({
     help: "Names by which browsers may reach the console while authentication is off",
     advice:
-      "Addresses, `localhost`, names without a domain and the host of `--client-advertise` need not be given, nor does any name with TLS. See [Console](console.md)",
+      "IP addresses, `localhost`, names without a domain and the host of `--client-advertise` are always allowed, as is any name with TLS. See [Console](console.md)",
     default: "",
     allowed: "host,…",
     read: (given, flag) => (given === "" ? [] : given.split(",").map((host) => parseHost(host, flag))),
@@ -245,14 +245,14 @@ export const optionDefinitions = {
     advice: "If set, the port speaks HTTPS only",
     default: "",
   }),
-  httpTlsKey: path({ help: "Its private key, in PEM", default: "" }),
+  httpTlsKey: path({ help: "Private key (PEM) of the HTTP port", default: "" }),
   httpTlsCa: path({
     help: "CA certificates (PEM): only clients with a certificate from these CAs may read metrics",
-    advice: "/livez and /readyz still answer without a client certificate, as probes have none",
+    advice: "/livez and /readyz need no client certificate, because probes have none",
     default: "",
   }),
   httpTlsCrl: path({
-    help: "Revocation lists (CRL, PEM) for these client certificates, one after the other",
+    help: "Concatenated revocation lists (CRL, PEM) for the HTTP port's client certificates",
     default: "",
   }),
   tlsMinVersion: choice(tlsVersions, {
@@ -261,20 +261,20 @@ export const optionDefinitions = {
     default: "1.2",
   }),
   clusterToken: text({
-    help: "Nodes of clusters with different tokens refuse each other",
-    advice: "Give every cluster its own",
+    help: "Token that identifies the cluster; nodes with different tokens reject each other",
+    advice: "Use a different token for each cluster",
     default: CLUSTER_TOKEN_DEFAULT,
   }),
   heartbeatMs: wholeNumber({
     help: "Milliseconds between heartbeats",
-    advice: "The same on every node",
+    advice: "Use the same value on every node",
     unit: "ms",
     default: 100,
     min: 10,
     max: 10_000,
   }),
   electionTimeoutMs: wholeNumber({
-    help: "Milliseconds of silence after which a node stands for election",
+    help: "Milliseconds without contact to the leader after which a node starts an election",
     advice: "At least five heartbeats, and far above the slowest round trip and the slowest fsync",
     unit: "ms",
     default: 1_000,
@@ -282,25 +282,25 @@ export const optionDefinitions = {
     max: 60_000,
   }),
   historyRevisionsKept: wholeNumber({
-    help: "Revisions that can still be read and watched from; older ones are compacted",
-    advice: "The leader compacts when there are a tenth more",
+    help: "Number of revisions kept for past reads and watches (MVCC history); older ones are compacted",
+    advice: "The leader compacts when the history exceeds this by 10%",
     unit: "revisions",
     default: 100_000,
     min: 100,
   }),
   historyKeptMs: wholeNumber({
-    help: "Milliseconds after which revisions are compacted, however few there are",
+    help: "Milliseconds after which revisions are compacted, regardless of their number",
     advice:
-      "A day by default, so that yesterday's mistake can be undone. A new leader starts counting again, so it may be longer",
+      "One day by default, so that yesterday's mistake can be undone. A new leader restarts the timer, so revisions may be kept longer",
     unit: "ms",
     default: 86_400_000,
     min: 1_000,
     zeroIsUnbounded: true,
   }),
   spaceBytesMax: wholeNumber({
-    help: "Bytes of keys, values and history beyond which puts are refused",
+    help: "Storage limit in bytes of keys, values and history; puts are rejected above it",
     advice:
-      "Until deletes have freed space. The leader's value applies: give every node the same. Small keys take up to seven times as much memory. See [Quotas and space](operations.md#quotas-and-space)",
+      "Delete keys to free space. The leader's value applies, so use the same one on every node. Small keys take up to seven times as much memory. See [Quotas and space](operations.md#quotas-and-space)",
     unit: "bytes",
     default: 2_147_483_648,
     min: 1_048_576,
@@ -309,7 +309,7 @@ export const optionDefinitions = {
   diskSpaceMinBytes: wholeNumber({
     help: "Bytes that must stay free on the disk of the data directory",
     advice:
-      "With less, the node does not lead; puts are refused while too few nodes have this much. The default is as much as the log may take. See [Low disk space](operations.md#low-disk-space)",
+      "A node with less gives up leadership, and puts are rejected while too few nodes have this much. The default is the maximum size of the log. See [Low disk space](operations.md#low-disk-space)",
     unit: "bytes",
     default: 268_435_456,
     min: 1,
@@ -331,21 +331,21 @@ export const optionDefinitions = {
     min: 1_048_576,
   }),
   backupDir: optionalOutput({
-    help: "Folder for the backups that this node makes while it leads",
+    help: "Directory for the scheduled backups that this node takes while it is the leader",
     advice:
-      "Best on another machine's disk, and the same for all nodes: see [Backup](backup.md#backup). One folder may serve several clusters. None by default",
+      "Preferably on another machine's disk and shared by all nodes: see [Backup](backup.md#backup). Several clusters can share one directory. None by default",
     default: "",
   }),
   backupEveryMs: wholeNumber({
-    help: "Milliseconds from one backup to the next",
-    advice: "A disaster costs what was written since the last one",
+    help: "Milliseconds between backups",
+    advice: "A restore loses the writes since the last backup",
     unit: "ms",
     default: 21_600_000,
     min: 1_000,
   }),
   backupsKept: wholeNumber({
     help: "Maximum number of backups; the oldest is removed when there is a new one",
-    advice: "A week of them by default",
+    advice: "The default keeps one week of backups",
     unit: "backups",
     default: 28,
     min: 1,
@@ -356,7 +356,7 @@ export const optionDefinitions = {
     default: "quorate",
   }),
   logLevel: choice(logLevels, {
-    help: "Minimum severity logged, on stderr",
+    help: "Minimum level of the messages logged to stderr",
     advice: "`quorate log level` changes it while the node runs",
     default: "info",
   }),
@@ -369,7 +369,7 @@ export const optionDefinitions = {
     zeroIsUnbounded: true,
   }),
   logFormat: choice(logFormats, {
-    help: "Log lines for people or for a collector",
+    help: "Log format: text for people, or json for a log collector",
     advice: "Times in ISO 8601, members as `name (id)` with the id of `member list`",
     default: {
       description: "text on a terminal, json elsewhere",
@@ -397,11 +397,11 @@ export interface ServerOptions extends OperatorOptions {
  */
 export function checkTogether(options: OperatorOptions): void {
   if (options.dataDir === "") {
-    throw new ConfigurationError("--data-dir is empty: name a folder, or leave the option out");
+    throw new ConfigurationError("--data-dir is empty: name a directory, or omit the option");
   }
   if (options.initialCluster.length > 0 && options.join.length > 0) {
     throw new ConfigurationError(
-      "--initial-cluster is for the first nodes of a new cluster, --join for a node added later: give one of them",
+      "--initial-cluster is for the first nodes of a new cluster, --join for a node added later: use only one of them",
     );
   }
   const ports = [
@@ -415,19 +415,19 @@ export function checkTogether(options: OperatorOptions): void {
     const other = all.slice(0, at).find(([, before]) => before.host === host && before.port === port);
     if (other !== undefined && port !== 0) {
       throw new ConfigurationError(
-        `${other[0]} and ${flag} are both ${host}:${port}: give each a port of its own`,
+        `${other[0]} and ${flag} are both ${host}:${port}: use a different port for each`,
       );
     }
   }
   if (options.peerTlsCert !== "" && options.peerTlsCa === "") {
     throw new ConfigurationError(
-      "--peer-tls-cert needs --peer-tls-ca: nodes know each other by who signed their certificates",
+      "--peer-tls-cert needs --peer-tls-ca: nodes authenticate each other by the CA that signed their certificates",
     );
   }
   const { jwtIssuer, jwtKeys, jwtAudience } = options;
   const given = [jwtIssuer, jwtKeys, jwtAudience].filter((each) => each !== "").length;
   if (given !== 0 && given !== 3) {
-    throw new ConfigurationError("--jwt-issuer, --jwt-keys and --jwt-audience go together");
+    throw new ConfigurationError("--jwt-issuer, --jwt-keys and --jwt-audience must be given together");
   }
   if (options.electionTimeoutMs < 5 * options.heartbeatMs) {
     throw new ConfigurationError(

@@ -18,7 +18,7 @@ export function misspeltVariables(env: NodeJS.ProcessEnv): string[] {
   return Object.keys(env).flatMap((name) => {
     if (!name.startsWith("QUORATE_") || known.includes(name)) return [];
     const near = closestMatch(name, known, { maxDistance: VARIABLE_EDITS_MAX });
-    return near === undefined ? [] : `${name} is no option of the server: is it to be ${near}?`;
+    return near === undefined ? [] : `${name} is not a server option: did you mean ${near}?`;
   });
 }
 
@@ -59,6 +59,6 @@ const lackingWithout: Readonly<Record<string, string>> = {
   "audit-log": "nothing is recorded",
   "backup-dir": "the node makes no backups",
   cert: "that port is not encrypted",
-  ca: "that port asks callers for no certificate",
-  crl: "that port refuses no revoked certificate",
+  ca: "that port does not request client certificates",
+  crl: "that port does not check for revoked certificates",
 };

@@ -138,7 +138,7 @@ export class CertificateFiles {
       if (this.#misfits === MISFITS_TOLD) {
         this.#logger.warn(
           { problem: this.#misfit },
-          "new certificates cannot be used: the old ones stay in force",
+          "the new certificates cannot be used: the old ones stay in use",
         );
       }
     }
@@ -161,11 +161,11 @@ export class CertificateFiles {
     const days = Math.floor(leftMs / DAY_MS);
     const file = this.#paths.cert;
     if (!hasExpired)
-      this.#logger.warn({ file, until, days }, "a certificate expires soon: put another one in its place");
+      this.#logger.warn({ file, until, days }, "a certificate expires soon: replace it");
     else
       this.#logger.error(
         { file, until },
-        "a certificate has expired: nobody connects until there is another one",
+        "a certificate has expired: connections fail until it is replaced",
       );
   }
 
@@ -175,7 +175,7 @@ export class CertificateFiles {
     const { crl, ca } = this.#paths;
     this.#logger.warn(
       { file: crl, authorities: ca },
-      `${this.flags}-crl has no list of an authority in ${this.flags}-ca: no certificate that these signed is revoked`,
+      `${this.flags}-crl has no list from a CA in ${this.flags}-ca, so it revokes no certificate that those CAs signed`,
     );
   }
 
@@ -204,7 +204,7 @@ export class CertificateFiles {
     try {
       createSecureContext(context);
     } catch (cause) {
-      throw new ConfigurationError(`${flags}-cert, -key and -ca do not fit together: ${reasonOf(cause)}`, {
+      throw new ConfigurationError(`${flags}-cert, -key and -ca do not match: ${reasonOf(cause)}`, {
         cause,
       });
     }

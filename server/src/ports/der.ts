@@ -20,7 +20,7 @@ export function* derValues(bytes: Uint8Array): Generator<DerValue> {
     let length = lengthBytes === 0 ? short : 0;
     for (let i = 0; i < lengthBytes; i++) length = length * 256 + (bytes[at + 2 + i] ?? 0);
     const start = at + 2 + lengthBytes;
-    if (start + length > bytes.length) throw new Error("it ends too early");
+    if (start + length > bytes.length) throw new Error("it is truncated");
     yield { tag, content: bytes.subarray(start, start + length) };
     at = start + length;
   }

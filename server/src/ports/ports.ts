@@ -81,11 +81,11 @@ async function certificateFiles(
   if (cert === "" && key === "" && ca === "" && crl === "") return undefined;
   if (cert === "" || key === "") {
     throw new ConfigurationError(
-      `${flags}-cert and ${flags}-key go together, and ${flags}-ca and -crl with them`,
+      `${flags}-cert and ${flags}-key must be given together, and ${flags}-ca and -crl require them`,
     );
   }
   if (crl !== "" && ca === "") {
-    throw new ConfigurationError(`${flags}-crl needs ${flags}-ca: without it callers show no certificates`);
+    throw new ConfigurationError(`${flags}-crl needs ${flags}-ca: without it clients present no certificates`);
   }
   return CertificateFiles.open(paths, flags, minVersion, logger);
 }

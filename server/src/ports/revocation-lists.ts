@@ -29,12 +29,12 @@ export class RevocationLists {
   constructor(pem: string, authorities: readonly X509Certificate[]) {
     this.#authorities = authorities;
     if (pem.length > bounds.revocationListsBytesMax) {
-      throw new Error(`it is larger than the ${bounds.revocationListsBytesMax} bytes that are read`);
+      throw new Error(`it exceeds the limit of ${bounds.revocationListsBytesMax} bytes`);
     }
     const lists = pem.match(/-----BEGIN X509 CRL-----[^-]+-----END X509 CRL-----/g) ?? [];
     const begun = pem.split("-----BEGIN ").length - 1;
     if (pem !== "" && (lists.length === 0 || lists.length !== begun)) {
-      throw new Error("it holds no revocation lists in PEM, or something else beside them");
+      throw new Error("it must contain revocation lists in PEM format, and nothing else");
     }
     // OpenSSL validates the lists strictly, but does not tell what is in them.
     if (lists.length > 0) createSecureContext({ crl: lists });

@@ -89,11 +89,11 @@ export class SecurePort implements Port {
     });
     // For example, the system failed to accept a connection. The others go on.
     secured.on("error", (error) =>
-      this.#logger.warn({ problem: error.message }, "a secured port has trouble"),
+      this.#logger.warn({ problem: error.message }, "error on a TLS port"),
     );
     secured.on("tlsClientError", (error, socket) => {
       const { remoteAddress: caller } = socket;
-      this.#logger.debug({ caller, problem: error.message }, "a connection was not secured");
+      this.#logger.debug({ caller, problem: error.message }, "a TLS handshake failed");
       // Otherwise a silent client would stay connected after the timeout.
       socket.destroy();
     });

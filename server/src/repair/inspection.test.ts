@@ -130,7 +130,7 @@ it("finds what does not belong together", async () => {
     return inspected(survivor).problems;
   };
   expect(problemsWith({ incarnation: "ff" })).toEqual([
-    expect.stringMatching(/the log is that of another data/),
+    expect.stringMatching(/the log belongs to another data/),
   ]);
   expect(problemsWith({ standing: "removed" })).toEqual([expect.stringMatching(/member that was removed/)]);
   expect(problemsWith({ format: 9 })).toEqual([expect.stringMatching(/has data format 9/)]);
@@ -153,10 +153,10 @@ it("says of a directory that is in use whose it is, and nothing that changes mea
 
 it("refuses what is no directory, and one that holds nothing of a node", () => {
   expect(() => inspect(tmpdir())).toThrow(
-    "holds no data of a node: give the one that is the node's --data-dir",
+    "is not a data directory: pass the node's --data-dir",
   );
   expect(() => inspect("/nowhere/at/all")).toThrow(
-    "is no directory: give the one that is the node's --data-dir",
+    "is not a directory: pass the node's --data-dir",
   );
 });
 
@@ -165,7 +165,7 @@ it("says what to do where no copy of the state can be made", async () => {
   const before = process.env.TMPDIR;
   process.env.TMPDIR = survivor.file("missing");
   try {
-    expect(() => inspect(survivor.path)).toThrow(/cannot be made in .*missing.*set TMPDIR to a folder/);
+    expect(() => inspect(survivor.path)).toThrow(/cannot create .*missing.*set TMPDIR to a directory/);
   } finally {
     if (before === undefined) delete process.env.TMPDIR;
     else process.env.TMPDIR = before;

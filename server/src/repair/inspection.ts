@@ -30,7 +30,7 @@ export function inspect(path: string): Inspection {
     found.problems.length === 0
   ) {
     throw new UnusableDataDirectory(
-      `${path} holds no data of a node: give the one that is the node's --data-dir`,
+      `${path} is not a data directory: pass the node's --data-dir`,
     );
   }
   return found;
@@ -46,13 +46,13 @@ export function inspectLocked(path: string, inUse: boolean): Inspection {
     recovered: recordIn(path),
   };
   if (inUse) {
-    const problem = `${path} is in use by a running process: \`quorate status\` asks the node how it is; stop it to see the rest`;
+    const problem = `${path} is in use by a running process: use \`quorate status\` to query the node, or stop it for a full inspection`;
     return { ...told, last: NOTHING, log: null, state: null, members: [], problems: [problem] };
   }
   const folder = join(path, "log");
   if (!existsSync(folder) && existsSync(join(path, "log.db"))) {
     throw new UnusableDataDirectory(
-      `${path} has a log of data format 2: start its node once, which brings it to the present one, also while the others are gone; then stop it and look again`,
+      `${path} has a log of data format 2: start its node once to migrate it, which works without the other nodes; then stop the node and inspect it again`,
     );
   }
   const log = existsSync(folder) ? inspectLog(folder) : undefined;

@@ -25,7 +25,7 @@ export function inspectLog(path: string): InspectedLog {
   let scanned: Scanned | undefined;
   let damage: string | undefined;
   try {
-    if (folder.numbers.length === 0) throw new CorruptData(`${path} holds no file of the log`);
+    if (folder.numbers.length === 0) throw new CorruptData(`${path} contains no log file`);
     scanned = scanLog(walk.segments, (record) => walk.follow(record));
   } catch (error) {
     if (!(error instanceof CorruptData)) throw error;

@@ -34,11 +34,11 @@ export function lockForReading(path: string): ReadingLock {
 
 function checkReadable(path: string): void {
   if (statSync(path, { throwIfNoEntry: false })?.isDirectory() !== true) {
-    throw new UnusableDataDirectory(`${path} is no directory: give the one that is the node's --data-dir`);
+    throw new UnusableDataDirectory(`${path} is not a directory: pass the node's --data-dir`);
   }
   try {
     accessSync(path, constants.R_OK | constants.X_OK);
   } catch (cause) {
-    throw new UnusableDataDirectory(`${path} may not be read by this user: run this as its owner`, { cause });
+    throw new UnusableDataDirectory(`${path} is not readable by this user: run this as its owner`, { cause });
   }
 }

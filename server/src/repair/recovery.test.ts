@@ -140,7 +140,7 @@ it("makes nothing where it is refused", async () => {
   await expect(recover({ ...options, peerAddress: "n9" }, yes)).rejects.toThrow(
     "--peer-address must be host:port",
   );
-  await expect(recovered(survivor, survivor.file("new"))).rejects.toThrow("which is not to be changed");
+  await expect(recovered(survivor, survivor.file("new"))).rejects.toThrow("which must stay unchanged");
   const lock = lockDirectory(survivor.file("lock"));
   await expect(recovered(survivor)).rejects.toThrow("is in use by a running process");
   lock.release();
@@ -174,7 +174,7 @@ it("takes what can be read of a damaged directory, when that is asked for", asyn
   expect(await recovered(survivor, to("log"), true)).toMatchObject({ keys: 1 + 5 });
   expect(inspect(to("log")).problems).toEqual([]);
   rmSync(survivor.file("log"), { recursive: true });
-  await expect(recovered(survivor, to("nothing"), true)).rejects.toThrow("holds nothing to recover from");
+  await expect(recovered(survivor, to("nothing"), true)).rejects.toThrow("contains nothing to recover");
 });
 
 it("leaves nothing of what it could not finish", async () => {

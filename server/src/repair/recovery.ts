@@ -66,14 +66,14 @@ function checkSurvivor(
 ): void {
   const [problem] = problems;
   if (problem !== undefined && (inUse || !force)) {
-    const advice = inUse ? "" : ". If no other survivor is sound, --force takes what can be read of it";
+    const advice = inUse ? "" : ". If no other surviving member has intact data, --force recovers the readable part";
     throw new UnusableDataDirectory(`cannot recover: ${problem}${advice}`);
   }
   // Without its state, only a log that was never cut holds everything.
   const tellsAll = state !== null || (log !== null && log.firstIndex === 1 && log.lastIndex > 0);
   if (tellsAll && identity?.standing !== "fresh") return;
   throw new UnusableDataDirectory(
-    `${directory} holds nothing to recover from: look at the directories of the other members, or restore a backup into a new cluster`,
+    `${directory} contains nothing to recover: inspect the directories of the other members, or restore a backup into a new cluster`,
   );
 }
 
@@ -81,11 +81,11 @@ function checkTarget(from: string, to: string): void {
   const inside = relative(realpathSync(from), resolve(to));
   if (!inside.startsWith("..")) {
     throw new UnusableDataDirectory(
-      `${to} is inside ${from}, which is not to be changed: give another folder`,
+      `${to} is inside ${from}, which must stay unchanged: choose another directory`,
     );
   }
   if (contentOf(to).length > 0) {
-    throw new UnusableDataDirectory(`${to} is not empty: give a new folder, or delete what is in it`);
+    throw new UnusableDataDirectory(`${to} is not empty: choose a new directory, or empty this one`);
   }
 }
 

@@ -66,15 +66,15 @@ it("writes nowhere else for root, whatever links the owner of the directory put 
 
 it("refuses a directory that a node uses, one of no member, and what is no name", () => {
   const lock = lockDirectory(join(directory, "lock"));
-  expect(() => regain(directory, "anna")).toThrow(/^a node uses .*: stop it first$/);
+  expect(() => regain(directory, "anna")).toThrow(/is in use by a node: stop it first$/);
   lock.release();
-  expect(() => regain(directory, "..")).toThrow("the name of a user is");
+  expect(() => regain(directory, "..")).toThrow("a user name must be");
   for (const standing of ["fresh", "removed"] as const) {
     new IdentityFile(directory).write({ ...identity, standing });
-    expect(() => regain(directory, "anna")).toThrow("does not belong to a member of a cluster");
+    expect(() => regain(directory, "anna")).toThrow("does not belong to a cluster member");
   }
   new IdentityFile(directory).remove();
-  expect(() => regain(directory, "anna")).toThrow("does not belong to a member");
-  expect(() => regain(join(directory, "none"), "anna")).toThrow("is no directory");
+  expect(() => regain(directory, "anna")).toThrow("does not belong to a cluster member");
+  expect(() => regain(join(directory, "none"), "anna")).toThrow("is not a directory");
   expect(new ClaimFile(directory).read()).toBeUndefined();
 });

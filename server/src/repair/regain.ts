@@ -21,15 +21,15 @@ export function regain(directory: string, user: string): Regained {
   // The server's rule for names of users.
   if (!isMemberName(user) || /^\.+$/.test(user)) {
     throw new ConfigurationError(
-      `the name of a user is 1 to 64 letters, digits, "_", "." or "-"; got "${user}"`,
+      `a user name must be 1 to 64 letters, digits, "_", "." or "-"; got "${user}"`,
     );
   }
   using lock = lockForReading(directory);
-  if (lock.inUse) throw new UnusableDataDirectory(`a node uses ${directory}: stop it first`);
+  if (lock.inUse) throw new UnusableDataDirectory(`${directory} is in use by a node: stop it first`);
   const identity = new IdentityFile(directory);
   if (!identity.exists || identity.read().standing !== "formed") {
     throw new UnusableDataDirectory(
-      `${directory} does not belong to a member of a cluster: give the --data-dir of a node that is one`,
+      `${directory} does not belong to a cluster member: pass the --data-dir of a member`,
     );
   }
   const { secret, hash, record } = freshToken(user, "", "", 0);

@@ -43,7 +43,7 @@ export function startProblems(read: ReadDirectory): string[] {
   }
   return damages.map(
     (damage) =>
-      `${path} is damaged: ${damage}. While a majority of the other members runs, ${replaceWords(identity?.name ?? "NAME")}; when too few are left for that, see \`quorate runbook quorum-lost\``,
+      `${path} is damaged: ${damage}. If a majority of the other members is running, ${replaceWords(identity?.name ?? "NAME")}; otherwise, see \`quorate runbook quorum-lost\``,
   );
 }
 
@@ -56,8 +56,8 @@ function checkTogether(
   if (identity?.standing === "formed" && image.owner !== identity.incarnation) {
     throw new CorruptData(
       image.owner === ""
-        ? "the log was emptied: it does not hold whose it is"
-        : "the log is that of another data directory",
+        ? "the log was emptied: it has no owner record"
+        : "the log belongs to another data directory",
     );
   }
   const reaching = {

@@ -42,7 +42,7 @@ export function inspectState(file: string): {
     const bytes = sizes.reduce((sum, size) => sum + size, 0);
     if ((freeBytesOf(folder) ?? bytes) < bytes) {
       throw new UnusableDataDirectory(
-        `there is no room in ${tmpdir()} for a copy of the state, of ${bytes} bytes: set TMPDIR to a folder that has it`,
+        `not enough space in ${tmpdir()} for a copy of the state, of ${bytes} bytes: set TMPDIR to a directory with enough space`,
       );
     }
     const copy = join(folder, "state.db");
@@ -60,7 +60,7 @@ function temporaryFolder(): string {
   } catch (cause) {
     const reason = cause instanceof Error ? cause.message : String(cause);
     throw new UnusableDataDirectory(
-      `the state is read from a copy, which cannot be made in ${tmpdir()} (${reason}): set TMPDIR to a folder that this user may write to`,
+      `cannot create a temporary copy of the state in ${tmpdir()} (${reason}): set TMPDIR to a directory that this user can write to`,
       { cause },
     );
   }

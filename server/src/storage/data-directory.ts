@@ -49,13 +49,13 @@ export function openDataDirectory(path: string): DataDirectory {
   const stateFile = join(path, "state.db");
   if (!identityFile.exists && hasLog) {
     throw new UnusableDataDirectory(
-      `${path} holds a log but no identity.json: files were removed. Put back the whole directory, or replace its member (\`quorate member remove\`, \`quorate member add\`, then --join with an empty --data-dir)`,
+      `${path} holds a log but no identity.json: files were removed. Restore the whole directory, or replace its member (\`quorate member remove\`, \`quorate member add\`, then --join with an empty --data-dir)`,
     );
   }
   if (identityFile.exists && existsSync(stateFile) && !hasLog) {
     // Without its log a node has forgotten its votes, and may vote twice in one term.
     throw new UnusableDataDirectory(
-      `${path} holds a state but no log: it is incomplete. Put back the whole directory, or replace its member (\`quorate member remove\`, \`quorate member add\`, then --join with an empty --data-dir)`,
+      `${path} holds a state but no log: it is incomplete. Restore the whole directory, or replace its member (\`quorate member remove\`, \`quorate member add\`, then --join with an empty --data-dir)`,
     );
   }
   return {

@@ -24,7 +24,7 @@ export function lockDirectory(file: string): DirectoryLock {
     db.close();
     if (cause instanceof DatabaseConstructor.SqliteError && cause.code.startsWith("SQLITE_BUSY")) {
       throw new UnusableDataDirectory(
-        `${dirname(file)} is in use by another process, which has ${file} locked: \`fuser ${file}\` shows it. End it, or give this node a --data-dir of its own`,
+        `${dirname(file)} is in use by another process, which has ${file} locked: \`fuser ${file}\` shows it. Stop that process, or use another --data-dir`,
         { cause },
       );
     }

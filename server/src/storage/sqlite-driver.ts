@@ -33,7 +33,7 @@ function loadDriver(): void {
   } catch (cause) {
     const reason = cause instanceof Error ? cause.message.replace(/\s*\n\s*/g, " ") : String(cause);
     throw new SqliteMissing(
-      `better-sqlite3 cannot be loaded by Node.js ${process.version} (${reason}). It is compiled for one major version of Node.js, when it is installed: run \`npm rebuild better-sqlite3\` where Quorate is installed. No data were touched, and none are damaged`,
+      `better-sqlite3 cannot be loaded by Node.js ${process.version} (${reason}). It is compiled for one major version of Node.js, when it is installed: run \`npm rebuild better-sqlite3\` where Quorate is installed. The data directory is unchanged`,
       { cause },
     );
   }

@@ -59,7 +59,7 @@ describe("what the operating system refuses", () => {
   it("is told with the directory, the member, what happened and what helps, and that nothing is damaged", () => {
     const refusal = SystemRefusal.of(coded("SQLITE_FULL", "database or disk is full"), "/data/n1", "n1");
     expect(refusal?.message).toBe(
-      '/data/n1, the data directory of member "n1": its disk is full (SQLITE_FULL: database or disk is full). It is not damaged: make room (`df -h /data/n1` shows how much there is), then start the node on it again',
+      '/data/n1, the data directory of member "n1": its disk is full (SQLITE_FULL: database or disk is full). It is not damaged: free some space (`df -h /data/n1` shows the usage), then start the node on it again',
     );
     expect(SystemRefusal.of(refusal, "/data/n1", "n1")).toBe(refusal);
     expect(SystemRefusal.of(new Error("a defect"), "/data/n1", "n1")).toBeUndefined();
@@ -72,10 +72,10 @@ it("tells a directory that is not there from one that may not be looked for", ()
   // The administrator may enter everything.
   const isRoot = process.geteuid?.() === 0;
   try {
-    expect(said()).toContain("it is not there");
+    expect(said()).toContain("it does not exist");
     chmodSync(dir, 0);
     if (isRoot) process.seteuid?.(65_534);
-    expect(said()).toContain(`may not enter ${dir} `);
+    expect(said()).toContain(`has no permission to enter ${dir} `);
   } finally {
     if (isRoot) process.seteuid?.(0);
     chmodSync(dir, 0o700);

@@ -74,75 +74,75 @@ function tell(
     case "full":
       return {
         happened: "its disk is full",
-        remedy: `make room (\`df -h ${directory}\` shows how much there is)`,
+        remedy: `free some space (\`df -h ${directory}\` shows the usage)`,
       };
     case "quota":
       return {
-        happened: "the quota of this user on its file system is used up",
-        remedy: "make room, or raise the quota (`quota -s` shows it)",
+        happened: "this user's disk quota is exceeded",
+        remedy: "free some space, or raise the quota (`quota -s` shows it)",
       };
     case "permission": {
       const { owner, self } = users(path);
       const barrier = barrierTo(directory);
       if (barrier !== undefined) {
         return {
-          happened: `this process, of user ${self}, may not enter ${barrier}`,
-          remedy: `let that user in (\`chmod o+x ${barrier}\`), or use a directory elsewhere`,
+          happened: `this process (user ${self}) has no permission to enter ${barrier}`,
+          remedy: `grant that user access (\`chmod o+x ${barrier}\`), or use a directory elsewhere`,
         };
       }
       if (!existsSync(directory)) {
         return {
-          happened: `it is not there, and this process, of user ${self}, may not make it`,
-          remedy: `make it, and give it to that user (\`install -d -o ${self} ${directory}\` as root)`,
+          happened: `it does not exist, and this process (user ${self}) has no permission to create it`,
+          remedy: `create it with that user as the owner (\`install -d -o ${self} ${directory}\` as root)`,
         };
       }
       return {
-        happened: `this process, of user ${self}, may not use ${owner === undefined ? "it" : `what belongs to user ${owner}`}`,
-        remedy: `run the server as its owner, or change that (\`chown -R ${self} ${directory}\`)`,
+        happened: `this process (user ${self}) has no permission to use ${owner === undefined ? "it" : `files owned by user ${owner}`}`,
+        remedy: `run the server as its owner, or change the owner (\`chown -R ${self} ${directory}\`)`,
       };
     }
     case "readOnly":
       return {
-        happened: "it is on a file system that is mounted read-only, or has files that are",
-        remedy: `make it writable (\`findmnt -T ${directory}\` shows the mount; after an error of the disk \`dmesg\` says why)`,
+        happened: "its file system is mounted read-only, or it contains read-only files",
+        remedy: `make it writable (\`findmnt -T ${directory}\` shows the mount; \`dmesg\` shows any disk errors)`,
       };
     case "openFiles":
       return {
-        happened: "this process, or the machine, has as many files open as it may",
+        happened: "this process or the machine has reached its open file limit",
         remedy: "raise the limit (`ulimit -n 65536`, or LimitNOFILE= of its systemd unit)",
       };
     case "fileSize":
       return {
-        happened: "a file in it may not grow as large as it has to",
-        remedy: "raise the limit (`ulimit -f unlimited`), or use a file system that takes larger files",
+        happened: "a file in it has reached the file size limit",
+        remedy: "raise the limit (`ulimit -f unlimited`), or use a file system that supports larger files",
       };
     case "locked":
       return {
-        happened: "another process has it locked, or its file system cannot lock",
-        remedy: `end that process (\`fuser -v ${directory}/*\` shows it), and use a local disk`,
+        happened: "another process has it locked, or its file system does not support locks",
+        remedy: `stop that process (\`fuser -v ${directory}/*\` shows it), and use a local disk`,
       };
     case "unopened":
       return {
         happened: "a file in it cannot be opened",
-        remedy: `see that this user may read and write it (\`ls -la ${directory}\`), and that enough files may be open (\`ulimit -n\`)`,
+        remedy: `check that this user can read and write it (\`ls -la ${directory}\`), and that the open file limit is high enough (\`ulimit -n\`)`,
       };
     case "gone":
       return {
-        happened: "its disk, or the server of its file system, is gone",
+        happened: "its disk or file server is unavailable",
         remedy: `mount it again (\`findmnt -T ${directory}\`)`,
       };
     case "memory":
       return { happened: "there is not enough memory to use it", remedy: "give the process more memory" };
     case "temporary":
       return {
-        happened: "there is no folder for temporary files that this process may write to",
-        remedy: "name one in SQLITE_TMPDIR",
+        happened: "this process has no writable directory for temporary files",
+        remedy: "set SQLITE_TMPDIR to one",
       };
     case "device":
       return {
         happened: "its disk reports an error",
         remedy:
-          "see what the machine says of the disk (`dmesg`) and mend it; if it is lost, replace the member (`quorate member remove`, `quorate member add`, then --join with an empty --data-dir)",
+          "check the kernel log (`dmesg`) and repair the disk; if it is lost, replace the member (`quorate member remove`, `quorate member add`, then --join with an empty --data-dir)",
       };
   }
 }

@@ -30,7 +30,7 @@ export function addAcquaintanceService(
   const answer: handleUnaryCall<AcquaintRequest, AcquaintResponse> = (call, callback) => {
     const caller = identify(call, admission);
     if ("code" in caller) {
-      logger.warn({ caller: call.getPeer(), reason: caller.details }, "refused a call on the peer port");
+      logger.warn({ caller: call.getPeer(), reason: caller.details }, "rejected a call on the peer port");
       callback(caller);
       return;
     }

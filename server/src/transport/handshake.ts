@@ -129,7 +129,7 @@ export function overtaken(clusterId: number, caller: Caller, newest: StartLineag
   return estrangement(
     clusterId,
     caller,
-    `member ${idText(caller.id)} is heard from another process (start ${newest.number} of its data directory; the caller is start ${number}): one of them runs on a copy of the directory, or on an old one that was restored`,
+    `member ${idText(caller.id)} is already connected from another process (start ${newest.number} of its data directory; the caller is start ${number}): one of them runs on a copy of the directory, or on an old one that was restored`,
   );
 }
 
@@ -198,7 +198,7 @@ export function heed(admission: Admission, caller: Caller, life: StartLineage): 
   } catch (error) {
     // For example, the disk is full. The caller tries again, and this node's other writes will report the
     // problem.
-    return { code: status.UNAVAILABLE, details: `this node cannot note the caller: ${String(error)}` };
+    return { code: status.UNAVAILABLE, details: `this node cannot record the caller: ${String(error)}` };
   }
   return newest === undefined ? undefined : overtaken(admission.clusterId, caller, newest);
 }
@@ -265,7 +265,7 @@ function claimed(metadata: Metadata, admission: Admission): Caller | Refusal {
   const said = text(LIFE_KEY);
   const life = parseLife(said);
   if (said !== "" && life === undefined) {
-    return refuse(`member ${idText(from)} says that it lives "${said}": it does not belong to this cluster`);
+    return refuse(`member ${idText(from)} sent an invalid start lineage, "${said}": it does not belong to this cluster`);
   }
   const readdressed = text("quorate-readdressed") === "1";
   return {

@@ -55,7 +55,7 @@ export async function askToJoin(
 function answerOf(error: ServiceError | null): JoinAnswer {
   const reason =
     error?.code === status.UNIMPLEMENTED
-      ? "no member serves clients there: --join takes client endpoints, not those of --initial-cluster"
+      ? "that address is not a client port: --join takes client endpoints, not the peer addresses of --initial-cluster"
       : connectionProblem(error?.details ?? "no answer");
   const code = error?.metadata?.get(metadataNames.error)[0]?.toString();
   const final = code === "MEMBERSHIP_REFUSED" || code === "INVALID_ARGUMENT";

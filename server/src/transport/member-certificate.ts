@@ -54,7 +54,7 @@ export function judgeCertificate(
   const problem =
     names === undefined
       ? `the caller's certificate is for ${shown}, and this node knows no member ${idText(claim.id)}`
-      : `the caller's certificate is for ${shown}, and member ${idText(claim.id)} is ${names.join(" or ")}: it needs one for its name or its peer address, see --peer-tls-cert`;
+      : `the caller's certificate is for ${shown}, and member ${idText(claim.id)} is ${names.join(" or ")}: it needs a certificate for its name or its peer address, see --peer-tls-cert`;
   return { problem };
 }
 

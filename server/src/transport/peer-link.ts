@@ -294,7 +294,7 @@ export class PeerLink {
           if (isRemoval(error, this.handshake)) this.#listener.onRemoved(error.details);
           else if (isEstrangement(error, this.handshake)) this.#listener.onEstranged(error.details);
         }
-        this.#broken(call, error === null ? "the peer ended the stream" : connectionProblem(error.details));
+        this.#broken(call, error === null ? "the peer closed the stream" : connectionProblem(error.details));
       },
     );
     call.on("metadata", (answer: Metadata) => {
@@ -353,7 +353,7 @@ export class PeerLink {
   /** Nobody accepted the call in time: the next one goes over a new connection. */
   #unanswered(call: ClientWritableStream<ExchangeRequest>): void {
     if (this.#call !== call) return;
-    this.#broken(call, `no answer within ${this.#dialTimeoutMs} ms`);
+    this.#broken(call, `no response within ${this.#dialTimeoutMs} ms`);
     call.cancel();
     this.#replaceChannel();
   }

@@ -47,7 +47,7 @@ function beginExchange(
   if ("code" in caller) {
     // A peer may well call before this node takes part, and will call again.
     const level = caller.code === status.UNAVAILABLE ? "debug" : "warn";
-    logger[level]({ caller: call.getPeer(), reason: caller.details }, "refused a call on the peer port");
+    logger[level]({ caller: call.getPeer(), reason: caller.details }, "rejected a call on the peer port");
     call.finish(caller);
     return undefined;
   }
@@ -56,7 +56,7 @@ function beginExchange(
   if (timing !== undefined && call.metadata.get(SIDE_KEY).length === 0) {
     logger.warn(
       { peer: idText(id), ...timing, own: admission.timing },
-      "a peer has another --heartbeat-ms or --election-timeout-ms: give all nodes the same",
+      "a peer has a different --heartbeat-ms or --election-timeout-ms: use the same values on all nodes",
     );
   }
   let heeded = caller;
@@ -73,7 +73,7 @@ function beginExchange(
       if (ended) return;
       const judged = stillHeeded(heeded, admission);
       if ("code" in judged) {
-        logger.warn({ caller: call.getPeer(), reason: judged.details }, "ended a call on the peer port");
+        logger.warn({ caller: call.getPeer(), reason: judged.details }, "closed a call on the peer port");
         end(judged);
         return;
       }

@@ -50,7 +50,7 @@ export function sendSnapshotHandler(
       ({ nextOffset, installed }) =>
         callback(null, create(SendSnapshotResponseSchema, { nextOffset: BigInt(nextOffset), installed })),
       (error: unknown) => {
-        logger.warn({ err: error, from: caller.id }, "a piece of a snapshot was refused");
+        logger.warn({ err: error, from: caller.id }, "a snapshot chunk was rejected");
         const code = error instanceof DamagedSnapshot ? DAMAGED_SNAPSHOT_STATUS : status.ABORTED;
         callback({ code, details: error instanceof Error ? error.message : String(error) });
       },

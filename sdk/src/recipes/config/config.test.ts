@@ -97,7 +97,7 @@ describe("a configuration", () => {
     expect(await problem).toBeInstanceOf(InvalidDocument);
     expect(config.problem?.issues).toMatchObject([{ document: "limits", path: ["requests"] }]);
     expect([config.documents.limits.requests, config.revision, config.problem?.revision]).toEqual([5, 2, 3]);
-    await expect(config.publish({ limits: { requests: 8 } })).rejects.toThrow(/give ifRevision 3 to replace/);
+    await expect(config.publish({ limits: { requests: 8 } })).rejects.toThrow(/pass ifRevision 3 to replace/);
     const told = new Promise((resolve) => config.onProblem(resolve));
     await client.put("/c/database", "no JSON");
     await told;

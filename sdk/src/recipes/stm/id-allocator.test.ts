@@ -39,7 +39,7 @@ it("refuses a key that holds no number, and an end of the numbers", async () => 
   await client.put("/ids", "abc");
   await expect(client.ids("/ids").next()).rejects.toMatchObject({
     code: "INVALID_ARGUMENT",
-    message: 'ids /ids: the key holds "abc", no number',
+    message: 'ids /ids: the key holds "abc", which is not a number',
   });
   await client.put("/ids", String(Number.MAX_SAFE_INTEGER));
   await expect(client.ids("/ids").next()).rejects.toMatchObject({ code: "TOO_LARGE" });

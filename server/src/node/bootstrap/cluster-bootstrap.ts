@@ -107,7 +107,7 @@ export class ClusterBootstrap {
     } catch (error) {
       if (isRemoval(error, this.#handshake)) {
         throw new UnusableDataDirectory(
-          `${name} says that ${memberWords(this.#self)} was removed from the cluster: ${this.#directory} was left empty. To put the node back, ${addWords(this.#self.name)}`,
+          `${name} reports that ${memberWords(this.#self)} was removed from the cluster: ${this.#directory} was left empty. To rejoin the cluster, ${addWords(this.#self.name)}`,
         );
       }
       const problem = problemOf(error);
@@ -152,7 +152,7 @@ export class ClusterBootstrap {
     const directory = this.#directory;
     const self = this.#self;
     return new UnusableDataDirectory(
-      `this node's data directory is new, but ${informant} knows a different one for this member: ${memberWords(self)} has lost its votes and its log, and must not vote again under this id. ${directory} was left empty. Restore the directory of that member as it was last, or ${replaceWords(self.name)}. If this cluster has never been used, empty the directories of all its members instead`,
+      `this node's data directory is new, but ${informant} knows a different one for this member: ${memberWords(self)} has lost its votes and its log, and must not vote again under this id. ${directory} was left empty. Restore the latest data directory of that member, or ${replaceWords(self.name)}. If this cluster has never been used, empty the directories of all its members instead`,
     );
   }
 }

@@ -48,7 +48,7 @@ export function knownIdentity(directory: DataDirectory, options: ServerOptions):
   const { name, initialCluster, clusterToken } = options;
   const member = memberWords(identity);
   const unused =
-    identity.standing === "fresh" ? "; it never took part, so you may also delete what is in it" : "";
+    identity.standing === "fresh" ? "; the node never joined that cluster, so you can also empty the directory" : "";
   // A member that was added later learnt its cluster when it joined: to it, the flag is only an address book.
   if (initialCluster.length > 0 && identity.founders.length > 0) {
     const clusterId = clusterIdOf(clusterToken, initialCluster);
@@ -60,13 +60,13 @@ export function knownIdentity(directory: DataDirectory, options: ServerOptions):
   }
   if (identity.name !== name) {
     throw new UnusableDataDirectory(
-      `${path} belongs to node "${identity.name}", not to "${name}" (it is that of ${member}): use another --data-dir${unused}`,
+      `${path} belongs to node "${identity.name}", not to "${name}" (${member}): use another --data-dir${unused}`,
     );
   }
   switch (identity.standing) {
     case "removed":
       throw new UnusableDataDirectory(
-        `${path} belongs to a member that was removed from its cluster, ${member}. To put its node back, ${addWords(name)}`,
+        `${path} belongs to a member that was removed from its cluster, ${member}. To rejoin the cluster, ${addWords(name)}`,
       );
     case "diverged":
       throw new UnusableDataDirectory(
@@ -74,13 +74,13 @@ export function knownIdentity(directory: DataDirectory, options: ServerOptions):
       );
     case "disowned":
       throw new UnusableDataDirectory(
-        `${path} is not the newest directory of ${member}: its cluster heard another copy. ${disownedWords(name)}`,
+        `${path} is not the newest directory of ${member}: the cluster has seen another copy of it. ${disownedWords(name)}`,
       );
     case "formed":
       // Without the log, its votes and acknowledgements are lost, though its identity is not.
       if (directory.hasLog) return identity;
       throw new UnusableDataDirectory(
-        `${path} belongs to a member that took part, ${member}, but holds no log: it is incomplete. Put back the whole directory, or ${replaceWords(name)}`,
+        `${path} is incomplete: it belongs to ${member}, which has joined the cluster, but it has no log. Restore the whole directory, or ${replaceWords(name)}`,
       );
     case "fresh":
       return identity;
@@ -107,7 +107,7 @@ export async function establishIdentity(
     // Since the directory was emptied, the removed member's old command line may have been started on it.
     const isFounders = known !== undefined && known.founders.length > 0;
     if (isFounders) {
-      logger.warn({ directory: directory.path }, `forgetting ${memberWords(known)}, which never took part`);
+      logger.warn({ directory: directory.path }, `forgetting ${memberWords(known)}, which never joined the cluster`);
       emptyDataDirectory(directory, known);
     }
     const before = isFounders ? undefined : known;
@@ -116,12 +116,12 @@ export async function establishIdentity(
   if (known !== undefined && known.founders.length > 0) return known;
   if (known !== undefined) {
     throw new ConfigurationError(
-      `${directory.path} has not joined its cluster yet, as ${memberWords(known)}: give --join again`,
+      `${directory.path} has not joined its cluster yet, as ${memberWords(known)}: start it with --join again`,
     );
   }
   if (options.initialCluster.length === 0) {
     throw new ConfigurationError(
-      "give --initial-cluster for one of the first nodes of a new cluster, or --join for a node that was added to one",
+      "use --initial-cluster for one of the first nodes of a new cluster, or --join for a node that was added to one",
     );
   }
   const identity = founderIdentity(options);
@@ -143,7 +143,7 @@ function tellIgnored(
   if (ignored.length === 0) return;
   logger.warn(
     { directory: path },
-    `${ignored.join(" and ")} ignored: ${path} is that of ${memberWords(known)}`,
+    `${ignored.join(" and ")} ignored: ${path} already belongs to ${memberWords(known)}`,
   );
 }
 

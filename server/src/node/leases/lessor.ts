@@ -250,7 +250,7 @@ export class Lessor implements Part {
     if (raft.leader !== self || raft.term !== term) return;
     if (expired.length > 0) {
       const leases = expired.slice(0, LOGGED_LEASES_MAX).map((id) => this.#lost(id, nowMs));
-      logger.info({ leases, count: expired.length }, "leases ran out: nobody renewed them in time");
+      logger.info({ leases, count: expired.length }, "leases expired because they were not renewed in time");
       const asOfIndex = state.machine.appliedIndex;
       requests.proposeOfLeases({ kind: "expire", term, leases: expired, asOfIndex }, (settlement) =>
         clock.expirySettled(expired, term, settlement),

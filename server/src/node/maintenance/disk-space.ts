@@ -60,7 +60,7 @@ export class DiskSpace implements Part {
     const wantedBytes = this.#low ? this.minBytes * (1 + RECOVERY_SHARE) : this.minBytes;
     if (freeBytes < wantedBytes === this.#low) return;
     this.#low = !this.#low;
-    if (this.trouble === undefined) this.#logger.info({ freeBytes }, "there is room on the disk again");
-    else this.#logger.warn({ freeBytes }, `${this.trouble}: make room before the node has to stop`);
+    if (this.trouble === undefined) this.#logger.info({ freeBytes }, "free disk space is sufficient again");
+    else this.#logger.warn({ freeBytes }, `${this.trouble}: free some space before the node has to stop`);
   }
 }

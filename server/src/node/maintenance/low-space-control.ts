@@ -60,8 +60,8 @@ export class LowSpaceControl implements Part {
     if (stops !== this.#stopped) {
       const { logger } = this.#parts;
       if (stops)
-        logger.warn("too few voters have room on disk and in memory: puts are refused until they do");
-      else logger.info("a majority of the voters has room: puts are taken again");
+        logger.warn("too few voters have enough disk space and memory: puts are rejected until that is fixed");
+      else logger.info("a majority of the voters has enough disk space and memory: puts are accepted again");
     }
     this.#stopped = stops;
     return stops;

@@ -31,7 +31,7 @@ it("is low from some share of the heap on, and no longer only well below that", 
   ]);
   expect(lines).toEqual([
     expect.stringMatching(/^low on memory: .* --max-old-space-size: delete keys/),
-    "there is room in memory again",
+    "free memory is sufficient again",
   ]);
 });
 

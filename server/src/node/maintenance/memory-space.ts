@@ -76,7 +76,7 @@ export class MemorySpace implements Part {
       return;
     }
     this.#low = !this.#low;
-    if (this.trouble === undefined) logger.info({ share }, "there is room in memory again");
-    else logger.warn({ share }, `${this.trouble}: delete keys, or raise it before the node has to stop`);
+    if (this.trouble === undefined) logger.info({ share }, "free memory is sufficient again");
+    else logger.warn({ share }, `${this.trouble}: delete keys, or raise the limit before the node has to stop`);
   }
 }

@@ -133,7 +133,7 @@ const refusal = (message: RegExp) => ({
 const unknownLeader = {
   kind: "failure",
   code: "OUTCOME_UNKNOWN",
-  message: expect.stringMatching(/`quorate member list` shows who leads/),
+  message: expect.stringMatching(/`quorate member list` shows the current leader/),
 };
 const noN3 = without("n3");
 
@@ -158,7 +158,7 @@ describe("a removal", () => {
 
   it("of a member whose addition is not committed is refused for that, and not as of nobody", () => {
     const { reads, answers, changes } = asked(removalOf("n3"), { committed: noN3 });
-    expect(answers).toEqual([refusal(/the change before this one is not committed yet/)]);
+    expect(answers).toEqual([refusal(/the previous membership change is not committed yet/)]);
     expect(reads).toEqual([]);
     expect(changes).toEqual([]);
   });
@@ -256,17 +256,17 @@ describe("a change of an address", () => {
 
   it("waits until every member that joined can read it", () => {
     const { answers, changes } = asked(moveOf("n3", "new:3"), { olderMember: "n2" });
-    expect(answers).toEqual([refusal(/"n2" runs a version that does not know changes of an address/)]);
+    expect(answers).toEqual([refusal(/"n2" runs a version that does not support address changes/)]);
     expect(changes).toEqual([]);
     const silent = asked(moveOf("n3", "new:3"), { olderMember: "n2", formats: { 1: 3, 3: 3 } });
-    expect(silent.answers).toEqual([refusal(/"n2" has not told which version it runs yet/)]);
+    expect(silent.answers).toEqual([refusal(/"n2" has not reported its version yet/)]);
     expect(silent.changes).toEqual([]);
   });
 
   it("waits for the member itself to tell what it can read, unless nothing is heard of it", () => {
     const untold = { olderMember: "n3", formats: { 1: 3, 2: 3 } };
     const heard = asked(moveOf("n3", "new:3"), untold);
-    expect(heard.answers).toEqual([refusal(/"n3" has not told which version it runs yet/)]);
+    expect(heard.answers).toEqual([refusal(/"n3" has not reported its version yet/)]);
     expect(heard.changes).toEqual([]);
     const unheard = asked(moveOf("n3", "new:3"), { ...untold, unheard: 3 });
     expect(unheard.changes).toEqual([{ kind: "readdress", id: 3, address: "new:3" }]);
@@ -276,7 +276,7 @@ describe("a change of an address", () => {
     const { answers, passedOn } = asked(moveOf("n3", "new:3"), { self: 2 });
     passedOn[0]?.(Object.assign(new Error("a change of an unknown kind"), { code: 3 }));
     await turn();
-    expect(answers).toEqual([refusal(/the leader runs a version that does not know this change/)]);
+    expect(answers).toEqual([refusal(/the leader runs a version that does not support this change/)]);
   });
 });
 
@@ -314,7 +314,7 @@ describe("handing over to a member", () => {
     const { answers, administration, transfer } = asked(transferTo("n2"));
     transfer.told = false;
     administration.tick(performance.now());
-    expect(answers).toEqual([refusal(/leadership was not handed over/)]);
+    expect(answers).toEqual([refusal(/leadership was not transferred/)]);
 
     const deposed = asked(transferTo("n2"));
     deposed.transfer.told = false;

@@ -264,21 +264,21 @@ const outcomeUnknown: Failure = {
 };
 
 const neverTold = membershipRefused(
-  "leadership was not handed over: the other node has not caught up with the log in time; retry when it has",
+  "leadership was not transferred: the target did not catch up with the log in time; retry when it has caught up",
 );
 
 const leaderUnknown: Failure = {
   kind: "failure",
   code: "OUTCOME_UNKNOWN",
-  message: "the other node may have become leader, or may still do so: `quorate member list` shows who leads",
+  message: "the other node may have become leader, or may still do so: `quorate member list` shows the current leader",
 };
 
 const olderLeader = membershipRefused(
-  "the leader runs a version that does not know this change: upgrade it first",
+  "the leader runs a version that does not support this change: upgrade it first",
 );
 
 /** The call to the leader failed: whether it made the change is unknown. */
 function unanswered(error: unknown): Failure {
   const problem = error instanceof Error ? error.message : String(error);
-  return { ...outcomeUnknown, message: `the leader did not answer (${problem}): check the members first` };
+  return { ...outcomeUnknown, message: `the leader did not respond (${problem}): check \`quorate member list\` before trying again` };
 }

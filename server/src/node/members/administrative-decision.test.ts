@@ -98,10 +98,10 @@ describe("adding", () => {
   it("returns the member that is there when asked again, and refuses its name or address to another", () => {
     const raft = new Leader([...three, member(4, "learner")], [2, 3]);
     expect(add(raft, "n4", "h:4")).toEqual({ kind: "decided", memberId: 4, index: 5 });
-    expect(add(raft, "n3", "h:9")).toEqual(refused(/there is a member "n3" already, at h:3/));
+    expect(add(raft, "n3", "h:9")).toEqual(refused(/a member "n3" already exists at h:3/));
     // A voter was not added a moment ago: who adds it again has lost it, and must remove it first.
     expect(add(raft, "n3", "h:3")).toEqual(
-      refused(/there is a member "n3" already.*quorate member remove n3/),
+      refused(/a member "n3" already exists.*quorate member remove n3/),
     );
     expect(add(raft, "n9", "h:3")).toEqual(refused(/"n3" has the peer address h:3/));
     expect(raft.changes).toEqual([]);
@@ -240,7 +240,7 @@ it("decides nothing where it does not lead", () => {
 
 it("hands the leadership only to a voter that answers", () => {
   const raft = new Leader([...three, member(4, "learner")], [2]);
-  expect(transfer(raft, "n3")).toEqual(refused(/"n3" does not answer/));
+  expect(transfer(raft, "n3")).toEqual(refused(/"n3" is not responding/));
   expect(raft.transfers).toEqual([]);
   expect(transfer(raft, "n2")).toMatchObject({ kind: "decided", memberId: 2 });
   // That a learner cannot lead is for Raft to say, whether or not it answers.

@@ -73,7 +73,7 @@ function add(raft: DecidingRaft, name: string, address: string): Decision | Miss
   }
   if (namesake !== undefined) {
     return membershipRefused(
-      `there is a member "${name}" already, at ${namesake.address}: remove it first (\`quorate member remove ${name}\`), or choose another name`,
+      `a member "${name}" already exists at ${namesake.address}: remove it first (\`quorate member remove ${name}\`), or choose another name`,
     );
   }
   const neighbour = members.find((member) => member.address === address);
@@ -97,7 +97,7 @@ function promote(raft: DecidingRaft, self: number, named: string): Decision | Mi
   const short = shortage(raft, [self, member.id], voters);
   if (short !== undefined) {
     return membershipRefused(
-      `with "${member.name}" voting ${short}: bring the voters that are down back first`,
+      `after promoting "${member.name}", ${short}: restart the voters that are down first`,
     );
   }
   return decided(raft.changeMembership({ kind: "promote", id: member.id }), member.id, member.name);
@@ -129,7 +129,7 @@ function update(
     member.role === "voter" && voters.length > 2 ? shortage(raft, [self], voters, member.id) : undefined;
   if (short !== undefined) {
     return membershipRefused(
-      `while "${member.name}" moves ${short}: bring the voters that are down back first`,
+      `while "${member.name}" moves, ${short}: restart the voters that are down first`,
     );
   }
   const { id, name } = member;
@@ -137,7 +137,7 @@ function update(
 }
 
 function addressTaken({ name, address }: Member): Failure {
-  return membershipRefused(`member "${name}" has the peer address ${address} already`);
+  return membershipRefused(`member "${name}" already has the peer address ${address}`);
 }
 
 function remove(raft: DecidingRaft, self: number, named: string): Decision | Missing | Failure {
@@ -148,7 +148,7 @@ function remove(raft: DecidingRaft, self: number, named: string): Decision | Mis
   const short = member.role === "voter" && voters.length > 0 ? shortage(raft, [self], voters) : undefined;
   if (short !== undefined) {
     return membershipRefused(
-      `without "${member.name}" ${short}: bring voters back, or promote learners, first`,
+      `without "${member.name}", ${short}: restart the voters that are down, or promote learners, first`,
     );
   }
   return decided(raft.changeMembership({ kind: "remove", id: member.id }), member.id, member.name);
@@ -167,7 +167,7 @@ function transfer(
   if (id === self) return { kind: "decided", memberId: id, index: 0 };
   const name = raft.configuration.members.find((member) => member.id === id)?.name ?? named;
   if (raft.followers().some((each) => each.id === id && each.standing === "voter" && !each.active)) {
-    return membershipRefused(`"${name}" does not answer: bring it back first, or choose another voter`);
+    return membershipRefused(`"${name}" is not responding: restart it first, or choose another voter`);
   }
   const result = raft.transferLeadership(id);
   if (result.accepted) return { kind: "decided", memberId: id, index: 0 };
@@ -237,19 +237,19 @@ function decided(
     case "transferring":
       return handingOver;
     case "pendingChange":
-      return membershipRefused("the change before this one is not committed yet: retry when it is");
+      return membershipRefused("the previous membership change is not committed yet: retry when it is");
     case "learnerBehind":
       return learnerBehind(name);
     case "lastVoter":
       return membershipRefused(`"${name}" is the last voter: promote another member first`);
     case "memberExists":
-      return membershipRefused(`there is such a member as "${name}" already`);
+      return membershipRefused(`a member "${name}" already exists`);
     case "addressTaken":
-      return membershipRefused(`another member than "${name}" has that peer address already`);
+      return membershipRefused(`a member other than "${name}" already has that peer address`);
     case "unknownMember":
       return missing(name);
     case "notALearner":
-      return membershipRefused(`"${name}" is no learner`);
+      return membershipRefused(`"${name}" is not a learner`);
   }
 }
 
@@ -268,7 +268,7 @@ function transferRefusal(
     case "notLeader":
       return noQuorum;
     case "transferring":
-      return membershipRefused("leadership is being handed over already: retry after a moment");
+      return membershipRefused("a leadership transfer is already in progress: retry after a moment");
     case "notAVoter":
       return membershipRefused(`"${name}" is a learner: promote it first`);
     case "unknownMember":

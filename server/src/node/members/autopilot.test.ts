@@ -75,7 +75,7 @@ describe("a learner that is to have a vote", () => {
     expect(leader.asked[0]?.change).toMatchObject({ case: "promote", value: { member: idText(4) } });
     leader.asked[0]?.done({ kind: "done", memberId: 4 });
     expect(leader.autopilot.promotions).toBe(1);
-    expect(leader.lines).toEqual([expect.stringMatching(/promoted a learner to voter/)]);
+    expect(leader.lines).toEqual([expect.stringMatching(/promoted a learner/)]);
   });
 
   it("begins anew when it fell behind, or there is another leader", () => {
@@ -121,7 +121,7 @@ describe("a voter that is silent", () => {
     expect(leader.asked[0]?.change).toMatchObject({ case: "remove", value: { member: idText(13) } });
     leader.asked[0]?.done({ kind: "done", memberId: 13 });
     expect(leader.autopilot.removals).toBe(1);
-    expect(leader.lines).toEqual([expect.stringMatching(/another one has taken its place/)]);
+    expect(leader.lines).toEqual([expect.stringMatching(/has been replaced/)]);
   });
 
   it.each([1, 3, 5])("stays while the cluster would bear less without it, as one of %i", (count) => {

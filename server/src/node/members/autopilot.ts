@@ -82,7 +82,7 @@ export class Autopilot implements Part {
     const value = { $typeName: "quorate.v1.PromoteMemberRequest", member: idText(id) } as const;
     this.#ask({ case: "promote", value }, facts, nowMs, () => {
       this.promotions += 1;
-      return "promoted a learner to voter, as --promotion automatic asks: it has kept up with the log";
+      return "promoted a learner that has caught up with the log to a voter (--promotion automatic)";
     });
   }
 
@@ -91,7 +91,7 @@ export class Autopilot implements Part {
     const value = { $typeName: "quorate.v1.RemoveMemberRequest", member: idText(id) } as const;
     this.#ask({ case: "remove", value }, facts, nowMs, () => {
       this.removals += 1;
-      return "removed a voter that was silent for too long: another one has taken its place";
+      return "removed a voter that was unreachable for too long and has been replaced";
     });
   }
 

@@ -68,8 +68,8 @@ export class ConfigurationFollower implements Part {
     roundTrips.keep(new Set(members.map(({ id }) => id)));
     logger.info(
       { members: members.map(({ name, role }) => (role === "learner" ? `${name} (learner)` : name)) },
-      "the members of the cluster",
+      "cluster membership",
     );
-    if (wasMember && !this.#wasMember) decommission.begin("an entry of the log removed it");
+    if (wasMember && !this.#wasMember) decommission.begin("its removal was committed to the log");
   }
 }

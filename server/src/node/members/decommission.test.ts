@@ -33,13 +33,13 @@ it("is noted durably at once, and ends the process a little later", () => {
   const ended = vi.fn();
   const directory = { identityFile: { write } } as unknown as DataDirectory;
   const decommission = decommissionOf(directory, ended);
-  decommission.begin("an entry of the log removed it");
+  decommission.begin("its removal was committed to the log");
   decommission.begin("a peer says so, too");
   expect(write.mock.calls).toEqual([[{ ...identity, standing: "removed" }]]);
   vi.advanceTimersByTime(199);
   expect(ended).not.toHaveBeenCalled();
   vi.advanceTimersByTime(1);
-  expect(ended.mock.calls).toEqual([[new MemberRemoved("an entry of the log removed it")]]);
+  expect(ended.mock.calls).toEqual([[new MemberRemoved("its removal was committed to the log")]]);
 });
 
 it("takes a directory out of use that is a copy, but not the very one on which another process goes on", () => {
@@ -57,7 +57,7 @@ it("takes a directory out of use that is a copy, but not the very one on which a
   expect(write.mock.calls).toEqual([[{ ...identity, standing: "disowned" }]]);
   // It is the very directory, and the other process there goes on.
   starts = 4;
-  expect(decommission.disown("again").message).toMatch(/does not keep locks/);
+  expect(decommission.disown("again").message).toMatch(/does not enforce locks/);
   expect(write).toHaveBeenCalledTimes(1);
 });
 
@@ -66,7 +66,7 @@ it("is why the node stops when it does not understand what was written since, an
   const decommission = decommissionOf(directory);
   const [tooNew, broken] = [new UnknownFormat("command format 9"), new Error("the disk failed")];
   expect(decommission.causeOf(tooNew)).toBe(tooNew);
-  decommission.begin("an entry of the log removed it");
+  decommission.begin("its removal was committed to the log");
   expect(decommission.causeOf(tooNew)).toBeInstanceOf(MemberRemoved);
   expect(decommission.causeOf(broken)).toBe(broken);
   decommission.stop();

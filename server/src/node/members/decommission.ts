@@ -46,7 +46,7 @@ export class Decommission implements Part {
     if (this.#timer !== undefined) return;
     // Durable before anything else: a start on this directory must not look like one that only lags behind.
     this.#directory.identityFile.write({ ...this.#identity, standing: "removed" });
-    this.#logger.warn({ reason }, "this member was removed from the cluster: stopping for good");
+    this.#logger.warn({ reason }, "this member was removed from the cluster: shutting down permanently");
     const removal = new MemberRemoved(reason);
     this.#removal = removal;
     this.#timer = setTimeout(() => this.#ended(removal), this.#delayMs);
@@ -79,7 +79,7 @@ export class Decommission implements Part {
     const found = identityFile.read();
     if (found.incarnation === identity.incarnation && found.starts !== identity.starts) {
       return new UnusableDataDirectory(
-        `another process was started on ${path}, that of ${member}, while this one ran: its file system does not keep locks. Only one may run there (${reason})`,
+        `another process was started on ${path}, the directory of ${member}, while this one was running: the file system does not enforce locks. Only one process may use the directory (${reason})`,
       );
     }
     identityFile.write({ ...identity, standing: "disowned" });

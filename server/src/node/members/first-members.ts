@@ -31,7 +31,7 @@ export function isFirstMember(clusterId: number, id: number, name: string): bool
 
 /** Why a first member cannot join, and what to do instead. */
 export function firstMemberJoins(name: string): string {
-  return `member "${name}" is one of the first members of the cluster, which may have voted already. If its data directory is lost, ${replaceWords(name)}; if it never took part, start it with --initial-cluster instead`;
+  return `member "${name}" is one of the first members of the cluster, which may have voted already. If its data directory is lost, ${replaceWords(name)}; if it never joined the cluster, start it with --initial-cluster instead`;
 }
 
 /**

@@ -33,8 +33,8 @@ function unreadable(raft: Raft, memberList: MemberList, named: string): Failure 
   if (older === undefined) return undefined;
   return membershipRefused(
     memberList.formatOf(older.id) === 0
-      ? `member "${older.name}" has not told which version it runs yet: retry after a moment; if it is down, start or remove it`
-      : `member "${older.name}" runs a version that does not know changes of an address: upgrade it first`,
+      ? `member "${older.name}" has not reported its version yet: retry after a moment; if it is down, start or remove it`
+      : `member "${older.name}" runs a version that does not support address changes: upgrade it first`,
   );
 }
 

@@ -163,7 +163,7 @@ export class Proposals implements Part {
     try {
       const bytes = encodeBatch({ origin: this.#origin, batchId: id, commands });
       if (bytes.length <= bounds.entryBytesMax) return bytes;
-      const message = `a log entry may have ${bounds.entryBytesMax} bytes, and this request needs ${bytes.length}: split it`;
+      const message = `the request is too large: it needs a log entry of ${bytes.length} bytes (at most ${bounds.entryBytesMax}); split it`;
       this.fail(id, { kind: "failure", code: "TOO_LARGE", message });
       return undefined;
     } catch (error) {

@@ -55,7 +55,7 @@ export class RevisionWaits implements Part {
       (wait) => ({
         kind: "failure",
         code: "FUTURE_REVISION",
-        message: `this node has not reached revision ${wait.revision}; it stands at ${revision}`,
+        message: `this node has not reached revision ${wait.revision}; it is at revision ${revision}`,
         revision,
       }),
     );

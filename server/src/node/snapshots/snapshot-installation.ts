@@ -111,7 +111,7 @@ function configurationOf(
   { lastIndex, lastTerm }: ReceivedSnapshot,
 ): ConfigurationAt {
   if (appliedIndex !== lastIndex || appliedTerm !== lastTerm) {
-    throw new Error(`the snapshot stands at ${appliedIndex}, not at ${lastIndex} as announced`);
+    throw new Error(`the snapshot is at index ${appliedIndex}, not at ${lastIndex} as announced`);
   }
   return { index: configurationIndex, configuration: decodeConfiguration(configuration) };
 }
@@ -123,6 +123,6 @@ function configurationOf(
 function checkHistory(own: string, received: string): void {
   if (own === "" || own === received) return;
   throw new Error(
-    `the snapshot is of history ${received || "(none)"}, the data of this node of history ${own}`,
+    `the snapshot has history ID ${received || "(none)"}, but this node's data has history ID ${own}`,
   );
 }

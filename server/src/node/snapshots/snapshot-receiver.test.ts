@@ -121,7 +121,7 @@ test("a snapshot that does not match its checksum is refused, and begins anew", 
 });
 
 test("a piece that is out of order, too long or of no transfer leaves what was received as it is", async () => {
-  await expect(receive(piece(snapshot, 0, 3))).rejects.toThrow("not being received");
+  await expect(receive(piece(snapshot, 0, 3))).rejects.toThrow("not in progress");
   await receive(piece(snapshot));
   await receive(piece(snapshot, 0, 3));
   await expect(receive(piece(snapshot, 4, 6))).rejects.toThrow("offset 4");
@@ -140,7 +140,7 @@ test("a newer snapshot replaces one that was received in part, and an older one 
   await receive(piece(newer));
   await receive(piece(newer, 0, 2));
   await expect(receive(piece(snapshot))).rejects.toThrow("index 10 in term 2");
-  await expect(receive(piece(snapshot, 3, 6))).rejects.toThrow("not being received");
+  await expect(receive(piece(snapshot, 3, 6))).rejects.toThrow("not in progress");
   expect(await receive(piece(newer, 2, 5))).toEqual({ nextOffset: 5, installed: true });
   expect(contents()).toEqual(["newer"]);
 });
@@ -189,7 +189,7 @@ test("a receiver that was restarted begins anew, whatever its file holds", async
   await receive(piece(snapshot, 0, 4));
   writeFileSync(receiver.file, "left behind, and longer than the snapshot");
   receiver = new SnapshotReceiver(receiver.file);
-  await expect(receive(piece(snapshot, 4, 6))).rejects.toThrow("not being received");
+  await expect(receive(piece(snapshot, 4, 6))).rejects.toThrow("not in progress");
   expect(await receive(piece(snapshot))).toEqual({ nextOffset: 0, installed: false });
   await receive(piece(snapshot, 0, 6));
   expect(contents()).toEqual(["abcdef"]);

@@ -112,7 +112,7 @@ export class SnapshotReceiver {
     if (current?.announced.id === announced.id) return current;
     if (current !== undefined && !isNewer(announced, term, current)) {
       throw new Error(
-        `a snapshot of index ${announced.lastIndex} in term ${term}, while one of index ${current.announced.lastIndex} in term ${current.term} is being received`,
+        `received a snapshot at index ${announced.lastIndex} in term ${term}, while one at index ${current.announced.lastIndex} in term ${current.term} is being received`,
       );
     }
     this.#drop();
@@ -125,7 +125,7 @@ export class SnapshotReceiver {
 
   #transferOf(id: string): Transfer {
     if (this.#transfer?.announced.id === id) return this.#transfer;
-    throw new Error("a piece of a snapshot that is not being received");
+    throw new Error("received a chunk of a snapshot that is not in progress");
   }
 
   /** Checks the piece before anything is changed, so that one that was refused can be sent again. */
@@ -134,11 +134,11 @@ export class SnapshotReceiver {
     const offset = Number(piece.offset);
     if (offset !== transfer.offset || offset + data.length > transfer.announced.size) {
       throw new Error(
-        `a piece of ${data.length} bytes at offset ${offset} follows ${transfer.offset} of ${transfer.announced.size} bytes`,
+        `received a snapshot chunk of ${data.length} bytes at offset ${offset} after ${transfer.offset} of ${transfer.announced.size} bytes`,
       );
     }
     if (crc32(data) !== piece.crc32) {
-      throw new Error(`the piece at offset ${offset} does not match its checksum`);
+      throw new Error(`the snapshot chunk at offset ${offset} does not match its checksum`);
     }
     await this.#write(data, offset);
     transfer.hash.update(data);
@@ -214,16 +214,16 @@ function isNewer({ lastIndex }: Announced, term: number, current: Transfer): boo
 }
 
 function announcedBy({ term, snapshot }: SendSnapshotRequest): Announced {
-  if (snapshot === undefined) throw new Error("a piece that belongs to no snapshot");
+  if (snapshot === undefined) throw new Error("received a chunk that belongs to no snapshot");
   const lastIndex = Number(snapshot.lastIndex);
   const lastTerm = Number(snapshot.lastTerm);
   const size = Number(snapshot.size);
   const { sha256 } = snapshot;
   if (snapshot.lastTerm > term) {
-    throw new Error(`a piece of a snapshot of term ${lastTerm}, from a leader of term ${term}`);
+    throw new Error(`received a chunk of a snapshot of term ${lastTerm} from a leader of term ${term}`);
   }
   if (!Number.isSafeInteger(size) || size === 0 || sha256.length !== SHA256_BYTES) {
-    throw new Error("a piece of a snapshot of no size or without a checksum");
+    throw new Error("received a snapshot chunk without a size or checksum");
   }
   const id = `${lastIndex}/${lastTerm}/${size}/${Buffer.from(sha256).toString("hex")}`;
   return { id, lastIndex, lastTerm, size, sha256 };

@@ -203,7 +203,7 @@ test("a state of a later term than the one it was wanted in is not sent, and is 
   const behind = await follower(2);
   // This node led in term 3, was asked, and learned of term 4 as a follower before the copy was made.
   write(1, 4);
-  await expect(sender.send(behind.link, 3)).rejects.toThrow("term 3, in which it was wanted, is over");
+  await expect(sender.send(behind.link, 3)).rejects.toThrow("snapshot cancelled: requested in term 3");
   expect(behind.calls).toEqual([]);
   expect(await sender.send(behind.link, 4)).toBe(41);
 });

@@ -20,7 +20,7 @@ const { sendSnapshot } = grpcServiceDefinition(PeerService);
 const NOTHING = new Uint8Array(0);
 /** If it recurs, the follower never catches up; so it names the options that help. */
 const OVERTAKEN =
-  "the log no longer reaches back to the snapshot: more was written meanwhile than --log-bytes-kept or --log-entries-kept keeps";
+  "the log no longer reaches back to the snapshot: writes during the transfer exceeded --log-bytes-kept or --log-entries-kept";
 
 /** The bounds of a transfer, by their names in config.ts. */
 export type SnapshotLimits = Readonly<
@@ -212,7 +212,7 @@ export class SnapshotSender {
     const { lastTerm } = copy.snapshot;
     if (lastTerm > job.term) {
       throw new Error(
-        `the state is of term ${lastTerm}, and term ${job.term}, in which it was wanted, is over`,
+        `snapshot cancelled: requested in term ${job.term}, but the state is from term ${lastTerm}`,
       );
     }
     let { nextOffset, installed } = await this.#call(job, copy, 0, NOTHING);
@@ -229,11 +229,11 @@ export class SnapshotSender {
     while (!installed) {
       if (this.#copyIsStale) throw new Error(OVERTAKEN);
       const offset = Number(nextOffset);
-      if (offset >= copy.size) throw new Error("the peer holds the snapshot and did not install it");
+      if (offset >= copy.size) throw new Error("the peer received the snapshot but did not install it");
       const data = await copy.piece(offset);
       ({ nextOffset, installed } = await this.#call(job, copy, offset, data));
       if (!installed && Number(nextOffset) !== offset + data.length) {
-        throw new Error(`the peer wants offset ${nextOffset} after ${offset + data.length}`);
+        throw new Error(`the peer requested offset ${nextOffset} after ${offset + data.length}`);
       }
       this.#onProgress?.(job.link.peer);
     }
@@ -265,7 +265,7 @@ export class SnapshotSender {
         { deadline: Date.now() + timeoutMs },
         (error, response) => {
           if (error !== null) reject(error);
-          else if (response === undefined) reject(new Error("the peer answered nothing"));
+          else if (response === undefined) reject(new Error("the peer did not respond"));
           else resolve(response);
         },
       );

@@ -132,7 +132,7 @@ describe("states that differ", () => {
     nodes.pass(800);
     expect([...nodes.stopped.keys()]).toEqual([2]);
     expect(nodes.stopped.get(2)?.certain).toBe(false);
-    expect(nodes.stopped.get(2)?.message).toContain("it is not known yet which one is right");
+    expect(nodes.stopped.get(2)?.message).toContain("it is not yet known which one is correct");
   });
 
   it("are found at a follower that applies the entry later", () => {

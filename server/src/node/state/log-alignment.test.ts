@@ -46,7 +46,7 @@ describe("the log and the state at a start", () => {
       alignLog(logOf({ index: 0, term: 0 }, 9, { index: 19, term: 1 }).log, stateAt(20, 1)),
     ).toThrow("ends at 9");
     expect(() => alignLog(logOf({ index: 0, term: 0 }, 9, undefined).log, stateAt(5, 2))).toThrow(
-      "another entry",
+      "a different entry",
     );
   });
 });

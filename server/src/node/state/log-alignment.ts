@@ -18,7 +18,7 @@ export function alignLog(
   const start = log.start();
   if (start.index > appliedIndex) {
     throw new CorruptData(
-      `the state stands at index ${appliedIndex} but the log begins after ${start.index}: a part of the data is missing`,
+      `the state is at index ${appliedIndex} but the log begins after ${start.index}: part of the data is missing`,
     );
   }
   const reaches = log.lastIndex() >= appliedIndex;
@@ -27,7 +27,7 @@ export function alignLog(
   const announced = log.announcedInstall();
   if (announced?.index !== appliedIndex || announced.term !== appliedTerm) {
     throw new CorruptData(
-      `the state stands at index ${appliedIndex} but the log ends at ${log.lastIndex()} or holds another entry there: a part of the log is missing`,
+      `the state is at index ${appliedIndex} but the log ends at ${log.lastIndex()} or has a different entry there: part of the log is missing`,
     );
   }
   log.reset(announced);

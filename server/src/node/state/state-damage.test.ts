@@ -109,7 +109,7 @@ it("whatever bit turns in the write-ahead log of the state, a node refuses to st
     try {
       machine = start(copy);
     } catch (error) {
-      expect(String(error)).toMatch(/a part of the (?:data|log) is missing|is damaged/);
+      expect(String(error)).toMatch(/part of the (?:data|log) is missing|is damaged/);
       seen.refused += 1;
     }
     if (machine !== undefined) {

@@ -236,6 +236,6 @@ export class WatchHub implements Part {
 
   stop(): void {
     this.#closed = true;
-    this.endAll("UNAVAILABLE", "this node is stopping: watch another one");
+    this.endAll("UNAVAILABLE", "this node is stopping: resume the watch on another node");
   }
 }

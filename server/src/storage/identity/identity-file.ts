@@ -94,7 +94,7 @@ export class IdentityFile {
       );
     }
     if (!isIdentity(found)) {
-      throw new UnusableDataDirectory(`${this.#file} does not say to whom the directory belongs`);
+      throw new UnusableDataDirectory(`${this.#file} does not identify the directory's member`);
     }
     const { clusterId, memberId, name, incarnation, standing, starts = 0, nonces = [], founders } = found;
     return {

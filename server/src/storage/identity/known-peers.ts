@@ -28,7 +28,7 @@ export class KnownPeers {
     } catch (cause) {
       if (refusalBehind(cause) !== undefined) throw cause;
       throw new UnusableDataDirectory(
-        `${file} cannot be read: ${String(cause)}. Put back the whole directory, or replace its member (\`quorate member remove\`, \`quorate member add\`, then --join with an empty --data-dir)`,
+        `${file} cannot be read: ${String(cause)}. Restore the whole directory, or replace its member (\`quorate member remove\`, \`quorate member add\`, then --join with an empty --data-dir)`,
         { cause },
       );
     }
@@ -82,7 +82,7 @@ export class KnownPeers {
 
 function notesOf(found: unknown): { peers: [number, string][]; lives: [number, string][] } {
   if (typeof found !== "object" || found === null || !("format" in found) || !("peers" in found)) {
-    throw new Error("it is no list of peers");
+    throw new Error("it is not a list of peers");
   }
   if (found.format !== FORMAT) throw new Error(`it has format ${String(found.format)}, not ${FORMAT}`);
   return { peers: textsOf(found.peers), lives: "lives" in found ? textsOf(found.lives) : [] };
@@ -90,7 +90,7 @@ function notesOf(found: unknown): { peers: [number, string][]; lives: [number, s
 
 /** Texts by member id. */
 function textsOf(found: unknown): [number, string][] {
-  if (typeof found !== "object" || found === null) throw new Error("it is no list of peers");
+  if (typeof found !== "object" || found === null) throw new Error("it is not a list of peers");
   return Object.entries(found).map(([id, text]) => {
     if (!Number.isSafeInteger(Number(id)) || typeof text !== "string") throw new Error(`peer ${id}`);
     return [Number(id), text];

@@ -36,7 +36,7 @@ function copyLog(file: string, folder: string, tookPart: boolean): void {
   const old = new SqliteLog(file);
   try {
     if (old.owner === undefined && tookPart)
-      throw new CorruptData(`${file} was emptied: it does not hold whose it is`);
+      throw new CorruptData(`${file} was emptied: it has no owner record`);
     const log = new LogStore(folder);
     try {
       if (old.owner !== undefined) log.belongTo(old.owner, false);

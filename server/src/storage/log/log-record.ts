@@ -83,7 +83,7 @@ function entryChecksum(header: Buffer, data: Uint8Array): number {
  */
 export function readEntry(bytes: Buffer, at: number): LogEntry {
   const dataAt = at + ENTRY_HEADER_BYTES;
-  if (bytes[at] !== TYPES.entry || dataAt > bytes.length) throw new CorruptData("is no log entry");
+  if (bytes[at] !== TYPES.entry || dataAt > bytes.length) throw new CorruptData("is not a log entry");
   const data = bytes.subarray(dataAt, dataAt + bytes.readUInt32LE(at + 2));
   if (entryChecksum(bytes.subarray(at, dataAt), data) !== bytes.readUInt32LE(at + 6)) {
     throw new CorruptData("does not match its checksum");

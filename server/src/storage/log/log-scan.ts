@@ -127,7 +127,7 @@ class LogScan {
       if (record.kind === "checkpoint") begins = this.#checkLength(record.segmentBytes);
       if (record.kind === "end") this.#enter(segment + 1, record.nextBytes);
     }
-    if (isFirst && !begins) throw this.#damage(offset, "begins with a group that no segment begins with");
+    if (isFirst && !begins) throw this.#damage(offset, "begins with a group that is not a segment header");
   }
 
   *#recordsOf(body: Buffer, offset: number): Generator<LogRecord> {
@@ -148,7 +148,7 @@ class LogScan {
   /** Continues in the next segment, which was durable before the group that points to it was written. */
   #enter(number: number, bytes: number): void {
     if (!this.#segments.numbers.includes(number)) {
-      throw new CorruptData(`${this.#segments.name(number)} is missing: the log goes on there`);
+      throw new CorruptData(`${this.#segments.name(number)} is missing: the log continues in that file`);
     }
     this.#number = number;
     this.#at = 0;
@@ -159,14 +159,14 @@ class LogScan {
   /** Decides whether what was found instead of a next group is the end of the log, or damage. */
   #judge(found: Found): void {
     const at = this.#at;
-    if (this.#salt === undefined) throw this.#damage(at, "does not begin with a sound group");
+    if (this.#salt === undefined) throw this.#damage(at, "does not begin with a valid group");
     if (found.kind === "group") throw this.#damage(at, "holds a group that does not belong there");
     const later = this.#findLater();
     if (later !== undefined) {
       throw this.#damage(at, `holds a damaged group: ${later} holds a later one`);
     }
     if (found.kind === "broken" && !found.unwritten) {
-      throw this.#damage(at, "holds a damaged group, though all of it was written");
+      throw this.#damage(at, "holds a damaged group that had been written completely");
     }
     // Fewer non-zero bytes cannot be a damaged header: some bits flipped where nothing was written.
     if (found.kind === "noise" && found.bytes >= MARKED_BYTES / 2) {

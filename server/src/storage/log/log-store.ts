@@ -63,8 +63,8 @@ export class LogStore implements LogStorage {
   belongTo(incarnation: string, tookPart: boolean): void {
     const { owner } = this.#image;
     if (owner === incarnation) return;
-    if (owner !== "") throw new CorruptData("the log is that of another data directory");
-    if (tookPart) throw new CorruptData("the log was emptied: it does not hold whose it is");
+    if (owner !== "") throw new CorruptData("the log belongs to another data directory");
+    if (tookPart) throw new CorruptData("the log was emptied: it has no owner record");
     this.#change(() => this.#writer.remark({ kind: "owner", owner: incarnation }));
   }
 
@@ -121,7 +121,7 @@ export class LogStore implements LogStorage {
     } catch (cause) {
       throw new CorruptData(problem(cause instanceof Error ? cause.message : String(cause)), { cause });
     }
-    if (!isAt(entry, index, entries.term(index))) throw new CorruptData(problem("is another one"));
+    if (!isAt(entry, index, entries.term(index))) throw new CorruptData(problem("is a different entry"));
     return entry;
   }
 
@@ -220,7 +220,7 @@ export class LogStore implements LogStorage {
   #enter(): void {
     if (!this.#open) throw new TypeError("the log is not open");
     if (this.#failure !== undefined) {
-      throw new Error(`the log failed before: ${String(this.#failure.cause)}`, {
+      throw new Error(`the log failed earlier: ${String(this.#failure.cause)}`, {
         cause: this.#failure.cause,
       });
     }

@@ -92,7 +92,7 @@ export class BackgroundSync {
    */
   settle(): void {
     if (Atomics.wait(this.#busy, 0, 1, SETTLE_MS_MAX) === "timed-out") {
-      throw new Error(`${this.#file}: a sync has not ended within ${SETTLE_MS_MAX} ms`);
+      throw new Error(`${this.#file}: a sync did not finish within ${SETTLE_MS_MAX} ms`);
     }
   }
 

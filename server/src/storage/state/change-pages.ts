@@ -100,7 +100,7 @@ function changesOf(
     const entry = { key, value, createRevision, modRevision: revision, version, lease };
     changes.push({ seq, revision, key, entry: attributed(entry, names.shared(user)), previous: undefined });
   }
-  if (at !== bytes.length) throw new CorruptData(`${file}: a page of changes has not the bytes it says`);
+  if (at !== bytes.length) throw new CorruptData(`${file}: a page of changes does not have its declared size`);
   return changes;
 }
 

@@ -112,7 +112,7 @@ export function addUsers(db: Database): void {
            WHERE name = 'change' AND sql LIKE '%) STRICT'`,
         )
         .run(`, ${usersColumn}`);
-      if (changes !== 1) throw new Error("the table of changes is not defined as it should be");
+      if (changes !== 1) throw new Error("the table of changes has an unexpected schema");
       db.pragma(`schema_version = ${Number(db.pragma("schema_version", { simple: true })) + 1}`);
       raiseFormat(db, USERS_STATE_FORMAT);
     })();

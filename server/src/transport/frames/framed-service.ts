@@ -44,7 +44,7 @@ export class FramedService {
       try {
         return socket.destroyed ? undefined : next();
       } catch (error) {
-        this.#logger.warn({ caller, reason: String(error) }, "ended a call on the peer port");
+        this.#logger.warn({ caller, reason: String(error) }, "closed a call on the peer port");
         socket.destroy();
         return undefined;
       }

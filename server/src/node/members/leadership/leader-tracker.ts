@@ -28,12 +28,12 @@ const LATEST_MAX = 8;
 
 const reasons: Readonly<Record<ElectionCause, string>> = {
   start: "this node has just started, and had heard of no leader",
-  silence: "this node heard nothing of the leader for an election timeout",
+  silence: "this node received nothing from the leader for an election timeout",
   disconnection: "the leader closed its connections",
   transfer: "leadership was handed over",
-  isolation: "this node led, and heard from no majority for an election timeout",
-  stall: "this node led, and its log entries did not reach a majority",
-  rival: "another node was elected: it had not heard the leader",
+  isolation: "this node was the leader, and lost contact with a majority for an election timeout",
+  stall: "this node was the leader, and its log entries did not reach a majority",
+  rival: "another node lost contact with the leader and was elected",
 };
 
 /**
