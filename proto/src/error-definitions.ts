@@ -59,7 +59,7 @@ export const errorDefinitions = {
     retry: "never",
     grpcStatus: "INVALID_ARGUMENT",
     exitCode: 2,
-    meaning: "an argument is missing, malformed or out of its bounds",
+    meaning: "an argument is missing, malformed or out of range",
     remedy: undefined,
   },
   TOO_LARGE: {
@@ -67,7 +67,7 @@ export const errorDefinitions = {
     retry: "never",
     grpcStatus: "INVALID_ARGUMENT",
     exitCode: 2,
-    meaning: "a value, request or transaction is over its limit",
+    meaning: "a value, request or transaction exceeds its size limit",
     remedy: undefined,
   },
   LEASE_NOT_FOUND: {
@@ -76,30 +76,30 @@ export const errorDefinitions = {
     grpcStatus: "NOT_FOUND",
     exitCode: 1,
     meaning: "the lease expired, was revoked, or never existed",
-    remedy: "grant a new one",
+    remedy: "grant a new lease",
   },
   LEASE_EXISTS: {
     mutation: "decided",
     retry: "never",
     grpcStatus: "ALREADY_EXISTS",
     exitCode: 1,
-    meaning: "a lease of that id exists already",
-    remedy: "choose another id, or none",
+    meaning: "a lease with this ID already exists",
+    remedy: "choose another ID, or let the server generate one",
   },
   SESSION_EXPIRED: {
     mutation: "refused",
     retry: "never",
     grpcStatus: "FAILED_PRECONDITION",
     exitCode: 5,
-    meaning: "the client was away for longer than its session's TTL, or the session was ended",
-    remedy: "its locks and keys are gone: start again",
+    meaning: "the client was disconnected for longer than its session's TTL, or the session was revoked",
+    remedy: "the session's locks and keys were deleted: start again",
   },
   SEQUENCE_FORGOTTEN: {
     mutation: "unknown",
     retry: "never",
     grpcStatus: "FAILED_PRECONDITION",
     exitCode: 1,
-    meaning: "the client had acknowledged the result of this mutation, so the session forgot it",
+    meaning: "the client already acknowledged the result of this mutation, so the session discarded it",
     remedy: undefined,
   },
   FENCED: {
@@ -107,7 +107,7 @@ export const errorDefinitions = {
     retry: "never",
     grpcStatus: "FAILED_PRECONDITION",
     exitCode: 5,
-    meaning: "the lock or leadership that the fence names is not held under its token",
+    meaning: "the fencing token is stale: the lock or leadership is no longer held under it",
     remedy: "acquire the lock or leadership again",
   },
   COMPACTED: {
@@ -116,16 +116,16 @@ export const errorDefinitions = {
     grpcStatus: "OUT_OF_RANGE",
     exitCode: 1,
     meaning:
-      "a read or watch asked for a revision that is no longer kept: begin with the current state, or keep more history",
+      "a read or watch requested a revision that was compacted: start from the current state, or keep more history",
     remedy:
-      "history before that revision is gone: read without --revision, or watch with --initial or --relist",
+      "the history before that revision was compacted: read without --revision, or watch with --initial or --relist",
   },
   FUTURE_REVISION: {
     mutation: "refused",
     retry: "later",
     grpcStatus: "OUT_OF_RANGE",
     exitCode: 1,
-    meaning: "the asked revision has not happened yet, or not at this node",
+    meaning: "the requested revision is newer than the node's current revision",
     remedy: undefined,
   },
   NO_QUORUM: {
@@ -133,26 +133,26 @@ export const errorDefinitions = {
     retry: "automatic",
     grpcStatus: "UNAVAILABLE",
     exitCode: 3,
-    meaning: "the asked node knows no leader that a majority follows",
+    meaning: "the node cannot reach a leader that has a quorum",
     remedy:
-      "a majority of the nodes must run and reach each other; see `quorate status`. Until then only reads with --consistency serializable are served",
+      "a majority of the nodes must be running and able to reach each other; see `quorate status`. Until then only reads with --consistency serializable are served",
   },
   OUTCOME_UNKNOWN: {
     mutation: "unknown",
     retry: "automatic",
     grpcStatus: "UNKNOWN",
     exitCode: 4,
-    meaning: "no answer says whether the change was made",
+    meaning: "no response says whether the change was applied",
     remedy:
-      "the change may or may not have been made: look before making it anew, at the key (`quorate history KEY`), or with `quorate member list`",
+      "the change may or may not have been made: check the key (`quorate history KEY`) or `quorate member list` before you retry",
   },
   OVERLOADED: {
     mutation: "refused",
     retry: "automatic",
     grpcStatus: "RESOURCE_EXHAUSTED",
     exitCode: 3,
-    meaning: "more is asked for than gets done: a bounded queue is full, at the client or at the server",
-    remedy: "try again after a pause",
+    meaning: "requests arrive faster than they complete: a bounded queue is full at the client or the server",
+    remedy: "retry after a delay",
   },
   UNAVAILABLE: {
     mutation: "refused",
@@ -168,7 +168,7 @@ export const errorDefinitions = {
     retry: "later",
     grpcStatus: "DEADLINE_EXCEEDED",
     exitCode: 3,
-    meaning: "no answer came in time",
+    meaning: "no response arrived in time",
     remedy:
       "check --endpoints and that the nodes run (`quorate dev` starts a local cluster), or raise --timeout",
   },
@@ -177,7 +177,7 @@ export const errorDefinitions = {
     retry: "never",
     grpcStatus: "CANCELLED",
     exitCode: 1,
-    meaning: "the caller's signal was aborted, or a watcher took nothing of what waited for it for too long",
+    meaning: "the caller's signal was aborted, or a watcher did not read its pending events in time",
     remedy: undefined,
   },
   INTERNAL: {
@@ -185,7 +185,7 @@ export const errorDefinitions = {
     retry: "never",
     grpcStatus: "INTERNAL",
     exitCode: 1,
-    meaning: "the server has a defect, or gave an answer that the protocol does not allow",
+    meaning: "the server has a bug, or sent a response that violates the protocol",
     remedy: undefined,
   },
   MEMBERSHIP_REFUSED: {
@@ -193,7 +193,7 @@ export const errorDefinitions = {
     retry: "never",
     grpcStatus: "FAILED_PRECONDITION",
     exitCode: 1,
-    meaning: "this change of members or leader is not possible in the current state",
+    meaning: "this membership change or leadership transfer is not possible in the current state",
     remedy: undefined,
   },
   QUOTA_EXCEEDED: {
@@ -202,7 +202,7 @@ export const errorDefinitions = {
     grpcStatus: "RESOURCE_EXHAUSTED",
     exitCode: 1,
     meaning: "the put or transaction would exceed the quota of the subtree that the message names",
-    remedy: "`quorate quota ls` shows the quotas and what they hold",
+    remedy: "`quorate quota ls` shows the quotas and their usage",
   },
   SPACE_EXCEEDED: {
     mutation: "decided",
@@ -211,31 +211,31 @@ export const errorDefinitions = {
     exitCode: 1,
     meaning: "the store is full: delete keys, or raise --space-bytes-max on every node",
     remedy:
-      "`quorate stat` shows what is used, or that disks or memory of the nodes are almost full; what is deleted counts until its history is compacted, a moment later",
+      "`quorate stat` shows the usage, or that the nodes are low on disk space or memory; deleted keys count until their history is compacted, shortly afterwards",
   },
   SESSION_FULL: {
     mutation: "refused",
     retry: "automatic",
     grpcStatus: "RESOURCE_EXHAUSTED",
     exitCode: 1,
-    meaning: "the session keeps as many results for retries as it may",
-    remedy: "the client acknowledges what it can, which makes room: try again after a pause",
+    meaning: "the session has stored the maximum number of results for retries",
+    remedy: "the client acknowledges finished operations to free space: retry after a delay",
   },
   LEASES_EXCEEDED: {
     mutation: "decided",
     retry: "never",
     grpcStatus: "RESOURCE_EXHAUSTED",
     exitCode: 1,
-    meaning: "the cluster holds as many leases, sessions among them, as it may",
+    meaning: "the cluster has reached its limit of leases and sessions",
     remedy:
-      "`quorate lease ls` shows them, and so a client that opens them and never ends them; those that end or are revoked make room",
+      "`quorate lease ls` lists them, which helps to find a client that leaks leases; revoke some, or wait until they expire",
   },
   KEY_NOT_FOUND: {
     mutation: "decided",
     retry: "never",
     grpcStatus: "NOT_FOUND",
     exitCode: 1,
-    meaning: "the key whose value or lease a put was to keep does not exist",
+    meaning: "the put was to keep the value or lease of a key that does not exist",
     remedy: undefined,
   },
   HISTORY_CHANGED: {
@@ -244,9 +244,9 @@ export const errorDefinitions = {
     grpcStatus: "FAILED_PRECONDITION",
     exitCode: 7,
     meaning:
-      "the cluster lost its data and was formed anew, or nodes of another cluster answer at the endpoints: correct the endpoints, or connect anew",
+      "the cluster lost its data and was recreated, or the endpoints belong to another cluster: correct the endpoints, or connect again",
     remedy:
-      "`quorate status` shows the history of each node; read anew without --history, and without revisions of the old one",
+      "`quorate status` shows the history ID of each node; read again without --history and without revisions from the old cluster",
   },
   UNAUTHENTICATED: {
     mutation: "refused",
@@ -255,22 +255,23 @@ export const errorDefinitions = {
     exitCode: 8,
     meaning: "the cluster requires authentication, and the call has no valid token or certificate",
     remedy:
-      "give a token: --token, QUORATE_TOKEN or that of a context; `quorate login` gets one for a password, and an administrator makes them by `quorate token create`",
+      "pass a token with --token, QUORATE_TOKEN or a context; `quorate login` exchanges a password for one, and an administrator can run `quorate token create`",
   },
   PERMISSION_DENIED: {
     mutation: "decided",
     retry: "never",
     grpcStatus: "PERMISSION_DENIED",
     exitCode: 8,
-    meaning: "the user has no right to all that the call asks for",
-    remedy: "an administrator sees by `quorate auth can` which rule decides about a key, and changes roles",
+    meaning: "the user lacks a permission that the call requires",
+    remedy:
+      "an administrator can check the deciding rule with `quorate auth can`, and change the user's roles",
   },
   COMPARE_FAILED: {
     mutation: "refused",
     retry: "never",
     grpcStatus: undefined,
     exitCode: 1,
-    meaning: "the condition of a conditional put or delete did not hold",
+    meaning: "the condition of a conditional put or delete was false",
     remedy: undefined,
   },
   INVALID_DOCUMENT: {
@@ -278,7 +279,7 @@ export const errorDefinitions = {
     retry: "never",
     grpcStatus: undefined,
     exitCode: 1,
-    meaning: "a document of a configuration is not what its schema asks for",
+    meaning: "a configuration document does not match its schema",
     remedy: undefined,
   },
   CLOSED: {

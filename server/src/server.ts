@@ -367,7 +367,9 @@ function warnOfOpenPorts(options: ServerOptions, logger: Logger, asksWhoCalls: b
       `anyone who can reach ${client} can read and write everything: see --client-tls-ca and \`quorate auth enable\``,
     );
   } else if (isOpen(options.clientListen) && options.clientTlsCert === "") {
-    logger.warn(`anyone who can observe the traffic of ${client} can steal the tokens in it: see --client-tls-cert`);
+    logger.warn(
+      `anyone who can observe the traffic of ${client} can steal the tokens in it: see --client-tls-cert`,
+    );
   }
   if (exposesKeys(options, asksWhoCalls)) {
     const address = `${options.httpListen.host}:${options.httpListen.port}`;

@@ -252,7 +252,7 @@ describe("the check command", () => {
     const path = file(lines(...written));
     const args = [JEPSEN, "check", path, "--model", "register", "--report", path];
     const refused = spawnSync(process.execPath, args, { encoding: "utf8" });
-    expect([refused.status, refused.stderr]).toEqual([3, expect.stringContaining("the history itself")]);
+    expect([refused.status, refused.stderr]).toEqual([3, expect.stringContaining("is the history file")]);
     expect(readFileSync(path, "utf8")).toBe(lines(...written));
   }, 60_000);
 

@@ -150,7 +150,10 @@ describe("a node that is told to join", () => {
     // From then on the option is of no use, and says so.
     await cluster.kill(index);
     cluster.launch(index);
-    await eventually(() => /--join ignored: .* already belongs to member ..n2/.test(cluster.log(index)), "a warning");
+    await eventually(
+      () => /--join ignored: .* already belongs to member ..n2/.test(cluster.log(index)),
+      "a warning",
+    );
     await cluster.waitForAgreement();
   });
 });

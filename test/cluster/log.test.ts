@@ -42,7 +42,10 @@ it("explains who leads and why, and which leases were lost", async () => {
   await using client = await cluster.connect();
   const { id } = await client.grantLease(1_000);
   await client.put("/leased", "x", { lease: id });
-  await eventually(() => lines("leases expired because they were not renewed in time").length > 0, "the lease's end");
+  await eventually(
+    () => lines("leases expired because they were not renewed in time").length > 0,
+    "the lease's end",
+  );
   const [lost] = lines("leases expired because they were not renewed in time");
   expect(lost?.leases).toEqual([{ lease: id, keys: 1, ttlMs: 1_000, silentMs: expect.any(Number) }]);
 

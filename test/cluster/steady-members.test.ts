@@ -32,7 +32,10 @@ it.concurrent("puts a node that is added in the place of one that is gone, and a
   );
   const log = (): string => [0, 1, 2, added].map((index) => cluster.log(index)).join("");
   await eventually(() => /promoted a learner/.test(log()), "the log to tell of the vote");
-  await eventually(() => /removed a voter that was unreachable for too long/.test(log()), "the log to say why");
+  await eventually(
+    () => /removed a voter that was unreachable for too long/.test(log()),
+    "the log to say why",
+  );
 });
 
 it.concurrent("adds a member that gets its vote by itself", async () => {

@@ -121,7 +121,7 @@ export function numbersOf(places: readonly number[]): string {
 }
 
 /** The note in text and page about calls that are shown in part. */
-export const ABRIDGED = "calls are shown without what does not matter";
+export const ABRIDGED = "irrelevant details of the calls are omitted";
 
 /** Draws a counterexample as lines of text: when each operation ran, and where every order gets stuck. */
 export function drawCounterexample({ abridged, operations, orders }: Counterexample, of: number): string[] {

@@ -32,7 +32,7 @@ import { InputError } from "./input-error.js";
 export const MODELS = {
   register: "read, write, and cas of [from, to], ok with result false where it compared false; starts null",
   "cas-register":
-    "the same, by the name that Knossos has for it; with another --initial, reads of null say nothing, as there",
+    "the same as register, under its Knossos name; with another --initial, reads of null are ignored, as in Knossos",
   "multi-register":
     'txn of [["r", register, value], ["w", register, value]]; registers start null, or as --initial says: {"x": 0}',
   append: 'get, put and append of strings; starts ""',
@@ -40,9 +40,8 @@ export const MODELS = {
   counter: "add and read of whole numbers; starts 0",
   queue: "enqueue, and dequeue of what went in first, null when empty; starts empty",
   mutex: "acquire and release, by the holder in value where there is one; starts free",
-  lock: "acquire of a fencing token, and write and release under it; a write that was refused is ok with result false; confirm says that the lease of a token is alive, so it must hold the lock",
-  permits:
-    "the same of a semaphore, whose --initial permits several have at a time; each has a token of its own",
+  lock: "acquire of a fencing token, and write and release under it; a rejected write is ok with result false; confirm asserts that the lease of a token is alive, so it must hold the lock",
+  permits: "the same for a semaphore with --initial permits; each holder has its own token",
   semaphore: "acquire and release of permits, 1 without a value; --initial says how many there are",
   "list-append":
     'txn of [["append", key, element], ["r", key, list]], checked for cycles as by Elle; elements are unique for each key',
@@ -78,7 +77,8 @@ export function withModel<Result>(
   use: <Call>(model: Model<Call>, decode: DecodeCall<Call>) => Result,
 ): Result {
   const refuseInitial = (): void => {
-    if (initial !== undefined) throw new InputError(`--initial: a ${name} always starts the same`);
+    if (initial !== undefined)
+      throw new InputError(`--initial: the initial state of a ${name} cannot be set`);
   };
   switch (name) {
     case "register":
@@ -133,7 +133,7 @@ function initialRegisters(initial: unknown = {}): ReadonlyMap<string, string> {
     );
   }
   throw new InputError(
-    `--initial: expected the first values, such as {"x": 0, "y": 0}, found ${JSON.stringify(initial)}`,
+    `--initial: expected the initial values, such as {"x": 0, "y": 0}, found ${JSON.stringify(initial)}`,
   );
 }
 
@@ -143,7 +143,7 @@ function initialBalances(initial: unknown): ReturnType<typeof balancesOf> {
   } catch (error) {
     if (!(error instanceof HistoryError)) throw error;
     throw new InputError(
-      `--initial: expected the first balances, such as {"a": 100, "b": 0}, found ${JSON.stringify(initial) ?? "nothing"}`,
+      `--initial: expected the initial balances, such as {"a": 100, "b": 0}, found ${JSON.stringify(initial) ?? "nothing"}`,
     );
   }
 }

@@ -36,7 +36,7 @@ export function checkShare(request: CheckRequest, { index, of }: Share, options:
   const { name, initial } = request.model;
   // Transactions connect all keys, so there is only one share.
   if (name === "list-append") {
-    if (initial !== undefined) throw new InputError(`--initial: lists are always empty at first`);
+    if (initial !== undefined) throw new InputError("--initial: lists always start empty");
     return checkTransactions(request, options);
   }
   return withModel({ name, initial }, (model, decode) => {

@@ -18,5 +18,5 @@ test("clients that end although nobody killed them are a failure of the suite, n
     connect: { sessionTtlMs: 1 },
     operationTimeoutMs: 1,
   });
-  await expect(opened).rejects.toThrow("clients of the suite failed: their process ended with 1");
+  await expect(opened).rejects.toThrow("the suite's clients failed: their process exited with 1");
 });

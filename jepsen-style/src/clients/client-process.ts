@@ -41,7 +41,7 @@ export class ClientProcess {
     const client = ++this.#clients;
     const answer = await this.#ask({ client, kind: "open", workload: workload.name, options });
     if (answer?.kind !== "opened") {
-      throw new Unavailable(answer?.kind === "refused" ? answer.reason : "the client's process ended");
+      throw new Unavailable(answer?.kind === "refused" ? answer.reason : "the client's process exited");
     }
     let isOver = false;
     const hasEnded = (): boolean => this.#hasEnded;
@@ -97,7 +97,7 @@ export class ClientProcess {
         });
     if (answer === undefined && !this.#mayEnd) {
       const { signalCode, exitCode } = this.#child;
-      throw new Error(`clients of the suite failed: their process ended with ${signalCode ?? exitCode}`);
+      throw new Error(`the suite's clients failed: their process exited with ${signalCode ?? exitCode}`);
     }
     return answer;
   }

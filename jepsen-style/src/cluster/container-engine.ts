@@ -46,8 +46,8 @@ export class ContainerEngine {
       reasons.push(`${candidate}: ${reason}`);
     }
     throw new InputError(
-      `--with containers: nothing here runs containers of the image ${image}:\n  ${reasons.join("\n  ")}\n` +
-        "--engine names the command, --image the image, which `docker build --tag quorate .` makes from the sources",
+      `--with containers: no container engine can run the image ${image}:\n  ${reasons.join("\n  ")}\n` +
+        "Set the command with --engine and the image with --image; `docker build --tag quorate .` builds the image from source",
     );
   }
 

@@ -45,7 +45,7 @@ function turnBit(path: string, random: Random): Damage {
   const turned = Buffer.from([(sound[0] ?? 0) ^ (1 << random.below(8))]);
   writeAt(path, at, turned);
   return {
-    description: `a bit turned at byte ${at} of ${basename(path)}`,
+    description: `a bit flipped at byte ${at} of ${basename(path)}`,
     undo: () => {
       if (bytesAt(path, at, 1).equals(turned)) writeAt(path, at, sound);
     },

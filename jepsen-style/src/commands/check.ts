@@ -43,7 +43,7 @@ interface CheckArguments {
 /** `quorate-jepsen check`: the verdict on a history file. */
 export const checkCommand: CommandModule<object, CheckArguments> = {
   command: "check <file>",
-  describe: "Check a history file, of whatever system, for linearizability",
+  describe: "Check a history file from any system for linearizability",
   builder: (yargs) =>
     yargs
       .positional("file", {
@@ -56,12 +56,12 @@ export const checkCommand: CommandModule<object, CheckArguments> = {
       .option("model", {
         choices: Object.keys(MODELS),
         demandOption: true,
-        describe: "What the history is about",
+        describe: "The data type that the history operates on",
       })
-      .option("initial", { type: "string", describe: "What objects hold at first, as JSON" })
+      .option("initial", { type: "string", describe: "Initial state of the objects, as JSON" })
       .option("dialect", {
         choices: DIALECT_NAMES,
-        describe: "JSON Lines, EDN, or a Jepsen log; found by the first line",
+        describe: "JSON Lines, EDN, or a Jepsen log; detected from the first line by default",
       })
       .option("independent", {
         type: "boolean",
@@ -71,39 +71,37 @@ export const checkCommand: CommandModule<object, CheckArguments> = {
         type: "boolean",
         default: true,
         describe:
-          "Transactions that ended before another began come first; --no-realtime for plain serializability",
+          "Require real-time order (strict serializability); --no-realtime checks plain serializability",
       })
       .option("time-limit", {
         type: "number",
-        describe: "Seconds after which the verdict is unknown; without it, never",
+        describe: "Seconds after which the verdict is unknown; no limit by default",
       })
       .option("memory", {
         type: "number",
         default: MEMORY_MIB.standard,
-        describe: "MiB, beyond which the verdict is unknown",
+        describe: "Memory limit in MiB, above which the verdict is unknown",
       })
-      .option("report", { type: "string", describe: "Write a page to look at to this file, in HTML" })
+      .option("report", { type: "string", describe: "Write an HTML report to this file" })
       .option("output", {
         choices: ["human", "json"] as const,
         default: "human" as const,
         describe: "Format",
       })
       .example("$0 check --model register history.jsonl", "prints ok, illegal or unknown")
-      .example("$0 check --model cas-register --independent history.edn", "a history of Jepsen")
+      .example("$0 check --model cas-register --independent history.edn", "a Jepsen history")
       .example(
         "$0 check --model register history.jsonl --report report.html",
         "shows what happened, and why it is illegal",
       )
-      .example("$0 check --model list-append history.edn", "transactions, as Elle has them")
+      .example("$0 check --model list-append history.edn", "transactions in Elle's format")
       .example("$0 check --model semaphore --initial 3 - < history.jsonl", "three permits")
       .epilogue(
         `Models and their functions:\n${Object.entries(MODELS)
           .map(([name, words]) => `  ${name.padEnd(14)}  ${words}`)
           .join("\n")}\n\n` +
           'In JSON, each line is an event: {"process": 0, "type": "invoke", "f": "write", "key": "a", "value": 1}, with type\n' +
-          "invoke, ok, fail (did not happen) or info (nobody knows), and key and time where there are any. In EDN, the same\n" +
-          "fields. The order of events is that of the file.\n\n" +
-          "Exit codes: 0 ok, 1 illegal, 2 unknown, 3 input error, 4 the checker failed. A history in which nothing completed is never ok.",
+          "invoke, ok, fail (did not happen) or info (unknown outcome); key and time are optional. In EDN, the same\nfields. The order of events is that of the file.\n\nExit codes: 0 ok, 1 illegal, 2 unknown, 3 input error, 4 the checker failed. A history in which nothing completed is never ok.",
       ),
   handler: async (args) => {
     const progress = new ProgressLine(process.stderr);
@@ -129,7 +127,7 @@ async function check(args: CheckArguments, progress: (progress: Progress) => voi
   if (!(memory >= MEMORY_MIB.min && memory <= MEMORY_MIB.max)) {
     throw new InputError(`--memory: expected ${MEMORY_MIB.min} to ${MEMORY_MIB.max} MiB`);
   }
-  if (!isModelName(model)) throw new InputError(`--model: there is no ${model}`);
+  if (!isModelName(model)) throw new InputError(`--model: unknown model ${model}`);
   const choice = {
     name: model,
     realtime: args.realtime,
@@ -195,7 +193,7 @@ async function withCopy<Result>(
     try {
       await pipeline(stream, createWriteStream(file), { signal: late });
     } catch (error) {
-      if (late?.aborted) throw new InputError("--time-limit: the input had not ended by then");
+      if (late?.aborted) throw new InputError("--time-limit: the time ran out before the end of the input");
       throw error;
     }
     return await use(file);
@@ -219,7 +217,7 @@ function requireWritable(path: string, history: string): void {
   closeSync(report);
   const read = history === STDIN ? undefined : statSync(history, { throwIfNoEntry: false });
   if (read?.ino === ino && read.dev === dev) {
-    throw new InputError("--report: that is the history itself, which the report would take the place of");
+    throw new InputError("--report: that path is the history file, which the report would overwrite");
   }
 }
 

@@ -10,7 +10,7 @@ test("a run does not begin in the directory of an earlier one, whose data its se
     expect(directoryOf(out)).toBe(out);
     expect(directoryOf(join(out, "new"))).toBe(join(out, "new"));
     mkdirSync(join(out, "data"));
-    expect(() => directoryOf(out)).toThrow(/^--out: expected a new or an empty directory/);
+    expect(() => directoryOf(out)).toThrow(/^--out: expected a new or empty directory/);
   } finally {
     rmSync(out, { recursive: true });
   }

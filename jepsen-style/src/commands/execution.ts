@@ -16,7 +16,7 @@ const EXIT_INTERRUPTED = 130;
 export function directoryOf(out: string | undefined): string {
   if (out === undefined) return resolve(join("jepsen-runs", new Date().toISOString().replaceAll(":", "-")));
   if (existsSync(out) && !(statSync(out).isDirectory() && readdirSync(out).length === 0)) {
-    throw new InputError(`--out: expected a new or an empty directory, found something at ${out}`);
+    throw new InputError(`--out: expected a new or empty directory, but ${out} is neither`);
   }
   return resolve(out);
 }
@@ -43,7 +43,7 @@ export async function execute(
   const onSignal = (): void => {
     // Exiting kills the servers.
     if (interrupt.signal.aborted) process.exit(EXIT_INTERRUPTED);
-    console.error("interrupted: ending the run");
+    console.error("interrupted: stopping the run");
     interrupt.abort(new Error("interrupted"));
   };
   for (const signal of ENDING_SIGNALS) process.on(signal, onSignal);

@@ -34,7 +34,7 @@ export const matrixCommand: CommandModule<object, MatrixArguments> = {
       .option("once", {
         type: "boolean",
         default: false,
-        describe: "Not every pair: as few runs as have each workload and each nemesis in one",
+        describe: "Use the fewest runs that cover each workload and each nemesis, instead of every pair",
       })
       .check((args) => {
         parseWorkloads(args.workload, args.secure);

@@ -80,7 +80,7 @@ test("containers that nothing here can run are refused with the reason", () => {
   };
   const containers = { ...load, with: "containers", image: "quorate", "create-options": undefined } as const;
   expect(() => ownClusterOf({ ...containers, engine: "no-such-engine --remote" })).toThrow(
-    /^--with containers: nothing here runs .* the image quorate:\n {2}no-such-engine --remote: not installed\n/,
+    /^--with containers: no container engine can run the image quorate:\n {2}no-such-engine --remote: not installed\n/,
   );
   expect(() => ownClusterOf({ ...containers, engine: "ls" })).toThrow(/\n {2}ls: .*quorate/);
   expect(() => ownClusterOf({ ...containers, with: "processes", engine: undefined })).toThrow(

@@ -41,21 +41,21 @@ export function withLoadOptions(yargs: Argv): Argv<LoadArguments> {
     .option("secure", {
       type: "boolean",
       default: false,
-      describe: "Certificates for everybody, and clients with tokens who may use their own keys only",
+      describe: "Use mTLS everywhere, and clients whose tokens allow only their own keys",
     })
     .option("with", {
       choices: ["processes", "containers"] as const,
       default: "processes" as const,
-      describe: `What servers run in. Containers can be hurt by ${namesOf(CONTAINER_NEMESES)}`,
+      describe: `How to run the servers. Containers support the faults ${namesOf(CONTAINER_NEMESES)}`,
     })
     .option("image", {
       type: "string",
-      describe: `With containers: what they are made of, default ${IMAGE_STANDARD}`,
+      describe: `With containers: the image, default ${IMAGE_STANDARD}`,
     })
     .option("engine", {
       type: "string",
       describe:
-        "With containers: the command that runs them, with options of its own; default docker or podman, whichever has the image",
+        "With containers: the engine command and its options; default docker or podman, whichever has the image",
     })
     .option("create-options", {
       type: "string",
@@ -65,7 +65,7 @@ export function withLoadOptions(yargs: Argv): Argv<LoadArguments> {
     .option("time-limit", {
       type: "number",
       default: RUN_BOUNDS.timeLimitS.standard,
-      describe: "Seconds of load and faults; more, within bounds, until enough has happened",
+      describe: "Seconds of load and faults; the run is extended, up to a limit, if too little has happened",
     })
     .option("rate", { type: "number", default: RUN_BOUNDS.rate.standard, describe: "Operations per second" })
     .option("concurrency", {
@@ -76,9 +76,12 @@ export function withLoadOptions(yargs: Argv): Argv<LoadArguments> {
     .option("keys", {
       type: "number",
       default: RUN_BOUNDS.keys.standard,
-      describe: "Objects of each workload",
+      describe: "Number of objects in each workload",
     })
-    .option("seed", { type: "number", describe: "Of the schedule and the operations; random by default" })
+    .option("seed", {
+      type: "number",
+      describe: "Seed for the fault schedule and the operations; random by default",
+    })
     .option("out", {
       type: "string",
       describe: "Directory of the run, new or empty; default jepsen-runs/<timestamp>",
@@ -180,9 +183,10 @@ export function parseNemeses(value: string, { isOwn, secure, inContainers = fals
   if (chosen.length === 0)
     throw new InputError(`--nemesis: expected some of ${namesOf(NEMESES)}; all or none`);
   const missingOf = ({ name, hurtsClients, secureOnly, missing }: Nemesis): string | undefined => {
-    if (!isOwn && hurtsClients !== true) return "only servers that the run starts can be hurt";
+    if (!isOwn && hurtsClients !== true)
+      return "faults can be injected only into servers that the run starts";
     if (inContainers && !CONTAINER_NEMESES.some((other) => other.name === name)) {
-      return `containers can be hurt by ${namesOf(CONTAINER_NEMESES)}`;
+      return `containers support only ${namesOf(CONTAINER_NEMESES)}`;
     }
     return secureOnly === true && !secure ? "it needs --secure" : missing?.();
   };

@@ -44,13 +44,13 @@ const NEMESIS_STANDARD = "kill,pause,partition";
 /** `quorate-jepsen run`: one experiment on real servers. */
 export const runCommand: CommandModule<object, RunArguments> = {
   command: "run",
-  describe: "Run real servers under faults and judge what clients saw",
+  describe: "Run real servers under faults and check the clients' history",
   builder: (yargs) =>
     withLoadOptions(yargs)
       .option("workload", {
         type: "string",
         default: "register",
-        describe: `What clients do, several at the same time: ${namesOf(WORKLOADS)}; or all`,
+        describe: `Workloads to run concurrently: ${namesOf(WORKLOADS)}; or all`,
       })
       .option("api", {
         choices: API_CHOICES,
@@ -65,37 +65,39 @@ export const runCommand: CommandModule<object, RunArguments> = {
       })
       .option("nemesis", {
         type: "string",
-        describe: `Faults: ${namesOf(NEMESES)}; all or none. Default ${NEMESIS_STANDARD}, or none with --endpoints, where only clients can be hurt`,
+        describe: `Faults: ${namesOf(NEMESES)}; all or none. Default ${NEMESIS_STANDARD}, or none with --endpoints, where only client faults are possible`,
       })
       .option("endpoints", {
         type: "string",
         describe:
-          "Judge a cluster that runs already, at these client endpoints; with --api etcd, any store that serves the etcd v3 API",
+          "Test an existing cluster at these client endpoints; with --api etcd, any store that serves the etcd v3 API",
       })
       .option("etcd-endpoints", {
         type: "string",
         describe: "With --endpoints and --api mixed: the etcd endpoints of the same nodes",
       })
-      .option("tls-ca", { type: "string", describe: "With --endpoints: who signed its certificates, a file" })
+      .option("tls-ca", {
+        type: "string",
+        describe: "With --endpoints: file with the CA certificates of the cluster",
+      })
       .option("tls-cert", { type: "string", describe: "With --endpoints: the clients' certificate, a file" })
       .option("tls-key", { type: "string", describe: "With --endpoints: its key, a file" })
       .option("token", {
         type: "string",
-        describe:
-          "With --endpoints: whose token clients show; better as QUORATE_TOKEN, which other users do not see",
+        describe: "With --endpoints: the clients' token; prefer QUORATE_TOKEN, which other users cannot see",
       })
       .option("nemesis-command", {
         type: "string",
         describe:
-          "With --endpoints: a command that hurts the cluster when `strike` follows it, and ends that with `heal`",
+          "With --endpoints: a command that injects a fault when called with `strike`, and removes it when called with `heal`",
       })
       .option("unsafe-test", {
         choices: ["skip-read-index"] as const,
-        describe: "Give the servers a defect that the checker must find",
+        describe: "Enable a deliberate bug in the servers, which the checker must find",
       })
       .option("server", {
         type: "string",
-        describe: "Program that the servers run, such as server/bundle/main.js of another version",
+        describe: "Server program to run, such as server/bundle/main.js of another version",
       })
       .option("output", {
         choices: ["human", "json"] as const,
@@ -109,18 +111,17 @@ export const runCommand: CommandModule<object, RunArguments> = {
       .example("$0 run --nemesis kill,partition --nodes 5 --time-limit 120", "two minutes, five nodes")
       .example("$0 run --workload all --nemesis all", "everything at once")
       .example("$0 run --api mixed --workload lock,election --keys 2", "both APIs contend for the same locks")
-      .example("$0 run --api etcd --endpoints 10.0.0.1:2379,10.0.0.2:2379", "an etcd cluster of yours")
-      .example("$0 run --workload bank --endpoints 10.0.0.1:7400,10.0.0.2:7400", "a cluster of yours")
+      .example("$0 run --api etcd --endpoints 10.0.0.1:2379,10.0.0.2:2379", "an existing etcd cluster")
+      .example("$0 run --workload bank --endpoints 10.0.0.1:7400,10.0.0.2:7400", "an existing cluster")
       .example(
         "$0 run --secure --nemesis kill,certificates,corruption",
-        "with certificates, tokens and rights",
+        "with certificates, tokens and permissions",
       )
       .example("$0 run --with containers --nemesis kill,partition", "containers of the image quorate")
-      .example("$0 run --endpoints 10.0.0.1:7400 --nemesis-command ./cut-a-cable.sh", "faults of your own")
+      .example("$0 run --endpoints 10.0.0.1:7400 --nemesis-command ./cut-a-cable.sh", "custom faults")
       .example("$0 run --seed 7 --unsafe-test skip-read-index", "must end illegal: stale reads")
       .epilogue(
-        "Everything that clients write is below /jepsen; `quorate del /jepsen --recursive` removes it from a cluster of yours.\n" +
-          "Exit codes: 0 ok, 1 illegal, 2 unknown (undecided, or the run proves nothing), 3 input error, 4 the experiment failed.",
+        "Everything that clients write is below /jepsen; `quorate del /jepsen --recursive` removes it from an existing cluster.\nExit codes: 0 ok, 1 illegal, 2 unknown (undecided, or the run proves nothing), 3 input error, 4 the experiment failed.",
       ),
   handler: async (args) => {
     const code = await execute([optionsOf(args)], (results) =>
@@ -134,45 +135,50 @@ function optionsOf(args: RunArguments): RunOptions {
   const { endpoints, nemesis, server, "unsafe-test": unsafeTest, "nemesis-command": command } = args;
   if (command !== undefined && endpoints === undefined) {
     throw new InputError(
-      "--nemesis-command is for the cluster of --endpoints; --nemesis hurts the run's own",
+      "--nemesis-command requires --endpoints; use --nemesis for servers that the run starts",
     );
   }
   for (const flag of ["token", "tls-ca", "tls-cert", "tls-key"] as const) {
     if (args[flag] === undefined || endpoints !== undefined) continue;
     throw new InputError(
-      `--${flag}: only for the cluster of --endpoints; servers of the run's own have theirs`,
+      `--${flag}: requires --endpoints; servers that the run starts are configured automatically`,
     );
   }
   if (endpoints !== undefined && unsafeTest !== undefined) {
     throw new InputError(
-      "--unsafe-test: only servers that the run starts can have a defect, not those of --endpoints",
+      "--unsafe-test: cannot be combined with --endpoints; it applies only to servers that the run starts",
     );
   }
   if (server !== undefined && (endpoints !== undefined || !existsSync(server))) {
     throw new InputError(
       endpoints === undefined
-        ? `--server: there is no ${server}`
-        : "--server: those of --endpoints run already",
+        ? `--server: ${server} does not exist`
+        : "--server: cannot be combined with --endpoints, whose servers are already running",
     );
   }
   if (endpoints !== undefined && args.secure) {
     throw new InputError(
-      "--secure: for servers that the run starts; --tls-ca and --token say what others want",
+      "--secure: applies only to servers that the run starts; with --endpoints, use --tls-ca and --token",
     );
   }
   if (endpoints !== undefined) {
     for (const flag of ["image", "engine", "create-options"] as const) {
-      if (args[flag] !== undefined) throw new InputError(`--${flag}: the servers of --endpoints run already`);
+      if (args[flag] !== undefined)
+        throw new InputError(
+          `--${flag}: cannot be combined with --endpoints, whose servers are already running`,
+        );
     }
     if (args.nodes !== NODES_STANDARD)
-      throw new InputError("--nodes: there are as many as --endpoints names");
+      throw new InputError(
+        "--nodes: cannot be combined with --endpoints, which determines the number of nodes",
+      );
   }
   const inContainers = args.with === "containers";
   if (inContainers && (endpoints !== undefined || server !== undefined)) {
     throw new InputError(
       server === undefined
-        ? "--with: the servers of --endpoints run already"
-        : "--server: containers run what is in their image; --image names another one",
+        ? "--with: cannot be combined with --endpoints, whose servers are already running"
+        : "--server: containers run the server in their image; use --image to choose another",
     );
   }
   if (inContainers && args.api !== "native")
@@ -207,7 +213,7 @@ function credentialsOf(args: RunArguments): Credentials {
   const read = (flag: "tls-ca" | "tls-cert" | "tls-key"): string | undefined => {
     const path = args[flag];
     if (path === undefined) return undefined;
-    if (!existsSync(path)) throw new InputError(`--${flag}: there is no ${path}`);
+    if (!existsSync(path)) throw new InputError(`--${flag}: ${path} does not exist`);
     return readFileSync(path, "utf8");
   };
   const tls = { ca: read("tls-ca"), cert: read("tls-cert"), key: read("tls-key") };

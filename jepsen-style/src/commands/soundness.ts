@@ -17,12 +17,12 @@ interface SoundnessArguments {
 /** `quorate-jepsen soundness`: tests the checker against the definition. */
 export const soundnessCommand: CommandModule<object, SoundnessArguments> = {
   command: "soundness",
-  describe: "Compare the checker's verdicts with a try of every order, on many small histories",
+  describe: "Compare the checker's verdicts with a brute-force search, on many small histories",
   builder: (yargs) =>
     yargs
       .option("histories", { type: "number", default: 100_000, describe: "Histories for each model" })
-      .option("seed", { type: "number", default: 0, describe: "Of the first history" })
-      .option("model", { choices: Object.keys(COMPARISONS), describe: "Only this one" })
+      .option("seed", { type: "number", default: 0, describe: "Seed of the first history" })
+      .option("model", { choices: Object.keys(COMPARISONS), describe: "Check only this model" })
       .check(({ histories, seed }) => {
         if (!Number.isSafeInteger(histories) || histories < 1) {
           throw new InputError(`--histories: expected a whole number from 1, found ${histories}`);

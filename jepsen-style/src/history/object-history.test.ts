@@ -111,7 +111,7 @@ describe("each model reads its calls from a history", () => {
       /--initial: expected the number of permits/,
     );
     expect(() => verdict({ name: "bank", initial: 3 }, ["read", null, {}])).toThrow(
-      /--initial: expected the first balances/,
+      /--initial: expected the initial balances/,
     );
     expect(() => verdict({ name: "queue", initial: [1] }, ["enqueue", 1, 1])).toThrow(
       /--initial: a queue always starts the same/,

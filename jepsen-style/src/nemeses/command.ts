@@ -43,5 +43,5 @@ async function run(command: string, action: "strike" | "heal"): Promise<void> {
     detached: true,
   });
   const [code, signal]: unknown[] = await once(child, "close");
-  if (code !== 0) throw new Error(`--nemesis-command: ${command} ${action} ended with ${code ?? signal}`);
+  if (code !== 0) throw new Error(`--nemesis-command: ${command} ${action} exited with ${code ?? signal}`);
 }

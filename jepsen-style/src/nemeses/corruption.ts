@@ -19,7 +19,7 @@ export const corruption: Nemesis = {
     const alter = turnBits(seededRandom(random.below(2 ** 32)));
     const end = cluster.network.disturb(targets, { alter }, true);
     return {
-      description: `turned bits in what ${targets.join(", ")} send and get`,
+      description: `flipped bits in the traffic of ${targets.join(", ")}`,
       heal: async () => end(),
     };
   },

@@ -41,7 +41,7 @@ const ATTACH = "sleep 0.1 & strace -q -o /dev/null -p $!; exit $?";
 /** Why this machine cannot use strace; undefined if it can. */
 function missingStrace(): string | undefined {
   const isThere = spawnSync("strace", ["--version"], { stdio: "ignore" }).status === 0;
-  if (!isThere) return "strace, which comes between a server and its disk, is not installed";
+  if (!isThere) return "strace, which injects the disk faults, is not installed";
   const env = { ...process.env, LC_ALL: "C" };
   const { stderr } = spawnSync("sh", ["-c", ATTACH], { env, encoding: "utf8" });
   return stderr.includes("Operation not permitted")

@@ -10,7 +10,7 @@ export const powerLoss: Nemesis = {
   name: "power-loss",
   strike: async (cluster, random) => {
     const { unsynced } = cluster;
-    if (unsynced === undefined) throw new Error("nobody noted what the servers had not synced");
+    if (unsynced === undefined) throw new Error("the servers' unsynced writes were not recorded");
     const servers = (await chooseTargets(cluster, random)).map((name) => cluster.server(name));
     await Promise.all(servers.map((server) => server.kill()));
     let lost = 0;

@@ -54,6 +54,6 @@ export const MEANINGS: Readonly<Record<CycleName | Extract<Anomaly, { kind: "rea
   G2: "write skew: transactions missed each other's effects",
   internal: "a transaction contradicts itself",
   "incompatible-order": "reads of a key disagree about its order",
-  "duplicate-elements": "something was appended twice",
-  phantom: "something was read that nobody appended",
+  "duplicate-elements": "an element was appended twice",
+  phantom: "an element was read that no transaction appended",
 };

@@ -21,8 +21,7 @@ export interface Failure {
 export const noQuorum: Failure = {
   kind: "failure",
   code: "NO_QUORUM",
-  message:
-    "no quorum: this node cannot reach a leader; retry, or restore a majority of the nodes",
+  message: "no quorum: this node cannot reach a leader; retry, or restore a majority of the nodes",
 };
 
 export const leaderLost: Failure = {

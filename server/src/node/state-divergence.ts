@@ -7,12 +7,12 @@ export class StateDivergence extends Error {
   constructor(index: number, own: string, other: string, certain: boolean) {
     super(
       `the state of this node at index ${index} has hash ${own}, ${
-certain ? "a majority of the voters" : "the leader"
-} has ${other}: ${
-certain
-? "its memory or disk is damaged, or it hit a bug. Remove its member, add it again, and start it with an empty --data-dir"
-: "it is not yet known which one is correct. Start enough nodes to form a majority; the node with the wrong state then stops"
-}; see \`quorate runbook damaged-data-directory\``,
+        certain ? "a majority of the voters" : "the leader"
+      } has ${other}: ${
+        certain
+          ? "its memory or disk is damaged, or it hit a bug. Remove its member, add it again, and start it with an empty --data-dir"
+          : "it is not yet known which one is correct. Start enough nodes to form a majority; the node with the wrong state then stops"
+      }; see \`quorate runbook damaged-data-directory\``,
     );
     this.certain = certain;
   }

@@ -179,7 +179,11 @@ export const metricDefinitions = {
     help: "1 while memory use exceeds 80% of the Node.js heap limit or of the container's memory limit",
     read: ({ node }) => flag(node.memory.isLow),
   },
-  leases: { type: "gauge", help: "Number of leases, including sessions", read: ({ node }) => node.machine.leaseCount },
+  leases: {
+    type: "gauge",
+    help: "Number of leases, including sessions",
+    read: ({ node }) => node.machine.leaseCount,
+  },
   session_streams: {
     type: "gauge",
     help: "Clients whose session is served by this node",

@@ -39,9 +39,7 @@ export function parseListenAddress(text: string, flag: string): ListenAddress {
 export function parseHost(text: string, flag: string): string {
   const host = text.trim().toLowerCase();
   if (/^[\w.-]+$/.test(host)) return host;
-  throw new ConfigurationError(
-    `${flag} must be host names, for example quorate.example.com; got "${text}"`,
-  );
+  throw new ConfigurationError(`${flag} must be host names, for example quorate.example.com; got "${text}"`);
 }
 
 /** The address as clients of gRPC dial it: with brackets around an IPv6 address. */

@@ -153,7 +153,8 @@ export const optionDefinitions = {
   }),
   clientTlsCrl: path({
     help: "Concatenated revocation lists (CRL, PEM) for client certificates",
-    advice: "They must be signed by the same CAs. Connections with a revoked certificate are closed within a second",
+    advice:
+      "They must be signed by the same CAs. Connections with a revoked certificate are closed within a second",
     default: "",
   }),
   peerTlsCert: path({
@@ -183,7 +184,8 @@ export const optionDefinitions = {
   }),
   jwtKeys: path({
     help: "The issuer's public keys (JWKS): a file, or an https URL",
-    advice: "A file is reloaded when it changes. A URL is fetched every five minutes, and when a token uses an unknown key",
+    advice:
+      "A file is reloaded when it changes. A URL is fetched every five minutes, and when a token uses an unknown key",
     default: "",
   }),
   jwtAudience: text({

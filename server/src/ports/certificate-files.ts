@@ -160,13 +160,9 @@ export class CertificateFiles {
     const until = new Date(this.#read.expiresMs).toISOString();
     const days = Math.floor(leftMs / DAY_MS);
     const file = this.#paths.cert;
-    if (!hasExpired)
-      this.#logger.warn({ file, until, days }, "a certificate expires soon: replace it");
+    if (!hasExpired) this.#logger.warn({ file, until, days }, "a certificate expires soon: replace it");
     else
-      this.#logger.error(
-        { file, until },
-        "a certificate has expired: connections fail until it is replaced",
-      );
+      this.#logger.error({ file, until }, "a certificate has expired: connections fail until it is replaced");
   }
 
   /** No refusal: the lists may be those of intermediate authorities, which only callers know. */

@@ -81,7 +81,10 @@ export class ConnectionBounds {
     const nowMs = performance.now();
     if (nowMs - this.#toldMs < bounds.connectionsToldMs) return;
     this.#toldMs = nowMs;
-    this.#logger.warn({ port, address, connections }, "a port is rejecting connections because it has reached its limit");
+    this.#logger.warn(
+      { port, address, connections },
+      "a port is rejecting connections because it has reached its limit",
+    );
   }
 }
 

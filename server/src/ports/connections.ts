@@ -46,7 +46,10 @@ export class Connections {
     const address = `${socket.remoteAddress}:${socket.remotePort}`;
     const level = this.#told.has(serial) ? "debug" : "warn";
     if (this.#told.size < TOLD_MAX) this.#told.add(serial);
-    this.#logger[level]({ subject, serial, address }, "closed a connection because its certificate is revoked");
+    this.#logger[level](
+      { subject, serial, address },
+      "closed a connection because its certificate is revoked",
+    );
     socket.destroy();
     return `the certificate of ${subject} with serial number ${serial} is revoked`;
   }

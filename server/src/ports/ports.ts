@@ -85,7 +85,9 @@ async function certificateFiles(
     );
   }
   if (crl !== "" && ca === "") {
-    throw new ConfigurationError(`${flags}-crl needs ${flags}-ca: without it clients present no certificates`);
+    throw new ConfigurationError(
+      `${flags}-crl needs ${flags}-ca: without it clients present no certificates`,
+    );
   }
   return CertificateFiles.open(paths, flags, minVersion, logger);
 }

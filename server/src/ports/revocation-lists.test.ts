@@ -47,7 +47,9 @@ it("refuses what is no list, rather than to let everybody in", () => {
   for (const text of ["nothing", one.ann, cut, one.list + cut, one.list + one.ann, damaged]) {
     expect(() => new RevocationLists(text, []), text).toThrow();
   }
-  expect(() => new RevocationLists(" ".repeat(bounds.revocationListsBytesMax + 1), [])).toThrow(/exceeds the limit/);
+  expect(() => new RevocationLists(" ".repeat(bounds.revocationListsBytesMax + 1), [])).toThrow(
+    /exceeds the limit/,
+  );
 });
 
 it("tells lists of other authorities from those of the trusted ones", () => {

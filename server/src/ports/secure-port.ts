@@ -88,9 +88,7 @@ export class SecurePort implements Port {
       if (this.#connections.admit(socket, this.#files.current.revocations) === undefined) accept(socket);
     });
     // For example, the system failed to accept a connection. The others go on.
-    secured.on("error", (error) =>
-      this.#logger.warn({ problem: error.message }, "error on a TLS port"),
-    );
+    secured.on("error", (error) => this.#logger.warn({ problem: error.message }, "error on a TLS port"));
     secured.on("tlsClientError", (error, socket) => {
       const { remoteAddress: caller } = socket;
       this.#logger.debug({ caller, problem: error.message }, "a TLS handshake failed");

@@ -152,12 +152,8 @@ it("says of a directory that is in use whose it is, and nothing that changes mea
 });
 
 it("refuses what is no directory, and one that holds nothing of a node", () => {
-  expect(() => inspect(tmpdir())).toThrow(
-    "is not a data directory: pass the node's --data-dir",
-  );
-  expect(() => inspect("/nowhere/at/all")).toThrow(
-    "is not a directory: pass the node's --data-dir",
-  );
+  expect(() => inspect(tmpdir())).toThrow("is not a data directory: pass the node's --data-dir");
+  expect(() => inspect("/nowhere/at/all")).toThrow("is not a directory: pass the node's --data-dir");
 });
 
 it("says what to do where no copy of the state can be made", async () => {

@@ -29,9 +29,7 @@ export function inspect(path: string): Inspection {
     found.state === null &&
     found.problems.length === 0
   ) {
-    throw new UnusableDataDirectory(
-      `${path} is not a data directory: pass the node's --data-dir`,
-    );
+    throw new UnusableDataDirectory(`${path} is not a data directory: pass the node's --data-dir`);
   }
   return found;
 }

@@ -66,7 +66,9 @@ function checkSurvivor(
 ): void {
   const [problem] = problems;
   if (problem !== undefined && (inUse || !force)) {
-    const advice = inUse ? "" : ". If no other surviving member has intact data, --force recovers the readable part";
+    const advice = inUse
+      ? ""
+      : ". If no other surviving member has intact data, --force recovers the readable part";
     throw new UnusableDataDirectory(`cannot recover: ${problem}${advice}`);
   }
   // Without its state, only a log that was never cut holds everything.

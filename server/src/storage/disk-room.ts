@@ -10,7 +10,9 @@ import { blockBytesOf } from "./block-bytes.js";
 export function checkRoom(directory: string, what: string, bytes: number): void {
   const freeBytes = freeBytesOf(directory);
   if (freeBytes === undefined || freeBytes >= bytes + bounds.logSegmentBytes) return;
-  throw new Error(`not enough space for ${what} of ${bytes} bytes in ${directory}: ${freeBytes} bytes are free`);
+  throw new Error(
+    `not enough space for ${what} of ${bytes} bytes in ${directory}: ${freeBytes} bytes are free`,
+  );
 }
 
 /**

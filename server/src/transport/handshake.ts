@@ -265,7 +265,9 @@ function claimed(metadata: Metadata, admission: Admission): Caller | Refusal {
   const said = text(LIFE_KEY);
   const life = parseLife(said);
   if (said !== "" && life === undefined) {
-    return refuse(`member ${idText(from)} sent an invalid start lineage, "${said}": it does not belong to this cluster`);
+    return refuse(
+      `member ${idText(from)} sent an invalid start lineage, "${said}": it does not belong to this cluster`,
+    );
   }
   const readdressed = text("quorate-readdressed") === "1";
   return {

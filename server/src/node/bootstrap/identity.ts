@@ -48,7 +48,9 @@ export function knownIdentity(directory: DataDirectory, options: ServerOptions):
   const { name, initialCluster, clusterToken } = options;
   const member = memberWords(identity);
   const unused =
-    identity.standing === "fresh" ? "; the node never joined that cluster, so you can also empty the directory" : "";
+    identity.standing === "fresh"
+      ? "; the node never joined that cluster, so you can also empty the directory"
+      : "";
   // A member that was added later learnt its cluster when it joined: to it, the flag is only an address book.
   if (initialCluster.length > 0 && identity.founders.length > 0) {
     const clusterId = clusterIdOf(clusterToken, initialCluster);
@@ -107,7 +109,10 @@ export async function establishIdentity(
     // Since the directory was emptied, the removed member's old command line may have been started on it.
     const isFounders = known !== undefined && known.founders.length > 0;
     if (isFounders) {
-      logger.warn({ directory: directory.path }, `forgetting ${memberWords(known)}, which never joined the cluster`);
+      logger.warn(
+        { directory: directory.path },
+        `forgetting ${memberWords(known)}, which never joined the cluster`,
+      );
       emptyDataDirectory(directory, known);
     }
     const before = isFounders ? undefined : known;

@@ -109,7 +109,8 @@ async function askAny(
       if (answer.kind === "refused") throw new ConfigurationError(`--join ${endpoint}: ${answer.reason}`);
       problems[endpoint] = answer.reason;
     }
-    if (round % ROUNDS_A_LINE === 0) logger.info({ problems }, "waiting for a cluster member to respond to the join request");
+    if (round % ROUNDS_A_LINE === 0)
+      logger.info({ problems }, "waiting for a cluster member to respond to the join request");
     await new Promise((resolve) => setTimeout(resolve, RETRY_MS));
   }
 }

@@ -60,7 +60,9 @@ export class LowSpaceControl implements Part {
     if (stops !== this.#stopped) {
       const { logger } = this.#parts;
       if (stops)
-        logger.warn("too few voters have enough disk space and memory: puts are rejected until that is fixed");
+        logger.warn(
+          "too few voters have enough disk space and memory: puts are rejected until that is fixed",
+        );
       else logger.info("a majority of the voters has enough disk space and memory: puts are accepted again");
     }
     this.#stopped = stops;

@@ -77,6 +77,7 @@ export class MemorySpace implements Part {
     }
     this.#low = !this.#low;
     if (this.trouble === undefined) logger.info({ share }, "free memory is sufficient again");
-    else logger.warn({ share }, `${this.trouble}: delete keys, or raise the limit before the node has to stop`);
+    else
+      logger.warn({ share }, `${this.trouble}: delete keys, or raise the limit before the node has to stop`);
   }
 }

@@ -270,7 +270,8 @@ const neverTold = membershipRefused(
 const leaderUnknown: Failure = {
   kind: "failure",
   code: "OUTCOME_UNKNOWN",
-  message: "the other node may have become leader, or may still do so: `quorate member list` shows the current leader",
+  message:
+    "the other node may have become leader, or may still do so: `quorate member list` shows the current leader",
 };
 
 const olderLeader = membershipRefused(
@@ -280,5 +281,8 @@ const olderLeader = membershipRefused(
 /** The call to the leader failed: whether it made the change is unknown. */
 function unanswered(error: unknown): Failure {
   const problem = error instanceof Error ? error.message : String(error);
-  return { ...outcomeUnknown, message: `the leader did not respond (${problem}): check \`quorate member list\` before trying again` };
+  return {
+    ...outcomeUnknown,
+    message: `the leader did not respond (${problem}): check \`quorate member list\` before trying again`,
+  };
 }

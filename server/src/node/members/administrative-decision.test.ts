@@ -100,9 +100,7 @@ describe("adding", () => {
     expect(add(raft, "n4", "h:4")).toEqual({ kind: "decided", memberId: 4, index: 5 });
     expect(add(raft, "n3", "h:9")).toEqual(refused(/a member "n3" already exists at h:3/));
     // A voter was not added a moment ago: who adds it again has lost it, and must remove it first.
-    expect(add(raft, "n3", "h:3")).toEqual(
-      refused(/a member "n3" already exists.*quorate member remove n3/),
-    );
+    expect(add(raft, "n3", "h:3")).toEqual(refused(/a member "n3" already exists.*quorate member remove n3/));
     expect(add(raft, "n9", "h:3")).toEqual(refused(/"n3" has the peer address h:3/));
     expect(raft.changes).toEqual([]);
   });

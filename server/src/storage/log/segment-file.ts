@@ -124,7 +124,8 @@ async function fillLater(file: string, bytes: number, wanted: () => boolean): Pr
     for (let at = 0; at < bytes && wanted(); at += ZEROS_BYTES) {
       const length = Math.min(ZEROS_BYTES, bytes - at);
       const { bytesWritten } = await handle.write(zeros, 0, length, at);
-      if (bytesWritten !== length) throw new Error(`short write to ${file}: ${bytesWritten} of ${length} bytes`);
+      if (bytesWritten !== length)
+        throw new Error(`short write to ${file}: ${bytesWritten} of ${length} bytes`);
       // Each by itself: one large sync would delay those that somebody waits for.
       await handle.datasync();
     }

@@ -100,7 +100,8 @@ function changesOf(
     const entry = { key, value, createRevision, modRevision: revision, version, lease };
     changes.push({ seq, revision, key, entry: attributed(entry, names.shared(user)), previous: undefined });
   }
-  if (at !== bytes.length) throw new CorruptData(`${file}: a page of changes does not have its declared size`);
+  if (at !== bytes.length)
+    throw new CorruptData(`${file}: a page of changes does not have its declared size`);
   return changes;
 }
 

@@ -38,6 +38,9 @@ export class LowSpaceHandOver implements Part {
     );
     if (heir === undefined || !raft.transferLeadership(heir).accepted) return;
     this.#nextMs = nowMs + bounds.diskSpaceHandOverMs;
-    logger.warn({ peer: heir }, "low on disk space or memory: handing leadership over to a node that has enough");
+    logger.warn(
+      { peer: heir },
+      "low on disk space or memory: handing leadership over to a node that has enough",
+    );
   }
 }
