@@ -245,7 +245,10 @@ describe("the check command", () => {
       "-",
     ]);
     const [stderr, [code]] = await Promise.all([text(waiting.stderr), once(waiting, "close")]);
-    expect([code, stderr]).toEqual([3, "stdin: --time-limit: the input had not ended by then\n"]);
+    expect([code, stderr]).toEqual([
+      3,
+      "stdin: --time-limit: the time ran out before the end of the input\n",
+    ]);
   }, 60_000);
 
   test("does not put its report in the place of the history", () => {

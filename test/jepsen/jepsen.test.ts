@@ -104,7 +104,7 @@ describe("quorate-jepsen", () => {
       ...own,
     );
     const { code, output } = await run.end();
-    expect(output).toMatch(/^the experiment failed: --nemesis-command: false strike ended with 1/m);
+    expect(output).toMatch(/^the experiment failed: --nemesis-command: false strike exited with 1/m);
     expect(code).toBe(4);
   });
 });

@@ -42,7 +42,7 @@ describe("the lists of a run", () => {
     expect(namesFor({ isOwn: false, secure: true })).toEqual(["client-kill", "client-pause"]);
     expect(() => parseNemeses("corruption", own)).toThrow("no corruption here: it needs --secure");
     expect(() => parseNemeses("kill", { isOwn: false, secure: false })).toThrow(
-      "no kill here: only servers that the run starts can be hurt",
+      "no kill here: faults can be injected only into servers that the run starts",
     );
   });
 
@@ -52,7 +52,7 @@ describe("the lists of a run", () => {
       expect.arrayContaining(["kill", "pause", "partition", "membership", "client-kill"]),
     );
     expect(() => parseNemeses("kill,drop", inContainers)).toThrow(
-      /^--nemesis: no drop here: containers can be hurt by kill, pause, partition, .*, client-pause$/,
+      /^--nemesis: no drop here: containers support only kill, pause, partition, .*, client-pause$/,
     );
   });
 

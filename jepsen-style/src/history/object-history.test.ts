@@ -114,7 +114,7 @@ describe("each model reads its calls from a history", () => {
       /--initial: expected the initial balances/,
     );
     expect(() => verdict({ name: "queue", initial: [1] }, ["enqueue", 1, 1])).toThrow(
-      /--initial: a queue always starts the same/,
+      /--initial: the initial state of a queue cannot be set/,
     );
   });
 });

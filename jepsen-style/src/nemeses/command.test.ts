@@ -13,7 +13,7 @@ test("a strike that fails is healed, since a part of it may have been done", asy
     const script = join(directory, "hurt.sh");
     writeFileSync(script, `echo "$1" >> ${directory}/done\n[ "$1" = heal ]\n`);
     const strike = commandNemesis(`sh ${script}`).strike({} as Subject, seededRandom(1));
-    await expect(strike).rejects.toThrow(/strike ended with 1$/);
+    await expect(strike).rejects.toThrow(/strike exited with 1$/);
     expect(readFileSync(join(directory, "done"), "utf8")).toBe("strike\nheal\n");
   } finally {
     rmSync(directory, { recursive: true });
