@@ -108,13 +108,25 @@ describe("doctor", () => {
     expect(await looks).toMatchObject({ code: 0 });
   });
 
+  it("finds shared work among keys without a leading slash, on both sides of the paths", async () => {
+    const roots = ["etcd:-early/jobs", "etcd:app/jobs"];
+    // More keys than one page holds lie before each group.
+    const filler = ["etcd:-a", "/filler", "etcd:aa"];
+    for (const directory of filler)
+      await Promise.all(Array.from({ length: 201 }, (_, at) => client.put(`${directory}/${at}`, "")));
+    for (const root of roots) await client.put(`${root}/workers`, '{"partitions":2,"workers":{}}');
+    const { stdout } = await cli(["doctor"], cluster);
+    for (const root of roots) expect(stdout).toContain(`nobody works on the 2 partitions of ${root}\n`);
+    for (const path of [...roots, ...filler]) await client.delete(path, { recursive: true });
+  });
+
   it("names who is down and what follows from it, and looks at one node alone", async () => {
     await cluster.kill(2);
     // It may have led. A read is answered when both of the others know who leads now.
     await client.get("/jobs/0", { timeoutMs: 60_000 });
     const down = await cli(["doctor"], cluster);
     expect(down).toMatchObject({ code: 1, stderr: "" });
-    expect(down.stdout).toMatch(/^wrong {2}n3: it does not answer/m);
+    expect(down.stdout).toMatch(/^wrong {2}n3: it does not respond/m);
     expect(down.stdout).toMatch(/^risky {2}the cluster stops if one more voter fails: 2 of 3 work/m);
     expect(await cli(["doctor", http(2)])).toMatchObject({
       code: 1,

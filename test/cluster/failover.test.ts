@@ -168,4 +168,5 @@ it("a node reports a time without a leader as one, not as a leadership", async (
   await cluster.kill(leader);
   const latest = async () => (await client.report(cluster.endpoints[survivor])).leaderships[0];
   await expect.poll(latest, { timeout: 60_000 }).toMatchObject({ leader: undefined });
+  expect((await latest())?.cause).toMatch(/^[a-z]+$/);
 });

@@ -131,7 +131,7 @@ describe.runIf(program !== undefined)("its page", () => {
     const taken = await mail.receive();
     await (await mail.receive()).retry({ delayMs: 0 });
     const page = await signInByToken((await site.root.auth.createToken("owner")).secret);
-    await page.getByText("Only administrators are told of backups").waitFor();
+    await page.getByText("gave only public information").waitFor();
     expect(await page.getByText("Nothing is wrong").count()).toBe(0);
     await page.goto(`${address()}#/coordination/queues`);
     await page.getByRole("link", { name: "/shop/mail" }).waitFor();

@@ -1,3 +1,4 @@
+import { type Leadership, leadershipOf } from "@quorate/common/health/survey";
 import type { Member, NodeStatus } from "@quorate/sdk";
 
 /** A node's role, as far as known; an `unheard` node follows a leader that does not hear it. */
@@ -23,14 +24,6 @@ export interface NodeLine {
 
 /** An endpoint's answer to a status request, or why there is none. */
 export type Answer = NodeStatus | { readonly problem: string };
-
-/**
- * Who leads a cluster, according to the nodes that answer. They may reach a leader that this client cannot. A
- * cluster has not begun until all of its initial members have met.
- */
-export type Leadership =
-  | { readonly state: "led"; readonly leader: string; readonly isReachable: boolean }
-  | { readonly state: "leaderless" | "not-begun" };
 
 /** The answers of a cluster's nodes, put together. */
 export interface ClusterView {
@@ -103,20 +96,6 @@ function strangers(members: readonly Member[], answers: ReadonlyMap<string, Answ
 
 function hostOf(address: string): string {
   return address.replace(/:\d+$/, "");
-}
-
-/** The leader according to these nodes, by name, or by id if its name is unknown. */
-export function leadershipOf(members: readonly Member[], answering: readonly NodeStatus[]): Leadership {
-  const reached = answering.find(({ role }) => role === "leader");
-  if (reached !== undefined) return { state: "led", leader: reached.name, isReachable: true };
-  const led = answering.filter(({ unheard, leaderId }) => !unheard && leaderId !== undefined);
-  const id = led.sort((a, b) => b.term - a.term)[0]?.leaderId;
-  if (id !== undefined) {
-    const leader = members.find(({ memberId }) => memberId === id)?.name ?? id;
-    return { state: "led", leader, isReachable: false };
-  }
-  const hasBegun = answering.length === 0 || answering.some(({ historyId }) => historyId !== undefined);
-  return { state: hasBegun ? "leaderless" : "not-begun" };
 }
 
 /** Whether an endpoint answered. */

@@ -1,24 +1,14 @@
+import type { NodeSurvey } from "@quorate/common/health/survey";
 import type { Member, NodeReport, NodeStatus, Quorate } from "@quorate/sdk";
 import type { GlobalOptions } from "../arguments/global-options.js";
 import { hasCode } from "../errors/has-code.js";
 import { askAll, NODE_STATUS_TIMEOUT_MS } from "./cluster-status.js";
 import { type ClusterView, isStatus, type NodeLine, viewOf } from "./cluster-view.js";
 
-/** How far a node's clock is ahead of this machine's, in milliseconds, and the possible error. */
-export interface ClockOffset {
-  readonly aheadMs: number;
-  readonly errorMs: number;
-}
-
-/** Everything a node reported. */
-export interface SurveyedNode extends Pick<NodeLine, "name" | "endpoint" | "role" | "problem"> {
-  /** Undefined when it does not answer. */
+/** The responses of one node, with the full types of the SDK. */
+export interface SurveyedNode extends NodeSurvey, Pick<NodeLine, "role"> {
   readonly status: NodeStatus | undefined;
-  /** Also undefined if it refuses to report, or is too old for the request. */
   readonly report: NodeReport | undefined;
-  readonly clock: ClockOffset | undefined;
-  /** Why it refused the token that was given; undefined if it did not. */
-  readonly refusal?: string | undefined;
 }
 
 /** What was found out about a cluster at one moment. */

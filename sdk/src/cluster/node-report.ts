@@ -32,6 +32,11 @@ export interface LeadershipChange {
   readonly leader: string | undefined;
   /** Why the previous leadership ended, as far as the node knows, in words. */
   readonly reason: string;
+  /**
+   * The same for programs: `start`, `silence`, `disconnection`, `transfer`, `isolation`, `stall` or `rival`.
+   * Absent if the server is too old to send it.
+   */
+  readonly cause?: string;
 }
 
 /** A node's health, and its activity since it started. */
@@ -161,8 +166,14 @@ export function nodeReport(response: ReportResponse): NodeReport {
     logWrites: durationCounts(response.logWrites),
     subtrees: response.subtrees.map(({ path, changes }) => ({ path, changes: Number(changes) })),
     recentChanges: Number(response.recentChanges),
-    leaderships: response.leaderships.map(({ timeMs, term, leader, reason }) => {
-      return { time: new Date(Number(timeMs)), term: Number(term), leader: leader || undefined, reason };
+    leaderships: response.leaderships.map(({ timeMs, term, leader, reason, cause }) => {
+      const change = {
+        time: new Date(Number(timeMs)),
+        term: Number(term),
+        leader: leader || undefined,
+        reason,
+      };
+      return cause === "" ? change : { ...change, cause };
     }),
   };
 }

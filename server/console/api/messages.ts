@@ -57,6 +57,7 @@ export interface Rights {
 export interface Status {
   readonly name?: string;
   readonly role?: "ROLE_FOLLOWER" | "ROLE_CANDIDATE" | "ROLE_LEADER" | "ROLE_LEARNER";
+  readonly clusterId?: string;
   readonly term?: string;
   readonly leaderId?: string;
   readonly revision?: string;
@@ -119,6 +120,7 @@ export interface Report {
     readonly timeMs?: string;
     readonly term?: string;
     readonly leader?: string;
+    readonly cause?: string;
     readonly reason?: string;
   }[];
 }

@@ -74,15 +74,8 @@ export function ClusterPage({ me }: { readonly me: Me }) {
       <Members members={nodes} mayChange={mayChange} act={setAction} />
       <section aria-labelledby="findings">
         <h2 id="findings">Findings</h2>
-        {!mayChange && (
-          <p class="hint">Only administrators are told of backups, certificates, limits and slow disks.</p>
-        )}
         {findings.length === 0 ? (
-          <p class="banner fine">
-            {mayChange
-              ? "Nothing is wrong, as far as this node can tell."
-              : "All members answer, and one leads."}
-          </p>
+          <p class="banner fine">Nothing is wrong, as far as this node can tell.</p>
         ) : (
           <ul class="findings">
             {findings.map((finding) => (
@@ -90,7 +83,7 @@ export function ClusterPage({ me }: { readonly me: Me }) {
                 <span class={`badge ${finding.severity}`}>{finding.severity}</span>
                 <div>
                   <p>
-                    {finding.node !== undefined && <strong>{finding.node}: </strong>}
+                    {finding.node !== null && <strong>{finding.node}: </strong>}
                     {finding.problem}
                   </p>
                   <p class="hint">

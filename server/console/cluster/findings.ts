@@ -1,18 +1,97 @@
-import type { Member } from "../api/messages.js";
-import { clusterFindings } from "./cluster-findings.js";
-import type { Finding } from "./finding.js";
-import { nodeFindings } from "./node-findings.js";
+import { checkHealth } from "@quorate/common/health/checks";
+import type { Finding } from "@quorate/common/health/finding";
+import {
+  leadershipOf,
+  type MemberInfo,
+  type NodeSurvey,
+  type ReportInfo,
+  type StatusInfo,
+} from "@quorate/common/health/survey";
+import { type Member, numberOf, type Report, type Status } from "../api/messages.js";
 
-const ranks = { wrong: 0, risky: 1, note: 2 } as const;
+/** The server waits 1.5 s for the reports, so each clock was read within half of that of the midpoint. */
+const CLOCK_ERROR_MS = 750;
 
-/**
- * What this node can say of the members, the worst first: the same as `quorate doctor`, but for what that
- * measures itself.
- */
-export function findingsOf(members: readonly Member[]): Finding[] {
-  const findings = [
-    ...clusterFindings(members),
-    ...members.flatMap((member) => nodeFindings(member, members)),
-  ];
-  return findings.sort((a, b) => ranks[a.severity] - ranks[b.severity]);
+/** Runs the health checks of `quorate doctor` on the server's survey of the members. */
+export function findingsOf(surveyed: readonly Member[]): Finding[] {
+  const members = surveyed.map(memberInfo);
+  const nodes = surveyed.map(nodeSurvey);
+  const statuses = nodes.flatMap(({ status }) => status ?? []);
+  return checkHealth({ members, nodes, leadership: leadershipOf(members, statuses), strangers: [] });
+}
+
+function memberInfo(member: Member): MemberInfo {
+  const { name, memberId = "", clientEndpoint = "", learner = false, format = 0, zone = "" } = member;
+  return { name, memberId, clientEndpoint, learner, format, zone };
+}
+
+function nodeSurvey({ name, clientEndpoint = "", problem, status, report }: Member): NodeSurvey {
+  return {
+    name,
+    endpoint: clientEndpoint,
+    problem: problem ?? null,
+    status: status && statusInfo(name, status),
+    report: report && reportInfo(report),
+    clock: report && { aheadMs: numberOf(report.timeMs), errorMs: CLOCK_ERROR_MS },
+  };
+}
+
+function statusInfo(name: string, status: Status): StatusInfo {
+  return {
+    name,
+    clusterId: status.clusterId ?? "",
+    historyId: status.historyId || undefined,
+    role: status.role?.replace("ROLE_", "").toLowerCase() ?? "unknown",
+    term: numberOf(status.term),
+    leaderId: numberOf(status.leaderId) === 0 ? undefined : status.leaderId,
+    appliedIndex: numberOf(status.appliedIndex),
+    commitIndex: numberOf(status.commitIndex),
+    stateHash: status.stateHash ?? "",
+    version: status.version ?? "",
+    leaseCount: numberOf(status.leaseCount),
+    unheard: status.unheard === true,
+    stalled: status.stalled === true,
+    diskLow: status.diskLow === true,
+    memoryLow: status.memoryLow === true,
+  };
+}
+
+function reportInfo(report: Report): ReportInfo {
+  const { heapShare, backups, logWrites, certificates = [], turns = [], leaderships = [] } = report;
+  return {
+    time: new Date(numberOf(report.timeMs)),
+    heapShare: heapShare === undefined ? undefined : heapShare / 1_000,
+    diskFreeBytes: numberOf(report.diskFreeBytes) || undefined,
+    diskMinBytes: numberOf(report.diskMinBytes),
+    spaceBytes: numberOf(report.spaceBytes),
+    spaceBytesMax: numberOf(report.spaceBytesMax),
+    leasesMax: numberOf(report.leasesMax),
+    clientWatches: numberOf(report.clientWatches),
+    clientWatchesMax: numberOf(report.clientWatchesMax),
+    auditRecordsLost: report.auditRecordsLost === undefined ? undefined : numberOf(report.auditRecordsLost),
+    consoleExposed: report.consoleExposed,
+    certificates: certificates.map(({ port = "", expiresMs, ...files }) => {
+      return { ...files, port, expires: new Date(numberOf(expiresMs)) };
+    }),
+    turns: turns.map(({ cause = "", cpuUs }) => ({ cause, cpuMs: numberOf(cpuUs) / 1_000 })),
+    heartbeatMs: report.heartbeatMs || undefined,
+    electionTimeoutMs: report.electionTimeoutMs || undefined,
+    backups: backups && {
+      everyMs: numberOf(backups.everyMs),
+      ageMs: numberOf(backups.ageMs),
+      failing: backups.failing === true,
+    },
+    logWrites: {
+      boundsMs: (logWrites?.boundsUs ?? []).map((bound) => Number(bound) / 1_000),
+      counts: (logWrites?.counts ?? []).map(Number),
+    },
+    leaderships: leaderships.map(({ timeMs, leader, cause, reason = "" }) => {
+      return {
+        time: new Date(numberOf(timeMs)),
+        leader: leader || undefined,
+        cause: cause || undefined,
+        reason,
+      };
+    }),
+  };
 }

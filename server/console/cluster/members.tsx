@@ -1,7 +1,6 @@
 import { type Member, numberOf } from "../api/messages.js";
 import { bytes, count, counted, span } from "../parts/quantity.js";
 import type { MemberAction } from "./member-action.js";
-import { lagOf } from "./node-findings.js";
 
 interface MembersProps {
   readonly members: readonly Member[];
@@ -78,4 +77,10 @@ function roleOf({ status, learner = false }: Member): string {
   if (status === undefined) return "unreachable";
   if (learner) return "learner";
   return (status.role ?? "ROLE_FOLLOWER").replace("ROLE_", "").toLowerCase();
+}
+
+/** How many log entries a member is behind the most advanced one. */
+function lagOf({ status }: Member, members: readonly Member[]): number {
+  const committed = Math.max(0, ...members.map((each) => numberOf(each.status?.commitIndex)));
+  return Math.max(0, committed - numberOf(status?.appliedIndex));
 }

@@ -90,6 +90,11 @@ describe("the options of a server", () => {
     await expect(readOptions(["--name", "n1", "--space-bytes-max", "512M"], {})).rejects.toThrow("got 512M");
   });
 
+  it("accept the durations that the CLI accepts", async () => {
+    const options = await readOptions(["--name", "n1", "--election-timeout-ms", "2 sec"], {});
+    expect(options).toMatchObject({ electionTimeoutMs: 2_000 });
+  });
+
   it("are read from JSON, lists included", async () => {
     const given = { name: "n1", "initial-cluster": ["n1=a:1", "n2=b:2"], "space-bytes-max": 0 };
     const path = fileOf(JSON.stringify(given, undefined, "\t"));

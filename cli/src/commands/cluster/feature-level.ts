@@ -1,3 +1,4 @@
+import { featureLevelMembers, outdatedMembers } from "@quorate/common/health/membership";
 import type { Member, Quorate } from "@quorate/sdk";
 
 /**
@@ -39,15 +40,14 @@ export interface FeatureLevel {
   readonly waiting: typeof features;
 }
 
-/** A learner that never joined holds nothing back: it gets no vote until it can read the log. */
+/** Computes the feature level from the levels that the members report. */
 export function featureLevelOf(members: readonly Member[]): FeatureLevel {
-  const counted = members.filter(({ learner, format }) => !learner || format > 0);
-  const levels = counted.map(({ format }) => format);
+  const levels = featureLevelMembers(members).map(({ format }) => format);
   const [level, newest] = [Math.min(...levels), Math.max(...levels)];
   return {
     level,
     newest,
-    heldBackBy: counted.filter(({ format }) => format < newest).map(({ name }) => name),
+    heldBackBy: outdatedMembers(members).map(({ name }) => name),
     waiting: features.filter((each) => each.level > level && each.level <= newest),
   };
 }

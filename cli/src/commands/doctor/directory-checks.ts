@@ -1,7 +1,7 @@
+import type { Finding } from "@quorate/common/health/finding";
 import { bytes } from "../../output/quantity.js";
 import { loadRepair } from "../../server-main.js";
 import { telling } from "../repair/refusal.js";
-import type { Finding } from "./finding.js";
 
 /** The default of the server's --disk-space-min-bytes. */
 const DISK_FREE_BYTES_MIN = 268_435_456;

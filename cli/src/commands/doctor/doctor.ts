@@ -1,3 +1,5 @@
+import { checkHealth } from "@quorate/common/health/checks";
+import { type Finding, type Severity, worstFirst } from "@quorate/common/health/finding";
 import type { GlobalOptions } from "../../arguments/global-options.js";
 import { Surveyor } from "../../cluster/survey.js";
 import { defineCommand } from "../../command.js";
@@ -6,9 +8,6 @@ import { CommandFailure } from "../../errors/command-failure.js";
 import { exitCode } from "../../errors/exit-code.js";
 import type { Colors } from "../../output/colors.js";
 import { count } from "../../output/quantity.js";
-import { clusterFindings } from "./cluster-checks.js";
-import { type Finding, type Severity, worstFirst } from "./finding.js";
-import { nodeFindings } from "./node-checks.js";
 import { workFindings } from "./work-checks.js";
 
 /** The width of text without a terminal. */
@@ -61,7 +60,7 @@ async function clusterDiagnosis(options: GlobalOptions): Promise<Diagnosis> {
   const serves = survey.leadership.state === "led";
   const work = serves ? await workFindings(surveyor.client) : [];
   return {
-    findings: [...clusterFindings(survey), ...nodeFindings(survey), ...work],
+    findings: [...checkHealth(survey), ...work],
     nodes: survey.nodes.map(({ name, endpoint }) => name ?? endpoint),
     serves,
   };

@@ -1,12 +1,11 @@
 import { request as httpRequest } from "node:http";
 import { request as httpsRequest } from "node:https";
+import { certificateExpiry } from "@quorate/common/health/certificate-checks";
+import type { Finding, Severity } from "@quorate/common/health/finding";
+import { blockedEventLoop, diskAndMemory, exposedConsole } from "@quorate/common/health/node-checks";
 import type { TlsOptions } from "@quorate/sdk";
 import { CommandFailure } from "../../errors/command-failure.js";
 import { exitCode } from "../../errors/exit-code.js";
-import { certificateProblem } from "./certificate-problem.js";
-import { exposedConsole } from "./exposed-console.js";
-import type { Finding, Severity } from "./finding.js";
-import { standstills } from "./standstill.js";
 
 /** How long a node may take to answer, in milliseconds. */
 const TIMEOUT_MS = 5_000;
@@ -30,8 +29,8 @@ export async function httpFindings(url: URL, tls: TlsOptions | undefined): Promi
     const reason = error instanceof Error ? error.message : String(error);
     return [
       found(
-        ...(["wrong", "reachable", `it does not answer: ${reason}`] as const),
-        "The last lines of its log say why it ended. The address is that of --http-listen, 127.0.0.1:7402 by default.",
+        ...(["wrong", "reachable", `it does not respond: ${reason}`] as const),
+        "The last lines of its log say why it exited. The address is that of --http-listen, 127.0.0.1:7402 by default.",
       ),
     ];
   }
@@ -60,26 +59,18 @@ export async function httpFindings(url: URL, tls: TlsOptions | undefined): Promi
     ];
   }
   const metric = (name: string): number => Number(new RegExp(`^${name} (.*)$`, "m").exec(metrics.text)?.[1]);
-  if (metric("quorate_disk_low") === 1) {
-    findings.push(
-      found("wrong", "disk", "its disk is short of room", "Make some: `quorate runbook full-disk` says how."),
-    );
-  }
-  if (metric("quorate_console_exposed") === 1) findings.push({ ...exposedConsole, node: url.host });
-  if (metric("quorate_memory_low") === 1) {
-    const advice =
-      "Delete keys, or raise the container's memory limit and the heap limit, --max-old-space-size.";
-    findings.push(found("wrong", "memory", "its state fills its memory", advice));
-  }
+  const [diskLow, memoryLow] = [metric("quorate_disk_low") === 1, metric("quorate_memory_low") === 1];
+  const problems = diskAndMemory(undefined, { diskLow, memoryLow });
+  if (metric("quorate_console_exposed") === 1) problems.push(exposedConsole);
   for (const [, port = "", left] of metrics.text.matchAll(
     /^quorate_certificate_expiry_seconds\{port="(\w+)"\} (.*)$/gm,
   )) {
-    const problems = certificateProblem(port, Number(left) * 1_000);
-    findings.push(...problems.map((problem) => ({ ...problem, node: url.host })));
+    problems.push(...certificateExpiry(port, Number(left) * 1_000));
   }
   const turns = metrics.text.matchAll(/^quorate_longest_turn_seconds\{cause="(\w+)"\} (.*)$/gm);
   const longest = Array.from(turns, ([, cause = "", seconds]) => ({ cause, cpuMs: Number(seconds) * 1_000 }));
-  return [...findings, ...standstills(longest).map((problem) => ({ ...problem, node: url.host }))];
+  problems.push(...blockedEventLoop(longest));
+  return [...findings, ...problems.map((problem) => ({ ...problem, node: url.host }))];
 }
 
 function get(url: URL, tls: TlsOptions | undefined): Promise<Answer> {

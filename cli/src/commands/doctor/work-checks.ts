@@ -1,6 +1,9 @@
+import type { Finding } from "@quorate/common/health/finding";
+import { GroupPaths, parseAssignment } from "@quorate/common/recipes/partition-groups";
 import type { Quorate } from "@quorate/sdk";
+import { hasCode } from "../../errors/has-code.js";
 import { count } from "../../output/quantity.js";
-import type { Finding } from "./finding.js";
+import { wholeStore } from "../keys/foreign-names.js";
 
 /**
  * Directories that are looked at in search of shared work, the upper ones first: a second's work on a usual
@@ -9,6 +12,8 @@ import type { Finding } from "./finding.js";
 const DIRECTORIES_MAX = 1_000;
 /** Direct children of one that are looked at: in larger ones there are data. */
 const CHILDREN_MAX = 200;
+/** Requests spent on finding the top-level directories of keys without a leading slash. */
+const TOP_LEVEL_PAGES_MAX = 100;
 /** Directories that are looked at together. */
 const AT_ONCE = 16;
 /**
@@ -20,6 +25,8 @@ const HAND_OVER_MS = 2_000;
 const PARTITIONS_MAX = 10_000;
 /** Partitions that a finding names. */
 const NAMED_MAX = 10;
+
+const listOptions = { keysOnly: true, limit: CHILDREN_MAX, consistency: "serializable" } as const;
 
 type Reader = Pick<Quorate, "get" | "list">;
 
@@ -54,7 +61,7 @@ function finding({ root, partitions, workers }: SharedWork, free: readonly numbe
       ...about,
       severity: "note",
       problem: `nobody works on the ${partitions} partitions of ${root}`,
-      advice: `Start its workers. If they are gone for good: \`quorate del ${root}/workers\`.`,
+      advice: `Start its workers. If they are permanently gone: \`quorate del ${new GroupPaths(root).workers}\`.`,
     };
   }
   const named = `${free.slice(0, NAMED_MAX).join(", ")}${free.length > NAMED_MAX ? ", …" : ""}`;
@@ -70,12 +77,12 @@ function finding({ root, partitions, workers }: SharedWork, free: readonly numbe
 /** Finds shared work, breadth first. */
 async function sharedWork(client: Reader): Promise<SharedWork[]> {
   const found: SharedWork[] = [];
-  const directories = ["/"];
+  const directories = ["/", ...(await unslashedDirectories(client))];
   for (let looked = 0; directories.length > 0 && looked < DIRECTORIES_MAX; looked += AT_ONCE) {
     const looks = directories.splice(0, AT_ONCE).map(async (root) => {
-      const options = { keysOnly: true, limit: CHILDREN_MAX, consistency: "serializable" } as const;
-      const { nodes } = await client.list(root, options);
-      const workers = root === "/" ? undefined : nodes.find(({ path }) => path === `${root}/workers`);
+      const { nodes } = await client.list(root, listOptions);
+      const workers =
+        root === "/" ? undefined : nodes.find(({ path }) => path === new GroupPaths(root).workers);
       const partitions = workers?.entry === undefined ? 0 : await partitionsOf(client, workers.path);
       if (partitions > 0) found.push({ root, partitions, workers: workers?.childCount ?? 0 });
       else directories.push(...nodes.filter(({ childCount }) => childCount > 0).map(({ path }) => path));
@@ -85,19 +92,36 @@ async function sharedWork(client: Reader): Promise<SharedWork[]> {
   return found;
 }
 
-/** How many partitions an assignment names; 0 if it is none. */
+/**
+ * The top-level directories of the keys without a leading slash, such as `etcd:app`. They can only be listed
+ * recursively, so each request skips the rest of the directory in which the previous one ended.
+ */
+async function unslashedDirectories(client: Reader): Promise<string[]> {
+  const directories = new Set<string>();
+  let after: string | undefined;
+  try {
+    for (let pages = 0; pages < TOP_LEVEL_PAGES_MAX; pages += 1) {
+      const { nodes, more } = await client.list(wholeStore, { ...listOptions, recursive: true, after });
+      for (const { path } of nodes) {
+        const slash = path.indexOf("/");
+        const directory = slash === 0 ? wholeStore : path.slice(0, slash);
+        if (slash >= 0 && directory !== wholeStore) directories.add(directory);
+        after = slash < 0 ? path : `${directory}/%ff`;
+      }
+      if (!more) break;
+    }
+  } catch (error) {
+    // Only administrators may list the whole store, and servers without the etcd API have only paths.
+    if (!hasCode(error, "PERMISSION_DENIED") && !hasCode(error, "INVALID_ARGUMENT")) throw error;
+  }
+  return [...directories];
+}
+
+/** The number of partitions in an assignment; 0 if the key holds something else. */
 async function partitionsOf(client: Reader, path: string): Promise<number> {
   const entry = await client.get(path, { consistency: "serializable" });
-  try {
-    const assignment: unknown = entry?.json();
-    if (typeof assignment !== "object" || assignment === null) return 0;
-    if (!("workers" in assignment && "partitions" in assignment)) return 0;
-    const { partitions } = assignment;
-    const isNumber = typeof partitions === "number" && Number.isSafeInteger(partitions);
-    return isNumber && partitions <= PARTITIONS_MAX ? partitions : 0;
-  } catch {
-    return 0;
-  }
+  const { partitions } = parseAssignment(entry?.text() ?? "");
+  return partitions <= PARTITIONS_MAX ? partitions : 0;
 }
 
 /** The partitions without an owner, of each work that has some. */
@@ -107,7 +131,7 @@ async function unowned(
 ): Promise<Map<SharedWork, readonly number[]>> {
   const idle = new Map<SharedWork, readonly number[]>();
   for (const work of works) {
-    const owned = await ownedOf(client, `${work.root}/partitions`);
+    const owned = await ownedOf(client, new GroupPaths(work.root).partitions);
     const free = Array.from({ length: work.partitions }, (_, id) => id).filter((id) => !owned.has(id));
     if (free.length > 0) idle.set(work, free);
   }

@@ -1,6 +1,6 @@
+import { decisiveZone } from "@quorate/common/health/membership";
 import { withClient } from "../../client/client.js";
 import { defineCommand } from "../../command.js";
-import { decisiveZone } from "../../output/decisive-zone.js";
 import { memberJson, memberTable } from "../../output/member-table.js";
 
 /** `quorate member list`: the members as one node knows them. */

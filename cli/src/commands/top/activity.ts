@@ -1,6 +1,6 @@
+import { countedSince, mergeHistograms, quantileMs } from "@quorate/common/histogram";
 import type { DurationCounts, LeadershipChange, NodeReport } from "@quorate/sdk";
 import type { NodeRole } from "../../cluster/cluster-view.js";
-import { counted, countedSince, quantileMs } from "../../cluster/quantile.js";
 import type { Survey, SurveyedNode } from "../../cluster/survey.js";
 
 /** What a node did between two surveys; null for what it did not report. */
@@ -104,7 +104,8 @@ function nodeActivity(
     const since = before !== undefined && before.uptimeMs <= report.uptimeMs ? of(before) : 0;
     return perSecond(of(report) - since, seconds);
   };
-  const taken = report === undefined ? undefined : counted(timed(report, before).map(([, counts]) => counts));
+  const taken =
+    report === undefined ? undefined : mergeHistograms(timed(report, before).map(([, counts]) => counts));
   return {
     name,
     endpoint,
@@ -153,7 +154,7 @@ function operationsOf(
     .filter(([, count]) => count > 0)
     .sort(([, a], [, b]) => b - a)
     .map(([name, count]) => {
-      const taken = counted(durations.get(name) ?? []);
+      const taken = mergeHistograms(durations.get(name) ?? []);
       const quantiles = { p50Ms: quantile(taken, 0.5), p99Ms: quantile(taken, 0.99) };
       return { name, perSecond: perSecond(count, seconds), ...quantiles };
     });

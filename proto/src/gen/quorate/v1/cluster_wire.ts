@@ -1159,6 +1159,9 @@ export function readSubtreeReport(r: WireReader, end: number): SubtreeReport {
 
 export function writeLeadershipReport(w: WireWriter, m: Written<LeadershipReport>): void {
   if (m.$unknown !== undefined) w.unknown(m.$unknown);
+  if (m.cause !== "") {
+    w.string(m.cause, 42);
+  }
   if (m.reason !== "") {
     w.string(m.reason, 34);
   }
@@ -1180,6 +1183,7 @@ export function readLeadershipReport(r: WireReader, end: number): LeadershipRepo
     term: 0n,
     leader: "",
     reason: "",
+    cause: "",
   };
   while (r.at < end) {
     switch (r.tag()) {
@@ -1194,6 +1198,9 @@ export function readLeadershipReport(r: WireReader, end: number): LeadershipRepo
         break;
       case 34:
         m.reason = r.string(end);
+        break;
+      case 42:
+        m.cause = r.string(end);
         break;
       default:
         r.leave();

@@ -105,8 +105,8 @@ function reportOf(reported: Reported): MessageInitShape<typeof ReportResponseSch
     logWrites: durationsReport(node.logWrites),
     subtrees: subtrees.map(({ key, changes }) => ({ path: pathOf(key), changes: whole(changes) })),
     recentChanges: whole(recent.length),
-    leaderships: node.leadership.recent.map(({ timeMs, term, leader, reason }) => {
-      return { timeMs: whole(timeMs), term: whole(term), leader, reason };
+    leaderships: node.leadership.recent.map(({ timeMs, term, leader, cause, reason }) => {
+      return { timeMs: whole(timeMs), term: whole(term), leader, cause, reason };
     }),
   };
 }

@@ -19,13 +19,16 @@ export interface LeadershipNote {
   readonly term: number;
   /** Name of the leader; "" for none. */
   readonly leader: string;
-  /** Why the previous leadership ended, for people. */
+  /** Why the previous leadership ended. */
+  readonly cause: ElectionCause;
+  /** The same as a sentence. */
   readonly reason: string;
 }
 
 /** How many changes are remembered: as many as fit on a screen. */
 const LATEST_MAX = 8;
 
+/** Older CLIs recognize planned changes by the words "handed over" and "has just started". */
 const reasons: Readonly<Record<ElectionCause, string>> = {
   start: "this node has just started, and had heard of no leader",
   silence: "this node received nothing from the leader for an election timeout",
@@ -127,7 +130,7 @@ export class LeaderTracker implements Part {
     if (isUnheard) this.#logger.warn(facts, "the leader does not hear this node");
     else if (isStalled) this.#logger.warn(facts, "the leader's log entries do not reach this node");
     else this.#logger.info({ ...facts, reason }, "leadership changed");
-    const note = { timeMs: Date.now(), term, leader: leader === 0 ? "" : name, reason };
+    const note = { timeMs: Date.now(), term, leader: leader === 0 ? "" : name, cause: electionCause, reason };
     if (this.#latest[0]?.term === term && this.#latest[0]?.leader === note.leader) return;
     this.#latest = [note, ...this.#latest].slice(0, LATEST_MAX);
   }

@@ -1,19 +1,16 @@
-import type { Member } from "@quorate/sdk";
 import { expect, it } from "vitest";
-import { decisiveZone } from "./decisive-zone.js";
+import { decisiveZone } from "./membership.js";
+import type { MemberInfo } from "./survey.js";
 
 /** Voters in these zones, and learners in those. */
-const members = (voters: readonly string[], learners: readonly string[] = []): Member[] =>
+const members = (voters: readonly string[], learners: readonly string[] = []): MemberInfo[] =>
   [...voters, ...learners].map((zone, at) => ({
     name: `n${at}`,
     memberId: `${at}`,
-    peerAddress: "",
     clientEndpoint: "",
-    leader: at === 0,
     format: 9,
     learner: at >= voters.length,
     zone,
-    leaderPriority: 50,
   }));
 
 it.each<[string, string[], RegExp]>([

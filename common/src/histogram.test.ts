@@ -1,9 +1,9 @@
 import { expect, it } from "vitest";
-import { counted, countedSince, quantileMs } from "./quantile.js";
+import { countedSince, mergeHistograms, quantileMs } from "./histogram.js";
 
 const boundsMs = [1, 2, 10];
 
-it("tells how long a share of what was counted took, spread evenly between two bounds", () => {
+it("interpolates a quantile within its bucket", () => {
   expect(quantileMs({ boundsMs, counts: [0, 0, 0, 0] }, 0.5)).toBeUndefined();
   expect(quantileMs({ boundsMs, counts: [10, 0, 0, 0] }, 0.5)).toBe(0.5);
   expect(quantileMs({ boundsMs, counts: [50, 0, 50, 0] }, 0.75)).toBe(6);
@@ -16,5 +16,5 @@ it("counts what came since, and all of it after a restart", () => {
   expect(countedSince(now, { boundsMs, counts: [3, 2, 0, 0] }).counts).toEqual([2, 0, 0, 0]);
   expect(countedSince(now, { boundsMs, counts: [9, 0, 0, 0] }).counts).toEqual([5, 2, 0, 0]);
   expect(countedSince(now, undefined).counts).toEqual([5, 2, 0, 0]);
-  expect(counted([now, { boundsMs: [], counts: [] }, now]).counts).toEqual([10, 4, 0, 0]);
+  expect(mergeHistograms([now, { boundsMs: [], counts: [] }, now]).counts).toEqual([10, 4, 0, 0]);
 });

@@ -1,68 +1,59 @@
-import type { Member, NodeReport, NodeStatus } from "@quorate/sdk";
 import { describe, expect, it } from "vitest";
-import { leadershipOf } from "../../cluster/cluster-view.js";
-import type { Survey, SurveyedNode } from "../../cluster/survey.js";
+import { checkHealth } from "./checks.js";
 import { clusterFindings } from "./cluster-checks.js";
-import { worstFirst } from "./finding.js";
 import { nodeFindings } from "./node-checks.js";
+import {
+  type ClusterSurvey,
+  leadershipOf,
+  type MemberInfo,
+  type NodeSurvey,
+  type ReportInfo,
+  type StatusInfo,
+} from "./survey.js";
 
 const now = new Date("2026-12-21T03:00:00Z");
 const DAY_MS = 86_400_000;
 
-const status: NodeStatus = {
+const status: StatusInfo = {
   name: "",
-  memberId: "",
   clusterId: "",
   historyId: "0123456789abcdef",
-  endpoint: "",
   role: "follower",
   term: 2,
   leaderId: "m1",
-  revision: 7,
-  compactedRevision: 0,
   appliedIndex: 50_000,
   commitIndex: 50_000,
   stateHash: "aa",
   version: "1.0.0",
-  keyCount: 5,
   leaseCount: 5,
-  logFirstIndex: 1,
-  watchCount: 0,
   unheard: false,
   diskLow: false,
   memoryLow: false,
 };
 
-const report: NodeReport = {
+const report: ReportInfo = {
   time: now,
-  uptimeMs: 1_000,
-  cpuMs: 1,
-  memoryBytes: 1,
   heapShare: 0.2,
   diskFreeBytes: 9_000,
   diskMinBytes: 1_000,
   spaceBytes: 10,
   spaceBytesMax: 100,
   leasesMax: 1_000,
-  sessionStreams: 1,
   clientWatches: 10,
   clientWatchesMax: 1_000,
   certificates: [{ port: "client", expires: new Date(now.getTime() + 90 * DAY_MS) }],
-  backups: { everyMs: 1_000, ageMs: 900, failures: 0, failing: false },
+  backups: { everyMs: 1_000, ageMs: 900, failing: false },
   turns: [{ cause: "apply", cpuMs: 60 }],
   heartbeatMs: 100,
   electionTimeoutMs: 1_000,
-  operations: [],
-  failures: [],
-  subtrees: [],
-  recentChanges: 0,
   leaderships: [],
   logWrites: { boundsMs: [1, 1_000], counts: [100, 0, 0] },
 };
 
-type Change = Partial<Omit<SurveyedNode, "status" | "report">> & {
-  readonly status?: Partial<NodeStatus> | undefined;
-  readonly report?: Partial<NodeReport> | undefined;
+type Change = Partial<Omit<NodeSurvey, "status" | "report">> & {
+  readonly role?: string;
+  readonly status?: Partial<StatusInfo> | undefined;
+  readonly report?: Partial<ReportInfo> | undefined;
 };
 
 /**
@@ -72,46 +63,45 @@ type Change = Partial<Omit<SurveyedNode, "status" | "report">> & {
 function survey(
   changes: readonly (Change | undefined)[] = [{}, {}, {}],
   zones: readonly string[] = [],
-): Survey {
-  const nodes = changes.map((change, at): SurveyedNode => {
+): ClusterSurvey {
+  const nodes = changes.map((change, at): NodeSurvey => {
     const about = { name: `n${at + 1}`, endpoint: `h:${at + 1}`, problem: null };
     const silent = { status: undefined, report: undefined, clock: undefined };
-    if (change === undefined) return { ...about, role: "unreachable", ...silent };
+    if (change === undefined) return { ...about, ...silent };
     const { role = at === 0 ? "leader" : "follower" } = change;
     return {
       ...about,
       clock: { aheadMs: 0, errorMs: 5 },
       ...change,
-      role,
-      status: { ...status, role: role === "leader" ? role : "follower", ...change.status },
+      status: { ...status, role, ...change.status },
       report: "report" in change && change.report === undefined ? undefined : { ...report, ...change.report },
     };
   });
-  const members = nodes.map(({ name, endpoint }, at): Member => {
-    const known = { name: name ?? "", clientEndpoint: endpoint, memberId: "", peerAddress: "", format: 7 };
-    return { ...known, learner: false, leader: false, zone: zones[at] ?? "", leaderPriority: 50 };
+  const members = nodes.map(({ name, endpoint }, at): MemberInfo => {
+    const known = { name: name ?? "", clientEndpoint: endpoint, memberId: "", format: 7 };
+    return { ...known, learner: false, zone: zones[at] ?? "" };
   });
   const leadership = leadershipOf(
     members,
     nodes.flatMap(({ status }) => status ?? []),
   );
-  return { atMs: 0, time: now, members, nodes, strangers: [], leadership };
+  return { members, nodes, strangers: [], leadership };
 }
 
 /** What is found, as `severity check node`. */
-function found(given: Survey): string[] {
-  const findings = worstFirst([...clusterFindings(given), ...nodeFindings(given)]);
+function found(given: ClusterSurvey): string[] {
+  const findings = checkHealth(given);
   return findings.map(
     ({ severity, check, node }) => `${severity} ${check}${node === null ? "" : ` ${node}`}`,
   );
 }
 
-const elections = (count: number): NodeReport["leaderships"] =>
+const elections = (count: number): ReportInfo["leaderships"] =>
   Array.from({ length: count }, (_, at) => {
-    return { time: new Date(now.getTime() - at * 1_000), term: 9 - at, leader: "n1", reason: "it was tired" };
+    return { time: new Date(now.getTime() - at * 1_000), leader: "n1", reason: "it was tired" };
   });
 
-describe("a doctor", () => {
+describe("the health checks", () => {
   it("believes those who say that somebody leads whom it cannot reach, and knows a cluster that has not begun", () => {
     const led = { status: { leaderId: "m1" }, role: "follower" } as const;
     expect(found(survey([undefined, led, led]))).toContain("risky leader m1");
@@ -124,9 +114,19 @@ describe("a doctor", () => {
     expect(finding?.problem).toMatch(/n1 and n2, and n3 were started as different clusters/);
   });
 
-  it("does not mind restarts that were meant", () => {
+  it("recognizes planned changes of leader by their wording, for servers that send no cause", () => {
     const planned = elections(9).map((each) => ({ ...each, reason: "leadership was handed over" }));
     expect(found(survey([{ report: { leaderships: planned } }, {}, {}]))).toEqual([]);
+  });
+
+  it("trusts the cause of a change of leader over its wording", () => {
+    const after = (cause: string, reason: string): string[] => {
+      const leaderships = elections(4).map((each) => ({ ...each, cause, reason }));
+      return found(survey([{ report: { leaderships } }, {}, {}]));
+    };
+    expect(after("transfer", "reworded")).toEqual([]);
+    expect(after("start", "reworded")).toEqual([]);
+    expect(after("silence", "leadership was not handed over")).toEqual(["risky elections"]);
   });
 
   it("warns of a console that exposes keys", () => {
@@ -172,7 +172,7 @@ describe("a doctor", () => {
     ["other histories", [{}, {}, { status: { historyId: "f".repeat(16) } }], ["wrong history"]],
     ["another state", [{}, {}, { status: { stateHash: "bb" } }], ["wrong state"]],
     ["lag", [{}, {}, { status: { appliedIndex: 20_000 } }], ["risky lag n3"]],
-    ["one that is not heard", [{}, {}, { role: "unheard" }], ["wrong network n3", "risky margin"]],
+    ["one that is not heard", [{}, {}, { status: { unheard: true } }], ["wrong network n3", "risky margin"]],
     [
       "one that gets no entries",
       [{}, {}, { status: { stalled: true } }],
@@ -188,6 +188,12 @@ describe("a doctor", () => {
     ["elections", [{ report: { leaderships: elections(4) } }, {}, {}], ["risky elections"]],
     ["few of them", [{ report: { leaderships: elections(3) } }, {}, {}], []],
     ["a full disk", [{}, { status: { diskLow: true } }, {}], ["wrong disk n2"]],
+    [
+      "a full disk without a report",
+      [{}, { status: { diskLow: true }, report: undefined }, {}],
+      ["wrong disk n2", "note rights"],
+    ],
+    ["nothing without limits", [{ report: { leasesMax: 0, clientWatchesMax: 0 } }, {}, {}], []],
     ["one that fills", [{}, { report: { diskFreeBytes: 1_900 } }, {}], ["risky disk n2"]],
     ["little memory", [{}, { status: { memoryLow: true } }, {}], ["wrong memory n2"]],
     ["less and less memory", [{}, { report: { heapShare: 0.75 } }, {}], ["risky memory n2"]],
@@ -226,12 +232,12 @@ describe("a doctor", () => {
     ],
     [
       "a backup that failed",
-      [{ report: { backups: { everyMs: 1_000, ageMs: 900, failures: 1, failing: true } } }, {}, {}],
+      [{ report: { backups: { everyMs: 1_000, ageMs: 900, failing: true } } }, {}, {}],
       ["risky backups n1"],
     ],
     [
       "an old one",
-      [{ report: { backups: { everyMs: 1_000, ageMs: 2_100, failures: 0, failing: false } } }, {}, {}],
+      [{ report: { backups: { everyMs: 1_000, ageMs: 2_100, failing: false } } }, {}, {}],
       ["wrong backups n1"],
     ],
     ["another election timeout", [{}, { report: { electionTimeoutMs: 3_000 } }, {}], ["risky timing"]],
@@ -255,7 +261,7 @@ describe("a doctor", () => {
   });
 
   it("advises to replace a dead member only while somebody leads", () => {
-    const advice = (given: Survey): string => JSON.stringify(clusterFindings(given));
+    const advice = (given: ClusterSurvey): string => JSON.stringify(clusterFindings(given));
     expect(advice(survey([{}, {}, undefined]))).toContain("runbook damaged-data-directory");
     const alone = { status: { leaderId: undefined }, role: "follower" } as const;
     const lost = advice(survey([alone, undefined, undefined]));
@@ -271,7 +277,7 @@ describe("a doctor", () => {
 
   it("notes learners, and endpoints that are nobody's", () => {
     const { members, ...rest } = survey();
-    const learner = { ...members[0], name: "n4", learner: true } as Member;
+    const learner = { ...members[0], name: "n4", learner: true } as MemberInfo;
     expect(found({ ...rest, members: [...members, learner], strangers: ["x:1"] })).toEqual([
       "note learner n4",
       "note endpoints x:1",

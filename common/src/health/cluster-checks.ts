@@ -1,9 +1,14 @@
-import type { Member } from "@quorate/sdk";
-import type { Survey, SurveyedNode } from "../../cluster/survey.js";
-import { decisiveZone } from "../../output/decisive-zone.js";
-import { count, span } from "../../output/quantity.js";
-import { featureLevelOf } from "../cluster/feature-level.js";
+import { count, span } from "../format.js";
 import type { Finding } from "./finding.js";
+import { decisiveZone, majorityOf, outdatedMembers } from "./membership.js";
+import {
+  type ClusterSurvey,
+  isLeader,
+  type MemberInfo,
+  type NodeSurvey,
+  nameOf,
+  type ReportInfo,
+} from "./survey.js";
 
 /**
  * How far clocks may differ, in milliseconds: people compare log timestamps, and tokens expire by the clock.
@@ -14,36 +19,34 @@ const LAG_ENTRIES = 10_000;
 /** So many leader changes within this time, in milliseconds, are too many. */
 const LEADER_CHANGES_MAX = 3;
 const LEADER_CHANGES_MS = 900_000;
-/** The reasons that a leader gives for planned changes. */
-const plannedChange = /handed over|has just started/;
 
 /** An address to listen on, which for a client means its own machine. */
 const wildcard = /^(?:0\.0\.0\.0|\[?::\]?):\d+$/;
 
-/** What is wrong or risky with a cluster as a whole. */
-export function clusterFindings(survey: Survey): Finding[] {
+/** Checks the cluster as a whole. */
+export function clusterFindings(survey: ClusterSurvey): Finding[] {
   const { nodes, members, leadership } = survey;
-  const answering = nodes.filter(({ status }) => status !== undefined);
-  if (answering.length === 0) {
+  const reachable = nodes.filter(({ status }) => status !== undefined);
+  if (reachable.length === 0) {
     return [
       {
         severity: "wrong",
         check: "reachable",
         node: null,
-        problem: "no node answers",
+        problem: "no node responds",
         advice:
-          "See that the nodes run and that --endpoints names them. With TLS, --tls-ca and the others must be given.",
+          "Check that the nodes are running and that --endpoints names them. With TLS, --tls-ca and the others must be given.",
       },
-      ...nodes.map((node) => silent(node, false)),
+      ...nodes.map((node) => unreachable(node, false)),
     ];
   }
-  const silentNodes = nodes.filter(({ status }) => status === undefined);
+  const unreachableNodes = nodes.filter(({ status }) => status === undefined);
   if (leadership.state === "not-begun") {
-    const missing = silentNodes.map(nameOf).join(", ");
-    const clusters = new Set(answering.map(({ status }) => status?.clusterId));
+    const missing = unreachableNodes.map(nameOf).join(", ");
+    const clusters = new Set(reachable.map(({ status }) => status?.clusterId));
     if (clusters.size > 1) {
       const groups = [...clusters].map((id) => {
-        const group = answering.filter(({ status }) => status?.clusterId === id);
+        const group = reachable.filter(({ status }) => status?.clusterId === id);
         return group.map(nameOf).join(" and ");
       });
       return [
@@ -68,34 +71,32 @@ export function clusterFindings(survey: Survey): Finding[] {
     ];
   }
   const isLed = leadership.state === "led";
-  const [waiting, joined] = [answering.filter(isWaiting), answering.filter((node) => !isWaiting(node))];
+  const [waiting, joined] = [reachable.filter(isWaiting), reachable.filter((node) => !isWaiting(node))];
   const cutOff = isLed ? joined.filter(({ status }) => status?.leaderId === undefined) : [];
   const working = joined.filter(
-    (node) => !cutOff.includes(node) && node.role !== "unheard" && node.status?.stalled !== true,
+    (node) => !cutOff.includes(node) && node.status?.unheard !== true && node.status?.stalled !== true,
   );
   return [
     ...leaderless(survey),
-    ...silentNodes.map((node) => silent(node, isLed)),
-    ...waiting.map(unjoined),
-    ...cutOff.map(unled),
+    ...unreachableNodes.map((node) => unreachable(node, isLed)),
+    ...waiting.map(notJoined),
+    ...cutOff.map(disconnected),
     ...margin(working, members, isLed),
-    ...spread(members),
-    ...severalHistories(answering),
-    ...divided(answering),
-    ...versions(answering, members),
-    ...lagging(answering),
-    ...clocks(answering),
-    ...timings(answering),
-    ...restless(survey),
-    ...members.filter(({ clientEndpoint }) => wildcard.test(clientEndpoint)).map(undialable),
-    ...(isLed ? members.filter(({ learner }) => learner).map(voteless) : []),
-    ...survey.strangers.map(strange),
+    ...zones(members),
+    ...historyMismatch(reachable),
+    ...stateMismatch(reachable),
+    ...versions(reachable, members),
+    ...lagging(reachable),
+    ...clocks(reachable),
+    ...timings(reachable),
+    ...frequentElections(survey),
+    ...members.filter(({ clientEndpoint }) => wildcard.test(clientEndpoint)).map(wildcardAddress),
+    ...(isLed ? members.filter(({ learner }) => learner).map(learnerNote) : []),
+    ...survey.strangers.map(unknownEndpoint),
   ];
 }
 
-const nameOf = ({ name, endpoint }: SurveyedNode): string => name ?? endpoint;
-
-function leaderless({ leadership, members }: Survey): Finding[] {
+function leaderless({ leadership, members }: ClusterSurvey): Finding[] {
   if (leadership.state === "led") {
     if (leadership.isReachable) return [];
     return [
@@ -117,17 +118,17 @@ function leaderless({ leadership, members }: Survey): Finding[] {
       check: "leader",
       node: null,
       problem: "no node leads, so writes fail, and so do reads that must be up to date",
-      advice: `Start nodes until ${needed} run and reach each other. If too few are left for good: \`quorate runbook quorum-lost\`.`,
+      advice: `Start nodes until ${needed} run and reach each other. If too many are permanently lost: \`quorate runbook quorum-lost\`.`,
     },
   ];
 }
 
 /** Whether it runs but has not joined the others yet. */
-function isWaiting({ status }: SurveyedNode): boolean {
+function isWaiting({ status }: NodeSurvey): boolean {
   return status?.term === 0;
 }
 
-function unjoined(node: SurveyedNode): Finding {
+function notJoined(node: NodeSurvey): Finding {
   return {
     severity: "wrong",
     check: "joined",
@@ -138,7 +139,7 @@ function unjoined(node: SurveyedNode): Finding {
   };
 }
 
-function unled(node: SurveyedNode): Finding {
+function disconnected(node: NodeSurvey): Finding {
   return {
     severity: "wrong",
     check: "network",
@@ -149,44 +150,44 @@ function unled(node: SurveyedNode): Finding {
   };
 }
 
-/** A node that does not answer. Members can be added and removed only while somebody leads. */
-function silent(node: SurveyedNode, isLed: boolean): Finding {
+/** Members can be added and removed only while the cluster has a leader. */
+function unreachable(node: NodeSurvey, isLed: boolean): Finding {
   const about = { severity: "wrong", check: "reachable", node: nameOf(node) } as const;
   if (node.endpoint === "") {
     return {
       ...about,
       problem: "it has never joined",
-      advice: `Start it with --join, as \`quorate member add\` printed it${isLed ? ", or take it back: `quorate member remove`" : ""}.`,
+      advice: `Start it with --join, as \`quorate member add\` printed it${isLed ? ", or remove it: `quorate member remove`" : ""}.`,
     };
   }
   const why = node.problem === null ? "" : `: ${node.problem}`;
-  const problem = `it does not answer at ${node.endpoint}${why}`;
+  const problem = `it does not respond at ${node.endpoint}${why}`;
   if (/certificate has expired/i.test(why)) {
-    const advice = `Make it a new one: \`quorate cert node ${node.name ?? "NAME"} --force\`, and copy it to its machine. The server reads it without a restart: \`quorate runbook expired-certificate\`.`;
+    const advice = `Issue a new certificate: \`quorate cert node ${node.name ?? "NAME"} --force\`, and copy it to its machine. The server reads it without a restart: \`quorate runbook expired-certificate\`.`;
     return { ...about, problem, advice };
   }
-  const goneForGood = isLed
-    ? "If it is gone for good, put a new member in its place: `quorate runbook damaged-data-directory`."
+  const replacement = isLed
+    ? "If it is permanently lost, replace it: `quorate runbook damaged-data-directory`."
     : "It can be replaced only once a node leads.";
   return {
     ...about,
     problem,
-    advice: `The last lines of its log say why it ended; start it again. If it runs, look at the network. ${goneForGood}`,
+    advice: `The last lines of its log say why it exited; start it again. If it is running, check the network. ${replacement}`,
   };
 }
 
-function undialable({ name, clientEndpoint }: Member): Finding {
+function wildcardAddress({ name, clientEndpoint }: MemberInfo): Finding {
   return {
     severity: "risky",
     check: "address",
     node: name,
-    problem: `clients are told to connect to ${clientEndpoint}, which is their own machine`,
+    problem: `it advertises ${clientEndpoint}, which clients resolve to their own machine`,
     advice: "Start it with --client-advertise and an address that clients can dial.",
   };
 }
 
 /** How many more voters may fail before the cluster loses its quorum. */
-function margin(working: readonly SurveyedNode[], members: readonly Member[], isLed: boolean): Finding[] {
+function margin(working: readonly NodeSurvey[], members: readonly MemberInfo[], isLed: boolean): Finding[] {
   if (!isLed) return [];
   const voters = members.filter(({ learner }) => !learner);
   const running = voters.filter(({ name }) => working.some((node) => node.name === name)).length;
@@ -202,28 +203,24 @@ function margin(working: readonly SurveyedNode[], members: readonly Member[], is
   if (spare === 0) {
     const problem = `the cluster stops if one more voter fails: ${running} of ${voters.length} work, and all of those are needed`;
     const advice =
-      running < voters.length ? "Bring the others back first of all." : "Add a member, and promote it.";
+      running < voters.length ? "Restore the other voters first." : "Add a member, and promote it.";
     return [{ ...about, severity: "risky", problem, advice }];
   }
   if (spare < 0 || voters.length % 2 === 1) return [];
-  const problem = `${voters.length} voters bear no more failures than ${voters.length - 1} would`;
+  const problem = `${voters.length} voters tolerate no more failures than ${voters.length - 1} would`;
   return [{ ...about, severity: "note", problem, advice: "Add one, or remove one." }];
 }
 
 /** Whether the cluster would lose its quorum with one zone. */
-function spread(members: readonly Member[]): Finding[] {
+function zones(members: readonly MemberInfo[]): Finding[] {
   const problem = decisiveZone(members);
   if (problem === undefined) return [];
   const advice = "Spread the voters over more zones, so that none has half of them.";
   return [{ severity: "risky", check: "zones", node: null, problem, advice }];
 }
 
-function majorityOf(voters: number): number {
-  return Math.floor(voters / 2) + 1;
-}
-
-function severalHistories(answering: readonly SurveyedNode[]): Finding[] {
-  const histories = new Set(answering.flatMap(({ status }) => status?.historyId ?? []));
+function historyMismatch(reachable: readonly NodeSurvey[]): Finding[] {
+  const histories = new Set(reachable.flatMap(({ status }) => status?.historyId ?? []));
   if (histories.size < 2) return [];
   return [
     {
@@ -237,9 +234,9 @@ function severalHistories(answering: readonly SurveyedNode[]): Finding[] {
 }
 
 /** Nodes at the same applied index must have the same state. */
-function divided(answering: readonly SurveyedNode[]): Finding[] {
+function stateMismatch(reachable: readonly NodeSurvey[]): Finding[] {
   const hashes = new Map<string, string>();
-  for (const { status } of answering) {
+  for (const { status } of reachable) {
     // A node reports the hash only to administrators.
     if (status === undefined || status.stateHash === "") continue;
     const place = `${status.historyId} ${status.appliedIndex}`;
@@ -252,7 +249,7 @@ function divided(answering: readonly SurveyedNode[]): Finding[] {
           node: null,
           problem: `nodes have different states at index ${status.appliedIndex}`,
           advice:
-            "The one that is wrong stops by itself, when a majority agrees. Keep its data directory, and put a new member in its place: `quorate runbook damaged-data-directory`.",
+            "The diverged node stops automatically once a majority agrees. Keep its data directory, and replace the member: `quorate runbook damaged-data-directory`.",
         },
       ];
     }
@@ -262,16 +259,14 @@ function divided(answering: readonly SurveyedNode[]): Finding[] {
 }
 
 /** Builds of the same version may still support different formats. */
-function versions(answering: readonly SurveyedNode[], members: readonly Member[]): Finding[] {
-  const found = new Set(answering.map(({ status }) => status?.version));
-  const older = members.filter(({ name, format }) => {
-    return format > 0 && featureLevelOf(members).heldBackBy.includes(name);
-  });
+function versions(reachable: readonly NodeSurvey[], members: readonly MemberInfo[]): Finding[] {
+  const found = new Set(reachable.map(({ status }) => status?.version));
+  const older = outdatedMembers(members).filter(({ format }) => format > 0);
   if (found.size < 2 && older.length === 0) return [];
   const problem =
     found.size < 2
       ? `some nodes lack features of the others: ${older.map(({ name }) => name).join(", ")}`
-      : `nodes run different versions: ${answering.map((node) => `${nameOf(node)} ${node.status?.version}`).join(", ")}`;
+      : `nodes run different versions: ${reachable.map((node) => `${nameOf(node)} ${node.status?.version}`).join(", ")}`;
   return [
     {
       severity: "risky",
@@ -283,11 +278,11 @@ function versions(answering: readonly SurveyedNode[], members: readonly Member[]
   ];
 }
 
-function lagging(answering: readonly SurveyedNode[]): Finding[] {
-  const committed = Math.max(...answering.map(({ status }) => status?.commitIndex ?? 0));
-  return answering.flatMap((node): Finding[] => {
+function lagging(reachable: readonly NodeSurvey[]): Finding[] {
+  const committed = Math.max(...reachable.map(({ status }) => status?.commitIndex ?? 0));
+  return reachable.flatMap((node): Finding[] => {
     const behind = committed - (node.status?.appliedIndex ?? committed);
-    if (node.role === "unheard") {
+    if (node.status?.unheard === true) {
       return [
         {
           severity: "wrong",
@@ -319,14 +314,14 @@ function lagging(answering: readonly SurveyedNode[]): Finding[] {
         node: nameOf(node),
         problem: `it is ${behind} log entries behind`,
         advice:
-          "It catches up by itself if its disk and processor keep up: `quorate runbook slow-disk`. Until then do not stop another.",
+          "It catches up automatically if its disk and CPU keep up: `quorate runbook slow-disk`. Until then do not stop another.",
       },
     ];
   });
 }
 
-function clocks(answering: readonly SurveyedNode[]): Finding[] {
-  const known = answering.flatMap((node) => (node.clock === undefined ? [] : [{ node, ...node.clock }]));
+function clocks(reachable: readonly NodeSurvey[]): Finding[] {
+  const known = reachable.flatMap((node) => (node.clock === undefined ? [] : [{ node, ...node.clock }]));
   known.sort((a, b) => a.aheadMs - b.aheadMs);
   const [slow, fast] = [known[0], known.at(-1)];
   if (slow === undefined || fast === undefined) return [];
@@ -345,13 +340,13 @@ function clocks(answering: readonly SurveyedNode[]): Finding[] {
 }
 
 /** The node with the shortest election timeout would replace a leader that the others still wait for. */
-function timings(answering: readonly SurveyedNode[]): Finding[] {
-  const told = answering.flatMap((node) => {
+function timings(reachable: readonly NodeSurvey[]): Finding[] {
+  const reported = reachable.flatMap((node) => {
     const { heartbeatMs, electionTimeoutMs } = node.report ?? {};
     return heartbeatMs === undefined ? [] : [{ node, timing: `${heartbeatMs} and ${electionTimeoutMs} ms` }];
   });
-  if (new Set(told.map(({ timing }) => timing)).size < 2) return [];
-  const each = told.map(({ node, timing }) => `${nameOf(node)} ${timing}`).join(", ");
+  if (new Set(reported.map(({ timing }) => timing)).size < 2) return [];
+  const each = reported.map(({ node, timing }) => `${nameOf(node)} ${timing}`).join(", ");
   return [
     {
       severity: "risky",
@@ -364,12 +359,19 @@ function timings(answering: readonly SurveyedNode[]): Finding[] {
   ];
 }
 
-function restless({ time, nodes }: Survey): Finding[] {
-  const { report, clock } = nodes.find(({ role }) => role === "leader") ?? {};
-  const sinceMs = time.getTime() + (clock?.aheadMs ?? 0) - LEADER_CHANGES_MS;
-  const changes = (report?.leaderships ?? []).filter(
-    ({ leader, time: at, reason }) =>
-      leader !== undefined && at.getTime() > sinceMs && !plannedChange.test(reason),
+/** Whether a change of leader followed a transfer or a restart, rather than a failure. */
+function isPlanned({ cause, reason }: ReportInfo["leaderships"][number]): boolean {
+  // Older servers send only the sentence.
+  if (cause === undefined) return /handed over|has just started/.test(reason);
+  return cause === "transfer" || cause === "start";
+}
+
+function frequentElections({ nodes }: ClusterSurvey): Finding[] {
+  const report = nodes.find(isLeader)?.report;
+  if (report === undefined) return [];
+  const sinceMs = report.time.getTime() - LEADER_CHANGES_MS;
+  const changes = report.leaderships.filter(
+    (change) => change.leader !== undefined && change.time.getTime() > sinceMs && !isPlanned(change),
   );
   const [latest] = changes;
   if (latest === undefined || changes.length <= LEADER_CHANGES_MAX) return [];
@@ -380,12 +382,12 @@ function restless({ time, nodes }: Survey): Finding[] {
       node: null,
       problem: `the leader changed ${changes.length} times within ${span(LEADER_CHANGES_MS)}, last because ${latest.reason}`,
       advice:
-        "A disk, a network or processors are too slow for the election timeout: `quorate runbook slow-disk`.",
+        "A disk, the network or a CPU is too slow for the election timeout: `quorate runbook slow-disk`.",
     },
   ];
 }
 
-function voteless({ name }: Member): Finding {
+function learnerNote({ name }: MemberInfo): Finding {
   return {
     severity: "note",
     check: "learner",
@@ -395,12 +397,12 @@ function voteless({ name }: Member): Finding {
   };
 }
 
-function strange(endpoint: string): Finding {
+function unknownEndpoint(endpoint: string): Finding {
   return {
     severity: "note",
     check: "endpoints",
     node: endpoint,
-    problem: "this endpoint does not answer, and belongs to no member",
-    advice: "Take it out of --endpoints, and out of what your programs connect to.",
+    problem: "this endpoint does not respond, and belongs to no member",
+    advice: "Remove it from --endpoints and from your applications' endpoints.",
   };
 }

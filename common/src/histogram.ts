@@ -1,10 +1,16 @@
-import type { DurationCounts } from "@quorate/sdk";
+/** A histogram of durations. */
+export interface Histogram {
+  /** The upper bounds of the buckets in milliseconds, ascending. */
+  readonly boundsMs: readonly number[];
+  /** The count of each bucket, not cumulative; the last one is for durations above all bounds. */
+  readonly counts: readonly number[];
+}
 
 /**
  * A quantile of the counted durations, in milliseconds, interpolated linearly within its bucket. Undefined if
  * nothing was counted; the highest bound if it lies beyond all of them.
  */
-export function quantileMs({ boundsMs, counts }: DurationCounts, share: number): number | undefined {
+export function quantileMs({ boundsMs, counts }: Histogram, share: number): number | undefined {
   const total = counts.reduce((sum, count) => sum + count, 0);
   if (total === 0) return undefined;
   let before = 0;
@@ -20,16 +26,16 @@ export function quantileMs({ boundsMs, counts }: DurationCounts, share: number):
   return boundsMs.at(-1);
 }
 
-/** What was counted since an earlier count; after a restart, everything. */
-export function countedSince(now: DurationCounts, before: DurationCounts | undefined): DurationCounts {
+/** The observations since an earlier reading; all of them after a restart. */
+export function countedSince(now: Histogram, before: Histogram | undefined): Histogram {
   const earlier = before?.counts ?? [];
   const isAnother = now.counts.some((count, at) => count < (earlier[at] ?? 0));
   if (isAnother) return now;
   return { boundsMs: now.boundsMs, counts: now.counts.map((count, at) => count - (earlier[at] ?? 0)) };
 }
 
-/** The sum of the counts of several nodes. */
-export function counted(all: readonly DurationCounts[]): DurationCounts {
+/** Adds up the histograms of several nodes. */
+export function mergeHistograms(all: readonly Histogram[]): Histogram {
   const [first = { boundsMs: [], counts: [] }] = all.filter(({ counts }) => counts.length > 0);
   const counts = first.counts.map((_, at) => all.reduce((sum, each) => sum + (each.counts[at] ?? 0), 0));
   return { boundsMs: first.boundsMs, counts };

@@ -3,7 +3,7 @@
  */
 export type Severity = "wrong" | "risky" | "note";
 
-/** Something that an operator should know. */
+/** The result of a health check that did not pass. */
 export interface Finding {
   readonly severity: Severity;
   /** The name of the check; stable, for scripts. */
@@ -15,6 +15,9 @@ export interface Finding {
   /** What to do about it. */
   readonly advice: string;
 }
+
+/** A finding that is not yet attributed to a node. */
+export type NodeFinding = Omit<Finding, "node">;
 
 const order: readonly Severity[] = ["wrong", "risky", "note"];
 

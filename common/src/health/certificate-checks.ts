@@ -1,0 +1,50 @@
+import { count, span } from "../format.js";
+import type { NodeFinding } from "./finding.js";
+import type { NodeSurvey, ReportInfo } from "./survey.js";
+
+/** How long before its expiry a certificate should be renewed, in milliseconds: 30 days. */
+const CERTIFICATE_LEFT_MS = 30 * 86_400_000;
+
+/** Checks the certificate of a port, which expires in `leftMs` milliseconds. */
+export function certificateExpiry(port: string, leftMs: number): NodeFinding[] {
+  if (leftMs >= CERTIFICATE_LEFT_MS) return [];
+  const isExpired = leftMs <= 0;
+  return [
+    {
+      severity: isExpired ? "wrong" : "risky",
+      check: "certificates",
+      problem: `its certificate for the ${port} port ${isExpired ? "has expired" : `expires in ${span(leftMs)}`}`,
+      advice:
+        "Replace it, for example with `quorate cert node --force`: the node reloads it without a restart.",
+    },
+  ];
+}
+
+/** Checks the TLS files of a node, and compares its revocation lists with those of all `nodes`. */
+export function tlsFiles({ certificates }: ReportInfo, nodes: readonly NodeSurvey[]): NodeFinding[] {
+  const all = nodes.flatMap(({ report }) => report?.certificates ?? []);
+  return certificates.flatMap(({ port, foreignRevocationLists, revoked, filesProblem }) => {
+    const found: (readonly [problem: string, advice: string])[] = [];
+    // Only a risk: the lists may be those of intermediate CAs, which only callers know.
+    if (foreignRevocationLists) {
+      found.push([
+        `its ${port} port has no revocation list of a CA that it trusts: no certificate that those signed is revoked`,
+        `Write the list of the CA in --${port}-tls-ca to the file of --${port}-tls-crl: the node reloads it without a restart.`,
+      ]);
+    }
+    const most = Math.max(0, ...all.map((each) => (each.port === port ? (each.revoked ?? 0) : 0)));
+    if (revoked !== undefined && revoked < most) {
+      found.push([
+        `its ${port} port knows ${count(revoked, "revoked certificate")}, another node ${most}`,
+        `Copy the newest revocation list to the file of its --${port}-tls-crl: until then it accepts certificates that other nodes reject.`,
+      ]);
+    }
+    if (filesProblem !== undefined) {
+      found.push([
+        `the TLS files of its ${port} port cannot be used: ${filesProblem}`,
+        "Fix them: the node keeps using the files that it loaded last, and would fail to restart.",
+      ]);
+    }
+    return found.map(([problem, advice]) => ({ severity: "risky", check: "certificates", problem, advice }));
+  });
+}

@@ -1,0 +1,37 @@
+import type { MemberInfo } from "./survey.js";
+
+/** The size of a quorum. */
+export function majorityOf(voters: number): number {
+  return Math.floor(voters / 2) + 1;
+}
+
+/**
+ * The members that determine the cluster's feature level. A learner that never joined does not: it gets no
+ * vote until it can read the log.
+ */
+export function featureLevelMembers(members: readonly MemberInfo[]): MemberInfo[] {
+  return members.filter(({ learner, format }) => !learner || format > 0);
+}
+
+/** The members that support a lower feature level than another member. */
+export function outdatedMembers(members: readonly MemberInfo[]): MemberInfo[] {
+  const newest = Math.max(...members.map(({ format }) => format));
+  return featureLevelMembers(members).filter(({ format }) => format < newest);
+}
+
+/**
+ * Describes in a sentence a zone whose loss would leave no majority of the voters. Undefined if there is
+ * none, and with fewer than three voters, which tolerate no failure anyway.
+ */
+export function decisiveZone(members: readonly MemberInfo[]): string | undefined {
+  const voters = members.filter(({ learner }) => !learner);
+  if (voters.length < 3) return undefined;
+  const needed = majorityOf(voters.length);
+  const left = [...new Set(voters.map(({ zone }) => zone))]
+    .filter((zone) => zone !== "")
+    .map((zone) => ({ zone, count: voters.filter((voter) => voter.zone !== zone).length }))
+    .sort((a, b) => a.count - b.count);
+  const [worst] = left;
+  if (worst === undefined || worst.count >= needed) return undefined;
+  return `without zone ${worst.zone} there are ${worst.count} of ${voters.length} voters, and ${needed} are needed`;
+}

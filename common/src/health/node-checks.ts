@@ -1,0 +1,238 @@
+import { bytes, count, span } from "../format.js";
+import { quantileMs } from "../histogram.js";
+import { certificateExpiry, tlsFiles } from "./certificate-checks.js";
+import type { Finding, NodeFinding } from "./finding.js";
+import {
+  type ClusterSurvey,
+  isLeader,
+  type NodeSurvey,
+  nameOf,
+  type ReportInfo,
+  type StatusInfo,
+} from "./survey.js";
+
+/** Shares of a limit from which something counts as nearly full, and as full. */
+const NEARLY_FULL = 0.8;
+const FULL = 0.95;
+/** Share of the heap from which memory is running out: at four fifths puts are rejected. */
+const HEAP_NEARLY_FULL = 0.7;
+/** The longest acceptable 99th percentile of log writes, in milliseconds. */
+const SLOW_WRITE_MS = 250;
+/** The CPU time of one event-loop iteration, in milliseconds, beyond which clients try another node. */
+const BLOCKED_MS = 250;
+
+/** Advice on a blocked event loop, by cause. */
+const blockedAdvice: Readonly<Record<string, string>> = {
+  apply:
+    "Look for a client that changes very many keys at once, with a delete or an expiring lease: several smaller changes cause no delay.",
+  reads:
+    "Look for a client that lists large subtrees repeatedly: a watch or a cache costs the node far less.",
+  collector:
+    "Garbage collection takes longer the more the node stores. Delete unused keys, or use a faster machine.",
+};
+
+/** The finding for a node whose console serves keys without credentials. */
+export const exposedConsole: NodeFinding = {
+  severity: "risky",
+  check: "console",
+  problem: "its console exposes all keys on the HTTP port without authentication",
+  advice: "Start the node with --console off or --http-tls-ca, or run `quorate auth enable`.",
+};
+
+/** Checks each node. */
+export function nodeFindings({ nodes }: ClusterSurvey): Finding[] {
+  const found = nodes.flatMap((node) => {
+    const { report, status } = node;
+    if (status === undefined) return [];
+    const problems = diskAndMemory(report, status);
+    if (report !== undefined)
+      problems.push(
+        ...certificates(report),
+        ...tlsFiles(report, nodes),
+        ...auditLog(report),
+        ...(report.consoleExposed === true ? [exposedConsole] : []),
+        ...slowDisk(report),
+        ...blockedEventLoop(report.turns),
+        ...watches(report),
+        ...(isLeader(node) ? [...space(report), ...leases(report, status.leaseCount)] : []),
+      );
+    return problems.map((problem) => ({ ...problem, node: nameOf(node) }));
+  });
+  return [...found, ...backups(nodes), ...missingReports(nodes)];
+}
+
+/** Checks the longest iterations of a node's event loop, which delay both clients and peers. */
+export function blockedEventLoop(turns: ReportInfo["turns"]): NodeFinding[] {
+  return turns
+    .filter(({ cpuMs }) => cpuMs >= BLOCKED_MS)
+    .map(({ cause, cpuMs }) => ({
+      severity: "risky",
+      check: "standstill",
+      problem: `its event loop was recently blocked for ${span(cpuMs)} of CPU time (${cause})`,
+      advice:
+        blockedAdvice[cause] ??
+        "Its log has the time. If this recurs on a machine that is fast enough, report it as a bug.",
+    }));
+}
+
+/** The status shows a shortage to every caller; only the report has the figures. */
+export function diskAndMemory(
+  report: ReportInfo | undefined,
+  { diskLow, memoryLow }: Pick<StatusInfo, "diskLow" | "memoryLow">,
+): NodeFinding[] {
+  const { diskFreeBytes, diskMinBytes = 0, heapShare } = report ?? {};
+  const problems: NodeFinding[] = [];
+  const free =
+    diskFreeBytes === undefined
+      ? ""
+      : `: ${bytes(diskFreeBytes)} are free; ${bytes(diskMinBytes)} must stay free`;
+  const tight = diskFreeBytes !== undefined && diskFreeBytes < 2 * diskMinBytes;
+  if (diskLow || tight) {
+    problems.push({
+      severity: diskLow ? "wrong" : "risky",
+      check: "disk",
+      problem: `its disk is ${diskLow ? "low" : "getting low"} on space${free}`,
+      advice:
+        "Free space on the disk of its data directory: a node that is low on space does not lead, and puts are rejected when too few nodes have enough. `quorate runbook full-disk`.",
+    });
+  }
+  const used = heapShare === undefined ? "" : `: ${percent(heapShare)} of its limit is in use`;
+  if (memoryLow || (heapShare ?? 0) >= HEAP_NEARLY_FULL) {
+    problems.push({
+      severity: memoryLow ? "wrong" : "risky",
+      check: "memory",
+      problem: `its state ${memoryLow ? "fills" : "nearly fills"} its memory${used}`,
+      advice:
+        "Delete keys, or raise the container's memory limit and the heap limit (--max-old-space-size). Otherwise the cluster rejects puts.",
+    });
+  }
+  return problems;
+}
+
+function auditLog({ auditRecordsLost: lost }: ReportInfo): NodeFinding[] {
+  if (lost === undefined) return [];
+  const problem = `its audit log cannot be written, and has lost ${count(lost, "record")}`;
+  const advice = "Its log says why, `audit records are lost`. It resumes writing once the cause is fixed.";
+  return [{ severity: "wrong", check: "disk", problem, advice }];
+}
+
+function certificates({ certificates: shown, time }: ReportInfo): NodeFinding[] {
+  return shown.flatMap(({ port, expires }) => certificateExpiry(port, expires.getTime() - time.getTime()));
+}
+
+function slowDisk({ logWrites }: ReportInfo): NodeFinding[] {
+  const ms = quantileMs(logWrites, 0.99);
+  if (ms === undefined || ms < SLOW_WRITE_MS) return [];
+  return [
+    {
+      severity: "risky",
+      check: "log writes",
+      problem: `since it started, one write to its log in a hundred took ${span(ms)} or longer`,
+      advice: "Every put waits for that on a majority of the nodes: `quorate runbook slow-disk`.",
+    },
+  ];
+}
+
+function space({ spaceBytes, spaceBytesMax }: ReportInfo): NodeFinding[] {
+  if (spaceBytesMax === 1) {
+    const problem = "puts are rejected because too many nodes are low on disk space or memory";
+    return [{ severity: "wrong", check: "space", problem, advice: "See the findings for each node." }];
+  }
+  const used = spaceBytesMax === 0 ? 0 : spaceBytes / spaceBytesMax;
+  if (used < NEARLY_FULL) return [];
+  return [
+    {
+      severity: used < FULL ? "risky" : "wrong",
+      check: "space",
+      problem: `${percent(used)} of the space for keys and history is taken, of ${bytes(spaceBytesMax)}`,
+      advice:
+        "At the limit, puts are rejected. Delete keys, or raise --space-bytes-max on every node; `quorate top` shows where most changes are.",
+    },
+  ];
+}
+
+function leases({ leasesMax }: ReportInfo, leaseCount: number): NodeFinding[] {
+  if (leasesMax === 0 || leaseCount < NEARLY_FULL * leasesMax) return [];
+  return [
+    {
+      severity: "risky",
+      check: "leases",
+      problem: `${leaseCount} leases and sessions are in use (limit ${leasesMax})`,
+      advice:
+        "At the limit no client can open a session. Look for one that opens a session for each request, with `quorate lease ls`.",
+    },
+  ];
+}
+
+function watches({ clientWatches, clientWatchesMax }: ReportInfo): NodeFinding[] {
+  if (clientWatchesMax === 0 || clientWatches < NEARLY_FULL * clientWatchesMax) return [];
+  return [
+    {
+      severity: "risky",
+      check: "watches",
+      problem: `one of its clients has ${clientWatches} watches on a connection; the limit is ${clientWatchesMax}`,
+      advice:
+        "Make that application watch a subtree instead of each key, or spread its watches over several clients.",
+    },
+  ];
+}
+
+/** The leader makes the backups, so every node must be able to. */
+function backups(nodes: readonly NodeSurvey[]): Finding[] {
+  const leader = nodes.find(isLeader);
+  if (leader?.report === undefined) return [];
+  const about = { check: "backups", node: leader.name } as const;
+  const schedule = leader.report.backups;
+  if (schedule === undefined) {
+    const others = nodes.filter(({ report }) => report?.backups !== undefined);
+    const problem =
+      others.length === 0
+        ? "the nodes make no scheduled backups"
+        : "it leads and makes no backups, though other nodes would";
+    const severity = others.length === 0 ? "note" : "risky";
+    return [{ ...about, severity, problem, advice: "Give --backup-dir to every node." }];
+  }
+  const { ageMs = 0, everyMs, failing } = schedule;
+  const isOld = ageMs > 2 * everyMs;
+  if (!isOld && !failing) return [];
+  const problem = isOld
+    ? `there has been no backup for ${span(ageMs)}, though one is due every ${span(everyMs)}`
+    : "the last backup failed";
+  const advice =
+    "Its log says why, `the backup failed`. `quorate backup create FILE` makes one in the meantime.";
+  return [{ ...about, severity: isOld ? "wrong" : "risky", problem, advice }];
+}
+
+function missingReports(nodes: readonly NodeSurvey[]): Finding[] {
+  const names = nodes.flatMap(({ name, endpoint, status, report }) =>
+    status !== undefined && report === undefined ? [name ?? endpoint] : [],
+  );
+  if (names.length === 0) return [];
+  const refusal = nodes.find((node) => node.refusal !== undefined)?.refusal;
+  if (refusal !== undefined) {
+    return [
+      {
+        severity: "wrong",
+        check: "rights",
+        node: null,
+        problem: `your token is rejected: ${refusal}`,
+        advice:
+          "Give one that is valid (--token, QUORATE_TOKEN), with no client certificate of another user. If no administrator has any: `quorate runbook lost-administrator`.",
+      },
+    ];
+  }
+  return [
+    {
+      severity: "note",
+      check: "rights",
+      node: null,
+      problem: `${names.join(", ")} gave only public information: nothing about disks, memory, certificates, clocks and backups`,
+      advice:
+        "Use an administrator's token (QUORATE_TOKEN, or sign in to the console with it), or upgrade a node that is too old.",
+    },
+  ];
+}
+
+function percent(share: number): string {
+  return `${Math.round(share * 100)} %`;
+}

@@ -1,0 +1,128 @@
+// The input of the health checks. The SDK's `Member`, `NodeStatus` and `NodeReport` satisfy these types, and
+// document their fields; the console converts its JSON to them.
+import type { Histogram } from "../histogram.js";
+
+export interface MemberInfo {
+  readonly name: string;
+  readonly memberId: string;
+  readonly clientEndpoint: string;
+  readonly learner: boolean;
+  readonly format: number;
+  readonly zone: string;
+}
+
+export interface StatusInfo {
+  readonly name: string;
+  readonly clusterId: string;
+  readonly historyId: string | undefined;
+  readonly role: string;
+  readonly term: number;
+  readonly leaderId: string | undefined;
+  readonly appliedIndex: number;
+  readonly commitIndex: number;
+  readonly stateHash: string;
+  readonly version: string;
+  readonly leaseCount: number;
+  readonly unheard: boolean;
+  readonly stalled?: boolean;
+  readonly diskLow: boolean;
+  readonly memoryLow: boolean;
+}
+
+export interface ReportInfo {
+  readonly time: Date;
+  readonly heapShare: number | undefined;
+  readonly diskFreeBytes: number | undefined;
+  readonly diskMinBytes: number;
+  readonly spaceBytes: number;
+  readonly spaceBytesMax: number;
+  readonly leasesMax: number;
+  readonly clientWatches: number;
+  readonly clientWatchesMax: number;
+  readonly auditRecordsLost?: number | undefined;
+  readonly consoleExposed?: boolean | undefined;
+  readonly certificates: readonly {
+    readonly port: string;
+    readonly expires: Date;
+    readonly foreignRevocationLists?: boolean;
+    readonly revoked?: number;
+    readonly filesProblem?: string;
+  }[];
+  readonly turns: readonly { readonly cause: string; readonly cpuMs: number }[];
+  readonly heartbeatMs: number | undefined;
+  readonly electionTimeoutMs: number | undefined;
+  readonly backups:
+    | { readonly everyMs: number; readonly ageMs: number | undefined; readonly failing: boolean }
+    | undefined;
+  readonly logWrites: Histogram;
+  readonly leaderships: readonly {
+    readonly time: Date;
+    readonly leader: string | undefined;
+    readonly cause?: string | undefined;
+    readonly reason: string;
+  }[];
+}
+
+/** How far a node's clock is ahead of a reference that all nodes share, and the measurement error. */
+export interface ClockOffset {
+  readonly aheadMs: number;
+  readonly errorMs: number;
+}
+
+/** The responses of one node. */
+export interface NodeSurvey {
+  /** Null for an unreachable endpoint whose member is unknown. */
+  readonly name: string | null;
+  /** "" for a member that has never joined. */
+  readonly endpoint: string;
+  /** Why the node is unreachable; null if it responded. */
+  readonly problem: string | null;
+  /** Undefined if the node is unreachable. */
+  readonly status: StatusInfo | undefined;
+  /** Also undefined if the caller lacks permission, or the node is too old to report. */
+  readonly report: ReportInfo | undefined;
+  readonly clock: ClockOffset | undefined;
+  /** Why the node rejected the caller's token; undefined if it did not. */
+  readonly refusal?: string | undefined;
+}
+
+/** The responses of all nodes at one moment. */
+export interface ClusterSurvey {
+  /** Empty if no node listed them. */
+  readonly members: readonly MemberInfo[];
+  readonly nodes: readonly NodeSurvey[];
+  readonly leadership: Leadership;
+  /** Configured endpoints that are unreachable and belong to no member. */
+  readonly strangers: readonly string[];
+}
+
+/**
+ * The leader according to the nodes that responded, which may reach a leader that the caller cannot. A
+ * cluster has not begun until all of its initial members have met.
+ */
+export type Leadership =
+  | { readonly state: "led"; readonly leader: string; readonly isReachable: boolean }
+  | { readonly state: "leaderless" | "not-begun" };
+
+/** Determines the leader, by name, or by ID if its name is unknown. */
+export function leadershipOf(members: readonly MemberInfo[], statuses: readonly StatusInfo[]): Leadership {
+  const reached = statuses.find(({ role }) => role === "leader");
+  if (reached !== undefined) return { state: "led", leader: reached.name, isReachable: true };
+  const led = statuses.filter(({ unheard, leaderId }) => !unheard && leaderId !== undefined);
+  const id = led.sort((a, b) => b.term - a.term)[0]?.leaderId;
+  if (id !== undefined) {
+    const leader = members.find(({ memberId }) => memberId === id)?.name ?? id;
+    return { state: "led", leader, isReachable: false };
+  }
+  const hasBegun = statuses.length === 0 || statuses.some(({ historyId }) => historyId !== undefined);
+  return { state: hasBegun ? "leaderless" : "not-begun" };
+}
+
+/** The name of a node, or its endpoint if the name is unknown. */
+export function nameOf({ name, endpoint }: NodeSurvey): string {
+  return name ?? endpoint;
+}
+
+export function isLeader({ status }: NodeSurvey): boolean {
+  return status?.role === "leader";
+}
