@@ -20,6 +20,7 @@ tests:
       - { series: 'quorate_space_bytes{job="q", instance="n1"}', values: 90x80 }
       - { series: 'quorate_space_max_bytes{job="q", instance="n1"}', values: 100x80 }
       - { series: 'quorate_disk_low{job="q", instance="n1"}', values: 0x80 }
+      - { series: 'quorate_replication_stalled{job="q", instance="n1"}', values: 0x80 }
       - { series: 'quorate_backup_failures_total{job="q", instance="n1"}', values: 0 1 1x78 }
       - { series: 'quorate_backup_age_seconds{job="q", instance="n1"}', values: 7200x80 }
       - { series: 'quorate_backup_interval_seconds{job="q", instance="n1"}', values: 3600x80 }
@@ -130,6 +131,20 @@ tests:
             exp_annotations:
               summary: n3 is 20k log entries behind
               description: It is down, cut off, or slower than the others.
+
+  - name: a follower that receives no log entries
+    interval: 15s
+    input_series:
+      - { series: 'quorate_replication_stalled{job="q", instance="n3"}', values: 1x10 }
+    alert_rule_test:
+      - { alertname: QuorateReplicationStalled, eval_time: 45s }
+      - alertname: QuorateReplicationStalled
+        eval_time: 1m
+        exp_alerts:
+          - exp_labels: { job: q, instance: n3, severity: warning }
+            exp_annotations:
+              summary: n3 receives heartbeats but no log entries
+              description: Check that large packets get from the leader to this node (MTU, proxies). The leader's log names any other cause.
 
   - name: a disk on which a tenth of the writes takes up to half a second
     interval: 15s

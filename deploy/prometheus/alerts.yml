@@ -41,6 +41,13 @@ groups:
         annotations:
           summary: "{{ $labels.member }} is {{ $value | humanize }} log entries behind"
           description: It is down, cut off, or slower than the others.
+      - alert: QuorateReplicationStalled
+        expr: quorate_replication_stalled == 1
+        for: 1m
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $labels.instance }} receives heartbeats but no log entries"
+          description: Check that large packets get from the leader to this node (MTU, proxies). The leader's log names any other cause.
       - alert: QuorateSlowDisk
         expr: histogram_quantile(0.99, rate(quorate_log_write_duration_seconds_bucket[5m])) > 0.25
         for: 5m
