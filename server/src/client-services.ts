@@ -1,8 +1,11 @@
-import type { Server as GrpcServer } from "@grpc/grpc-js";
+import { Server as GrpcServer } from "@grpc/grpc-js";
 import { Health } from "@quorate/proto";
 import type { Logger } from "pino";
-import type { InProcessCalls } from "./api/console/in-process-calls.js";
-import { guardedServer, type ServiceServer } from "./api/grpc/guarded-server.js";
+import { clientRestrictions } from "./api/console/exposure.js";
+import { hostOf } from "./api/console/guard.js";
+import { ConsoleOpening } from "./api/console/opening.js";
+import type { EtcdApi } from "./api/etcd/etcd-services.js";
+import { guardedServer } from "./api/grpc/guarded-server.js";
 import { addHealthService } from "./api/grpc/health.js";
 import { addReflectionService } from "./api/grpc/reflection.js";
 import { addAuthService } from "./api/native/auth/auth-service.js";
@@ -10,62 +13,126 @@ import { services } from "./api/native/calls.js";
 import { addClusterService, type ClusterIdentity } from "./api/native/cluster/cluster-service.js";
 import { addKvService } from "./api/native/kv-service.js";
 import { addLeaseService } from "./api/native/lease-service.js";
-import { LostRevisions } from "./api/native/lost-revisions.js";
 import type { OpenSessions } from "./api/native/open-sessions.js";
 import { quorateProtocol } from "./api/native/protocol.js";
 import { addSessionService } from "./api/native/session-service.js";
 import { addSpaceService } from "./api/native/space-service.js";
 import { addWatchService } from "./api/native/watch-service.js";
+import { bounds } from "./bounds.js";
 import type { Node } from "./node/node.js";
-import type { Accounts } from "./operations/auth/accounts.js";
-import type { Guard } from "./operations/auth/guard.js";
-import type { Operations } from "./operations/operations.js";
+import type { Tracer } from "./node/traces/tracer.js";
+import { Accounts } from "./operations/auth/accounts.js";
+import { Callers, type Issuer } from "./operations/auth/callers.js";
+import { Guard } from "./operations/auth/guard.js";
+import { Audit, type AuditSink } from "./operations/observers/audit.js";
+import { RequestLog } from "./operations/observers/request-log.js";
+import { Operations } from "./operations/operations.js";
+import { LostRevisions } from "./operations/sessions/lost-revisions.js";
+import type { ServerOptions } from "./options/server-options.js";
+import type { Ports } from "./ports/ports.js";
+import { listenGrpc, shutdown } from "./ports/serving.js";
 
-/** What the services for clients share, whatever protocol they speak. */
-export interface Served {
+/** What the services for clients are built from. */
+export interface ClientServicesParts {
   readonly node: Node;
+  readonly options: ServerOptions;
+  readonly logger: Logger;
+  readonly port: Ports["clients"];
+  readonly identity: ClusterIdentity;
+  readonly auditSink: AuditSink | undefined;
+  readonly issuer: Issuer | undefined;
+  readonly tracer: Tracer | undefined;
+}
+
+const grpcOptions = {
+  "grpc.enable_channelz": 0,
+  "grpc.max_receive_message_length": bounds.grpcMessageBytesMax,
+  "grpc.max_send_message_length": bounds.grpcMessageBytesMax,
+  "grpc.keepalive_time_ms": 30_000,
+  "grpc.keepalive_timeout_ms": 10_000,
+} as const;
+
+/** The operations layer of a node, and the three APIs on top of it: native, etcd and the console. */
+export class ClientServices {
   readonly operations: Operations;
   readonly guard: Guard;
-  readonly accounts: Accounts;
-}
+  readonly sessions: OpenSessions;
+  /** The number of watches of the stream that has the most. */
+  readonly streamWatches: () => number;
+  readonly console: ConsoleOpening;
+  /** Ends the streams that follow the node's health. */
+  readonly endHealth: () => void;
+  readonly #parts: ClientServicesParts;
+  readonly #accounts: Accounts;
+  readonly #grpc = new GrpcServer(grpcOptions);
+  #etcd: EtcdApi | undefined;
 
-/** A server whose unary calls can also be made without a connection. */
-export function alsoInProcess(server: GrpcServer, calls: InProcessCalls): ServiceServer {
-  return {
-    addService: (service, implementation) => {
-      server.addService(service, implementation);
-      calls.addService(service, implementation);
-    },
-  };
-}
+  constructor(parts: ClientServicesParts) {
+    const { node, options, logger, port, identity, auditSink, issuer, tracer } = parts;
+    const audit = auditSink === undefined ? undefined : new Audit(auditSink, () => node.name);
+    const thresholdMs = options.slowRequestMs || Number.POSITIVE_INFINITY;
+    const requestLog = new RequestLog({ thresholdMs, logger, settling: () => node.settling });
+    const operations = new Operations(node, bounds.minRevisionWaitMs, { audit, tracer, requestLog });
+    const callers = new Callers(node, options, issuer);
+    const guard = new Guard(callers, node, audit);
+    this.#parts = parts;
+    this.operations = operations;
+    this.guard = guard;
+    this.#accounts = new Accounts(node);
 
-/** Adds all services of Quorate. */
-export function addClientServices(
-  grpcServer: ServiceServer,
-  { node, operations, guard, accounts }: Served,
-  identity: ClusterIdentity,
-  logger: Logger,
-): { readonly open: OpenSessions; readonly streamWatches: () => number } {
-  const server = guardedServer(grpcServer, guard, quorateProtocol);
-  const { callers } = guard;
-  addAuthService(server, node, callers, accounts);
-  addKvService(server, node, operations);
-  const open = addSessionService(server, node, operations, callers, new LostRevisions(logger));
-  addLeaseService(server, node, operations, open);
-  const streamWatches = addWatchService(server, node, operations, guard);
-  addSpaceService(server, node, operations);
-  addClusterService(server, node, operations, identity, callers);
-  return { open, streamWatches };
-}
+    const server = guardedServer(this.#grpc, guard, quorateProtocol);
+    this.sessions = addSessionService(server, node, operations, callers, new LostRevisions(logger));
+    this.streamWatches = addWatchService(server, operations, guard);
+    const methods = new Map([
+      ...addAuthService(server, operations.state, callers, this.#accounts),
+      ...addKvService(server, operations),
+      ...addLeaseService(server, operations, this.sessions),
+      ...addSpaceService(server, operations),
+      ...addClusterService(server, node, operations, identity, callers),
+    ]);
+    addReflectionService(this.#grpc, [...services, Health]);
+    this.endHealth = addHealthService(this.#grpc, {
+      services: services.map(({ typeName }) => typeName),
+      isReady: () => node.readiness.ready,
+    });
+    this.console = new ConsoleOpening({
+      node,
+      methods,
+      operations,
+      guard,
+      clusterId: identity.clusterId,
+      auditLog: options.auditLog,
+      dialling: port.dialling,
+      mode: options.console,
+      ...clientRestrictions(options),
+      hosts: new Set([hostOf(options.clientAdvertise), options.httpListen.host, ...options.consoleHosts]),
+    });
+  }
 
-/**
- * Adds what tools expect of every gRPC server. Returns what ends the streams of those who follow the node's
- * health.
- */
-export function addPublicServices(server: GrpcServer, node: Node): () => void {
-  addReflectionService(server, [...services, Health]);
-  return addHealthService(server, {
-    services: services.map(({ typeName }) => typeName),
-    isReady: () => node.readiness.ready,
-  });
+  /** Opens the client port and, if it is configured, the port of etcd's API. */
+  async listen(): Promise<void> {
+    const { node, options, port, identity } = this.#parts;
+    await listenGrpc(this.#grpc, port, options.clientListen, "--client-listen");
+    if (options.etcdListen === undefined) return;
+    const { createEtcdApi } = await import("./api/etcd/etcd-services.js");
+    const { requestedBackups } = await import("./backup/requested-backup.js");
+    const etcd = createEtcdApi(grpcOptions, {
+      node,
+      operations: this.operations,
+      guard: this.guard,
+      accounts: this.#accounts,
+      beginBackup: requestedBackups(node),
+      clusterId: identity.clusterId,
+      options,
+    });
+    this.#etcd = etcd;
+    await listenGrpc(etcd.grpc, port, options.etcdListen, "--etcd-listen", { http: etcd.gateway });
+  }
+
+  async close(): Promise<void> {
+    const etcd = this.#etcd;
+    etcd?.gateway.closeAllConnections();
+    await this.console.close();
+    await Promise.all([shutdown(this.#grpc), etcd && shutdown(etcd.grpc)]);
+  }
 }

@@ -1,16 +1,13 @@
 import { existsSync, readdirSync, rmdirSync } from "node:fs";
+import type { Server as HttpServer } from "node:http";
 import { Server as GrpcServer, setLogger } from "@grpc/grpc-js";
 import type { Logger } from "pino";
-import { clientRestrictions, exposesKeys } from "./api/console/exposure.js";
-import { hostOf, isLoopback } from "./api/console/guard.js";
-import { InProcessCalls } from "./api/console/in-process-calls.js";
-import { ConsoleOpening } from "./api/console/opening.js";
-import type { EtcdApi } from "./api/etcd/etcd-services.js";
+import { exposesKeys } from "./api/console/exposure.js";
+import { isLoopback } from "./api/console/guard.js";
 import type { LogLevelSetting } from "./api/native/cluster/log-level-call.js";
 import type { Reported } from "./api/native/cluster/report-call.js";
-import type { OpenSessions } from "./api/native/open-sessions.js";
 import { bounds } from "./bounds.js";
-import { addClientServices, addPublicServices, alsoInProcess } from "./client-services.js";
+import { ClientServices } from "./client-services.js";
 import { COMMAND_FORMAT } from "./codec/command-format.js";
 import type { NodeSetting } from "./node/assembly.js";
 import type { BackupReport } from "./node/backup-report.js";
@@ -20,18 +17,14 @@ import type { NodeOptions, WatchedHeap } from "./node/node-options.js";
 import { NodeStartup } from "./node/node-startup.js";
 import type { Tracer } from "./node/traces/tracer.js";
 import { createHttpServer } from "./observability/http.js";
-import { MemberNames } from "./observability/member-names.js";
+import type { MemberNames } from "./observability/member-names.js";
 import type { Measured } from "./observability/metrics.js";
-import { Accounts } from "./operations/auth/accounts.js";
 import { carryOut } from "./operations/auth/administrator-claim.js";
-import { Callers, type Issuer } from "./operations/auth/callers.js";
-import { Guard } from "./operations/auth/guard.js";
-import { Audit, type AuditSink } from "./operations/observers/audit.js";
-import { RequestLog } from "./operations/observers/request-log.js";
-import { Operations } from "./operations/operations.js";
+import type { Issuer } from "./operations/auth/callers.js";
+import type { Audit, AuditSink } from "./operations/observers/audit.js";
 import type { ListenAddress } from "./options/addresses.js";
 import type { ServerOptions } from "./options/server-options.js";
-import { openPorts } from "./ports/ports.js";
+import { openPorts, type Ports } from "./ports/ports.js";
 import { listenGrpc, listenHttp, shutdown } from "./ports/serving.js";
 import { type DataDirectory, emptyDataDirectory, openDataDirectory } from "./storage/data-directory.js";
 import { CorruptData, SqliteMissing, UnusableDataDirectory } from "./storage/errors.js";
@@ -95,178 +88,187 @@ export async function startServer(
   storage: NodeStorage,
   extras: ServerExtras = {},
 ): Promise<RunningServer> {
-  const {
-    names = new MemberNames(),
-    renderMetrics,
-    auditSink,
-    issuer,
-    heap,
-    tracer,
-    backUp,
-    logLevels,
-    turns,
-  } = extras;
   quietGrpc(logger);
   const ports = await openPorts(options, logger);
-  const wasThere = existsSync(options.dataDir);
-  const directory = openDataDirectory(options.dataDir);
-  const known = knownIdentity(directory, options);
-  let node: Node | undefined;
+  const server = new Server({ options, logger, onFatal, storage, ports, ...extras });
+  await server.start();
+  return server;
+}
+
+interface ServerParts extends ServerExtras {
+  readonly options: ServerOptions;
+  readonly logger: Logger;
+  readonly onFatal: (error: unknown) => void;
+  readonly storage: NodeStorage;
+  readonly ports: Ports;
+}
+
+/** The parts of a server, in the order in which they start. Each is undefined until it has started. */
+class Server implements RunningServer {
+  readonly #parts: ServerParts;
+  readonly #directoryExisted: boolean;
+  readonly #directory: DataDirectory;
+  readonly #known: Identity | undefined;
+  readonly #http: HttpServer;
+  readonly #peerServer = new GrpcServer(peerChannelOptions);
+  #node: Node | undefined;
   /** The identity that this start created in an empty directory, once the node has opened it. */
-  let made: Identity | undefined;
-  let measured: (Measured & Reported) | undefined;
-  const httpServer = createHttpServer(
-    {
-      readiness: () => node?.readiness ?? { ready: false, reason: "joining a cluster" },
-      metrics: async () => {
-        await node?.whole();
-        return measured === undefined ? undefined : renderMetrics?.(measured);
+  #created: Identity | undefined;
+  #frames: FramedService | undefined;
+  #clients: ClientServices | undefined;
+  #backups: Backups | undefined;
+  #measured: (Measured & Reported) | undefined;
+  #membership: NodeStartup | undefined;
+
+  constructor(parts: ServerParts) {
+    const { options, ports, renderMetrics } = parts;
+    this.#parts = parts;
+    this.#directoryExisted = existsSync(options.dataDir);
+    this.#directory = openDataDirectory(options.dataDir);
+    this.#known = knownIdentity(this.#directory, options);
+    this.#http = createHttpServer(
+      {
+        readiness: () => this.#node?.readiness ?? { ready: false, reason: "joining a cluster" },
+        metrics: async () => {
+          await this.#node?.whole();
+          return this.#measured && renderMetrics?.(this.#measured);
+        },
+        console: () => this.#clients?.console.serve,
       },
-      console: () => console?.serve,
-    },
-    ports.http,
-  );
-  ports.guardHttp(httpServer);
-  const peerServer = new GrpcServer(peerChannelOptions);
-  const clientServer = new GrpcServer(clientServerOptions);
-  let framed: FramedService | undefined;
-  let etcd: EtcdApi | undefined;
-  let membership: NodeStartup | undefined;
-  let sessions: OpenSessions | undefined;
-  let backups: Backups | undefined;
-  let console: ConsoleOpening | undefined;
-  let endHealth: (() => void) | undefined;
-  const stop = async (): Promise<void> => {
-    membership?.stop();
-    backups?.stop();
-    endHealth?.();
-    if (await node?.handOver()) await sessions?.gone(bounds.sessionsFollowMs);
-    node?.stop();
-    httpServer.close();
-    httpServer.closeAllConnections();
-    ports.close();
-    framed?.close();
-    etcd?.gateway.closeAllConnections();
-    await console?.close();
-    await Promise.all([shutdown(clientServer), shutdown(peerServer), etcd && shutdown(etcd.grpc)]);
-  };
-  /**
-   * Stops what runs, then tidies up. If this fails as well, on a full disk for example, that must not hide
-   * why the start failed.
-   */
-  const cleanUp = async (tidy: () => void): Promise<void> => {
+      ports.http,
+    );
+    ports.guardHttp(this.#http);
+  }
+
+  async start(): Promise<void> {
+    const { options, logger, ports } = this.#parts;
+    const directory = this.#directory;
     try {
-      await stop();
-      tidy();
+      await listenHttp(this.#http, options.httpListen);
+      const stored = await establishIdentity(directory, this.#known, options, logger, ports.clients.dialling);
+      const identity = started(stored);
+      const node = this.#openNode(identity);
+      noteStart(directory, stored, identity);
+      if (this.#known === undefined) this.#created = identity;
+      const clients = this.#buildServices(node, identity);
+      await this.#listenForPeers(node);
+      await clients.listen();
+      warnOfOpenPorts(options, logger, clients.operations.state.auth.isOn);
+      this.#joinCluster(node, identity);
+      regainAdministration(node, options.dataDir, clients.guard.audit, logger);
+      const { clientListen: client, peerListen: peer } = options;
+      logger.info({ version: VERSION, client, peer, clusterId: identity.clusterId }, "serving");
     } catch (error) {
-      logger.warn({ err: error }, "could not clean up completely after the failed start");
+      await this.#cleanUp(() => {
+        if (this.#created !== undefined) takeBack(directory, this.#created);
+        if (!this.#directoryExisted && readdirSync(directory.path).length === 0) rmdirSync(directory.path);
+      });
+      throw error;
     }
+  }
+
+  readonly stop = async (): Promise<void> => {
+    this.#membership?.stop();
+    this.#backups?.stop();
+    this.#clients?.endHealth();
+    if (await this.#node?.handOver()) await this.#clients?.sessions.gone(bounds.sessionsFollowMs);
+    this.#node?.stop();
+    this.#http.close();
+    this.#http.closeAllConnections();
+    this.#parts.ports.close();
+    this.#frames?.close();
+    await Promise.all([this.#clients?.close(), shutdown(this.#peerServer)]);
   };
-  try {
-    await listenHttp(httpServer, options.httpListen);
-    const read = await establishIdentity(directory, known, options, logger, ports.clients.dialling);
-    const identity = started(read);
-    const setting = {
-      options: { ...nodeOptions(options, identity), heap },
-      directory,
-      storage,
-      logger,
-      onFatal,
-      tracer,
-    };
-    const opened = openNode(setting);
-    node = opened;
-    names.lookUp = (id) => opened.memberName(id);
-    names.term = () => opened.status.term;
-    noteStart(directory, read, identity);
-    if (known === undefined) made = identity;
-    const usesFrames = options.peerFrames === "on";
-    const frames = addPeerServices(peerServer, node, logger, usesFrames);
-    framed = frames;
-    const audit = auditSink === undefined ? undefined : new Audit(auditSink, () => opened.name);
-    const requestLog = requestLogOf(options, opened, logger);
-    const operations = new Operations(node, bounds.minRevisionWaitMs, { audit, tracer, requestLog });
-    const callers = new Callers(node, options, issuer);
-    const told = {
-      clusterId: identity.clusterId,
+
+  #openNode(identity: Identity): Node {
+    const { options, heap, storage, logger, onFatal, tracer, names } = this.#parts;
+    const setting = { directory: this.#directory, storage, logger, onFatal, tracer };
+    const node = openNode({ ...setting, options: { ...nodeOptions(options, identity), heap } });
+    this.#node = node;
+    if (names !== undefined) {
+      names.lookUp = (id) => node.memberName(id);
+      names.term = () => node.status.term;
+    }
+    return node;
+  }
+
+  #buildServices(node: Node, { clusterId }: Identity): ClientServices {
+    const { options, logger, ports, auditSink, issuer, tracer, logLevels, turns, backUp } = this.#parts;
+    const identity = {
+      clusterId,
       version: VERSION,
       clientEndpoint: options.clientAdvertise,
-      reported: () => measured,
+      reported: () => this.#measured,
       logLevels,
     };
-    const guard = new Guard(callers, node, audit);
-    const accounts = new Accounts(node);
-    const served = { node, operations, guard, accounts };
-    const calls = new InProcessCalls();
-    const services = alsoInProcess(clientServer, calls);
-    const { open, streamWatches } = addClientServices(services, served, told, logger);
-    sessions = open;
-    endHealth = addPublicServices(clientServer, opened);
-    backups = backUp?.(node);
-    console = new ConsoleOpening({
+    const clients = new ClientServices({
       node,
-      calls,
-      operations,
-      guard,
-      clusterId: identity.clusterId,
-      auditLog: options.auditLog,
-      dialling: ports.clients.dialling,
-      mode: options.console,
-      ...clientRestrictions(options),
-      hosts: new Set([hostOf(options.clientAdvertise), options.httpListen.host, ...options.consoleHosts]),
+      options,
+      logger,
+      port: ports.clients,
+      identity,
+      auditSink,
+      issuer,
+      tracer,
     });
-    measured = {
+    const { operations, guard, sessions, streamWatches } = clients;
+    this.#clients = clients;
+    this.#backups = backUp?.(node);
+    this.#measured = {
       version: VERSION,
       node,
       timing: node.peerCalls.admission.timing,
       operations: operations.observers.meter,
       refusedConnections: ports.refusedConnections,
       refusedCalls: guard.refused,
-      refusedByLimits: callers.limiters.refused,
-      sessions: () => open.count,
+      refusedByLimits: guard.callers.limiters.refused,
+      sessions: () => sessions.count,
       certificateExpiries: () => ports.expiries(),
       auditSink,
-      isConsoleExposed: () => exposesKeys(options, opened.machine.auth.isOn),
+      isConsoleExposed: () => exposesKeys(options, operations.state.auth.isOn),
       filesOf: (port: string) => ports.filesOf(port),
       streamWatches,
       tracer,
       turns,
-      backups,
+      backups: this.#backups,
     };
-    await listenGrpc(peerServer, ports.peers, options.peerListen, "--peer-listen", {
+    return clients;
+  }
+
+  async #listenForPeers(node: Node): Promise<void> {
+    const { options, logger, ports } = this.#parts;
+    const usesFrames = options.peerFrames === "on";
+    const frames = addPeerServices(this.#peerServer, node, logger, usesFrames);
+    this.#frames = frames;
+    await listenGrpc(this.#peerServer, ports.peers, options.peerListen, "--peer-listen", {
       frames: (socket) => (usesFrames ? frames.serve(socket) : socket.destroy()),
     });
-    await listenGrpc(clientServer, ports.clients, options.clientListen, "--client-listen");
-    if (options.etcdListen !== undefined) {
-      const { clusterId } = identity;
-      const { createEtcdApi } = await import("./api/etcd/etcd-services.js");
-      const { requestedBackups } = await import("./backup/requested-backup.js");
-      const beginBackup = requestedBackups(node);
-      etcd = createEtcdApi(clientServerOptions, { ...served, beginBackup, clusterId, options });
-      await listenGrpc(etcd.grpc, ports.clients, options.etcdListen, "--etcd-listen", { http: etcd.gateway });
-    }
-    warnOfOpenPorts(options, logger, node.machine.auth.isOn);
-    const dialling = usesFrames ? ports.peers.dialling : withoutFrames(ports.peers.dialling);
-    membership = new NodeStartup(node, identity, directory, logger, dialling);
-    membership.begin().catch(async (error: unknown) => {
-      // Refused before it took part: the directory is left as it was found, for whatever the operator does
-      // next.
+  }
+
+  #joinCluster(node: Node, identity: Identity): void {
+    const { options, logger, ports, onFatal } = this.#parts;
+    const dialling = options.peerFrames === "on" ? ports.peers.dialling : withoutFrames(ports.peers.dialling);
+    this.#membership = new NodeStartup(node, identity, this.#directory, logger, dialling);
+    this.#membership.begin().catch(async (error: unknown) => {
+      // The cluster rejected the node before it took part, so the directory is left as it was found.
       if (error instanceof UnusableDataDirectory && identity.standing === "fresh") {
-        await cleanUp(() => emptyDataDirectory(directory, identity));
+        await this.#cleanUp(() => emptyDataDirectory(this.#directory, identity));
       }
       onFatal(error);
     });
-    regainAdministration(node, options.dataDir, audit, logger);
-    const { clusterId } = identity;
-    const { clientListen: client, peerListen: peer } = options;
-    logger.info({ version: VERSION, client, peer, clusterId }, "serving");
-    return { stop };
-  } catch (error) {
-    await cleanUp(() => {
-      if (made !== undefined) takeBack(directory, made);
-      if (!wasThere && readdirSync(directory.path).length === 0) rmdirSync(directory.path);
-    });
-    throw error;
+  }
+
+  /**
+   * Stops what runs, then tidies up. If this fails as well, on a full disk for example, that must not hide
+   * why the start failed.
+   */
+  async #cleanUp(tidy: () => void): Promise<void> {
+    try {
+      await this.stop();
+      tidy();
+    } catch (error) {
+      this.#parts.logger.warn({ err: error }, "could not clean up completely after the failed start");
+    }
   }
 }
 
@@ -300,11 +302,6 @@ function nodeOptions(options: ServerOptions, identity: Identity): NodeOptions {
     clientEndpoint: options.clientAdvertise,
     commandFormat: options.commandFormat ?? COMMAND_FORMAT,
   };
-}
-
-function requestLogOf({ slowRequestMs: thresholdMs }: ServerOptions, node: Node, logger: Logger): RequestLog {
-  const bound = thresholdMs === 0 ? Number.POSITIVE_INFINITY : thresholdMs;
-  return new RequestLog({ thresholdMs: bound, logger, settling: () => node.settling });
 }
 
 function addPeerServices(server: GrpcServer, node: Node, logger: Logger, usesFrames: boolean): FramedService {
@@ -341,14 +338,6 @@ function openNode(setting: NodeSetting): Node {
     );
   }
 }
-
-const clientServerOptions = {
-  "grpc.enable_channelz": 0,
-  "grpc.max_receive_message_length": bounds.grpcMessageBytesMax,
-  "grpc.max_send_message_length": bounds.grpcMessageBytesMax,
-  "grpc.keepalive_time_ms": 30_000,
-  "grpc.keepalive_timeout_ms": 10_000,
-} as const;
 
 /**
  * Warns at each start of what anybody who reaches this machine can do, and of an address that clients cannot

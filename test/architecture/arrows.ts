@@ -61,7 +61,7 @@ export const serverFolders: ReadonlyMap<string, readonly string[]> = new Map([
     ["api/grpc", "operations", "node", "codec", "state-machine", "raft", "options", "bounds", "version"],
   ],
   ["api/etcd", ["api/grpc", "backup", "operations", "node", "codec", "state-machine", "options", "bounds"]],
-  ["api/console", ["api/grpc", "operations", "node", "state-machine", "transport", "bounds"]],
+  ["api/console", ["api/native", "operations", "codec", "state-machine", "transport", "bounds"]],
   ["options", ["version"]],
   ["bounds", []],
   ["version", []],

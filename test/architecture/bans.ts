@@ -31,6 +31,7 @@ const nodeInternals: ReadonlyMap<string, string> = new Map([
   ["submit", "add a method to Operations"],
   ["submitBody", "add a method to Operations"],
   ["administer", "call operations.cluster.changeMembers"],
+  ["audit", "serve the call through Guard or Operations, which audit it"],
   ["Node", "take a NodeInfo, and reach the state and the log through Operations"],
 ]);
 
@@ -57,17 +58,24 @@ export function banViolations(file: SourceFile): Violation[] {
     ...tokens.filter(({ kind }) => kind === "comment").flatMap(commentProblems),
     ...code.flatMap((token, at) => codeProblems(code, token, at)),
     ...(isPure(file.path) ? code.flatMap((token, at) => purityProblems(code, token, at)) : []),
-    ...(isApi(file.path) ? code.flatMap(apiProblems) : []),
+    ...(isApi(file.path) ? code.flatMap((token, at) => apiProblems(code, token, at)) : []),
   ].map((problem) => ({ path: file.path, ...problem }));
 }
 
 type Problem = Omit<Violation, "path">;
 
 function isApi(path: string): boolean {
-  return path.startsWith("server/src/api/etcd/") && !isTestFile(path);
+  return path.startsWith("server/src/api/") && !isTestFile(path);
 }
 
-function apiProblems({ kind, text, line }: Token): Problem[] {
+function apiProblems(code: readonly Token[], { kind, text, line }: Token, at: number): Problem[] {
+  // Not uses: a key in an object literal, and the protocol's message in `Node as WireNode`.
+  if (
+    code[at + 1]?.text === (text === "Node" ? "as" : ":") &&
+    (text === "Node" || text === "audit") &&
+    code[at - 1]?.text !== "."
+  )
+    return [];
   const instead = kind === "word" ? nodeInternals.get(text) : undefined;
   return instead === undefined ? [] : [{ line, message: `uses ${text}: an API only translates; ${instead}` }];
 }

@@ -16,6 +16,7 @@ import { establishIdentity, knownIdentity, noteStart, started } from "./bootstra
 import type { Failure } from "./failure.js";
 import { Node } from "./node.js";
 import { NodeStartup } from "./node-startup.js";
+import { sessionless } from "./requests/proposals.js";
 
 const logger = pino({ level: "silent" });
 let folder: string;
@@ -65,7 +66,7 @@ async function start(flags: readonly string[] = [], directory = openDataDirector
 }
 
 function submit(node: Node, body: CommandBody): Promise<Result | Failure> {
-  return new Promise((resolve) => node.submitBody(body, undefined, resolve));
+  return new Promise((resolve) => node.submit(sessionless(body), resolve));
 }
 
 /** Resolves when the node leads and serves. */
@@ -170,7 +171,7 @@ it("does nothing more after an error that it must not survive, and tells it once
   node.machine.begin = () => {
     throw broken;
   };
-  node.submitBody(put("/a", "1"), undefined, () => undefined);
+  node.submit(sessionless(put("/a", "1")), () => undefined);
   while (fatal.length === 0) await new Promise((resolve) => setImmediate(resolve));
   expect(await submit(node, put("/a", "2"))).toMatchObject({ code: "UNAVAILABLE" });
   node.peerCalls.disowned("told after the end");

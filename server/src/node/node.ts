@@ -1,7 +1,7 @@
 import { bounds } from "../bounds.js";
 import { decodeBatch } from "../codec/command-codec.js";
 import type { FollowerStatus, LogEntry, Outgoing, Persist, Raft, RaftStatus, Ready } from "../raft/index.js";
-import type { Command, CommandBody, Fence, LeaseId, StateMachine } from "../state-machine/index.js";
+import type { Command, LeaseId, StateMachine } from "../state-machine/index.js";
 import type { Peers } from "../transport/peers.js";
 import { assemble, type NodeAssembly, type NodeSetting } from "./assembly.js";
 import { Durations } from "./durations.js";
@@ -320,11 +320,6 @@ export class Node {
   /** The batch whose callers are being answered right now: see {@link Proposals.settling}. */
   get settling(): SettledBatch | undefined {
     return this.#parts.proposals.settling;
-  }
-
-  /** A mutation outside any session. */
-  submitBody(body: CommandBody, fence: Fence | undefined, done: Done): void {
-    this.#parts.requests.submitBody(body, fence, done);
   }
 
   /**

@@ -1,8 +1,10 @@
 import { bounds } from "../bounds.js";
 import type { Node } from "../node/node.js";
+import { type Done as Submitted, sessionless } from "../node/requests/proposals.js";
 import type { Tracer } from "../node/traces/tracer.js";
 import type { WatchSpec } from "../node/watches/watch.js";
 import type {
+  Change,
   Fence,
   HistoryRange,
   Key,
@@ -19,6 +21,7 @@ import { type Done, InFlightOperation, type Observers } from "./in-flight-operat
 import { type KeptAlive, keepAlive } from "./leases/keep-alive.js";
 import { type LeaseState, leaseState } from "./leases/lease-state.js";
 import { findLeases, type LeasesPage } from "./leases/leases-page.js";
+import { remainingTimes } from "./leases/remaining-times.js";
 import { Mutations } from "./mutations.js";
 import type { Audit } from "./observers/audit.js";
 import { OperationMeter } from "./observers/operation-meter.js";
@@ -36,9 +39,12 @@ import { type Freshness, KeyReads } from "./reads/key-reads.js";
 import { ReadPace } from "./reads/read-pace.js";
 import { type SubtreeStat, statSubtree } from "./reads/subtree-walk.js";
 import { readingWhole } from "./reads/whole-read.js";
+import { type OutcomeQuery, queryOutcome } from "./sessions/outcome-query.js";
+import { SessionOpening, type SessionOpeningParts } from "./sessions/session-opening.js";
 import { StateReader } from "./state-reader.js";
 import { ClientWatches, type WatchNode, type WatchStream } from "./watches/client-watches.js";
 import { nextChange } from "./watches/next-change.js";
+import { replay } from "./watches/replay.js";
 import type { WatchAccess } from "./watches/watch-access.js";
 
 /** The parts of a node that operations need. */
@@ -139,22 +145,28 @@ export class Operations {
   /** The changes of one key that are still known: at most `limit`, 0 for as many as fit in one answer. */
   history(origin: Origin, range: HistoryRange, limit: number, done: Done<HistoryPage>): void {
     const { client } = origin;
-    this.#ask(operationCalls.history, { kind: "history", key: range.key }, origin, done, (operation) => {
-      const answer = (): void => {
-        const { machine } = this.#node;
-        const scope = { key: range.key, recursive: false };
-        operation.end(
-          machine.auth.refusalOfScope(client.user, "read", scope) ?? historyPage(machine, range, limit),
-        );
-      };
-      this.pace.make(answer, (failure) => operation.end(failure), client);
-    });
+    this.#afterReadIndex(
+      operationCalls.history,
+      { kind: "history", key: range.key },
+      origin,
+      done,
+      (operation) => {
+        const answer = (): void => {
+          const { machine } = this.#node;
+          const scope = { key: range.key, recursive: false };
+          operation.end(
+            machine.auth.refusalOfScope(client.user, "read", scope) ?? historyPage(machine, range, limit),
+          );
+        };
+        this.pace.make(answer, (failure) => operation.end(failure), client);
+      },
+    );
   }
 
   /** How many keys and bytes a subtree has; "" for all there are. */
   stat(origin: Origin, key: Key, done: Done<SubtreeSpace>): void {
     const { client } = origin;
-    this.#ask(operationCalls.stat, { kind: "stat", key }, origin, done, (operation) => {
+    this.#afterReadIndex(operationCalls.stat, { kind: "stat", key }, origin, done, (operation) => {
       const { auth } = this.#node.machine;
       const refusal = auth.refusalOfScope(client.user, "list", { key, recursive: true });
       if (refusal !== undefined) {
@@ -176,7 +188,7 @@ export class Operations {
 
   /** The leases that the client may use: at most `limit` of those after the id `after`. */
   leases(origin: Origin, after: LeaseId, limit: number, done: Done<LeasesPage>): void {
-    this.#ask(operationCalls.leases, { kind: "leases" }, origin, done, (operation) =>
+    this.#afterReadIndex(operationCalls.leases, { kind: "leases" }, origin, done, (operation) =>
       findLeases(this.#node, this.pace, origin.client, after, limit, (outcome) => operation.end(outcome)),
     );
   }
@@ -209,6 +221,31 @@ export class Operations {
     });
   }
 
+  /** See {@link remainingTimes}. */
+  remainingTimes({ leases }: LeasesPage): Promise<number[]> {
+    return remainingTimes(this.#node, leases);
+  }
+
+  /** Prepares to open or resume the session of a stream. */
+  sessionOpening(parts: SessionOpeningParts): SessionOpening {
+    return new SessionOpening(this.#node, this.observers.audit, parts);
+  }
+
+  /** Ends a session, on behalf of the stream that opened or resumed it. */
+  closeSession(id: number, done: Submitted): void {
+    this.#node.submit(sessionless({ kind: "revoke", lease: id }), done);
+  }
+
+  /** See {@link queryOutcome}. */
+  queryOutcome(query: OutcomeQuery, done: Submitted, rejected: (problem: Problem) => void): void {
+    queryOutcome(this.#node, query, done, rejected);
+  }
+
+  /** See {@link replay}. */
+  replay(spec: WatchSpec, from: number, each: (changes: readonly Change[]) => void): Promise<void> {
+    return replay(this.#node, spec, from, each);
+  }
+
   /** Opens the watches of a stream. */
   watches(access: WatchAccess, stream: WatchStream): ClientWatches {
     return new ClientWatches({ node: this.#node, access, pace: this.pace, stream });
@@ -237,7 +274,7 @@ export class Operations {
    * Begins an operation and calls `answer` once this node's state has everything that was acknowledged
    * before.
    */
-  #ask<Response extends Outcome>(
+  #afterReadIndex<Response extends Outcome>(
     call: OperationCall,
     request: OperationRequest,
     origin: Origin,

@@ -13,12 +13,12 @@ export const historyMutations: readonly Mutation[] = [
     tests: ["server/src/api/native/streams.test.ts"],
     edits: [
       {
-        file: "server/src/api/native/session-opening.ts",
+        file: "server/src/operations/sessions/session-opening.ts",
         find: "    node.read((failure) => {\n",
         replace: "    const lost = this.#problemOfRevisions();\n    node.read((failure) => {\n",
       },
       {
-        file: "server/src/api/native/session-opening.ts",
+        file: "server/src/operations/sessions/session-opening.ts",
         find: "      const lost = failure === undefined ? this.#problemOfRevisions() : undefined;\n",
         replace: "",
       },

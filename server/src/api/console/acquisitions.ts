@@ -1,7 +1,10 @@
 import type { JsonObject } from "@bufbuild/protobuf";
 import { parseSequentialPath, queueAt } from "@quorate/common/recipes/lock-queues";
-import { type Ask, each, numberIn, objectsIn, textIn } from "./ask.js";
+import type { StateReader } from "../../operations/state-reader.js";
+import type { Reader } from "./console-client.js";
 import { hadEtcdContender } from "./held-entries.js";
+import { textIn } from "./json-request.js";
+import { each } from "./pacing.js";
 
 /** Holders in one answer: each takes up to some thirty short reads. */
 const HOLDERS_MAX = 200;
@@ -10,14 +13,17 @@ const HOLDERS_MAX = 200;
  * The revisions at which the holders at these places in the queues of locks or elections got them: that of
  * the place itself, or that at which the last one before it left. 0 where that is not known.
  */
-export async function acquisitions({ paths }: JsonObject, ask: Ask): Promise<JsonObject> {
-  const { revision, compactedRevision } = await ask("Cluster/status", {});
-  const [oldest, newest] = [numberIn(compactedRevision), numberIn(revision)];
+export async function acquisitions(
+  { paths }: JsonObject,
+  reader: Reader,
+  state: Pick<StateReader, "afterApply">,
+): Promise<JsonObject> {
+  const [oldest, newest] = await state.afterApply((view) => [view.compactedRevision, view.revision] as const);
   const places = Array.isArray(paths) ? paths.slice(0, HOLDERS_MAX) : [];
-  return { revisions: await each(places, (path) => acquired(textIn(path), oldest, newest, ask)) };
+  return { revisions: await each(places, (path) => acquired(textIn(path), oldest, newest, reader)) };
 }
 
-async function acquired(path: string, oldest: number, newest: number, ask: Ask): Promise<number> {
+async function acquired(path: string, oldest: number, newest: number, reader: Reader): Promise<number> {
   const entry = parseSequentialPath(path);
   if (entry === undefined || entry.revision < oldest) return 0;
   const { directory: queue, revision: created } = entry;
@@ -26,10 +32,10 @@ async function acquired(path: string, oldest: number, newest: number, ask: Ask):
   if (kind === "held") return created;
   if (kind === "read" || kind === "write") return 0;
   // The search below compares names, and those of etcd clients do not show their order.
-  if (await hadEtcdContender(queue, created, ask)) return 0;
+  if (await hadEtcdContender(queue, created, reader)) return 0;
   const isFirst = async (revision: number): Promise<boolean> => {
-    const { nodes } = await ask("KV/list", { path: queue, revision, keysOnly: true, limit: 1 });
-    return objectsIn(nodes)[0]?.path === path;
+    const { nodes } = await reader.list(queue, { revision, keysOnly: true, limit: 1 });
+    return nodes[0]?.path === path;
   };
   let waited = created;
   if (await isFirst(waited)) return waited;

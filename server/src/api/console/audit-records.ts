@@ -1,7 +1,7 @@
 import { open, stat } from "node:fs/promises";
 import type { JsonObject } from "@bufbuild/protobuf";
 import { RequestError } from "../../operations/errors.js";
-import { numberIn, objectIn, textIn } from "./ask.js";
+import { numberIn, objectIn, textIn } from "./json-request.js";
 
 /** Bytes read in one step, and for one answer: some tens of milliseconds. */
 const STEP_BYTES = 262_144;

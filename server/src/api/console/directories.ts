@@ -1,5 +1,5 @@
 import type { JsonObject } from "@bufbuild/protobuf";
-import { type Ask, objectsIn, textIn } from "./ask.js";
+import type { Reader } from "./console-client.js";
 
 /** Directories looked into for one answer, and children of each. */
 const DIRECTORIES_MAX = 300;
@@ -19,38 +19,47 @@ export interface Child {
  * Tells what a directory with these children is; undefined if it is nothing that is looked for, and may have
  * such below it.
  */
-export type Look = (path: string, children: readonly Child[]) => Promise<JsonObject | undefined>;
+export type Recognizer = (path: string, children: readonly Child[]) => Promise<JsonObject | undefined>;
 
 /**
  * Finds directories at and below `path` that are something, by their children: only names are read. `isAll`
  * is false if there may be more.
  */
-export async function findDirectories(path: string, ask: Ask, look: Look): Promise<JsonObject> {
+export async function findDirectories(
+  path: string,
+  reader: Reader,
+  recognize: Recognizer,
+): Promise<JsonObject> {
   const waiting = [path || "/"];
   const found: JsonObject[] = [];
   let isAll = true;
   for (let looked = 0; waiting.length > 0; looked += 1) {
     if (looked === DIRECTORIES_MAX) return { found, isAll: false };
     const directory = waiting.shift() ?? "/";
-    const { children, more } = await childrenOf(directory, ask);
+    const { children, more } = await childrenOf(directory, reader);
     isAll &&= !more;
-    const something = children.length === 0 ? undefined : await look(directory, children);
+    const something = children.length === 0 ? undefined : await recognize(directory, children);
     if (something !== undefined) found.push(something);
     else waiting.push(...children.filter((child) => child.isDirectory).map((child) => child.path));
   }
   return { found, isAll };
 }
 
-async function childrenOf(path: string, ask: Ask): Promise<{ children: Child[]; more: boolean }> {
-  const { nodes, more = false } = await ask("KV/children", { path, limit: CHILDREN_MAX });
-  const children = objectsIn(nodes).map(({ path: child, ...is }) => ({
-    path: textIn(child),
-    name: nameOf(textIn(child)),
-    isKey: is.isKey === true,
-    isLeased: is.isLeased === true,
-    isDirectory: is.isDirectory === true,
+async function childrenOf(path: string, reader: Reader): Promise<{ children: Child[]; more: boolean }> {
+  const { nodes, more } = await reader.list(path, { limit: CHILDREN_MAX, keysOnly: true, uncounted: true });
+  const children = nodes.map(({ path: child, entry, childCount }) => ({
+    path: child,
+    name: nameOf(child),
+    isKey: entry !== undefined,
+    isLeased: entry !== undefined && entry.lease !== 0,
+    isDirectory: childCount > 0,
   }));
-  return { children, more: more === true };
+  return { children, more };
+}
+
+/** The directory of a path; "/" for that of the first level. */
+export function directoryOf(path: string): string {
+  return path.slice(0, path.lastIndexOf("/")) || "/";
 }
 
 /** The last segment of a path. */

@@ -1,4 +1,3 @@
-import type { JsonObject } from "@bufbuild/protobuf";
 import {
   etcdStart,
   innerQueues,
@@ -12,7 +11,11 @@ import {
 import { isClaim } from "@quorate/common/recipes/message-queues";
 import { groupOfWorker, parsePartitionLock } from "@quorate/common/recipes/partition-groups";
 import { RequestError } from "../../operations/errors.js";
-import { type Ask, directoryOf, each, numberIn, objectIn, objectsIn, textIn } from "./ask.js";
+import { pathOf } from "../../operations/path.js";
+import type { Entry } from "../../state-machine/index.js";
+import type { Reader } from "./console-client.js";
+import { directoryOf } from "./directories.js";
+import { each } from "./pacing.js";
 
 /** Keys that are read of one directory at once: the first in the queue of a lock are who holds it. */
 const DIRECTORY_KEYS_MAX = 1_000;
@@ -27,16 +30,16 @@ const beside: Readonly<Record<string, readonly string[]>> = {
 };
 
 /** What leased keys at these paths say, for one of the purposes of `holdings`. */
-export async function heldEntries(of: string, paths: readonly string[], ask: Ask): Promise<JsonObject[]> {
+export async function heldEntries(of: string, paths: readonly string[], reader: Reader): Promise<Entry[]> {
   switch (of) {
     case "":
       return [];
     case "locks":
-      return await inQueues(paths, ask);
+      return await inQueues(paths, reader);
     case "services":
       return await together(
         paths.filter((path) => parseSequentialPath(path) === undefined),
-        ask,
+        reader,
       );
     default:
       throw new RequestError("INVALID_ARGUMENT", `of must be "locks" or "services"`);
@@ -47,7 +50,7 @@ export async function heldEntries(of: string, paths: readonly string[], ask: Ask
  * All who hold or wait for the locks in whose queues these paths are: some may be on leases of other answers.
  * With them is who asks for the release of what these paths hold.
  */
-async function inQueues(paths: readonly string[], ask: Ask): Promise<JsonObject[]> {
+async function inQueues(paths: readonly string[], reader: Reader): Promise<Entry[]> {
   const groups = new Set(paths.flatMap((path) => groupOfWorker(path) ?? []));
   const queues = new Set<string>();
   const add = (lock: string, kind: string): void => {
@@ -62,64 +65,59 @@ async function inQueues(paths: readonly string[], ask: Ask): Promise<JsonObject[
     if (partition !== undefined && groups.has(partition.group)) continue;
     add(lock, kind);
   }
-  const candidates = await together(paths.filter(mayBeEtcdContender), ask);
+  const candidates = await together(paths.filter(mayBeEtcdContender), reader);
   for (const entry of candidates) {
     const position = queuePositionOf(queuedEntry(entry));
     if (position?.kind === "etcd") add(position.key, position.kind);
   }
-  const found = await each([...queues], (path) => contenders(path, ask));
+  const found = await each([...queues], (path) => contenders(path, reader));
   const requests = await together(
     paths.filter((path) => releaseRequestTarget(path) !== undefined),
-    ask,
+    reader,
   );
   return [...found.flat(), ...requests];
 }
 
 /** The first entries of the queue in a directory. */
-async function contenders(path: string, ask: Ask): Promise<JsonObject[]> {
-  const entries = await children(path, ask);
+async function contenders(path: string, reader: Reader): Promise<Entry[]> {
+  const entries = await children(path, reader);
   const isCutBeforeEtcd =
-    entries.length >= DIRECTORY_KEYS_MAX && textIn(entries.at(-1)?.path) < etcdStart(path);
-  if (isCutBeforeEtcd) entries.push(...(await children(path, ask, etcdStart(path))));
+    entries.length >= DIRECTORY_KEYS_MAX && pathOf(entries.at(-1)?.key ?? "") < etcdStart(path);
+  if (isCutBeforeEtcd) entries.push(...(await children(path, reader, etcdStart(path))));
   return entries.filter((entry) => queuePositionOf(queuedEntry(entry)) !== undefined);
 }
 
 /** Whether an etcd client was in the queue for a key at a revision. */
-export async function hadEtcdContender(key: string, revision: number, ask: Ask): Promise<boolean> {
-  const request = { path: key, revision, after: etcdStart(key), keysOnly: true, limit: DIRECTORY_KEYS_MAX };
-  const { nodes } = await ask("KV/list", request);
-  return objectsIn(nodes).some(
-    ({ entry }) => queuePositionOf(queuedEntry(objectIn(entry ?? {})))?.kind === "etcd",
+export async function hadEtcdContender(key: string, revision: number, reader: Reader): Promise<boolean> {
+  const options = { revision, after: etcdStart(key), keysOnly: true, limit: DIRECTORY_KEYS_MAX };
+  const { nodes } = await reader.list(key, options);
+  return nodes.some(
+    ({ entry }) => entry !== undefined && queuePositionOf(queuedEntry(entry))?.kind === "etcd",
   );
 }
 
-function queuedEntry({ path, createRevision, leaseId }: JsonObject): QueuedEntry {
-  return { path: textIn(path), createRevision: numberIn(createRevision), lease: textIn(leaseId ?? "0") };
+function queuedEntry({ key, createRevision, lease }: Entry): QueuedEntry {
+  return { path: pathOf(key), createRevision, lease: String(lease) };
 }
 
 /** The entries of these paths: those of one directory are read together. */
-async function together(paths: readonly string[], ask: Ask): Promise<JsonObject[]> {
+async function together(paths: readonly string[], reader: Reader): Promise<Entry[]> {
   const wanted = new Set(paths);
   const directories = new Map<string, number>();
   for (const path of wanted)
     directories.set(directoryOf(path), (directories.get(directoryOf(path)) ?? 0) + 1);
   const shared = [...directories].filter(([, keys]) => keys > 1);
-  const found = await each(shared, ([directory]) => children(directory, ask));
-  const entries = found.flat().filter(({ path }) => wanted.delete(textIn(path)));
-  const others = await each([...wanted], async (path) => {
-    const { entry } = await ask("KV/get", { path, consistency: "CONSISTENCY_SERIALIZABLE" }).catch(nothing);
-    return entry === undefined ? [] : [objectIn(entry)];
-  });
-  return [...entries, ...others.flat()];
+  const found = await each(shared, ([directory]) => children(directory, reader));
+  const entries = found.flat().filter(({ key }) => wanted.delete(pathOf(key)));
+  const others = await each([...wanted], (path) =>
+    reader.get(path, { serializable: true }).catch(() => undefined),
+  );
+  return [...entries, ...others.flatMap((entry) => entry ?? [])];
 }
 
 /** The first keys of a directory; none if the user may not read them. */
-async function children(path: string, ask: Ask, after = ""): Promise<JsonObject[]> {
-  const request = { path, after, limit: DIRECTORY_KEYS_MAX, consistency: "CONSISTENCY_SERIALIZABLE" };
-  const { nodes } = await ask("KV/list", request).catch(nothing);
-  return objectsIn(nodes).flatMap(({ entry }) => (entry === undefined ? [] : [objectIn(entry)]));
-}
-
-function nothing(): JsonObject {
-  return {};
+async function children(path: string, reader: Reader, after = ""): Promise<Entry[]> {
+  const options = { after, limit: DIRECTORY_KEYS_MAX, serializable: true };
+  const { nodes } = await reader.list(path, options).catch(() => ({ nodes: [] }));
+  return nodes.flatMap(({ entry }) => entry ?? []);
 }

@@ -1,9 +1,14 @@
 import type { IncomingMessage, ServerResponse } from "node:http";
-import type { JsonObject, JsonValue } from "@bufbuild/protobuf";
+import {
+  type DescMessage,
+  fromJson,
+  type JsonObject,
+  type JsonValue,
+  type MessageShape,
+} from "@bufbuild/protobuf";
 import { errorDefinitions } from "@quorate/proto";
 import { bounds } from "../../bounds.js";
 import { problemOf, RequestError } from "../../operations/errors.js";
-import { objectIn } from "./ask.js";
 
 /** Bytes of a request: the largest of the client port, as JSON writes them. */
 const BODY_BYTES_MAX = bounds.requestBytesMax * 1.5;
@@ -77,4 +82,33 @@ export function answerProblem(response: ServerResponse, thrown: unknown): void {
   answer(response, status, {
     error: { code, message, revision, ...(retryAfterMs === undefined ? {} : { retryAfterMs }) },
   });
+}
+
+/** The object that a page sent, or a field of one. */
+export function objectIn(value: JsonValue | undefined): JsonObject {
+  if (typeof value === "object" && value !== null && !Array.isArray(value)) return value;
+  throw new RequestError("INVALID_ARGUMENT", "the request must be a JSON object");
+}
+
+/** A text; "" where the field is missing. */
+export function textIn(value: JsonValue | undefined, name = "a field"): string {
+  if (value === undefined) return "";
+  if (typeof value === "string") return value;
+  throw new RequestError("INVALID_ARGUMENT", `${name} must be a text`);
+}
+
+/** A number, which may come as a text; 0 where the field is missing. */
+export function numberIn(value: JsonValue | undefined, name = "a field"): number {
+  const number = Number(value ?? 0);
+  if (Number.isSafeInteger(number) && number >= 0) return number;
+  throw new RequestError("INVALID_ARGUMENT", `${name} must be a whole number from 0`);
+}
+
+/** A message of the native API, from its JSON mapping. */
+export function messageIn<Desc extends DescMessage>(desc: Desc, given: JsonObject): MessageShape<Desc> {
+  try {
+    return fromJson(desc, given);
+  } catch (thrown) {
+    throw new RequestError("INVALID_ARGUMENT", thrown instanceof Error ? thrown.message : String(thrown));
+  }
 }

@@ -15,10 +15,9 @@ export class ConsoleOpening {
   constructor(settings: Omit<ConsoleSettings, "times">) {
     this.#settings = settings;
     const look = (): void => {
-      const { machine, readiness } = settings.node;
-      // What a node that starts reads from its log was made before. To know the revision in the middle of an
-      // entry would take the rest of it at once.
-      if (readiness.ready && machine.isWhole) this.#times.note(machine.revision, Date.now());
+      const { revision } = settings.operations.state;
+      // A starting node replays old entries, whose times are not the present.
+      if (settings.node.readiness.ready && revision !== undefined) this.#times.note(revision, Date.now());
     };
     this.#looking = setInterval(look, LOOK_MS).unref();
   }

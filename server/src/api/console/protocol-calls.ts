@@ -1,73 +1,55 @@
-import type { DescService, JsonObject } from "@bufbuild/protobuf";
+import type { DescMethodUnary, JsonObject } from "@bufbuild/protobuf";
 import { AuthService, ClusterService, KVService, LeaseService, SpaceService } from "@quorate/proto";
-import type { DescribedCall } from "./in-process-calls.js";
+import { calls } from "../native/calls.js";
+import { messageJson, pathOfMethod, type Reader } from "./console-client.js";
+import { messageIn } from "./json-request.js";
+
+const kv = KVService.method;
+const lease = LeaseService.method;
+const space = SpaceService.method;
+const cluster = ClusterService.method;
+const auth = AuthService.method;
 
 /**
- * The calls of the protocol that the page makes itself. Those that turn authentication on or off, and those
- * that give away hashes of secrets, are left to the command line.
+ * The methods of the native API that the page calls itself. Those that enable or disable authentication, and
+ * those that return hashes of secrets, are left to the command line.
  */
-const offered: readonly (readonly [DescService, readonly string[]])[] = [
-  [KVService, ["get", "list", "put", "delete", "txn", "history"]],
-  [LeaseService, ["leases", "timeToLive", "revoke"]],
-  [SpaceService, ["stat", "listQuotas", "setQuota"]],
-  [
-    ClusterService,
-    ["status", "report", "members", "addMember", "promoteMember", "removeMember", "transferLeadership"],
-  ],
-  [
-    AuthService,
-    [
-      ...["whoAmI", "login", "check", "setPassword"],
-      ...["listUsers", "setUser", "deleteUser", "listRoles", "setRole", "deleteRole"],
-      ...["listTokens", "createToken", "deleteToken"],
-    ],
-  ],
+const offered: readonly DescMethodUnary[] = [
+  ...[kv.get, kv.list, kv.put, kv.delete, kv.txn, kv.history],
+  ...[lease.leases, lease.timeToLive, lease.revoke],
+  ...[space.stat, space.listQuotas, space.setQuota],
+  ...[cluster.status, cluster.report, cluster.members],
+  ...[cluster.addMember, cluster.promoteMember, cluster.removeMember, cluster.transferLeadership],
+  ...[auth.whoAmI, auth.login, auth.check, auth.setPassword],
+  ...[auth.listUsers, auth.setUser, auth.deleteUser, auth.listRoles, auth.setRole, auth.deleteRole],
+  ...[auth.listTokens, auth.createToken, auth.deleteToken],
 ];
 
-/** By service and name, such as "KV/list". */
-const calls: ReadonlyMap<string, DescribedCall> = new Map(
-  offered.flatMap(([service, names]) =>
-    names.map((name) => {
-      const method = service.method[name];
-      if (method === undefined) throw new Error(`${service.typeName} has no call ${name}`);
-      const { input, output } = method;
-      const short = service.name.replace(/Service$/, "");
-      return [`${short}/${name}`, { path: `/${service.typeName}/${method.name}`, input, output }] as const;
-    }),
-  ),
+const byName: ReadonlyMap<string, DescMethodUnary> = new Map(
+  offered.map((desc) => [`${desc.parent.name.replace(/Service$/, "")}/${desc.localName}`, desc]),
 );
 
-/** Items in one answer to the page: some milliseconds to write as JSON. */
+/** Items in one response to the page: some milliseconds to write as JSON. */
 const ITEMS_MAX = 1_000;
 
-/** The request, with a limit where its call has one. */
-export function bounded({ input }: DescribedCall, request: JsonObject): JsonObject {
-  if (input.field.limit === undefined) return request;
-  const limit = Number(request.limit ?? 0);
-  return limit > 0 && limit <= ITEMS_MAX ? request : { ...request, limit: ITEMS_MAX };
+/** The method with a name such as "KV/list"; undefined if the console does not offer it. */
+export function protocolCall(name: string): DescMethodUnary | undefined {
+  return byName.get(name);
 }
 
-/** The call of that name; undefined if the console has none. */
-export function protocolCall(name: string): DescribedCall | undefined {
-  return calls.get(name);
+/** Calls a method with a request in JSON, which gets a limit where the method has one. */
+export async function callWithJson(
+  desc: DescMethodUnary,
+  given: JsonObject,
+  reader: Reader,
+): Promise<JsonObject> {
+  const limit = Number(given.limit ?? 0);
+  const isBounded = desc.input.field.limit === undefined || (limit > 0 && limit <= ITEMS_MAX);
+  const request = messageIn(desc.input, isBounded ? given : { ...given, limit: ITEMS_MAX });
+  return messageJson(desc.output, await reader.call(desc, request));
 }
 
-/** The calls that a read-only console permits. Signing in needs `Auth/login`. */
-const reading: ReadonlySet<string> = new Set([
-  ...[
-    "KV/get",
-    "KV/list",
-    "KV/history",
-    "Lease/leases",
-    "Lease/timeToLive",
-    "Space/stat",
-    "Space/listQuotas",
-  ],
-  ...["Cluster/status", "Cluster/report", "Cluster/members"],
-  ...["Auth/whoAmI", "Auth/login", "Auth/check", "Auth/listUsers", "Auth/listRoles", "Auth/listTokens"],
-]);
-
-/** Whether `name` is a call of the protocol that can change the cluster. */
-export function isChange(name: string): boolean {
-  return calls.has(name) && !reading.has(name);
+/** Whether a read-only console rejects a method. It permits `login`, which signing in needs. */
+export function isChange(desc: DescMethodUnary): boolean {
+  return desc !== auth.login && calls.get(pathOfMethod(desc))?.changes !== false;
 }

@@ -1,13 +1,17 @@
 import type { JsonObject } from "@bufbuild/protobuf";
 import { claimOf, parseLane, QueuePaths, queueDirectories } from "@quorate/common/recipes/message-queues";
-import { type Ask, each, numberIn, objectsIn, textIn } from "./ask.js";
+import type { Reader } from "./console-client.js";
 import { findDirectories, nameOf } from "./directories.js";
+import { textIn } from "./json-request.js";
+import { each } from "./pacing.js";
 
 /** Lanes of a queue that are counted. */
 const LANES_MAX = 200;
 /** Looks for claims in one answer, and messages of one lane that are looked at: receivers take the first. */
 const LOOKED_MAX = 2_000;
 const LANE_LOOKED_MAX = 500;
+
+const namesOnly = { keysOnly: true, uncounted: true };
 
 /** A directory, with how many children it has. */
 interface Counted {
@@ -20,35 +24,33 @@ interface Counted {
  * below QUEUE/messages, and those that failed too often below QUEUE/dead. Only names and counts are read,
  * never a message.
  */
-export function queues(request: JsonObject, ask: Ask): Promise<JsonObject> {
+export function queues(request: JsonObject, reader: Reader): Promise<JsonObject> {
   const looks = { left: LOOKED_MAX };
-  return findDirectories(textIn(request.path, "path"), ask, async (path, children) => {
+  return findDirectories(textIn(request.path, "path"), reader, async (path, children) => {
     if (!children.every(({ name }) => Object.hasOwn(queueDirectories, name))) return undefined;
     const paths = new QueuePaths(path);
-    const { children: parts } = await countedIn(path, ask);
+    const { children: parts } = await countedIn(path, reader);
     const dead = parts.find(({ name }) => name === queueDirectories.dead)?.children ?? 0;
-    const { children: lanes, more } = await countedIn(paths.messages, ask);
+    const { children: lanes, more } = await countedIn(paths.messages, reader);
     const counted = lanes.flatMap((lane) => countedLane(lane) ?? []);
     const sum = (isDelayed: boolean): number =>
       counted.reduce((all, lane) => all + (lane.isDelayed === isDelayed ? lane.messages : 0), 0);
     let received = 0;
     for (const { name, isDelayed } of counted) {
-      if (!isDelayed) received += await receivedIn(`${paths.messages}/${name}`, looks, ask);
+      if (!isDelayed) received += await receivedIn(`${paths.messages}/${name}`, looks, reader);
     }
     return { path, waiting: sum(false), received, delayed: sum(true), dead, more };
   });
 }
 
 /** How many messages of a lane have a claim. Leases would not tell: users see only their own. */
-async function receivedIn(lane: string, looks: { left: number }, ask: Ask): Promise<number> {
+async function receivedIn(lane: string, looks: { left: number }, reader: Reader): Promise<number> {
   if (looks.left <= 0) return 0;
-  const { nodes } = await ask("KV/children", { path: lane, limit: LANE_LOOKED_MAX });
-  const tried = objectsIn(nodes).filter(({ isDirectory }) => isDirectory === true);
+  const { nodes } = await reader.list(lane, { ...namesOnly, limit: LANE_LOOKED_MAX });
+  const tried = nodes.filter(({ childCount }) => childCount > 0);
   looks.left -= 1 + tried.length;
-  const claims = await each(tried, ({ path }) =>
-    ask("KV/children", { path: claimOf(textIn(path)), limit: 1 }),
-  );
-  return claims.filter((claim) => objectsIn(claim.nodes).length > 0).length;
+  const claims = await each(tried, ({ path }) => reader.list(claimOf(path), { ...namesOnly, limit: 1 }));
+  return claims.filter((claim) => claim.nodes.length > 0).length;
 }
 
 /** The messages in a lane; undefined for anything else. */
@@ -61,11 +63,11 @@ function countedLane({
   return { name, messages: children, isDelayed: lane.dueMs > Date.now() };
 }
 
-async function countedIn(path: string, ask: Ask): Promise<{ children: Counted[]; more: boolean }> {
-  const { nodes, more = false } = await ask("KV/list", { path, keysOnly: true, limit: LANES_MAX });
-  const children = objectsIn(nodes).map((node) => ({
-    name: nameOf(textIn(node.path)),
-    children: numberIn(node.childCount),
+async function countedIn(path: string, reader: Reader): Promise<{ children: Counted[]; more: boolean }> {
+  const { nodes, more } = await reader.list(path, { keysOnly: true, limit: LANES_MAX });
+  const children = nodes.map((node) => ({
+    name: nameOf(node.path),
+    children: node.childCount,
   }));
-  return { children, more: more === true };
+  return { children, more };
 }

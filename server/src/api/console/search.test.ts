@@ -1,26 +1,28 @@
 import type { JsonObject } from "@bufbuild/protobuf";
 import { expect, it } from "vitest";
-import type { Ask } from "./ask.js";
+import type { Reader } from "./console-client.js";
+import { entryAt, fakeReader } from "./reader.test-support.js";
 import { search } from "./search.js";
 
 /** Answers as a node with these keys, at most 1,000 in a list. */
-function nodeWith(keys: readonly string[]): Ask {
+function nodeWith(keys: readonly string[]): Reader {
   const sorted = [...keys].sort();
-  return async (call, { path = "/", after = "", limit = 0 }) => {
-    if (after !== "" && path !== "/" && !String(after).startsWith(`${path}/`)) throw new Error("not below");
-    if (call === "KV/get") return sorted.includes(String(path)) ? { entry: { path } } : {};
-    const below = sorted.filter((key) => (path === "/" || key.startsWith(`${path}/`)) && key > String(after));
-    const nodes = below.slice(0, Number(limit)).map((key) => ({ path: key }));
-    return { nodes, more: below.length > nodes.length };
-  };
+  return fakeReader({
+    get: (path) => (sorted.includes(path) ? entryAt(path) : undefined),
+    list: (path, { after = "", limit }) => {
+      if (after !== "" && path !== "/" && !after.startsWith(`${path}/`)) throw new Error("not below");
+      const below = sorted.filter((key) => (path === "/" || key.startsWith(`${path}/`)) && key > after);
+      return { nodes: below.slice(0, limit).map((key) => ({ path: key })), more: below.length > limit };
+    },
+  });
 }
 
 /** Searches on until nothing is left. */
-async function all(request: JsonObject, ask: Ask): Promise<{ found: unknown[]; answers: number }> {
+async function all(request: JsonObject, reader: Reader): Promise<{ found: unknown[]; answers: number }> {
   const found: unknown[] = [];
   let answers = 0;
   for (let after: JsonObject = {}; ; ) {
-    const answer = await search({ ...request, ...after }, ask);
+    const answer = await search({ ...request, ...after }, reader);
     found.push(...(answer.found as unknown[]));
     answers += 1;
     if (answer.after === undefined) return { found, answers };
@@ -31,23 +33,23 @@ async function all(request: JsonObject, ask: Ask): Promise<{ found: unknown[]; a
 const numbered = Array.from({ length: 45_000 }, (_, at) => `/data/${String(at).padStart(6, "0")}`);
 
 it("finds a part of a path, whatever its case, in answers that are bounded", async () => {
-  const ask = nodeWith([...numbered, "/data/x/Needle", "/data/000017/needle"]);
-  expect(await all({ text: "needle" }, ask)).toEqual({
+  const reader = nodeWith([...numbered, "/data/x/Needle", "/data/000017/needle"]);
+  expect(await all({ text: "needle" }, reader)).toEqual({
     found: ["/data/000017/needle", "/data/x/Needle"],
     answers: 3,
   });
-  const many = await all({ text: "0000" }, ask);
+  const many = await all({ text: "0000" }, reader);
   expect(many.found).toHaveLength(numbered.filter((key) => key.includes("0000")).length + 1);
 });
 
 it("finds what begins with a path without reading anything else", async () => {
-  const ask = nodeWith([...numbered, "/data", "/dat", "/other/a"]);
-  expect((await all({ text: "/data/00001" }, ask)).found).toHaveLength(10);
-  expect((await all({ text: "/dat" }, ask)).found).toHaveLength(45_002);
-  expect((await all({ text: "/other/" }, ask)).found).toEqual(["/other/a"]);
-  expect((await all({ text: "/other", path: "/data" }, ask)).found).toEqual([]);
-  expect((await all({ text: "/other", path: "/other" }, ask)).found).toEqual(["/other/a"]);
-  expect((await all({ text: "/other/", path: "/other" }, ask)).found).toEqual(["/other/a"]);
+  const reader = nodeWith([...numbered, "/data", "/dat", "/other/a"]);
+  expect((await all({ text: "/data/00001" }, reader)).found).toHaveLength(10);
+  expect((await all({ text: "/dat" }, reader)).found).toHaveLength(45_002);
+  expect((await all({ text: "/other/" }, reader)).found).toEqual(["/other/a"]);
+  expect((await all({ text: "/other", path: "/data" }, reader)).found).toEqual([]);
+  expect((await all({ text: "/other", path: "/other" }, reader)).found).toEqual(["/other/a"]);
+  expect((await all({ text: "/other/", path: "/other" }, reader)).found).toEqual(["/other/a"]);
 });
 
 it("refuses to search for nothing, or for too much", async () => {

@@ -1,7 +1,8 @@
 import type { JsonObject } from "@bufbuild/protobuf";
 import { BYTE_KEYS } from "../../operations/byte-keys.js";
 import { RequestError } from "../../operations/errors.js";
-import { type Ask, numberIn, objectIn, objectsIn, textIn } from "./ask.js";
+import type { Reader } from "./console-client.js";
+import { numberIn, textIn } from "./json-request.js";
 
 /**
  * Keys read for one answer, found or not: some tens of milliseconds of a node's time, in pages of
@@ -17,13 +18,13 @@ const TEXT_CHARACTERS_MAX = 256;
  * Finds the keys below `path` whose path contains `text`, whatever its case, or begins with it if that is a
  * path itself. An answer ends after so many keys, found or read: `after` is then where the next begins.
  */
-export async function search(request: JsonObject, ask: Ask): Promise<JsonObject> {
+export async function search(request: JsonObject, reader: Reader): Promise<JsonObject> {
   const path = textIn(request.path, "path") || "/";
   const text = textIn(request.text, "text");
   if (text === "" || text.length > TEXT_CHARACTERS_MAX) {
     throw new RequestError("INVALID_ARGUMENT", `search for 1 to ${TEXT_CHARACTERS_MAX} characters`);
   }
-  if (text.startsWith("/")) return beginning(path === BYTE_KEYS ? "/" : path, text, request, ask);
+  if (text.startsWith("/")) return beginning(path === BYTE_KEYS ? "/" : path, text, request, reader);
   const wanted = text.toLowerCase();
   const from = path === BYTE_KEYS ? 0 : path.length;
   const revision = numberIn(request.revision, "revision");
@@ -31,28 +32,31 @@ export async function search(request: JsonObject, ask: Ask): Promise<JsonObject>
   let after = textIn(request.after, "after");
   let searched = 0;
   while (searched < SEARCHED_KEYS_MAX) {
-    const page = await ask("KV/list", {
-      path,
+    const page = await reader.list(path, {
       recursive: true,
       keysOnly: true,
       limit: PAGE_KEYS,
       revision,
-      ...(after === "" ? {} : { after }),
+      after,
     });
-    const paths = objectsIn(page.nodes).map((node) => textIn(objectIn(node).path));
-    for (const key of paths) {
+    for (const { path: key } of page.nodes) {
       searched += 1;
       after = key;
       if (key.toLowerCase().includes(wanted, from)) found.push(key);
       if (found.length === FOUND_KEYS_MAX) return { found, searched, after };
     }
-    if (page.more !== true) return { found, searched };
+    if (!page.more) return { found, searched };
   }
   return { found, searched, after };
 }
 
 /** The keys that begin with a text: they follow each other, so no others are read. */
-async function beginning(path: string, text: string, request: JsonObject, ask: Ask): Promise<JsonObject> {
+async function beginning(
+  path: string,
+  text: string,
+  request: JsonObject,
+  reader: Reader,
+): Promise<JsonObject> {
   const revision = numberIn(request.revision, "revision");
   const begin = text.replace(/\/+$/, "");
   const isWithin = path === "/" || begin === path || begin.startsWith(`${path}/`);
@@ -60,22 +64,21 @@ async function beginning(path: string, text: string, request: JsonObject, ask: A
   const found: string[] = [];
   let after = textIn(request.after, "after");
   if (after === "" && isWithin && begin !== "" && !text.endsWith("/")) {
-    const { entry } = await ask("KV/get", { path: begin, revision });
+    const entry = await reader.get(begin, { revision });
     if (entry !== undefined) found.push(begin);
   }
   // The directory itself comes before what is listed of it.
   if (after === "" && isWithin && begin !== path) after = begin;
-  const { nodes, more } = await ask("KV/list", {
-    path,
+  const { nodes, more } = await reader.list(path, {
     recursive: true,
     keysOnly: true,
     limit: FOUND_KEYS_MAX,
     revision,
-    ...(after === "" ? {} : { after }),
+    after,
   });
-  const paths = objectsIn(nodes).map((node) => textIn(node.path));
+  const paths = nodes.map((node) => node.path);
   const matching = paths.filter((key) => key.startsWith(text));
   found.push(...matching);
-  const isLast = more !== true || matching.length < paths.length;
-  return { found, searched: paths.length, ...(isLast ? {} : { after: textIn(paths.at(-1)) }) };
+  const isLast = !more || matching.length < paths.length;
+  return { found, searched: paths.length, ...(isLast ? {} : { after: paths.at(-1) ?? "" }) };
 }

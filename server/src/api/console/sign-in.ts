@@ -1,20 +1,22 @@
 import type { JsonObject } from "@bufbuild/protobuf";
+import { AuthService } from "@quorate/proto";
 import { RequestError } from "../../operations/errors.js";
-import { type Ask, textIn } from "./ask.js";
+import type { Reader } from "./console-client.js";
+import { textIn } from "./json-request.js";
 
 /** Milliseconds for which a password opens the console: a working day. */
 const SIGNED_IN_MS = 12 * 3_600_000;
 
 /**
- * The token of whoever signs in, by name and password or with a token that works already. `askWith` asks with
- * that token.
+ * The token of whoever signs in, by name and password or with a token that works already. `readerWith` makes
+ * calls with that token.
  *
  * @throws RequestError
  */
 export async function signIn(
   request: JsonObject,
-  ask: Ask,
-  askWith: (token: string) => Ask,
+  reader: Reader,
+  readerWith: (token: string) => Reader,
 ): Promise<string | undefined> {
   const given = textIn(request.token, "token").trim();
   if (given !== "") {
@@ -24,14 +26,18 @@ export async function signIn(
         "a token has only letters, digits and signs, without spaces",
       );
     }
-    await askWith(given)("Auth/whoAmI", {});
+    await readerWith(given).call(AuthService.method.whoAmI, {});
     return given;
   }
   const user = textIn(request.user, "user");
   const password = textIn(request.password, "password");
-  const token = textIn((await ask("Auth/login", { user, password, ttlMs: SIGNED_IN_MS })).token);
+  const { token } = await reader.call(AuthService.method.login, {
+    user,
+    password,
+    ttlMs: BigInt(SIGNED_IN_MS),
+  });
   if (token === "") return undefined;
   // The browser may show the certificate of another user.
-  await askWith(token)("Auth/whoAmI", {});
+  await readerWith(token).call(AuthService.method.whoAmI, {});
   return token;
 }

@@ -1,20 +1,21 @@
 import { expect, it } from "vitest";
 import { RequestError } from "../../operations/errors.js";
-import type { Ask } from "./ask.js";
+import type { Reader } from "./console-client.js";
+import { fakeReader } from "./reader.test-support.js";
 import { sizes } from "./sizes.js";
 
 /** Answers as a node where "/" has so many children of 10 bytes, and no more than 200 fit in an answer. */
-const nodeWith =
-  (children: number): Ask =>
-  async (call, { path }) => {
-    if (call === "Space/stat") {
-      return path === "/"
-        ? { keys: String(children), bytes: String(10 * children) }
-        : { keys: "1", bytes: "10" };
-    }
-    const nodes = Array.from({ length: Math.min(children, 200) }, (_, at) => ({ path: `/${at}` }));
-    return { nodes, more: children > 200 };
-  };
+const nodeWith = (children: number, beforeStat = (): void => undefined): Reader =>
+  fakeReader({
+    stat: (path) => {
+      beforeStat();
+      return path === "/" ? { keys: children, bytes: 10 * children } : { keys: 1, bytes: 10 };
+    },
+    list: () => ({
+      nodes: Array.from({ length: Math.min(children, 200) }, (_, at) => ({ path: `/${at}` })),
+      more: children > 200,
+    }),
+  });
 
 it("measures what a directory has, part by part", async () => {
   const { others, ...whole } = await sizes({ path: "/" }, nodeWith(2));
@@ -39,11 +40,10 @@ it("takes what is too much to measure alone together", async () =>
 
 it("takes together what the user's rate leaves no time for, and stops asking", async () => {
   let calls = 0;
-  const ask: Ask = async (call, request) => {
-    if (++calls > 5) throw new RequestError("OVERLOADED", "too fast", 0, 500);
-    return await nodeWith(100)(call, request);
-  };
-  expect(await sizes({}, ask)).toMatchObject({
+  const reader = nodeWith(100, () => {
+    if (++calls > 4) throw new RequestError("OVERLOADED", "too fast", 0, 500);
+  });
+  expect(await sizes({}, reader)).toMatchObject({
     keys: 100,
     parts: [{ path: "/0" }, { path: "/1" }, { path: "/2" }],
     others: { keys: 97, bytes: 970 },

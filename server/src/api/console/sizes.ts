@@ -1,5 +1,9 @@
-import type { JsonObject } from "@bufbuild/protobuf";
-import { type Ask, each, isOverRate, numberIn, objectsIn, textIn } from "./ask.js";
+import { create, type JsonObject } from "@bufbuild/protobuf";
+import { QuotaSchema } from "@quorate/proto";
+import { toQuota } from "../native/space-service.js";
+import { messageJson, type Reader } from "./console-client.js";
+import { textIn } from "./json-request.js";
+import { each, isOverRate } from "./pacing.js";
 
 /** Children that are measured one by one; the others are one part. */
 const PARTS_MAX = 200;
@@ -8,19 +12,16 @@ const PARTS_MAX = 200;
  * What a subtree holds, and what each of its first children has of that. `others` are the later ones
  * together, and those for which the user's rate leaves no time.
  */
-export async function sizes(request: JsonObject, ask: Ask): Promise<JsonObject> {
+export async function sizes(request: JsonObject, reader: Reader): Promise<JsonObject> {
   const path = textIn(request.path, "path") || "/";
-  const { nodes, more = false } = await ask("KV/children", { path, limit: PARTS_MAX });
-  const all = await ask("Space/stat", { path });
+  const { nodes, more } = await reader.list(path, { keysOnly: true, uncounted: true, limit: PARTS_MAX });
+  const all = await reader.stat(path);
   let isCut = false;
-  const measured = await each(objectsIn(nodes), async ({ path: child, isDirectory = false }) => {
+  const measured = await each(nodes, async ({ path: child, childCount }) => {
     if (isCut) return [];
     try {
-      return {
-        path: textIn(child),
-        isDirectory,
-        ...usageOf(await ask("Space/stat", { path: textIn(child) })),
-      };
+      const { keys, bytes } = await reader.stat(child);
+      return { path: child, isDirectory: childCount > 0, keys, bytes };
     } catch (thrown) {
       if (!isOverRate(thrown)) throw thrown;
       isCut = true;
@@ -28,7 +29,7 @@ export async function sizes(request: JsonObject, ask: Ask): Promise<JsonObject> 
     }
   });
   const parts = measured.flat();
-  const { keys, bytes } = usageOf(all);
+  const { keys, bytes } = all;
   const sum = (of: "keys" | "bytes"): number => parts.reduce((total, part) => total + part[of], 0);
   const others = { keys: Math.max(0, keys - sum("keys")), bytes: Math.max(0, bytes - sum("bytes")) };
   return {
@@ -36,11 +37,9 @@ export async function sizes(request: JsonObject, ask: Ask): Promise<JsonObject> 
     keys,
     bytes,
     parts,
-    ...(more === true || isCut ? { others } : {}),
-    ...(all.quota === undefined ? {} : { quota: all.quota }),
+    ...(more || isCut ? { others } : {}),
+    ...(all.quota === undefined
+      ? {}
+      : { quota: messageJson(QuotaSchema, create(QuotaSchema, toQuota(all.quota))) }),
   };
-}
-
-function usageOf({ keys, bytes }: JsonObject): { readonly keys: number; readonly bytes: number } {
-  return { keys: numberIn(keys), bytes: numberIn(bytes) };
 }

@@ -1,10 +1,18 @@
-import { fromBinary, fromJson, type JsonObject, toBinary, toJson } from "@bufbuild/protobuf";
+import { create, type JsonObject } from "@bufbuild/protobuf";
 import { type Client, Metadata } from "@grpc/grpc-js";
-import { connectionProblem } from "@quorate/proto";
+import {
+  ClusterService,
+  codecOf,
+  connectionProblem,
+  LeaseService,
+  type LeasesRequest,
+  MemberSchema,
+  ReportResponseSchema,
+  StatusResponseSchema,
+} from "@quorate/proto";
 import type { Dialling } from "../../transport/dialling.js";
 import { dialledClient } from "../../transport/peer-link.js";
-import { type Ask, objectsIn, textIn } from "./ask.js";
-import { protocolCall } from "./protocol-calls.js";
+import { messageJson, pathOfMethod, type Reader } from "./console-client.js";
 
 /** Milliseconds that another node may take to answer. */
 const ANSWER_MS = 1_500;
@@ -25,60 +33,58 @@ export class Survey {
   async take(
     own: string,
     token: string | undefined,
-    ask: Ask,
+    reader: Reader,
     reports: "all" | "own" | "none",
   ): Promise<JsonObject> {
-    const members = objectsIn((await ask("Cluster/members", {})).members);
-    this.#forget(new Set(members.map(({ clientEndpoint }) => textIn(clientEndpoint))));
+    const { members } = await reader.call(ClusterService.method.members, {});
+    this.#forget(new Set(members.map(({ clientEndpoint }) => clientEndpoint)));
     const nodes = await Promise.all(
       members.map(async (member): Promise<JsonObject> => {
-        const endpoint = textIn(member.clientEndpoint);
-        if (endpoint === "") return { ...member, problem: "it has never joined" };
-        const asked = member.name === own ? ask : this.#askAt(endpoint, token);
+        const endpoint = member.clientEndpoint;
+        const described = messageJson(MemberSchema, member);
+        if (endpoint === "") return { ...described, problem: "it has never joined" };
+        const node = member.name === own ? reader : this.#remote(endpoint, token);
         const [status, report] = await Promise.allSettled([
-          asked("Cluster/status", {}),
+          node.call(ClusterService.method.status, {}),
           reports === "all" || (reports === "own" && member.name === own)
-            ? asked("Cluster/report", {})
+            ? node.call(ClusterService.method.report, {})
             : undefined,
         ]);
         return {
-          ...member,
+          ...described,
           ...(status.status === "fulfilled"
-            ? { status: status.value }
+            ? { status: messageJson(StatusResponseSchema, status.value) }
             : { problem: connectionProblem(messageOf(status.reason)) }),
-          ...(report.status === "fulfilled" && report.value !== undefined ? { report: report.value } : {}),
+          ...(report.status === "fulfilled" && report.value !== undefined
+            ? { report: messageJson(ReportResponseSchema, report.value) }
+            : {}),
         };
       }),
     );
     return { own, nodes };
   }
 
-  /**
-   * The clients of sessions, by session: each node knows those that it serves. Asks for the leases after the
-   * id `after`.
-   */
+  /** The client addresses of the sessions in one page of leases. Each node knows those that it serves. */
   async clients(
     own: string,
     token: string | undefined,
-    ask: Ask,
-    after: string,
-    limit: number,
-  ): Promise<ReadonlyMap<string, string>> {
-    const members = objectsIn((await ask("Cluster/members", {})).members);
-    const answers = await Promise.all(
+    reader: Reader,
+    page: LeasesRequest,
+  ): Promise<ReadonlyMap<bigint, string>> {
+    const { members } = await reader.call(ClusterService.method.members, {});
+    const pages = await Promise.all(
       members.map(async ({ name, clientEndpoint }) => {
-        const endpoint = textIn(clientEndpoint);
-        if (endpoint === "") return {};
-        const asked = name === own ? ask : this.#askAt(endpoint, token);
-        // What a node that is away would say is missing.
-        return await asked("Lease/leases", { after, limit }).catch((): JsonObject => ({}));
+        if (clientEndpoint === "") return [];
+        const node = name === own ? reader : this.#remote(clientEndpoint, token);
+        // The sessions of an unreachable node get no address.
+        return await node.call(LeaseService.method.leases, page).then(
+          ({ leases }) => leases,
+          () => [],
+        );
       }),
     );
-    const leases = answers.flatMap((answer) => objectsIn(answer.leases));
     return new Map(
-      leases.flatMap(({ leaseId, address }) =>
-        address === undefined ? [] : [[textIn(leaseId), textIn(address)] as const],
-      ),
+      pages.flat().flatMap(({ leaseId, address }) => (address === "" ? [] : [[leaseId, address] as const])),
     );
   }
 
@@ -95,26 +101,24 @@ export class Survey {
   }
 
   /** Makes calls of the protocol at another node. */
-  #askAt(endpoint: string, token: string | undefined): Ask {
+  #remote(endpoint: string, token: string | undefined): Pick<Reader, "call"> {
     const client = this.#clients.get(endpoint) ?? dialledClient(endpoint, this.#dialling);
     this.#clients.set(endpoint, client);
     const metadata = new Metadata();
     if (token !== undefined) metadata.set("authorization", `Bearer ${token}`);
-    return (name, request) => {
-      const call = protocolCall(name);
-      if (call === undefined) return Promise.reject(new Error(`the console has no call ${name}`));
-      const { path, input, output } = call;
-      return new Promise((resolve, reject) => {
-        client.makeUnaryRequest<JsonObject, JsonObject>(
-          path,
-          (given) => Buffer.from(toBinary(input, fromJson(input, given))),
-          (bytes) => toJson(output, fromBinary(output, bytes)) as JsonObject,
-          request,
-          metadata,
-          { deadline: Date.now() + ANSWER_MS },
-          (error, answer) => (answer === undefined ? reject(error) : resolve(answer)),
-        );
-      });
+    return {
+      call: (desc, request) =>
+        new Promise((resolve, reject) => {
+          client.makeUnaryRequest(
+            pathOfMethod(desc),
+            codecOf(desc.input).encode,
+            codecOf(desc.output).decode,
+            create(desc.input, request),
+            metadata,
+            { deadline: Date.now() + ANSWER_MS },
+            (error, response) => (response === undefined ? reject(error) : resolve(response)),
+          );
+        }),
     };
   }
 }

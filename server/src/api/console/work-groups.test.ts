@@ -1,12 +1,11 @@
-import type { JsonObject } from "@bufbuild/protobuf";
 import { expect, it } from "vitest";
-import type { Ask } from "./ask.js";
+import type { Entry } from "../../state-machine/index.js";
+import type { ListedPath, Reader } from "./console-client.js";
+import { entryAt, fakeReader } from "./reader.test-support.js";
 import { workGroups } from "./work-groups.js";
 
-const entryOf = (path: string, value: unknown): JsonObject => ({
-  path,
-  value: Buffer.from(typeof value === "string" ? value : JSON.stringify(value)).toString("base64"),
-});
+const entryOf = (path: string, value: unknown): Entry =>
+  entryAt(path, { value: typeof value === "string" ? value : JSON.stringify(value) });
 
 /**
  * Answers as a node with a group below "/work" that has this plan, these workers and these queues of
@@ -16,34 +15,37 @@ function nodeWith(
   plan: unknown,
   workers: Readonly<Record<string, unknown>>,
   queues: readonly string[][],
-): Ask {
-  const lists: Readonly<Record<string, readonly JsonObject[]>> = {
+): Reader {
+  const lists: Readonly<Record<string, readonly Entry[]>> = {
     "/work/workers": Object.entries(workers).map(([id, about]) => entryOf(`/work/workers/${id}`, about)),
     "/work/partitions": queues.flatMap((queue, partition) =>
       queue.map((worker, at) => entryOf(`/work/partitions/${partition}/000000000000000${at}`, worker)),
     ),
   };
-  const children: Readonly<Record<string, readonly JsonObject[]>> = {
+  const children: Readonly<Record<string, readonly ListedPath[]>> = {
     "/": [
-      { path: "/other", isKey: true },
-      { path: "/work", isDirectory: true },
+      { path: "/other", entry: entryAt("/other"), childCount: 0 },
+      { path: "/work", childCount: 1 },
     ],
     "/work": [
-      { path: "/work/partitions", isDirectory: true },
-      { path: "/work/workers", isKey: true },
+      { path: "/work/partitions", childCount: 1 },
+      { path: "/work/workers", entry: entryAt("/work/workers"), childCount: 0 },
     ],
   };
-  return async (call, { path }) => {
-    if (call === "KV/get") return { entry: entryOf("/work/workers", plan) };
-    if (call === "KV/children") return { nodes: [...(children[String(path)] ?? [])] };
-    return { nodes: (lists[String(path)] ?? []).map((entry) => ({ path: entry.path ?? "", entry })) };
-  };
+  return fakeReader({
+    get: () => entryOf("/work/workers", plan),
+    list: (path, { uncounted }) => ({
+      nodes: uncounted
+        ? (children[path] ?? [])
+        : (lists[path] ?? []).map((entry) => ({ path: entry.key, entry })),
+    }),
+  });
 }
 
 it("tells which worker has which partitions, also of one that is gone", async () => {
   const plan = { partitions: 3, workers: { a: [0, 1], gone: [2] } };
-  const ask = nodeWith(plan, { a: { weight: 2, partitions: 3 } }, [["a", "gone"], ["a"], []]);
-  expect(await workGroups({}, ask)).toEqual({
+  const reader = nodeWith(plan, { a: { weight: 2, partitions: 3 } }, [["a", "gone"], ["a"], []]);
+  expect(await workGroups({}, reader)).toEqual({
     found: [
       {
         path: "/work",

@@ -1,4 +1,4 @@
-import type { JsonObject, JsonValue } from "@bufbuild/protobuf";
+import type { JsonObject } from "@bufbuild/protobuf";
 import { parseSequentialPath } from "@quorate/common/recipes/lock-queues";
 import {
   GroupPaths,
@@ -7,8 +7,11 @@ import {
   parsePartitionLock,
   parseWorker,
 } from "@quorate/common/recipes/partition-groups";
-import { type Ask, objectIn, objectsIn, textIn } from "./ask.js";
+import { asBuffer, valueToBytes } from "../../codec/bytes.js";
+import type { Entry } from "../../state-machine/index.js";
+import type { Reader } from "./console-client.js";
 import { findDirectories, nameOf } from "./directories.js";
+import { textIn } from "./json-request.js";
 
 /** Workers and partitions of a group that are told of. */
 const WORKERS_MAX = 1_000;
@@ -19,27 +22,24 @@ const PARTITIONS_MAX = 10_000;
  * GROUP/workers, each worker in a key below, and who works on a partition now in the queue of the lock
  * GROUP/partitions/NUMBER.
  */
-export function workGroups(request: JsonObject, ask: Ask): Promise<JsonObject> {
-  return findDirectories(textIn(request.path, "path"), ask, async (path, children) => {
+export function workGroups(request: JsonObject, reader: Reader): Promise<JsonObject> {
+  return findDirectories(textIn(request.path, "path"), reader, async (path, children) => {
     const isGroup =
       children.every(({ name }) => Object.hasOwn(groupDirectories, name)) &&
       children.some(({ name, isKey }) => name === groupDirectories.workers && isKey);
-    return isGroup ? await groupAt(path, ask) : undefined;
+    return isGroup ? await groupAt(path, reader) : undefined;
   });
 }
 
-async function groupAt(path: string, ask: Ask): Promise<JsonObject> {
+async function groupAt(path: string, reader: Reader): Promise<JsonObject> {
   const paths = new GroupPaths(path);
-  const { entry } = await ask("KV/get", { path: paths.workers });
+  const entry = await reader.get(paths.workers);
   const { partitions, workers: assigned } = parseAssignment(valueIn(entry));
-  const { nodes } = await ask("KV/list", { path: paths.workers, limit: WORKERS_MAX });
+  const { nodes } = await reader.list(paths.workers, { limit: WORKERS_MAX });
   const present = new Map(
-    objectsIn(nodes).map((node) => [
-      nameOf(textIn(node.path)),
-      parseWorker(valueIn(node.entry))?.weight ?? 0,
-    ]),
+    nodes.map((node) => [nameOf(node.path), parseWorker(valueIn(node.entry))?.weight ?? 0]),
   );
-  const owned = await owners(paths, ask);
+  const owned = await owners(paths, reader);
   const names = [...new Set([...present.keys(), ...assigned.keys()])].sort();
   return {
     path,
@@ -56,20 +56,19 @@ async function groupAt(path: string, ask: Ask): Promise<JsonObject> {
 }
 
 /** The partitions that each worker owns: the first in the queue of its lock has its name. */
-async function owners(paths: GroupPaths, ask: Ask): Promise<ReadonlyMap<string, number[]>> {
+async function owners(paths: GroupPaths, reader: Reader): Promise<ReadonlyMap<string, number[]>> {
   const owned = new Map<string, number[]>();
   const seen = new Set<string>();
-  let after: string | undefined;
-  for (let more: JsonValue = true, read = 0; more === true && read < PARTITIONS_MAX; ) {
-    const page = await ask("KV/list", {
-      path: paths.partitions,
+  let after = "";
+  for (let more = true, read = 0; more && read < PARTITIONS_MAX; ) {
+    const page = await reader.list(paths.partitions, {
       recursive: true,
       limit: 1_000,
-      ...(after === undefined ? {} : { after }),
+      after,
     });
-    const nodes = objectsIn(page.nodes);
+    const { nodes } = page;
     for (const { path: place, entry } of nodes) {
-      const lock = parseSequentialPath(textIn(place))?.directory ?? "";
+      const lock = parseSequentialPath(place)?.directory ?? "";
       const partition = parsePartitionLock(lock)?.id;
       if (partition === undefined || seen.has(lock)) continue;
       seen.add(lock);
@@ -77,13 +76,13 @@ async function owners(paths: GroupPaths, ask: Ask): Promise<ReadonlyMap<string, 
       owned.set(worker, [...(owned.get(worker) ?? []), partition]);
     }
     read += nodes.length;
-    after = textIn(nodes.at(-1)?.path);
-    more = page.more ?? false;
+    after = nodes.at(-1)?.path ?? "";
+    more = page.more;
   }
   for (const partitions of owned.values()) partitions.sort((a, b) => a - b);
   return owned;
 }
 
-function valueIn(entry: JsonValue | undefined): string {
-  return entry === undefined ? "" : Buffer.from(textIn(objectIn(entry).value), "base64").toString("utf8");
+function valueIn(entry: Entry | undefined): string {
+  return entry === undefined ? "" : asBuffer(valueToBytes(entry.value)).toString("utf8");
 }

@@ -19,7 +19,6 @@ import { type Call, isOperation } from "../../operations/calls.js";
 import { type Problem, problemOf } from "../../operations/errors.js";
 import { type Limiter, unlimited } from "../../operations/limits/limiters.js";
 import { type Client, RequestClient } from "../../operations/origin.js";
-import { namesIn, rightsIn } from "./audited-request.js";
 import type { ShowingCall } from "./credentials.js";
 import { tooManyFields, withFieldLimit } from "./field-limit.js";
 
@@ -130,13 +129,13 @@ class GuardedCalls {
   }
 
   unary(handler: unknown, method: Method, row: Call): Unary {
-    const audited = isOperation(row) ? (handler as Unary) : this.#audited(handler as Unary, row);
+    const tracked = isOperation(row) ? (handler as Unary) : this.#tracked(handler as Unary, row);
     // An exception in a handler becomes the call's error. Callers are often identified asynchronously, where
     // nobody else would catch it.
     const serve: Unary = (call, callback) => {
       try {
         if (call.request === tooManyFields) callback(this.#toError(tooManyFields));
-        else audited(call, callback);
+        else tracked(call, callback);
       } catch (thrown) {
         callback(this.#toError(problemOf(thrown)));
       }
@@ -174,27 +173,24 @@ class GuardedCalls {
     };
   }
 
-  /** Has a call recorded that is no operation. */
-  #audited(handler: Unary, row: Call): Unary {
-    const { audit } = this.#guard;
-    if (audit === undefined) return handler;
+  /** Counts and audits a call that is not an operation. */
+  #tracked(handler: Unary, row: Call): Unary {
     return (call, callback) => {
-      const client = clientOf(call);
-      handler(call, (error, ...answer) => {
-        const code =
-          error === null
-            ? undefined
-            : String(("metadata" in error && error.metadata?.get(metadataNames.error)[0]) || "INTERNAL");
-        const isOutdated = error === null && Reflect.get(Object(answer[0]), "outdated") === true;
-        audit.call(
-          row,
-          client,
-          namesIn(call.request),
-          isOutdated ? "COMPARE_FAILED" : code,
-          rightsIn(call.request),
-        );
-        callback(error, ...answer);
-      });
+      const end = this.#guard.track(row, clientOf(call), call.request);
+      if (typeof end !== "function") {
+        callback(this.#toError(end));
+        return;
+      }
+      const done: typeof callback = (error, ...response) => {
+        const code = error && "metadata" in error && error.metadata?.get(metadataNames.error)[0];
+        end(error === null ? undefined : String(code || "INTERNAL"), response[0]);
+        callback(error, ...response);
+      };
+      try {
+        handler(call, done);
+      } catch (thrown) {
+        done(this.#toError(problemOf(thrown)));
+      }
     };
   }
 
@@ -213,7 +209,7 @@ class GuardedCalls {
     return problem === undefined ? error : this.#toError(problem);
   }
 
-  /** Serves a call if its user is within the limits, and answers it if there is room for the answer. */
+  /** Serves a call, and sends the response if its user's share of memory allows. */
   #inShare(
     call: UnaryCall,
     row: Call,
@@ -222,16 +218,7 @@ class GuardedCalls {
     callback: sendUnaryData<unknown>,
     serve: Unary,
   ): void {
-    // An operation counts by itself.
-    let isCounted = !isOperation(row);
-    const refusal = isCounted ? limiter.begin() : undefined;
-    if (refusal !== undefined) {
-      callback(this.#toError(refusal));
-      return;
-    }
     serve(call, (error, value, ...rest) => {
-      if (isCounted) limiter.end();
-      isCounted = false;
       if (error !== null || call.cancelled) callback(error, null, ...rest);
       else this.#answer(call, row, method, limiter, value, callback);
     });

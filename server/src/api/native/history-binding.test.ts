@@ -24,8 +24,8 @@ beforeEach(async () => {
   served = 0;
   server = new Server();
   const node = {
-    get machine() {
-      return { historyId };
+    get historyId() {
+      return historyId;
     },
   };
   const get = boundToHistory(node, (_call, callback) => {
@@ -104,6 +104,6 @@ it("sends whoever names a history elsewhere while it knows none itself", async (
 });
 
 it("lets every request through that names no history", () => {
-  expect(problemOfHistory({ machine: { historyId: "aa" } }, "")).toBeUndefined();
-  expect(problemOfHistory({ machine: { historyId: "" } }, "")).toBeUndefined();
+  expect(problemOfHistory({ historyId: "aa" }, "")).toBeUndefined();
+  expect(problemOfHistory({ historyId: "" }, "")).toBeUndefined();
 });

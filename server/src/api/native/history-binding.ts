@@ -1,7 +1,7 @@
 import { type handleUnaryCall, Metadata, type ServerUnaryCall, type sendUnaryData } from "@grpc/grpc-js";
 import { metadataNames } from "@quorate/proto";
 import { RequestError } from "../../operations/errors.js";
-import type { StateMachine } from "../../state-machine/index.js";
+import type { StateReader } from "../../operations/state-reader.js";
 import { toGrpcError } from "./errors.js";
 
 /**
@@ -9,10 +9,8 @@ import { toGrpcError } from "./errors.js";
  */
 export const HISTORY_HEADER = metadataNames.history;
 
-/** The part of a node that binding needs. */
-export interface HistoryNode {
-  readonly machine: Pick<StateMachine, "historyId">;
-}
+/** The part of the state that binding needs. */
+export type History = Pick<StateReader, "historyId">;
 
 /**
  * Why a request that continues from the history `expected`, "" for any, must be refused; undefined if it may
@@ -22,8 +20,7 @@ export interface HistoryNode {
  * state without a history id may be that of a new cluster or of a node that lags, so it serves no request
  * that names one.
  */
-export function problemOfHistory({ machine }: HistoryNode, expected: string): RequestError | undefined {
-  const { historyId } = machine;
+export function problemOfHistory({ historyId }: History, expected: string): RequestError | undefined {
   if (expected === "" || expected === historyId) return undefined;
   if (historyId === "") {
     return new RequestError(
@@ -39,17 +36,17 @@ export function problemOfHistory({ machine }: HistoryNode, expected: string): Re
 
 /** Wraps a call: it is refused if it names another history, and its answer names the node's. */
 export function boundToHistory<Request, Response>(
-  node: HistoryNode,
+  state: History,
   handler: handleUnaryCall<Request, Response>,
 ): handleUnaryCall<Request, Response> {
   return (call: ServerUnaryCall<Request, Response>, callback: sendUnaryData<Response>) => {
-    const problem = problemOfHistory(node, expectedBy(call.metadata));
+    const problem = problemOfHistory(state, expectedBy(call.metadata));
     if (problem !== undefined) {
       callback(toGrpcError(problem));
       return;
     }
     handler(call, (error, response, trailer, flags) => {
-      const { historyId } = node.machine;
+      const { historyId } = state;
       if (error === null && historyId !== "") {
         const metadata = new Metadata();
         metadata.set(HISTORY_HEADER, historyId);
@@ -61,8 +58,8 @@ export function boundToHistory<Request, Response>(
 }
 
 /** Binds all calls of a service. */
-export function allBound<Calls extends object>(node: HistoryNode, calls: Calls): Calls {
-  const bound = Object.entries(calls).map(([name, handler]) => [name, boundToHistory(node, handler)]);
+export function allBound<Calls extends object>(state: History, calls: Calls): Calls {
+  const bound = Object.entries(calls).map(([name, handler]) => [name, boundToHistory(state, handler)]);
   return Object.fromEntries(bound);
 }
 

@@ -1,43 +1,45 @@
-import type { handleUnaryCall } from "@grpc/grpc-js";
-import {
-  grpcServiceDefinition,
-  type HistoryRequest,
-  type HistoryResponse,
-  KVService,
-  type Written,
-} from "@quorate/proto";
+import { grpcServiceDefinition, KVService } from "@quorate/proto";
 import { outcomeOf } from "../../operations/errors.js";
 import type { Operations } from "../../operations/operations.js";
 import { keyOf } from "../../operations/path.js";
 import type { HistoryPage } from "../../operations/reads/history-page.js";
-import { clientOf, type ServiceServer } from "../grpc/guarded-server.js";
-import { answered } from "./answered.js";
+import type { ServiceServer } from "../grpc/guarded-server.js";
 import { toEvent } from "./answers/watch-replies.js";
-import { allBound, type HistoryNode } from "./history-binding.js";
+import { allBound } from "./history-binding.js";
+import { grpcHandlers, type Method, type MethodList, methodList } from "./method.js";
 import { revision, wholeNumber } from "./requests.js";
-import { unary } from "./unary.js";
+import { operationMethod, unary } from "./unary.js";
 
 /** Adds the key-value calls to a gRPC server. */
-export function addKvService(server: ServiceServer, node: HistoryNode, operations: Operations): void {
+export function addKvService(server: ServiceServer, operations: Operations): MethodList {
+  const history = historyMethod(operations);
   server.addService(
     { ...grpcServiceDefinition(KVService) },
-    allBound(node, {
+    allBound(operations.state, {
       get: unary(operations, "get"),
       list: unary(operations, "list"),
       put: unary(operations, "put"),
       delete: unary(operations, "delete"),
       txn: unary(operations, "txn"),
-      history: historyCall(operations),
+      ...grpcHandlers({ history }),
     }),
   );
+  return methodList(KVService, {
+    get: operationMethod(operations, "get"),
+    list: operationMethod(operations, "list"),
+    put: operationMethod(operations, "put"),
+    delete: operationMethod(operations, "delete"),
+    txn: operationMethod(operations, "txn"),
+    history,
+  });
 }
 
-function historyCall(operations: Operations): handleUnaryCall<HistoryRequest, Written<HistoryResponse>> {
-  return answered(async (call) => {
+function historyMethod(operations: Operations): Method<typeof KVService.method.history> {
+  return async (call) => {
     const { path, fromRevision, toRevision, limit } = call.request;
     const range = { key: keyOf(path), from: revision(fromRevision), to: revision(toRevision) };
     const page = await outcomeOf<HistoryPage>((done) =>
-      operations.history({ client: clientOf(call) }, range, wholeNumber(limit, "a limit"), done),
+      operations.history({ client: call.client }, range, wholeNumber(limit, "a limit"), done),
     );
     return {
       $typeName: "quorate.v1.HistoryResponse",
@@ -45,5 +47,5 @@ function historyCall(operations: Operations): handleUnaryCall<HistoryRequest, Wr
       events: page.changes.map((change) => toEvent(change, false)),
       more: page.more,
     };
-  });
+  };
 }

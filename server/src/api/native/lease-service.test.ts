@@ -31,7 +31,7 @@ it("lists a caller's own leases, however many of others are between them", async
     },
   };
   const operations = new Operations({ ...node, onStop: () => undefined } as unknown as OperatedNode);
-  addLeaseService(...([server, node, operations, new OpenSessions()] as unknown as Parts));
+  addLeaseService(...([server, operations, new OpenSessions()] as unknown as Parts));
   const pageAfter = (after: bigint, limit: bigint) =>
     new Promise<unknown>((resolve) => {
       const call = { request: { after, limit }, metadata: new Metadata(), cancelled: false };

@@ -2,19 +2,28 @@ import { type OutcomeResponse, Verdict, type Written } from "@quorate/proto";
 import { describe, expect, it } from "vitest";
 import { bounds } from "../../bounds.js";
 import type { Done } from "../../node/requests/proposals.js";
+import { partialNode } from "../../operations/node.test-support.js";
+import { Operations } from "../../operations/operations.js";
 import { noSecret } from "../../operations/session-secret.js";
 import { authKey, authValue, type Command } from "../../state-machine/index.js";
 import { del, put, range, TestMachine, txn } from "../../state-machine/machine.test-support.js";
-import { type Told, tellOutcome } from "./outcome-call.js";
+import { findOutcome, type OutcomeReply } from "./outcome-call.js";
 
 /** Asks as a client does, of a state machine that applies at once. */
-function ask(machine: TestMachine, sessionId: number, sequence: number, user = ""): Told {
-  const answers: Told[] = [];
+function ask(machine: TestMachine, sessionId: number, sequence: number, user = ""): OutcomeReply {
+  const answers: OutcomeReply[] = [];
   const submit = (asked: Command, done: Done): void => done(machine.command(asked));
   const $typeName = "quorate.v1.OutcomeRequest";
   const request = { $typeName, sessionId: BigInt(sessionId), sequence: BigInt(sequence) } as const;
-  const node = { submit, read: (fresh: () => void) => fresh(), machine: machine.machine };
-  tellOutcome(node, { user, secret: noSecret }, request, (answer) => answers.push(answer));
+  const node = {
+    submit,
+    read: (fresh: () => void) => fresh(),
+    machine: machine.machine,
+    onStop: () => () => undefined,
+  };
+  findOutcome(new Operations(partialNode(node)), { user, secret: noSecret }, request, (answer) =>
+    answers.push(answer),
+  );
   const [answer] = answers;
   if (answer === undefined || answers.length > 1) throw new Error(`${answers.length} answers`);
   return answer;

@@ -10,7 +10,7 @@ it("reads that waited for a slow client are made in several turns, though their 
     pause: () => undefined,
     resume: () => undefined,
   };
-  const replies = new SessionReplies(stream, { machine: { historyId: "h" } }, () => undefined);
+  const replies = new SessionReplies(stream, { historyId: "h" }, () => undefined);
   const long = new RequestError("INTERNAL", "x".repeat(1_024));
   for (let sequence = 1n; sequence <= bounds.streamUnsentBytesMax / 1_024; sequence += 1n) {
     replies.answer(sequence, long);

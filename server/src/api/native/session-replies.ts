@@ -5,7 +5,7 @@ import { Outflow, type ReplyStream } from "../grpc/outflow.js";
 import { answerBytes } from "./answers/answer-bytes.js";
 import type { Answer } from "./answers/responses.js";
 import { toWireError } from "./errors.js";
-import type { HistoryNode } from "./history-binding.js";
+import type { History } from "./history-binding.js";
 
 /** What a session stream carries to its client. */
 export type Reply = Written<SessionReply>;
@@ -15,7 +15,7 @@ export type Reply = Written<SessionReply>;
  * together.
  */
 export class SessionReplies {
-  readonly #node: HistoryNode;
+  readonly #state: History;
   readonly #outflow: Outflow<Reply>;
   /** Called after the answers of a turn were sent. */
   readonly #sent: () => void;
@@ -30,8 +30,8 @@ export class SessionReplies {
   /** The history id that was last sent to the client. */
   #historyId = "";
 
-  constructor(stream: ReplyStream<Reply>, node: HistoryNode, sent: () => void) {
-    this.#node = node;
+  constructor(stream: ReplyStream<Reply>, state: History, sent: () => void) {
+    this.#state = state;
     this.#sent = sent;
     this.#outflow = new Outflow(stream, () => this.#readOn());
   }
@@ -89,7 +89,7 @@ export class SessionReplies {
 
   /** A reply, with the history id if it has changed: a new cluster may have had none at the welcome. */
   #replyOf(results: Written<OperationResult>[]): Reply {
-    const current = this.#node.machine.historyId;
+    const current = this.#state.historyId;
     const historyId = current === this.#historyId ? "" : current;
     this.#historyId = current;
     return { $typeName: "quorate.v1.SessionReply", results, leaderEndpoint: "", endpoints: [], historyId };

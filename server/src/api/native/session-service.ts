@@ -8,27 +8,30 @@ import {
 } from "@quorate/proto";
 import { bounds } from "../../bounds.js";
 import { overloaded, stopping } from "../../node/failure.js";
-import type { Node } from "../../node/node.js";
 import type { Caller, Callers } from "../../operations/auth/callers.js";
-import { type Problem, RequestError } from "../../operations/errors.js";
+import { type Problem, problemOf, RequestError } from "../../operations/errors.js";
 import type { Limiter } from "../../operations/limits/limiters.js";
+import type { NodeInfo } from "../../operations/node-info.js";
 import type { Operations } from "../../operations/operations.js";
 import type { Client } from "../../operations/origin.js";
+import type { LostRevisions } from "../../operations/sessions/lost-revisions.js";
+import { secretIn } from "../grpc/credentials.js";
 import { callerOf, type ServiceServer } from "../grpc/guarded-server.js";
 import { toGrpcError } from "./errors.js";
-import { boundToHistory } from "./history-binding.js";
-import type { LostRevisions } from "./lost-revisions.js";
+import { boundToHistory, problemOfHistory } from "./history-binding.js";
 import { OpenSessions } from "./open-sessions.js";
 import { carryOut } from "./operation-call.js";
 import { outcomeCall } from "./outcome-call.js";
-import { type OpeningNode, SessionOpening } from "./session-opening.js";
+import { toSessionId } from "./requests.js";
 import { type Reply, SessionReplies } from "./session-replies.js";
 
 type Call = ServerDuplexStream<SessionRequest, Reply>;
 
 /** The parts of a node that a session stream needs. */
-type SessionNode = OpeningNode &
-  Pick<Node, "name" | "leaderEndpoint" | "memberEndpoints" | "onLeadershipChange" | "onStop">;
+type SessionNode = Pick<
+  NodeInfo,
+  "name" | "leaderEndpoint" | "memberEndpoints" | "onLeadershipChange" | "onStop"
+>;
 
 /**
  * Adds the session service to a gRPC server. Returns its open streams.
@@ -47,7 +50,7 @@ export function addSessionService(
   const { connect: stream, outcome } = grpcServiceDefinition(SessionService);
   server.addService(
     { connect: { ...stream }, outcome: { ...outcome } },
-    { connect, outcome: boundToHistory(node, outcomeCall(node)) },
+    { connect, outcome: boundToHistory(operations.state, outcomeCall(operations)) },
   );
   return sessions;
 }
@@ -89,7 +92,7 @@ class SessionCall implements Client {
     this.limiter = callers.limiters.of(this.user, this.address);
     this.#node = node;
     this.#operations = operations;
-    this.#replies = new SessionReplies(call, node, () => {
+    this.#replies = new SessionReplies(call, operations.state, () => {
       if (this.#state === "draining" && this.#inFlight === 0) this.#end();
     });
     const forgetLeadership = node.onLeadershipChange(() => this.#tellEndpoints());
@@ -176,18 +179,23 @@ class SessionCall implements Client {
       return;
     }
     this.#state = "opening";
-    const node = this.#node;
-    const lostRevisions = this.#lostRevisions;
-    const opening = new SessionOpening({
-      node,
-      lostRevisions,
-      client: this,
-      audit: this.#operations.observers.audit,
-      isWanted: () => this.#state === "opening",
-      opened: (id, ttlMs) => this.#welcome(id, ttlMs),
-      failed: (problem) => this.#fail(problem),
-    });
-    opening.begin(hello, this.#call.metadata);
+    try {
+      // Checked before the session is looked up: in another history its id may belong to another session.
+      const problem = problemOfHistory(this.#operations.state, hello.historyId);
+      if (problem !== undefined) throw problem;
+      const opening = this.#operations.sessionOpening({
+        client: this,
+        secret: secretIn(this.#call.metadata),
+        seenRevision: hello.historyId === "" ? 0 : Number(hello.seenRevision),
+        lostRevisions: this.#lostRevisions,
+        isWanted: () => this.#state === "opening",
+        opened: (id, ttlMs) => this.#welcome(id, ttlMs),
+        failed: (failure) => this.#fail(failure),
+      });
+      opening.begin(toSessionId(hello.sessionId), hello.ttlMs);
+    } catch (thrown) {
+      this.#fail(problemOf(thrown));
+    }
   }
 
   #welcome(sessionId: number, ttlMs: number): void {
@@ -224,7 +232,7 @@ class SessionCall implements Client {
     // This reply counts as in flight, like any answer: the client may half-close the stream right after this
     // request.
     this.#inFlight++;
-    this.#node.submitBody({ kind: "revoke", lease: this.#sessionId }, undefined, (outcome) => {
+    this.#operations.closeSession(this.#sessionId, (outcome) => {
       this.#inFlight--;
       if (outcome.kind === "failure") this.#fail(outcome);
       else this.#end();

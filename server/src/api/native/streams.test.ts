@@ -32,6 +32,7 @@ import { Callers } from "../../operations/auth/callers.js";
 import { Guard } from "../../operations/auth/guard.js";
 import { partialNode } from "../../operations/node.test-support.js";
 import { Operations } from "../../operations/operations.js";
+import { LostRevisions } from "../../operations/sessions/lost-revisions.js";
 import {
   authKey,
   authValue,
@@ -41,7 +42,6 @@ import {
   type Range,
 } from "../../state-machine/index.js";
 import { put, TestMachine } from "../../state-machine/machine.test-support.js";
-import { LostRevisions } from "./lost-revisions.js";
 import { addSessionService } from "./session-service.js";
 import { addWatchService } from "./watch-service.js";
 
@@ -102,16 +102,12 @@ class StubNode {
     read();
   }
 
-  submit({ body, fence }: Command, done: Done): void {
-    this.submitBody(body, fence, done);
-  }
-
   /** What sessions asked for: to begin and to end. */
   readonly submitted: { readonly body: CommandBody; readonly done: Done }[] = [];
   /** Whether they are answered at once. */
   grants = true;
 
-  submitBody(body: CommandBody, _fence: unknown, done: Done): void {
+  submit({ body }: Command, done: Done): void {
     this.submitted.push({ body, done });
     if (this.grants) done({ kind: "grant", lease: 1, ttlMs: 10_000 });
   }
@@ -147,7 +143,7 @@ beforeEach(async () => {
   limits = { userRequestsPerSecondMax: 0, userRequestsInFlightMax: 150 };
   callers = new Callers(node, limits);
   const operations = new Operations(partialNode(node));
-  streamWatches = addWatchService(server, node, operations, new Guard(callers, node), STALLED_MS);
+  streamWatches = addWatchService(server, operations, new Guard(callers, node), STALLED_MS);
   addSessionService(server, node, operations, callers, new LostRevisions(pino({ enabled: false })));
   const port = await new Promise<number>((resolve, reject) => {
     server.bindAsync("127.0.0.1:0", ServerCredentials.createInsecure(), (error, bound) => {

@@ -1,19 +1,22 @@
 import type { handleUnaryCall, Metadata, ServerUnaryCall } from "@grpc/grpc-js";
 import type { ExactlyOnce, Operation } from "@quorate/proto";
 import type { TraceParent } from "../../node/traces/tracer.js";
-import { problemOf, RequestError } from "../../operations/errors.js";
+import { errorOf, problemOf, RequestError } from "../../operations/errors.js";
 import type { Operations } from "../../operations/operations.js";
-import type { Origin } from "../../operations/origin.js";
+import type { Client, Origin } from "../../operations/origin.js";
+import { noSecret } from "../../operations/session-secret.js";
 import { secretIn } from "../grpc/credentials.js";
 import { clientOf } from "../grpc/guarded-server.js";
 import type { Answer } from "./answers/responses.js";
 import { toGrpcError } from "./errors.js";
+import type { UnaryCall } from "./method.js";
 import { carryOut } from "./operation-call.js";
 import { toSessionId, wholeNumber } from "./requests.js";
 
 type Case = Exclude<Operation["operation"]["case"], undefined>;
 type RequestOf<Name extends Case> = Extract<Operation["operation"], { case: Name }>["value"];
 type Response = Exclude<Answer, { case: "error" | undefined }>["value"];
+type ResponseOf<Name extends Case> = Extract<Answer, { case: Name }>["value"];
 
 /** A unary call that does what the session stream's operation of the same name does. */
 export function unary<Name extends Case>(
@@ -23,7 +26,9 @@ export function unary<Name extends Case>(
   return (call: ServerUnaryCall<RequestOf<Name>, Response>, callback) => {
     try {
       const operation = { case: name, value: call.request } as Operation["operation"];
-      carryOut(operations, operation, originOf(call, operations), (answer) => {
+      const parent = operations.observers.tracer === undefined ? undefined : parentOf(call.metadata);
+      const origin = originOf(call.request, clientOf(call), secretIn(call.metadata), parent);
+      carryOut(operations, operation, origin, (answer) => {
         if ("code" in answer) callback(toGrpcError(answer));
         else if (answer.case !== undefined && answer.case !== "error") callback(null, answer.value);
       });
@@ -33,12 +38,29 @@ export function unary<Name extends Case>(
   };
 }
 
+/** The same as a method, for the console. */
+export function operationMethod<Name extends Case>(
+  operations: Operations,
+  name: Name,
+): (call: UnaryCall<RequestOf<Name>>) => Promise<ResponseOf<Name>> {
+  return ({ request, client }) =>
+    new Promise<unknown>((resolve, reject) => {
+      const operation = { case: name, value: request } as Operation["operation"];
+      carryOut(operations, operation, originOf(request, client, noSecret, undefined), (answer) => {
+        if ("code" in answer) reject(errorOf(answer));
+        else resolve(answer.value);
+      });
+    }) as Promise<ResponseOf<Name>>;
+}
+
 /** @throws RequestError for an invalid session or sequence. */
-function originOf(call: ServerUnaryCall<object, unknown>, { observers }: Operations): Origin {
-  const client = clientOf(call);
-  const parent = observers.tracer === undefined ? undefined : parentOf(call.metadata);
-  const once = (call.request as { exactlyOnce?: ExactlyOnce }).exactlyOnce;
-  const secret = secretIn(call.metadata);
+function originOf(
+  request: object,
+  client: Client,
+  secret: Origin["secret"],
+  parent: Origin["parent"],
+): Origin {
+  const once = (request as { exactlyOnce?: ExactlyOnce }).exactlyOnce;
   if (once === undefined) return { client, secret, parent };
   const sessionId = toSessionId(once.sessionId);
   const sequence = wholeNumber(once.sequence, "a sequence");

@@ -11,12 +11,11 @@ import { bounds } from "../../bounds.js";
 import type { Guard } from "../../operations/auth/guard.js";
 import { type Problem, problemOf, RequestError } from "../../operations/errors.js";
 import type { Operations } from "../../operations/operations.js";
-import {
-  type ClientWatch,
+import type {
+  ClientWatch,
   ClientWatches,
-  type ClientWatchSink,
-  type WatchNode,
-  type WatchStream,
+  ClientWatchSink,
+  WatchStream,
 } from "../../operations/watches/client-watches.js";
 import { WatchAccess } from "../../operations/watches/watch-access.js";
 import type { Change, Entry } from "../../state-machine/index.js";
@@ -25,7 +24,7 @@ import { toEntry } from "./answers/responses.js";
 import { WatchOutflow } from "./answers/watch-outflow.js";
 import { toEventsReply } from "./answers/watch-replies.js";
 import { toGrpcError, toWireError } from "./errors.js";
-import { problemOfHistory } from "./history-binding.js";
+import { type History, problemOfHistory } from "./history-binding.js";
 import { revision } from "./requests.js";
 import { toSpec } from "./watch-request.js";
 
@@ -38,8 +37,7 @@ type Call = ServerDuplexStream<WatchRequest, Reply>;
  */
 export function addWatchService(
   server: ServiceServer,
-  node: WatchNode,
-  operations: Pick<Operations, "pace" | "state">,
+  operations: Pick<Operations, "state" | "watches">,
   guard: Guard,
   stalledMs: number = bounds.watchStalledMs,
 ): () => number {
@@ -52,7 +50,7 @@ export function addWatchService(
       address: call.getPeer(),
     };
     const access = new WatchAccess(operations.state, guard, client);
-    const connection = new WatchConnection(call, node, access, operations, stalledMs);
+    const connection = new WatchConnection(call, access, operations, stalledMs);
     open.add(connection);
     call.once("close", () => open.delete(connection));
   };
@@ -63,7 +61,7 @@ export function addWatchService(
 /** One stream with many watches, by the client's ids. An id may be reused after its watch has ended. */
 class WatchConnection implements WatchStream {
   readonly #call: Call;
-  readonly #node: WatchNode;
+  readonly #state: History;
   readonly #watches: ClientWatches;
   readonly #byId = new Map<bigint, WatchReplies>();
   readonly outflow: WatchOutflow;
@@ -71,16 +69,18 @@ class WatchConnection implements WatchStream {
 
   constructor(
     call: Call,
-    node: WatchNode,
     access: WatchAccess,
-    { pace }: Pick<Operations, "pace" | "state">,
+    operations: Pick<Operations, "state" | "watches">,
     stalledMs: number,
   ) {
     this.#call = call;
-    this.#node = node;
+    this.#state = operations.state;
     const stalled = (): void => this.fail(stalledFor(stalledMs));
-    this.outflow = new WatchOutflow(call, node, () => this.#watches.drained(), { stalledMs, stalled });
-    this.#watches = new ClientWatches({ node, access, pace, stream: this });
+    this.outflow = new WatchOutflow(call, operations.state, () => this.#watches.drained(), {
+      stalledMs,
+      stalled,
+    });
+    this.#watches = operations.watches(access, this);
     call.on("data", (request: WatchRequest) => this.#receive(request));
     call.on("end", () => {
       this.#close();
@@ -133,7 +133,7 @@ class WatchConnection implements WatchStream {
       if (initial && request.startRevision !== 0n) {
         throw new RequestError("INVALID_ARGUMENT", "initial and start_revision exclude each other");
       }
-      const problem = (): Problem | undefined => problemOfHistory(this.#node, historyId);
+      const problem = (): Problem | undefined => problemOfHistory(this.#state, historyId);
       // This check needs no quorum: if the node has another history, nothing can be resumed here.
       const strange = problem();
       if (strange?.code === "HISTORY_CHANGED") throw strange;

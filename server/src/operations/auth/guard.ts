@@ -1,10 +1,18 @@
-import type { Call } from "../calls.js";
-import type { Problem } from "../errors.js";
+import { type Call, isOperation } from "../calls.js";
+import { errorOf, type Problem, problemOf } from "../errors.js";
 import type { Audit } from "../observers/audit.js";
+import { namesIn, rightsIn } from "../observers/audited-request.js";
+import type { Client } from "../origin.js";
 import { type Caller, type Callers, type IdentifyingNode, isCaller } from "./callers.js";
 import type { Credentials } from "./credentials.js";
 
-/** Admits calls: finds out who makes them, and whether they may be made. */
+/** Ends a tracked call: with its error code, or with undefined and its response. Idempotent. */
+export type EndCall = (code: string | undefined, response?: unknown) => void;
+
+/**
+ * Admits calls: identifies the caller and checks the call's policy. Also counts and audits the calls that are
+ * not operations, for every API.
+ */
 export class Guard {
   readonly callers: Callers;
   /** Undefined if there is no audit log. */
@@ -51,6 +59,42 @@ export class Guard {
       },
       lasts,
     );
+  }
+
+  /** Begins an admitted call that is not an operation. Returns a problem if the user's limits reject it. */
+  track(call: Call, client: Client, request: object): EndCall | Problem {
+    const refusal = call.isLimited ? client.limiter.begin() : undefined;
+    if (refusal !== undefined) return refusal;
+    let isEnded = false;
+    return (code, response) => {
+      if (isEnded) return;
+      isEnded = true;
+      if (call.isLimited) client.limiter.end();
+      // A conditional change whose condition failed is a successful call that changed nothing.
+      const outcome = Reflect.get(Object(response), "outdated") === true ? "COMPARE_FAILED" : code;
+      this.audit?.call(call, client, namesIn(request), outcome, rightsIn(request));
+    };
+  }
+
+  /** Serves an admitted call, and tracks it unless it is an operation. `codeOf` names its error. */
+  async serve<Response>(
+    call: Call,
+    client: Client,
+    request: object,
+    serve: () => Promise<Response>,
+    codeOf = (thrown: unknown): string => problemOf(thrown).code,
+  ): Promise<Response> {
+    if (isOperation(call)) return await serve();
+    const end = this.track(call, client, request);
+    if (typeof end !== "function") throw errorOf(end);
+    try {
+      const response = await serve();
+      end(undefined, response);
+      return response;
+    } catch (thrown) {
+      end(codeOf(thrown));
+      throw thrown;
+    }
   }
 
   #refusalOf({ policy }: Call, { user }: Caller): Problem | undefined {

@@ -3,7 +3,7 @@ import type { Server } from "node:http";
 import { type AddressInfo, connect, type Socket } from "node:net";
 import { Auth, KV, Watch, type WatchRequest } from "@quorate/proto/etcd";
 import { afterEach, expect, it } from "vitest";
-import type { Guard } from "../../../operations/auth/guard.js";
+import { Guard } from "../../../operations/auth/guard.js";
 import type { Call } from "../../../operations/calls.js";
 import { unlimited } from "../../../operations/limits/limiters.js";
 import { Audit, type AuditRecord } from "../../../operations/observers/audit.js";
@@ -33,7 +33,7 @@ afterEach(() => {
 /** Connects to a gateway with this method. */
 async function gatewayWith(method: UnaryMethod | StreamMethod, audit?: Audit): Promise<Socket> {
   const serving = new Serving({ leader: 1 }, { hasBegun: true } as never, new ReadPace());
-  const guard = { audit, callers: { limiters: { of: () => unlimited } } } as unknown as Guard;
+  const guard = new Guard({ limiters: { of: () => unlimited } } as never, {} as never, audit as never);
   server = createGateway([method], serving, guard, new Reports({} as never));
   server.once("connection", (connection) => {
     served = connection;

@@ -1,17 +1,14 @@
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from "node:http";
-import type { Message } from "@bufbuild/protobuf";
 import { status } from "@grpc/grpc-js";
 import { type Caller, nobody } from "../../../operations/auth/callers.js";
 import { bearerToken, type Credentials } from "../../../operations/auth/credentials.js";
 import type { Guard } from "../../../operations/auth/guard.js";
-import { type Call, isOperation } from "../../../operations/calls.js";
 import { outcomeOf } from "../../../operations/errors.js";
-import { type Client, RequestClient } from "../../../operations/origin.js";
-import { namesIn } from "../../grpc/audited-request.js";
+import { RequestClient } from "../../../operations/origin.js";
 import { LongAnswer } from "../answers/long-answer.js";
 import { inJson, inJsonLine } from "../answers/long-writing.js";
 import { OrderedAnswers } from "../answers/ordered-answers.js";
-import { EtcdError, etcdError, etcdErrorOf } from "../errors.js";
+import { EtcdError, etcdError } from "../errors.js";
 import type { StreamMethod, UnaryMethod } from "../method.js";
 import { type Serving, toEtcdError } from "../serving.js";
 import { errorBody, httpStatusOf, streamErrorBody } from "./gateway-errors.js";
@@ -70,18 +67,28 @@ function serveOne(
     .then((text) => requestOf(method.desc.input, text))
     .then((message) =>
       authorizer.admit(method, request, response, ({ client }) =>
-        authorizer.recorded(method.call, client, message, async () => {
-          const result = await method.serve(message, client);
-          return result instanceof LongAnswer
-            ? await authorizer.serving.written(result, inJson, client)
-            : answerJson(method.desc.output, result);
-        }),
+        authorizer.guard.serve(
+          method.call,
+          client,
+          message,
+          async () => {
+            const result = await method.serve(message, client);
+            return result instanceof LongAnswer
+              ? await authorizer.serving.written(result, inJson, client)
+              : answerJson(method.desc.output, result);
+          },
+          outcomeOfError,
+        ),
       ),
     )
     .then(
       (body) => answer(response, 200, body),
       (thrown: unknown) => fail(response, toEtcdError(thrown)),
     );
+}
+
+function outcomeOfError(thrown: unknown): string {
+  return toEtcdError(thrown).outcome;
 }
 
 async function bodyOf(request: IncomingMessage): Promise<string> {
@@ -169,14 +176,14 @@ interface Admitted {
   readonly client: RequestClient;
 }
 
-/** Lets the calls of the gateway in. */
+/** Admits the calls of the gateway. */
 class GatewayAuthorizer {
   readonly serving: Serving;
-  readonly #guard: Guard;
+  readonly guard: Guard;
 
   constructor(serving: Serving, guard: Guard) {
     this.serving = serving;
-    this.#guard = guard;
+    this.guard = guard;
   }
 
   async admit<Answer>(
@@ -192,39 +199,16 @@ class GatewayAuthorizer {
     const caller =
       call.policy === "open"
         ? nobody
-        : await outcomeOf<Caller>((done) => this.#guard.admit(call, shown, address, done, lasts)).catch(
+        : await outcomeOf<Caller>((done) => this.guard.admit(call, shown, address, done, lasts)).catch(
             (thrown: unknown) => {
               throw toEtcdError(thrown);
             },
           );
-    const limiter = this.#guard.callers.limiters.of(caller.user, address);
+    const limiter = this.guard.callers.limiters.of(caller.user, address);
     const onEnd = lasts ? undefined : (ended: () => void): void => void response.once("close", ended);
     const client = new RequestClient(caller.user, address, limiter, () => response.destroyed, onEnd);
     const needsLeader = request.headers["grpc-metadata-hasleader"] === "true";
     return this.serving.begin(needsLeader, () => serve({ caller, client }));
-  }
-
-  /** Counts and records a call that is no operation. Operations do both wherever they come from. */
-  async recorded<Answer>(
-    call: Call,
-    client: Client,
-    message: Message,
-    serve: () => Promise<Answer>,
-  ): Promise<Answer> {
-    if (isOperation(call)) return await serve();
-    const { audit } = this.#guard;
-    const refusal = call.isLimited ? client.limiter.begin() : undefined;
-    if (refusal !== undefined) throw etcdErrorOf(refusal);
-    try {
-      const answer = await serve();
-      audit?.call(call, client, namesIn(message), undefined);
-      return answer;
-    } catch (thrown) {
-      audit?.call(call, client, namesIn(message), toEtcdError(thrown).outcome);
-      throw thrown;
-    } finally {
-      if (call.isLimited) client.limiter.end();
-    }
   }
 }
 

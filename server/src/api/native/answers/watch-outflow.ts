@@ -1,6 +1,6 @@
 import type { WatchReply, Written } from "@quorate/proto";
 import { Outflow, type Patience, type ReplyStream } from "../../grpc/outflow.js";
-import type { HistoryNode } from "../history-binding.js";
+import type { History } from "../history-binding.js";
 import { areSame, replyBytes, type SeenChanges, toEventsReply } from "./watch-replies.js";
 
 type Reply = Written<WatchReply>;
@@ -13,7 +13,7 @@ interface SharedReply {
 
 /** Sends the replies of one watch stream. Watches that see the same events share one reply. */
 export class WatchOutflow {
-  readonly #node: HistoryNode;
+  readonly #state: History;
   readonly #outflow: Outflow<Reply>;
   /**
    * Not written yet: until the end of this event loop turn, or the next other reply, further watches may be
@@ -23,8 +23,8 @@ export class WatchOutflow {
   #isClosed = false;
 
   /** `drained` is called when it is no longer blocked. */
-  constructor(stream: ReplyStream<Reply>, node: HistoryNode, drained: () => void, patience: Patience) {
-    this.#node = node;
+  constructor(stream: ReplyStream<Reply>, state: History, drained: () => void, patience: Patience) {
+    this.#state = state;
     this.#outflow = new Outflow(stream, drained, patience);
   }
 
@@ -71,7 +71,7 @@ export class WatchOutflow {
     const [watchId = 0n, ...alsoFor] = watchIds;
     const bytes = replyBytes(reply, watchIds.length);
     this.#outflow.reserve(bytes);
-    const { historyId } = this.#node.machine;
+    const { historyId } = this.#state;
     this.#outflow.write({ $typeName: "quorate.v1.WatchReply", watchId, reply, historyId, alsoFor }, bytes);
   }
 }

@@ -1,16 +1,14 @@
 import { create, type DescMessage, type MessageInitShape, type MessageShape } from "@bufbuild/protobuf";
-import type { handleUnaryCall, ServerUnaryCall } from "@grpc/grpc-js";
 import { AuthService, grpcServiceDefinition } from "@quorate/proto";
 import type { Accounts } from "../../../operations/auth/accounts.js";
-import type { AuthNode } from "../../../operations/auth/auth-store.js";
 import { type Caller, type Callers, nobody } from "../../../operations/auth/callers.js";
 import { checkedName } from "../../../operations/auth/names.js";
 import { outcomeOf, RequestError } from "../../../operations/errors.js";
 import { directoryKeyOf, keyOf } from "../../../operations/path.js";
-import { certificateNameOf, credentialsOf } from "../../grpc/credentials.js";
-import { callerOf, type ServiceServer } from "../../grpc/guarded-server.js";
-import { answered } from "../answered.js";
+import type { StateReader } from "../../../operations/state-reader.js";
+import type { ServiceServer } from "../../grpc/guarded-server.js";
 import { allBound } from "../history-binding.js";
+import { grpcHandlers, type MethodList, methodList, type UnaryCall } from "../method.js";
 import { revision, wholeNumber } from "../requests.js";
 import { fromRole, rightOf, toRole, toRule, toToken, toUser } from "./rules.js";
 
@@ -19,14 +17,14 @@ const calls = AuthService.method;
 /** Adds the calls about users, roles and tokens to a gRPC server. */
 export function addAuthService(
   server: ServiceServer,
-  node: Pick<AuthNode, "machine">,
+  state: StateReader,
   callers: Callers,
   { store, administration: auth, logins, transfer }: Accounts,
-): void {
+): MethodList {
   const whoAmI = answering(calls.whoAmI, async (_request, call) => {
     await store.fresh();
     const { user } = await identified(callers, call);
-    const person = node.machine.auth.person(user);
+    const person = state.auth.person(user);
     return {
       enabled: store.isOn,
       user,
@@ -37,7 +35,7 @@ export function addAuthService(
 
   const check = answering(calls.check, async ({ user, right, path, recursive }) => {
     await store.fresh();
-    const person = node.machine.auth.person(checkedName(user, "a user"));
+    const person = state.auth.person(checkedName(user, "a user"));
     if (person === undefined) throw new RequestError("INVALID_ARGUMENT", `there is no user ${user}`);
     const scope = { key: recursive ? directoryKeyOf(path) : keyOf(path), recursive };
     const rule = person.deciding(rightOf(right), scope);
@@ -47,70 +45,63 @@ export function addAuthService(
     };
   });
 
-  server.addService(
-    { ...grpcServiceDefinition(AuthService) },
-    allBound(node, {
-      whoAmI,
-      check,
-      enable: answering(calls.enable, ({ user, tokenHash }) => auth.enable(user || "root", tokenHash)),
-      disable: answering(calls.disable, (_, call) => done(auth.disable(callerOf(call)))),
-      setUser: answering(calls.setUser, ({ user, ifModRevision }, call) => {
-        const rate = wholeNumber(user?.requestsPerSecondMax ?? 0n, "a number of requests");
-        return unlessOutdated(
-          auth.setUser(callerOf(call), user?.name ?? "", user?.roles ?? [], rate, expected(ifModRevision)),
-        );
-      }),
-      deleteUser: answering(calls.deleteUser, ({ name }, call) =>
-        done(auth.deleteUser(callerOf(call), name)),
-      ),
-      listUsers: answering(calls.listUsers, async () => {
-        await store.fresh();
-        return { users: (await store.all("user")).map(toUser) };
-      }),
-      setRole: answering(calls.setRole, ({ role, ifModRevision }, call) =>
-        unlessOutdated(
-          auth.setRole(callerOf(call), role?.name ?? "", fromRole(role), expected(ifModRevision)),
-        ),
-      ),
-      deleteRole: answering(calls.deleteRole, ({ name }, call) =>
-        done(auth.deleteRole(callerOf(call), name)),
-      ),
-      listRoles: answering(calls.listRoles, async () => {
-        await store.fresh();
-        return { roles: (await store.all("role")).map(toRole) };
-      }),
-      createToken: answering(calls.createToken, async ({ user, note, ttlMs }, call) => {
-        const made = await auth.createToken(callerOf(call), user, note, wholeNumber(ttlMs, "a TTL"));
-        return { secret: made.secret, token: toToken(made.record) };
-      }),
-      deleteToken: answering(calls.deleteToken, ({ id }, call) => auth.deleteToken(callerOf(call), id)),
-      listTokens: answering(calls.listTokens, async () => {
-        await store.fresh();
-        return { tokens: (await store.all("token")).map(({ record }) => toToken(record)) };
-      }),
-      login: answering(calls.login, async (request, call) => {
-        const isSomebody = call.metadata.get("authorization").length > 0;
-        const { user } = isSomebody ? await identified(callers, call).catch(() => nobody) : nobody;
-        const login = { ...request, ttlMs: wholeNumber(request.ttlMs, "a TTL") };
-        const client = { peer: call.getPeer(), user, isGivenUp: () => call.cancelled };
-        const { token, ttlMs } = await logins.login(login, client);
-        return { token, ttlMs: BigInt(ttlMs) };
-      }),
-      setPassword: answering(calls.setPassword, (request, call) =>
-        done(logins.setPassword(callerOf(call), request, () => call.cancelled)),
-      ),
-      save: answering(calls.save, async (request, call) => {
-        const saved = await transfer.save(callerOf(call), revision(request.revision), request.next);
-        return { ...saved, records: [...saved.records] };
-      }),
-      restore: answering(calls.restore, (request, call) =>
-        transfer.restore(callerOf(call), certificateNameOf(call), request),
-      ),
+  const methods = {
+    whoAmI,
+    check,
+    enable: answering(calls.enable, ({ user, tokenHash }) => auth.enable(user || "root", tokenHash)),
+    disable: answering(calls.disable, (_, call) => done(auth.disable(call.caller))),
+    setUser: answering(calls.setUser, ({ user, ifModRevision }, call) => {
+      const rate = wholeNumber(user?.requestsPerSecondMax ?? 0n, "a number of requests");
+      return unlessOutdated(
+        auth.setUser(call.caller, user?.name ?? "", user?.roles ?? [], rate, expected(ifModRevision)),
+      );
     }),
-  );
+    deleteUser: answering(calls.deleteUser, ({ name }, call) => done(auth.deleteUser(call.caller, name))),
+    listUsers: answering(calls.listUsers, async () => {
+      await store.fresh();
+      return { users: (await store.all("user")).map(toUser) };
+    }),
+    setRole: answering(calls.setRole, ({ role, ifModRevision }, call) =>
+      unlessOutdated(auth.setRole(call.caller, role?.name ?? "", fromRole(role), expected(ifModRevision))),
+    ),
+    deleteRole: answering(calls.deleteRole, ({ name }, call) => done(auth.deleteRole(call.caller, name))),
+    listRoles: answering(calls.listRoles, async () => {
+      await store.fresh();
+      return { roles: (await store.all("role")).map(toRole) };
+    }),
+    createToken: answering(calls.createToken, async ({ user, note, ttlMs }, call) => {
+      const made = await auth.createToken(call.caller, user, note, wholeNumber(ttlMs, "a TTL"));
+      return { secret: made.secret, token: toToken(made.record) };
+    }),
+    deleteToken: answering(calls.deleteToken, ({ id }, call) => auth.deleteToken(call.caller, id)),
+    listTokens: answering(calls.listTokens, async () => {
+      await store.fresh();
+      return { tokens: (await store.all("token")).map(({ record }) => toToken(record)) };
+    }),
+    login: answering(calls.login, async (request, call) => {
+      const isSomebody = call.credentials.token !== undefined;
+      const { user } = isSomebody ? await identified(callers, call).catch(() => nobody) : nobody;
+      const login = { ...request, ttlMs: wholeNumber(request.ttlMs, "a TTL") };
+      const client = { peer: call.client.address, user, isGivenUp: () => call.client.isGone };
+      const { token, ttlMs } = await logins.login(login, client);
+      return { token, ttlMs: BigInt(ttlMs) };
+    }),
+    setPassword: answering(calls.setPassword, (request, call) =>
+      done(logins.setPassword(call.caller, request, () => call.client.isGone)),
+    ),
+    save: answering(calls.save, async (request, call) => {
+      const saved = await transfer.save(call.caller, revision(request.revision), request.next);
+      return { ...saved, records: [...saved.records] };
+    }),
+    restore: answering(calls.restore, (request, call) =>
+      transfer.restore(call.caller, call.credentials.certificateName(), request),
+    ),
+  };
+  server.addService({ ...grpcServiceDefinition(AuthService) }, allBound(state, grpcHandlers(methods)));
+  return methodList(AuthService, methods);
 }
 
-type Call = Pick<ServerUnaryCall<unknown, unknown>, "metadata" | "getAuthContext" | "getPeer" | "cancelled">;
+type Call = UnaryCall<unknown>;
 
 /** For calls whose answers say nothing but that they succeeded. */
 async function done(change: Promise<void>): Promise<Record<never, never>> {
@@ -131,10 +122,10 @@ async function unlessOutdated(change: Promise<boolean>): Promise<{ outdated?: tr
 function answering<Input extends DescMessage, Output extends DescMessage>(
   { output }: { readonly input: Input; readonly output: Output },
   answer: (request: MessageShape<Input>, call: Call) => Promise<MessageInitShape<Output>>,
-): handleUnaryCall<MessageShape<Input>, MessageShape<Output>> {
-  return answered(async (call) => create(output, await answer(call.request, call)));
+): (call: UnaryCall<MessageShape<Input>>) => Promise<MessageShape<Output>> {
+  return async (call) => create(output, await answer(call.request, call));
 }
 
 function identified(callers: Callers, call: Call): Promise<Caller> {
-  return outcomeOf((done) => callers.identify(credentialsOf(call), done));
+  return outcomeOf((done) => callers.identify(call.credentials, done));
 }

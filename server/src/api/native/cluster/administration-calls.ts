@@ -1,37 +1,24 @@
 import { create, type MessageInitShape } from "@bufbuild/protobuf";
-import type { handleUnaryCall } from "@grpc/grpc-js";
+import type { ClusterService } from "@quorate/proto";
 import {
-  type AddMemberRequest,
-  type AddMemberResponse,
   AddMemberResponseSchema,
   type MemberSchema,
-  type PromoteMemberRequest,
-  type PromoteMemberResponse,
   PromoteMemberResponseSchema,
-  type RemoveMemberRequest,
-  type RemoveMemberResponse,
   RemoveMemberResponseSchema,
-  type TransferLeadershipRequest,
-  type TransferLeadershipResponse,
   TransferLeadershipResponseSchema,
-  type UpdateMemberRequest,
-  type UpdateMemberResponse,
   UpdateMemberResponseSchema,
 } from "@quorate/proto";
 import type { AdministeredChange } from "../../../node/members/administration.js";
 import type { ClusterOperations } from "../../../operations/cluster-operations.js";
 import type { NodeInfo } from "../../../operations/node-info.js";
-import { answered } from "../answered.js";
+import type { Methods, UnaryCall } from "../method.js";
 import { toMember } from "./member-response.js";
 
 /** The calls that change the cluster's members and leader. */
-export interface AdministrationCalls {
-  readonly addMember: handleUnaryCall<AddMemberRequest, AddMemberResponse>;
-  readonly promoteMember: handleUnaryCall<PromoteMemberRequest, PromoteMemberResponse>;
-  readonly updateMember: handleUnaryCall<UpdateMemberRequest, UpdateMemberResponse>;
-  readonly removeMember: handleUnaryCall<RemoveMemberRequest, RemoveMemberResponse>;
-  readonly transferLeadership: handleUnaryCall<TransferLeadershipRequest, TransferLeadershipResponse>;
-}
+type AdministrationCalls = Methods<
+  typeof ClusterService,
+  "addMember" | "promoteMember" | "updateMember" | "removeMember" | "transferLeadership"
+>;
 
 export function administrationCalls(node: NodeInfo, cluster: ClusterOperations): AdministrationCalls {
   return {
@@ -75,8 +62,8 @@ function administered<Request, Response>(
   cluster: ClusterOperations,
   toChange: (request: Request) => AdministeredChange,
   toResponse: (memberId: number) => Response,
-): handleUnaryCall<Request, Response> {
-  return answered(async ({ request }) => toResponse(await cluster.changeMembers(toChange(request))));
+): (call: UnaryCall<Request>) => Promise<Response> {
+  return async ({ request }) => toResponse(await cluster.changeMembers(toChange(request)));
 }
 
 function memberPart(node: NodeInfo, id: number): { member?: MessageInitShape<typeof MemberSchema> } {

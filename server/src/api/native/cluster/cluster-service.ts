@@ -1,30 +1,21 @@
 import { create } from "@bufbuild/protobuf";
-import type { handleUnaryCall, ServerUnaryCall } from "@grpc/grpc-js";
 import {
   ClusterService,
   grpcServiceDefinition,
-  type JoinRequest,
-  type JoinResponse,
   JoinResponseSchema,
-  type MembersRequest,
-  type MembersResponse,
   MembersResponseSchema,
-  type RaiseRevisionRequest,
-  type RaiseRevisionResponse,
   RaiseRevisionResponseSchema,
   Role,
-  type StatusRequest,
   type StatusResponse,
   StatusResponseSchema,
 } from "@quorate/proto";
-import type { Node } from "../../../node/node.js";
 import type { Callers } from "../../../operations/auth/callers.js";
+import type { NodeInfo } from "../../../operations/node-info.js";
 import type { Operations } from "../../../operations/operations.js";
 import type { StateView } from "../../../operations/state-reader.js";
-import { credentialsOf } from "../../grpc/credentials.js";
-import { callerOf, type ServiceServer } from "../../grpc/guarded-server.js";
-import { answered } from "../answered.js";
+import type { ServiceServer } from "../../grpc/guarded-server.js";
 import { allBound } from "../history-binding.js";
+import { grpcHandlers, type Method, type MethodList, methodList, type UnaryCall } from "../method.js";
 import { revision } from "../requests.js";
 import { administrationCalls } from "./administration-calls.js";
 import { type LogLevelSetting, logLevelCall } from "./log-level-call.js";
@@ -45,15 +36,15 @@ export interface ClusterIdentity {
 /** Adds the calls about the cluster itself to a gRPC server. */
 export function addClusterService(
   server: ServiceServer,
-  node: Node,
+  node: NodeInfo,
   { state, cluster }: Pick<Operations, "state" | "cluster">,
   identity: ClusterIdentity,
   callers: Callers,
-): void {
+): MethodList {
   /** Whoever knows all keys and values but one could use the hash to find that one by trying. */
-  const mayHaveHash = async (call: ServerUnaryCall<StatusRequest, StatusResponse>): Promise<boolean> => {
+  const mayHaveHash = async (call: UnaryCall<unknown>): Promise<boolean> => {
     if (!state.auth.isOn) return true;
-    const { user } = await callers.recognize(credentialsOf(call));
+    const { user } = await callers.recognize(call.credentials);
     return state.auth.refusalOfAdministration(user) === undefined;
   };
   const statusWith = (view: StateView, stateHash: string): StatusResponse => {
@@ -84,47 +75,45 @@ export function addClusterService(
       timeMs: BigInt(Date.now()),
     });
   };
-  const status = answered<StatusRequest, StatusResponse>(async (call) => {
+  const status: Method<typeof ClusterService.method.status> = async (call) => {
     const mayHave = await mayHaveHash(call);
     return await state.afterApply((view) => statusWith(view, mayHave ? view.hash : ""));
-  });
-
-  const members: handleUnaryCall<MembersRequest, MembersResponse> = (_call, callback) => {
-    callback(
-      null,
-      create(MembersResponseSchema, {
-        members: node.memberList.members().map((member) => toMember(member, node.leader)),
-      }),
-    );
   };
 
-  const raiseRevision = answered<RaiseRevisionRequest, RaiseRevisionResponse>(async (call) => {
-    const raised = await cluster.raiseRevision(callerOf(call).user, revision(call.request.revision));
-    return create(RaiseRevisionResponseSchema, { revision: BigInt(raised) });
-  });
+  const members: Method<typeof ClusterService.method.members> = async () =>
+    create(MembersResponseSchema, {
+      members: node.memberList.members().map((member) => toMember(member, node.leader)),
+    });
 
-  const join = answered<JoinRequest, JoinResponse>(async ({ request }) => {
+  const raiseRevision: Method<typeof ClusterService.method.raiseRevision> = async (call) => {
+    const raised = await cluster.raiseRevision(call.caller.user, revision(call.request.revision));
+    return create(RaiseRevisionResponseSchema, { revision: BigInt(raised) });
+  };
+
+  const join: Method<typeof ClusterService.method.join> = async ({ request }) => {
     const member = await cluster.join(identity.clusterId, request.name, request.incarnation);
     return create(JoinResponseSchema, {
       clusterId: BigInt(identity.clusterId),
       member: toMember(member, node.leader),
     });
-  });
+  };
 
+  // These concern the node, whatever its history, and a joining node has no history yet.
+  const unbound = {
+    status,
+    report: reportCall(state, identity.reported),
+    logLevel: logLevelCall(identity.logLevels),
+    join,
+  };
+  const bound = { members, ...administrationCalls(node, cluster), raiseRevision };
   server.addService(
     { ...grpcServiceDefinition(ClusterService) },
-    // The first three concern the node, whatever its history, and a joining node has no history yet.
-    {
-      status,
-      report: reportCall(identity.reported),
-      logLevel: logLevelCall(identity.logLevels),
-      ...allBound(node, { members, ...administrationCalls(node, cluster), raiseRevision }),
-      join,
-    },
+    { ...grpcHandlers(unbound), ...allBound(state, grpcHandlers(bound)) },
   );
+  return methodList(ClusterService, { ...unbound, ...bound });
 }
 
-function roleOf(node: Node): Role {
+function roleOf(node: NodeInfo): Role {
   switch (node.status.role) {
     case "leader":
       return Role.LEADER;

@@ -1,9 +1,8 @@
 import { create } from "@bufbuild/protobuf";
-import type { handleUnaryCall } from "@grpc/grpc-js";
-import { type LogLevelRequest, type LogLevelResponse, LogLevelResponseSchema } from "@quorate/proto";
+import { type ClusterService, LogLevelResponseSchema } from "@quorate/proto";
 import { RequestError } from "../../../operations/errors.js";
 import { type LogLevel, logLevels } from "../../../options/server-options.js";
-import { answered } from "../answered.js";
+import type { Method } from "../method.js";
 
 /** The least severity that a node logs. */
 export interface LogLevelSetting {
@@ -14,12 +13,12 @@ export interface LogLevelSetting {
 /** Returns the node's log level. If the request gives a level, sets it until the next start. */
 export function logLevelCall(
   setting: LogLevelSetting | undefined,
-): handleUnaryCall<LogLevelRequest, LogLevelResponse> {
-  return answered(async ({ request }) => {
+): Method<typeof ClusterService.method.logLevel> {
+  return async ({ request }) => {
     if (setting === undefined) throw new RequestError("INVALID_ARGUMENT", "this node has no log of its own");
     if (request.level !== "") setting.change(levelOf(request.level));
     return create(LogLevelResponseSchema, { level: setting.current });
-  });
+  };
 }
 
 function levelOf(text: string): LogLevel {

@@ -1,24 +1,20 @@
 import { create, type MessageInitShape } from "@bufbuild/protobuf";
-import type { handleUnaryCall } from "@grpc/grpc-js";
-import type { CertificateReport } from "@quorate/proto";
-import {
-  type DurationsReportSchema,
-  type ReportRequest,
-  type ReportResponse,
-  ReportResponseSchema,
-} from "@quorate/proto";
+import type { CertificateReport, ClusterService } from "@quorate/proto";
+import { type DurationsReportSchema, ReportResponseSchema } from "@quorate/proto";
 import { bounds } from "../../../bounds.js";
 import type { BackupReport } from "../../../node/backup-report.js";
 import { type Durations, durationBoundsMs } from "../../../node/durations.js";
-import type { Node } from "../../../node/node.js";
+import type { NodeInfo } from "../../../operations/node-info.js";
 import { pathOf } from "../../../operations/path.js";
+import type { StateReader, StateView } from "../../../operations/state-reader.js";
 import type { ServerOptions } from "../../../options/server-options.js";
 import { leaseBounds } from "../../../state-machine/index.js";
+import type { Method } from "../method.js";
 import { busySubtrees } from "./busy-subtrees.js";
 
 /** The sources of a report. */
 export interface Reported {
-  readonly node: Pick<Node, "machine" | "disk" | "memory" | "logWrites" | "leadership">;
+  readonly node: Pick<NodeInfo, "disk" | "memory" | "logWrites" | "leadership">;
   readonly timing: Pick<ServerOptions, "heartbeatMs" | "electionTimeoutMs">;
   readonly operations: {
     readonly counts: ReadonlyMap<string, number>;
@@ -50,19 +46,21 @@ export interface Reported {
 
 /** Reports the node's condition to an administrator. `reported` returns undefined while it starts. */
 export function reportCall(
+  state: StateReader,
   reported: () => Reported | undefined,
-): handleUnaryCall<ReportRequest, ReportResponse> {
-  return (_call, callback) => {
-    const known = reported();
-    callback(null, create(ReportResponseSchema, known === undefined ? {} : reportOf(known)));
-  };
+): Method<typeof ClusterService.method.report> {
+  return () =>
+    state.afterApply((view) => {
+      const known = reported();
+      return create(ReportResponseSchema, known === undefined ? {} : reportOf(known, view));
+    });
 }
 
-function reportOf(reported: Reported): MessageInitShape<typeof ReportResponseSchema> {
+function reportOf(reported: Reported, view: StateView): MessageInitShape<typeof ReportResponseSchema> {
   const { node, timing, operations, sessions, streamWatches, certificateExpiries, turns, backups } = reported;
-  const { machine, disk, memory } = node;
+  const { disk, memory } = node;
   const { user, system } = process.cpuUsage();
-  const recent = machine.changeLog.since(machine.lastSeq - bounds.reportedChangesMax + 1);
+  const recent = view.changeLog.since(view.lastSeq - bounds.reportedChangesMax + 1);
   const subtrees = busySubtrees(
     recent.map(({ key }) => key),
     bounds.reportedSubtreesMax,
@@ -76,8 +74,8 @@ function reportOf(reported: Reported): MessageInitShape<typeof ReportResponseSch
     ...(heapShare === undefined ? {} : { heapShare: Math.round(heapShare * 1_000) }),
     diskFreeBytes: whole(disk.freeBytes),
     diskMinBytes: whole(disk.minBytes),
-    spaceBytes: whole(machine.spaceBytes),
-    spaceBytesMax: whole(machine.limits.spaceBytesMax),
+    spaceBytes: whole(view.spaceBytes),
+    spaceBytesMax: whole(view.limits.spaceBytesMax),
     leasesMax: whole(leaseBounds.countMax),
     sessionStreams: whole(sessions()),
     clientWatches: whole(streamWatches()),

@@ -1,30 +1,25 @@
-import type { Metadata } from "@grpc/grpc-js";
-import { grpcServiceDefinition, type SessionHello, SessionService } from "@quorate/proto";
 import { bounds } from "../../bounds.js";
 import type { Failure } from "../../node/failure.js";
 import type { Node } from "../../node/node.js";
 import { sessionless } from "../../node/requests/proposals.js";
-import { isProblem, type Problem, problemOf, RequestError } from "../../operations/errors.js";
-import { checkedGrant } from "../../operations/limits/mutation-bounds.js";
-import type { Audit } from "../../operations/observers/audit.js";
-import type { Client } from "../../operations/origin.js";
-import { expired, noSecret, refusalOfSecret } from "../../operations/session-secret.js";
-import { secretIn } from "../grpc/credentials.js";
-import { problemOfHistory } from "./history-binding.js";
+import { isProblem, type Problem, RequestError } from "../errors.js";
+import { checkedGrant } from "../limits/mutation-bounds.js";
+import type { Audit } from "../observers/audit.js";
+import type { Client } from "../origin.js";
+import { expired, refusalOfSecret, type ShownSecret } from "../session-secret.js";
 import type { LostRevisions } from "./lost-revisions.js";
-import { toSessionId } from "./requests.js";
 
-const CONNECT_PATH = grpcServiceDefinition(SessionService).connect.path;
+const CONNECT_PATH = "/quorate.v1.SessionService/Connect";
 
 /** The parts of a node that opening a session needs. */
-export type OpeningNode = Pick<Node, "machine" | "read" | "renewLeases" | "submit" | "submitBody">;
+export type OpeningNode = Pick<Node, "machine" | "read" | "renewLeases" | "submit">;
 
 /** What opening a session needs. */
 export interface SessionOpeningParts {
-  readonly node: OpeningNode;
-  /** Who asks. */
   readonly client: Pick<Client, "user" | "address" | "limiter">;
-  readonly audit: Audit | undefined;
+  readonly secret: ShownSecret;
+  /** The newest revision that the client has seen of this history; 0 if unknown. */
+  readonly seenRevision: number;
   readonly lostRevisions: LostRevisions;
   /** Whether the client still waits for the session. */
   readonly isWanted: () => boolean;
@@ -35,41 +30,27 @@ export interface SessionOpeningParts {
 
 /** Opens a new session on a stream, or resumes an existing one. */
 export class SessionOpening {
-  readonly #parts: SessionOpeningParts;
-  #secret = noSecret;
-  /** The newest revision that the client has seen of this history. */
-  #seenRevision = 0;
+  readonly #parts: SessionOpeningParts & { readonly node: OpeningNode; readonly audit: Audit | undefined };
   /** When resuming the session first failed, in monotonic milliseconds. */
   #leaderlessSinceMs: number | undefined;
 
-  constructor(parts: SessionOpeningParts) {
-    this.#parts = parts;
+  constructor(node: OpeningNode, audit: Audit | undefined, parts: SessionOpeningParts) {
+    this.#parts = { ...parts, node, audit };
   }
 
-  /** `metadata` is that of the stream. */
-  begin(hello: SessionHello, metadata: Metadata): void {
-    const { node, failed } = this.#parts;
-    // Checked before the session is looked up: in another history its id may belong to another session.
-    const problem = problemOfHistory(node, hello.historyId);
-    if (problem !== undefined) {
-      failed(problem);
-      return;
-    }
-    try {
-      this.#secret = secretIn(metadata);
-      if (hello.historyId !== "") this.#seenRevision = Number(hello.seenRevision);
-      const resumed = toSessionId(hello.sessionId);
-      if (resumed === 0) this.#open(hello.ttlMs);
-      else this.#resume(resumed);
-    } catch (thrown) {
-      failed(problemOf(thrown));
-    }
+  /**
+   * Resumes a session or, if `sessionId` is 0, opens one with this TTL; 0 for the default.
+   * @throws RequestError for an invalid TTL.
+   */
+  begin(sessionId: number, ttlMs: bigint): void {
+    if (sessionId === 0) this.#open(ttlMs);
+    else this.#resume(sessionId);
   }
 
   #open(ttlMs: bigint): void {
     const { node, client, isWanted, opened, failed } = this.#parts;
     const { user, limiter } = client;
-    const { hash: secretHash } = this.#secret;
+    const { hash: secretHash } = this.#parts.secret;
     const granted = checkedGrant({
       kind: "grant",
       ttlMs: ttlMs === 0n ? bounds.sessionTtlDefaultMs : Number(ttlMs),
@@ -89,7 +70,7 @@ export class SessionOpening {
         // If the client gave up meanwhile, it never learned of the session, and nobody else could end it
         // before its TTL.
         if (isWanted() && lost === undefined) opened(Number(outcome.lease), outcome.ttlMs);
-        else node.submitBody({ kind: "revoke", lease: outcome.lease }, undefined, () => undefined);
+        else node.submit(sessionless({ kind: "revoke", lease: outcome.lease }), () => undefined);
         if (lost !== undefined) failed(lost);
       } else if (isProblem(outcome)) failed(outcome);
       else failed(new RequestError("INTERNAL", `opening a session returned ${outcome.kind}`));
@@ -111,7 +92,7 @@ export class SessionOpening {
       else if (session === undefined || !session.isSession) failed(expired(id));
       else {
         const stranger =
-          machine.auth.refusalOfLease(client.user, id) ?? refusalOfSecret(session, this.#secret);
+          machine.auth.refusalOfLease(client.user, id) ?? refusalOfSecret(session, this.#parts.secret);
         if (stranger !== undefined) this.#refuse(id, stranger);
         else this.#renew(id);
       }
@@ -121,7 +102,7 @@ export class SessionOpening {
   /** To be called once this node's state is as new as the request. */
   #problemOfRevisions(): Problem | undefined {
     const { node, lostRevisions } = this.#parts;
-    return lostRevisions.problemOf(node.machine, this.#seenRevision);
+    return lostRevisions.problemOf(node.machine, this.#parts.seenRevision);
   }
 
   #refuse(id: number, problem: Problem): void {

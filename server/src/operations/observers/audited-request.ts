@@ -1,4 +1,4 @@
-import type { GivenRights } from "../../operations/observers/audit.js";
+import type { GivenRights } from "./audit.js";
 
 /** The names in a request: of a path, user, role, token or member. */
 export function namesIn(request: object): string[] {

@@ -1,6 +1,6 @@
 import type { Logger } from "pino";
-import { RequestError } from "../../operations/errors.js";
 import type { StateMachine } from "../../state-machine/index.js";
+import { RequestError } from "../errors.js";
 
 /** Milliseconds between two log lines about it: every client may tell the same. */
 const TOLD_MS = 60_000;

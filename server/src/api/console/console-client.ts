@@ -1,0 +1,189 @@
+import { setImmediate } from "node:timers/promises";
+import {
+  create,
+  type DescMessage,
+  type DescMethod,
+  type DescMethodUnary,
+  type JsonObject,
+  type MessageInitShape,
+  type MessageShape,
+  toJson,
+} from "@bufbuild/protobuf";
+import { codecOf, EntrySchema, ListRequestSchema } from "@quorate/proto";
+import { type Caller, nobody } from "../../operations/auth/callers.js";
+import type { Credentials } from "../../operations/auth/credentials.js";
+import type { Guard } from "../../operations/auth/guard.js";
+import { type Call, operationCalls } from "../../operations/calls.js";
+import { errorOf, outcomeOf, problemOf } from "../../operations/errors.js";
+import { unlimited } from "../../operations/limits/limiters.js";
+import type { Operations, SubtreeSpace } from "../../operations/operations.js";
+import { RequestClient } from "../../operations/origin.js";
+import { directoryKeyOf, keyOf, pathOf } from "../../operations/path.js";
+import { keyRange } from "../../operations/ranges.js";
+import type { Entry, Range, RangeResult } from "../../state-machine/index.js";
+import { toEntry } from "../native/answers/responses.js";
+import { calls } from "../native/calls.js";
+import type { Method, UnaryCall } from "../native/method.js";
+import { toList } from "../native/requests.js";
+import { objectIn } from "./json-request.js";
+import type { Retry } from "./pacing.js";
+
+/** Who makes a request to the console, and from where. */
+export interface ConsoleCaller extends Credentials {
+  /** host:port of the browser. */
+  readonly address: string;
+}
+
+/** What the console calls. */
+export interface ConsoleBackend {
+  readonly operations: Operations;
+  readonly guard: Guard;
+  /** The unary methods of the native API. */
+  readonly methods: ReadonlyMap<DescMethod, Method>;
+}
+
+export interface ReadOptions {
+  /** 0 or absent for the current one. */
+  readonly revision?: number;
+  /** Reads this node's state without contacting the leader. */
+  readonly serializable?: boolean;
+}
+
+export interface ListOptions extends ReadOptions {
+  readonly limit: number;
+  readonly after?: string;
+  readonly keysOnly?: boolean;
+  readonly recursive?: boolean;
+  /** Makes `childCount` only 0 or 1: a directory may have a million children to count. */
+  readonly uncounted?: boolean;
+}
+
+/** A key, a directory, or both. */
+export interface ListedPath {
+  readonly path: string;
+  readonly entry?: Entry | undefined;
+  readonly childCount: number;
+}
+
+export interface Listed {
+  readonly nodes: readonly ListedPath[];
+  readonly more: boolean;
+  readonly revision: number;
+}
+
+/** The console's reads, as its routes use them. */
+export type Reader = Pick<ConsoleClient, "get" | "list" | "stat" | "call">;
+
+/**
+ * Makes calls on behalf of the user of the page. Each call passes the same guard as a call at the client
+ * port, so the same permissions, limits and audit apply. Every method rejects with a RequestError.
+ */
+export class ConsoleClient {
+  readonly #backend: ConsoleBackend;
+  readonly #caller: ConsoleCaller;
+  readonly #retry: Retry;
+
+  constructor(backend: ConsoleBackend, caller: ConsoleCaller, retry: Retry = (attempt) => attempt()) {
+    this.#backend = backend;
+    this.#caller = caller;
+    this.#retry = retry;
+  }
+
+  async get(path: string, options: ReadOptions = {}): Promise<Entry | undefined> {
+    const range = (): Range => keyRange(keyOf(path), options.revision);
+    return (await this.#read("get", path, range, options)).entries[0]?.entry;
+  }
+
+  async list(path: string, options: ListOptions): Promise<Listed> {
+    const { limit, revision: asOf = 0, after = "", keysOnly = false, recursive = false } = options;
+    const request = { path, limit: BigInt(limit), revision: BigInt(asOf), after, keysOnly, recursive };
+    const range = (): Range => {
+      const counted = toList(create(ListRequestSchema, request));
+      return options.uncounted ? { ...counted, uncounted: true } : counted;
+    };
+    const { entries, more, revision } = await this.#read("list", path, range, options);
+    const nodes = entries.map(({ key, entry, childCount = 0 }) => ({ path: pathOf(key), entry, childCount }));
+    return { nodes, more, revision };
+  }
+
+  stat(path: string): Promise<SubtreeSpace> {
+    return this.#serve(operationCalls.stat, {}, ({ client }) =>
+      outcomeOf<SubtreeSpace>((done) =>
+        this.#backend.operations.stat({ client }, directoryKeyOf(path), done),
+      ),
+    );
+  }
+
+  /** Calls a method of the native API. */
+  async call<Input extends DescMessage, Output extends DescMessage>(
+    desc: DescMethodUnary<Input, Output>,
+    request: MessageInitShape<Input>,
+  ): Promise<MessageShape<Output>> {
+    const row = calls.get(pathOfMethod(desc));
+    const method = this.#backend.methods.get(desc);
+    if (row === undefined || method === undefined) throw new Error(`${desc.name} is not served in process`);
+    const response = await this.#serve(row, create(desc.input, request), method);
+    // A response has a compact form that only the encoder reads: see `Written`.
+    const bytes = codecOf<DescMessage>(desc.output).encode(response);
+    return codecOf(desc.output).decode(bytes);
+  }
+
+  #read(name: "get" | "list", path: string, range: () => Range, options: ReadOptions): Promise<RangeResult> {
+    const { operations } = this.#backend;
+    return this.#serve(operationCalls[name], {}, ({ client }) =>
+      outcomeOf<RangeResult>((done) => {
+        try {
+          operations.read({ client }, range(), done, options.serializable ? 0 : "linearizable");
+        } catch (thrown) {
+          operations.refuse({ client }, name, [path], thrown, done);
+        }
+      }),
+    );
+  }
+
+  #serve<Request extends object, Response>(
+    row: Call,
+    request: Request,
+    serve: (call: UnaryCall<Request>) => Promise<Response>,
+  ): Promise<Response> {
+    const { guard } = this.#backend;
+    const credentials = this.#caller;
+    const { address } = credentials;
+    return this.#retry(async () => {
+      // Many calls complete without waiting for anything, and one route may make thousands.
+      await setImmediate();
+      const isOpen = row.policy === "open";
+      const caller = isOpen
+        ? nobody
+        : await outcomeOf<Caller>((done) => guard.admit(row, credentials, address, done));
+      const limiter = row.isLimited ? guard.callers.limiters.of(caller.user, address) : unlimited;
+      const atEnd: (() => void)[] = [];
+      const client = new RequestClient(caller.user, address, limiter, undefined, (end) => atEnd.push(end));
+      try {
+        return await guard.serve(row, client, request, () => serve({ request, client, caller, credentials }));
+      } catch (thrown) {
+        // Authentication may have been enabled since the call was admitted as anonymous.
+        const isAnonymous = !isOpen && caller.user === "" && problemOf(thrown).code === "PERMISSION_DENIED";
+        throw errorOf((isAnonymous && guard.callers.problemOfNobody(credentials)) || problemOf(thrown));
+      } finally {
+        for (const end of atEnd) end();
+      }
+    });
+  }
+}
+
+/** The gRPC path of a method. */
+export function pathOfMethod({ parent, name }: Pick<DescMethod, "parent" | "name">): string {
+  return `/${parent.typeName}/${name}`;
+}
+
+/** A message in the JSON mapping of protocol buffers. */
+export function messageJson<Desc extends DescMessage>(desc: Desc, message: MessageShape<Desc>): JsonObject {
+  return objectIn(toJson<DescMessage>(desc, message));
+}
+
+const entries = codecOf(EntrySchema);
+
+export function entryJson(entry: Entry): JsonObject {
+  return messageJson(EntrySchema, entries.decode(entries.encode(toEntry(entry))));
+}

@@ -1,0 +1,24 @@
+import { expect, it } from "vitest";
+import { RequestError } from "../../operations/errors.js";
+import { withinRate } from "./pacing.js";
+
+it("makes calls again that were refused for their rate", async () => {
+  let calls = 0;
+  const retry = withinRate();
+  const attempt = async (call: string) => {
+    if (++calls % 3 !== 0) throw new RequestError("OVERLOADED", "too fast", 0, 1);
+    return { call };
+  };
+  const names = ["a", "b", "c", "d"];
+  expect(await Promise.all(names.map((name) => retry(() => attempt(name))))).toEqual(
+    names.map((call) => ({ call })),
+  );
+});
+
+it.each([
+  ["a rate that would take too long", new RequestError("OVERLOADED", "too fast", 0, 60_000)],
+  ["another limit", new RequestError("OVERLOADED", "too many at once")],
+  ["a lack of rights", new RequestError("PERMISSION_DENIED", "no")],
+])("passes on a refusal for %s", async (_, refusal) => {
+  await expect(withinRate()(() => Promise.reject(refusal))).rejects.toBe(refusal);
+});

@@ -1,0 +1,54 @@
+import { setTimeout } from "node:timers/promises";
+import { RequestError } from "../../operations/errors.js";
+
+/** Makes an attempt, perhaps several times. */
+export type Retry = <Response>(attempt: () => Promise<Response>) => Promise<Response>;
+
+/** Milliseconds that one answer to the page may wait for its user's rate: the page gives up after 15 s. */
+const RATE_WAIT_MS_MAX = 8_000;
+
+/**
+ * For a route that makes several calls, and so could never complete at a low rate limit: retries a call that
+ * exceeded the user's rate when the rate allows. The retries wait in a queue and do not compete.
+ */
+export function withinRate(): Retry {
+  const untilMs = performance.now() + RATE_WAIT_MS_MAX;
+  let row: Promise<unknown> = Promise.resolve();
+  const patiently = async <Response>(attempt: () => Promise<Response>): Promise<Response> => {
+    for (;;) {
+      try {
+        return await attempt();
+      } catch (thrown) {
+        if (!isOverRate(thrown) || performance.now() + thrown.retryAfterMs > untilMs) throw thrown;
+        await setTimeout(thrown.retryAfterMs);
+      }
+    }
+  };
+  return (attempt) =>
+    attempt().catch((thrown: unknown) => {
+      if (!isOverRate(thrown)) throw thrown;
+      const answer = row.then(() => patiently(attempt));
+      row = answer.catch(() => undefined);
+      return answer;
+    });
+}
+
+/** Whether a call was refused for its user's rate. */
+export function isOverRate(thrown: unknown): thrown is RequestError & { readonly retryAfterMs: number } {
+  return thrown instanceof RequestError && thrown.code === "OVERLOADED" && thrown.retryAfterMs !== undefined;
+}
+
+/** Calls made at a time, so that one page leaves room for everybody else's. */
+const AT_ONCE = 16;
+
+/** Applies `work` to all items, some at a time, and keeps their order. */
+export async function each<Item, Result>(
+  items: readonly Item[],
+  work: (item: Item) => Promise<Result>,
+): Promise<Result[]> {
+  const results: Result[] = [];
+  for (let from = 0; from < items.length; from += AT_ONCE) {
+    results.push(...(await Promise.all(items.slice(from, from + AT_ONCE).map(work))));
+  }
+  return results;
+}

@@ -1,0 +1,65 @@
+import type { DescMethod, DescMethodUnary, MessageShape } from "@bufbuild/protobuf";
+import type { handleUnaryCall, UntypedServiceImplementation } from "@grpc/grpc-js";
+import type { Written } from "@quorate/proto";
+import type { Caller } from "../../operations/auth/callers.js";
+import type { Credentials } from "../../operations/auth/credentials.js";
+import { problemOf } from "../../operations/errors.js";
+import type { Client } from "../../operations/origin.js";
+import { credentialsOf } from "../grpc/credentials.js";
+import { callerOf, clientOf } from "../grpc/guarded-server.js";
+import { toGrpcError } from "./errors.js";
+
+/** An admitted unary call, from gRPC or from the console. */
+export interface UnaryCall<Request> {
+  readonly request: Request;
+  readonly client: Client;
+  readonly caller: Caller;
+  readonly credentials: Credentials;
+}
+
+/** Serves a unary call, independent of its transport. A rejection becomes the call's error. */
+export type Method<Desc extends Pick<DescMethodUnary, "input" | "output"> = DescMethodUnary> = (
+  call: UnaryCall<MessageShape<Desc["input"]>>,
+) => Promise<Written<MessageShape<Desc["output"]>>>;
+
+type Service = { readonly method: Readonly<Record<string, DescMethod>> };
+
+/** Methods of a service, by name. */
+export type Methods<Of extends Service, Names extends keyof Of["method"] = keyof Of["method"]> = {
+  readonly [Name in Names]: Method<Of["method"][Name]>;
+};
+
+/** Methods with their descriptors, for dispatch at runtime. */
+export type MethodList = readonly (readonly [DescMethod, Method])[];
+
+export function methodList<Of extends Service>(service: Of, methods: Partial<Methods<Of>>): MethodList {
+  return Object.entries(service.method).flatMap(([name, desc]) => {
+    const method: unknown = Reflect.get(methods, name);
+    return method === undefined ? [] : [[desc, method as Method] as const];
+  });
+}
+
+/** The gRPC handlers of methods. */
+export function grpcHandlers(
+  methods: Readonly<Record<string, (call: UnaryCall<never>) => Promise<unknown>>>,
+): UntypedServiceImplementation {
+  const handlers = Object.entries(methods).map(([name, method]) => [name, grpcHandler(method as Method)]);
+  return Object.fromEntries(handlers);
+}
+
+function grpcHandler<Request>(
+  method: (call: UnaryCall<Request>) => Promise<unknown>,
+): handleUnaryCall<Request, unknown> {
+  return (call, callback) => {
+    const { request } = call;
+    method({
+      request,
+      client: clientOf(call),
+      caller: callerOf(call),
+      credentials: credentialsOf(call),
+    }).then(
+      (response) => callback(null, response),
+      (thrown: unknown) => callback(toGrpcError(problemOf(thrown))),
+    );
+  };
+}

@@ -1,0 +1,56 @@
+import { expect, it } from "vitest";
+import { stopping } from "../node/failure.js";
+import { ApplyBarrier } from "../node/requests/apply-barrier.js";
+import { sessionless } from "../node/requests/proposals.js";
+import type { Fresh } from "../node/requests/reads.js";
+import { put, TestMachine } from "../state-machine/machine.test-support.js";
+import { StateReader } from "./state-reader.js";
+
+/** A node that has applied the first part of an entry with 100 puts. */
+function halfApplied() {
+  const { machine } = new TestMachine();
+  const barrier = new ApplyBarrier();
+  const puts = Array.from({ length: 100 }, (_, at) => sessionless(put(`/${at}`)));
+  machine.beginStep(1);
+  const entry = machine.begin(1, 1, puts);
+  entry.step();
+  barrier.begin();
+  const wait = (read: Fresh): void => barrier.add(read);
+  return { machine, barrier, entry, state: new StateReader({ machine, read: wait, afterApply: wait }) };
+}
+
+it("waits for a half-applied entry, and does not force the node to finish it", async () => {
+  const { machine, barrier, entry, state } = halfApplied();
+  const keys = state.afterApply((view) => view.keyCount);
+  expect(state.revision).toBeUndefined();
+  expect(machine.isWhole).toBe(false);
+  entry.finish();
+  Array.from(barrier.ending());
+  expect(await keys).toBe(100);
+  expect(state.revision).toBe(100);
+});
+
+it("rejects a read if the node stops during the entry", async () => {
+  const { machine, barrier, state } = halfApplied();
+  const keys = state.afterApply((view) => view.keyCount);
+  barrier.stop();
+  await expect(keys).rejects.toMatchObject({ code: stopping.code });
+  expect(machine.isWhole).toBe(false);
+});
+
+it("reads the state that a snapshot installed during the wait, and revokes the view afterwards", async () => {
+  const installed = new TestMachine();
+  installed.run(put("/a"));
+  const read = (fresh: Fresh): void => {
+    node.machine = installed.machine;
+    fresh();
+  };
+  const node = { machine: new TestMachine().machine, read, afterApply: read };
+  const found = await new StateReader(node).linearizableRead((view) => ({
+    view,
+    revision: view.revision,
+    quotas: view.quotas(),
+  }));
+  expect([found.revision, found.quotas]).toEqual([1, []]);
+  expect(() => found.view.revision).toThrow(/revoked/);
+});
