@@ -11,7 +11,7 @@ export const workspaces: ReadonlyMap<string, readonly string[]> = new Map([
   ["sdk", ["proto", "common"]],
   ["sdk/testing", ["sdk"]],
   ["cli", ["common", "sdk"]],
-  ["jepsen-style", ["proto", "sdk"]],
+  ["jepsen-style", ["proto", "sdk", "sdk/testing"]],
   ["test", ["proto", "common", "sdk", "sdk/testing", "cli", "jepsen-style"]],
 ]);
 
@@ -37,6 +37,7 @@ const sideDoors: ReadonlySet<string> = new Set([
   "@quorate/sdk/grpc-resolver",
   "@quorate/sdk/openfeature",
   "@quorate/sdk/opentelemetry",
+  "@quorate/testing/network",
 ]);
 
 /**

@@ -1,5 +1,5 @@
-import { once } from "node:events";
-import { createServer } from "node:net";
+import { randomInt } from "node:crypto";
+import { freePorts as findFreePorts } from "@quorate/testing/network";
 
 /**
  * Range to choose ports from. Below those that `quorate dev --port 0` and outgoing connections take, so that
@@ -36,29 +36,16 @@ const given = new Set<number>();
  * Ports of this process that are free now, chosen at random: another run of the tests may be choosing at the
  * same time.
  */
-export async function freePorts(count: number): Promise<number[]> {
-  const ports = new Set<number>();
-  for (let attempt = 0; ports.size < count; attempt++) {
-    if (attempt === ATTEMPTS_MAX) {
-      throw new Error(`no ${count} free ports between ${PORT_MIN} and ${PORT_MAX}`);
-    }
-    const port = PORT_MIN + Math.floor(Math.random() * (PORT_MAX - PORT_MIN));
-    if (!areOwnPorts(port) || given.has(port)) continue;
-    given.add(port);
-    if (await isFree(port)) ports.add(port);
-  }
-  return [...ports];
+export function freePorts(count: number): Promise<number[]> {
+  return findFreePorts(count, drawOwnPort);
 }
 
-async function isFree(port: number): Promise<boolean> {
-  const server = createServer();
-  server.listen(port, "127.0.0.1");
-  try {
-    await once(server, "listening");
-  } catch {
-    return false;
+function drawOwnPort(): number {
+  for (let attempt = 0; attempt < ATTEMPTS_MAX; attempt++) {
+    const port = randomInt(PORT_MIN, PORT_MAX);
+    if (!areOwnPorts(port) || given.has(port)) continue;
+    given.add(port);
+    return port;
   }
-  server.close();
-  await once(server, "close");
-  return true;
+  throw new Error(`this process has used up its ports between ${PORT_MIN} and ${PORT_MAX}`);
 }

@@ -44,7 +44,7 @@ export class LocalCluster implements AsyncDisposable {
   readonly #nodes: LocalNode[];
   readonly #options: LocalClusterOptions;
   /** By dialing and dialed node: the proxy between them, if any. */
-  readonly #proxies = new Map<string, { readonly port: number; readonly proxy: PeerProxy }>();
+  readonly #proxies = new Map<string, PeerProxy>();
   readonly #statuses: Statuses;
   readonly #killAtExit = (): void => {
     for (const node of this.#nodes) node.signal("SIGKILL");
@@ -115,11 +115,8 @@ export class LocalCluster implements AsyncDisposable {
     const pairs = this.#nodes.flatMap((from) =>
       this.#nodes.flatMap((to) => (from === to ? [] : [{ from, to }])),
     );
-    const ports = await freePorts(pairs.length);
-    for (const [i, { from, to }] of pairs.entries()) {
-      const port = ports[i] ?? 0;
-      const proxy = new PeerProxy(port, to.peerPort, this.#options.delayMs);
-      this.#proxies.set(`${from.name} ${to.name}`, { port, proxy });
+    for (const { from, to } of pairs) {
+      this.#proxies.set(`${from.name} ${to.name}`, await PeerProxy.start(to.peerPort, this.#options.delayMs));
     }
   }
 
@@ -127,7 +124,7 @@ export class LocalCluster implements AsyncDisposable {
   proxy(from: number, to: number): PeerProxy {
     const found = this.#proxies.get(`${this.node(from).name} ${this.node(to).name}`);
     if (found === undefined) throw new Error("the links of this cluster are not proxied");
-    return found.proxy;
+    return found;
   }
 
   /**
@@ -366,7 +363,7 @@ export class LocalCluster implements AsyncDisposable {
     await this.#statuses[Symbol.asyncDispose]();
     for (let i = 0; i < this.size; i++) this.signal(i, "SIGCONT");
     await Promise.all(this.#nodes.map((_, i) => this.kill(i)));
-    for (const { proxy } of this.#proxies.values()) proxy[Symbol.dispose]();
+    for (const proxy of this.#proxies.values()) proxy[Symbol.dispose]();
     process.off("exit", this.#killAtExit);
     rmSync(this.dir, { recursive: true, force: true });
   }

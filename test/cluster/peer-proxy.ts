@@ -1,121 +1,66 @@
-import { once } from "node:events";
-import { connect, createServer, type Server, type Socket } from "node:net";
-import { Transform, type TransformCallback } from "node:stream";
-
-/** Passes everything on after a while, like a long way: what is on it is not limited. */
-class Delay extends Transform {
-  readonly #delayMs: number;
-
-  constructor(delayMs: number) {
-    super();
-    this.#delayMs = delayMs;
-  }
-
-  override _transform(chunk: Buffer, _encoding: BufferEncoding, taken: TransformCallback): void {
-    setTimeout(() => this.push(chunk), this.#delayMs);
-    taken();
-  }
-
-  override _flush(done: TransformCallback): void {
-    setTimeout(done, this.#delayMs);
-  }
-}
+import { type Flow, TcpProxy } from "@quorate/testing/network";
 
 /**
- * Carries the connections that one node dials to another, which can be cut independently of those dialed
- * back.
+ * The faults of one link, on a `TcpProxy`. It carries the connections that one node dials to another, so they
+ * can be cut independently of those dialed back.
  */
 export class PeerProxy implements Disposable {
-  readonly #server: Server;
-  readonly #sockets = new Set<Socket>();
-  #blocked = false;
-  #chunkBytesMax = Number.POSITIVE_INFINITY;
+  readonly #proxy: TcpProxy;
+  #frozen = false;
+  #widen: (() => void) | undefined;
 
-  /**
-   * Listens on `port` of this machine, 0 for any, and forwards everything to `targetPort`, each way `delayMs`
-   * later.
-   */
-  constructor(port: number, targetPort: number, delayMs = 0) {
-    this.#server = createServer((dialer) => {
-      this.#keep(dialer);
-      // Like a firewall that drops packets: the connection is accepted, but nothing is forwarded.
-      if (this.#blocked) {
-        dialer.pause();
-        return;
-      }
-      const target = connect(targetPort, "127.0.0.1");
-      this.#keep(target);
-      dialer.on("close", () => target.destroy());
-      target.on("close", () => dialer.destroy());
-      if (delayMs === 0) {
-        dialer.pipe(this.#narrowing()).pipe(target);
-        target.pipe(dialer);
-        return;
-      }
-      for (const socket of [dialer, target]) socket.setNoDelay(true);
-      dialer.pipe(new Delay(delayMs)).pipe(target);
-      target.pipe(new Delay(delayMs)).pipe(dialer);
-    });
-    this.#server.listen(port, "127.0.0.1");
+  private constructor(proxy: TcpProxy) {
+    this.#proxy = proxy;
   }
 
-  /** Where it listens: for port 0, once that is known. */
-  async port(): Promise<number> {
-    if (!this.#server.listening) await once(this.#server, "listening");
-    const address = this.#server.address();
-    return typeof address === "object" && address !== null ? address.port : 0;
+  /** Listens on a free local port and forwards to `targetPort`, with a latency of `delayMs` each way. */
+  static async start(targetPort: number, delayMs = 0): Promise<PeerProxy> {
+    const proxy = await TcpProxy.open(targetPort);
+    proxy.disturb({ latencyMs: () => delayMs });
+    return new PeerProxy(proxy);
   }
 
-  /** Forwards chunks until one is too large, and none after that. */
-  #narrowing(): Transform {
-    let hangs = false;
-    return new Transform({
-      transform: (chunk: Buffer, _encoding, taken) => {
-        hangs ||= chunk.length > this.#chunkBytesMax;
-        taken(null, hangs ? undefined : chunk);
-      },
-    });
+  get port(): number {
+    return this.#proxy.port;
   }
 
   /** Like a wrong MTU, until `open`: a connection hangs once its dialer sends more than this at once. */
   narrow(chunkBytesMax: number): void {
-    this.#chunkBytesMax = chunkBytesMax;
+    const hanging = new WeakSet<Flow>();
+    this.#widen?.();
+    this.#widen = this.#proxy.disturb({
+      alter(bytes, flow) {
+        if (flow.direction === "outbound" && bytes.length > chunkBytesMax) hanging.add(flow);
+        return hanging.has(flow) ? Buffer.alloc(0) : bytes;
+      },
+    });
   }
 
-  #keep(socket: Socket): void {
-    this.#sockets.add(socket);
-    socket.on("error", () => undefined);
-    socket.on("close", () => this.#sockets.delete(socket));
-  }
-
-  /** Resets the connections; new ones are accepted but not forwarded until `open`. */
+  /** Closes the connections; new ones are accepted but not forwarded until `open`. */
   cut(): void {
-    this.#blocked = true;
-    this.#reset();
+    this.freeze();
+    this.#proxy.drop();
   }
 
   /** Stops forwarding, for existing and new connections, until `open`; neither side is notified. */
   freeze(): void {
-    this.#blocked = true;
-    for (const socket of this.#sockets) {
-      socket.unpipe();
-      socket.pause();
-    }
+    if (this.#frozen) return;
+    this.#frozen = true;
+    this.#proxy.hold("outbound");
+    this.#proxy.hold("inbound");
   }
 
-  /** Forwards new connections again. Whatever was swallowed is lost. */
+  /** Closes the connections, with the bytes that they held back, and forwards new ones again. */
   open(): void {
-    this.#blocked = false;
-    this.#chunkBytesMax = Number.POSITIVE_INFINITY;
-    this.#reset();
-  }
-
-  #reset(): void {
-    for (const socket of [...this.#sockets]) socket.destroy();
+    this.#proxy.drop();
+    this.#widen?.();
+    if (!this.#frozen) return;
+    this.#frozen = false;
+    this.#proxy.release("outbound");
+    this.#proxy.release("inbound");
   }
 
   [Symbol.dispose](): void {
-    this.#server.close();
-    this.#reset();
+    this.#proxy.close();
   }
 }

@@ -57,8 +57,8 @@ beforeEach(async () => {
   store.current = new FakeStore();
   nodes = [0, 1, 2].map(() => new FakeNode(store.current));
   for (const node of nodes) await node.start();
-  proxies = nodes.map(({ port }) => new PeerProxy(0, port));
-  endpoints = await Promise.all(proxies.map(async (proxy) => `127.0.0.1:${await proxy.port()}`));
+  proxies = await Promise.all(nodes.map(({ port }) => PeerProxy.start(port)));
+  endpoints = proxies.map(({ port }) => `127.0.0.1:${port}`);
   vi.useFakeTimers({
     toFake: ["setTimeout", "clearTimeout", "setInterval", "clearInterval", "performance", "Date"],
   });

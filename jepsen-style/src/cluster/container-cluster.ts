@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { connect } from "@quorate/sdk";
 import type { Random } from "../random/seeded-random.js";
 import { ContainerFactory, type ContainerOptions } from "./container-factory.js";
-import { drawPorts, endpointAt, type Ports } from "./free-ports.js";
+import { drawPorts, endpointAt, type Ports } from "./node-ports.js";
 import type { ServerProcess } from "./server-process.js";
 import { type Newcomer, StartedCluster, type StartedParts } from "./started-cluster.js";
 

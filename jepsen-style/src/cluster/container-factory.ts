@@ -3,7 +3,7 @@ import { mkdirSync } from "node:fs";
 import { join } from "node:path";
 import { Container } from "./container.js";
 import type { ContainerEngine } from "./container-engine.js";
-import type { Ports } from "./free-ports.js";
+import type { Ports } from "./node-ports.js";
 import { KEPT_FLAGS } from "./server-factory.js";
 import { ServerProcess } from "./server-process.js";
 

@@ -3,7 +3,7 @@ import { type NodeStatus, type Quorate, QuorateError } from "@quorate/sdk";
 import type { Api } from "../apis/api.js";
 import { ClientProcesses } from "../clients/client-processes.js";
 import type { Random } from "../random/seeded-random.js";
-import { drawPorts, endpointAt, type Ports } from "./free-ports.js";
+import { drawPorts, endpointAt, type Ports } from "./node-ports.js";
 import type { Credentials } from "./security.js";
 import type { ServerProcess } from "./server-process.js";
 import type { Subject } from "./subject.js";

@@ -1,6 +1,6 @@
+import type { Direction } from "@quorate/testing/network";
 import type { Cluster } from "../cluster/cluster.js";
 import type { Link } from "../cluster/network.js";
-import type { Direction } from "../cluster/tcp-proxy.js";
 import type { Random } from "../random/seeded-random.js";
 import type { Nemesis } from "./nemesis.js";
 

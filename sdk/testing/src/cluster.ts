@@ -50,6 +50,9 @@ export class TestCluster implements AsyncDisposable {
   readonly #parts: Parts;
   /** Bypasses the proxies: what a test does to its clients does not affect it. */
   readonly #operator: Quorate;
+  #delayMs = 0;
+  /** Whether everything that the servers send to clients is lost. */
+  #losing = false;
   #closed: Promise<void> | undefined;
 
   private constructor(bundle: ServerBundle, parts: Parts, operator: Quorate) {
@@ -57,6 +60,12 @@ export class TestCluster implements AsyncDisposable {
     this.#parts = parts;
     this.#operator = operator;
     this.endpoints = parts.proxies.map(({ port }) => `127.0.0.1:${port}`);
+    for (const proxy of parts.proxies) {
+      proxy.disturb({
+        latencyMs: () => this.#delayMs,
+        alter: (bytes, { direction }) => (this.#losing && direction === "inbound" ? Buffer.alloc(0) : bytes),
+      });
+    }
   }
 
   /** Starts it; see `startCluster`. */
@@ -90,16 +99,17 @@ export class TestCluster implements AsyncDisposable {
     if (typeof reachable !== "boolean")
       throw new InvalidArgument("cluster.reachable: expected true or false");
     for (const proxy of this.#parts.proxies) proxy.refusing = !reachable;
+    if (!reachable) this.dropConnections();
   }
 
   /** Added latency between clients and servers in milliseconds, each way. Default 0. */
   get delayMs(): number {
-    return this.#parts.proxies[0]?.delayMs ?? 0;
+    return this.#delayMs;
   }
 
   set delayMs(ms: number) {
     checkMs("cluster.delayMs", ms);
-    for (const proxy of this.#parts.proxies) proxy.delayMs = ms;
+    this.#delayMs = ms;
   }
 
   /**
@@ -108,13 +118,13 @@ export class TestCluster implements AsyncDisposable {
    * results.
    */
   async loseAnswers<T>(work: () => T): Promise<T> {
-    for (const proxy of this.#parts.proxies) proxy.losing = true;
+    this.#losing = true;
     const begun = { work: work() };
     // Avoids an unhandled rejection: `work` may fail before it is awaited below.
     if (begun.work instanceof Promise) begun.work.catch(() => undefined);
     await sleep(LOST_ANSWERS_MS);
     this.dropConnections();
-    for (const proxy of this.#parts.proxies) proxy.losing = false;
+    this.#losing = false;
     return begun.work;
   }
 

@@ -1,9 +1,9 @@
 import { join } from "node:path";
 import { connect, type Quorate } from "@quorate/sdk";
-import { ClientProxy } from "./client-proxy.js";
 import { removeFolder } from "./folder.js";
 import { freePorts } from "./ports.js";
 import type { InProcessServer, ServerBundle } from "./server-bundle.js";
+import { TcpProxy } from "./tcp-proxy.js";
 
 /** Servers treat a larger clock step as a process pause, during which no lease may expire. */
 export const CLOCK_STEP_MS = 400;
@@ -20,7 +20,7 @@ export const readyPath = "/quorate-testing/ready";
 /** The servers of a cluster, and the proxies between them and their clients. */
 export class Parts {
   readonly #folder: string;
-  proxies: readonly ClientProxy[] = [];
+  proxies: readonly TcpProxy[] = [];
   #servers: readonly InProcessServer[] = [];
 
   constructor(folder: string) {
@@ -32,7 +32,7 @@ export class Parts {
     const ports = await freePorts(3 * nodes);
     const address = (node: number, purpose: 0 | 1 | 2): string => `127.0.0.1:${ports[3 * node + purpose]}`;
     const numbers = Array.from({ length: nodes }, (_, node) => node);
-    this.proxies = await Promise.all(numbers.map((node) => ClientProxy.start(ports[3 * node] ?? 0)));
+    this.proxies = await Promise.all(numbers.map((node) => TcpProxy.open(ports[3 * node] ?? 0)));
     const initialCluster = numbers.map((node) => `n${node + 1}=${address(node, 1)}`).join(",");
     const started = await Promise.allSettled(
       numbers.map((node) =>

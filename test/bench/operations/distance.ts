@@ -39,8 +39,8 @@ async function measuredOver(delayMs: number): Promise<Map<string, number>> {
   });
   const leader = await cluster.waitForLeader();
   const { term } = await cluster.answer(leader);
-  using way = new PeerProxy(0, cluster.node(leader).clientPort, delayMs);
-  await using far = await connect(`127.0.0.1:${await way.port()}`, {
+  using way = await PeerProxy.start(cluster.node(leader).clientPort, delayMs);
+  await using far = await connect(`127.0.0.1:${way.port}`, {
     followLeader: false,
     requestTimeoutMs: 60_000,
   });

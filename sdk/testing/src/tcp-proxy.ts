@@ -5,12 +5,17 @@ import { DelayLine } from "./delay-line.js";
 /** A direction within a connection: from the dialing side to the dialed one, or back. */
 export type Direction = "outbound" | "inbound";
 
+/** One direction of one connection. All chunks that travel that way come with the same object. */
+export interface Flow {
+  readonly direction: Direction;
+}
+
 /** What happens to bytes in transit, chunk by chunk. */
 export interface Disturbance {
   /** The latency of the next chunk in milliseconds; chunks stay in order. By default none. */
   readonly latencyMs?: () => number;
-  /** Returns what arrives instead of a chunk. By default the chunk itself. */
-  readonly alter?: (bytes: Buffer) => Buffer;
+  /** Returns what arrives instead of a chunk. An empty buffer loses it. By default the chunk itself. */
+  readonly alter?: (bytes: Buffer, flow: Flow) => Buffer;
 }
 
 interface Connection {
@@ -25,7 +30,9 @@ interface Connection {
  * A TCP proxy on one link. Held bytes are kept, not lost, and delivered late after the release, as TCP does
  * across a partition; a close is held back likewise. Holds are counted, so that faults may overlap.
  */
-export class TcpProxy {
+export class TcpProxy implements Disposable {
+  /** Whether new connections are closed at once. */
+  refusing = false;
   readonly #server: Server;
   readonly #targetPort: number;
   readonly #connections = new Set<Connection>();
@@ -50,9 +57,14 @@ export class TcpProxy {
 
   /** Where to dial, as host:port. */
   get address(): string {
+    return `127.0.0.1:${this.port}`;
+  }
+
+  /** The port that the proxy listens on. */
+  get port(): number {
     const address = this.#server.address();
     if (address === null || typeof address === "string") throw new Error("the proxy does not listen");
-    return `127.0.0.1:${address.port}`;
+    return address.port;
   }
 
   /** Stops the flow in one direction until `release`. */
@@ -96,13 +108,30 @@ export class TcpProxy {
     this.#connections.clear();
   }
 
+  /** Closes every connection; bytes in transit are lost. */
+  drop(): void {
+    for (const { dialer, target } of this.#connections) {
+      dialer.destroy();
+      target?.destroy();
+    }
+    this.#connections.clear();
+  }
+
   /** Stops listening and closes every connection. */
   close(): void {
     this.#server.close();
-    this.sever();
+    this.drop();
+  }
+
+  [Symbol.dispose](): void {
+    this.close();
   }
 
   #accept(dialer: Socket): void {
+    if (this.refusing) {
+      dialer.destroy();
+      return;
+    }
     dialer.setNoDelay(true);
     dialer.pause();
     const connection: Connection = { dialer, target: undefined, lines: undefined };
@@ -126,6 +155,7 @@ export class TcpProxy {
   }
 
   #pump(connection: Connection, from: Socket, to: Socket, direction: Direction): DelayLine {
+    const flow: Flow = { direction };
     let hasEnded = false;
     const line = new DelayLine(to, () => {
       if (this.#holds[direction] === 0) from.resume();
@@ -136,7 +166,7 @@ export class TcpProxy {
       let bytes = chunk;
       let latencyMs = 0;
       for (const disturbance of this.#disturbances) {
-        bytes = disturbance.alter?.(bytes) ?? bytes;
+        bytes = disturbance.alter?.(bytes, flow) ?? bytes;
         latencyMs += disturbance.latencyMs?.() ?? 0;
       }
       if (!line.send(bytes, latencyMs)) from.pause();

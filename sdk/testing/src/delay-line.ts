@@ -1,7 +1,10 @@
 import type { Socket } from "node:net";
+// Not the globals, which a test may have replaced with fake timers.
+import { performance } from "node:perf_hooks";
+import { clearTimeout, setTimeout } from "node:timers";
 
-/** Bytes in transit before the sender has to wait: more than any link in a test needs. */
-const UNDER_WAY_BYTES_MAX = 1024 * 1024;
+/** Bytes in transit before the sender has to wait: enough that latency does not limit throughput. */
+const UNDER_WAY_BYTES_MAX = 64 * 1024 * 1024;
 
 interface Parcel {
   readonly bytes: Buffer;

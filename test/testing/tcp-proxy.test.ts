@@ -1,7 +1,7 @@
 import { once } from "node:events";
 import { connect, createServer, type Server, type Socket } from "node:net";
+import { type Flow, TcpProxy } from "@quorate/testing/network";
 import { afterEach, beforeEach, expect, test } from "vitest";
-import { TcpProxy } from "./tcp-proxy.js";
 
 /** A server that sends back what it gets, behind a proxy, and clients that dial the proxy. */
 let echo: Server;
@@ -32,7 +32,7 @@ afterEach(async () => {
 });
 
 async function dial(): Promise<Socket> {
-  const client = connect(Number(proxy.address.split(":")[1]), "127.0.0.1");
+  const client = connect(proxy.port, "127.0.0.1");
   client.on("error", () => undefined);
   clients.push(client);
   await once(client, "connect");
@@ -70,7 +70,7 @@ test.each(["outbound", "inbound"] as const)("bytes held %s arrive after the rele
   proxy.hold(direction);
   client.write("two");
   const meanwhile = await receivedMeanwhile(client, async () => {
-    const witness = connect(Number(proxy.address.split(":")[1]), "127.0.0.1");
+    const witness = connect(proxy.port, "127.0.0.1");
     clients.push(witness);
     await once(witness, "connect");
     await new Promise((resolve) => setTimeout(resolve, 50));
@@ -139,4 +139,28 @@ test("a slow link brings everything late, in its order, and the end after that",
   const next = await dial();
   next.write("at once");
   expect(await received(next)).toBe("at once");
+});
+
+test("a refusing proxy closes new connections without dialing its target", async () => {
+  proxy.refusing = true;
+  const client = await dial();
+  await new Promise((resolve) => client.resume().once("close", resolve));
+  expect(accepted).toHaveLength(0);
+});
+
+test("a disturbance can tell directions and connections apart", async () => {
+  const flows: Flow[] = [];
+  proxy.disturb({
+    alter(bytes, flow) {
+      if (!flows.includes(flow)) flows.push(flow);
+      return Buffer.from(`${bytes} ${flow.direction} ${flows.indexOf(flow)}`);
+    },
+  });
+  const [first, second] = [await dial(), await dial()];
+  const echoes: string[] = [];
+  for (const client of [first, second, first]) {
+    client.write("x");
+    echoes.push(await received(client));
+  }
+  expect(echoes).toEqual(["x outbound 0 inbound 1", "x outbound 2 inbound 3", "x outbound 0 inbound 1"]);
 });
