@@ -19,11 +19,15 @@ interface Credentials<Made extends Connector> {
  * A hung process sends none, but the kernel still accepts connections for it, one for each dial.
  *
  * With `nextDial`, which is awaited before each dial and tells its socket, it also ends connection attempts.
+ *
+ * @throws Error if the credentials lack the internal method of grpc-js that this wraps.
  */
 export function endingSilentConnections<Made extends Connector, Given extends Credentials<Made>>(
   credentials: Given,
   nextDial?: (dialled: (socket: Socket) => void) => Promise<void>,
 ): Given {
+  if (typeof credentials._createSecureConnector !== "function")
+    throw new Error("unsupported version of @grpc/grpc-js: its credentials have no _createSecureConnector");
   const make = (...given: never[]): Made => {
     const connector = credentials._createSecureConnector(...given);
     const silent = new Set<Socket>();

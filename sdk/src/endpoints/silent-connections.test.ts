@@ -37,3 +37,10 @@ it("a connection that was still being dialled when its channel was closed is not
   destroy();
   await expect(connect(new Socket())).rejects.toThrow(/closed/);
 });
+
+it("throws if the internal method of grpc-js is gone", () => {
+  const changed = Object.assign(Object.create(credentials.createInsecure()), {
+    _createSecureConnector: undefined,
+  });
+  expect(() => endingSilentConnections(changed)).toThrow(/unsupported version of @grpc\/grpc-js/);
+});

@@ -2,7 +2,7 @@ import { once } from "node:events";
 import { createServer as createHttp } from "node:http";
 import { connect as connectHttp2, createServer as createHttp2, type Http2Server } from "node:http2";
 import { type AddressInfo, connect, createServer, type Server, type Socket } from "node:net";
-import { afterEach, beforeEach, expect, it } from "vitest";
+import { afterEach, beforeEach, expect, it, vi } from "vitest";
 import { ACKNOWLEDGED, framesIn, frameTypes, PREFACE } from "./authority/frames.js";
 import { tellCaller } from "./authority/repaired-connection.js";
 import { MixedConnections } from "./mixed-connections.js";
@@ -112,4 +112,14 @@ it("ends connections that have asked nothing yet, when it closes", async () => {
   await framesOf(frameTypes.settings, 1);
   mixed.close();
   await once(socket, "close");
+});
+
+it("closes a repaired connection with a warning if its session does not get the client's address", async () => {
+  const warned = vi.spyOn(process, "emitWarning").mockImplementation(() => undefined);
+  http2.off("session", tellCaller);
+  http2.on("stream", (stream) => stream.on("error", () => undefined));
+  socket.on("error", () => undefined).resume();
+  socket.write(Buffer.concat([PREFACE, settings, request(1, "/a", authority(text("http://a:1")))]));
+  await new Promise((resolve) => socket.once("close", resolve));
+  expect(warned).toHaveBeenCalledWith(expect.stringContaining("unsupported version of Node.js"));
 });

@@ -5,12 +5,14 @@ import type { Server } from "@grpc/grpc-js";
 /**
  * Calls `begun` for each connection that a gRPC server gets from now on, before its first call.
  *
- * A server does not show its connections, so this looks for the HTTP/2 servers within it. If another version
- * of gRPC keeps them elsewhere, it finds none, and tests fail.
+ * grpc-js does not expose its connections, so this reads its private member `http2Servers`.
+ *
+ * @throws Error if that member holds no HTTP/2 server: none is bound yet, or grpc-js has changed.
  */
 export function eachSession(server: Server, begun: (session: ServerHttp2Session) => void): void {
   const found: unknown = Reflect.get(server, "http2Servers");
-  if (!(found instanceof Map)) return;
-  for (const http2Server of found.keys())
-    if (http2Server instanceof EventEmitter) http2Server.on("session", begun);
+  const servers = found instanceof Map ? [...found.keys()] : [];
+  if (servers.length === 0 || !servers.every((each) => each instanceof EventEmitter))
+    throw new Error("unsupported version of @grpc/grpc-js: Server.http2Servers holds no HTTP/2 server");
+  for (const http2Server of servers) http2Server.on("session", begun);
 }

@@ -1,3 +1,4 @@
+import { execFileSync } from "node:child_process";
 import { expect, it } from "vitest";
 import "./native-base64.js";
 
@@ -19,4 +20,16 @@ it("writes and reads base64 as the standard has it", () => {
   const target = new Uint8Array(4);
   expect(methods(target).setFromBase64("APr/Bw==")).toEqual({ read: 8, written: 4 });
   expect(target).toEqual(bytes);
+});
+
+it("defines the methods that protobuf-es uses", () => {
+  // In a new process, since protobuf-es looks for the methods once, when it is loaded.
+  const program = `for (const name of ["toBase64", "setFromBase64"])
+      Uint8Array.prototype[name] = () => (console.log(name), { read: 4, written: 3 });
+    const { base64Decode, base64Encode } = await import("@bufbuild/protobuf/wire");
+    base64Encode(new Uint8Array(3));
+    base64Decode("AAAA");`;
+  const options = { cwd: import.meta.dirname, encoding: "utf8" } as const;
+  const called = execFileSync(process.execPath, ["--input-type=module", "-e", program], options);
+  expect(called).toBe("toBase64\nsetFromBase64\n");
 });

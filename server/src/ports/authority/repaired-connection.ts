@@ -31,16 +31,28 @@ export function repairedConnection(socket: Socket, read: Buffer): Duplex {
   const connection = Duplex.from({ readable: repair, writable: socket });
   const { remoteAddress, remotePort } = socket;
   callers.set(connection, { remoteAddress, remotePort });
+  setImmediate(() => {
+    if (!callers.has(connection) || connection.destroyed) return;
+    // Limits and audit records need the address. An exception here would let a client stop the server.
+    process.emitWarning("unsupported version of Node.js: an HTTP/2 session has no socket.stream");
+    socket.destroy();
+  });
   return connection;
 }
 
-/** Who is at the other end of repaired connections. */
+/** The client addresses of repaired connections, until their sessions have them. */
 const callers = new WeakMap<object, Pick<Socket, "remoteAddress" | "remotePort">>();
 
-/** Has sessions on repaired connections know their callers: Node.js takes addresses only from sockets. */
+/**
+ * Gives the session of a repaired connection its client's address: Node.js takes addresses only from sockets.
+ * This reads the private member `stream` of Node.js's socket wrapper. A connection that it does not find is
+ * closed, with a warning.
+ */
 export function tellCaller(session: ServerHttp2Session): void {
   // The session shows a guarded view of its socket, whose methods return the socket itself.
   const socket = session.socket.on("error", () => undefined);
-  const caller = callers.get(Object(Reflect.get(socket, "stream")));
+  const connection: object = Object(Reflect.get(socket, "stream"));
+  const caller = callers.get(connection);
+  callers.delete(connection);
   for (const [name, value] of Object.entries(caller ?? {})) Object.defineProperty(socket, name, { value });
 }

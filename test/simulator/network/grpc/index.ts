@@ -6,7 +6,8 @@ export { Client } from "./client.js";
 export { Server } from "./server.js";
 export { ServerInterceptingCall } from "./server-interceptors.js";
 
-export const credentials = { createInsecure: (): object => ({}) };
+/** The product checks that credentials have this method. The simulated client never calls it. */
+export const credentials = { createInsecure: (): object => ({ _createSecureConnector: () => undefined }) };
 export const ServerCredentials = { createInsecure: (): undefined => undefined };
 
 /** The start of a call, as seen by each interceptor. */
