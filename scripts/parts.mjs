@@ -2,7 +2,14 @@
 import { lstatSync, mkdirSync, rmSync, symlinkSync } from "node:fs";
 import { join } from "node:path";
 
-export const parts = { proto: "proto", sdk: "sdk", testing: "sdk/testing", server: "server", cli: "cli" };
+export const parts = {
+  proto: "proto",
+  sdk: "sdk",
+  testing: "sdk/testing",
+  server: "server",
+  cli: "cli",
+  "jepsen-style": "jepsen-style",
+};
 
 /** Has programs in a clone find them by `import "quorate"`, too, as they do where it is installed. */
 export function linkParts(root) {

@@ -1,4 +1,4 @@
-// Puts the files of all packages into `packages`, of which the package `quorate` is made: the command, the
+// Puts the files of all packages into `packages`, of which the package `quorate` is made: the commands, the
 // server and the SDK in one. npm runs it before packing, also for a dependency from a git URL. In a checkout
 // it runs `prepare` after each installation, too, when nothing is to be packed and nothing is done.
 import { spawnSync } from "node:child_process";
@@ -58,14 +58,23 @@ function linkImports(folder) {
     const path = join(file.parentPath, file.name);
     const text = readFileSync(path, "utf8");
     const linked = text.replace(
-      /(?<=\bfrom )"@quorate\/(\w+)(?:(?<=proto)\/(\w+))?"/g,
-      (_, name, entry = "index") => {
-        const place = relative(file.parentPath, join(target, name, `dist/${entry}.js`));
+      /(?<=\bfrom |\bimport\.meta\.resolve\()"@quorate\/([\w-]+)(\/[^"]+)?"/g,
+      (_, name, entry = "") => {
+        const place = relative(file.parentPath, join(target, name, fileOf(name, `.${entry}`)));
         return JSON.stringify(place.replaceAll("\\", "/"));
       },
     );
     if (linked !== text) writeFileSync(path, linked);
   }
+}
+
+/** The file, within a package, that one of its entry points stands for. */
+function fileOf(name, entry) {
+  if (!Object.hasOwn(parts, name))
+    fail(`@quorate/${name} is imported, but is no part of the package quorate`);
+  const { exports } = JSON.parse(readFileSync(join(root, parts[name], "package.json"), "utf8"));
+  if (exports === undefined) return entry;
+  return exports[entry]?.default ?? exports[entry] ?? fail(`@quorate/${name} does not export ${entry}`);
 }
 
 function fail(message) {

@@ -1,4 +1,5 @@
 #!/usr/bin/env node
+import { readFileSync } from "node:fs";
 import yargs from "yargs";
 import { hideBin } from "yargs/helpers";
 import { InputError } from "./checks/input-error.js";
@@ -14,8 +15,14 @@ process.on("uncaughtException", (error) => {
   process.exit(EXIT_CODES.harness);
 });
 
+// yargs would find the manifest of the project that installed this package.
+const { version }: { version: string } = JSON.parse(
+  readFileSync(new URL("../package.json", import.meta.url), "utf8"),
+);
+
 await yargs(hideBin(process.argv))
   .scriptName("quorate-jepsen")
+  .version(version)
   .usage("$0 <command>\n\nFaults, histories and linearizability for Quorate.")
   .command(checkCommand)
   .command(runCommand)

@@ -10,7 +10,7 @@ import {
   writeFileSync,
 } from "node:fs";
 import { tmpdir } from "node:os";
-import { join } from "node:path";
+import { dirname, join } from "node:path";
 import { promisify } from "node:util";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { installQuorate } from "./quorate-package.js";
@@ -21,9 +21,17 @@ import { typeErrors } from "./type-check.js";
 const run = promisify(execFile);
 const root = join(import.meta.dirname, "../..");
 /** Its parts, and where they come from. */
-const parts = { proto: "proto", sdk: "sdk", testing: "sdk/testing", server: "server", cli: "cli" };
+const parts = {
+  proto: "proto",
+  sdk: "sdk",
+  testing: "sdk/testing",
+  server: "server",
+  cli: "cli",
+  "jepsen-style": "jepsen-style",
+};
 
 interface Manifest {
+  readonly version: string;
   readonly files: readonly string[];
   readonly bin: Readonly<Record<string, string>>;
   readonly exports: Readonly<Record<string, Readonly<Record<string, string>>>>;
@@ -78,8 +86,12 @@ describe("the package quorate", () => {
   it("needs what its parts need, in the same versions", () => {
     const whole = manifestOf("");
     const [proto, sdk, server] = [parts.proto, parts.sdk, parts.server].map(manifestOf);
-    const { "@quorate/proto": _, ...others } = { ...proto?.dependencies, ...sdk?.dependencies };
-    expect(whole.dependencies).toEqual(others);
+    const needed = [proto, sdk, manifestOf(parts["jepsen-style"])].flatMap((part) =>
+      Object.entries(part?.dependencies ?? {}),
+    );
+    expect(whole.dependencies).toEqual(
+      Object.fromEntries(needed.filter(([name]) => !name.startsWith("@quorate/"))),
+    );
     expect(whole.optionalDependencies).toEqual(server?.dependencies);
     expect(whole.peerDependencies).toEqual(sdk?.peerDependencies);
   });
@@ -93,6 +105,21 @@ describe("the package quorate", () => {
       // @ts-expect-error: a value is text or bytes
       await quorate.put("/a", 5);`;
     expect(await typeErrors(source, folder, root, module)).toBe("");
+  });
+
+  it("has quorate-jepsen, which finds the other parts", async () => {
+    const jepsen = join(installed, manifestOf("").bin["quorate-jepsen"] ?? "");
+    const { stdout } = await run(process.execPath, [jepsen, "--version"], { cwd: folder });
+    expect(stdout.trim()).toBe(manifestOf("").version);
+    const compiled = dirname(jepsen);
+    const resolved = readdirSync(compiled, { recursive: true, encoding: "utf8" })
+      .filter((file) => file.endsWith(".js"))
+      .flatMap((file) =>
+        [...readFileSync(join(compiled, file), "utf8").matchAll(/import\.meta\.resolve\("(.+?)"/g)].map(
+          ([, specifier = ""]) => join(compiled, dirname(file), specifier),
+        ),
+      );
+    expect(resolved.sort()).toEqual([command, join(installed, "packages/server/bundle/main.js")]);
   });
 
   it("says what to do where SQLite could be neither downloaded nor compiled", async () => {
