@@ -1,5 +1,6 @@
 # One image for the server and the command line: `docker run quorate` serves, `docker run quorate status` asks.
-FROM docker.io/library/node:22-bookworm AS build
+ARG NODE_VERSION=24
+FROM docker.io/library/node:${NODE_VERSION}-bookworm AS build
 WORKDIR /quorate
 # The manifests first, so that the dependencies are a layer of their own.
 COPY package.json package-lock.json ./
@@ -24,7 +25,7 @@ RUN cd node_modules && mkdir -p /out/node_modules/@quorate \
     /out/node_modules/@quorate/ \
   && cd /out && node -e 'new (require("better-sqlite3"))(":memory:")'
 
-FROM docker.io/library/node:22-bookworm-slim
+FROM docker.io/library/node:${NODE_VERSION}-bookworm-slim
 LABEL org.opencontainers.image.title="Quorate" \
       org.opencontainers.image.description="A coordination service: the server, and the quorate command" \
       org.opencontainers.image.licenses="Apache-2.0" \
