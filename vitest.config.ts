@@ -34,7 +34,7 @@ const alone = ["test/cluster/sessions.test.ts", "test/day/day.test.ts", "test/je
 const inProcess = [
   "{proto,common,server,sdk,cli,jepsen-style}/src/**/*.test.ts",
   "server/console/**/*.test.ts",
-  "test/{architecture,bench,simulator,checkers,docs,promises}/**/*.test.ts",
+  "test/{architecture,bench,ci,simulator,checkers,docs,promises}/**/*.test.ts",
 ];
 const excluded = ["**/node_modules/**", "**/dist/**", ".quorate/**"];
 

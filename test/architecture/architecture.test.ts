@@ -6,6 +6,7 @@ import { arrowViolations } from "./arrows.js";
 import { banViolations } from "./bans.js";
 import { importCircles } from "./circles.js";
 import { type DeclaredPackages, dependencyViolations } from "./dependencies.js";
+import { skipViolations } from "./skips.js";
 import { readSources, type Violation } from "./source-file.js";
 
 const root = fileURLToPath(new URL("../..", import.meta.url));
@@ -71,6 +72,10 @@ describe("the architecture", () => {
     const declared = declaredPackages();
     const ours = sources.filter(({ path }) => path.includes("/"));
     expect(shown(ours.flatMap((file) => dependencyViolations(file, declared)))).toEqual([]);
+  });
+
+  it("skips tests only for a listed optional tool", () => {
+    expect(shown(skipViolations(sources))).toEqual([]);
   });
 
   it("has nothing that the house bans", () => {

@@ -1,6 +1,11 @@
 import { spawnSync } from "node:child_process";
 import { fileURLToPath } from "node:url";
 
+/** Minor version of the oldest kubectl 1.x to test with: the manifests need a Kubernetes at least as new. */
+export const KUBECTL_MINOR_MIN = 27;
+/** The first version that judges a unit which is not installed. */
+export const SYSTEMD_MIN = 250;
+
 /** The path of a file or folder in `deploy`. */
 export function deployed(path: string): string {
   return fileURLToPath(new URL(`../../deploy/${path}`, import.meta.url));
@@ -16,4 +21,15 @@ export function outputOf(program: string, args: readonly string[], input?: strin
   if (error !== undefined) throw error;
   if (status !== 0) throw new Error(`${program} ${args.join(" ")}: exit code ${status}\n${stdout}${stderr}`);
   return stdout;
+}
+
+/** Whether a recent enough kubectl is installed. */
+export function hasKubectl(): boolean {
+  const version = outputOf("kubectl", ["version", "--client", "--output=json"]) ?? "";
+  return Number(/"minor": "(\d+)/.exec(version)?.[1] ?? 0) >= KUBECTL_MINOR_MIN;
+}
+
+/** Whether a recent enough systemd-analyze is installed. */
+export function hasSystemdAnalyze(): boolean {
+  return Number(outputOf("systemd-analyze", ["--version"])?.match(/\d+/)?.[0] ?? 0) >= SYSTEMD_MIN;
 }

@@ -4,10 +4,8 @@ import { join } from "node:path";
 import type { TestContext } from "vitest";
 import { parseAllDocuments } from "yaml";
 import type { KubernetesObject } from "./kubernetes-objects.js";
-import { deployed, outputOf } from "./program.js";
+import { deployed, hasKubectl, KUBECTL_MINOR_MIN, outputOf } from "./program.js";
 
-/** Minor version of the oldest kubectl 1.x to test with: the manifests need a Kubernetes at least as new. */
-const KUBECTL_MINOR_MIN = 27;
 /** By folder, since rendering takes a while. */
 const kustomized = new Map<string, string | undefined>();
 
@@ -17,10 +15,8 @@ const kustomized = new Map<string, string | undefined>();
  */
 export function renderFolder(folder: string, skip: TestContext["skip"]): KubernetesObject[] {
   if (!kustomized.has(folder)) {
-    const version = outputOf("kubectl", ["version", "--client", "--output=json"]) ?? "";
-    const minor = Number(/"minor": "(\d+)/.exec(version)?.[1] ?? 0);
     const command = ["kustomize", deployed(`kubernetes/${folder}`)];
-    kustomized.set(folder, minor < KUBECTL_MINOR_MIN ? undefined : outputOf("kubectl", command));
+    kustomized.set(folder, hasKubectl() ? outputOf("kubectl", command) : undefined);
   }
   return (
     objectsOf(kustomized.get(folder)) ?? skip(`kubectl 1.${KUBECTL_MINOR_MIN} or newer is not installed`)

@@ -3,16 +3,13 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, it } from "vitest";
-import { deployed, outputOf } from "./program.js";
+import { deployed, hasSystemdAnalyze, outputOf, SYSTEMD_MIN } from "./program.js";
 
 /** Of 10, as systemd-analyze counts what a service may do: 1.1 when this was written. */
 const EXPOSURE_MAX = 1.2;
-/** The first version that judges a unit which is not installed. */
-const SYSTEMD_MIN = 250;
 
 it("has a unit that systemd takes, and that may do little else than serve", ({ skip }) => {
-  const version = Number(outputOf("systemd-analyze", ["--version"])?.match(/\d+/)?.[0] ?? 0);
-  if (version < SYSTEMD_MIN) skip(`systemd-analyze ${SYSTEMD_MIN} or newer is not installed`);
+  if (!hasSystemdAnalyze()) skip(`systemd-analyze ${SYSTEMD_MIN} or newer is not installed`);
   const folder = mkdtempSync(join(tmpdir(), "quorate-systemd-"));
   try {
     const unit = join(folder, "quorate.service");

@@ -2,33 +2,11 @@ import { spawnSync } from "node:child_process";
 import { randomUUID } from "node:crypto";
 import { expect, test } from "vitest";
 import { leaveOutUnless } from "../runbooks/needed-tool.js";
+import { findEngine, IMAGE } from "./engine.js";
 import { JepsenRun } from "./jepsen-run.js";
 
-/** The image as compose.yaml has it. */
-const IMAGE = "quorate";
-/** What containers may need to start: some systems refuse the limits that podman sets by itself. */
-const CREATE_OPTIONS = ["", "--ulimit nofile=1024:1024 --ulimit nproc=1000:1000"];
-
-/** The first engine that has the image, with the options that it runs it with. */
-const found = ["docker", "podman"]
-  .filter((engine) => succeeds(engine, "image", "inspect", IMAGE))
-  .flatMap((engine) => CREATE_OPTIONS.map((createOptions) => ({ engine, createOptions })))
-  .find(({ engine, createOptions }) =>
-    succeeds(
-      engine,
-      "run",
-      "--rm",
-      ...createOptions.split(" ").filter(Boolean),
-      IMAGE,
-      "server",
-      "--version",
-    ),
-  );
+const found = findEngine();
 const missing = `neither docker nor podman runs an image ${IMAGE}, which \`docker build --tag ${IMAGE} .\` makes`;
-
-function succeeds(command: string, ...args: readonly string[]): boolean {
-  return spawnSync(command, args, { stdio: "ignore" }).status === 0;
-}
 
 /** A run in containers, and what there is of it. */
 class ContainerRun extends JepsenRun {

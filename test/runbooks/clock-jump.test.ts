@@ -2,11 +2,9 @@ import { existsSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, it } from "vitest";
 import { Machines } from "./machines.js";
-import { leaveOutUnless } from "./needed-tool.js";
+import { FAKETIME, leaveOutUnless } from "./needed-tool.js";
 import { Page } from "./page.js";
 
-/** Where Debian and its kin have it. */
-const FAKETIME = `/usr/lib/${process.arch === "arm64" ? "aarch64" : "x86_64"}-linux-gnu/faketime/libfaketimeMT.so.1`;
 const NINETY_DAYS_MS = 90 * 24 * 60 * 60 * 1_000;
 
 it("a clock that jumps: the node refuses tokens until the clock is set", async (context) => {

@@ -1,5 +1,8 @@
 import type { TestContext } from "vitest";
 
+/** Where Debian and its derivatives install libfaketime. */
+export const FAKETIME = `/usr/lib/${process.arch === "arm64" ? "aarch64" : "x86_64"}-linux-gnu/faketime/libfaketimeMT.so.1`;
+
 /** Skips a rehearsal where the machine lacks the tool that causes its fault, and says so in every report. */
 export function leaveOutUnless(isThere: boolean, { task, skip }: TestContext, missing: string): void {
   if (isThere) return;

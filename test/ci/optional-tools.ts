@@ -1,0 +1,102 @@
+import { spawnSync } from "node:child_process";
+import { existsSync } from "node:fs";
+import { hasLess, hasShell, hasTmux } from "../cli/screen.js";
+import { SmallDisk } from "../cluster/small-disk.js";
+import { browserProgram } from "../console/browser.js";
+import { hasKubectl, hasSystemdAnalyze } from "../deploy/program.js";
+import { hasGoClient, pythonWithEtcd } from "../etcd/ecosystem/clients/clients.js";
+import { isInstalled } from "../etcd/ecosystem/programs.js";
+import { postgresPrograms } from "../gate/postgres-programs.js";
+import { findEngine } from "../jepsen/engine.js";
+import { FAKETIME } from "../runbooks/needed-tool.js";
+
+/** Something that some tests need and a machine may lack. */
+export interface OptionalTool {
+  readonly name: string;
+  readonly isPresent: () => boolean;
+  /**
+   * The tests that may be skipped without it. Empty if its tests still run without it, and check less.
+   */
+  readonly tests: readonly Tests[];
+}
+
+/** Some tests of a file, or of the files in a folder. */
+export interface Tests {
+  /** Relative to the repository. The path of a folder ends with a slash. */
+  readonly path: string;
+  /** A part of their title, or of the title of their `describe`. By default all tests. */
+  readonly title?: string;
+}
+
+const tool = (name: string, isPresent: () => boolean, ...tests: Tests[]): OptionalTool => ({
+  name,
+  isPresent,
+  tests,
+});
+const program = (name: string, ...tests: Tests[]): OptionalTool =>
+  tool(name, () => isInstalled(name), ...tests);
+
+/** The only reasons for which `.ci/run` accepts a skipped test. `.ci/tools` installs the programs. */
+export const optionalTools: readonly OptionalTool[] = [
+  tool("chromium", () => browserProgram() !== undefined, { path: "test/console/" }),
+  tool(
+    "tmux",
+    () => hasTmux,
+    { path: "test/cli/screen.test.ts" },
+    { path: "test/cli/login.test.ts", title: "on a terminal" },
+    { path: "test/cli/operators.test.ts", title: "on a terminal" },
+  ),
+  tool("less", () => hasLess, { path: "test/cli/screen.test.ts", title: "a page at a time" }),
+  tool("zsh", () => hasShell("zsh")),
+  tool("fish", () => hasShell("fish")),
+
+  program("helm", { path: "test/deploy/helm.test.ts" }),
+  tool(
+    "kubectl",
+    hasKubectl,
+    { path: "test/deploy/kubernetes.test.ts" },
+    { path: "test/deploy/helm.test.ts" },
+  ),
+  program("prometheus", { path: "test/deploy/monitoring.test.ts" }),
+  program("promtool", { path: "test/cluster/metrics.test.ts", title: "Prometheus" }),
+  tool("systemd-analyze", hasSystemdAnalyze, { path: "test/deploy/systemd.test.ts" }),
+  // Docker or Podman, with an image named quorate.
+  tool("image", () => findEngine() !== undefined, { path: "test/jepsen/containers.test.ts" }),
+
+  program("etcdctl"),
+  program("jq"),
+  program("curl", { path: "test/etcd/clients.test.ts", title: "curl" }),
+  tool("python3-etcd3", () => pythonWithEtcd() !== undefined, {
+    path: "test/etcd/clients.test.ts",
+    title: "Python",
+  }),
+  tool("go-etcd-client", hasGoClient),
+  tool("postgresql", () => postgresPrograms() !== undefined, {
+    path: "test/gate/fence-gate.test.ts",
+    title: "PostgreSQL",
+  }),
+
+  tool(
+    "faketime",
+    () => existsSync(FAKETIME),
+    { path: "test/runbooks/clock-jump.test.ts" },
+    { path: "jepsen-style/src/cluster/wall-clocks.test.ts" },
+  ),
+  tool("strace", () => spawnSync("strace", ["--version"]).status === 0, {
+    path: "test/runbooks/slow-disk.test.ts",
+  }),
+  tool(
+    "root",
+    () => SmallDisk.isPossible,
+    { path: "test/runbooks/full-disk.test.ts" },
+    { path: "test/cluster/backups.test.ts", title: "disk is full" },
+  ),
+  tool("linux", () => process.platform === "linux", { path: "test/etcd/moving.test.ts", title: "TLS" }),
+  tool("/proc", () => existsSync("/proc/self/fd"), { path: "server/src/storage/background-freeing.test.ts" }),
+  tool(
+    "/dev/full",
+    () => existsSync("/dev/full"),
+    { path: "test/cli/output.test.ts", title: "a full device" },
+    { path: "test/checkers/check-file.test.ts", title: "exits 4" },
+  ),
+];

@@ -1,0 +1,28 @@
+import { spawnSync } from "node:child_process";
+
+/** The image as compose.yaml has it. */
+export const IMAGE = "quorate";
+/** What containers may need to start: some systems refuse the limits that podman sets by itself. */
+const CREATE_OPTIONS = ["", "--ulimit nofile=1024:1024 --ulimit nproc=1000:1000"];
+
+/** The first engine that has the image, with the options that it runs it with. */
+export function findEngine(): { readonly engine: string; readonly createOptions: string } | undefined {
+  return ["docker", "podman"]
+    .filter((engine) => succeeds(engine, "image", "inspect", IMAGE))
+    .flatMap((engine) => CREATE_OPTIONS.map((createOptions) => ({ engine, createOptions })))
+    .find(({ engine, createOptions }) =>
+      succeeds(
+        engine,
+        "run",
+        "--rm",
+        ...createOptions.split(" ").filter(Boolean),
+        IMAGE,
+        "server",
+        "--version",
+      ),
+    );
+}
+
+function succeeds(command: string, ...args: readonly string[]): boolean {
+  return spawnSync(command, args, { stdio: "ignore" }).status === 0;
+}
