@@ -1,0 +1,41 @@
+name: Nightly
+
+on:
+  schedule:
+    - cron: "17 2 * * *"
+  workflow_dispatch:
+
+permissions:
+  contents: read
+
+jobs:
+  nightly:
+    name: ${{ matrix.job }}
+    runs-on: ubuntu-24.04
+    timeout-minutes: 300
+    strategy:
+      fail-fast: false
+      matrix:
+        job: [seeds, mutations, etcd, upgrades, installs, containers]
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          # The upgrades build released versions from the history.
+          fetch-depth: 0
+          persist-credentials: false
+      - uses: actions/setup-node@v5
+        with:
+          node-version: 24
+      - if: matrix.job == 'installs'
+        uses: mamba-org/setup-micromamba@v2
+        with:
+          init-shell: none
+      - if: matrix.job == 'etcd'
+        name: Install the version of etcd that Quorate is compared with
+        env:
+          ETCD: v3.5.30
+        run: |
+          curl --fail --silent --show-error --location \
+            "https://github.com/etcd-io/etcd/releases/download/$ETCD/etcd-$ETCD-linux-amd64.tar.gz" | tar -xz -C "$RUNNER_TEMP"
+          echo "$RUNNER_TEMP/etcd-$ETCD-linux-amd64" >> "$GITHUB_PATH"
+      - run: .ci/nightly ${{ matrix.job }}

@@ -1,0 +1,56 @@
+import { execFile } from "node:child_process";
+import { cpSync, mkdirSync, writeFileSync } from "node:fs";
+import { createRequire } from "node:module";
+import { dirname, join } from "node:path";
+import { promisify } from "node:util";
+import { use } from "./usage.js";
+
+const run = promisify(execFile);
+const SQLITE_BINARY = "build/Release/better_sqlite3.node";
+
+/**
+ * Installs the archives of a release in empty folders below `scratch`, once the package `quorate` and once
+ * all others, and uses each installation: programs take a lock, every command runs, a test cluster starts.
+ *
+ * @param archives The path of each archive by package name.
+ */
+export async function tryArchives(
+  archives: ReadonlyMap<string, string>,
+  version: string,
+  scratch: string,
+): Promise<void> {
+  const installations = [
+    { name: "root", sdk: "quorate", testing: "quorate/testing" },
+    { name: "scoped", sdk: "@quorate/sdk", testing: "@quorate/testing" },
+  ];
+  for (const { name, sdk, testing } of installations) {
+    const folder = join(scratch, name);
+    const own = [...archives].filter(([each]) => (each === "quorate") === (name === "root"));
+    await install(
+      folder,
+      own.map(([, file]) => file),
+    );
+    const bin = (command: string): string => join(folder, "node_modules/.bin", command);
+    const here = { cwd: folder };
+
+    const runtime = { version: process.version, env: process.env };
+    await use(runtime, { server: bin("quorate"), command: bin("quorate"), programs: folder, sdk });
+    for (const command of ["quorate", "quorate-server", "quorate-jepsen"]) {
+      const { stdout } = await run(bin(command), ["--version"], here);
+      if (!stdout.includes(version)) throw new Error(`${command} --version prints ${stdout}, not ${version}`);
+    }
+    await run(bin("quorate-jepsen"), ["run", "--nemesis", "none", "--time-limit", "3", "--rate", "20"], here);
+    const program = `import { startCluster } from "${testing}"; await (await startCluster())[Symbol.asyncDispose]();`;
+    await run(process.execPath, ["--input-type=module", "-e", program], here);
+    console.log(`installed, took a lock and ran each command: ${own.map(([each]) => each).join(", ")}`);
+  }
+}
+
+/** Installs archives with the checkout's SQLite binary; `npm run installs` tests compiling it. */
+async function install(folder: string, files: readonly string[]): Promise<void> {
+  mkdirSync(folder);
+  writeFileSync(join(folder, "package.json"), '{ "private": true }');
+  await run("npm", ["install", "--ignore-scripts", "--no-audit", "--no-fund", ...files], { cwd: folder });
+  const sqlite = dirname(createRequire(import.meta.url).resolve("better-sqlite3/package.json"));
+  cpSync(join(sqlite, SQLITE_BINARY), join(folder, "node_modules/better-sqlite3", SQLITE_BINARY));
+}
