@@ -7,10 +7,11 @@ const undrawn = new Set(["config", "version"]);
 export function drawnArrows(): string {
   const server = new Map([...serverFolders].filter(([name]) => !undrawn.has(name)));
   // Keyed by package name, since Mermaid allows no slash in an id.
+  const nameOf = (folder: string): string => folder.split("/").at(-1) ?? "";
   const others = new Map(
     [...workspaces]
       .filter(([name]) => name !== "test")
-      .map(([name, may]) => [name.split("/").at(-1) ?? "", may]),
+      .map(([name, may]) => [nameOf(name), may.map(nameOf)]),
   );
   return [
     "```mermaid",
