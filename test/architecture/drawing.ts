@@ -9,9 +9,7 @@ export function drawnArrows(): string {
   // Keyed by package name, since Mermaid allows no slash in an id.
   const nameOf = (folder: string): string => folder.split("/").at(-1) ?? "";
   const others = new Map(
-    [...workspaces]
-      .filter(([name]) => name !== "test")
-      .map(([name, may]) => [nameOf(name), may.map(nameOf)]),
+    [...workspaces].filter(([name]) => name !== "test").map(([name, may]) => [nameOf(name), may.map(nameOf)]),
   );
   return [
     "```mermaid",
