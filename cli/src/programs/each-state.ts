@@ -1,5 +1,5 @@
 import { exitCode } from "../errors/exit-code.js";
-import { untilAborted } from "../signals/until-aborted.js";
+import { untilAborted } from "../signals/interruption.js";
 import type { Terminal } from "../terminal.js";
 import { type ProgramInput, type ProgramLine, runProgram } from "./run-program.js";
 

@@ -1,5 +1,6 @@
 import { CommandFailure } from "../errors/command-failure.js";
 import { type ExitCode, signalExitCode } from "../errors/exit-code.js";
+import type { Terminal } from "../terminal.js";
 import { type EndingSignal, endingSignals } from "./signals.js";
 
 /** Listens for ending signals until `stop` is called. */
@@ -44,4 +45,43 @@ export function listenForInterruption(onSignal: (count: number) => void = () => 
 export function interruptedBefore(work: string, by: EndingSignal): CommandFailure {
   const code: ExitCode = signalExitCode(by);
   return new CommandFailure(code, `${by} came before ${work}`);
+}
+
+/**
+ * Runs work until an ending signal arrives or the reader of stdout closes it. Then the signal given to `work`
+ * is aborted; an error that this causes is not a failure.
+ *
+ * @returns the signal that ended it; undefined if it ended by itself.
+ * @throws CommandFailure when stdout is closed, and any other error of `work`.
+ */
+export async function untilInterrupted(
+  { closed }: Terminal,
+  work: (signal: AbortSignal) => Promise<void>,
+): Promise<EndingSignal | undefined> {
+  const interruption = listenForInterruption();
+  try {
+    await work(AbortSignal.any([interruption.signal, closed]));
+  } catch (error) {
+    if (interruption.by === undefined) throw closed.aborted ? closed.reason : error;
+  } finally {
+    interruption.stop();
+  }
+  return interruption.by;
+}
+
+/**
+ * Resolves once one of the signals is aborted. Keeps the process alive until then, which listeners alone do
+ * not.
+ */
+export async function untilAborted(...signals: readonly AbortSignal[]): Promise<void> {
+  const alive = setInterval(() => {}, 2 ** 30);
+  try {
+    await new Promise<void>((resolve) => {
+      const either = AbortSignal.any([...signals]);
+      if (either.aborted) resolve();
+      either.addEventListener("abort", () => resolve(), { once: true });
+    });
+  } finally {
+    clearInterval(alive);
+  }
 }

@@ -2,7 +2,7 @@ import type { Entry } from "@quorate/sdk";
 import { withClient } from "../../client/client.js";
 import { defineCommand } from "../../command.js";
 import { forEachState, runForState } from "../../programs/each-state.js";
-import { untilInterrupted } from "../../signals/until-interrupted.js";
+import { untilInterrupted } from "../../signals/interruption.js";
 import { readHeldCommand } from "../lock/hold-options.js";
 
 /** `quorate config watch PATH`: each new state of a configuration, until Ctrl-C. */

@@ -5,7 +5,7 @@ import { CommandFailure } from "../../errors/command-failure.js";
 import { exitCode } from "../../errors/exit-code.js";
 import { keyProgress } from "../../output/key-progress.js";
 import { count } from "../../output/quantity.js";
-import { untilInterrupted } from "../../signals/until-interrupted.js";
+import { untilInterrupted } from "../../signals/interruption.js";
 import type { Comparison } from "./comparison.js";
 import type { EtcdCopy } from "./etcd-copy.js";
 import { bothSides, etcdOptions, raiseByOption } from "./etcd-options.js";

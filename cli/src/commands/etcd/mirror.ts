@@ -7,7 +7,7 @@ import { exitCode } from "../../errors/exit-code.js";
 import { hasCode } from "../../errors/has-code.js";
 import { keyProgress } from "../../output/key-progress.js";
 import { count } from "../../output/quantity.js";
-import { untilInterrupted } from "../../signals/until-interrupted.js";
+import { untilInterrupted } from "../../signals/interruption.js";
 import { nameOfBytes } from "../keys/foreign-names.js";
 import { CopyLease } from "./copy-lease.js";
 import type { EtcdClient } from "./etcd-client.js";

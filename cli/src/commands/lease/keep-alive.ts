@@ -3,8 +3,7 @@ import { withClient } from "../../client/client.js";
 import { defineCommand } from "../../command.js";
 import { hasCode } from "../../errors/has-code.js";
 import { span } from "../../output/quantity.js";
-import { interruptedBefore } from "../../signals/interruption.js";
-import { untilInterrupted } from "../../signals/until-interrupted.js";
+import { interruptedBefore, untilInterrupted } from "../../signals/interruption.js";
 import { leaseId, noSuchLease } from "./lease-id.js";
 
 /** Keepalives per TTL: two may fail before the lease expires. */

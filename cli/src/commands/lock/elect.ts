@@ -2,7 +2,7 @@ import { withClient } from "../../client/client.js";
 import { type CommandContext, defineCommand } from "../../command.js";
 import { CommandFailure } from "../../errors/command-failure.js";
 import { exitCode } from "../../errors/exit-code.js";
-import { untilInterrupted } from "../../signals/until-interrupted.js";
+import { untilInterrupted } from "../../signals/interruption.js";
 import { holdWhileRunning } from "./hold.js";
 import { type HoldTimes, holdOptions, readHeldCommand, readHoldTimes } from "./hold-options.js";
 

@@ -4,8 +4,12 @@ import type { CommandContext } from "../../command.js";
 import { CommandFailure } from "../../errors/command-failure.js";
 import { type ExitCode, exitCode } from "../../errors/exit-code.js";
 import { valueLine } from "../../output/entry.js";
-import { type Interruption, interruptedBefore, listenForInterruption } from "../../signals/interruption.js";
-import { untilAborted } from "../../signals/until-aborted.js";
+import {
+  type Interruption,
+  interruptedBefore,
+  listenForInterruption,
+  untilAborted,
+} from "../../signals/interruption.js";
 import type { Terminal } from "../../terminal.js";
 import { type HeldCommand, runHeldCommand } from "./held-command.js";
 import type { HoldTimes } from "./hold-options.js";

@@ -1,10 +1,149 @@
-import type { CommandGroup } from "../../command.js";
+import { decisiveZone } from "@quorate/common/health/membership";
+import type { Quorate } from "@quorate/sdk";
+import { withClient } from "../../client/client.js";
+import { type CommandGroup, defineCommand } from "../../command.js";
+import { CommandFailure } from "../../errors/command-failure.js";
+import { exitCode } from "../../errors/exit-code.js";
+import { lostTolerance } from "../../output/lost-tolerance.js";
+import { memberJson, memberTable } from "../../output/member-table.js";
+import type { Terminal } from "../../terminal.js";
 import { memberAdd } from "./add.js";
-import { memberLead } from "./lead.js";
-import { memberList } from "./list.js";
-import { memberPromote } from "./promote.js";
-import { memberRemove } from "./remove.js";
-import { memberUpdate } from "./update.js";
+
+const memberList = defineCommand({
+  name: "member list",
+  summary: "Show the members: id, role, addresses and zones",
+  examples: [
+    [
+      "quorate member list --output json",
+      'A document {"members": [{name, memberId, role, peerAddress, clientEndpoint, format, zone, leaderPriority}]}',
+    ],
+  ],
+  async run(_, context) {
+    const found = await withClient(context, { session: "none" }, (client) => client.members());
+    const members = found.map(memberJson);
+    context.output.document(
+      { members },
+      () => `${memberTable(found, context.terminal.columns).join("\n")}\n`,
+      members,
+    );
+    const risk = decisiveZone(found);
+    if (risk !== undefined) context.terminal.error(`quorate: ${risk}: spread the voters over more zones`);
+  },
+});
+
+const memberPromote = defineCommand({
+  name: "member promote",
+  summary: "Give a learner that has caught up a vote",
+  positionals: {
+    member: { describe: "Its name or id", required: true, completes: "member" },
+  },
+  examples: [["quorate member promote n4", "Refused, with the reason, while n4 lags behind"]],
+  async run(argv, context) {
+    const member = await withClient(context, { session: "none" }, (client) =>
+      client.promoteMember(argv.member),
+    );
+    context.output.document(
+      { member: memberJson(member) },
+      () => `${member.name} (${member.memberId}) is a voter\n`,
+    );
+  },
+});
+
+const memberUpdate = defineCommand({
+  name: "member update",
+  summary: "Change where the other members dial a member, before its node moves there",
+  positionals: {
+    member: { describe: "Its name or id", required: true, completes: "member" },
+  },
+  options: {
+    peerAddress: { type: "string", describe: "host:port at which the other members dial it" },
+  },
+  examples: [
+    [
+      "quorate member update n2 --peer-address 10.0.0.9:7401",
+      "Then restart n2 there, with its data directory",
+    ],
+  ],
+  async run(argv, context) {
+    const { peerAddress } = argv;
+    if (peerAddress === undefined) {
+      throw new CommandFailure(
+        exitCode.usage,
+        "member update: --peer-address is missing; give its new host:port",
+      );
+    }
+    const member = await withClient(context, { session: "none" }, (client) =>
+      client.updateMember(argv.member, peerAddress),
+    );
+    context.output.document(
+      { member: memberJson(member) },
+      () =>
+        `${member.name} (${member.memberId}) has the peer address ${member.peerAddress}. Now restart its node there, ` +
+        "with its data directory and the same flags, but for --peer-listen\n",
+    );
+  },
+});
+
+const memberRemove = defineCommand({
+  name: "member remove",
+  summary: "Remove a member for good; its node stops",
+  positionals: {
+    member: { describe: "Its name or id", required: true, completes: "member" },
+  },
+  options: {
+    yes: {
+      type: "boolean",
+      short: "y",
+      describe: "Do not ask on a terminal, even if no other voter may fail then",
+    },
+  },
+  examples: [
+    ["quorate member remove n1", "On a terminal, asks first when the rest cannot do without another one"],
+  ],
+  async run(argv, context) {
+    await withClient(context, { session: "none" }, async (client) => {
+      if (!argv.yes) await confirmLoss(client, argv.member, context.terminal);
+      await client.removeMember(argv.member);
+    });
+    context.output.document(
+      { removed: argv.member },
+      () => `removed ${argv.member}; its data directory is of no use any more\n`,
+    );
+  },
+});
+
+/**
+ * If no further voter could fail after the removal, asks for confirmation; a script, which cannot answer, is
+ * warned.
+ */
+async function confirmLoss(client: Quorate, member: string, terminal: Terminal): Promise<void> {
+  const warning = lostTolerance(await client.members(), member);
+  if (warning === undefined) return;
+  const agreed = await terminal.confirm(`${warning}. Remove it?`);
+  if (agreed === false) throw new CommandFailure(exitCode.failed, `${member} was not removed`);
+  if (agreed === undefined) terminal.error(`quorate: ${warning}`);
+}
+
+const memberLead = defineCommand({
+  name: "member lead",
+  summary: "Transfer leadership to a voter, or to one that the leader chooses",
+  positionals: {
+    member: { describe: "Its name or id", completes: "member" },
+  },
+  examples: [
+    ["quorate member lead n2", "Make n2 the leader"],
+    ["quorate member lead", "Make another node the leader, for example before a restart"],
+  ],
+  async run(argv, context) {
+    const leader = await withClient(context, { session: "none" }, (client) =>
+      client.transferLeadership(argv.member),
+    );
+    context.output.document(
+      { leader: memberJson(leader) },
+      () => `${leader.name} (${leader.memberId}) leads\n`,
+    );
+  },
+});
 
 /** `quorate member …`: who belongs to the cluster, and who leads it. */
 export const member: CommandGroup = {

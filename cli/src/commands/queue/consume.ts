@@ -4,8 +4,7 @@ import { withClient } from "../../client/client.js";
 import { defineCommand } from "../../command.js";
 import { exitCode } from "../../errors/exit-code.js";
 import { runProgram } from "../../programs/run-program.js";
-import { interruptedBefore } from "../../signals/interruption.js";
-import { untilInterrupted } from "../../signals/until-interrupted.js";
+import { interruptedBefore, untilInterrupted } from "../../signals/interruption.js";
 import { readRequiredCommand } from "../lock/hold-options.js";
 
 /** `quorate queue consume KEY -- command`: runs a command for each message, until Ctrl-C. */

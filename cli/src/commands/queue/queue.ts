@@ -1,8 +1,67 @@
-import type { CommandGroup } from "../../command.js";
+import { parseDurationMs } from "../../arguments/duration.js";
+import { wholeNumber } from "../../arguments/whole-number.js";
+import { withClient } from "../../client/client.js";
+import { type CommandGroup, defineCommand } from "../../command.js";
 import { queueConsume } from "./consume.js";
-import { queueCount } from "./count.js";
-import { queueRedrive } from "./redrive.js";
-import { queueSend } from "./send.js";
+
+const queueSend = defineCommand({
+  name: "queue send",
+  summary: "Put a message into a queue, and print its key",
+  positionals: {
+    key: { describe: "The queue, an absolute path", required: true, completes: "key" },
+    message: { describe: "The message; - for stdin, to its end", required: true },
+  },
+  options: {
+    priority: {
+      type: "string",
+      value: "N",
+      default: "0",
+      describe: "From 0 to 9; higher ones are delivered first",
+    },
+    delay: { type: "string", value: "TIME", describe: "Deliver it after this long" },
+  },
+  examples: [
+    ["quorate queue send /queues/mail ann@example.com", "Deliver it at once"],
+    ["quorate queue send /queues/mail - --delay 1h < mail.txt", "Deliver a file in an hour"],
+  ],
+  async run(argv, context) {
+    const priority = wholeNumber("priority", argv.priority, 0) ?? 0;
+    const delayMs = argv.delay === undefined ? 0 : parseDurationMs("delay", argv.delay);
+    const message = argv.message === "-" ? await context.terminal.readInput() : argv.message;
+    const { path } = await withClient(context, { session: "brief" }, (client) =>
+      client.queue(argv.key).send(message, { priority, delayMs }),
+    );
+    context.output.document({ key: path }, () => `${path}\n`);
+  },
+});
+
+const queueCount = defineCommand({
+  name: "queue count",
+  summary: "Show how many messages wait, are taken, or failed too often",
+  positionals: { key: { describe: "The queue, an absolute path", required: true, completes: "key" } },
+  examples: [
+    ["quorate queue count /queues/mail -o json", 'A document {"key", "ready", "delayed", "taken", "dead"}'],
+  ],
+  async run(argv, context) {
+    const count = await withClient(context, { session: "none" }, (client) => client.queue(argv.key).count());
+    const lines = Object.entries(count).map(([kind, messages]) => `${kind.padEnd(8)}${messages}\n`);
+    context.output.document({ key: argv.key, ...count }, () => lines.join(""));
+  },
+});
+
+const queueRedrive = defineCommand({
+  name: "queue redrive",
+  summary: "Put back the messages that failed too often",
+  details: "They lie below KEY/dead, each with the reason of its last failure.",
+  positionals: { key: { describe: "The queue, an absolute path", required: true, completes: "key" } },
+  examples: [["quorate queue redrive /queues/mail", "After a fix"]],
+  async run(argv, context) {
+    const messages = await withClient(context, { session: "brief" }, (client) =>
+      client.queue(argv.key).redrive(),
+    );
+    context.output.document({ key: argv.key, messages }, () => `${messages} put back\n`);
+  },
+});
 
 /** `quorate queue …`: message queues, which redeliver each message until it is done. */
 export const queue: CommandGroup = {

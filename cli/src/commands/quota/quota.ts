@@ -1,8 +1,83 @@
-import type { CommandGroup } from "../../command.js";
-import { quotaGet } from "./get.js";
-import { quotaList } from "./list.js";
-import { quotaRemove } from "./remove.js";
-import { quotaSet } from "./set.js";
+import { byteCount } from "../../arguments/byte-count.js";
+import { fenceOptions, readFence } from "../../arguments/fence-options.js";
+import { wholeNumber } from "../../arguments/whole-number.js";
+import { withClient } from "../../client/client.js";
+import { type CommandGroup, defineCommand } from "../../command.js";
+import { CommandFailure } from "../../errors/command-failure.js";
+import { exitCode } from "../../errors/exit-code.js";
+import { quotaTable } from "../../output/quota-table.js";
+
+const quotaSet = defineCommand({
+  name: "quota set",
+  summary: "Set the quota of a subtree, or replace it",
+  positionals: {
+    path: { describe: "The subtree's root; / for all", required: true, completes: "key" },
+  },
+  options: {
+    keys: { type: "string", describe: "Maximum number of keys" },
+    bytes: { type: "string", describe: "Maximum bytes of keys and values" },
+    ...fenceOptions,
+  },
+  examples: [["quorate quota set /tenants/a --keys 10000 --bytes 16MiB", "Beyond either, puts are refused"]],
+  async run(argv, context) {
+    const fenced = readFence(argv.fenceKey, argv.fenceToken);
+    const keysMax = wholeNumber("keys", argv.keys, 1);
+    const bytesMax = byteCount("bytes", argv.bytes);
+    if (keysMax === undefined && bytesMax === undefined) {
+      throw new CommandFailure(exitCode.usage, "quota set: give --keys, --bytes or both");
+    }
+    const quota = await withClient(context, { session: "none" }, (client) =>
+      client.quota.set(argv.path, { keysMax, bytesMax }, fenced),
+    );
+    context.output.document(
+      { quota: quota ?? null },
+      () => `${quotaTable(quota === undefined ? [] : [quota]).join("\n")}\n`,
+    );
+  },
+});
+
+const quotaGet = defineCommand({
+  name: "quota get",
+  summary: "Show the quota of a subtree; exits 1 when it has none of its own",
+  positionals: {
+    path: { describe: "The subtree's root; / for all", required: true, completes: "key" },
+  },
+  examples: [["quorate quota get /tenants/a", "What it may hold, and what it holds"]],
+  async run(argv, context) {
+    const quota = await withClient(context, { session: "none" }, (client) => client.quota.get(argv.path));
+    if (quota === undefined) throw new CommandFailure(exitCode.failed, `${argv.path}: no quota of its own`);
+    context.output.document({ quota }, () => `${quotaTable([quota]).join("\n")}\n`);
+  },
+});
+
+const quotaList = defineCommand({
+  name: "quota ls",
+  summary: "Show all quotas, and what their subtrees hold",
+  examples: [
+    ["quorate quota ls --output json", 'A document {"quotas": [{path, keysMax, bytesMax, keys, bytes}]}'],
+  ],
+  async run(_, context) {
+    const quotas = await withClient(context, { session: "none" }, (client) => client.quota.list());
+    context.output.document({ quotas }, () => `${quotaTable(quotas).join("\n")}\n`, quotas);
+  },
+});
+
+const quotaRemove = defineCommand({
+  name: "quota rm",
+  summary: "Remove the quota of a subtree; one that has none is no error",
+  positionals: {
+    path: { describe: "The subtree's root; / for all", required: true, completes: "key" },
+  },
+  options: {
+    ...fenceOptions,
+  },
+  examples: [["quorate quota rm /tenants/a", "Its subtree has no limit of its own any more"]],
+  async run(argv, context) {
+    const fenced = readFence(argv.fenceKey, argv.fenceToken);
+    await withClient(context, { session: "none" }, (client) => client.quota.delete(argv.path, fenced));
+    context.output.document({ path: argv.path, quota: null }, () => "");
+  },
+});
 
 /** `quorate quota …`: limits on what subtrees may hold. */
 export const quota: CommandGroup = {

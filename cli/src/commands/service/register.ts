@@ -6,8 +6,7 @@ import { defineCommand } from "../../command.js";
 import { CommandFailure } from "../../errors/command-failure.js";
 import { exitCode } from "../../errors/exit-code.js";
 import { runProgram } from "../../programs/run-program.js";
-import { listenForInterruption } from "../../signals/interruption.js";
-import { untilAborted } from "../../signals/until-aborted.js";
+import { listenForInterruption, untilAborted } from "../../signals/interruption.js";
 
 /** `quorate service register SERVICE ADDRESS`: registers an instance until Ctrl-C. */
 export const serviceRegister = defineCommand({

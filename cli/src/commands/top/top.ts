@@ -2,7 +2,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { parseDurationMs } from "../../arguments/duration.js";
 import { Surveyor } from "../../cluster/survey.js";
 import { defineCommand } from "../../command.js";
-import { untilInterrupted } from "../../signals/until-interrupted.js";
+import { untilInterrupted } from "../../signals/interruption.js";
 import { listenForKeys } from "../dev/keys.js";
 import { activityBetween } from "./activity.js";
 import { activityLines } from "./activity-text.js";

@@ -10,8 +10,7 @@ import { userJson, valueJson, valueLine } from "../../output/entry.js";
 import { historyJson } from "../../output/json.js";
 import type { Output } from "../../output/output.js";
 import { type ProgramInput, runProgram } from "../../programs/run-program.js";
-import { interruptedBefore } from "../../signals/interruption.js";
-import { untilInterrupted } from "../../signals/until-interrupted.js";
+import { interruptedBefore, untilInterrupted } from "../../signals/interruption.js";
 import { readHeldCommand } from "../lock/hold-options.js";
 
 /** `quorate watch PATH`: prints changes as they happen, until Ctrl-C. */
