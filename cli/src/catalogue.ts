@@ -41,7 +41,7 @@ const loaders: Readonly<Record<string, () => Promise<Command | CommandGroup>>> =
   top: async () => (await import("./commands/top/top.js")).top,
   log: async () => (await import("./commands/log/log.js")).log,
   stat: async () => (await import("./commands/keys/stat.js")).stat,
-  quota: async () => (await import("./commands/quota/quota.js")).quota,
+  quota: async () => (await import("./commands/quota.js")).quota,
   member: async () => (await import("./commands/member/member.js")).member,
   cluster: async () => (await import("./commands/cluster/cluster.js")).cluster,
   role: async () => (await import("./commands/auth/role.js")).role,

@@ -1,8 +1,8 @@
 import { describe, expect, it } from "vitest";
+import { memoryTerminal } from "../test-support/memory-terminal.js";
 import { commandsFor, loadCatalogue } from "./catalogue.js";
 import { parseCommandLine } from "./command-line/parse.js";
 import { runCli } from "./program.js";
-import { memoryTerminal } from "./testing/memory-terminal.js";
 
 const catalogue = await loadCatalogue();
 

@@ -221,7 +221,10 @@ function packageProblem(
 
 function relativeProblem(path: string, workspace: string, { specifier }: Import): string | undefined {
   const target = posix.normalize(posix.join(posix.dirname(path), specifier));
-  if (insiders.some((folder) => path.startsWith(folder)) && /^(?:server|sdk|cli)\/src\//.test(target))
+  if (
+    insiders.some((folder) => path.startsWith(folder)) &&
+    /^(?:server|sdk|cli)\/(?:src|test-support)\//.test(target)
+  )
     return undefined;
   if (workspaceOf(target) !== workspace) {
     return `imports "${specifier}" out of ${workspace}/: import the package by its name instead`;

@@ -4,7 +4,7 @@ import { join } from "node:path";
 import type { Readable, Writable } from "node:stream";
 import { fileURLToPath, pathToFileURL } from "node:url";
 import type { runCli } from "../../cli/src/program.js";
-import type { memoryTerminal } from "../../cli/src/testing/memory-terminal.js";
+import type { memoryTerminal } from "../../cli/test-support/memory-terminal.js";
 import { eventually } from "../cluster/eventually.js";
 
 /** The root of the repository, from test/cli or from its compiled copy. */
@@ -120,8 +120,8 @@ const ownStreams = new Set(["dev", "edit", "server", "shell"]);
  */
 export async function cli(args: readonly string[], options: CliOptions = {}): Promise<CliEnd> {
   if (args.includes("--") || ownStreams.has(args[0] ?? "")) return await cliProcess(args, options);
-  const [program, testing] = await commandLine();
-  const terminal = testing.memoryTerminal(environmentOf(options), options.input);
+  const program = await commandLine();
+  const terminal = program.memoryTerminal(environmentOf(options), options.input);
   const code = await program.runCli(args, terminal);
   return { code, stdout: terminal.stdout(), stderr: terminal.stderr() };
 }
@@ -133,16 +133,16 @@ export async function cliProcess(args: readonly string[], options: CliOptions = 
 }
 
 /**
- * The code of the command line as compiled, which takes long enough to load that only those who need it do.
+ * The compiled command line of a checkout, and the in-memory terminal of this one to run it in. They are
+ * loaded on demand, because that is slow.
  */
-async function commandLine(): Promise<
-  [{ runCli: typeof runCli }, { memoryTerminal: typeof memoryTerminal }]
-> {
-  const load = (file: string): Promise<unknown> => import(pathToFileURL(join(root, "cli/dist", file)).href);
-  return (await Promise.all([load("program.js"), load("testing/memory-terminal.js")])) as [
-    { runCli: typeof runCli },
-    { memoryTerminal: typeof memoryTerminal },
-  ];
+export async function commandLine(
+  checkout = root,
+): Promise<{ runCli: typeof runCli; memoryTerminal: typeof memoryTerminal }> {
+  const load = (...path: string[]) => import(pathToFileURL(join(...path)).href);
+  const program = await load(checkout, "cli/dist/program.js");
+  const support = await load(root, "cli/test-support/dist/memory-terminal.js");
+  return { runCli: program.runCli, memoryTerminal: support.memoryTerminal };
 }
 
 /** Whether a process with that id exists. */

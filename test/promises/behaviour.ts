@@ -3,8 +3,7 @@ import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { isDeepStrictEqual } from "node:util";
 import type * as Sdk from "@quorate/sdk";
-import type * as Program from "../../cli/src/program.js";
-import type * as Terminals from "../../cli/src/testing/memory-terminal.js";
+import { commandLine } from "../cli/cli-run.js";
 import { SingleNode } from "./node.js";
 import { type Probe, probes, type Subject } from "./probes.js";
 import { type Broken, placeOf } from "./released.js";
@@ -22,8 +21,7 @@ const TIMEOUT_MS = 60_000;
 export async function behaviourOf(root: string, work: string): Promise<Behaviour> {
   const load = <Module>(file: string): Promise<Module> => import(pathToFileURL(join(root, file)).href);
   const { connect } = await load<typeof Sdk>("sdk/dist/index.js");
-  const { runCli } = await load<typeof Program>("cli/dist/program.js");
-  const { memoryTerminal } = await load<typeof Terminals>("cli/dist/testing/memory-terminal.js");
+  const { runCli, memoryTerminal } = await commandLine(root);
   mkdirSync(work);
   const node = await SingleNode.start(join(work, "data"), [], join(root, "server", "bundle", "main.js"));
   try {

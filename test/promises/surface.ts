@@ -5,9 +5,8 @@ import { pathToFileURL } from "node:url";
 import { connect } from "@quorate/sdk";
 import type { Catalogue, Command } from "../../cli/src/command.js";
 import type { environment } from "../../cli/src/command-line/help.js";
-import type { runCli } from "../../cli/src/program.js";
-import type { memoryTerminal } from "../../cli/src/testing/memory-terminal.js";
 import type { optionDefinitions } from "../../server/src/options/server-options.js";
+import { commandLine } from "../cli/cli-run.js";
 import { cases } from "./cases.js";
 import type { SingleNode } from "./node.js";
 import { type Broken, placeOf } from "./released.js";
@@ -59,7 +58,7 @@ export async function surfaceOf(root: string, node: SingleNode): Promise<Surface
       "/metrics": (await fetch(`${node.http}/metrics`)).status,
     },
     metrics: [...new Set([...metrics.matchAll(/^# TYPE (\S+)/gm)].map(([, name = ""]) => name))].sort(),
-    output: await outputOf(load, node),
+    output: await outputOf(root, node),
   };
 }
 
@@ -73,14 +72,8 @@ function wordsOf({ positionals = {}, options = {} }: Command): string[] {
   ];
 }
 
-async function outputOf(
-  load: (file: string) => Promise<unknown>,
-  node: SingleNode,
-): Promise<Surface["output"]> {
-  const program = (await load("cli/dist/program.js")) as { runCli: typeof runCli };
-  const testing = (await load("cli/dist/testing/memory-terminal.js")) as {
-    memoryTerminal: typeof memoryTerminal;
-  };
+async function outputOf(root: string, node: SingleNode): Promise<Surface["output"]> {
+  const { runCli, memoryTerminal } = await commandLine(root);
   const client = await connect(node.endpoint, { session: false });
   const { id } = await client.grantLease(600_000);
   await client.close();
@@ -95,11 +88,11 @@ async function outputOf(
     "·": " ",
   };
   for (const line of cases) {
-    const terminal = testing.memoryTerminal(env);
+    const terminal = memoryTerminal(env);
     const args = line
       .split(" ")
       .map((each) => Object.entries(places).reduce((arg, [place, is]) => arg.replaceAll(place, is), each));
-    const code = await program.runCli(args, terminal);
+    const code = await runCli(args, terminal);
     output[line] = { code, fields: fieldsOf(terminal.stdout()) };
   }
   mute.close();

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { entry } from "../testing/entry.js";
+import { entry } from "../../test-support/entry.js";
 import { entryFields, entryJson, valueJson, valueLine } from "./entry.js";
 
 describe("an entry in JSON", () => {

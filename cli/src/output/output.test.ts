@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { memoryTerminal } from "../testing/memory-terminal.js";
+import { memoryTerminal } from "../../test-support/memory-terminal.js";
 import { colorsFor } from "./colors.js";
 import { type OutputFormat, outputIn } from "./output.js";
 import { ago, count, span } from "./quantity.js";

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { entry } from "../testing/entry.js";
+import { entry } from "../../test-support/entry.js";
 import { pathTree, treeLines } from "./path-tree.js";
 
 const names = (root: string, paths: readonly string[]): string[] =>

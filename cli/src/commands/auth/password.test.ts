@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { memoryTerminal } from "../../testing/memory-terminal.js";
+import { memoryTerminal } from "../../../test-support/memory-terminal.js";
 import { readPassword } from "./password.js";
 
 it.each([

@@ -3,8 +3,8 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { gzipSync } from "node:zlib";
 import { expect, it } from "vitest";
-import { entry } from "../../testing/entry.js";
-import { memoryTerminal } from "../../testing/memory-terminal.js";
+import { entry } from "../../../test-support/entry.js";
+import { memoryTerminal } from "../../../test-support/memory-terminal.js";
 import { backupLines, openBackup } from "./archive.js";
 
 it("is read as it was written, whatever ends a line elsewhere, and however long the lines are", async () => {

@@ -4,8 +4,8 @@ import { join } from "node:path";
 import { gzipSync } from "node:zlib";
 import type { BackupHeader } from "@quorate/common/backup/archive";
 import { afterAll, expect, it } from "vitest";
-import { entry } from "../../testing/entry.js";
-import { memoryTerminal } from "../../testing/memory-terminal.js";
+import { entry } from "../../../test-support/entry.js";
+import { memoryTerminal } from "../../../test-support/memory-terminal.js";
 import { backupLines } from "./archive.js";
 import { checkBackup } from "./checks.js";
 

@@ -3,9 +3,9 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, expect, it } from "vitest";
+import { memoryTerminal } from "../../../test-support/memory-terminal.js";
 import { readGlobalOptions } from "../../arguments/global-options.js";
 import { runCli } from "../../program.js";
-import { memoryTerminal } from "../../testing/memory-terminal.js";
 import { library } from "./authority.js";
 import "./cert.js";
 

@@ -1,7 +1,7 @@
 import { gzipSync } from "node:zlib";
 import { expect, it } from "vitest";
+import { memoryTerminal } from "../../../test-support/memory-terminal.js";
 import { runCli } from "../../program.js";
-import { memoryTerminal } from "../../testing/memory-terminal.js";
 
 it("says what a backup is for", async () => {
   const terminal = memoryTerminal({}, gzipSync('{"quorateBackup":1}\n'));

@@ -1,11 +1,11 @@
-import { byteCount } from "../../arguments/byte-count.js";
-import { fenceOptions, readFence } from "../../arguments/fence-options.js";
-import { wholeNumber } from "../../arguments/whole-number.js";
-import { withClient } from "../../client/client.js";
-import { type CommandGroup, defineCommand } from "../../command.js";
-import { CommandFailure } from "../../errors/command-failure.js";
-import { exitCode } from "../../errors/exit-code.js";
-import { quotaTable } from "../../output/quota-table.js";
+import { byteCount } from "../arguments/byte-count.js";
+import { fenceOptions, readFence } from "../arguments/fence-options.js";
+import { wholeNumber } from "../arguments/whole-number.js";
+import { withClient } from "../client/client.js";
+import { type CommandGroup, defineCommand } from "../command.js";
+import { CommandFailure } from "../errors/command-failure.js";
+import { exitCode } from "../errors/exit-code.js";
+import { quotaTable } from "../output/quota-table.js";
 
 const quotaSet = defineCommand({
   name: "quota set",

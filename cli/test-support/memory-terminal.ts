@@ -1,5 +1,4 @@
-import { wholeInput } from "../files/whole-input.js";
-import type { Terminal } from "../terminal.js";
+import type { Terminal } from "../src/terminal.js";
 
 /** A terminal that records what is written. */
 export interface MemoryTerminal extends Terminal {
@@ -9,7 +8,7 @@ export interface MemoryTerminal extends Terminal {
   stderr(): string;
 }
 
-/** A terminal for tests: no screen, nobody to ask, `input` on stdin, and `env` as its whole environment. */
+/** A terminal for tests: not interactive, with `input` on stdin, and `env` as its whole environment. */
 export function memoryTerminal(env: Terminal["env"] = {}, input: string | Uint8Array = ""): MemoryTerminal {
   const written: Uint8Array[] = [];
   const errors: string[] = [];
@@ -22,7 +21,7 @@ export function memoryTerminal(env: Terminal["env"] = {}, input: string | Uint8A
     closed: new AbortController().signal,
     error: (line) => void errors.push(`${line}\n`),
     input: stdin,
-    readInput: () => wholeInput(stdin(), "stdin"),
+    readInput: async () => Buffer.from(input),
     asks: false,
     tells: false,
     columns: undefined,
