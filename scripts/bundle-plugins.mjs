@@ -91,26 +91,18 @@ export const noThreads = {
 };
 
 /**
- * Wraps files the way `cli/src/launch/launch.ts` loads them: as functions, in ASCII. Source with other
- * characters takes twice the memory and twice as long to read. Modules outside the bundle are imported by the
- * launcher, since a script cannot do so without a warning.
+ * Removes two costs of loading yargs. Its string-width compiles Unicode tables, although every character of
+ * our help is one column wide. And outside node_modules it searches for a package.json from the working
+ * directory, which may be huge or deleted.
  */
-export const launched = {
-  name: "launched",
-  generateBundle(_, files) {
-    for (const file of Object.values(files)) {
-      if (startedAlone.includes(file.fileName)) continue;
-      const code = file.code
-        .replace(/[^\0-\x7f]/g, escaped)
-        .replace(/\bawait import\(/g, "await importOther(");
-      file.code = `(function (exports, require, module, __filename, __dirname, importOther) {${code}\n})`;
-    }
+export const leanYargs = {
+  name: "lean-yargs",
+  resolveId: (id) => (id === "string-width" ? "\0string-width" : undefined),
+  load: (id) => (id === "\0string-width" ? "export default (text) => text.length;" : undefined),
+  transform(code, id) {
+    if (!id.endsWith("/yargs/lib/platform-shims/esm.mjs")) return undefined;
+    const search = "mainFilename || process.cwd()";
+    if (!code.includes(search)) throw new Error(`${id} no longer contains ${search}: update leanYargs`);
+    return code.replace(search, "__dirname");
   },
 };
-
-/** Files that Node.js starts directly. */
-const startedAlone = ["main.js", "guardian.js", "follow-parent.js"];
-
-function escaped(unit) {
-  return `\\u${unit.charCodeAt(0).toString(16).padStart(4, "0")}`;
-}

@@ -14,7 +14,7 @@ import {
 import { dirname, join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { rolldown } from "rolldown";
-import { colonFirst, descriptors, descriptorsApart, launched, noThreads } from "./bundle-plugins.mjs";
+import { colonFirst, descriptors, descriptorsApart, leanYargs, noThreads } from "./bundle-plugins.mjs";
 import { noticesOf } from "./notices.mjs";
 
 const root = join(dirname(fileURLToPath(import.meta.url)), "..");
@@ -27,8 +27,7 @@ const cli = {
   /** Workspaces whose compiled files are bundled. */
   of: ["proto", "common", "sdk", "cli"],
   input: {
-    main: "launch/launch.js",
-    quorate: "main.js",
+    main: "main.js",
     // Started as separate processes, from the folder of the file that starts them.
     guardian: "commands/lock/guardian.js",
     "follow-parent": "commands/dev/follow-parent.js",
@@ -36,8 +35,8 @@ const cli = {
     protobuf: "protobuf.js",
   },
   external: [],
-  plugins: [descriptorsApart, descriptors, colonFirst, noThreads, launched],
-  inject: { performance: [join(root, "cli/dist/launch/clock.js"), "performance"] },
+  plugins: [descriptorsApart, descriptors, colonFirst, noThreads, leanYargs],
+  inject: { performance: [join(root, "cli/dist/clock.js"), "performance"] },
   // CommonJS loads synchronously, ES modules over several turns of the event loop.
   output: { format: "cjs", minify: true },
 };

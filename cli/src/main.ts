@@ -1,9 +1,12 @@
+#!/usr/bin/env node
 import "./signals/debugger-signal.js";
 import "./signals/lost-terminal.js";
+import { enableCompileCache } from "./compile-cache.js";
 
 /** How long a finished command may take to exit by itself, in milliseconds. */
 const LINGER_MS = 500;
 
+enableCompileCache(process.env);
 void main(process.argv.slice(2));
 
 async function main(argv: readonly string[]): Promise<void> {

@@ -5,6 +5,7 @@ import { parseCommandLine } from "./command-line/parse.js";
 import { runCli } from "./program.js";
 
 const catalogue = await loadCatalogue();
+const commands = catalogue.flatMap((each) => ("commands" in each ? [each, ...each.commands] : [each]));
 
 /** Nothing listens on port 1 of this machine. */
 const nowhere = ["--endpoints", "127.0.0.1:1", "--timeout", "300ms"];
@@ -31,6 +32,10 @@ describe("the command line", () => {
     [["get", "/a", "--outptu", "json"], /did you mean --output/],
     [["get", "/a", "--long=maybe"], /--long takes no value/],
     [["get", "/a", "--revision", "--long"], /--revision needs a value/],
+    [["get", "/a", "-o"], /--output needs one of text, json/],
+    [["cp"], /cp: <from> is missing/],
+    [["lease", "--once", "get", "1"], /lease get: there is no option --once/],
+    [["config", "--note", "set", "/a", "b", "c"], /options must follow the name of the command/],
     [["get", "/a", "--", "x"], /nothing after --/],
     [["get", "/a", "--revision", "x"], /--revision/],
     [["get", "/a", "--output", "xml"], /"xml" is none of text, json/],
@@ -113,24 +118,24 @@ describe("the command line", () => {
     });
   });
 
-  it("has help with examples for every command, within the width of the terminal", async () => {
-    const commands = catalogue.flatMap((each) => ("commands" in each ? [each, ...each.commands] : [each]));
-    for (const { name, examples } of commands) {
-      if (name === "server") continue;
+  it.each(commands.filter(({ name }) => name !== "server"))(
+    "has help for $name with its usage and examples, within the width of the terminal",
+    async ({ name, examples }) => {
       for (const columns of [60, 100]) {
         const terminal = { ...memoryTerminal(), columns };
         expect(await runCli([...name.split(" "), "--help"], terminal)).toBe(0);
         const lines = terminal.stdout().split("\n");
-        expect(lines[0]).toMatch(new RegExp(`^Usage: quorate ${name}`));
-        expect(examples.length, name).toBeGreaterThan(0);
-        const commandLines = new Set(examples.map(([line]) => `  ${line}`));
+        expect(lines[0]).toMatch(new RegExp(`^Usage: quorate ${name} `));
+        const commandLines = examples.map(([line]) => `  ${line}`);
+        expect(commandLines).not.toEqual([]);
+        expect(lines).toEqual(expect.arrayContaining(commandLines));
         const long = lines.filter(
-          (line) => line.length > columns && !commandLines.has(line) && /\s\S+\s+\S/.test(line),
+          (line) => line.length > columns && !commandLines.includes(line) && /\s\S+\s+\S/.test(line),
         );
-        expect(long, name).toEqual([]);
+        expect(long).toEqual([]);
       }
-    }
-  });
+    },
+  );
 
   it("finds each command by its name alone", async () => {
     for (const command of catalogue) {
@@ -142,7 +147,6 @@ describe("the command line", () => {
   });
 
   it("has examples that are right command lines", () => {
-    const commands = catalogue.flatMap((each) => ("commands" in each ? [each, ...each.commands] : [each]));
     for (const [line] of commands.flatMap(({ examples }) => examples)) {
       const [call = ""] = line.slice(line.indexOf("quorate ") + 8).split(/ (?:[|<>]|&&) |\)"$/);
       const argv = (call.match(/"[^"]*"|'[^']*'|[^\s"']+/g) ?? []).map((word) =>

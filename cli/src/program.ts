@@ -2,7 +2,7 @@ import { type GlobalOptions, readGlobalOptions } from "./arguments/global-option
 import { commandsFor, loadCatalogue } from "./catalogue.js";
 import type { ClientPool } from "./client/client-pool.js";
 import type { Command, CommandContext } from "./command.js";
-import { parseCommandLine } from "./command-line/parse.js";
+import { parseCommandLine, plainWords } from "./command-line/parse.js";
 import { CommandFailure } from "./errors/command-failure.js";
 import { type ExitCode, exitCode } from "./errors/exit-code.js";
 import { reportFailure } from "./errors/report.js";
@@ -12,9 +12,6 @@ import { documentFormats, type OutputFormat, outputIn } from "./output/output.js
 import type { PagedTerminal } from "./output/pager.js";
 import type { Terminal } from "./terminal.js";
 import { packageVersion } from "./version.js";
-
-/** The width of help without a terminal. */
-const COLUMNS_USUAL = 100;
 
 /**
  * Runs one command line and returns its exit code. Never throws: an error becomes one line on stderr.
@@ -60,19 +57,15 @@ async function run(
     await runServer(argv.slice(1));
     return exitCode.ok;
   }
-  const request = parseCommandLine(argv, await commandsFor(argv[0]));
+  const catalogue = await commandsFor(plainWords(argv)[0]);
+  const request = parseCommandLine(argv, catalogue);
   switch (request.kind) {
     case "version":
       terminal.out(`${packageVersion()}\n`);
       return exitCode.ok;
     case "help": {
-      const columns = terminal.columns ?? COLUMNS_USUAL;
-      const { helpOf, overview } = await import("./command-line/help.js");
-      const lines =
-        request.topic === undefined
-          ? overview(await loadCatalogue(), columns)
-          : helpOf(request.topic, columns);
-      terminal.out(`${lines.join("\n")}\n`);
+      const { helpOf } = await import("./command-line/help.js");
+      terminal.out(await helpOf(request.topic, catalogue, terminal.columns));
       return exitCode.ok;
     }
     case "run": {

@@ -90,7 +90,7 @@ export const floors: ReadonlyMap<string, readonly string[]> = new Map([
     [
       ...["terminal", "errors", "signals", "files", "process-terminal", "programs", "output", "arguments"],
       ...["client", "cluster", "command", "command-line", "runbooks-folder", "server-main", "commands"],
-      ...["catalogue", "version", "program", "launch", "main"],
+      ...["catalogue", "version", "program", "clock", "compile-cache", "main"],
     ],
   ],
   [

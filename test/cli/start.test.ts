@@ -1,7 +1,9 @@
-import { mkdtempSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
+import { execFile } from "node:child_process";
+import { mkdtempSync, readdirSync, readFileSync, rmSync, statSync } from "node:fs";
 import { createServer, type Http2Server, type ServerHttp2Stream } from "node:http2";
 import { tmpdir } from "node:os";
 import { basename, join } from "node:path";
+import { promisify } from "node:util";
 import { create } from "@bufbuild/protobuf";
 import { GetResponseSchema, grpcServiceDefinition, KVService } from "@quorate/proto";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
@@ -72,9 +74,9 @@ describe("get", () => {
     const scripts = result.map(({ url }) => url);
     const bundled = scripts.filter((url) => url.startsWith("file:")).map((url) => basename(url));
     const large = bundled.filter((name) => statSync(join(CLI, "..", name)).size > 16_384);
-    // The command line, the SDK, and gRPC with the messages. Whoever adds one makes every command slower:
+    // yargs, the command line, the SDK, and gRPC with the messages. Whoever adds one makes every command slower:
     // import() what few of them need.
-    expect(large.sort()).toEqual(["dist.js", "grpc.js", "program.js"]);
+    expect(large.sort()).toEqual(["command-tree.js", "dist.js", "grpc.js", "program.js"]);
     // Descriptors of messages are in a file of their own.
     expect(readFileSync(join(CLI, "../dist.js"), "utf8")).not.toContain(
       "google.protobuf.FileDescriptorProto",
@@ -91,39 +93,10 @@ describe("get", () => {
   });
 });
 
-describe("compiled code", () => {
-  const kept = (): string[] => readdirSync(join(folder, "quorate")).sort();
-  const inodes = (): number[] => kept().map((name) => statSync(join(folder, "quorate", name)).ino);
-
-  it("is kept by the first of two commands for the second", async () => {
-    expect(await get()).toEqual(theValue);
-    const names = kept();
-    expect(names).toHaveLength(3);
-    const before = inodes();
-    expect(await get()).toEqual(theValue);
-    expect(inodes()).toEqual(before);
-    expect(kept()).toEqual(names);
+it("starts in a working directory that was deleted", async () => {
+  const script = 'mkdir gone && cd gone && rmdir ../gone && exec "$@" get --help';
+  const { stdout } = await promisify(execFile)("sh", ["-c", script, "sh", process.execPath, CLI], {
+    cwd: folder,
   });
-
-  it("may be damaged, or written by several at once", async () => {
-    await get();
-    const names = kept();
-    for (const name of names) {
-      const path = join(folder, "quorate", name);
-      const code = readFileSync(path);
-      writeFileSync(path, code.fill(0xff, code.length / 2, code.length / 2 + 64));
-    }
-    expect(await Promise.all([get(), get(), get()])).toEqual([theValue, theValue, theValue]);
-    expect(kept()).toEqual(names);
-    const before = inodes();
-    expect(await get()).toEqual(theValue);
-    expect(inodes()).toEqual(before);
-  });
-
-  it("is done without where there is no room for it", async () => {
-    writeFileSync(join(folder, "quorate"), "a file");
-    expect(await get()).toEqual(theValue);
-    expect(await get({ XDG_CACHE_HOME: join(folder, "missing") })).toEqual(theValue);
-    expect(readdirSync(folder)).toEqual(["quorate"]);
-  });
+  expect(stdout).toMatch(/^Usage: quorate get <key>/);
 });

@@ -1,75 +1,47 @@
-import { globalOptionsOf } from "../arguments/global-options.js";
-import { type Completes, flagOf, type Option, type Options } from "../arguments/option.js";
-import type { Catalogue, Command, CommandGroup } from "../command.js";
-import { findCommand } from "./parse.js";
+import type { Completes } from "../arguments/option.js";
+import type { Catalogue } from "../command.js";
+import { optionsOf, parserOf, type Topic, withCommands } from "./command-tree.js";
+import { type Input, parseArguments } from "./parse.js";
 
 /** What can complete the word being typed. */
 export type Completion =
   | { readonly kind: "words"; readonly words: readonly Word[] }
-  /** Something that has to be looked up in the cluster, the contexts or the file system. */
-  | { readonly kind: "live"; readonly completes: Completes };
+  /** A lookup in the cluster, the contexts or the file system. `input` has the options typed so far. */
+  | { readonly kind: "live"; readonly completes: Completes; readonly input: Input };
 
-/** A candidate, and what it means. */
+/** A candidate and its description. */
 export type Word = readonly [word: string, meaning: string];
+
+/** Replaces the word being typed, so that parsing shows which argument that word belongs to. */
+const CURSOR = "\0";
 
 /** What may come next on a command line; the last of the words is the one being typed, and may be empty. */
 export function completionOf(words: readonly string[], catalogue: Catalogue): Completion {
   const typed = words.at(-1) ?? "";
-  const before = words.slice(0, -1);
-  const { found, rest } = findCommand(before, catalogue);
-  const command = found === undefined || "commands" in found ? undefined : found;
-  const options: Options = {
-    ...command?.options,
-    ...globalOptionsOf(command ?? {}),
-    help: { type: "boolean", describe: "Show this help" },
-  };
-  const [name, value] = typed.startsWith("--") ? typed.split("=", 2) : [undefined, undefined];
-  if (name !== undefined && value !== undefined) return valuesOf(optionNamed(name, options), `${name}=`);
-  const last = optionNamed(rest.at(-1) ?? "", options);
-  if (last?.type === "string") return valuesOf(last, "");
-  if (typed.startsWith("-")) {
-    return wordsOf(Object.entries(options).map(([key, { describe }]) => [`--${flagOf(key)}`, describe]));
+  const prefix = /^--[^=]+=/.exec(typed)?.[0] ?? "";
+  const { topic, input } = parseArguments([...words.slice(0, -1), prefix + CURSOR], catalogue);
+  const key = Object.keys(input).find((each) => [input[each]].flat().includes(CURSOR)) ?? "";
+  const option = optionsOf(topic)[key];
+  const command = topic === undefined || "commands" in topic ? undefined : topic;
+  if (option === undefined && (typed.startsWith("-") || command === undefined)) {
+    return { kind: "words", words: namesIn(topic, typed.startsWith("-") ? "-" : "", catalogue) };
   }
-  return command === undefined ? commandsIn(found, catalogue) : positionalOf(command, rest, options);
+  const { completes, choices = [] } = option ?? command?.positionals?.[key] ?? {};
+  if (completes !== undefined) return { kind: "live", completes, input };
+  return { kind: "words", words: choices.map((choice) => [prefix + choice, ""]) };
 }
 
-function commandsIn(group: Command | CommandGroup | undefined, catalogue: Catalogue): Completion {
-  // The first word of `import etcd` is that of another command.
-  const first = catalogue.filter(({ name }) => !name.includes(" "));
-  const commands = group !== undefined && "commands" in group ? group.commands : first;
-  const listed = commands.filter((each) => !("hidden" in each));
-  return wordsOf(listed.map(({ name, summary }) => [name.split(" ").at(-1) ?? "", summary]));
-}
-
-function positionalOf(command: Command, rest: readonly string[], options: Options): Completion {
-  const values = new Set(
-    rest.flatMap((word, at) =>
-      optionNamed(word, options)?.type === "string" && !word.includes("=") ? [at + 1] : [],
-    ),
-  );
-  const place = rest.filter((word, at) => !values.has(at) && !word.startsWith("-")).length;
-  const positionals = Object.values(command.positionals ?? {});
-  const last = positionals.at(-1);
-  const positional = positionals[place] ?? (last?.repeated ? last : undefined);
-  if (positional?.choices !== undefined) return wordsOf(positional.choices.map((choice) => [choice, ""]));
-  return positional?.completes === undefined
-    ? wordsOf([])
-    : { kind: "live", completes: positional.completes };
-}
-
-function valuesOf(option: Option | undefined, prefix: string): Completion {
-  if (option?.completes !== undefined) return { kind: "live", completes: option.completes };
-  return wordsOf((option?.choices ?? []).map((choice) => [prefix + choice, ""]));
-}
-
-/** The option that a word such as `--output` or `-o` names. */
-function optionNamed(word: string, options: Options): Option | undefined {
-  if (!word.startsWith("-")) return undefined;
-  return Object.entries(options).find(
-    ([key, { short }]) => word === `--${flagOf(key)}` || (short !== undefined && word === `-${short}`),
-  )?.[1];
-}
-
-function wordsOf(words: readonly Word[]): Completion {
-  return { kind: "words", words };
+/** The topic's commands or, for a dash, its options. yargs describes them if $SHELL is zsh or fish. */
+function namesIn(topic: Topic, start: "" | "-", catalogue: Catalogue): Word[] {
+  const request = "get-yargs-completions";
+  let lines: string[] = [];
+  withCommands(parserOf([], optionsOf(topic)), catalogue)
+    .option(request, { type: "boolean", hidden: true })
+    .parseSync([`--${request}`, ...(topic?.name.split(" ") ?? []), start], {}, (_error, _argv, output) => {
+      lines = output.split("\n");
+    });
+  return lines.map((line) => {
+    const [word = "", meaning = ""] = line.split(/[:\t](.*)/);
+    return [word, meaning];
+  });
 }

@@ -1,15 +1,15 @@
 import { expect, it } from "vitest";
 import { loadCatalogue } from "../catalogue.js";
 import { habits } from "./habits.js";
-import { findCommand, parseCommandLine } from "./parse.js";
+import { parseArguments, parseCommandLine } from "./parse.js";
 
 const catalogue = await loadCatalogue();
 
 it("sends users of other services to commands that there are", () => {
   const commands = habits.flatMap(([, , here]) => [...here.matchAll(/quorate ([a-z][a-z ]*)/g)]);
   const unknown = commands.filter(([, words = ""]) => {
-    const { found, rest } = findCommand(words.trim().split(" "), catalogue);
-    return found === undefined || "commands" in found || rest.length > 0;
+    const { topic } = parseArguments(words.trim().split(" "), catalogue);
+    return topic?.name !== words.trim() || "commands" in topic;
   });
   expect(unknown.map(([command]) => command)).toEqual([]);
 });

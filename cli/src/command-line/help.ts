@@ -1,20 +1,23 @@
-import { environmentVariable, globalOptions, globalOptionsOf } from "../arguments/global-options.js";
-import { flagOf, type Option, type Options } from "../arguments/option.js";
-import type { Catalogue, Command, CommandGroup, Example } from "../command.js";
+import type { Argv } from "yargs";
+import { environmentVariable, globalOptions } from "../arguments/global-options.js";
+import type { Catalogue } from "../command.js";
 import { formatRules } from "../output/output.js";
-import { usageLine } from "./usage.js";
+import {
+  declarePositionals,
+  optionsOf,
+  parserOf,
+  type Topic,
+  usageLine,
+  withCommands,
+} from "./command-tree.js";
 import { wrapped } from "./wrap.js";
 
 /** Bounds of the text width, in columns: wider lines are hard to read, and in narrower ones nothing fits. */
 const WIDTH_MAX = 100;
 const WIDTH_MIN = 40;
-/** Maximum width of a list's first column; a wider term gets a line of its own. */
-const TERM_WIDTH_MAX = 26;
 
 /** A term and its description. */
 export type Row = readonly [term: string, description: string];
-
-const introduction = "Keys, watches, locks and elections on a Quorate cluster.";
 
 /** The exit codes of `quorate`. */
 export const exitCodes: readonly Row[] = [
@@ -47,109 +50,38 @@ export const environment: readonly Row[] = [
   ["QUORATE_DEBUG=1", "print stack traces"],
   [
     "XDG_CACHE_HOME",
-    "its folder quorate keeps compiled code for the next command [default ~/.cache]; you may delete it at any time",
+    "Node.js 22 and later cache compiled code in its subfolder quorate [default ~/.cache], which you may delete at any time",
   ],
-  ["NODE_DISABLE_COMPILE_CACHE=1", "keep no compiled code: commands start more slowly"],
+  ["NODE_DISABLE_COMPILE_CACHE=1", "do not cache compiled code"],
 ];
 
-/** The general help. */
-export function overview(catalogue: Catalogue, columns: number): string[] {
-  const width = fitting(columns);
-  const flat = catalogue.filter((each) => !("hidden" in each)).map((each): Row => [each.name, each.summary]);
-  return [
-    "Usage: quorate <command> [options]",
-    "",
-    ...wrapped(introduction, width),
-    ...section("Commands", flat, width),
-    ...section("Global options", optionRows(globalOptions), width),
-    ...section("Output formats", formatRules, width),
-    ...section("Exit codes", exitCodes, width),
-    ...section("Environment", environment, width),
-    "",
-    ...wrapped(
-      "`quorate <command> --help` tells more, with examples. `quorate dev` starts a local cluster.",
-      width,
-    ),
-  ];
-}
-
-/** The help of one command or group. */
-export function helpOf(command: Command | CommandGroup, columns: number): string[] {
-  const width = fitting(columns);
-  const head = [`Usage: ${usageLine(command)}`, "", ...wrapped(`${command.summary}.`, width)];
-  if ("commands" in command) {
-    const rows = command.commands.map((each): Row => [usageLine(each).replace("quorate ", ""), each.summary]);
-    return [...head, ...section("Commands", rows, width), ...exampleSection(command.examples, width)];
-  }
-  const details = (command.details ?? "").split("\n").filter((paragraph) => paragraph !== "");
-  return [
-    ...head,
-    ...details.flatMap((paragraph) => ["", ...wrapped(paragraph, width)]),
-    ...section("Arguments", positionalRows(command), width),
-    ...section("Options", optionRows(command.options ?? {}), width),
-    ...section("Global options", optionRows(globalOptionsOf(command)), width),
-    ...exampleSection(command.examples, width),
-  ];
-}
-
-/** The positional arguments of a command as names and descriptions. */
-export function positionalRows({ positionals = {} }: Command): Row[] {
-  return Object.entries(positionals).map(([name, { describe, choices, default: usual }]) => [
-    flagOf(name),
-    withFacts(describe, choices, usual),
-  ]);
-}
-
-/** The options of a command as names and descriptions. */
-export function optionRows(options: Options): Row[] {
-  return Object.entries(options).map(([key, option]) => [
-    optionTerm(key, option),
-    withFacts(option.describe, option.choices, option.default ?? option.usual),
-  ]);
-}
-
-function optionTerm(key: string, { type, short, value }: Option): string {
-  const name = `${short === undefined ? "" : `-${short}, `}--${flagOf(key)}`;
-  return type === "boolean" ? name : `${name} ${value ?? "VALUE"}`;
-}
-
-function withFacts(
-  describe: string,
-  choices: readonly string[] | undefined,
-  usual: string | undefined,
-): string {
-  const facts = [
-    ...(choices === undefined ? [] : [choices.join(", ")]),
-    ...(usual === undefined ? [] : [`default ${usual}`]),
-  ];
-  return facts.length === 0 ? describe : `${describe} [${facts.join("; ")}]`;
-}
-
-function section(title: string, rows: readonly Row[], width: number): string[] {
-  if (rows.length === 0) return [];
-  const term = Math.min(TERM_WIDTH_MAX, Math.max(...rows.map(([name]) => name.length)));
-  const indent = " ".repeat(term + 4);
-  return [
-    "",
-    `${title}:`,
-    ...rows.flatMap(([name, description]) => {
-      const lines = wrapped(description, width - indent.length);
-      if (name.length > term) return [`  ${name}`, ...lines.map((line) => indent + line)];
-      return lines.map((line, at) => (at === 0 ? `  ${name.padEnd(term)}  ${line}` : indent + line));
-    }),
-  ];
-}
-
-/** Command lines are not wrapped, so that they can be copied. */
-function exampleSection(examples: readonly Example[], width: number): string[] {
-  const rows = examples.flatMap(([line, does]) => [
+/** The help of a topic, for a terminal of that many columns. */
+export async function helpOf(topic: Topic, catalogue: Catalogue, columns = WIDTH_MAX): Promise<string> {
+  // The last column stays free: some terminals wrap as soon as it is filled.
+  const width = Math.max(WIDTH_MIN, Math.min(WIDTH_MAX, columns - 1));
+  const parser = parserOf(topic?.name.split(" ") ?? [], optionsOf(topic)).wrap(width);
+  if (topic === undefined) return `${await overview(parser, catalogue).getHelp()}\n`;
+  const details = "details" in topic ? (topic.details?.split("\n") ?? []) : [];
+  const paragraphs = [`Usage: ${usageLine(topic)}`, `${topic.summary}.`, ...details.filter(Boolean)];
+  const help = await withCommands(parser, catalogue, (selected, inner) => {
+    if (selected === topic) declarePositionals(inner.usage(paragraphs.join("\n\n")), topic);
+  }).getHelp();
+  // yargs would wrap the command lines of examples, which then could not be copied.
+  const examples = topic.examples.flatMap(([line, does]) => [
     `  ${line}`,
     ...wrapped(does, width - 6).map((text) => `      ${text}`),
   ]);
-  return ["", "Examples:", ...rows];
+  return `${help}\n\nExamples:\n${examples.join("\n")}\n`;
 }
 
-function fitting(columns: number): number {
-  // The last column stays free: some terminals wrap as soon as it is filled.
-  return Math.max(WIDTH_MIN, Math.min(WIDTH_MAX, columns - 1));
+function overview(parser: Argv, catalogue: Catalogue): Argv {
+  for (const each of catalogue) if (!("hidden" in each)) parser.command(each.name, each.summary);
+  const section = (title: string, rows: readonly Row[]): string =>
+    `${title}:\n${rows.map(([term, description]) => `  ${term}  \t${description}\n`).join("")}`;
+  return parser
+    .usage(`Usage: ${usageLine(undefined)}\n\nKeys, watches, locks and elections on a Quorate cluster.`)
+    .epilogue(section("Output formats", formatRules))
+    .epilogue(section("Exit codes", exitCodes))
+    .epilogue(section("Environment", environment))
+    .epilogue("`quorate <command> --help` shows usage and examples. `quorate dev` starts a local cluster.");
 }

@@ -1,6 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { loadCatalogue } from "../catalogue.js";
-import { findCommand, parseCommandLine } from "./parse.js";
+import { optionsOf } from "./command-tree.js";
+import { parseArguments, parseCommandLine } from "./parse.js";
 
 const catalogue = await loadCatalogue();
 
@@ -17,6 +18,11 @@ describe("a command line", () => {
     [["put", "/a", "0x10"], { value: "0x10" }],
     [["put", "/a", ""], { value: "" }],
     [["put", "/a", "-5"], { value: "-5" }],
+    [["put", "/a", "-"], { value: "-" }],
+    [["put", "/a", "help"], { value: "help" }],
+    [["get", "/a", "-", "1e3", "get"], { key: "/a", more: ["-", "1e3", "get"] }],
+    [["import"], { file: "-" }],
+    [["import", "etcd", "/a"], { command: "import etcd", path: "/a" }],
     [["put", "/a", "-0.5"], { value: "-0.5" }],
     [["put", "/a", "'quoted'"], { value: "'quoted'" }],
     [["put", "/a", "--file", "-"], { file: "-" }],
@@ -30,6 +36,7 @@ describe("a command line", () => {
   it.each([
     [["ls", "-lrn5", "/a"], { long: true, recursive: true, limit: "5", path: "/a" }],
     [["ls", "-ojson"], { output: "json" }],
+    [["-r", "--limit=5", "ls", "/a"], { recursive: true, limit: "5", path: "/a" }],
     [["ls", "-o=json"], { output: "json" }],
     [["put", "/a", "-f./x.json"], { file: "./x.json" }],
     [["get", "/a", "--long=true"], { long: true }],
@@ -105,11 +112,19 @@ describe("a command line", () => {
         const other = Object.entries(others).find(([word]) => word === words.at(-1))?.[1];
         if (other === undefined) continue;
         expect(read(...words.slice(0, -1), other, "--help")).toEqual({ kind: "help" });
-        const called = findCommand([...words.slice(0, -1), other], catalogue).found;
+        const called = parseArguments([...words.slice(0, -1), other], catalogue).topic;
         expect(called?.name).toBe(name);
       }
     }
     expect(read("version")).toEqual({ kind: "version" });
+  });
+
+  it("has no command with an argument and an option of the same name, which yargs would merge", () => {
+    const commands = catalogue.flatMap((each) => ("commands" in each ? each.commands : [each]));
+    const clashes = commands.flatMap((command) =>
+      Object.keys(command.positionals ?? {}).filter((key) => key in optionsOf(command)),
+    );
+    expect(clashes).toEqual([]);
   });
 
   it("leaves what follows -- alone", () => {
@@ -127,6 +142,7 @@ describe("a command line", () => {
     ["--show-hidden", /^get: there is no option --show-hidden;/],
     ["--long.x", /^get: there is no option --long\.x;/],
     ["-x", /^get: there is no option -x;/],
+    ["--more=/b", /^get: there is no option --more;/],
   ])("has no option %s", (option, message) => {
     expect(() => read("get", "/a", option)).toThrow(message);
   });

@@ -1,17 +1,15 @@
 import { globalOptions } from "../arguments/global-options.js";
+import { flagOf, type Option, type Options } from "../arguments/option.js";
 import type { Catalogue, Command, CommandGroup } from "../command.js";
 import { formatRules } from "../output/output.js";
-import { environment, exitCodes, optionRows, positionalRows, type Row } from "./help.js";
-import { usageLine } from "./usage.js";
+import { usageLine } from "./command-tree.js";
+import { environment, exitCodes, type Row } from "./help.js";
 
 /** Commands that must have an option or argument in common for it to be described only once. */
 const SHARING_MIN = 3;
 
 /** Keys and the like, which the page describes once. */
 const pathArgument = /\ban absolute path$/i;
-
-/** A usage line that says more than the examples: with several arguments, or one that may be left out. */
-const tellsMore = /\[|<.*</;
 
 /** The reference of the command line as Markdown: `docs/cli.md`, kept in sync by a test. */
 export function reference(catalogue: Catalogue): string {
@@ -96,19 +94,50 @@ function sectionOf(command: Command, shared: Rows, sharedArguments: Rows): strin
     ]),
     ...(common.length === 0 ? [] : [`- ${common.join(", ")}`]),
   ];
-  const usage = usageLine(command);
   return [
     "",
     `## ${command.name}`,
     "",
-    [`${command.summary}.`, ...details].join("\n\n"),
+    [`Usage: \`${usageLine(command)}\``, `${command.summary}.`, ...details].join("\n\n"),
     ...(rows.length === 0 ? [] : ["", ...rows]),
     "",
     "```text",
-    ...(tellsMore.test(usage) ? [usage] : []),
     ...command.examples.flatMap(([line, does]) => [`# ${does}`, line]),
     "```",
   ];
+}
+
+/** The positional arguments of a command as names and descriptions. */
+function positionalRows({ positionals = {} }: Command): Row[] {
+  return Object.entries(positionals).map(([name, { describe, choices, default: usual }]) => [
+    flagOf(name),
+    withFacts(describe, choices, usual),
+  ]);
+}
+
+/** The options of a command as names and descriptions. */
+function optionRows(options: Options): Row[] {
+  return Object.entries(options).map(([key, option]) => [
+    optionTerm(key, option),
+    withFacts(option.describe, option.choices, option.default ?? option.usual),
+  ]);
+}
+
+function optionTerm(key: string, { type, short, value }: Option): string {
+  const name = `${short === undefined ? "" : `-${short}, `}--${flagOf(key)}`;
+  return type === "boolean" ? name : `${name} ${value ?? "VALUE"}`;
+}
+
+function withFacts(
+  describe: string,
+  choices: readonly string[] | undefined,
+  usual: string | undefined,
+): string {
+  const facts = [
+    ...(choices === undefined ? [] : [choices.join(", ")]),
+    ...(usual === undefined ? [] : [`default ${usual}`]),
+  ];
+  return facts.length === 0 ? describe : `${describe} [${facts.join("; ")}]`;
 }
 
 function definitions(rows: readonly Row[]): string[] {

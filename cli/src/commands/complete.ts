@@ -1,11 +1,9 @@
 import type { Listing, Quorate } from "@quorate/sdk";
 import { readContexts } from "../arguments/contexts.js";
 import { readGlobalOptions } from "../arguments/global-options.js";
-import type { Completes } from "../arguments/option.js";
 import { withClient } from "../client/client.js";
 import { type CommandContext, defineCommand } from "../command.js";
-import { completionOf, type Word } from "../command-line/complete.js";
-import { parseGlobalOptions } from "../command-line/parse.js";
+import { type Completion, completionOf, type Word } from "../command-line/complete.js";
 
 /** How long a suggestion may take, in milliseconds. */
 const SUGGESTION_TIMEOUT_MS = 700;
@@ -34,9 +32,9 @@ export async function candidatesFor(
   context: CommandContext,
 ): Promise<readonly Word[]> {
   const completion = completionOf(words, await context.loadCatalogue());
-  const candidates =
-    completion.kind === "words" ? completion.words : await liveWords(completion.completes, words, context);
   const typed = words.at(-1) ?? "";
+  const candidates =
+    completion.kind === "words" ? completion.words : await liveWords(completion, typed, context);
   const fitting = candidates.filter(([each]) => each.startsWith(typed));
   if (fitting.length <= CANDIDATES_MAX) return fitting;
   // A shell inserts the common prefix of all candidates, which those left out may not share.
@@ -49,17 +47,16 @@ export async function candidatesFor(
  * typing.
  */
 async function liveWords(
-  completes: Completes,
-  words: readonly string[],
+  { completes, input }: Extract<Completion, { kind: "live" }>,
+  typed: string,
   context: CommandContext,
 ): Promise<readonly Word[]> {
-  const typed = words.at(-1) ?? "";
   try {
     if (completes === "context") {
       const { contexts } = readContexts(context.terminal.env);
       return Object.entries(contexts).map(([name, { endpoints = "" }]) => [name, endpoints]);
     }
-    const given = readGlobalOptions(parseGlobalOptions(words.slice(0, -1)), context.terminal.env);
+    const given = readGlobalOptions(input, context.terminal.env);
     const options = { ...given, timeoutMs: SUGGESTION_TIMEOUT_MS };
     return await withClient(
       { options, clients: context.clients },

@@ -1,4 +1,3 @@
-import module from "node:module";
 import { defineCommand } from "../command.js";
 import { serverMainPath, serverMainUrl } from "../server-main.js";
 
@@ -26,9 +25,5 @@ export const server = defineCommand({
 export async function runServer(argv: readonly string[]): Promise<void> {
   const url = serverMainUrl();
   process.argv = [process.execPath, serverMainPath(), ...argv];
-  // Node.js 22 and later can cache compiled modules.
-  if ("enableCompileCache" in module && typeof module.enableCompileCache === "function") {
-    module.enableCompileCache();
-  }
   await import(url);
 }

@@ -1,0 +1,145 @@
+import yargs, { type Arguments, type Argv } from "yargs";
+import { globalOptions, globalOptionsOf } from "../arguments/global-options.js";
+import { flagOf, type Options, type Positional } from "../arguments/option.js";
+import type { Catalogue, Command, CommandGroup } from "../command.js";
+
+/** What the first words of a command line name; undefined for `quorate` itself. */
+export type Topic = Command | CommandGroup | undefined;
+
+/** Values stay as they were typed: commands parse numbers themselves, and keys contain dots. */
+export const parserConfiguration = {
+  "camel-case-expansion": false,
+  "dot-notation": false,
+  "parse-numbers": false,
+  "parse-positional-numbers": false,
+  "strip-aliased": true,
+  // Lets a value begin with a dash, and lets errors quote an unknown option as it was typed.
+  "unknown-options-as-args": true,
+};
+
+/** Each of these names is an alias of the others in its row, at the top level and in every group. */
+const synonyms: readonly (readonly string[])[] = [
+  ["ls", "list"],
+  ["del", "delete", "rm", "remove"],
+  ["put", "set"],
+];
+
+/** The options that a topic accepts. */
+export function optionsOf(topic: Topic): Options {
+  const help = { type: "boolean", short: "h", describe: "Show this help" } as const;
+  if (topic === undefined) {
+    return { ...globalOptions, help, version: { type: "boolean", describe: "Show the version" } };
+  }
+  return "commands" in topic
+    ? { ...globalOptions, help }
+    : { ...topic.options, ...globalOptionsOf(topic), help };
+}
+
+/**
+ * A yargs instance that never prints or exits. The options are declared at its root, so they may precede the
+ * name of the command.
+ */
+export function parserOf(args: readonly string[], options: Options = {}): Argv {
+  // The default for the second argument, the working directory, may have been deleted.
+  const parser = yargs([...args], import.meta.dirname)
+    .scriptName("quorate")
+    .detectLocale(false)
+    .parserConfiguration(parserConfiguration)
+    .exitProcess(false)
+    .fail(() => {})
+    // The built-in help takes a last word `help` for a request, even in `quorate put /topic help`.
+    .help(false)
+    .version(false)
+    .wrap(null);
+  for (const [key, { type, short, value, describe, choices, ...option }] of Object.entries(options)) {
+    parser.option(flagOf(key), {
+      type,
+      alias: short,
+      describe: value === undefined ? describe : `${value}: ${describe}`,
+      choices,
+      // With 0, a boolean does not take a following `true` as its value.
+      nargs: type === "boolean" ? 0 : 1,
+      ...(option.default === undefined ? {} : { default: option.default }),
+      defaultDescription: option.usual,
+      group: key in globalOptions ? "Global options:" : "Options:",
+    });
+  }
+  return parser;
+}
+
+/** Registers the commands. `onSelect` is called for the group and then the command that yargs dispatches to. */
+export function withCommands(
+  parser: Argv,
+  catalogue: Catalogue,
+  onSelect: (topic: Command | CommandGroup, parser: Argv) => void = () => {},
+  parent = "",
+): Argv {
+  for (const topic of catalogue) {
+    const name = topic.name.slice(parent.length);
+    if (!topic.name.startsWith(parent) || name.includes(" ")) continue;
+    parser.command({
+      command: [name, ...placeholdersOf(topic)].join(" "),
+      aliases: synonyms.find((row) => row.includes(name))?.filter((each) => each !== name) ?? [],
+      describe: "hidden" in topic ? false : topic.summary,
+      builder(inner) {
+        onSelect(topic, inner);
+        // A command can have a subcommand too: `import etcd`.
+        const children = "commands" in topic ? topic.commands : catalogue;
+        return withCommands(inner, children, onSelect, `${topic.name} `);
+      },
+      handler(argv) {
+        throw new Dispatched(argv);
+      },
+    });
+  }
+  return parser;
+}
+
+/** Ends parsing. After a handler that returns, yargs lays out the help, which takes longer than the parsing. */
+class Dispatched {
+  readonly argv: Arguments;
+
+  constructor(argv: Arguments) {
+    this.argv = argv;
+  }
+}
+
+/** Runs a parser that has commands, and returns the arguments. The caller runs the selected command. */
+export function dispatch(parser: Argv): Arguments {
+  try {
+    return parser.parseSync();
+  } catch (thrown) {
+    if (thrown instanceof Dispatched) return thrown.argv;
+    throw thrown;
+  }
+}
+
+/** The positional arguments of a topic, in order. */
+export function positionalsOf(topic: Topic): [key: string, positional: Positional][] {
+  return topic === undefined || "commands" in topic ? [] : Object.entries(topic.positionals ?? {});
+}
+
+/** Declares the positional arguments of the selected topic. A subcommand would inherit them. */
+export function declarePositionals(parser: Argv, topic: Topic): void {
+  for (const [key, { describe, choices, repeated, ...positional }] of positionalsOf(topic)) {
+    const name = flagOf(key);
+    const fallback = positional.default === undefined ? {} : { default: positional.default };
+    parser.positional(name, { type: "string", describe, choices, ...fallback });
+    // Without this, yargs turns `-`, which stands for stdin, into an empty string.
+    if (!repeated) parser.nargs(name, 1);
+  }
+}
+
+function placeholdersOf(topic: Command | CommandGroup): string[] {
+  return positionalsOf(topic).map(([key, { required, repeated }]) =>
+    required ? `<${flagOf(key)}>` : `[${flagOf(key)}${repeated ? ".." : ""}]`,
+  );
+}
+
+/** The usage line of a topic: `quorate put <key> [value] [options] [-- value]`. */
+export function usageLine(topic: Topic): string {
+  if (topic === undefined) return "quorate <command> [options]";
+  if ("commands" in topic) return `quorate ${topic.name} <command> [options]`;
+  const dashes = topic.afterDashes === undefined ? [] : [`[-- ${topic.afterDashes}]`];
+  return ["quorate", topic.name, ...placeholdersOf(topic), "[options]", ...dashes].join(" ");
+}

@@ -1,0 +1,88 @@
+import leven from "leven";
+import { flagOf } from "../arguments/option.js";
+import type { Catalogue, Command, CommandGroup } from "../command.js";
+import { CommandFailure } from "../errors/command-failure.js";
+import { exitCode } from "../errors/exit-code.js";
+import { optionsOf, type Topic, usageLine } from "./command-tree.js";
+import { answerOf, habitOf, optionAnswers } from "./habits.js";
+
+/** A usage error that ends with the command's usage line. Messages of yargs are reworded to match the others. */
+export function wrongUsage(problem: string, command: Command): CommandFailure {
+  const options = Object.entries(optionsOf(command));
+  const find = (name: string) => options.find(([key, { short }]) => name === flagOf(key) || name === short);
+  const named = (name: string): string => {
+    const [key] = find(name) ?? [];
+    return key === undefined ? `<${name}>` : `--${flagOf(key)}`;
+  };
+  const text = problem
+    .replace(/^Not enough arguments following: (.*)/, (_, name) => {
+      const choices = find(name)?.[1].choices;
+      return `${named(name)} needs ${choices === undefined ? "a value" : `one of ${choices.join(", ")}`}`;
+    })
+    .replace(/^Argument unexpected for: (.*)/, (_, name) => `${named(name)} takes no value`)
+    .replace(/^Missing required arguments?: ([^,]*).*/, "<$1> is missing")
+    .replace(/^Unknown arguments?: (.*)/s, 'unexpected argument "$1"')
+    .replace(
+      /^Invalid values:\s+Argument: (\S+), Given: (.*), Choices: (.*)[\s\S]*/,
+      (_, name, given, choices) => `${named(name)}: ${given} is none of ${choices.replaceAll('"', "")}`,
+    );
+  return failure(command, `${text}; usage: ${usageLine(command)} (see ${helpCall(command)})`);
+}
+
+/** @throws CommandFailure that names the equivalent, if the words are a command of another tool. */
+export function rejectHabit(words: readonly string[], group: CommandGroup | undefined): void {
+  const habit = words.length > (group === undefined ? 0 : 1) ? habitOf(words) : undefined;
+  if (habit === undefined) return;
+  const [tool, typed] = habit;
+  throw failure(
+    undefined,
+    `there is no command "${typed}", as ${tool} has it; here it is ${answerOf(habit)}`,
+  );
+}
+
+/** The error for words that name no command, or only a group. */
+export function unknownCommand(
+  words: readonly string[],
+  group: CommandGroup | undefined,
+  catalogue: Catalogue,
+): CommandFailure {
+  const word = words[group === undefined ? 0 : 1];
+  const names = (group?.commands ?? catalogue).map((each) => each.name.split(" ").at(-1) ?? "");
+  if (word === undefined) {
+    const choice =
+      group === undefined ? "a command, for example `quorate status`" : `one of ${names.join(", ")}`;
+    return failure(group, `give ${choice}; see ${helpCall(group)}`);
+  }
+  const near = nearest(word, names);
+  const hint = near === undefined ? `see ${helpCall(group)}` : `did you mean ${near}?`;
+  return failure(group, `there is no command "${word}"; ${hint}`);
+}
+
+/** The error for an option that the topic does not have. */
+export function unknownOption(name: string, topic: Topic): CommandFailure {
+  const problem = `there is no option ${name}`;
+  const near = nearest(name.replace(/^-+/, ""), Object.keys(optionsOf(topic)).map(flagOf));
+  const hint = optionAnswers.get(name) ?? (near === undefined ? undefined : `did you mean --${near}?`);
+  if (hint !== undefined || topic === undefined || "commands" in topic) {
+    return failure(topic, `${problem}; ${hint ?? `see ${helpCall(topic)}`}`);
+  }
+  const dashes = topic.afterDashes === undefined ? "" : "; an argument that starts with a dash goes after --";
+  return wrongUsage(problem + dashes, topic);
+}
+
+function failure(topic: Topic, message: string): CommandFailure {
+  return new CommandFailure(exitCode.usage, topic === undefined ? message : `${topic.name}: ${message}`);
+}
+
+function helpCall(topic: Topic): string {
+  return `\`quorate ${topic === undefined ? "" : `${topic.name} `}--help\``;
+}
+
+/** The known name that was probably meant; undefined when none is close. */
+function nearest(name: string, known: readonly string[]): string | undefined {
+  const near = known
+    .map((each) => ({ each, edits: each.startsWith(name) && name.length > 1 ? 0 : leven(name, each) }))
+    .filter(({ each, edits }) => edits <= Math.min(2, Math.floor(each.length / 3)))
+    .sort((a, b) => a.edits - b.edits);
+  return near[0]?.each;
+}
