@@ -1,9 +1,122 @@
-import type { CommandGroup } from "../../command.js";
-import { leaseGet } from "./get.js";
-import { leaseGrant } from "./grant.js";
+import type { LeaseInfo, LeaseStatus } from "@quorate/sdk";
+import { parseDurationMs } from "../../arguments/duration.js";
+import { fenceOptions, readFence } from "../../arguments/fence-options.js";
+import { withClient } from "../../client/client.js";
+import { type CommandGroup, defineCommand } from "../../command.js";
+import { hasCode } from "../../errors/has-code.js";
+import { count, span } from "../../output/quantity.js";
+import { type Column, tableLines } from "../../output/table.js";
 import { leaseKeepAlive } from "./keep-alive.js";
-import { leaseLs } from "./ls.js";
-import { leaseRevoke } from "./revoke.js";
+import { leaseId, noSuchLease } from "./lease-id.js";
+
+const columns: readonly Column[] = [
+  { heading: "ID", align: "right" },
+  { heading: "TTL", align: "right" },
+  { heading: "KEYS", align: "right" },
+  { heading: "KIND", align: "left" },
+];
+
+const leaseLs = defineCommand({
+  name: "lease ls",
+  summary: "List leases and sessions",
+  paged: true,
+  examples: [["quorate lease ls", "A table"]],
+  async run(_, context) {
+    const { output, terminal } = context;
+    const rows: string[][] = [];
+    await withClient(context, { session: "none" }, async (client) => {
+      const leases = output.list("leases");
+      for await (const lease of client.leases()) {
+        if (!output.structured) rows.push(row(lease));
+        leases.add(
+          () => lease,
+          () => "",
+        );
+      }
+      leases.end();
+    });
+    if (!output.structured) terminal.out(`${tableLines(columns, rows).join("\n")}\n`);
+  },
+});
+
+function row({ id, exactId, ttlMs, keyCount, session }: LeaseInfo): string[] {
+  return [String(exactId ?? id), span(ttlMs), String(keyCount), session ? "session" : "lease"];
+}
+
+const leaseGet = defineCommand({
+  name: "lease get",
+  summary: "Show what is left of a lease; exits 1 when it does not exist",
+  positionals: {
+    id: { describe: "The lease's id", required: true, completes: "lease" },
+  },
+  options: {
+    keys: { type: "boolean", describe: "The paths of its keys too" },
+  },
+  examples: [["quorate lease get 42 --keys", "With its keys, one a line"]],
+  async run(argv, context) {
+    const id = leaseId(argv.id);
+    await withClient(context, { session: "none" }, async (client) => {
+      const status = await client.leaseStatus(id);
+      if (status === undefined) throw noSuchLease(id);
+      const keys: string[] = [];
+      if (argv.keys && context.output.structured) {
+        for await (const path of client.leaseKeys(id)) keys.push(path);
+      }
+      context.output.document({ ...status, ...(argv.keys ? { keys } : {}) }, () => leaseLine(status));
+      if (!argv.keys || context.output.structured) return;
+      for await (const path of client.leaseKeys(id)) context.terminal.out(`${path}\n`);
+    });
+  },
+});
+
+function leaseLine({ id, exactId, remainingMs, ttlMs, keyCount, session }: LeaseStatus): string {
+  const kind = session ? "session" : "lease";
+  return `${kind} ${exactId ?? id}: ${span(remainingMs)} left of ${span(ttlMs)}, ${count(keyCount, "key")}\n`;
+}
+
+const leaseGrant = defineCommand({
+  name: "lease grant",
+  summary: "Grant a lease and print its id",
+  positionals: {
+    ttl: { describe: "How long it lives, at least 1s", required: true },
+  },
+  options: {
+    ...fenceOptions,
+  },
+  examples: [["quorate lease grant 30s", "A lease that ends in 30 seconds unless it is kept alive"]],
+  async run(argv, context) {
+    const fenced = readFence(argv.fenceKey, argv.fenceToken);
+    const ttlMs = parseDurationMs("TTL", argv.ttl);
+    // With a session it is granted exactly once, even if the request is retried.
+    const lease = await withClient(context, { session: "brief" }, (client) =>
+      client.grantLease(ttlMs, fenced),
+    );
+    context.output.document(lease, () => `${lease.id}\n`);
+  },
+});
+
+const leaseRevoke = defineCommand({
+  name: "lease revoke",
+  summary: "End a lease and delete its keys; exits 1 when it does not exist",
+  positionals: {
+    id: { describe: "The lease's id", required: true, completes: "lease" },
+  },
+  options: {
+    ...fenceOptions,
+  },
+  examples: [["quorate lease revoke 42", "Its keys are gone at once, all together"]],
+  async run(argv, context) {
+    const fenced = readFence(argv.fenceKey, argv.fenceToken);
+    const id = leaseId(argv.id);
+    try {
+      await withClient(context, { session: "brief" }, (client) => client.revokeLease(id, fenced));
+    } catch (error) {
+      if (hasCode(error, "LEASE_NOT_FOUND")) throw noSuchLease(id);
+      throw error;
+    }
+    context.output.document({ id }, () => `revoked lease ${id}\n`);
+  },
+});
 
 /** `quorate lease …`: leases, with which attached keys expire together. */
 export const lease: CommandGroup = {
