@@ -6,7 +6,7 @@ import { op, type Quorate } from "@quorate/sdk";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { eventually } from "../cluster/eventually.js";
 import { LocalCluster } from "../cluster/local-cluster.js";
-import { CLI, type CliEnd, type CliOptions, CliProcess, cli } from "./cli-run.js";
+import { CLI, type CliEnd, type CliOptions, CliProcess, cli, cliProcess } from "./cli-run.js";
 
 let cluster: LocalCluster;
 /** Prepares and looks, where it is not the command line that is tested. */
@@ -50,7 +50,10 @@ describe("a value", () => {
     await using get = new CliProcess(["get", "/bytes/file"], { endpoints: cluster.endpoints });
     expect((await get.end()).code).toBe(0);
     expect(Buffer.compare(get.bytes, bytes)).toBe(0);
-    const large = await quorate(["put", "/bytes/large", "-"], { input: Buffer.alloc(10_485_760) });
+    const large = await cliProcess(["put", "/bytes/large", "-"], {
+      endpoints: cluster.endpoints,
+      input: Buffer.alloc(10_485_760),
+    });
     expect(large).toMatchObject({ code: 2, stdout: "" });
     expect(large.stderr).toMatch(/^quorate: [^\n]*1572864[^\n]*\n$/);
   });
