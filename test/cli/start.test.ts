@@ -74,8 +74,8 @@ describe("get", () => {
     const scripts = result.map(({ url }) => url);
     const bundled = scripts.filter((url) => url.startsWith("file:")).map((url) => basename(url));
     const large = bundled.filter((name) => statSync(join(CLI, "..", name)).size > 16_384);
-    // yargs, the command line, the SDK, and gRPC with the messages. Whoever adds one makes every command slower:
-    // import() what few of them need.
+    // yargs, the command line, the SDK, and gRPC with the messages. Another one would slow down every
+    // command: import() what few of them need.
     expect(large.sort()).toEqual(["command-tree.js", "dist.js", "grpc.js", "program.js"]);
     // Descriptors of messages are in a file of their own.
     expect(readFileSync(join(CLI, "../dist.js"), "utf8")).not.toContain(

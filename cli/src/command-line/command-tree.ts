@@ -67,7 +67,7 @@ export function parserOf(args: readonly string[], options: Options = {}): Argv {
   return parser;
 }
 
-/** Registers the commands. `onSelect` is called for the group and then the command that yargs dispatches to. */
+/** Registers the commands. `onSelect` is called for the selected group, then for its command. */
 export function withCommands(
   parser: Argv,
   catalogue: Catalogue,
@@ -95,7 +95,7 @@ export function withCommands(
   return parser;
 }
 
-/** Ends parsing. After a handler that returns, yargs lays out the help, which takes longer than the parsing. */
+/** Ends parsing. After a handler that returns, yargs would lay out the help, which is slow. */
 class Dispatched {
   readonly argv: Arguments;
 

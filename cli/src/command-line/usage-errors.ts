@@ -6,7 +6,7 @@ import { exitCode } from "../errors/exit-code.js";
 import { optionsOf, type Topic, usageLine } from "./command-tree.js";
 import { answerOf, habitOf, optionAnswers } from "./habits.js";
 
-/** A usage error that ends with the command's usage line. Messages of yargs are reworded to match the others. */
+/** A usage error that ends with the command's usage line. Messages of yargs are reworded. */
 export function wrongUsage(problem: string, command: Command): CommandFailure {
   const options = Object.entries(optionsOf(command));
   const find = (name: string) => options.find(([key, { short }]) => name === flagOf(key) || name === short);
