@@ -11,7 +11,7 @@ const sections = {
   "@quorate/cli": ["The command line"],
   "@quorate/sdk": ["A tour", "Limits"],
   "@quorate/server": ["Three nodes", "Limits"],
-  "@quorate/testing": ["Tests of programs"],
+  "@quorate/testing": ["Testing your application"],
   "@quorate/jepsen-style": ["Running real servers under faults", "Checking a history, of whatever system"],
 };
 
