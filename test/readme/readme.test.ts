@@ -45,7 +45,7 @@ it("has as many blocks as this test knows of", () => {
     shell: shellBlocks.length,
     program: programBlocks.length,
     tour: tour.length,
-  }).toEqual({ shell: 1, program: 1, tour: 9 });
+  }).toEqual({ shell: 2, program: 1, tour: 9 });
 });
 
 it("README's commands work, from top to bottom", async () => {
@@ -59,6 +59,8 @@ it("README's commands work, from top to bottom", async () => {
   expect(stdout).toMatch(/^NAME +ENDPOINT +ROLE/);
   // The value as it is, without a newline of its own.
   expect(stdout).toMatch(/postgres:\/\/db1\d+\tPUT\t\/app\/db\tpostgres:\/\/db1$/m);
+  expect(stdout).toMatch(/^illegal: key "x" is not linearizable$/m);
+  expect(stdout).toMatch(/^exit code 1$/m);
   expect(stdout).toMatch(/^looked at 3 nodes/m);
 });
 
@@ -78,7 +80,7 @@ it("the programs of README and of the SDK's tour compile and work, from top to b
   expect(compiled.stdout).toBe("");
   const settings = { cwd: dir, env: environment(), timeout: 50_000 };
   expect(await run(process.execPath, ["first.js"], settings)).toEqual({
-    stdout: "postgres://db1\n",
+    stdout: "postgres://db1\nworker-1\n",
     stderr: "",
   });
   const { stdout, stderr } = await run(process.execPath, ["tour.js"], settings);

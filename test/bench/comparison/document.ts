@@ -10,32 +10,41 @@ import type { Results } from "./results.js";
 const DOCUMENT = join(root, "docs/performance.md");
 const LOADS = "## Side by side";
 const ETCD_API = "## By etcd's API";
+const DETAILS = join(root, "docs/benchmark-results.md");
+const LATENCY = "## Latency, CPU time and memory";
+const ETCD_LATENCY = "## Latency through the etcd API";
 const TRIALS = "## Faults, many clients, many keys";
 const PLOT = join(root, "docs/performance.svg");
 
 /**
- * Rewrites the comparison in docs/performance.md from a file written with `--output`: the section about
- * loads with its plot, that about etcd's API, that about trials: whichever were measured.
+ * Regenerates the sections that were measured from a file written with `--output`: throughput and its plot
+ * in docs/performance.md, latency and trials in docs/benchmark-results.md.
  */
 export function documentResults([file, ...others]: string[]): void {
   if (file === undefined || file.startsWith("-") || others.length > 0) {
     process.stdout.write(
-      "npm run bench -- document FILE.json: writes docs/performance.md anew from an --output\n",
+      "npm run bench -- document FILE.json: regenerates the tables in docs/ from an --output file\n",
     );
     return;
   }
   const results = JSON.parse(readFileSync(file, "utf8")) as Results;
   let document = readFileSync(DOCUMENT, "utf8");
+  let details = readFileSync(DETAILS, "utf8");
   const isByEtcd = (row: Results["rows"][number]): boolean => row.case.startsWith("etcd-");
   const own = { ...results, rows: results.rows.filter((row) => !isByEtcd(row)) };
   const byEtcd = { ...results, rows: results.rows.filter(isByEtcd) };
   if (own.rows.length > 0) {
     document = withSection(document, LOADS, aboutLoads(own));
+    details = withSection(details, LATENCY, aboutLatency(own));
     writeFileSync(PLOT, plot(own));
   }
-  if (byEtcd.rows.length > 0) document = withSection(document, ETCD_API, aboutEtcdApi(byEtcd));
-  if (results.trials.length > 0) document = withSection(document, TRIALS, aboutTrials(results));
+  if (byEtcd.rows.length > 0) {
+    document = withSection(document, ETCD_API, aboutEtcdApi(byEtcd));
+    details = withSection(details, ETCD_LATENCY, aboutLatency(byEtcd));
+  }
+  if (results.trials.length > 0) details = withSection(details, TRIALS, aboutTrials(results));
   writeFileSync(DOCUMENT, document);
+  writeFileSync(DETAILS, details);
 }
 
 /** How systems did under load, in Markdown. */
@@ -44,11 +53,9 @@ function aboutLoads(results: Results): string {
   return [
     `${measuredOn(results)}: ${rounds} rounds of ${measuredMs / 1_000} s.`,
     "### Throughput",
-    "Operations a second, and how many times another system's throughput Quorate's is: the median, and each round.",
+    "Operations per second, and the ratio of Quorate's throughput to each other system's: the median, followed by each round.",
     markdownTable(throughput(results)),
     `![Throughput against latency of ${systems.map(({ title }) => title).join(", ")}](performance.svg)`,
-    "### Latency, processor time and memory",
-    markdownTable(figures(results)),
     ...notMeasured({ ...results, trials: [] }),
   ].join("\n\n");
 }
@@ -58,8 +65,15 @@ function aboutEtcdApi(results: Results): string {
   return [
     `${measuredOn(results)}: ${results.rounds} rounds of ${results.measuredMs / 1_000} s.`,
     markdownTable(throughput(results)),
-    markdownTable(figures(results)),
     ...notMeasured({ ...results, trials: [] }),
+  ].join("\n\n");
+}
+
+/** The latency, CPU time and memory of each system, in Markdown. */
+function aboutLatency(results: Results): string {
+  return [
+    `${measuredOn(results)}: ${results.rounds} rounds of ${results.measuredMs / 1_000} s.`,
+    markdownTable(figures(results)),
   ].join("\n\n");
 }
 

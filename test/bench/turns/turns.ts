@@ -10,7 +10,7 @@ import { type LongestTurn, LongTurns } from "./long-turns.js";
 import { questions } from "./questions.js";
 import { isStore, type Store, stores } from "./stores.js";
 
-const DOCUMENT = join(root, "docs/performance.md");
+const DOCUMENT = join(root, "docs/benchmark-results.md");
 /** How long a question may take: on a busy machine, to count a million keys in parts takes a while. */
 const PATIENCE_MS = 180_000;
 /** For the meter, which tells of a turn some looks later, and for what a question sets off. */
@@ -21,7 +21,7 @@ ${Object.entries(stores)
   .map(([name, title]) => `  ${name.padEnd(20)}${title}`)
   .join("\n")}
   --asked TEXT        only questions with this text in their title
-  --write             put the results into docs/performance.md, in place of those of the same stores`;
+  --write             put the results into docs/benchmark-results.md, in place of those of the same stores`;
 
 /** Fills nodes, asks them all kinds of things, and tells the longest turn of each node's event loop. */
 export async function benchTurns(args: string[]): Promise<void> {
