@@ -35,7 +35,9 @@ export async function record(version: string, last: string, surface: Surface, wo
 function copyDeclarations(from: string, to: string, file: string, copied: Set<string>): void {
   if (copied.has(file)) return;
   copied.add(file);
-  const text = readFileSync(join(from, file), "utf8");
+  // The copy has no package.json to resolve the SDK's subpath imports.
+  const up = relative(dirname(file), ".") || ".";
+  const text = readFileSync(join(from, file), "utf8").replace(/"#(common\/[^"]+)"/g, `"${up}/$1.js"`);
   mkdirSync(dirname(join(to, file)), { recursive: true });
   writeFileSync(join(to, file), text.replace(identities, "").replace(/^\s*\/\*\*[\s\S]*?\*\/\n/gm, ""));
   for (const [, named = ""] of text.matchAll(/(?:from |import\()"(\.[^"]+)\.js"/g)) {
