@@ -128,7 +128,7 @@ describe("the package quorate", () => {
     expect(refused).toMatchObject({
       code: 2,
       stderr: expect.stringMatching(
-        /SQLite.*--omit=optional.*npm install better-sqlite3@12.*quorate dev --memory/,
+        /better-sqlite3.*--omit=optional.*npm install better-sqlite3@12.*quorate dev --memory/,
       ),
       // No help for using a cluster that there is not.
       stdout: expect.not.stringContaining("In another terminal"),

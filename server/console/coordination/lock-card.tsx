@@ -46,7 +46,7 @@ export function LockCard({ lock, me, held, times, acquired, changed }: LockCardP
               <Who contender={holder} times={times} acquired={acquired(holder.entry.path)} />
               {holder.request !== undefined && (
                 <span class="badge risky" title="It was told, and decides when to release it">
-                  {holder.request.entry.user ?? "somebody"} asks for it
+                  {holder.request.entry.user ?? "another client"} requests its release
                   {holder.request.why !== "" && `: ${holder.request.why}`}
                 </span>
               )}
