@@ -102,7 +102,8 @@ export class ConsoleClient {
       return options.uncounted ? { ...counted, uncounted: true } : counted;
     };
     const { entries, more, revision } = await this.#read("list", path, range, options);
-    const nodes = entries.map(({ key, entry, childCount = 0 }) => ({ path: pathOf(key), entry, childCount }));
+    // An uncounted read leaves the count undefined for a child that has children.
+    const nodes = entries.map(({ key, entry, childCount = 1 }) => ({ path: pathOf(key), entry, childCount }));
     return { nodes, more, revision };
   }
 
