@@ -1,17 +1,25 @@
-// The messages of quorate.v1 as JSON has them: numbers of 64 bits are texts, bytes are base64, and what is 0,
-// false or empty is missing.
+import type * as v1 from "@quorate/proto";
 
-export interface Entry {
-  readonly path: string;
-  readonly value?: string;
-  readonly createRevision?: string;
-  readonly modRevision?: string;
-  readonly version?: string;
-  readonly leaseId?: string;
-  readonly user?: string;
-  /** There was no room for the value in the answer. */
-  readonly valueOmitted?: boolean;
-}
+/** Fields that are never empty where the page reads them. */
+type Present = "path" | "name" | "port" | "code";
+
+/**
+ * A message of quorate.v1 in JSON: 64-bit numbers are strings, bytes are base64, and a field that is 0, false
+ * or empty is absent.
+ */
+type Json<Field> = Field extends bigint | Uint8Array
+  ? string
+  : Field extends readonly (infer Item)[]
+    ? readonly Json<Item>[]
+    : Field extends object
+      ? {
+          readonly [Name in Exclude<keyof Field, `$${string}` | Present>]?: Json<NonNullable<Field[Name]>>;
+        } & {
+          readonly [Name in Extract<keyof Field, Present>]: string;
+        }
+      : Field;
+
+export type Entry = Json<v1.Entry>;
 
 /** A place in the tree: a key, a directory, or both. */
 export interface TreeNode {
@@ -54,89 +62,18 @@ export interface Rights {
   readonly quota: boolean;
 }
 
-export interface Status {
-  readonly name?: string;
-  readonly role?: "ROLE_FOLLOWER" | "ROLE_CANDIDATE" | "ROLE_LEADER" | "ROLE_LEARNER";
-  readonly clusterId?: string;
-  readonly term?: string;
-  readonly leaderId?: string;
-  readonly revision?: string;
-  readonly compactedRevision?: string;
-  readonly appliedIndex?: string;
-  readonly commitIndex?: string;
-  readonly stateHash?: string;
-  readonly historyId?: string;
-  readonly version?: string;
-  readonly keyCount?: string;
-  readonly leaseCount?: string;
-  readonly watchCount?: string;
-  readonly unheard?: boolean;
-  readonly stalled?: boolean;
-  readonly diskLow?: boolean;
-  readonly memoryLow?: boolean;
-}
+export type Status = Partial<Json<Omit<v1.StatusResponse, "role">>> & {
+  readonly role?: `ROLE_${Exclude<keyof typeof v1.Role, "UNSPECIFIED">}`;
+};
 
-export interface Durations {
-  readonly boundsUs?: readonly string[];
-  readonly counts?: readonly string[];
-}
+export type Durations = Json<v1.DurationsReport>;
 
-export interface Report {
-  /** Its clock, in milliseconds since 1970. */
-  readonly timeMs?: string;
-  readonly uptimeMs?: string;
-  readonly memoryBytes?: string;
-  /** Thousandths. */
-  readonly heapShare?: number;
-  readonly diskFreeBytes?: string;
-  readonly diskMinBytes?: string;
-  readonly spaceBytes?: string;
-  readonly spaceBytesMax?: string;
-  readonly leasesMax?: string;
-  readonly sessionStreams?: string;
-  readonly clientWatches?: string;
-  readonly clientWatchesMax?: string;
-  readonly heartbeatMs?: number;
-  readonly electionTimeoutMs?: number;
-  readonly logWrites?: Durations;
-  readonly turns?: readonly { readonly cause: string; readonly cpuUs?: string }[];
-  readonly auditRecordsLost?: string;
-  readonly consoleExposed?: boolean;
-  readonly certificates?: readonly {
-    readonly port: string;
-    readonly expiresMs?: string;
-    readonly foreignRevocationLists?: boolean;
-    readonly revoked?: number;
-    readonly filesProblem?: string;
-  }[];
-  readonly backups?: { readonly failing?: boolean; readonly everyMs?: string; readonly ageMs?: string };
-  readonly operations?: readonly {
-    readonly name: string;
-    readonly count?: string;
-    readonly durations?: Durations;
-  }[];
-  readonly failures?: readonly { readonly code: string; readonly count?: string }[];
-  readonly leaderships?: readonly {
-    readonly timeMs?: string;
-    readonly term?: string;
-    readonly leader?: string;
-    readonly cause?: string;
-    readonly reason?: string;
-  }[];
-}
+export type Report = Json<v1.ReportResponse>;
 
-export interface Member {
-  readonly name: string;
-  readonly memberId?: string;
-  readonly peerAddress?: string;
-  readonly clientEndpoint?: string;
-  readonly learner?: boolean;
-  readonly leader?: boolean;
-  readonly format?: number;
-  readonly zone?: string;
+export interface Member extends Json<v1.Member> {
   readonly status?: Status;
   readonly report?: Report;
-  /** Why it did not answer. */
+  /** Why the member did not respond. */
   readonly problem?: string;
 }
 
