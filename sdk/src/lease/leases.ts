@@ -50,7 +50,7 @@ export interface Leases {
   ): Promise<{ readonly id: number; readonly ttlMs: number }>;
   /** Renews a lease for its full TTL, and resolves with that. Throws LeaseNotFound when it does not exist. */
   keepLeaseAlive(id: LeaseId, options?: CallOptions): Promise<number>;
-  /** Ends a lease and deletes its keys. Throws LeaseNotFound when it does not exist. */
+  /** Revokes a lease and deletes its keys. Throws LeaseNotFound if it does not exist. */
   revokeLease(id: LeaseId, options?: MutationOptions): Promise<void>;
   /**
    * The leases that the caller may use, without sessions, for a backup. Servers below feature level 13 report

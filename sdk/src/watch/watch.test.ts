@@ -115,7 +115,12 @@ describe("a watch", () => {
     expect(await take(watch, 1)).toHaveLength(1);
     await new Promise((resolve) => setTimeout(resolve, 3 * idleMs));
     await client.put("/a", "2");
-    expect(await take(watch, 1)).toHaveLength(1);
+    let delivered = false;
+    const events = take(watch, 1).finally(() => {
+      delivered = true;
+    });
+    await until(() => delivered);
+    expect(await events).toHaveLength(1);
   });
 
   it("has a stream of its own after one that ended for what its maker did, or who he is", async () => {

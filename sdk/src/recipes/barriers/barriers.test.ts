@@ -128,7 +128,9 @@ describe("a barrier", () => {
     const states = entering.map(state);
     await aMoment();
     expect(states.map(({ done }) => done)).toEqual([false, false]);
-    const rounds = await Promise.all([...entering, third?.barrier("/b", 3)]);
+    const last = third?.barrier("/b", 3);
+    await until(() => states.every(({ done }) => done));
+    const rounds = await Promise.all([...entering, last]);
     expect(new Set(rounds.map((each) => each?.round)).size).toBe(1);
   });
 

@@ -265,7 +265,7 @@ describe("what runs while something is owned", () => {
       return step?.(lock);
     };
     const onFailure = (failure: RunFailure): unknown => failures.push(failure);
-    expect(await client.runWhileLocked("/l", work, { onFailure })).toBe("done");
+    await expect(client.runWhileLocked("/l", work, { onFailure })).resolves.toBe("done");
     expect(failures.map(({ error, key, attempt }) => [error.code, key, attempt])).toEqual([
       ["NO_QUORUM", "/l", 1],
       ["SPACE_EXCEEDED", "/l", 2],
