@@ -66,7 +66,7 @@ export function isEtcdContender(key: string, entry: Omit<QueuedEntry, "createRev
 
 /** Whether a path ends like the entry of an etcd client. Only its lease shows whether it is one. */
 export function mayBeEtcdContender(path: string): boolean {
-  return /.\/[1-9a-f][0-9a-f]{0,15}$/s.test(path);
+  return /.\/-?[1-9a-f][0-9a-f]{0,15}$/s.test(path);
 }
 
 /**

@@ -36,3 +36,10 @@ it("permits of a semaphore are held, and turns waited for", () => {
     "holds 6",
   ]);
 });
+
+it("an etcd client is identified by its lease, as etcdctl prints it", () => {
+  expect(contendersOf("/l", [entry("/l/ff", 2, 255), entry(`/l/${name(3)}`, 3)])).toEqual([
+    { state: "holds", name: "at 2", token: 2, etcdLease: "ff" },
+    { state: "waits", name: "at 3", token: 3 },
+  ]);
+});

@@ -14,6 +14,8 @@ export interface Contender {
   /** The name that it gave; "" for none. */
   readonly name: string;
   readonly token: number;
+  /** For a client of the etcd API: its lease ID in hexadecimal, as etcdctl prints it. */
+  readonly etcdLease?: string;
 }
 
 /** Who holds what is at `key`, and who waits, in the order of the queue. */
@@ -27,10 +29,11 @@ export function contendersOf(key: string, entries: Iterable<Entry>): Contender[]
   });
   found.sort((a, b) => a.entry.createRevision - b.entry.createRevision);
   const holds = holdersAmong(found.map(({ kind }) => kind));
-  return found.map(({ entry }, at) => ({
+  return found.map(({ entry, kind }, at) => ({
     state: holds[at] ? "holds" : "waits",
     name: entry.text(),
     token: entry.createRevision,
+    ...(kind === "etcd" ? { etcdLease: entry.path.slice(key.length + 1) } : {}),
   }));
 }
 
@@ -58,7 +61,11 @@ export const who = defineCommand({
     });
     if (contenders.length === 0) throw new CommandFailure(exitCode.failed, `${key}: nobody holds it`);
     const columns = ["", "WHO", "TOKEN"].map((heading) => ({ heading, align: "left" }) as const);
-    const rows = contenders.map(({ state, name, token }) => [state, name || "-", String(token)]);
+    const rows = contenders.map(({ state, name, token, etcdLease }) => [
+      state,
+      name || (etcdLease === undefined ? "-" : `etcd lease ${etcdLease}`),
+      String(token),
+    ]);
     context.output.document(
       { key, contenders },
       () => `${tableLines(columns, rows).join("\n")}\n`,
