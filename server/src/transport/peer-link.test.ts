@@ -319,10 +319,10 @@ it("sends what must not wait over a connection of its own, past megabytes that i
   const heartbeat = messageOf({ case: "heartbeat", value: { term: 1n } });
   try {
     // The second connection is made when the first one has shown where the peer is.
-    await vi.waitUntil(
+    await vi.waitFor(
       () => {
         if (link.isConnected) link.send([messageOf({ case: "renewLeasesResult", value: { context: 1n } })]);
-        return peer.urgent.length > 0;
+        expect(peer.urgent).not.toEqual([]);
       },
       { timeout: 10_000 },
     );
@@ -338,7 +338,7 @@ it("sends what must not wait over a connection of its own, past megabytes that i
       messageOf({ case: "renewLeases", value: { context: 1n, leaseIds: [7n] } }),
     ];
     link.send([...urgent, messageOf({ case: "appendEntries", value: { term: 1n } })]);
-    await vi.waitUntil(() => peer.urgent.includes("renewLeases"), { timeout: 10_000 });
+    await expect.poll(() => peer.urgent, { timeout: 10_000 }).toContain("renewLeases");
     expect(peer.urgent.filter((each) => each !== "renewLeasesResult")).toEqual(urgent.map(caseOf));
     // Without that connection they take the other one.
     peer.endUrgent();

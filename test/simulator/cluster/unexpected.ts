@@ -16,6 +16,7 @@ export class Unexpected extends Error {
 }
 
 function kindOf(cause: unknown): Unexpected["kind"] {
+  if (cause instanceof Error && cause.message.startsWith("state machine invariant broken")) return "ASSERT";
   switch (cause instanceof Error ? cause.name : undefined) {
     case "InvariantViolation":
       return "ASSERT";

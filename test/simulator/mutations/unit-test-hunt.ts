@@ -13,7 +13,7 @@ export interface TestResult {
 
 /** How the message of a failed `expect`, property or invariant begins. */
 const ASSERTION =
-  /^(?:AssertionError|InvariantViolat(?:ion|ed)\b|Error: (?:expected |Property failed|promise (?:resolved|rejected)|Snapshot))/;
+  /^(?:AssertionError|InvariantViolat(?:ion|ed)\b|Error: (?:expected |state machine invariant broken|Property failed|promise (?:resolved|rejected)|Snapshot))/;
 
 /**
  * Returns the first test whose assertion failed, or undefined if all tests passed.

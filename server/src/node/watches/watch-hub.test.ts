@@ -108,7 +108,9 @@ function hubOf(): { history: History; hub: WatchHub; apply: (changes: readonly C
 }
 
 async function until(condition: () => boolean): Promise<void> {
-  while (!condition()) await new Promise((resolve) => setImmediate(resolve));
+  for (let turn = 0; turn < 100_000 && !condition(); turn++)
+    await new Promise((resolve) => setImmediate(resolve));
+  expect(condition(), `${condition}`).toBe(true);
 }
 
 /** Long enough for the hub to do whatever it would do. */
