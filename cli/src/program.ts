@@ -114,7 +114,7 @@ function formatOf(command: Command, format: OutputFormat, asked: boolean): Outpu
   if (!asked) return formats[0];
   throw new CommandFailure(
     exitCode.usage,
-    `--output: ${command.name} prints no ${format}, but ${formats.join(", ")}`,
+    `--output: ${command.name} does not support ${format}; it supports ${formats.join(", ")}`,
   );
 }
 
@@ -154,5 +154,5 @@ function nestedTerminal(terminal: Terminal, options: GlobalOptions): Terminal {
 }
 
 function stdinTaken(): CommandFailure {
-  return new CommandFailure(exitCode.usage, "stdin is the shell's own here: give a file instead");
+  return new CommandFailure(exitCode.usage, "stdin is used by the shell: give a file instead");
 }

@@ -114,6 +114,6 @@ it("says what to do when what it reads had to give way to new puts", async () =>
     });
     return (await compacted(cluster, 0)) > revision;
   }, "history to be compacted for want of room");
-  const told = new RegExp(`forgot revision ${revision} before all of it was saved.*--space-bytes-max`);
+  const told = new RegExp(`revision ${revision} was compacted before the backup finished.*--space-bytes-max`);
   expect((await backup.finish()).end).toEqual([[1, null], expect.stringMatching(told)]);
 });

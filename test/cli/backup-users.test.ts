@@ -75,7 +75,7 @@ it("brings users, roles, passwords and tokens with the keys, and asks who calls 
   const watched = expect(watch()).rejects.toThrow(Unauthenticated);
   const restored = await cli(["backup", "restore", file], fresh);
   expect(restored).toMatchObject({ code: 0, stderr: "" });
-  expect(restored.stdout).toMatch(/^restored 2 keys and 3 users .*\nauthentication is on, as it was/);
+  expect(restored.stdout).toMatch(/^restored 2 keys and 3 users .*\nauthentication is on, as in the backup/);
 
   await expect(fresh.connect()).rejects.toThrow(Unauthenticated);
   await watched;
@@ -146,7 +146,7 @@ it("has none of them when somebody else makes it, or without them, and then goes
   const { token } = await anybody.auth.enable("other");
   expect(await asRoot(["backup", "restore", file], open, token)).toMatchObject({
     code: 1,
-    stderr: expect.stringContaining("has users already"),
+    stderr: expect.stringContaining("already has users"),
   });
   const restored = await asRoot(["backup", "restore", file, "--without-users"], open, token);
   expect(restored).toMatchObject({ code: 0, stderr: "" });
@@ -169,7 +169,7 @@ it("leaves a cluster that only its administrators get into when it ends half-way
   await using able = await fresh.connect({ token: rootToken });
   expect((await able.auth.whoAmI()).administrator).toBe(true);
   const refused = await asRoot(["backup", "restore", file], fresh);
-  expect(refused).toMatchObject({ code: 1, stderr: expect.stringContaining("has users already") });
+  expect(refused).toMatchObject({ code: 1, stderr: expect.stringContaining("already has users") });
   expect(await asRoot(["backup", "restore", file, "--force"], fresh)).toMatchObject({ code: 0, stderr: "" });
   // Those, and the ones that were made with the users.
   expect(await able.auth.listTokens()).toHaveLength(TOKENS + 2);

@@ -44,7 +44,7 @@ it("brings everything back into a new cluster, whatever its bytes are", async ()
   expect(await other.quota.get("/a")).toMatchObject({ keysMax: 1_000 });
 
   const again = await cli(["backup", "restore", file], to);
-  expect(again).toMatchObject({ code: 1, stderr: expect.stringContaining("holds keys already") });
+  expect(again).toMatchObject({ code: 1, stderr: expect.stringContaining("already has keys") });
   expect((await cli(["backup", "restore", file, "--force"], to)).code).toBe(0);
 });
 
@@ -100,7 +100,7 @@ it("is refused, and writes nothing, when it is cut off or damaged", async () => 
   for (const bytes of [whole.subarray(0, whole.length - 100), flipped, Buffer.from("{}")]) {
     writeFileSync(damaged, bytes);
     const { code, stderr } = await cli(["backup", "verify", damaged]);
-    expect([code, stderr]).toEqual([1, expect.stringContaining("is no whole backup")]);
+    expect([code, stderr]).toEqual([1, expect.stringContaining("is not a valid backup")]);
     expect((await cli(["backup", "restore", damaged, "--force"], to)).code).toBe(1);
   }
 });

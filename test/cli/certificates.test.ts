@@ -71,7 +71,7 @@ it("leaves an authority without its key as it is when it refuses to make another
   for (const name of ["ca.crt", "peer-ca.crt", "peer-ca.key"])
     copyFileSync(file(name), join(elsewhere, name));
   const refused = await cli(["cert", "init", "--dir", elsewhere]);
-  expect(refused).toMatchObject({ code: 2, stderr: expect.stringContaining("is there already") });
+  expect(refused).toMatchObject({ code: 2, stderr: expect.stringContaining("already exists") });
   expect(readdirSync(elsewhere).sort()).toEqual(["ca.crt", "peer-ca.crt", "peer-ca.key"]);
 });
 
@@ -122,7 +122,7 @@ it("says which certificate it cannot revoke, and why", async () => {
   });
   expect(await cert("revoke", "ca")).toMatchObject({
     code: 2,
-    stderr: expect.stringContaining("an authority"),
+    stderr: expect.stringContaining("is a CA certificate"),
   });
   const both = await cert("revoke", "n1");
   expect(both).toMatchObject({
@@ -134,5 +134,5 @@ it("says which certificate it cannot revoke, and why", async () => {
   await cli(["cert", "client", "eve", "--dir", stranger]);
   copyFileSync(join(stranger, "client-eve.crt"), file("eve.pem"));
   const foreign = await cert("revoke", file("eve.pem"));
-  expect(foreign).toMatchObject({ code: 2, stderr: expect.stringContaining("no authority in") });
+  expect(foreign).toMatchObject({ code: 2, stderr: expect.stringContaining("no CA in") });
 });

@@ -149,7 +149,7 @@ describe("edit", () => {
       env: editor(`${command} put /edited other >/dev/null; printf mine > "$1"`),
     });
     expect(raced.code).toBe(1);
-    expect(raced.stderr).toContain("was changed by somebody else meanwhile");
+    expect(raced.stderr).toContain("was changed by another client in the meantime");
     const kept = /your text is in (\S+)/.exec(raced.stderr)?.[1] ?? "";
     expect(readFileSync(kept, "utf8")).toBe("mine");
     rmSync(join(kept, ".."), { recursive: true });

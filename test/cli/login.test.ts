@@ -99,7 +99,7 @@ describe.runIf(hasTmux)("on a terminal", () => {
     screen.type(secret);
     await screen.shows(/Once more:/);
     screen.type("another");
-    await screen.shows(/the password stays as it was[\s\S]*ended 2/);
+    await screen.shows(/the password was not changed[\s\S]*ended 2/);
     screen.type("clear; quorate login anna | cut -c 1-13; echo ended");
     await screen.shows(/Password of anna:/);
     screen.type(secret);

@@ -85,7 +85,7 @@ describe("doctor", () => {
     await client.put("/shop/orders/workers", assignment);
     expect(await cli(["doctor"], cluster)).toMatchObject({
       code: 0,
-      stdout: expect.stringMatching(/^note {3}nobody works on the 3 partitions of \/shop\/orders$/m),
+      stdout: expect.stringMatching(/^note {3}no worker is running for the 3 partitions of \/shop\/orders$/m),
     });
     await client.put("/shop/orders/workers/a", "{}");
     await using _lock = await client.lock("/shop/orders/partitions/1");
@@ -96,7 +96,7 @@ describe("doctor", () => {
       check: "partitions",
       node: null,
       problem: "2 of 3 partitions of /shop/orders have no owner, though it has 1 worker: 0, 2",
-      advice: expect.stringMatching(/^Look at what the workers print/),
+      advice: expect.stringMatching(/^Check the workers' logs/),
     });
     await using worker = await client.partitions("/shop/orders", 3, (signal) => once(signal, "abort"), {
       settleMs: 50,
@@ -116,7 +116,8 @@ describe("doctor", () => {
       await Promise.all(Array.from({ length: 201 }, (_, at) => client.put(`${directory}/${at}`, "")));
     for (const root of roots) await client.put(`${root}/workers`, '{"partitions":2,"workers":{}}');
     const { stdout } = await cli(["doctor"], cluster);
-    for (const root of roots) expect(stdout).toContain(`nobody works on the 2 partitions of ${root}\n`);
+    for (const root of roots)
+      expect(stdout).toContain(`no worker is running for the 2 partitions of ${root}\n`);
     for (const path of [...roots, ...filler]) await client.delete(path, { recursive: true });
   });
 

@@ -138,7 +138,7 @@ describe.runIf(existsSync("/dev/full"))("a full device as stdout", () => {
       expect((await into(full, ["auth", "enable"])).code).toBe(6);
       expect((await into("closed", ["auth", "enable"])).code).toBe(141);
       const { stdout } = await cli(["auth", "whoami"], { endpoints: cluster.endpoints });
-      expect(stdout).toBe("authentication is off: everybody may do everything\n");
+      expect(stdout).toBe("authentication is off: every client has full access\n");
     } finally {
       closeSync(full);
     }

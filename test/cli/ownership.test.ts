@@ -312,7 +312,7 @@ describe("barrier KEY --parties N", () => {
     const late = await quorate("barrier", "/barriers/y", "--wait", "200ms");
     expect(late).toMatchObject({
       code: 1,
-      stderr: "quorate: /barriers/y: not all were there within --wait\n",
+      stderr: "quorate: /barriers/y: not all parties arrived within --wait\n",
     });
     await using waiting = start("barrier", "/barriers/y");
     await eventually(async () => (await quorate("ls", "/barriers/y")).stdout !== "", "the entry of a party");

@@ -55,9 +55,9 @@ describe.runIf(hasTmux)("on a terminal", () => {
     screen.type(
       "quorate get /screen/a; printf '\\377\\000' | quorate put /screen/binary -; quorate get /screen/binary",
     );
-    const lines = await screen.shows(/are no text/);
+    const lines = await screen.shows(/of binary data/);
     expect(lines).toContain("value of /screen/a");
-    expect(lines.join("")).toContain("/screen/binary holds 2 bytes that are no text");
+    expect(lines.join("")).toContain("/screen/binary holds 2 bytes of binary data");
     screen.type("clear; quorate del /screen -r");
     expect((await screen.shows(/Delete 3 keys\? \[y\/N\]/)).slice(-4, -1)).toEqual([
       "  /screen/a",
@@ -89,7 +89,7 @@ describe.runIf(hasTmux)("on a terminal", () => {
   it("says at once that nothing listens, while it tries on", async () => {
     using screen = new Screen(80, { ...env, QUORATE_ENDPOINTS: "127.0.0.1:1", QUORATE_TIMEOUT: "50s" });
     screen.type("quorate get /x");
-    await screen.shows(/nothing listens at 127\.0\.0\.1:1; trying for 50s/);
+    await screen.shows(/nothing is listening at 127\.0\.0\.1:1; trying for 50s/);
     screen.key("C-c");
   });
 

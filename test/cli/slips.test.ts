@@ -58,7 +58,7 @@ it("a backup goes through a pipe and a link, and takes neither's place", async (
   );
   expect(linked).toMatchObject({ code: 0, stdout: expect.stringMatching(/real is whole/) });
   const nowhere = await quorate("backup", "create", "/nowhere/b");
-  expect(nowhere.stderr).toMatch(/there is no folder \/nowhere$/m);
+  expect(nowhere.stderr).toMatch(/there is no directory \/nowhere$/m);
   expect(nowhere.stderr).not.toMatch(/defect/);
 });
 
@@ -80,7 +80,7 @@ it("bytes that are no text are refused where they would be replaced", async () =
     "q put /v $'caf\\xe9'",
     "printf 'put /s caf\\xe9\\n' | q shell",
   ]) {
-    expect(await inShell(line)).toMatchObject({ code: 2, stderr: expect.stringMatching(/no text in UTF-8/) });
+    expect(await inShell(line)).toMatchObject({ code: 2, stderr: expect.stringMatching(/not valid UTF-8/) });
   }
   expect(await client.get("/v")).toBeUndefined();
 });
@@ -121,10 +121,10 @@ it("a document is kept as it was written, or refused", async () => {
     y: 2,
   });
   const refusals: readonly (readonly [string, RegExp])[] = [
-    ['{"id": 9007199254740993}', /id is 9007199254740993, which programs would read as another number/],
+    ['{"id": 9007199254740993}', /id is 9007199254740993, which is too large to be read exactly/],
     ["", /is empty/],
     ["{a: [.nan]}", /a\[0\] is NaN/],
-    ["!!set {a, b}", /JSON does not have/],
+    ["!!set {a, b}", /JSON cannot represent/],
   ];
   for (const [text, why] of refusals) {
     const end = await given(text, "config", "set", "/config/a", "base", "-");
@@ -150,7 +150,7 @@ it("a key stays on its lease when it is edited or rolled back, and does not come
   expect(await cli(["edit", "/typo"], nobody)).toMatchObject({
     code: 2,
     stdout: "",
-    stderr: expect.stringMatching(/stdin is no terminal/),
+    stderr: expect.stringMatching(/stdin is not a terminal/),
   });
   const idle = { endpoints: cluster.endpoints, env: { EDITOR: "true" } };
   expect((await cli(["edit", "/typo"], idle)).stderr).toBe("quorate: /typo was not created\n");
@@ -224,7 +224,7 @@ it("says what it does not understand, and does nothing", async () => {
   }
   expect(await quorate("doctor", "http://127.0.0.1:74002")).toMatchObject({
     code: 2,
-    stderr: expect.stringMatching(/^quorate: doctor: .* is no URL; write for example .*\n$/),
+    stderr: expect.stringMatching(/^quorate: doctor: .* is not a URL; write for example .*\n$/),
   });
   expect(await quorate("diff", "/nobody")).toMatchObject({ code: 2 });
   expect(await quorate("diff", "/owner", "--to", "99999999")).toMatchObject({ code: 2 });

@@ -46,7 +46,7 @@ it("an import that a quota stops says how many keys it has written", async () =>
   const input = Array.from({ length: 300 }, (_, at) => `{"key":"/many/${at}","value":"v"}\n`).join("");
   const { code, stderr } = await cli(["import"], { endpoints: cluster.endpoints, input });
   const { keys } = JSON.parse((await quorate("stat", "/many", "--output", "json")).stdout);
-  expect(stderr).toContain(`the import ends after ${keys} keys: they stay written`);
+  expect(stderr).toContain(`the import stopped after ${keys} keys, which remain written`);
   expect(code).toBe(1);
 });
 
@@ -56,9 +56,7 @@ it("says that puts are refused for want of room at the nodes", async () => {
   await using low = await LocalCluster.start({ nodes: 1, flags });
   await eventually(async () => {
     const { stdout } = await cli(["stat"], { endpoints: low.endpoints });
-    return stdout.endsWith(
-      "puts are refused: too many nodes have almost no room left, on disk or in memory\n",
-    );
+    return stdout.endsWith("puts are rejected: too many nodes are low on disk space or memory\n");
   }, "the node to be known to be low on room");
 });
 

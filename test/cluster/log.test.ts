@@ -86,7 +86,7 @@ it("can be changed while a node runs, by a command or a signal", async () => {
   await client.addMember("n4", "127.0.0.1:1");
   expect(await cli(["log", "level"], cluster)).toMatchObject({
     code: 3,
-    stderr: expect.stringMatching(/n4 did not tell.*\n.*it has never joined/),
+    stderr: expect.stringMatching(/n4 did not respond.*\n.*it has never joined/),
   });
   await cluster.kill(2);
   const without = await cli(["log", "level"], cluster);

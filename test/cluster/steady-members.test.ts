@@ -44,7 +44,7 @@ it.concurrent("adds a member that gets its vote by itself", async () => {
   const { name } = growing.node(index);
   const grow = (...args: string[]) => cli(["member", ...args], { endpoints: growing.endpoints.slice(0, 1) });
   const added = await grow("add", name, growing.peerAddress(index), "--promote");
-  expect(added.stdout).toMatch(/--promotion automatic\n\nIt gets its vote by itself/);
+  expect(added.stdout).toMatch(/--promotion automatic\n\nIt is promoted automatically/);
   growing.launch(index, ["--promotion", "automatic"]);
   await eventually(async () => / voter /.test((await grow("list")).stdout), `${name} to vote`, 60_000);
   await eventually(() => /promoted a learner/.test(growing.log(0)), "the log to tell of it");

@@ -125,7 +125,7 @@ it("a restore refuses a cluster whose keys have no leading slash, and an export 
   await cli(["backup", "create", file], to().cluster);
   await to().etcd.call("put", { key: bytes("service/primary"), value: bytes("new") });
   const restored = await cli(["backup", "restore", file], to().cluster);
-  expect(restored).toMatchObject({ code: 1, stderr: expect.stringContaining("holds keys already") });
+  expect(restored).toMatchObject({ code: 1, stderr: expect.stringContaining("already has keys") });
   const key = "etcd:service/primary";
   expect(JSON.parse((await cli(["export"], to().cluster)).stdout)).toMatchObject({ key, value: "new" });
   expect(JSON.parse((await cli(["backup", "export", file])).stdout)).toMatchObject({ key, value: "old" });

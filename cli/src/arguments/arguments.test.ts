@@ -61,7 +61,7 @@ describe("global options", () => {
   it("say where a token is from that can be none, and do not show it", () => {
     const env = { QUORATE_TOKEN: "a secret" };
     expect(() => readGlobalOptions({}, env)).toThrow(
-      /^--token: a token has no spaces.* \(from QUORATE_TOKEN\)$/,
+      /^--token: a token consists of ASCII characters.* \(from QUORATE_TOKEN\)$/,
     );
     expect(() => readGlobalOptions({ token: "" }, {})).toThrow(/^--token: /);
   });
@@ -110,11 +110,11 @@ describe("global options", () => {
 
   it("say where a wrong one was given", () => {
     expect(() => readGlobalOptions({ timeout: "soon" }, {})).toThrow(
-      /^--timeout: "soon" is no duration.* 1m$/,
+      /^--timeout: "soon" is not a duration.* 1m$/,
     );
     expect(() => readGlobalOptions({}, { QUORATE_TIMEOUT: "soon" })).toThrow(/--timeout.*QUORATE_TIMEOUT\)$/);
     expect(() => readGlobalOptions({}, { QUORATE_OUTPUT: "xml" })).toThrow(
-      '--output: "xml" is none of text, json, jsonl, yaml, table, raw (from QUORATE_OUTPUT)',
+      '--output: "xml" is not one of text, json, jsonl, yaml, table, raw (from QUORATE_OUTPUT)',
     );
   });
 });

@@ -63,7 +63,7 @@ export async function writeContexts(env: Terminal["env"], contexts: Contexts): P
   if (path === undefined) {
     throw new CommandFailure(
       exitCode.usage,
-      "there is no home directory to keep contexts in; name a file with QUORATE_CONTEXTS",
+      "there is no home directory in which to store contexts; name a file with QUORATE_CONTEXTS",
     );
   }
   makeFolder(dirname(path));
@@ -78,5 +78,8 @@ function settingsOf(settings: unknown): Settings {
 }
 
 function unreadable(path: string, why: string): CommandFailure {
-  return new CommandFailure(exitCode.usage, `${path} is no file of contexts: ${why}; mend it, or delete it`);
+  return new CommandFailure(
+    exitCode.usage,
+    `${path} is not a valid contexts file: ${why}; fix it or delete it`,
+  );
 }

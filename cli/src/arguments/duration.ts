@@ -21,7 +21,7 @@ const BARE_SECONDS_MAX = 999;
 export function parseDurationMs(name: string, text: string, maxMs = DURATION_MS_MAX): number {
   const trimmed = text.trim();
   if (/^\d+(?:\.\d+)?$/.test(trimmed) && Number(trimmed) > BARE_SECONDS_MAX) {
-    const message = `${argumentName(name)}: ${trimmed} of what? Write ${trimmed}ms or ${trimmed}s`;
+    const message = `${argumentName(name)}: ${trimmed} needs a unit; write ${trimmed}ms or ${trimmed}s`;
     throw new CommandFailure(exitCode.usage, message);
   }
   const ms = parseDuration(/^\d+(?:[.,]\d+)?$/.test(trimmed) ? `${trimmed}s` : trimmed);
@@ -32,6 +32,6 @@ export function parseDurationMs(name: string, text: string, maxMs = DURATION_MS_
 function badDuration(name: string, text: string, maxMs: number): CommandFailure {
   return new CommandFailure(
     exitCode.usage,
-    `${argumentName(name)}: "${text}" is no duration between 1ms and ${maxMs / 3_600_000}h; write for example 500ms, 5s or 1m`,
+    `${argumentName(name)}: "${text}" is not a duration between 1ms and ${maxMs / 3_600_000}h; write for example 500ms, 5s or 1m`,
   );
 }

@@ -45,7 +45,7 @@ function endpointOf(given: string, option: EndpointOption): string {
   // More than one colon outside brackets is an IPv6 address without a port.
   const bare = /^[\da-f]*:[\da-f]*:[\da-f:.]*$/i.test(address) ? `[${address}]` : address;
   const [, host, port] = /^(\[[\da-f:.%]+\]|[\w.-]+)(?::(\d{1,5}))?$/i.exec(bare) ?? [];
-  if (host === undefined) throw refused("is no endpoint");
+  if (host === undefined) throw refused("is not an endpoint");
   const number = port === undefined ? option.port : Number(port);
   if (number < 1 || number > 65_535) throw refused(`has no port from 1 to 65535`);
   return `${host}:${number}`;

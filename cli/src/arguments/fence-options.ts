@@ -10,9 +10,14 @@ export const fenceOptions = {
     type: "string",
     value: "KEY",
     completes: "key",
-    describe: "Refuse unless this lock or election is held … (in `lock -- command`: $QUORATE_LOCK_KEY)",
+    describe:
+      "Write only if this lock or election is held under --fence-token (in `lock -- command`: $QUORATE_LOCK_KEY)",
   },
-  fenceToken: { type: "string", value: "TOKEN", describe: "… under this token ($QUORATE_FENCING_TOKEN)" },
+  fenceToken: {
+    type: "string",
+    value: "TOKEN",
+    describe: "The fencing token for --fence-key ($QUORATE_FENCING_TOKEN)",
+  },
 } as const satisfies Options;
 
 /** The fence that the options name, as an option for the mutation; empty without one. */
@@ -23,7 +28,7 @@ export function readFence(
   if (key === undefined && tokenText === undefined) return {};
   const token = wholeNumber("fence-token", tokenText, 1);
   if (key === undefined || token === undefined) {
-    throw new CommandFailure(exitCode.usage, "--fence-key and --fence-token go together");
+    throw new CommandFailure(exitCode.usage, "--fence-key and --fence-token must be given together");
   }
   return { fence: { key, token } };
 }

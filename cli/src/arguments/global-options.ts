@@ -34,20 +34,20 @@ export const globalOptions = {
     value: "FORMAT",
     choices: outputFormats,
     usual: "text",
-    describe: "text for people, the others for programs; raw is a value and nothing else",
+    describe: "Output format: text for people, the others for scripts; raw prints only the value",
   },
   history: {
     type: "string",
     value: "ID",
     describe:
-      "Only in this history, which `status` and JSON output show; in another one exit 7, with nothing done",
+      "Require this history ID, which `status` and JSON output show; otherwise do nothing and exit with 7",
   },
   tlsCa: {
     type: "string",
     value: "FILE",
     completes: "file",
     describe:
-      "Use TLS, and verify servers by these CA certificates; `system` for those that this machine trusts",
+      "Use TLS, and verify servers with these CA certificates; `system` uses those that this machine trusts",
   },
   tlsCert: {
     type: "string",
@@ -55,7 +55,12 @@ export const globalOptions = {
     completes: "file",
     describe: "Your client certificate, if servers require one",
   },
-  tlsKey: { type: "string", value: "FILE", completes: "file", describe: "Its private key" },
+  tlsKey: {
+    type: "string",
+    value: "FILE",
+    completes: "file",
+    describe: "Private key of the client certificate",
+  },
   tlsServerName: {
     type: "string",
     value: "NAME",
@@ -64,7 +69,7 @@ export const globalOptions = {
   token: {
     type: "string",
     value: "TOKEN",
-    describe: "Token of your user; better as QUORATE_TOKEN, which other users of the machine do not see",
+    describe: "Your authentication token; prefer QUORATE_TOKEN, which other users of the machine cannot see",
   },
   context: {
     type: "string",
@@ -77,7 +82,7 @@ export const globalOptions = {
     value: "WHEN",
     choices: colorChoices,
     usual: "auto",
-    describe: "Colours; auto: on a terminal, and by NO_COLOR and FORCE_COLOR",
+    describe: "Use colours; auto enables them on a terminal, and follows NO_COLOR and FORCE_COLOR",
   },
 } as const satisfies Options;
 
@@ -252,7 +257,7 @@ function tokenOf(text: string): string {
   if (/^[\x21-\x7e]+$/.test(text)) return text;
   throw new CommandFailure(
     exitCode.usage,
-    "--token: a token has no spaces, line ends or characters beyond ASCII; `quorate token create` prints one and nothing else",
+    "--token: a token consists of ASCII characters without spaces or line breaks, exactly as `quorate token create` prints it",
   );
 }
 
@@ -297,5 +302,5 @@ function contextInUse(
 function choiceOf<Choice extends string>(name: string, choices: readonly Choice[], text: string): Choice {
   const choice = choices.find((each) => each === text);
   if (choice !== undefined) return choice;
-  throw new CommandFailure(exitCode.usage, `--${name}: "${text}" is none of ${choices.join(", ")}`);
+  throw new CommandFailure(exitCode.usage, `--${name}: "${text}" is not one of ${choices.join(", ")}`);
 }

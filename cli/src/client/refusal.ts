@@ -20,7 +20,7 @@ export function tellRefusal({ endpoints, timeoutMs }: GlobalOptions, terminal: T
     const refusals = await Promise.all(endpoints.map(refuses));
     if (answered.signal.aborted || !refusals.every((refused) => refused)) return;
     terminal.error(
-      `quorate: nothing listens at ${endpoints.join(", ")}; trying for ${span(timeoutMs)} (Ctrl-C ends it)`,
+      `quorate: nothing is listening at ${endpoints.join(", ")}; trying for ${span(timeoutMs)} (Ctrl-C to stop)`,
     );
   }, PATIENCE_MS);
   answered.signal.addEventListener("abort", () => clearTimeout(timer), { once: true });

@@ -13,11 +13,11 @@ const CANDIDATES_MAX = 200;
 /** `quorate complete -- WORDS`: candidates for the last word. The scripts of `quorate completion` call it. */
 export const complete = defineCommand({
   name: "complete",
-  summary: "Print what may come next on a command line",
+  summary: "Print the completions for a command line",
   hidden: true,
   afterDashes: "word…",
-  options: { bare: { type: "boolean", describe: "The words alone, without what they mean" } },
-  examples: [["quorate complete -- get /ap", "Keys that start so"]],
+  options: { bare: { type: "boolean", describe: "Print only the words, without descriptions" } },
+  examples: [["quorate complete -- get /ap", "Complete keys with this prefix"]],
   async run(argv, context) {
     const candidates = await candidatesFor(context.afterDashes ?? [], context);
     for (const [word, meaning] of candidates) {

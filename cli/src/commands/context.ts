@@ -57,10 +57,12 @@ const list = defineCommand({
 const set = defineCommand({
   name: "context set",
   keepsContexts: true,
-  summary: "Keep the global options given here under a name",
+  summary: "Save the given global options under a name",
   details: "In ~/.config/quorate/contexts.json, or the file that QUORATE_CONTEXTS names.",
   positionals: { name },
-  examples: [["quorate context set production --endpoints q1,q2,q3 --timeout 10s", "A cluster by its name"]],
+  examples: [
+    ["quorate context set production --endpoints q1,q2,q3 --timeout 10s", "Save a cluster under a name"],
+  ],
   async run(argv, { terminal, output }) {
     // Refuse now what every use would refuse.
     readGlobalOptions(argv, {});
@@ -74,7 +76,7 @@ const set = defineCommand({
     if (Object.keys(settings).length === 0) {
       throw new CommandFailure(
         exitCode.usage,
-        "context set: give --endpoints or another global option to keep",
+        "context set: give --endpoints or another global option to save",
       );
     }
     const before = readContexts(terminal.env);
@@ -85,7 +87,7 @@ const set = defineCommand({
     output.document(
       { name: argv.name, ...withoutSecret(settings) },
       () =>
-        `${argv.name} is in ${contextsPath(terminal.env)}; \`quorate context use ${argv.name}\` takes it from now on\n`,
+        `${argv.name} is in ${contextsPath(terminal.env)}; \`quorate context use ${argv.name}\` makes it the default\n`,
     );
   },
 });
@@ -93,9 +95,9 @@ const set = defineCommand({
 const use = defineCommand({
   name: "context use",
   keepsContexts: true,
-  summary: "Use the options of a context from now on, where none are given",
+  summary: "Make a context the default for options that are not given",
   positionals: { name: existing },
-  examples: [["quorate context use production", "`quorate status` is about production now"]],
+  examples: [["quorate context use production", "Later commands use production"]],
   async run(argv, { terminal, output }) {
     const contexts = known(argv.name, readContexts(terminal.env));
     await writeContexts(terminal.env, { ...contexts, current: argv.name });
@@ -112,7 +114,7 @@ const use = defineCommand({
       .map(environmentVariable)
       .filter((variable) => terminal.env[variable] && terminal.env[variable] !== argv.name);
     if (before.length > 0) {
-      terminal.error(`quorate: ${before.join(", ")} in the environment goes before it: unset it first`);
+      terminal.error(`quorate: ${before.join(", ")} in the environment overrides it: unset it first`);
     }
   },
 });
@@ -120,9 +122,9 @@ const use = defineCommand({
 const remove = defineCommand({
   name: "context remove",
   keepsContexts: true,
-  summary: "Forget a context",
+  summary: "Delete a context",
   positionals: { name: existing },
-  examples: [["quorate context remove staging", "The cluster itself does not notice"]],
+  examples: [["quorate context remove staging", "This does not affect the cluster"]],
   async run(argv, { terminal, output }) {
     const { current, contexts } = known(argv.name, readContexts(terminal.env));
     const rest = Object.entries(contexts).filter(([each]) => each !== argv.name);
@@ -156,11 +158,11 @@ function known(wanted: string, contexts: Contexts): Contexts {
 /** `quorate context …`: clusters by name. */
 export const context: CommandGroup = {
   name: "context",
-  summary: "Name clusters, and choose which one commands are for",
+  summary: "Save connection options for clusters, and choose the default",
   commands: [list, set, use, remove],
   examples: [
-    ["quorate context set production --endpoints q1,q2,q3", "Keep where a cluster is"],
-    ["quorate context use production", "Take it from now on"],
+    ["quorate context set production --endpoints q1,q2,q3", "Save a cluster's endpoints"],
+    ["quorate context use production", "Make it the default"],
     ["quorate status --context staging", "Another one, for once"],
   ],
 };

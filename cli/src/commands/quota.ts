@@ -18,7 +18,9 @@ const quotaSet = defineCommand({
     bytes: { type: "string", describe: "Maximum bytes of keys and values" },
     ...fenceOptions,
   },
-  examples: [["quorate quota set /tenants/a --keys 10000 --bytes 16MiB", "Beyond either, puts are refused"]],
+  examples: [
+    ["quorate quota set /tenants/a --keys 10000 --bytes 16MiB", "Puts that exceed either limit are rejected"],
+  ],
   async run(argv, context) {
     const fenced = readFence(argv.fenceKey, argv.fenceToken);
     const keysMax = wholeNumber("keys", argv.keys, 1);
@@ -42,7 +44,7 @@ const quotaGet = defineCommand({
   positionals: {
     path: { describe: "The subtree's root; / for all", required: true, completes: "key" },
   },
-  examples: [["quorate quota get /tenants/a", "What it may hold, and what it holds"]],
+  examples: [["quorate quota get /tenants/a", "Show the limits and the usage"]],
   async run(argv, context) {
     const quota = await withClient(context, { session: "none" }, (client) => client.quota.get(argv.path));
     if (quota === undefined) throw new CommandFailure(exitCode.failed, `${argv.path}: no quota of its own`);
@@ -52,7 +54,7 @@ const quotaGet = defineCommand({
 
 const quotaList = defineCommand({
   name: "quota ls",
-  summary: "Show all quotas, and what their subtrees hold",
+  summary: "List all quotas and their usage",
   examples: [
     ["quorate quota ls --output json", 'A document {"quotas": [{path, keysMax, bytesMax, keys, bytes}]}'],
   ],
@@ -64,14 +66,14 @@ const quotaList = defineCommand({
 
 const quotaRemove = defineCommand({
   name: "quota rm",
-  summary: "Remove the quota of a subtree; one that has none is no error",
+  summary: "Remove the quota of a subtree, if it has one",
   positionals: {
     path: { describe: "The subtree's root; / for all", required: true, completes: "key" },
   },
   options: {
     ...fenceOptions,
   },
-  examples: [["quorate quota rm /tenants/a", "Its subtree has no limit of its own any more"]],
+  examples: [["quorate quota rm /tenants/a", "The subtree no longer has its own limit"]],
   async run(argv, context) {
     const fenced = readFence(argv.fenceKey, argv.fenceToken);
     await withClient(context, { session: "none" }, (client) => client.quota.delete(argv.path, fenced));
@@ -82,11 +84,11 @@ const quotaRemove = defineCommand({
 /** `quorate quota …`: limits on what subtrees may hold. */
 export const quota: CommandGroup = {
   name: "quota",
-  summary: "Show and change how much subtrees may hold",
+  summary: "Manage quotas, which limit the size of subtrees",
   commands: [quotaSet, quotaGet, quotaList, quotaRemove],
   examples: [
-    ["quorate quota set /tenants/a --keys 10000", "At most so many keys at and below it"],
-    ["quorate quota ls", "All quotas, and what their subtrees hold"],
-    ["quorate quota rm /tenants/a", "Bounded no more"],
+    ["quorate quota set /tenants/a --keys 10000", "Limit the number of keys in a subtree"],
+    ["quorate quota ls", "List all quotas and their usage"],
+    ["quorate quota rm /tenants/a", "Remove the limit"],
   ],
 };

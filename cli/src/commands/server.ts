@@ -11,7 +11,7 @@ export const server = defineCommand({
   details: "Its options are the server's: `quorate server --help` lists them. Needs @quorate/server.",
   local: true,
   examples: [
-    ["quorate server --help", "Its options; each is an environment variable QUORATE_… as well"],
+    ["quorate server --help", "List its options; each is also an environment variable QUORATE_…"],
     ["quorate server --name n1 --data-dir n1 --initial-cluster n1=127.0.0.1:7401", "A cluster of one"],
   ],
   run: () => runServer([]),

@@ -8,7 +8,7 @@ import { count } from "../output/quantity.js";
 /** `quorate status`: every node, its role and progress; exits with 3 when no node leads. */
 export const status = defineCommand({
   name: "status",
-  summary: "Show every node: role, term, revision; exits 3 when none leads",
+  summary: "Show every node: role, term, revision; exits 3 if there is no leader",
   examples: [
     [
       "quorate status --output json",
@@ -27,25 +27,25 @@ export const status = defineCommand({
     }
     if (membersProblem !== undefined) {
       terminal.error(
-        `quorate: only --endpoints are shown, since the members were not told: ${membersProblem}`,
+        `quorate: only --endpoints are shown, because the member list is unavailable: ${membersProblem}`,
       );
     }
     for (const endpoint of leadership.state === "not-begun" ? [] : strangers) {
       terminal.error(
-        `quorate: ${endpoint} does not answer and belongs to no member: remove it from --endpoints`,
+        `quorate: ${endpoint} does not respond and belongs to no member: remove it from --endpoints`,
       );
     }
     if (new Set(nodes.flatMap(({ history }) => history ?? [])).size > 1) {
       terminal.error(
-        "quorate: these nodes belong to different clusters, since their histories differ: check --endpoints",
+        "quorate: these nodes belong to different clusters, since their history IDs differ: check --endpoints",
       );
     }
     for (const { name } of nodes.filter(({ diskLow }) => diskLow === true)) {
-      terminal.error(`quorate: ${name} is low on disk space: make room on its disk, or puts are refused`);
+      terminal.error(`quorate: ${name} is low on disk space: free some space, or puts will be rejected`);
     }
     for (const { name } of nodes.filter(({ memoryLow }) => memoryLow === true)) {
       terminal.error(
-        `quorate: ${name} is low on memory: delete keys, or give its Node.js a larger heap, or puts are refused`,
+        `quorate: ${name} is low on memory: delete keys, or give its Node.js a larger heap, or puts will be rejected`,
       );
     }
     if (leadership.state === "led") {
@@ -58,7 +58,7 @@ export const status = defineCommand({
     if (leadership.state === "not-begun") {
       throw new CommandFailure(
         exitCode.unavailable,
-        "the cluster has not formed, or the nodes that answer have not joined it: all members that --initial-cluster names must run. `quorate doctor` says what is wrong",
+        "the cluster has not formed, or the nodes that respond have not joined it: all members that --initial-cluster names must run. `quorate doctor` says what is wrong",
       );
     }
     const reachable = nodes.filter((node) => node.role !== "unreachable").length;

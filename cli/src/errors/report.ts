@@ -22,7 +22,7 @@ export async function reportFailure(error: unknown, terminal: Terminal): Promise
   // An error of the operating system, such as an unwritable file, is not a defect.
   const isOfSystem = error instanceof Error && "syscall" in error;
   if (!(error instanceof QuorateError) && !isOfSystem) {
-    terminal.error("quorate: this is a defect; QUORATE_DEBUG=1 shows where it happened");
+    terminal.error("quorate: this is a bug; QUORATE_DEBUG=1 shows where it happened");
   }
   return exitCodeOf(error);
 }

@@ -37,14 +37,14 @@ export function misreadJson(yaml: Yaml, document: Document, isJson: boolean): st
         commentedLiteral.test(node.value) ||
         (inFlow && /^\/[/*].*\s|\s\/\/|\s\/\*.*\*\//.test(node.value))
       ) {
-        problem ??= `${shown} has a comment with a slash, which JSON does not allow: remove it, or quote the text`;
+        problem ??= `${shown} has a comment with a slash, which JSON does not allow: remove it, or quote the string`;
       } else if (inFlow && /^[“”„‘’].*[“”‘’]$/.test(node.value)) {
         problem ??= `${node.value} has curly quotes, which would become part of the text: write "straight" ones`;
       } else if (place === "key") return;
       else if (nonFinite.test(node.value) && (inFlow || path.length === 1)) {
-        problem ??= `JSON has no number ${node.value}: write null, or ${shown} for a text`;
+        problem ??= `JSON has no number ${node.value}: write null, or ${shown} for a string`;
       } else if (inFlow && isJson) {
-        problem ??= `${node.value} is not a JSON value: write ${shown} for a text`;
+        problem ??= `${node.value} is not a JSON value: write ${shown} for a string`;
       }
     },
   });

@@ -18,7 +18,7 @@ export function checkArguments(argv: readonly string[]): void {
   if (broken === undefined) return;
   throw new CommandFailure(
     exitCode.usage,
-    `"${broken}" has bytes that are no text in UTF-8; a value of any bytes comes from a file or from stdin`,
+    `"${broken}" is not valid UTF-8; pass binary values in a file or on stdin`,
   );
 }
 
@@ -30,7 +30,7 @@ export function textIn(bytes: Uint8Array, what: string): string {
   try {
     return decodeTextFile(bytes);
   } catch (cause) {
-    throw new CommandFailure(exitCode.usage, `${what} is no text in UTF-8`, { cause });
+    throw new CommandFailure(exitCode.usage, `${what} is not valid UTF-8`, { cause });
   }
 }
 
@@ -40,11 +40,11 @@ export function textIn(bytes: Uint8Array, what: string): string {
  */
 export function slipsIn(text: string): string {
   if (/\r[^\n]/.test(text)) return "; its lines end in carriage returns alone: save it with line feeds";
-  if (/^\s*```/.test(text)) return "; it begins with a code fence of Markdown: delete the lines with ```";
+  if (/^\s*```/.test(text)) return "; it begins with a Markdown code fence: delete the lines with ```";
   if (/^\s*\/[/*]\s/m.test(text)) return "; it has a comment with a slash, which JSON does not allow";
   if (text.includes("\u00a0"))
-    return "; it has no-break spaces, as texts from web pages do: write ordinary ones";
-  return /^ *\t/m.test(text) ? "; it has lines that begin with a tab: write spaces" : "";
+    return "; it has no-break spaces, as text copied from web pages often does: replace them with ordinary spaces";
+  return /^ *\t/m.test(text) ? "; it has lines that begin with a tab: indent with spaces" : "";
 }
 
 /**
@@ -58,7 +58,7 @@ async function* inUtf8(input: AsyncIterable<Uint8Array>, what: string): AsyncGen
     try {
       return Buffer.from(utf16?.decode(chunk, { stream: chunk !== undefined }) ?? "");
     } catch (cause) {
-      throw new CommandFailure(exitCode.usage, `${what}: the text is no valid UTF-16`, { cause });
+      throw new CommandFailure(exitCode.usage, `${what}: the text is not valid UTF-16`, { cause });
     }
   };
   for await (const read of input) {

@@ -5,7 +5,7 @@ import { writeWhole } from "./whole-file.js";
 
 it("names the folder that is in the way, or missing", async () => {
   const write = (): void => expect.unreachable();
-  await expect(writeWhole(tmpdir(), write)).rejects.toThrow(`${tmpdir()} is a folder`);
+  await expect(writeWhole(tmpdir(), write)).rejects.toThrow(`${tmpdir()} is a directory`);
   const missing = join(tmpdir(), "quorate-no-such-folder");
-  await expect(writeWhole(join(missing, "a"), write)).rejects.toThrow(`there is no folder ${missing}`);
+  await expect(writeWhole(join(missing, "a"), write)).rejects.toThrow(`there is no directory ${missing}`);
 });

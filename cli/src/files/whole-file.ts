@@ -27,12 +27,12 @@ export async function writeWhole(
   const file = fileBehind(path);
   if (file === undefined) {
     if (!statSync(path).isDirectory()) return write(path);
-    throw new CommandFailure(exitCode.failed, `${path} is a folder: give the name of a file in it`);
+    throw new CommandFailure(exitCode.failed, `${path} is a directory: give the name of a file in it`);
   }
   if (!existsSync(dirname(file))) {
     throw new CommandFailure(
       exitCode.failed,
-      `${path} cannot be written: there is no folder ${dirname(file)}`,
+      `${path} cannot be written: there is no directory ${dirname(file)}`,
     );
   }
   // Other processes may be writing it, too.

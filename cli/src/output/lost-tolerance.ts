@@ -12,5 +12,5 @@ export function lostTolerance(members: readonly Member[], named: string): string
   const rest = voters.length - 1;
   if (removed === undefined || rest === 0 || rest > 2) return undefined;
   const left = rest === 1 ? "is one voter, which must not fail" : "are two voters, of which none may fail";
-  return `without ${removed.name} there ${left}: the cluster stands still when one does, so promote another member first unless this is the way to it`;
+  return `without ${removed.name} there ${left}: a failure would stop the cluster, so consider promoting another member first`;
 }

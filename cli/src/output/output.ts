@@ -17,11 +17,8 @@ export const documentFormats: OutputFormats = ["text", "json", "jsonl", "yaml", 
 /** What programs can rely on for every command, as worded in the help and the reference. */
 export const formatRules: readonly (readonly [format: OutputFormat, rule: string])[] = [
   ["text", "for people"],
-  [
-    "json",
-    "one document, also for an empty list; of commands that follow something, one a line for each event",
-  ],
-  ["jsonl", "one JSON document a line: one per list element, or one for a single result"],
+  ["json", "one document, even for an empty list; streaming commands print one line per event"],
+  ["jsonl", "one JSON document per line: one per list element, or one for a single result"],
   ["yaml", "the same as json; each event begins with ---"],
   ["table", "a row for each line of jsonl; of a single result, a row for each field"],
   ["raw", "the bytes of a value and nothing else, for `get`"],

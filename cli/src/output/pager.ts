@@ -75,7 +75,7 @@ class Pager {
         process.off("SIGINT", leaveToPager);
         quit();
         if (code === 127) {
-          const next = "set QUORATE_PAGER to one that is there, or to cat for none";
+          const next = "set QUORATE_PAGER to an installed pager, or to cat for none";
           reject(new CommandFailure(exitCode.output, `the pager "${command}" does not start: ${next}`));
         } else resolve();
       });

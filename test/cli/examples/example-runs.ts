@@ -77,7 +77,7 @@ export const exampleRuns = ({
   "quorate user passwd anna": { instead: [["anna", "anna < password.txt"]] },
   "export QUORATE_TOKEN=$(quorate login anna)": {
     instead: [["anna", "anna < password.txt"]],
-    prints: /nobody needs a token/,
+    prints: /no token is needed/,
   },
   // The token belongs to another cluster.
   "quorate token rm 5a3f0c9b21d4": { code: 1, prints: /there is no token/ },

@@ -17,7 +17,7 @@ const enable = defineCommand({
   name: "auth enable",
   summary: "Turn authentication on, and print the token of the first administrator",
   details:
-    "The token is printed once: keep it. From then on the cluster refuses callers that it cannot identify, connected ones too. Use TLS as well, or tokens can be read from the traffic.",
+    "The token is printed only once, so store it. The cluster then rejects all unauthenticated clients, including connected ones. Use TLS as well, or tokens can be read from the network traffic.",
   positionals: { user: { describe: "The first administrator", default: "root" } },
   examples: [["quorate auth enable", "Then: export QUORATE_TOKEN=…, as it prints"]],
   async run(argv, context) {
@@ -27,8 +27,7 @@ const enable = defineCommand({
     const tell = (enabled: { readonly user: string; readonly token: string }): void =>
       output.document(
         enabled,
-        () =>
-          `the token of ${enabled.user}, who may do everything:\n  export QUORATE_TOKEN=${enabled.token}\n`,
+        () => `the token of ${enabled.user}, who has full access:\n  export QUORATE_TOKEN=${enabled.token}\n`,
       );
     await withClient(context, single, async (client) => {
       // Printed first: if nobody got the token, nobody could do anything any more.
@@ -46,18 +45,21 @@ const enable = defineCommand({
 
 const disable = defineCommand({
   name: "auth disable",
-  summary: "Turn authentication off: everybody may do everything; users, roles and tokens stay",
-  details: "Keep an administrator's token: without it backups have no users.",
-  examples: [["quorate auth disable", "Nobody is asked any more"]],
+  summary: "Turn authentication off, which gives every client full access; users, roles and tokens are kept",
+  details: "Keep an administrator's token: without it, backups do not include users.",
+  examples: [["quorate auth disable", "Stop requiring credentials"]],
   async run(_, context) {
     await withClient(context, single, (client) => client.auth.disable());
-    context.output.document({ enabled: false }, () => "authentication is off: everybody may do everything\n");
+    context.output.document(
+      { enabled: false },
+      () => "authentication is off: every client has full access\n",
+    );
   },
 });
 
 const whoAmI = defineCommand({
   name: "auth whoami",
-  summary: "Show which user the cluster identifies you as",
+  summary: "Show the user that you are authenticated as",
   examples: [["quorate auth whoami", "Your user and its roles"]],
   async run(_, context) {
     const identity = await withClient(context, single, (client) => client.auth.whoAmI());
@@ -69,20 +71,20 @@ const whoAmI = defineCommand({
             ["roles", roles.join(", ") || "-"],
             ["may do", administrator ? "everything" : "what its roles allow"],
           ])
-        : "authentication is off: everybody may do everything\n",
+        : "authentication is off: every client has full access\n",
     );
   },
 });
 
 const can = defineCommand({
   name: "auth can",
-  summary: "Tell whether a user has a right, and which rule decides; exits 1 if not",
+  summary: "Check whether a user has a permission, and show the deciding rule; exits 1 if not",
   positionals: {
     user: { describe: "The user", required: true },
-    right: { describe: "What it would do", required: true, choices: rightNames },
+    right: { describe: "The permission to check", required: true, choices: rightNames },
     path: { describe: "The key", required: true, completes: "key" },
   },
-  options: { recursive: { type: "boolean", short: "r", describe: "With everything below it" } },
+  options: { recursive: { type: "boolean", short: "r", describe: "Check the whole subtree" } },
   examples: [["quorate auth can shop read /orders -r", "Yes or no, and why"]],
   async run(argv, context) {
     const right = rightNames.find((each) => each === argv.right) ?? "read";
@@ -103,7 +105,7 @@ const regain = defineCommand({
   details:
     "Stop the node first, and start it afterwards: the token becomes valid with that start. The node's log and its audit log record it. Needs @quorate/server.",
   local: "prints",
-  positionals: { user: { describe: "Who is to be an administrator", default: "root" } },
+  positionals: { user: { describe: "The user to make an administrator", default: "root" } },
   options: {
     dataDir: { type: "string", value: "DIR", describe: "The node's --data-dir", completes: "file" },
   },
@@ -115,7 +117,7 @@ const regain = defineCommand({
     output.document(
       regained,
       () =>
-        `once ${regained.node} was started, ${regained.user} may do everything:\n  export QUORATE_TOKEN=${regained.token}\n`,
+        `after ${regained.node} starts, ${regained.user} has full access:\n  export QUORATE_TOKEN=${regained.token}\n`,
     );
   },
 });
@@ -123,10 +125,10 @@ const regain = defineCommand({
 /** `quorate auth …`: whether the cluster authenticates callers, and as whom it knows you. */
 export const auth: CommandGroup = {
   name: "auth",
-  summary: "Turn authentication on and off, and ask about rights",
+  summary: "Turn authentication on and off, and check permissions",
   commands: [enable, disable, whoAmI, can, regain],
   examples: [
     ["quorate auth enable", "Makes the first administrator, and prints its token"],
-    ["quorate auth whoami", "Whom the cluster takes you for"],
+    ["quorate auth whoami", "Show the authenticated user"],
   ],
 };

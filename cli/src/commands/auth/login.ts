@@ -10,8 +10,8 @@ const TTL_MS_MAX = 24 * 60 * 60 * 1_000;
 export const login = defineCommand({
   name: "login",
   summary: "Exchange your password for a token that expires, and print the token",
-  details: "Programs need no login: `connect` takes user and password.",
-  positionals: { user: { describe: "Who you are", required: true } },
+  details: "Applications need no login: `connect` accepts a user and password.",
+  positionals: { user: { describe: "Your user name", required: true } },
   options: {
     passwordFile,
     ttl: {
@@ -30,7 +30,7 @@ export const login = defineCommand({
       client.auth.login(argv.user, password, { ttlMs }).catch(adviseOnPassword),
     );
     if (given.token === "") {
-      context.terminal.error("quorate: authentication is off: nobody needs a token");
+      context.terminal.error("quorate: authentication is off: no token is needed");
     }
     context.output.document({ user: argv.user, ...given }, () =>
       given.token === "" ? "" : `${given.token}\n`,

@@ -11,5 +11,5 @@ it.each([
 ])("%j is the password %j, and tells of what nobody sees: %j", async (input, password, tells) => {
   const terminal = memoryTerminal({}, input);
   expect(await readPassword(terminal, undefined, "")).toBe(password);
-  expect(terminal.stderr().includes("they count as part of it")).toBe(tells);
+  expect(terminal.stderr().includes("which count as part of it")).toBe(tells);
 });

@@ -35,7 +35,9 @@ export async function readPassword(
           "the password",
         ).replace(/\r?\n$/, "");
   if (/^\s|\s$|[\r\n]/.test(password ?? "")) {
-    terminal.error("quorate: the password has several lines, or blanks around it: they count as part of it");
+    terminal.error(
+      "quorate: the password has several lines or surrounding spaces, which count as part of it",
+    );
   }
   if (password) return password;
   throw new CommandFailure(exitCode.usage, "no password was given");
@@ -46,8 +48,8 @@ export async function readPassword(
  * is no terminal.
  */
 export async function readCurrentPassword(terminal: Terminal, file: string | undefined): Promise<string> {
-  if (file !== undefined || terminal.asks) return await readPassword(terminal, file, "Your present password");
-  throw new CommandFailure(exitCode.usage, "give the present password, too, by --current-password-file");
+  if (file !== undefined || terminal.asks) return await readPassword(terminal, file, "Your current password");
+  throw new CommandFailure(exitCode.usage, "give the current password too, with --current-password-file");
 }
 
 /**
@@ -62,12 +64,12 @@ export async function readNewPassword(
   if (file !== undefined || !terminal.asks || (await terminal.askSecret("Once more")) === password) {
     return password;
   }
-  throw new CommandFailure(exitCode.usage, "that was another one: the password stays as it was");
+  throw new CommandFailure(exitCode.usage, "the passwords do not match; the password was not changed");
 }
 
 /** Throws the error of a call that checked a password: the usual advice, to give a token, would mislead. */
 export function adviseOnPassword(error: unknown): never {
   if (!hasCode(error, "UNAUTHENTICATED")) throw error;
-  const advice = "if you have forgotten yours, an administrator sets a new one by `quorate user passwd`";
+  const advice = "if you have forgotten yours, an administrator can set a new one with `quorate user passwd`";
   throw new CommandFailure(exitCode.notAllowed, `${error.message} (${advice})`, { cause: error });
 }

@@ -11,22 +11,22 @@ const name = { describe: 'Letters, digits, "_", "." and "-"', required: true } a
 
 const set = defineCommand({
   name: "role set",
-  summary: "Add a role, or replace what one allows and denies",
-  details: `A rule is ${ruleSyntax}. What no rule allows is denied, and --deny wins over --allow. In a path, \${user} is the name of the user.`,
+  summary: "Add a role, or replace its rules",
+  details: `A rule is ${ruleSyntax}. Access is denied unless a rule allows it, and --deny overrides --allow. In a path, \${user} is the name of the user.`,
   positionals: { name },
   options: {
-    allow: { type: "string", value: "RULE", multiple: true, describe: "Rights that it gives" },
+    allow: { type: "string", value: "RULE", multiple: true, describe: "Permissions that the role grants" },
     deny: {
       type: "string",
       value: "RULE",
       multiple: true,
-      describe: "Rights that the role denies",
+      describe: "Permissions that the role denies",
     },
-    administrator: { type: "boolean", describe: "Allow everything, users and members included" },
+    administrator: { type: "boolean", describe: "Grant full access, including changes to users and members" },
   },
   examples: [
     ["quorate role set orders --allow read,watch,write,delete:/orders/", "Everything at and below /orders"],
-    ["quorate role set staff --allow read:/ --deny read:/secrets/", "All but one subtree, to look at"],
+    ["quorate role set staff --allow read:/ --deny read:/secrets/", "Read access to all but one subtree"],
   ],
   async run(argv, context) {
     const rules = [...parseRules("allow", argv.allow), ...parseRules("deny", argv.deny)];
@@ -52,7 +52,7 @@ async function noteOnReach(client: Quorate, rule: Required<RoleRule>): Promise<s
 
 const remove = defineCommand({
   name: "role rm",
-  summary: "Delete a role: its users lose the rights that it gave",
+  summary: "Delete a role; its users lose the permissions that it granted",
   positionals: { name },
   examples: [["quorate role rm staff", "Its users keep their other roles"]],
   async run(argv, context) {
@@ -73,7 +73,7 @@ const remove = defineCommand({
 
 const list = defineCommand({
   name: "role ls",
-  summary: "Show all roles, and what they allow and deny",
+  summary: "List all roles and their rules",
   examples: [["quorate role ls", "A line for each rule"]],
   async run(_, context) {
     const roles = await withClient(context, single, (client) => client.auth.listRoles());
@@ -90,9 +90,7 @@ const list = defineCommand({
 /** `quorate role …`: what users may do. */
 export const role: CommandGroup = {
   name: "role",
-  summary: "Show and change what roles allow and deny",
+  summary: "Manage roles and their permissions",
   commands: [set, remove, list],
-  examples: [
-    ["quorate role set orders --allow read,write:/orders/", "Rights to a key and everything below it"],
-  ],
+  examples: [["quorate role set orders --allow read,write:/orders/", "Permissions on a subtree"]],
 };

@@ -11,19 +11,17 @@ const TTL_MS_MAX = 10 * 365 * 24 * 60 * 60 * 1_000;
 
 const create = defineCommand({
   name: "token create",
-  summary: "Make a token for a user, and print it; it cannot be shown again",
-  positionals: { user: { describe: "The user that the token stands for", required: true } },
+  summary: "Create a token for a user and print it; it cannot be shown again",
+  positionals: { user: { describe: "The user that the token authenticates", required: true } },
   options: {
     ttl: {
       type: "string",
       value: "TIME",
-      describe: "How long it is valid, for example 12h or 90d; by default for ever",
+      describe: "How long it is valid, for example 12h or 90d; by default it never expires",
     },
-    note: { type: "string", value: "TEXT", describe: "What it is for" },
+    note: { type: "string", value: "TEXT", describe: "A description of the token's purpose" },
   },
-  examples: [
-    ["quorate token create shop --ttl 90d --note 'the shop in Oslo'", "The token, and nothing else"],
-  ],
+  examples: [["quorate token create shop --ttl 90d --note 'the shop in Oslo'", "Print only the token"]],
   async run(argv, context) {
     const ttlMs = argv.ttl === undefined ? undefined : parseDurationMs("ttl", argv.ttl, TTL_MS_MAX);
     const token = await withClient(context, single, (client) =>
@@ -35,7 +33,7 @@ const create = defineCommand({
 
 const remove = defineCommand({
   name: "token rm",
-  summary: "Revoke a token: sessions and watches that began with it end",
+  summary: "Revoke a token, and close the sessions and watches that use it",
   positionals: { id: { describe: "Its id, as `token ls` shows it", required: true } },
   examples: [["quorate token rm 5a3f0c9b21d4", "It is invalid within a second"]],
   async run(argv, context) {
@@ -52,7 +50,7 @@ const remove = defineCommand({
 const list = defineCommand({
   name: "token ls",
   summary: "List tokens: id, user, note and expiry, never the secret",
-  examples: [["quorate token ls", "Whose they are, what for, and until when"]],
+  examples: [["quorate token ls", "Show each token's user, note and expiry"]],
   async run(_, context) {
     const tokens = await withClient(context, single, (client) => client.auth.listTokens());
     const columns = ["ID", "USER", "EXPIRES", "NOTE"].map((heading) => ({ heading, align: "left" }) as const);
@@ -69,7 +67,9 @@ const list = defineCommand({
 /** `quorate token …`: the tokens that authenticate users. */
 export const token: CommandGroup = {
   name: "token",
-  summary: "Make, show and take back tokens",
+  summary: "Create, list and revoke tokens",
   commands: [create, remove, list],
-  examples: [["quorate token create shop --ttl 90d", "What the shop's servers have as QUORATE_TOKEN"]],
+  examples: [
+    ["quorate token create shop --ttl 90d", "A token for the shop's servers to use as QUORATE_TOKEN"],
+  ],
 };

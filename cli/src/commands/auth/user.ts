@@ -11,7 +11,7 @@ const name = { describe: 'Letters, digits, "_", "." and "-"', required: true } a
 
 const set = defineCommand({
   name: "user set",
-  summary: "Add a user, or give one other roles",
+  summary: "Add a user, or replace a user's roles",
   positionals: { name },
   options: {
     role: {
@@ -23,13 +23,13 @@ const set = defineCommand({
     requestsPerSecond: {
       type: "string",
       value: "N",
-      describe: "Requests a second that each node accepts from this user; by default the node's own limit",
+      describe: "Requests per second that each node accepts from this user; by default the node's own limit",
     },
   },
   examples: [
     [
       "quorate user set shop --role orders --requests-per-second 200",
-      "Its rights are those of the role, and it cannot keep others waiting",
+      "A user with one role and a rate limit",
     ],
   ],
   async run(argv, context) {
@@ -43,11 +43,11 @@ const set = defineCommand({
     // Who names only one of the two seldom means to take the other away.
     if (before !== undefined && roles.length === 0 && before.roles.length > 0) {
       const back = before.roles.map((role) => `--role ${role}`).join(" ");
-      context.terminal.error(`note: ${argv.name} has no role any more; to keep them, add ${back}`);
+      context.terminal.error(`note: ${argv.name} no longer has any roles; to keep them, add ${back}`);
     }
     if (requestsPerSecondMax === undefined && before?.requestsPerSecondMax !== undefined) {
       const back = `--requests-per-second ${before.requestsPerSecondMax}`;
-      context.terminal.error(`note: ${argv.name} has no rate of its own any more; to keep it, add ${back}`);
+      context.terminal.error(`note: ${argv.name} no longer has a rate limit; to keep it, add ${back}`);
     }
     context.output.document({ name: argv.name, roles, requestsPerSecondMax }, () => "");
   },
@@ -55,19 +55,20 @@ const set = defineCommand({
 
 const passwd = defineCommand({
   name: "user passwd",
-  summary: "Give a user a password for `quorate login`",
+  summary: "Set a user's password for `quorate login`",
   details:
-    "Sessions begun with the previous password end within a second. Users who are not administrators can change only their own password, and must give the present one.",
+    "Sessions that use the previous password are closed within a second. Users who are not administrators can change only their own password, and must give the current one.",
   positionals: { name },
   options: {
     passwordFile,
     currentPasswordFile: {
       ...passwordFile,
-      describe: "File with your present password, if you are no administrator; by default it is prompted for",
+      describe:
+        "File with your current password, if you are not an administrator; by default it is prompted for",
     },
-    remove: { type: "boolean", describe: "Remove the password: only tokens and certificates are left" },
+    remove: { type: "boolean", describe: "Remove the password, leaving only tokens and certificates" },
   },
-  examples: [["quorate user passwd anna", "Asks for it"]],
+  examples: [["quorate user passwd anna", "Prompts for the password"]],
   async run(argv, context) {
     const password = await withClient(context, single, async (client) => {
       const { user, administrator } = await client.auth.whoAmI();
@@ -87,7 +88,7 @@ const passwd = defineCommand({
 
 const remove = defineCommand({
   name: "user rm",
-  summary: "Delete a user and its tokens; its sessions and watches end",
+  summary: "Delete a user and the user's tokens, and close the user's sessions and watches",
   positionals: { name },
   examples: [["quorate user rm anna", "Its tokens are invalid now"]],
   async run(argv, context) {
@@ -124,7 +125,7 @@ const list = defineCommand({
 /** `quorate user …`: the users that the cluster knows. */
 export const user: CommandGroup = {
   name: "user",
-  summary: "Show and change users and their roles",
+  summary: "Manage users and their roles",
   commands: [set, passwd, remove, list],
-  examples: [["quorate user set shop --role orders", "Its rights are those of the role orders"]],
+  examples: [["quorate user set shop --role orders", "A user with the permissions of the role orders"]],
 };

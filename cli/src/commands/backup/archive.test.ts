@@ -34,7 +34,7 @@ it("is read as it was written, whatever ends a line elsewhere, and however long 
       const readAll = async (): Promise<void> => {
         for await (const _ of keys);
       };
-      await expect(readAll()).rejects.toThrow(/is no whole backup/);
+      await expect(readAll()).rejects.toThrow(/is not a valid backup/);
     }
   } finally {
     rmSync(directory, { recursive: true });
@@ -43,5 +43,5 @@ it("is read as it was written, whatever ends a line elsewhere, and however long 
 
 it("is told from an export", async () => {
   const terminal = memoryTerminal({}, '{"key":"/a","value":"1"}\n');
-  await expect(openBackup("-", terminal)).rejects.toThrow("is for `quorate import`");
+  await expect(openBackup("-", terminal)).rejects.toThrow("use `quorate import` for");
 });

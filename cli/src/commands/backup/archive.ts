@@ -65,7 +65,7 @@ export interface SavedKey extends ExportedKey {
  */
 export async function openBackup(file: string, terminal: Terminal): Promise<OpenBackup> {
   const broken = (why: string, cause?: unknown): CommandFailure =>
-    new CommandFailure(exitCode.failed, `${file} is no whole backup: ${why}`, { cause });
+    new CommandFailure(exitCode.failed, `${file} is not a valid backup: ${why}`, { cause });
   const unpacked = createGunzip();
   const source = file === "-" ? Readable.from(terminal.input()) : createReadStream(file);
   source.on("error", (error: Error) => unpacked.destroy(error));
@@ -74,7 +74,7 @@ export async function openBackup(file: string, terminal: Terminal): Promise<Open
       // What zlib says of anything that is not in gzip.
       const isOther = error.message === "incorrect header check";
       const why =
-        "it does not begin like one; what `quorate export` printed is for `quorate import`, and a running etcd is copied by `quorate import etcd`";
+        "unrecognised header; use `quorate import` for the output of `quorate export`, and `quorate import etcd` to copy a running etcd";
       reject(broken(isOther ? why : error.message, error));
     });
   });
@@ -86,7 +86,7 @@ export async function openBackup(file: string, terminal: Terminal): Promise<Open
   };
   const first = (await next()) ?? "";
   const head = parseBackupHeader(first);
-  if (head === undefined) throw broken("it does not begin like one, or is of a newer version");
+  if (head === undefined) throw broken("unrecognised header, or made by a newer version");
   const begin = [first];
   let line = await next();
   for (; line?.startsWith('{"auth":') === true; line = await next()) begin.push(line);
@@ -127,14 +127,14 @@ async function* keysOf(
     if (trailer !== undefined) {
       if (!checksum.matches(trailer, keys)) throw broken("its checksum is wrong");
       // Reads to the last byte: truncation there shows only now.
-      for await (const _ of lines) throw broken("something follows its end");
+      for await (const _ of lines) throw broken("it has data after its end");
       return;
     }
     checksum.add(`${line}\n`);
     yield keyOf(line, begin.length + keys + 1, broken);
     keys += 1;
   }
-  throw broken("its end is missing");
+  throw broken("it is truncated");
 }
 
 function keyOf(line: string, number: number, broken: (why: string) => CommandFailure): SavedKey {

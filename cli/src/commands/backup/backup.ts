@@ -7,11 +7,11 @@ import { backupVerify } from "./verify.js";
 /** `quorate backup …`: everything a cluster holds, in one file. */
 export const backup: CommandGroup = {
   name: "backup",
-  summary: "Save everything that a cluster holds, and bring it back",
+  summary: "Back up and restore a cluster",
   commands: [backupCreate, backupVerify, backupRestore, backupExport],
   examples: [
-    ["quorate backup create nightly.quorate", "While the cluster works on"],
-    ["quorate backup verify nightly.quorate", "Whether it is whole"],
+    ["quorate backup create nightly.quorate", "Back up a running cluster"],
+    ["quorate backup verify nightly.quorate", "Check the file's integrity"],
     ["quorate backup restore nightly.quorate --endpoints new:7400", "Into a new cluster"],
   ],
 };

@@ -22,17 +22,17 @@ import { usersIn, withUsers } from "./users.js";
 /** `quorate backup create FILE`: saves every key as of one revision, and who may do what. */
 export const backupCreate = defineCommand({
   name: "backup create",
-  summary: "Save every key, as of one revision, with users, roles and tokens",
+  summary: "Back up all keys at one revision, with users, roles and tokens",
   details:
-    "The cluster keeps working meanwhile. The file is compressed, ends in a checksum, and gets its name when it is complete. It contains quotas, and leases with their remaining time, but not sessions, members or settings of nodes. If an administrator makes it, it includes users, roles, and hashes of passwords and tokens: keep it secret. Other users who may read all keys get a backup without these, and it says so.",
-  positionals: { file: { describe: "The file to make; - for stdout", required: true, completes: "file" } },
+    "The cluster keeps serving during the backup. The file is compressed, has a checksum, and appears under its name only when it is complete. It contains quotas, and leases with their remaining time, but not sessions, members or settings of nodes. If an administrator makes it, it includes users, roles, and hashes of passwords and tokens: keep it secret. Other users who may read all keys get a backup without these, and a warning.",
+  positionals: { file: { describe: "The file to create; - for stdout", required: true, completes: "file" } },
   options: {
     withoutUsers: { type: "boolean", describe: "Leave out users, roles, passwords and tokens" },
     revision: {
       type: "string",
       value: "REVISION",
       describe:
-        "As of this revision, while history has it: from before a mistake, for example. Users and the like are current",
+        "Back up this past revision, for example from before a mistake; users, roles and tokens are always current",
     },
   },
   examples: [
@@ -76,7 +76,7 @@ async function save(
     return await saveAll(client, file, { ...as, revision, usersAsOf }, whole(first, walk), context);
   } catch (error) {
     if (!hasCode(error, "COMPACTED")) throw error;
-    const message = `the cluster forgot revision ${revision} before all of it was saved: it keeps it for an hour, for a minute after each page, and while there is room. Begin again, and write to where it goes faster; if the cluster is short of room, raise --space-bytes-max of its nodes, or give them more memory`;
+    const message = `revision ${revision} was compacted before the backup finished. The cluster keeps it for up to an hour, for a minute after each page, and only while there is enough space. Retry with a faster destination; if the cluster is short of space, raise --space-bytes-max on its nodes, or give them more memory`;
     throw new CommandFailure(exitCode.failed, message, { cause: error });
   }
 }

@@ -7,9 +7,9 @@ import { openBackup } from "./archive.js";
 /** `quorate backup export FILE PATH`: a subtree as a backup has it, without a cluster to restore it into. */
 export const backupExport = defineCommand({
   name: "backup export",
-  summary: "Print a key and everything below it, as a backup has them",
+  summary: "Print a subtree from a backup",
   details:
-    "For `quorate import`, as `quorate export` prints them. Needs no cluster. Exits with 1 when there is no such key, or when the backup is cut off or damaged: then do not use what it printed.",
+    "The output has the format of `quorate export`, for `quorate import`. Needs no cluster. Exits with 1 if there is no such key, or if the backup is truncated or corrupt; do not use the output then.",
   local: "prints",
   formats: ["jsonl", "json", "yaml"],
   positionals: {
@@ -17,7 +17,10 @@ export const backupExport = defineCommand({
     path: { describe: "The root of the subtree; all keys by default, also those without a leading /" },
   },
   examples: [
-    ["quorate backup export nightly.quorate /app > app.jsonl", "What a subtree was when the backup was made"],
+    [
+      "quorate backup export nightly.quorate /app > app.jsonl",
+      "Print a subtree as it was at the time of the backup",
+    ],
   ],
   async run({ file, path }, { terminal, output }) {
     const { keys } = await openBackup(file, terminal);

@@ -21,12 +21,12 @@ import { beginUsers, restoresUsers, usersIn, withUsers } from "./users.js";
 /** `quorate backup restore FILE`: writes a backup into a new cluster. */
 export const backupRestore = defineCommand({
   name: "backup restore",
-  summary: "Write a backup into a new cluster",
+  summary: "Restore a backup into a new cluster",
   details:
-    "The cluster must hold no keys, except with --force: then the backup's keys overwrite those of the same name, and others stay. The file is checked before anything is written. Users, roles, passwords and tokens come first and replace those of the cluster, with authentication on if it was on then: those revoked or changed since are valid again, and everybody has to `quorate login` again. Where authentication is on, only an administrator can restore. Leases return with their ids, keys and remaining time; sessions and their keys do not. Keep clients away until the restore has ended. The cluster gets a new history, and higher fencing tokens than ever before. If the restore fails half-way, start again with --force, as an administrator from the backup.",
+    "The cluster must have no keys. With --force, the backup's keys overwrite those of the same name, and other keys are kept. The file is checked before anything is written. Users, roles, passwords and tokens are restored first and replace those of the cluster, and authentication is enabled if it was in the backup: credentials that were revoked or changed since are valid again, and every user must run `quorate login` again. If authentication is on, only an administrator can restore. Leases are restored with their IDs, keys and remaining TTL; sessions and their keys are not. Keep clients away until the restore has finished. The cluster gets a new history ID, and fencing tokens higher than all earlier ones. If the restore fails partway, run it again with --force, as an administrator from the backup.",
   positionals: { file: { describe: "The backup", required: true, completes: "file" } },
   options: {
-    force: { type: "boolean", describe: "Also into a cluster that holds keys, or has other users" },
+    force: { type: "boolean", describe: "Restore even if the cluster has keys or other users" },
     withoutUsers: {
       type: "boolean",
       describe:
@@ -42,7 +42,7 @@ export const backupRestore = defineCommand({
       value: "REVISIONS",
       default: "1000000000",
       describe:
-        "How far above the backup's revision to continue: more than were made since; 0 to keep the revisions",
+        "How far above the backup's revision to continue; must exceed the number of revisions since the backup. 0 keeps the revisions",
     },
   },
   examples: [
@@ -53,7 +53,7 @@ export const backupRestore = defineCommand({
     if (file === "-") {
       throw new CommandFailure(
         exitCode.usage,
-        "backup restore: give a file: it is read twice, to be checked first",
+        "backup restore: a file is required, because it is read once to check it and again to restore it",
       );
     }
     await checkBackup(file, context.terminal);
@@ -62,7 +62,7 @@ export const backupRestore = defineCommand({
       if (!force && !(await allKeys(client, context.terminal)).isEmpty) {
         throw new CommandFailure(
           exitCode.failed,
-          "the cluster holds keys already; --force writes those of the backup over them",
+          "the cluster already has keys; use --force to overwrite them with those of the backup",
         );
       }
       const hasUsers = await restoresUsers(client, backup, { withoutUsers, force });
@@ -81,7 +81,9 @@ export const backupRestore = defineCommand({
     context.output.document({ file, ...restored, users: restoredUsers }, () => {
       const others = leftOut === 0 ? "" : `, without ${count(leftOut, "key")} that lived on a lease`;
       const on =
-        users?.token === undefined ? "" : "authentication is on, as it was: call as one of its users\n";
+        users?.token === undefined
+          ? ""
+          : "authentication is on, as in the backup: use the credentials of one of its users\n";
       const who = restoredUsers === null ? "" : withUsers(restoredUsers);
       return `restored ${count(keys, "key")}${who} as of revision ${revision}${others}\n${on}`;
     });
@@ -92,7 +94,7 @@ async function raiseRevision(client: Quorate, revision: number, terminal: Termin
   if (await hasFeature(client, "raisedRevisions")) await client.raiseRevision(revision);
   else {
     terminal.error(
-      "quorate: this cluster is of an older version, whose revisions and fencing tokens begin anew: restart the clients of the old cluster, and clear what remembers either",
+      "quorate: this cluster runs an older version, whose revisions and fencing tokens start again from the beginning: restart the old cluster's clients, and clear any stored revisions and tokens",
     );
   }
 }
@@ -162,6 +164,6 @@ async function restorableLeases(
   terminal: Terminal,
 ): Promise<readonly SavedLease[]> {
   if (leases.length === 0 || (await hasFeature(client, "restoredLeases"))) return leases;
-  terminal.error("quorate: this cluster is of an older version, which cannot restore leases");
+  terminal.error("quorate: this cluster runs an older version, which cannot restore leases");
   return [];
 }

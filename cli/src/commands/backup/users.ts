@@ -40,20 +40,20 @@ export async function restoresUsers(
     if (head.auth?.enabled !== true) return false;
     throw new CommandFailure(
       exitCode.failed,
-      "this backup is of a cluster with authentication, which this cluster is too old for: everybody could read it here",
+      "this backup is from a cluster with authentication, which this cluster is too old to support: anyone could read the data here",
     );
   }
   if (withoutUsers || authRecords.length === 0) {
     if (head.auth?.enabled !== true || (await client.auth.whoAmI()).enabled) return false;
     throw new CommandFailure(
       exitCode.failed,
-      "this backup is of a cluster with authentication, and without its users everybody could read it here: run `quorate auth enable` first",
+      "this backup is from a cluster with authentication, and without its users anyone could read the data here: run `quorate auth enable` first",
     );
   }
   if (force || (await client.auth.listUsers()).length === 0) return true;
   throw new CommandFailure(
     exitCode.failed,
-    "the cluster has users already; --without-users leaves them as they are, --force has those of the backup take their place",
+    "the cluster already has users; --without-users keeps them, and --force replaces them with those of the backup",
   );
 }
 

@@ -6,9 +6,9 @@ import { usersIn, withUsers } from "./users.js";
 /** `quorate backup verify FILE`: whether a backup is complete and undamaged. */
 export const backupVerify = defineCommand({
   name: "backup verify",
-  summary: "Check that a backup is whole, and say what is in it",
+  summary: "Check the integrity of a backup, and summarize its contents",
   details:
-    "Makes the same checks of the file as `backup restore`. Exits with 1 when it is cut off or damaged, or cannot be restored.",
+    "Runs the same checks as `backup restore`. Exits with 1 if the file is truncated or corrupt, or cannot be restored.",
   local: "prints",
   positionals: { file: { describe: "The backup; - for stdin", required: true, completes: "file" } },
   examples: [["quorate backup verify nightly.quorate", "Its date, and the number of keys and users"]],

@@ -8,13 +8,13 @@ import { certShow } from "./show.js";
 /** `quorate cert …`: certificates for a cluster that uses TLS. */
 export const cert: CommandGroup = {
   name: "cert",
-  summary: "Make certificates for a cluster and its clients",
+  summary: "Create TLS certificates for a cluster and its clients",
   commands: [certInit, certNode, certClient, certRevoke, certShow],
   examples: [
-    ["quorate cert init", "The authorities, once for a cluster"],
+    ["quorate cert init", "Create the CAs, once for each cluster"],
     ["quorate cert node n1 --host n1.example.com", "For each node, with the flags to start it with"],
-    ["quorate cert client ann", "For each person or program"],
-    ["quorate cert revoke ann", "So that nobody gets in with hers any more"],
-    ["quorate cert show certs/n1.crt", "Whose it is, and until when"],
+    ["quorate cert client ann", "For each person or application"],
+    ["quorate cert revoke ann", "Revoke a client's certificate"],
+    ["quorate cert show certs/n1.crt", "Show a certificate's subject and expiry"],
   ],
 };

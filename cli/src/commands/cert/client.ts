@@ -14,10 +14,10 @@ import {
 /** `quorate cert client NAME`: the certificate of a person or program that connects. */
 export const certClient = defineCommand({
   name: "cert client",
-  summary: "Make the certificate of a client",
-  details: "Prints the options to connect with; `quorate context set` keeps them.",
+  summary: "Create a client certificate",
+  details: "Prints the options to connect with; `quorate context set` saves them.",
   local: "prints",
-  positionals: { name: { describe: "A person or a program", required: true } },
+  positionals: { name: { describe: "The name of a person or application", required: true } },
   options: {
     ...certificateOptions,
     days: { type: "string", value: "N", default: "365", describe: "Days until it expires" },

@@ -20,7 +20,7 @@ export const certificateOptions = {
     value: "FOLDER",
     default: "certs",
     completes: "file",
-    describe: "Folder of certificates and keys",
+    describe: "Directory for certificates and keys",
   },
   force: { type: "boolean", describe: "Replace an existing one" },
 } as const satisfies Options;
@@ -54,11 +54,11 @@ export function writeIssued(
   if (!made.ca && owner !== undefined && owner !== made.subject) {
     throw new CommandFailure(
       exitCode.usage,
-      `${paths.cert} is the certificate of ${owner.replace(/^CN=/, "")}: take another name`,
+      `${paths.cert} is the certificate of ${owner.replace(/^CN=/, "")}: choose another name`,
     );
   }
   if (!force && (existsSync(paths.cert) || existsSync(paths.key))) {
-    const message = `${paths.cert} or its key is there already; --force makes another one`;
+    const message = `${paths.cert} or its key already exists; --force replaces it`;
     throw new CommandFailure(exitCode.usage, message);
   }
   try {
@@ -90,7 +90,7 @@ export function readAuthority(dir: string, name: string): Issued {
   }
   // No word of `cert init` here: a new authority would shut out everybody that this one has signed for.
   if (!existsSync(paths.key)) {
-    const message = `there is no ${paths.key}: run this where the authority's key is kept`;
+    const message = `there is no ${paths.key}: run this where the CA's key is kept`;
     throw new CommandFailure(exitCode.usage, message);
   }
   const certificate = readCertificate(paths.cert);
@@ -100,7 +100,7 @@ export function readAuthority(dir: string, name: string): Issued {
     throw new CommandFailure(exitCode.usage, `${paths.key} is not the key of ${paths.cert}`);
   }
   if (key.asymmetricKeyDetails?.namedCurve !== "prime256v1") {
-    const message = `${paths.key} is no ECDSA key on P-256, as \`quorate cert init\` makes: sign with the program that made it`;
+    const message = `${paths.key} is not an ECDSA P-256 key like those from \`quorate cert init\`: sign with the program that created it`;
     throw new CommandFailure(exitCode.usage, message);
   }
   return { cert: certificate.toString(), key: key.export({ type: "pkcs8", format: "pem" }).toString() };

@@ -7,15 +7,15 @@ import { revocationListPath, revoke } from "./revocation-list.js";
 /** `quorate cert init`: the authorities that sign the certificates of a cluster. */
 export const certInit = defineCommand({
   name: "cert init",
-  summary: "Make the two CAs that sign a cluster's certificates",
+  summary: "Create the two CAs that sign a cluster's certificates",
   details:
-    "`ca` signs what servers and clients present to each other, `peer-ca` what nodes present to each other. Keep ca.key and peer-ca.key away from nodes and clients: with them, anybody can make certificates. The revocation lists ca.crl and peer-ca.crl are empty at first.",
+    "`ca` signs the certificates for client connections, and `peer-ca` those for connections between nodes. Keep ca.key and peer-ca.key away from nodes and clients, because anyone who has them can issue certificates. The revocation lists ca.crl and peer-ca.crl start empty.",
   local: "prints",
   options: {
     ...certificateOptions,
     days: { type: "string", value: "N", default: "3650", describe: "Days until they expire" },
   },
-  examples: [["quorate cert init", "Into the folder certs"]],
+  examples: [["quorate cert init", "Into the directory certs"]],
   async run({ dir, force, days }, context) {
     const validDays = readDays(days);
     const made: string[] = [];

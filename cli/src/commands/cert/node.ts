@@ -19,9 +19,9 @@ import { revocationListPath } from "./revocation-list.js";
 /** `quorate cert node NAME`: the certificates of a node. */
 export const certNode = defineCommand({
   name: "cert node",
-  summary: "Make the certificates of a node",
+  summary: "Create the certificates of a node",
   details:
-    "One for its clients and one for the other nodes. Prints the flags to start it with. Nodes read changed files again without a restart.",
+    "Creates one for client connections and one for peer connections, and prints the flags to start the node with. Nodes reload changed files without a restart.",
   local: "prints",
   positionals: { name: { describe: "The node's name", required: true } },
   options: {
@@ -38,14 +38,14 @@ export const certNode = defineCommand({
       type: "string",
       value: "FOLDER",
       completes: "file",
-      describe: "Copy there exactly what the node's machine needs, under the same names for every node",
+      describe: "Copy the files that the node needs to this directory, under the same names for every node",
     },
   },
   examples: [
     ["quorate cert node n1 --host n1.example.com --host 10.0.0.7", "By its name and its address"],
     [
       "quorate cert node n2 --machine machines/n2",
-      "With a folder to copy to its machine, or to give to its container",
+      "With a directory to copy to its machine or mount in its container",
     ],
   ],
   async run({ name, dir, force, days, host = hostsOf(join(dir, `${name}.crt`)), machine }, context) {

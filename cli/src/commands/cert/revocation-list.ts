@@ -41,7 +41,7 @@ export async function revoke(
     // The library reads such a list as empty, so its entries would be lost.
     throw new CommandFailure(
       exitCode.usage,
-      `${path} was not made by this command: it says no date of the next`,
+      `${path} was not made by this command: it has no nextUpdate date`,
     );
   }
   const before = list?.entries ?? [];

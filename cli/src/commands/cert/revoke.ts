@@ -12,7 +12,7 @@ export const certRevoke = defineCommand({
   name: "cert revoke",
   summary: "Revoke the certificates of a node or client",
   details:
-    "Adds those that the folder has for that name to the lists ca.crl and peer-ca.crl. Copy these to every node (--client-tls-crl, --peer-tls-crl): it refuses the certificates, and ends their connections, at once. For a node that stays, keep a copy of the old certificate, make a new one with `cert node --force`, and revoke the copy.",
+    "Adds the certificates of that name to the lists ca.crl and peer-ca.crl. Copy the lists to every node (--client-tls-crl, --peer-tls-crl), which then rejects the certificates and closes their connections immediately. To rotate the certificate of a node that stays in the cluster, keep a copy of the old certificate, create a new one with `cert node --force`, and revoke the copy.",
   local: "prints",
   positionals: {
     name: {
@@ -30,7 +30,7 @@ export const certRevoke = defineCommand({
     if (ofAuthority !== undefined) {
       throw new CommandFailure(
         exitCode.usage,
-        `${ofAuthority.file} is that of an authority: revoked, it would shut out everybody whose certificate it signed. To replace an authority, see docs/security.md`,
+        `${ofAuthority.file} is a CA certificate: revoking it would lock out every node and client that it signed for. To replace a CA, see docs/security.md`,
       );
     }
     for (const authority of Object.values(authorities)) {
@@ -50,7 +50,7 @@ export const certRevoke = defineCommand({
     if (revoked.length < found.length) {
       throw new CommandFailure(
         exitCode.usage,
-        `${name}: no authority in ${dir} signed it, so none there can revoke it; --dir names another folder`,
+        `${name}: no CA in ${dir} signed it, so it cannot be revoked there; use --dir to choose another directory`,
       );
     }
     context.output.document({ name, revoked }, () =>

@@ -7,17 +7,17 @@ import type { Member, Quorate } from "@quorate/sdk";
 export const features: readonly { readonly level: number; readonly feature: string }[] = [
   {
     level: 2,
-    feature: "quotas, the same limits on all nodes, and leases that end however often leaders change",
+    feature: "quotas, the same limits on all nodes, and leases that expire despite leader changes",
   },
   { level: 3, feature: "`member update`, which changes a member's address" },
-  { level: 4, feature: "ids of histories, by which clients know a cluster that lost its data" },
-  { level: 5, feature: "shared locks, and puts that are refused before disks are full" },
+  { level: 4, feature: "history IDs, by which clients detect a cluster that lost its data" },
+  { level: 5, feature: "shared locks, and puts that are rejected before disks are full" },
   { level: 6, feature: "users, roles and tokens" },
   { level: 7, feature: "`backup restore` from revisions above those of the backup" },
-  { level: 8, feature: "the name of who changed a key with each version, and `auth regain`" },
+  { level: 8, feature: "the author of each version of a key, and `auth regain`" },
   { level: 9, feature: "`--zone`, `--leader-priority` and `--promotion` of the server" },
-  { level: 10, feature: "secrets of sessions, without which nobody goes on with one" },
-  { level: 11, feature: "rights to a part of a directory, as clients of etcd ask for it" },
+  { level: 10, feature: "session secrets, which protect a session from other clients" },
+  { level: 11, feature: "permissions on part of a directory, for etcd clients" },
   { level: 12, feature: "values over 1 MiB, and taking messages from a queue whose quota is used up" },
   {
     level: 13,

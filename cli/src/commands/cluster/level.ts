@@ -7,9 +7,9 @@ import { type FeatureLevel, featureLevelOf } from "./feature-level.js";
 /** `quorate cluster level`: which features all members support, and who holds back the others. */
 export const clusterLevel = defineCommand({
   name: "cluster level",
-  summary: "Show the level of features that all members understand, and what keeps it down",
+  summary: "Show the feature level that all members support, and which members limit it",
   details:
-    "While members run different versions, the cluster works as the oldest does. Once the level has risen and the log uses it, an older version can no longer run: downgrade before that.",
+    "While members run different versions, the cluster uses only the features of the oldest. Once the level has risen and the log uses it, an older version can no longer run: downgrade before that.",
   examples: [
     [
       "quorate cluster level --output json",

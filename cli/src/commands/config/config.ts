@@ -12,7 +12,7 @@ import { configWatch } from "./watch.js";
 /** `quorate config …`: sets of documents that programs read with the SDK's `config`. */
 export const config: CommandGroup = {
   name: "config",
-  summary: "Read and publish documents that belong together",
+  summary: "Read and publish configurations: sets of documents that change atomically",
   commands: [
     configGet,
     configSet,
@@ -25,10 +25,10 @@ export const config: CommandGroup = {
     configRollback,
   ],
   examples: [
-    ["quorate config get /config/shop", "All documents, as they are at one revision"],
+    ["quorate config get /config/shop", "Print all documents at one revision"],
     ["quorate config set /config/shop limits '{requests: 100}'", "One document"],
-    ["quorate config publish /config/shop shop.yaml", "Several at once: nobody sees half of them"],
-    ["quorate config versions /config/shop", "Who published what, and when"],
-    ["quorate config rollback /config/shop 42", "As it was at revision 42"],
+    ["quorate config publish /config/shop shop.yaml", "Publish several documents atomically"],
+    ["quorate config versions /config/shop", "Show the version history"],
+    ["quorate config rollback /config/shop 42", "Roll back to revision 42"],
   ],
 };

@@ -9,11 +9,11 @@ import { openConfig } from "./documents.js";
 export const configDiff = defineCommand({
   name: "config diff",
   summary: "Show which values of a configuration changed",
-  details: "Without revisions: by the last publication. `config versions` lists those that are kept.",
+  details: "Without revisions, shows the latest change. `config versions` lists the available revisions.",
   positionals: {
     path: { describe: "The configuration, an absolute path", required: true, completes: "key" },
     from: { describe: "The revision of the earlier state" },
-    to: { describe: "The revision of the later one; the present state by default" },
+    to: { describe: "The revision of the later state; the current one by default" },
   },
   paged: true,
   examples: [["quorate config diff /config/shop 42 51", "Between two revisions"]],

@@ -94,21 +94,21 @@ export async function parseDocument(
       Scalar(place, { value, source, type }) {
         // YAML takes the whole line for one text.
         if (type === "PLAIN" && /^(?:[\w.-]+:|-)\u00a0/.test(source ?? "")) {
-          const message = `${what}: "${source}" would become a text${slipsIn("\u00a0")}, or put it in quotes`;
+          const message = `${what}: "${source}" would be read as a string${slipsIn("\u00a0")}, or put it in quotes`;
           throw new CommandFailure(exitCode.usage, message);
         }
         const isNumber = typeof value === "number" || typeof value === "bigint";
         if (!byProgram && isNumber && source !== undefined && losesDigits.test(source)) {
           warn(
-            `quorate: ${what}: ${source} is read as the number ${value}: write it in quotes if it is a text`,
+            `quorate: ${what}: ${source} is read as the number ${value}: write it in quotes if it is a string`,
           );
         } else if (place !== "key" && type === "PLAIN" && nonFinite.test(source ?? "")) {
-          warn(`quorate: ${what}: ${source} is read as a text, because JSON has no such number`);
+          warn(`quorate: ${what}: ${source} is read as a string, because JSON has no such number`);
         }
       },
     });
     if (document.contents === null)
-      throw new CommandFailure(exitCode.usage, `${what} is empty; a document that is nothing is null`);
+      throw new CommandFailure(exitCode.usage, `${what} is empty; write null for a document without content`);
     return jsonOf(document.toJS(), what, "");
   } catch (error) {
     if (error instanceof CommandFailure) throw error;
@@ -134,11 +134,11 @@ function jsonOf(value: unknown, what: string, place: string): unknown {
   if (value === null || typeof value === "string" || typeof value === "boolean") return value;
   if (typeof value === "bigint") {
     if (Number.isSafeInteger(Number(value))) return Number(value);
-    throw refused(`is ${value}, which programs would read as another number: write it as text, in quotes`);
+    throw refused(`is ${value}, which is too large to be read exactly: write it as a string, in quotes`);
   }
   if (typeof value === "number") {
     if (Number.isFinite(value)) return value;
-    throw refused(`is ${value}, which JSON does not have`);
+    throw refused(`is ${value}, which JSON cannot represent`);
   }
   if (Array.isArray(value)) return value.map((each, at) => jsonOf(each, what, `${place}[${at}]`));
   if (typeof value === "object" && Object.getPrototypeOf(value) === Object.prototype) {
@@ -147,5 +147,5 @@ function jsonOf(value: unknown, what: string, place: string): unknown {
       Object.entries(value).map(([name, each]) => [name, jsonOf(each, what, below(name))]),
     );
   }
-  throw refused("is of a kind that JSON does not have");
+  throw refused("has a type that JSON cannot represent");
 }

@@ -12,7 +12,9 @@ export const configGet = defineCommand({
     path: { describe: "The configuration, an absolute path", required: true, completes: "key" },
     name: { describe: "Only this document" },
   },
-  examples: [["quorate config get /config/shop --output yaml > shop.yaml", "To change and publish again"]],
+  examples: [
+    ["quorate config get /config/shop --output yaml > shop.yaml", "Save to a file, to edit and publish"],
+  ],
   async run({ path, name }, context) {
     const { documents } = await withClient(context, { session: "none" }, async (client) =>
       presentStateOf(await openConfig(client, path), path),

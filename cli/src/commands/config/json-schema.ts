@@ -14,7 +14,7 @@ export const schemaOptions = {
     type: "string",
     value: "FILE",
     completes: "file",
-    describe: "JSON Schema, in JSON or YAML, of an object of the documents by name",
+    describe: "JSON Schema, in JSON or YAML, for an object that maps names to documents",
   },
 } as const satisfies Options;
 
@@ -41,7 +41,7 @@ export async function schemaIn(file: string, what: string, terminal: Terminal): 
   if (typeof schema === "object" && schema !== null) return Object.fromEntries(Object.entries(schema));
   throw new CommandFailure(
     exitCode.usage,
-    `${what}: ${file} is no JSON Schema: it is no object${slipsIn(text)}`,
+    `${what}: ${file} is not a JSON Schema: it is not an object${slipsIn(text)}`,
   );
 }
 
@@ -54,7 +54,7 @@ export async function checkOf(schema: JsonSchema, what: string): Promise<SchemaV
     return await compileSchema(schema);
   } catch (cause) {
     const reason = cause instanceof Error ? cause.message : String(cause);
-    throw new CommandFailure(exitCode.usage, `${what} is no JSON Schema: ${reason}`, { cause });
+    throw new CommandFailure(exitCode.usage, `${what} is not a valid JSON Schema: ${reason}`, { cause });
   }
 }
 
@@ -66,5 +66,5 @@ export function mustBeRight(
 ): void {
   const problems = check(documents).map(formatIssue);
   if (problems.length === 0) return;
-  throw new CommandFailure(exitCode.failed, `${path} is not as the schema says: ${problems.join("; ")}`);
+  throw new CommandFailure(exitCode.failed, `${path} does not match the schema: ${problems.join("; ")}`);
 }

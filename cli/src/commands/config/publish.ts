@@ -13,7 +13,7 @@ export const configPublish = defineCommand({
   name: "config publish",
   summary: "Publish several documents of a configuration at once",
   details:
-    "The file is an object of documents by name, as `config get` prints it. Others stay, except with --prune. Refused if the configuration changes meanwhile, or has changed since --if-revision.",
+    "The file is an object that maps names to documents, as `config get` prints it. Other documents are kept, except with --prune. Fails if the configuration changes concurrently, or has changed since --if-revision.",
   positionals: {
     path: { describe: "The configuration, an absolute path", required: true, completes: "key" },
     file: { describe: "The documents, in JSON or YAML; - for stdin", required: true, completes: "file" },
@@ -25,7 +25,7 @@ export const configPublish = defineCommand({
     ...fenceOptions,
   },
   examples: [
-    ['quorate config publish /config/shop shop.yaml --note "for the sale"', "What the file has, and why"],
+    ['quorate config publish /config/shop shop.yaml --note "for the sale"', "Publish a file with a note"],
   ],
   async run(argv, context) {
     const fenced = readFence(argv.fenceKey, argv.fenceToken);
@@ -36,7 +36,7 @@ export const configPublish = defineCommand({
     if (typeof documents !== "object" || documents === null || Array.isArray(documents)) {
       throw new CommandFailure(
         exitCode.usage,
-        `${argv.file} is no object that has the documents by their names${slipsIn(text)}`,
+        `${argv.file} is not an object that maps names to documents${slipsIn(text)}`,
       );
     }
     const given = Object.fromEntries(Object.entries(documents));

@@ -8,13 +8,13 @@ import { openConfig } from "./documents.js";
 export const configRollback = defineCommand({
   name: "config rollback",
   summary: "Publish all documents again as they were at a revision",
-  details: "Refused if the configuration changes meanwhile.",
+  details: "Fails if the configuration changes concurrently.",
   positionals: {
     path: { describe: "The configuration, an absolute path", required: true, completes: "key" },
     revision: { describe: "The revision to restore", required: true },
   },
   options: fenceOptions,
-  examples: [["quorate config rollback /config/shop 42", "As it was at revision 42"]],
+  examples: [["quorate config rollback /config/shop 42", "Roll back to revision 42"]],
   async run({ path, ...argv }, context) {
     const from = wholeNumber("REVISION", argv.revision, 0) ?? 0;
     const fenced = readFence(argv.fenceKey, argv.fenceToken);

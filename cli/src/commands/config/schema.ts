@@ -9,18 +9,18 @@ import { schemaIn } from "./json-schema.js";
 /** `quorate config schema PATH [FILE]`: the schema that everybody who publishes keeps to. */
 export const configSchema = defineCommand({
   name: "config schema",
-  summary: "Keep a JSON Schema in the cluster that all who publish must match, or print it",
-  details: "Refused if the present documents do not match it.",
+  summary: "Store a JSON Schema that every publisher must match, or print it",
+  details: "Fails if the current documents do not match it.",
   positionals: {
     path: { describe: "The configuration, an absolute path", required: true, completes: "key" },
     file: {
-      describe: "JSON Schema, in JSON or YAML, of an object of the documents by name",
+      describe: "JSON Schema, in JSON or YAML, for an object that maps names to documents",
       completes: "file",
     },
   },
-  options: { remove: { type: "boolean", describe: "Take it away" }, ...fenceOptions },
+  options: { remove: { type: "boolean", describe: "Remove the schema" }, ...fenceOptions },
   examples: [
-    ["quorate config schema /config/shop shop.schema.json", "Nobody publishes what programs refuse"],
+    ["quorate config schema /config/shop shop.schema.json", "Prevent invalid documents from being published"],
     ["quorate config schema /config/shop", "Print it"],
   ],
   async run({ path, file, remove, fenceKey, fenceToken }, context) {

@@ -9,7 +9,7 @@ import { publish, publishOptions } from "./publication.js";
 export const configSet = defineCommand({
   name: "config set",
   summary: "Publish one document of a configuration",
-  details: "Refused if the configuration changes meanwhile.",
+  details: "Fails if the configuration changes concurrently.",
   positionals: {
     path: { describe: "The configuration, an absolute path", required: true, completes: "key" },
     name: { describe: "The document", required: true },
@@ -18,7 +18,10 @@ export const configSet = defineCommand({
   options: { ...publishOptions, ...schemaOptions, ...fenceOptions },
   examples: [
     ["quorate config set /config/shop limits '{requests: 100}'", "A document"],
-    ["quorate config set /config/shop limits - --schema shop.schema.json < limits.yaml", "If it is valid"],
+    [
+      "quorate config set /config/shop limits - --schema shop.schema.json < limits.yaml",
+      "Publish after validating",
+    ],
   ],
   async run(argv, context) {
     const fenced = readFence(argv.fenceKey, argv.fenceToken);

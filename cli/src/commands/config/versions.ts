@@ -6,7 +6,7 @@ import { openConfig } from "./documents.js";
 /** `quorate config versions PATH`: the states of a configuration that history keeps. */
 export const configVersions = defineCommand({
   name: "config versions",
-  summary: "Show the states of a configuration that `config rollback` can restore",
+  summary: "List the versions of a configuration that `config rollback` can restore",
   positionals: {
     path: { describe: "The configuration, an absolute path", required: true, completes: "key" },
   },

@@ -10,12 +10,12 @@ export const configWatch = defineCommand({
   name: "config watch",
   summary: "Follow a configuration, until Ctrl-C",
   details:
-    "Prints a line with all documents for each state, the present one first. The command after -- runs instead, as with `service watch`, with the documents on stdin and QUORATE_CONFIG_REVISION in its environment. A state with invalid JSON is reported on stderr, and left out.",
+    "Prints a line with all documents for each state, the current one first. The command after -- runs instead, as with `service watch`, with the documents on stdin and QUORATE_CONFIG_REVISION in its environment. A state with invalid JSON is reported on stderr, and left out.",
   positionals: {
     path: { describe: "The configuration, an absolute path", required: true, completes: "key" },
   },
   afterDashes: "command…",
-  examples: [["quorate config watch /config/shop -- ./reload.sh", "Have a program take it"]],
+  examples: [["quorate config watch /config/shop -- ./reload.sh", "Run a command for each version"]],
   async run({ path }, context) {
     const { output, terminal } = context;
     const command = readHeldCommand(context.afterDashes);

@@ -9,12 +9,12 @@ export const consoleCommand = defineCommand({
   name: "console",
   summary: "Open the web console of a node: the cluster, its keys, locks, users",
   details:
-    "Prints its address, too. Without a URL it is two ports above that of --endpoints, as in `quorate dev`.",
+    "Also prints the console's address. Without a URL, it uses the port two above that of --endpoints, as in `quorate dev`.",
   positionals: { url: { describe: "The HTTP port of a node, http://HOST:7402" } },
-  options: { print: { type: "boolean", describe: "Print the address, and open nothing" } },
+  options: { print: { type: "boolean", describe: "Print the address without opening a browser" } },
   examples: [
-    ["quorate console", "That of the local cluster, or of --endpoints"],
-    ["quorate console http://10.0.0.1:7402", "That of another node"],
+    ["quorate console", "Open the console of the local cluster, or of --endpoints"],
+    ["quorate console http://10.0.0.1:7402", "Open the console of another node"],
   ],
   async run({ url, print }, { options, output, terminal }) {
     const asked = url === undefined ? options.endpoints.map(consoleAddress) : [url];
@@ -33,7 +33,7 @@ async function firstThatAnswers(addresses: readonly string[]): Promise<string> {
     if (!/^https?:/.test(address) || !URL.canParse(address)) {
       throw new CommandFailure(
         exitCode.usage,
-        `"${address}" is no URL; write for example http://127.0.0.1:7402`,
+        `"${address}" is not a URL; write for example http://127.0.0.1:7402`,
       );
     }
     try {
@@ -47,6 +47,6 @@ async function firstThatAnswers(addresses: readonly string[]): Promise<string> {
   }
   throw new CommandFailure(
     exitCode.unavailable,
-    `no node answers at ${problems.join(", ")}: give the address of --http-listen, as in \`quorate console http://HOST:7402\``,
+    `no node responds at ${problems.join(", ")}: give the address of --http-listen, as in \`quorate console http://HOST:7402\``,
   );
 }

@@ -21,8 +21,9 @@ import { type ClusterPlan, checkDataDir, planCluster } from "./node-plan.js";
 /** `quorate dev`: a cluster on this machine, stopped with Ctrl-C; its data stays for the next time. */
 export const dev = defineCommand({
   name: "dev",
-  summary: "Start a local cluster and show its state; Ctrl-C stops it, the data stays",
-  details: "Needs @quorate/server. Its variables, such as QUORATE_AUDIT_LOG, reach the nodes.",
+  summary: "Start a local cluster and show its state; Ctrl-C stops it, and its data is kept",
+  details:
+    "Needs @quorate/server. The server's environment variables, such as QUORATE_AUDIT_LOG, apply to the nodes.",
   local: true,
   options: {
     nodes: {
@@ -37,7 +38,7 @@ export const dev = defineCommand({
       value: "DIRECTORY",
       usual: ".quorate",
       completes: "file",
-      describe: "Data and logs",
+      describe: "Directory for data and logs",
     },
     port: {
       type: "string",
@@ -48,16 +49,16 @@ export const dev = defineCommand({
     },
     memory: {
       type: "boolean",
-      describe: "One node that keeps nothing, with its data in memory; needs no SQLite",
+      describe: "One node with its data in memory only; needs no SQLite",
     },
     etcd: {
       type: "boolean",
-      describe: "Serve clients of etcd v3 as well, three ports above each client port",
+      describe: "Also serve the etcd v3 API, three ports above each client port",
     },
   },
   examples: [
     ["quorate dev", "Three nodes on ports 7400, 7410 and 7420"],
-    ["quorate dev --nodes 1 --port 0", "One node, where there is room; it prints the port"],
+    ["quorate dev --nodes 1 --port 0", "One node on a free port, which it prints"],
     ["quorate dev --memory", "One node that leaves nothing behind, to try it out or for tests"],
     ["quorate dev --etcd", "Also for etcdctl and other clients of etcd, at ports 7403, 7413 and 7423"],
   ],
@@ -96,11 +97,7 @@ function checkMemory(nodes: string | undefined, dataDir: string | undefined): vo
 }
 
 async function runCluster(plan: ClusterPlan, terminal: Terminal, colors: Colors): Promise<void> {
-  const display = displayFor(
-    terminal,
-    "q or Ctrl-C stops the cluster; r starts nodes that ended again",
-    colors,
-  );
+  const display = displayFor(terminal, "q or Ctrl-C stops the cluster; r restarts nodes that exited", colors);
   const call = commandCall(terminal.env, process.argv[1] ?? "quorate");
   const cluster = new LocalCluster(plan, display, call, () => introduce(plan, display, call));
   let stopped: Promise<void> | undefined;

@@ -34,7 +34,7 @@ export async function freePort(nodes: number, etcd = false): Promise<number> {
   }
   throw new CommandFailure(
     exitCode.usage,
-    "no room for the ports of a cluster was found; choose one with --port",
+    "no range of free ports was found for the cluster; choose one with --port",
   );
 }
 

@@ -19,7 +19,7 @@ export async function directoryFindings(directory: string): Promise<Finding[]> {
           check: "directory",
           node,
           problem: "a running process uses this directory, so only which member it belongs to was checked",
-          advice: "Ask the node itself: `quorate doctor http://127.0.0.1:7402`.",
+          advice: "Check the running node: `quorate doctor http://127.0.0.1:7402`.",
         },
       ]
     : problems.map((problem) => ({
@@ -28,10 +28,10 @@ export async function directoryFindings(directory: string): Promise<Finding[]> {
         node,
         problem,
         advice:
-          "`quorate inspect` shows all that is there, and `quorate runbook damaged-data-directory` what to do.",
+          "`quorate inspect` shows the details, and `quorate runbook damaged-data-directory` explains what to do.",
       }));
   if (freeBytes === undefined || freeBytes >= DISK_FREE_BYTES_MIN) return findings;
-  const problem = `${bytes(freeBytes)} are free on its disk, but ${bytes(DISK_FREE_BYTES_MIN)} must be`;
-  const advice = "Make room before the node starts: `quorate runbook full-disk`.";
+  const problem = `${bytes(freeBytes)} are free on its disk, but ${bytes(DISK_FREE_BYTES_MIN)} must be free`;
+  const advice = "Free some space before the node starts: `quorate runbook full-disk`.";
   return [...findings, { severity: "wrong", check: "disk", node, problem, advice }];
 }

@@ -25,9 +25,9 @@ interface Diagnosis {
 /** `quorate doctor`: what is wrong or risky, and what to do about it. */
 export const doctor = defineCommand({
   name: "doctor",
-  summary: "Say what is wrong or risky, and what to do about it",
+  summary: "Diagnose problems and risks, and suggest fixes",
   details:
-    "Checks which nodes answer and lead, how many may still fail, versions, lag, clocks, timing, disks, memory, space, certificates, leases, elections, backups, and work that nobody does; given a URL or a data directory, that node alone. It changes nothing. Exit codes: 0 all is well, notes aside; 1 something is wrong or risky; 3 no leader. With authentication on, most of it is for administrators.",
+    "Checks which nodes respond, the leader, fault tolerance, versions, lag, clocks, timing, disks, memory, space, certificates, leases, elections, backups, and unassigned work. Given a URL or a data directory, it checks only that node. It changes nothing. Exit codes: 0 no problems (there may be notes); 1 a problem or risk; 3 no leader. With authentication on, most checks require an administrator.",
   positionals: {
     node: { describe: "A node's HTTP port, http://HOST:7402, or its data directory", completes: "file" },
   },
@@ -71,7 +71,7 @@ async function nodeDiagnosis(node: string, { tls }: GlobalOptions): Promise<Diag
   if (isUrl && !URL.canParse(node)) {
     throw new CommandFailure(
       exitCode.usage,
-      `doctor: "${node}" is no URL; write for example http://127.0.0.1:7402`,
+      `doctor: "${node}" is not a URL; write for example http://127.0.0.1:7402`,
     );
   }
   const findings = isUrl

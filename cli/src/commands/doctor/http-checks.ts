@@ -37,7 +37,7 @@ export async function httpFindings(url: URL, tls: TlsOptions | undefined): Promi
   const reason = /"reason":"([^"\\\p{Cc}]*)"/u.exec(ready.text)?.[1];
   const why = reason === undefined ? "" : `: ${reason}`;
   if (ready.status === 404) {
-    throw new CommandFailure(exitCode.usage, `${url.href} is no node's HTTP port: see --http-listen`);
+    throw new CommandFailure(exitCode.usage, `${url.href} is not the HTTP port of a node: see --http-listen`);
   }
   const findings =
     ready.status === 200
@@ -45,7 +45,7 @@ export async function httpFindings(url: URL, tls: TlsOptions | undefined): Promi
       : [
           found(
             ...(["wrong", "ready", `it is not ready${why}`] as const),
-            "Do not restart it for that: it may wait for the others, of which a majority must run. `quorate doctor` without a URL looks at them.",
+            "Do not restart it for this reason: it may be waiting for a majority of the nodes. `quorate doctor` without a URL checks all of them.",
           ),
         ];
   if (metrics.status !== 200) {

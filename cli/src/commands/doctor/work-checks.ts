@@ -60,7 +60,7 @@ function finding({ root, partitions, workers }: SharedWork, free: readonly numbe
     return {
       ...about,
       severity: "note",
-      problem: `nobody works on the ${partitions} partitions of ${root}`,
+      problem: `no worker is running for the ${partitions} partitions of ${root}`,
       advice: `Start its workers. If they are permanently gone: \`quorate del ${new GroupPaths(root).workers}\`.`,
     };
   }
@@ -70,7 +70,7 @@ function finding({ root, partitions, workers }: SharedWork, free: readonly numbe
     severity: "risky",
     problem: `${free.length} of ${partitions} partitions of ${root} have no owner, though it has ${count(workers, "worker")}: ${named}`,
     advice:
-      "Look at what the workers print: work that fails again and again lets go of its partition each time. A worker that hangs is to be restarted.",
+      "Check the workers' logs: work that keeps failing releases its partition each time. Restart any worker that hangs.",
   };
 }
 

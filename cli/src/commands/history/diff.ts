@@ -8,7 +8,7 @@ import { valueOnScreen } from "../../output/entry.js";
 /** `quorate diff KEY`: how the last change altered a key, or how it differs between two revisions. */
 export const diff = defineCommand({
   name: "diff",
-  summary: "Show what changed in the value of a key; exits 1 when something did, 2 when that is unknown",
+  summary: "Show what changed in the value of a key; exits 1 if it changed, 2 if that is unknown",
   positionals: { key: { describe: "An absolute path", required: true, completes: "key" } },
   options: {
     from: {
@@ -20,7 +20,7 @@ export const diff = defineCommand({
   },
   paged: true,
   examples: [
-    ["quorate diff /app/config", "What the last change did"],
+    ["quorate diff /app/config", "Show the last change"],
     ["quorate diff /app/config --from 42", "Everything since revision 42"],
   ],
   async run({ key, from, to }, context) {

@@ -11,9 +11,9 @@ import { deletedBelow } from "./deleted-below.js";
 /** `quorate history PATH`: the versions of a key, oldest first, one per line. */
 export const history = defineCommand({
   name: "history",
-  summary: "Print the versions of a key that history holds, oldest first; exits 1 when there is none",
+  summary: "Print the retained versions of a key, oldest first; exits 1 when there are none",
   details:
-    "Each line has the revision, put or delete, the value, and the user if known, separated by tabs. Of a path that is no key, it says what was deleted below.",
+    "Each line has the revision, put or delete, the value, and the user if known, separated by tabs. For a path that is not a key, it reports deletions below that path.",
   positionals: { path: { describe: "An absolute path", required: true, completes: "key" } },
   options: {
     from: { type: "string", value: "REVISION", describe: "From this revision on" },

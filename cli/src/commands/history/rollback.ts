@@ -12,17 +12,20 @@ import { deletedBelow } from "./deleted-below.js";
 /** `quorate rollback KEY`: restores an earlier value of a key, unless somebody changes it meanwhile. */
 export const rollback = defineCommand({
   name: "rollback",
-  summary: "Give a key the value it had before its last change, or at a revision",
+  summary: "Restore a key's previous value, or its value at a revision",
   details:
-    "The old value is written as a new change. A deleted key comes back, except if its lease ended; a key that did not exist at that revision is deleted. A key on a lease stays on it. Refused if the key changes meanwhile. Keys below it stay as they are: `quorate runbook deleted-keys` brings back a subtree.",
+    "The old value is written as a new change. A deleted key is restored, unless its lease expired; a key that did not exist at that revision is deleted. A leased key keeps its lease. Fails if the key changes concurrently. Keys below it are not changed: `quorate runbook deleted-keys` explains how to restore a subtree.",
   positionals: { key: { describe: "An absolute path", required: true, completes: "key" } },
   options: {
-    to: { type: "string", value: "REVISION", describe: "As it was at this revision" },
+    to: { type: "string", value: "REVISION", describe: "Restore the value at this revision" },
     ...fenceOptions,
   },
   examples: [
-    ["quorate rollback /app/config", "Undo the last change; again, and it is redone"],
-    ["quorate rollback /app/config --to 42", "As it was at revision 42; `quorate history` lists them"],
+    ["quorate rollback /app/config", "Undo the last change; a second rollback redoes it"],
+    [
+      "quorate rollback /app/config --to 42",
+      "Restore the value at revision 42; `quorate history` lists revisions",
+    ],
   ],
   async run({ key, to, fenceKey, fenceToken }, context) {
     const revision = wholeNumber("to", to, 1);
@@ -41,7 +44,7 @@ export const rollback = defineCommand({
       if (now === undefined && then !== undefined && then.lease !== 0) {
         throw new CommandFailure(
           exitCode.failed,
-          `${key} was attached to lease ${then.exactLease ?? then.lease}, and was deleted with it: to keep the value for good, put it`,
+          `${key} was attached to lease ${then.exactLease ?? then.lease}, and was deleted with it: use \`quorate put\` to store the value without a lease`,
         );
       }
       const change =

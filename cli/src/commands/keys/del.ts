@@ -16,12 +16,12 @@ const SHOWN_PATHS_MAX = 15;
 export const del = defineCommand({
   name: "del",
   summary: "Delete a key, or a subtree; exits 1 when there was nothing to delete",
-  details: "On a terminal, --recursive shows what would be deleted, and asks first.",
+  details: "On a terminal, --recursive shows what would be deleted, and asks for confirmation.",
   positionals: { key: { describe: "An absolute path", required: true, completes: "key" } },
   options: {
     recursive: { type: "boolean", short: "r", describe: "Also everything below it" },
     dryRun: { type: "boolean", describe: "Print what would be deleted, and delete nothing" },
-    yes: { type: "boolean", short: "y", describe: "Do not ask" },
+    yes: { type: "boolean", short: "y", describe: "Do not ask for confirmation" },
     ifModRevision: {
       type: "string",
       value: "REVISION",
@@ -31,7 +31,7 @@ export const del = defineCommand({
   },
   examples: [
     ["quorate del /app/db", "Delete one key"],
-    ["quorate del /app --recursive --dry-run", "What would go with a subtree"],
+    ["quorate del /app --recursive --dry-run", "Preview the deletion of a subtree"],
   ],
   async run(argv, context) {
     const { terminal, output } = context;

@@ -19,14 +19,14 @@ const LINE_FEED = 0x0a;
  */
 export const edit = defineCommand({
   name: "edit",
-  summary: "Edit a value in $VISUAL or $EDITOR; refused if it has changed meanwhile",
+  summary: "Edit a value in $VISUAL or $EDITOR; fails if the key changes concurrently",
   details:
-    "A missing key is created, unless you write nothing. A key on a lease stays on it. After a refusal, the file with your text remains, and its name is printed.",
+    "A missing key is created, unless you write nothing. A leased key keeps its lease. If the write fails, the file with your text is kept, and its name is printed.",
   positionals: { key: { describe: "An absolute path", required: true, completes: "key" } },
   options: fenceOptions,
   examples: [
-    ["quorate edit /app/config", "In the editor that the environment names, else vi"],
-    ['EDITOR="code --wait" quorate edit /app/config', "In another one"],
+    ["quorate edit /app/config", "Use the editor from the environment, or vi"],
+    ['EDITOR="code --wait" quorate edit /app/config', "Use another editor"],
   ],
   async run({ key, fenceKey, fenceToken }, context) {
     const fenced = readFence(fenceKey, fenceToken);
@@ -35,7 +35,7 @@ export const edit = defineCommand({
     if (!chosen && !asks) {
       throw new CommandFailure(
         exitCode.usage,
-        "edit: stdin is no terminal, which vi needs: set EDITOR to a command that edits a file, or use `quorate put`",
+        "edit: stdin is not a terminal, which vi needs: set EDITOR to a command that edits a file, or use `quorate put`",
       );
     }
     const entry = await withClient(context, { session: "none" }, (client) => client.get(key));
@@ -71,7 +71,7 @@ export const edit = defineCommand({
       if (!hasCode(error, "COMPARE_FAILED")) throw error;
       throw new CommandFailure(
         exitCode.failed,
-        `${key} was changed by somebody else meanwhile: edit it again`,
+        `${key} was changed by another client in the meantime: edit it again`,
         {
           cause: error,
         },

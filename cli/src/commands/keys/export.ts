@@ -27,7 +27,7 @@ export const exportCommand = defineCommand({
     ...readOptions,
   },
   examples: [
-    ["quorate export /app > app.jsonl", "Every key, one a line, with value and revisions"],
+    ["quorate export /app > app.jsonl", "Every key on its own line, with value and revisions"],
     ["quorate export /app --bare -o yaml > app.yaml", "To be edited, or kept in a repository"],
   ],
   async run(argv, context) {

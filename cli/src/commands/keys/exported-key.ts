@@ -38,6 +38,6 @@ export function exportedRecord(record: unknown, number: number): ExportedKey {
 
 /** The failure for a line that does not belong in an export. */
 export function refused(line: number, why: string, cause?: unknown): CommandFailure {
-  const message = `import: line ${line} ${why}; \`quorate export\` prints what it takes`;
+  const message = `import: line ${line} ${why}; \`quorate export\` prints the expected format`;
   return new CommandFailure(exitCode.usage, message, { cause });
 }

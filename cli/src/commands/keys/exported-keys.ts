@@ -80,7 +80,7 @@ class Document {
     const said = /^\s*[[{]/.test(text) ? parsedJson(text) : undefined;
     const read = said ?? (await parsedYaml(text, line)) ?? [];
     // To YAML, JSON behind a comment is one long text.
-    if (typeof read === "string") throw refused(line, `is no object${slipsIn(text)}`);
+    if (typeof read === "string") throw refused(line, `is not an object${slipsIn(text)}`);
     yield* keysIn(read, line);
   }
 }
@@ -105,5 +105,9 @@ async function parsedYaml(text: string, line: number): Promise<unknown> {
     return document.toJS();
   }
   const [reason] = problem.message.split("\n");
-  throw refused(line, `begins what is neither JSON Lines nor YAML: ${reason}${slipsIn(text)}`, problem);
+  throw refused(
+    line,
+    `begins a document that is neither JSON Lines nor YAML: ${reason}${slipsIn(text)}`,
+    problem,
+  );
 }

@@ -43,5 +43,5 @@ function bytesIn(base64: string, line: number): Buffer {
   const bytes = Buffer.from(base64, "base64");
   // Node.js skips invalid characters, so that two keys might become one.
   if (bytes.length > 0 && bytes.toString("base64") === base64) return bytes;
-  throw refused(line, `has the key ${JSON.stringify(base64)}, which is no base64`);
+  throw refused(line, `has the key ${JSON.stringify(base64)}, which is not valid base64`);
 }

@@ -18,14 +18,18 @@ export const get = defineCommand({
   formats: outputFormats,
   positionals: {
     key: { describe: "An absolute path", required: true, completes: "key" },
-    more: { describe: "Others: each is then on a line with its value", repeated: true, completes: "key" },
+    more: {
+      describe: "More keys; each is then printed on a line with its value",
+      repeated: true,
+      completes: "key",
+    },
   },
   options: {
     long: { type: "boolean", short: "l", describe: "With revisions, version and lease" },
     recursive: {
       type: "boolean",
       short: "r",
-      describe: "Every key at and below it, with its value, a line each",
+      describe: "Print every key in the subtree with its value, one per line",
     },
     ...readOptions,
   },
@@ -87,7 +91,7 @@ function printValue({ path, value }: Entry, { terminal, output }: Parameters<typ
   const shown = valueOnScreen(value);
   if (shown === undefined) {
     terminal.error(
-      `quorate: ${path} holds ${value.byteLength} bytes that are no text: send them to a file, or add --output raw`,
+      `quorate: ${path} holds ${value.byteLength} bytes of binary data: redirect the output to a file, or add --output raw`,
     );
   } else terminal.out(shown);
 }

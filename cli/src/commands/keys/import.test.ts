@@ -6,5 +6,5 @@ import { runCli } from "../../program.js";
 it("says what a backup is for", async () => {
   const terminal = memoryTerminal({}, gzipSync('{"quorateBackup":1}\n'));
   expect(await runCli(["import", "--dry-run"], terminal)).toBe(2);
-  expect(terminal.stderr()).toContain("A backup is for `quorate backup restore`");
+  expect(terminal.stderr()).toContain("For a backup, use `quorate backup restore`");
 });

@@ -20,15 +20,15 @@ export const importCommand = defineCommand({
   name: "import",
   summary: "Write the keys that `quorate export` printed",
   details:
-    "Takes JSON Lines and YAML, and what `consul kv export` and `etcdctl get --prefix -w json` print. Existing keys are overwritten, others stay. Many keys are written at a time; after a failure, import again: with --changed that is quick, and watches do not see keys that already have their value. Keys that lived on a lease are left out.",
+    "Accepts JSON Lines, YAML, and the output of `consul kv export` and `etcdctl get --prefix -w json`. Existing keys are overwritten, and other keys are kept. Keys are written in batches. After a failure, import again; --changed makes that fast, and avoids watch events for unchanged keys. Leased keys are skipped.",
   positionals: { file: { describe: "The file; - for stdin", default: "-", completes: "file" } },
   options: {
     changed: { type: "boolean", describe: "Write only keys whose value differs" },
-    leased: { type: "boolean", describe: "Also write keys that lived on a lease, without one" },
+    leased: { type: "boolean", describe: "Also import leased keys, without their leases" },
     slash: {
       type: "boolean",
       describe:
-        'Begin keys of etcd with "/" that do not: `foo` becomes `/foo`, which etcd\'s clients do not find as `foo`',
+        'Add a leading "/" to etcd keys that lack one: `foo` becomes `/foo`, which etcd clients no longer find as `foo`',
     },
     dryRun: {
       type: "boolean",
@@ -39,7 +39,7 @@ export const importCommand = defineCommand({
   },
   examples: [
     ["quorate import app.jsonl", "From a file"],
-    ["quorate import app.yaml --changed --dry-run", "What it would change"],
+    ["quorate import app.yaml --changed --dry-run", "Preview the changes"],
     [
       "quorate export /app --endpoints a:7400 | quorate import --endpoints b:7400",
       "From one cluster to another",
@@ -59,12 +59,12 @@ export const importCommand = defineCommand({
     else different = await importKeys(keys, { changed, dryRun, fenced }, context);
     if (read.leftOut > 0) {
       context.terminal.error(
-        `quorate: left out ${count(read.leftOut, "key")} that lived on a lease; --leased takes them`,
+        `quorate: left out ${count(read.leftOut, "key")} that lived on a lease; --leased imports them`,
       );
     }
     if (read.flagged > 0) {
       context.terminal.error(
-        `quorate: ${count(read.flagged, "key")} had flags, which are lost: a key has none here`,
+        `quorate: ${count(read.flagged, "key")} had flags, which are lost: Quorate keys have no flags`,
       );
     }
     if (read.slashless > 0) {
@@ -129,7 +129,9 @@ async function importKeys(
     }
   }).catch((error: unknown) => {
     if (written > 0)
-      context.terminal.error(`quorate: the import ends after ${count(written, "key")}: they stay written`);
+      context.terminal.error(
+        `quorate: the import stopped after ${count(written, "key")}, which remain written`,
+      );
     throw error;
   });
   return counted;
@@ -145,7 +147,7 @@ async function* unlessPacked(input: AsyncIterable<Uint8Array>): AsyncGenerator<U
     if (isFirst && GZIP_MARK.every((byte, at) => chunk[at] === byte)) {
       throw new CommandFailure(
         exitCode.usage,
-        "import: the input is compressed. A backup is for `quorate backup restore`, or `quorate backup export FILE | quorate import`; anything else for `gunzip` first",
+        "import: the input is compressed. For a backup, use `quorate backup restore` or `quorate backup export FILE | quorate import`; otherwise decompress it with `gunzip` first",
       );
     }
     isFirst = false;

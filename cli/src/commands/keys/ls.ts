@@ -31,14 +31,14 @@ export const ls = defineCommand({
   options: {
     long: { type: "boolean", short: "l", describe: "With versions and revisions" },
     values: { type: "boolean", describe: "The values, too" },
-    recursive: { type: "boolean", short: "r", describe: "Every key at and below the path, however many" },
+    recursive: { type: "boolean", short: "r", describe: "List the whole subtree" },
     limit: { type: "string", short: "n", value: "COUNT", describe: "Maximum number of keys" },
     ...readOptions,
   },
   paged: true,
   examples: [
     ["quorate ls /app", "Names below /app; directories end in /"],
-    ["quorate ls /app --recursive --output jsonl", "One key a line, for a program"],
+    ["quorate ls /app --recursive --output jsonl", "One key per line, for a script"],
   ],
   async run(argv, context) {
     const limit = wholeNumber("limit", argv.limit, 1);

@@ -27,7 +27,7 @@ export async function* withSlashes(keys: AsyncIterable<PlacedKey>): AsyncGenerat
     if (sources.size > COMPARED_KEYS_MAX) {
       throw new CommandFailure(
         exitCode.usage,
-        `import: --slash takes up to ${COMPARED_KEYS_MAX} keys at a time: import a part of them after the other`,
+        `import: --slash supports up to ${COMPARED_KEYS_MAX} keys at a time: import them in parts`,
       );
     }
     yield { ...placed, exported: { ...exported, key } };

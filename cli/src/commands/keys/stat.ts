@@ -25,7 +25,7 @@ function statText(path: string, found: SubtreeStat): string {
   const { revision, keys, bytes, quota, spaceBytes, spaceBytesMax } = found;
   const limit =
     spaceBytesMax === GROWTH_STOPPED
-      ? ", history included; puts are refused: too many nodes have almost no room left, on disk or in memory"
+      ? ", history included; puts are rejected: too many nodes are low on disk space or memory"
       : `${of(spaceBytesMax)}, history included`;
   return fieldLines([
     ["path", path],

@@ -17,7 +17,7 @@ export function transferCommand({ name, verb, done, move }: TransferWords) {
   return defineCommand({
     name,
     summary: `${verb} a key and everything below it, in one transaction`,
-    details: "Refused if that is too much for one transaction, or if the source changes meanwhile.",
+    details: "Fails if the subtree is too large for one transaction, or if the source changes concurrently.",
     positionals: {
       from: { describe: "The key, or the root of a subtree", required: true, completes: "key" },
       to: { describe: "The new key", required: true, completes: "key" },
@@ -26,7 +26,7 @@ export function transferCommand({ name, verb, done, move }: TransferWords) {
       overwrite: { type: "boolean", describe: "Even if there are keys at the destination" },
       ...fenceOptions,
     },
-    examples: [[`quorate ${name} /app/blue /app/green`, `${verb} a subtree; nobody sees half of it`]],
+    examples: [[`quorate ${name} /app/blue /app/green`, `${verb} a subtree atomically`]],
     async run({ from, to, overwrite, fenceKey, fenceToken }, context) {
       const fenced = readFence(fenceKey, fenceToken);
       const { keys, revision } = await withClient(context, { session: "brief" }, (client) =>

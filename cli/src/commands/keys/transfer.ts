@@ -57,7 +57,7 @@ export async function transfer(
     exitCode.failed,
     keys > 0 && !overwrite
       ? `there ${keys === 1 ? "is" : "are"} ${count(keys, "key")} at ${to} already: choose another path, or add --overwrite`
-      : `${from} was changed by somebody else meanwhile, and nothing was done: try again`,
+      : `${from} was changed by another client in the meantime, so nothing was done: try again`,
   );
 }
 
@@ -86,7 +86,7 @@ async function entriesAt(client: Quorate, from: string): Promise<Entry[]> {
   if (leased === undefined) return entries;
   throw new CommandFailure(
     exitCode.failed,
-    `${leased.path} lives on lease ${leased.exactLease ?? leased.lease}, which a copy would not: leave it out`,
+    `${leased.path} is attached to lease ${leased.exactLease ?? leased.lease}, which cannot be copied: exclude the key`,
   );
 }
 

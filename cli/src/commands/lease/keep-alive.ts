@@ -21,7 +21,7 @@ export const leaseKeepAlive = defineCommand({
   options: {
     once: { type: "boolean", describe: "Renew it once" },
   },
-  examples: [["quorate lease keep-alive 42 --once", "From a script that runs often enough"]],
+  examples: [["quorate lease keep-alive 42 --once", "Renew once, from a periodic script"]],
   async run(argv, context) {
     const id = leaseId(argv.id);
     let keptAlive = false;

@@ -45,14 +45,14 @@ function row({ id, exactId, ttlMs, keyCount, session }: LeaseInfo): string[] {
 
 const leaseGet = defineCommand({
   name: "lease get",
-  summary: "Show what is left of a lease; exits 1 when it does not exist",
+  summary: "Show the remaining TTL of a lease; exits 1 when it does not exist",
   positionals: {
     id: { describe: "The lease's id", required: true, completes: "lease" },
   },
   options: {
-    keys: { type: "boolean", describe: "The paths of its keys too" },
+    keys: { type: "boolean", describe: "Also list its keys" },
   },
-  examples: [["quorate lease get 42 --keys", "With its keys, one a line"]],
+  examples: [["quorate lease get 42 --keys", "With its keys, one per line"]],
   async run(argv, context) {
     const id = leaseId(argv.id);
     await withClient(context, { session: "none" }, async (client) => {
@@ -78,12 +78,12 @@ const leaseGrant = defineCommand({
   name: "lease grant",
   summary: "Grant a lease and print its id",
   positionals: {
-    ttl: { describe: "How long it lives, at least 1s", required: true },
+    ttl: { describe: "The lease's TTL, at least 1s", required: true },
   },
   options: {
     ...fenceOptions,
   },
-  examples: [["quorate lease grant 30s", "A lease that ends in 30 seconds unless it is kept alive"]],
+  examples: [["quorate lease grant 30s", "A lease that expires in 30 seconds unless it is kept alive"]],
   async run(argv, context) {
     const fenced = readFence(argv.fenceKey, argv.fenceToken);
     const ttlMs = parseDurationMs("TTL", argv.ttl);
@@ -97,14 +97,14 @@ const leaseGrant = defineCommand({
 
 const leaseRevoke = defineCommand({
   name: "lease revoke",
-  summary: "End a lease and delete its keys; exits 1 when it does not exist",
+  summary: "Revoke a lease and delete its keys; exits 1 when it does not exist",
   positionals: {
     id: { describe: "The lease's id", required: true, completes: "lease" },
   },
   options: {
     ...fenceOptions,
   },
-  examples: [["quorate lease revoke 42", "Its keys are gone at once, all together"]],
+  examples: [["quorate lease revoke 42", "Its keys are deleted atomically"]],
   async run(argv, context) {
     const fenced = readFence(argv.fenceKey, argv.fenceToken);
     const id = leaseId(argv.id);
@@ -126,6 +126,6 @@ export const lease: CommandGroup = {
   examples: [
     ["quorate lease ls", "A table of leases and sessions"],
     ["quorate lease grant 30s", "Print the id of a new lease"],
-    ["quorate put /services/web/a 10.0.0.1:80 --lease 42", "A key that ends with its lease"],
+    ["quorate put /services/web/a 10.0.0.1:80 --lease 42", "A key that is deleted when its lease expires"],
   ],
 };

@@ -18,7 +18,7 @@ export const barrier = defineCommand({
     wait: {
       type: "string",
       value: "TIME",
-      describe: "Exit with 1 after this long; by default wait for ever",
+      describe: "Exit with 1 after this long; by default wait indefinitely",
     },
   },
   examples: [
@@ -42,7 +42,7 @@ export const barrier = defineCommand({
     } catch (error) {
       if (interruption.by !== undefined) throw interruptedBefore("all were there", interruption.by);
       if (!isLate(error)) throw error;
-      throw new CommandFailure(exitCode.failed, `${argv.key}: not all were there within --wait`, {
+      throw new CommandFailure(exitCode.failed, `${argv.key}: not all parties arrived within --wait`, {
         cause: error,
       });
     } finally {

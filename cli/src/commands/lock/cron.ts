@@ -12,7 +12,7 @@ import { readRequiredCommand } from "./hold-options.js";
  */
 export const cron = defineCommand({
   name: "cron",
-  summary: "Run a command by a cron pattern, once in the cluster, until Ctrl-C",
+  summary: "Run a command on a cron schedule, on one machine at a time, until Ctrl-C",
   details:
     "Start it on every machine: one runs the command, and another takes over if it fails. The command starts at most once for each time, with QUORATE_LOCK_KEY, QUORATE_FENCING_TOKEN and QUORATE_DUE (when it was due) in its environment.",
   positionals: {
@@ -20,7 +20,12 @@ export const cron = defineCommand({
     pattern: { describe: 'Minute, hour, day, month and day of the week: "0 3 * * *"', required: true },
   },
   options: {
-    timezone: { type: "string", value: "NAME", default: "UTC", describe: "Of the pattern: Europe/Berlin" },
+    timezone: {
+      type: "string",
+      value: "NAME",
+      default: "UTC",
+      describe: "Time zone of the pattern, such as Europe/Berlin",
+    },
   },
   afterDashes: "command…",
   examples: [['quorate cron /jobs/report "0 3 * * *" -- ./report.sh', "Every night at three"]],

@@ -9,9 +9,9 @@ import { type HoldTimes, holdOptions, readHeldCommand, readHoldTimes } from "./h
 /** `quorate elect KEY NAME -- command`: runs a command while leading, or shows or follows the leader. */
 export const elect = defineCommand({
   name: "elect",
-  summary: "Run a command only while leading; or show who leads",
+  summary: "Run a command only while this process is the leader, or show the leader",
   details:
-    "With a name: stands for election, and runs the command while leading, as `quorate lock` does, with QUORATE_ELECTION_KEY. Without a name: prints who leads; exit 1 if nobody does.",
+    "With a name, campaigns for leadership and runs the command while it is the leader, like `quorate lock`, with QUORATE_ELECTION_KEY set. Without a name, prints the leader, or exits with 1 if there is none.",
   positionals: {
     key: { describe: "The election, an absolute path", required: true, completes: "key" },
     name: { describe: "This candidate's name, for others to see" },
@@ -23,7 +23,7 @@ export const elect = defineCommand({
   afterDashes: "command…",
   examples: [
     ["quorate elect /leader/scheduler $(hostname) -- ./scheduler", "One scheduler among many machines"],
-    ["quorate elect /leader/scheduler", "Who leads now"],
+    ["quorate elect /leader/scheduler", "Show the current leader"],
   ],
   async run(argv, context) {
     const { key, name, observe } = argv;

@@ -117,7 +117,7 @@ class GuardedCommand {
         if (this.#ended) return;
         // Without the guardian nobody else would end the command.
         this.signal("SIGKILL");
-        const words = "the process that watches over it was killed, so it was killed, too";
+        const words = "its supervisor process was killed, so the command was killed too";
         reject(new CommandFailure(exitCode.failed, `${program}: ${words}`));
       });
     });

@@ -8,19 +8,19 @@ export const holdOptions = {
   wait: {
     type: "string",
     value: "TIME",
-    describe: "Exit with 1 if it is not free after this long, with 0 at once; by default wait for ever",
+    describe: "Exit with 1 if it is not free after this long; 0 does not wait. By default, wait indefinitely",
   },
   ttl: {
     type: "string",
     value: "TIME",
     default: "10s",
-    describe: "How long it stays held after this process dies or is cut off",
+    describe: "How long it stays held after this process dies or is disconnected",
   },
   killGrace: {
     type: "string",
     value: "TIME",
     default: "5s",
-    describe: "After a loss: time between SIGTERM and SIGKILL to the command",
+    describe: "Time between SIGTERM and SIGKILL to the command after the lock is lost",
   },
 } as const satisfies Options;
 
@@ -62,7 +62,7 @@ export function readHeldCommand(
   if (program === undefined || program.trim() === "") {
     throw new CommandFailure(
       exitCode.usage,
-      "the command after -- is empty; leave -- out to do without one until Ctrl-C",
+      "the command after -- is empty; omit -- to wait until Ctrl-C instead",
     );
   }
   return [program, ...args];

@@ -82,7 +82,7 @@ async function acquireAndRun(
       const why = reason instanceof Error ? reason.message : String(reason);
       throw new CommandFailure(
         exitCode.ownershipLost,
-        `${held.key}: the ${request.noun} may have been lost, so the work under it was stopped; fenced writes under token ${held.token} stay refused (${why})`,
+        `${held.key}: the ${request.noun} may have been lost, so the work under it was stopped; fenced writes under token ${held.token} are rejected (${why})`,
       );
     }
     if (!isDone && outcome === exitCode.ok) await request.succeeded?.(client, held);

@@ -17,10 +17,10 @@ export const lock = defineCommand({
   afterDashes: "command…",
   examples: [
     ["quorate lock /locks/backup -- ./backup.sh --full", "One backup at a time"],
-    ["quorate lock /locks/backup --wait 1s -- ./backup.sh", "Or none, if another runs"],
+    ["quorate lock /locks/backup --wait 1s -- ./backup.sh", "Skip the backup if another is running"],
     [
       `quorate lock /locks/x -- sh -c 'quorate put /x done --fence-key "$QUORATE_LOCK_KEY" --fence-token "$QUORATE_FENCING_TOKEN"'`,
-      "A write that is refused if the lock was lost",
+      "A write that is rejected if the lock was lost",
     ],
   ],
   async run(argv, context) {

@@ -10,7 +10,7 @@ export const once = defineCommand({
   details:
     "The first caller runs it, under a lock; the others wait. When it has exited with 0, that is written to the key, and all callers exit with 0 without running it, then and later: delete the key to run it again. When it fails, this exits with its code, and the next caller tries. If the machine dies just after the command has ended, the command may run again.",
   positionals: {
-    key: { describe: "Records that it is done, an absolute path", required: true, completes: "key" },
+    key: { describe: "The key that records success, an absolute path", required: true, completes: "key" },
   },
   options: holdOptions,
   afterDashes: "command…",

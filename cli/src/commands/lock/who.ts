@@ -40,12 +40,12 @@ export function contendersOf(key: string, entries: Iterable<Entry>): Contender[]
 /** `quorate who KEY`: who holds a lock, permit or leadership, and who waits for it. */
 export const who = defineCommand({
   name: "who",
-  summary: "Show who holds a lock, permit or leadership, and who waits; exits 1 if nobody does",
+  summary: "Show who holds a lock, permit or leadership, and who waits; exits 1 if there is no holder",
   details:
     "Lists clients of both APIs. For a `quorate` command it shows the user, machine, process and time; for an application, the name that it gave.",
   positionals: { key: { describe: "The lock, an absolute path", required: true, completes: "key" } },
   options: { consistency: readOptions.consistency },
-  examples: [["quorate who /locks/backup", "Who keeps the backup waiting"]],
+  examples: [["quorate who /locks/backup", "Find out which process holds the backup lock"]],
   async run({ key, consistency }, context) {
     const contenders = await withClient(context, { session: "none" }, async (client) => {
       // Not everything below the key: data may lie there, too.

@@ -11,16 +11,16 @@ const levels = ["trace", "debug", "info", "warn", "error", "fatal", "silent"] as
 /** `quorate log level`: the minimum severity that each node logs. */
 export const logLevel = defineCommand({
   name: "log level",
-  summary: "Show or change the least severity that the nodes log",
+  summary: "Show or change the log level of the nodes",
   details:
-    "A change lasts until a node's next start; `quorate server --log-level` is permanent. With authentication on, for administrators; SIGUSR2 to the process turns `debug` on and off, too. Exits with 3 if a node does not answer.",
+    "A change lasts until a node's next start; `quorate server --log-level` is permanent. With authentication on, this requires an administrator. SIGUSR2 also toggles `debug` for a process. Exits with 3 if a node does not respond.",
   positionals: {
-    level: { describe: "New level; without it, shows the present one", choices: levels },
+    level: { describe: "The new level; omit it to show the current one", choices: levels },
   },
   options: {
-    node: { type: "string", value: "NAME", completes: "member", describe: "One node alone" },
+    node: { type: "string", value: "NAME", completes: "member", describe: "Only this node" },
   },
-  examples: [["quorate log level debug --node n2", "More of one node, until its next start"]],
+  examples: [["quorate log level debug --node n2", "Log more on one node, until it restarts"]],
   async run({ level, node }, context) {
     const wanted = levels.find((each) => each === level);
     const nodes = await withClient(context, { session: "none" }, async (client) => {
@@ -49,7 +49,7 @@ export const logLevel = defineCommand({
     );
     const [failed] = nodes.flatMap(({ name, error }) => (error === undefined ? [] : [{ name, error }]));
     if (failed === undefined) return;
-    context.terminal.error(`quorate: ${failed.name} did not tell, and logs what it did`);
+    context.terminal.error(`quorate: ${failed.name} did not respond, so its log level is unchanged`);
     throw failed.error;
   },
 });

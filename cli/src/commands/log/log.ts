@@ -4,10 +4,10 @@ import { logLevel } from "./level.js";
 /** `quorate log …`: what the nodes log. */
 export const log: CommandGroup = {
   name: "log",
-  summary: "Show and change what the nodes log",
+  summary: "Show and change the log level of the nodes",
   commands: [logLevel],
   examples: [
-    ["quorate log level", "Of every node"],
-    ["quorate log level debug --node n2", "More of one node, until its next start"],
+    ["quorate log level", "Show the level of every node"],
+    ["quorate log level debug --node n2", "Log more on one node, until it restarts"],
   ],
 };

@@ -6,18 +6,18 @@ import { memberJson } from "../../output/member-table.js";
 /** `quorate member add`: adds a learner, and prints the command that starts its node. */
 export const memberAdd = defineCommand({
   name: "member add",
-  summary: "Add a member without a vote, and print how to start its node",
+  summary: "Add a member as a learner, and print how to start its node",
   positionals: {
-    name: { describe: "A name that no member has", required: true },
-    peerAddress: { describe: "host:port at which the other members dial it", required: true },
+    name: { describe: "A unique name", required: true },
+    peerAddress: { describe: "host:port at which the other members connect to it", required: true },
   },
   options: {
     promote: {
       type: "boolean",
-      describe: "Its node gets its vote by itself once it has caught up",
+      describe: "Promote it to a voter automatically once it has caught up",
     },
   },
-  examples: [["quorate member add n4 10.0.0.4:7401 --promote", "Then start n4 as it says"]],
+  examples: [["quorate member add n4 10.0.0.4:7401 --promote", "Then start n4 with the printed command"]],
   async run(argv, context) {
     const { member, start } = await withClient(context, { session: "none" }, async (client) => {
       const added = await client.addMember(argv.name, argv.peerAddress);
@@ -33,7 +33,7 @@ export const memberAdd = defineCommand({
         ? ""
         : "and the --tls… flags of the other nodes, with a certificate of its own (`quorate cert node`)\n\n";
     const next = argv.promote
-      ? "It gets its vote by itself once it has kept up for ten seconds"
+      ? "It is promoted automatically once it has kept up for ten seconds"
       : `Then, when it has caught up: quorate member promote ${member.name}`;
     context.output.document(
       { member: memberJson(member), start },

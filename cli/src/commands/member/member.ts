@@ -33,11 +33,11 @@ const memberList = defineCommand({
 
 const memberPromote = defineCommand({
   name: "member promote",
-  summary: "Give a learner that has caught up a vote",
+  summary: "Promote a learner that has caught up to a voter",
   positionals: {
     member: { describe: "Its name or id", required: true, completes: "member" },
   },
-  examples: [["quorate member promote n4", "Refused, with the reason, while n4 lags behind"]],
+  examples: [["quorate member promote n4", "Fails, with the reason, while n4 lags behind"]],
   async run(argv, context) {
     const member = await withClient(context, { session: "none" }, (client) =>
       client.promoteMember(argv.member),
@@ -51,12 +51,12 @@ const memberPromote = defineCommand({
 
 const memberUpdate = defineCommand({
   name: "member update",
-  summary: "Change where the other members dial a member, before its node moves there",
+  summary: "Change the peer address of a member, before its node moves there",
   positionals: {
     member: { describe: "Its name or id", required: true, completes: "member" },
   },
   options: {
-    peerAddress: { type: "string", describe: "host:port at which the other members dial it" },
+    peerAddress: { type: "string", describe: "host:port at which the other members connect to it" },
   },
   examples: [
     [
@@ -86,7 +86,7 @@ const memberUpdate = defineCommand({
 
 const memberRemove = defineCommand({
   name: "member remove",
-  summary: "Remove a member for good; its node stops",
+  summary: "Remove a member permanently; its node stops",
   positionals: {
     member: { describe: "Its name or id", required: true, completes: "member" },
   },
@@ -94,11 +94,14 @@ const memberRemove = defineCommand({
     yes: {
       type: "boolean",
       short: "y",
-      describe: "Do not ask on a terminal, even if no other voter may fail then",
+      describe: "Do not ask for confirmation, even if the cluster then tolerates no failure",
     },
   },
   examples: [
-    ["quorate member remove n1", "On a terminal, asks first when the rest cannot do without another one"],
+    [
+      "quorate member remove n1",
+      "On a terminal, asks for confirmation if the cluster would then tolerate no failure",
+    ],
   ],
   async run(argv, context) {
     await withClient(context, { session: "none" }, async (client) => {
@@ -107,7 +110,7 @@ const memberRemove = defineCommand({
     });
     context.output.document(
       { removed: argv.member },
-      () => `removed ${argv.member}; its data directory is of no use any more\n`,
+      () => `removed ${argv.member}; its data directory can be deleted\n`,
     );
   },
 });
@@ -148,14 +151,14 @@ const memberLead = defineCommand({
 /** `quorate member …`: who belongs to the cluster, and who leads it. */
 export const member: CommandGroup = {
   name: "member",
-  summary: "Show and change who belongs to the cluster, and who leads it",
+  summary: "Manage cluster membership and leadership",
   commands: [memberList, memberAdd, memberPromote, memberUpdate, memberRemove, memberLead],
   examples: [
     ["quorate member list", "A table of the members"],
     ["quorate member add n4 10.0.0.4:7401", "Add a learner, and print how to start its node"],
-    ["quorate member promote n4", "Give it a vote, once it has caught up"],
-    ["quorate member update n2 --peer-address 10.0.0.9:7401", "Change where its peers dial n2"],
-    ["quorate member remove n1", "Remove a member for good"],
-    ["quorate member lead n2", "Hand leadership to n2"],
+    ["quorate member promote n4", "Promote it to a voter once it has caught up"],
+    ["quorate member update n2 --peer-address 10.0.0.9:7401", "Change the peer address of n2"],
+    ["quorate member remove n1", "Remove a member permanently"],
+    ["quorate member lead n2", "Transfer leadership to n2"],
   ],
 };

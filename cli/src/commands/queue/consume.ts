@@ -12,15 +12,20 @@ export const queueConsume = defineCommand({
   name: "queue consume",
   summary: "Run a command for each message, until Ctrl-C",
   details:
-    "The command gets the message on stdin, and QUORATE_LOCK_KEY, QUORATE_FENCING_TOKEN and QUORATE_ATTEMPT in its environment. If it exits with 0, the message is done; otherwise it is delivered again later, and after ten deliveries put aside for `queue redrive`. The command is stopped when another receiver may get its message; not if `quorate` itself was killed by SIGKILL, but then writes with its token are refused.",
+    "The command gets the message on stdin, and QUORATE_LOCK_KEY, QUORATE_FENCING_TOKEN and QUORATE_ATTEMPT in its environment. If it exits with 0, the message is done; otherwise it is delivered again later, and after ten deliveries moved to the dead letters, for `queue redrive`. The command is stopped when another receiver may get its message; not if `quorate` itself was killed by SIGKILL, but then writes with its token are rejected.",
   positionals: { key: { describe: "The queue, an absolute path", required: true, completes: "key" } },
   options: {
-    concurrency: { type: "string", value: "N", default: "1", describe: "How many messages at a time" },
+    concurrency: {
+      type: "string",
+      value: "N",
+      default: "1",
+      describe: "Number of messages to process concurrently",
+    },
     count: {
       type: "string",
       short: "n",
       value: "COUNT",
-      describe: "End once this many messages are done; failed ones do not count",
+      describe: "Exit after this many messages have succeeded",
     },
   },
   afterDashes: "command…",

@@ -37,7 +37,7 @@ const queueSend = defineCommand({
 
 const queueCount = defineCommand({
   name: "queue count",
-  summary: "Show how many messages wait, are taken, or failed too often",
+  summary: "Count the waiting, claimed and dead-lettered messages",
   positionals: { key: { describe: "The queue, an absolute path", required: true, completes: "key" } },
   examples: [
     ["quorate queue count /queues/mail -o json", 'A document {"key", "ready", "delayed", "taken", "dead"}'],
@@ -51,8 +51,8 @@ const queueCount = defineCommand({
 
 const queueRedrive = defineCommand({
   name: "queue redrive",
-  summary: "Put back the messages that failed too often",
-  details: "They lie below KEY/dead, each with the reason of its last failure.",
+  summary: "Return dead-lettered messages to the queue",
+  details: "They are stored below KEY/dead, each with the reason for its last failure.",
   positionals: { key: { describe: "The queue, an absolute path", required: true, completes: "key" } },
   examples: [["quorate queue redrive /queues/mail", "After a fix"]],
   async run(argv, context) {
@@ -69,11 +69,11 @@ export const queue: CommandGroup = {
   summary: "Send messages, and run a command for each",
   commands: [queueSend, queueConsume, queueCount, queueRedrive],
   examples: [
-    ["quorate queue send /queues/mail ann@example.com", "A message that somebody is to work on"],
+    ["quorate queue send /queues/mail ann@example.com", "Send a message"],
     [
       "quorate queue consume /queues/mail -- ./send-mail.sh",
       "Run a command for each, with the message on stdin",
     ],
-    ["quorate queue redrive /queues/mail", "Try those again that failed too often"],
+    ["quorate queue redrive /queues/mail", "Retry the dead-lettered messages"],
   ],
 };

@@ -9,14 +9,11 @@ export const inspect = defineCommand({
   name: "inspect",
   summary: "Show what a node's data directory holds, and whether the node could start on it",
   details:
-    "For a node that is stopped or has damaged files; of a running one it shows only the identity. It changes nothing: it reads a copy of the state in TMPDIR, which needs enough space. Exits with 1 if no node can start there, and says why and what to do. Needs @quorate/server.",
+    "For a node that is stopped or has damaged files; for a running one it shows only the identity. It changes nothing: it reads a copy of the state in TMPDIR, which needs enough space. Exits with 1 if no node can start there, and says why and what to do. Needs @quorate/server.",
   local: "prints",
   positionals: { directory: { describe: "The node's --data-dir", required: true, completes: "file" } },
   examples: [
-    [
-      "quorate inspect /var/lib/quorate",
-      "Its member, log, state, and the files of the log with what is damaged",
-    ],
+    ["quorate inspect /var/lib/quorate", "Show the member, log and state, and any corrupt log files"],
   ],
   async run({ directory }, { output, terminal, exitWith }) {
     const { inspect: read } = await loadRepair();

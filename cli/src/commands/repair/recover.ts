@@ -11,9 +11,9 @@ import { telling } from "./refusal.js";
 /** `quorate recover`: makes a new cluster from the data of one survivor of an old one. */
 export const recover = defineCommand({
   name: "recover",
-  summary: "Make a new cluster of one member out of a survivor's data, when the quorum is lost for good",
+  summary: "Create a one-member cluster from a surviving member's data, after the quorum is permanently lost",
   details:
-    "For when too few members are left to ever elect a leader again: `quorate runbook quorum-lost` has every step. The new cluster has all that the survivor has, with every entry of its log, acknowledged or not; what only lost members had is lost. So take the survivor whose last entry, by `quorate inspect`, has the highest term, and of equal terms the highest index. Its directory is not changed. Never start an old member again. Needs @quorate/server.",
+    "Use this when too few members are left to ever elect a leader again; `quorate runbook quorum-lost` has every step. The new cluster contains every entry of the survivor's log, acknowledged or not. Entries that only the lost members had are lost, so choose the survivor whose last entry has the highest term and then the highest index, as `quorate inspect` shows. Its directory is not changed. Never start an old member again. Needs @quorate/server.",
   local: "prints",
   options: {
     from: {
@@ -29,17 +29,21 @@ export const recover = defineCommand({
       completes: "file",
     },
     name: { type: "string", value: "NAME", describe: "The new node's name" },
-    peerAddress: { type: "string", value: "HOST:PORT", describe: "Where nodes that join later dial it" },
+    peerAddress: {
+      type: "string",
+      value: "HOST:PORT",
+      describe: "Peer address at which nodes that join later connect to it",
+    },
     force: {
       type: "boolean",
-      describe: "Also from a directory on which no node could start, with what can be read of it",
+      describe: "Recover the readable part of a corrupt directory",
     },
-    yes: { type: "boolean", short: "y", describe: "Do not ask" },
+    yes: { type: "boolean", short: "y", describe: "Do not ask for confirmation" },
   },
   examples: [
     [
       "quorate recover --from /var/lib/quorate --to /var/lib/quorate-new --name n1 --peer-address 10.0.0.1:7401",
-      "Says what may be lost, and asks",
+      "Shows what may be lost, and asks for confirmation",
     ],
   ],
   async run({ from, to, name, peerAddress, force, yes }, { terminal, output }) {
@@ -76,7 +80,10 @@ async function consent(survivor: Inspection, yes: boolean, terminal: Terminal): 
   if (yes) return true;
   const agreed = await terminal.confirm("Give up the old cluster?");
   if (agreed !== undefined) return agreed;
-  throw new CommandFailure(exitCode.usage, "recover gives up the old cluster for good: to do so, add --yes");
+  throw new CommandFailure(
+    exitCode.usage,
+    "recover permanently abandons the old cluster: add --yes to confirm",
+  );
 }
 
 function warningOf({ directory, identity, last, members, problems }: Inspection): string {

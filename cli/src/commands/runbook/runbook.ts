@@ -23,7 +23,7 @@ export const runbookPages = [
 /** `quorate runbook PAGE`: what to do in trouble, available offline. */
 export const runbook = defineCommand({
   name: "runbook",
-  summary: "Print what to do when something is broken, command by command",
+  summary: "Print the step-by-step procedure for an incident",
   details:
     "The commands are for n1 at 10.0.0.1, n2 at 10.0.0.2 and n3 at 10.0.0.3, which run the systemd service `quorate`, with options in /etc/quorate/quorate.env and data in /var/lib/quorate. Paste one `# on` section at a time, and only if the one before succeeded. `quorate doctor` says which page is needed.",
   local: "prints",

@@ -7,16 +7,16 @@ import { exitCode } from "../../errors/exit-code.js";
 export const servicePick = defineCommand({
   name: "service pick",
   summary: "Print the address of an instance that is up",
-  details: "Chosen by weight; with --key always the same one for the same text.",
+  details: "Instances are chosen by weight. With --key, the same key always selects the same instance.",
   positionals: { service: { describe: "The service, an absolute path", required: true, completes: "key" } },
   options: {
-    key: { type: "string", value: "TEXT", describe: "What the request is about, such as a customer" },
+    key: { type: "string", value: "TEXT", describe: "A routing key, such as a customer ID" },
   },
   examples: [
-    ["curl http://$(quorate service pick /services/orders)/", "Ask one of them"],
+    ["curl http://$(quorate service pick /services/orders)/", "Send a request to one instance"],
     [
       "quorate service pick /services/orders --key customer-7",
-      "The one that this customer's data is cached at",
+      "Pick the instance that has this customer's data cached",
     ],
   ],
   async run(argv, context) {

@@ -16,7 +16,10 @@ export const serviceRegister = defineCommand({
     "Prints its key. Ctrl-C or SIGTERM ends the registration, a second one at once; if this process dies, it ends after --ttl. Exits with 5 if the same --id is registered elsewhere.",
   positionals: {
     service: { describe: "The service, an absolute path", required: true, completes: "key" },
-    address: { describe: "Where it is reached: HOST:PORT, or what its callers understand", required: true },
+    address: {
+      describe: "Its address: HOST:PORT, or any string that its clients understand",
+      required: true,
+    },
   },
   options: {
     id: { type: "string", value: "ID", usual: "a random one", describe: "Its name among the instances" },
@@ -24,29 +27,29 @@ export const serviceRegister = defineCommand({
       type: "string",
       value: "N",
       default: "1",
-      describe: "Its share of the work, compared with the others",
+      describe: "Its weight relative to the other instances",
     },
     metadata: {
       type: "string",
       multiple: true,
       value: "NAME=TEXT",
-      describe: "Whatever callers need to know; repeatable",
+      describe: "Metadata for its clients; repeatable",
     },
     check: {
       type: "string",
       value: "COMMAND",
-      describe: "Run by sh every 5 s; while it fails, the instance is not picked",
+      describe: "Health check, run by sh every 5 s; the instance is not picked while it fails",
     },
     drain: {
       type: "string",
       value: "TIME",
-      describe: "When leaving: first stay registered for this long, no longer picked",
+      describe: "Drain time: how long to stay registered, without being picked, when leaving",
     },
     ttl: {
       type: "string",
       value: "TIME",
       default: "10s",
-      describe: "How long it stays after this process dies or is cut off",
+      describe: "How long it stays registered after this process dies or is disconnected",
     },
   },
   examples: [

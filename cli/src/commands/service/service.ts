@@ -10,8 +10,8 @@ export const service: CommandGroup = {
   summary: "Register instances of a service, and find them",
   commands: [serviceRegister, serviceList, servicePick, serviceWatch],
   examples: [
-    ["quorate service ls /services/orders", "Who is there"],
-    ["curl http://$(quorate service pick /services/orders)/", "One that takes work"],
+    ["quorate service ls /services/orders", "List the instances"],
+    ["curl http://$(quorate service pick /services/orders)/", "Pick a healthy instance"],
     ["quorate service watch /services/orders -- ./write-haproxy-config.sh", "Run a command for each change"],
   ],
 };

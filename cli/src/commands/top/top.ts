@@ -19,13 +19,13 @@ export const top = defineCommand({
   name: "top",
   summary: "Show current rates, latency, lag and busiest subtrees",
   details:
-    "Runs until q or Ctrl-C. P50 and P99 are percentiles of the time that operations took at the node, measured for one in sixteen; LOG P99 that of writes to the log. With authentication on, most of it is for administrators.",
+    "Runs until q or Ctrl-C. P50 and P99 are operation latencies at the node, sampled for one operation in sixteen; LOG P99 is the latency of log writes. With authentication on, most columns require an administrator.",
   options: {
     interval: {
       type: "string",
       short: "n",
       value: "TIME",
-      describe: "Interval; how long to look before printing with --once [default 2s, and 500ms with --once]",
+      describe: "Refresh interval, or the sampling time with --once [default 2s, and 500ms with --once]",
     },
     once: { type: "boolean", describe: "Print once, and exit" },
   },

@@ -17,7 +17,7 @@ describe("a transaction in writing", () => {
     });
     expect(clausesOf("# nothing\n")).toEqual({ if: [], then: [], else: [] });
     expect(() => clausesOf("if /a exists\nwhen /b exists")).toThrow(
-      /line 2 starts with none of if, then, else/,
+      /line 2 does not start with if, then or else/,
     );
   });
 

@@ -22,7 +22,7 @@ export function clausesOf(text: string): Clauses {
     if (clause === undefined || (word !== "if" && word !== "then" && word !== "else")) {
       throw new CommandFailure(
         exitCode.usage,
-        `txn: line ${at + 1} starts with none of if, then, else: ${line}`,
+        `txn: line ${at + 1} does not start with if, then or else: ${line}`,
       );
     }
     // Blanks behind a text cannot be seen; a text that has some is written as a JSON string.

@@ -14,20 +14,35 @@ import { type Clauses, clausesOf, compareOf, operationOf } from "./clause.js";
 /** `quorate txn`: a transaction of compares and operations, from a file, stdin or options. */
 export const txn = defineCommand({
   name: "txn",
-  summary: "Compare, then act, all at one revision; exits 1 when a compare does not hold",
+  summary: "Run a conditional transaction at one revision; exits 1 if a condition is false",
   details:
     "Each line of the file is a clause that starts with if, then or else; so is each option. Conditions: `/key = text`, `/key exists`, `/key missing`, `/key mod-revision = 42`; also version, create-revision and lease, and !=, < and >. Operations: `put /key text`, `get /key`, `list /path`, `delete /key`, `delete /path recursive`. A text is the rest of its line, or a JSON string.",
   positionals: { file: { describe: "The transaction; - for stdin", completes: "file" } },
   options: {
-    if: { type: "string", value: "CONDITION", multiple: true, describe: "Must hold for --then" },
-    then: { type: "string", value: "OPERATION", multiple: true, describe: "Done when every condition holds" },
-    else: { type: "string", value: "OPERATION", multiple: true, describe: "Done when one does not" },
+    if: {
+      type: "string",
+      value: "CONDITION",
+      multiple: true,
+      describe: "A condition that must be true for --then",
+    },
+    then: {
+      type: "string",
+      value: "OPERATION",
+      multiple: true,
+      describe: "An operation to run if every condition is true",
+    },
+    else: {
+      type: "string",
+      value: "OPERATION",
+      multiple: true,
+      describe: "An operation to run if any condition is false",
+    },
     ...fenceOptions,
   },
   examples: [
     [
       'quorate txn --if "/owner = me" --then "put /owner you" --else "get /owner"',
-      "Hand over what is mine, or see whose it is",
+      "Transfer ownership if it is mine, or show the owner",
     ],
     ["quorate txn move.txn", "From a file with lines as `if /owner = me` and `then put /owner you`"],
   ],
@@ -75,7 +90,7 @@ async function readClauses(
     throw new CommandFailure(exitCode.usage, "txn: give a file, - for stdin, or --if, --then and --else");
   }
   if (byOptions)
-    throw new CommandFailure(exitCode.usage, "txn: a file and --if, --then, --else exclude each other");
+    throw new CommandFailure(exitCode.usage, "txn: a file and --if, --then, --else cannot be combined");
   if (argv.file === "-") return clausesOf(textIn(await terminal.readInput(), "txn: stdin"));
   return clausesOf(textIn(await wholeFile(argv.file, "txn"), `txn: ${argv.file}`));
 }

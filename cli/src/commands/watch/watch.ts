@@ -22,13 +22,13 @@ export const watch = defineCommand({
   positionals: { path: { describe: "The key, or the root of a subtree", required: true, completes: "key" } },
   options: {
     recursive: { type: "boolean", short: "r", describe: "Everything below it too" },
-    initial: { type: "boolean", describe: "First the present entries" },
+    initial: { type: "boolean", describe: "Print the current entries first" },
     fromRevision: {
       type: "string",
       value: "REVISION",
-      describe: "Start with the changes of this revision; excludes --initial",
+      describe: "Start with the changes of this revision; cannot be combined with --initial",
     },
-    previous: { type: "boolean", describe: "With the previous value, in JSON and the like" },
+    previous: { type: "boolean", describe: "Include the previous value in structured output" },
     events: {
       type: "string",
       value: "KIND",
@@ -45,13 +45,13 @@ export const watch = defineCommand({
       value: "TIME",
       describe: "Exit with 3 when no node serves it for this long; default 30s",
     },
-    count: { type: "string", short: "n", value: "COUNT", describe: "End after this many events" },
-    keepGoing: { type: "boolean", short: "k", describe: "Go on when the command fails" },
+    count: { type: "string", short: "n", value: "COUNT", describe: "Exit after this many events" },
+    keepGoing: { type: "boolean", short: "k", describe: "Continue when the command fails" },
   },
   afterDashes: "command…",
   examples: [
     ["quorate watch /app --recursive", "Follow a subtree"],
-    ["quorate watch /app -r --initial -o jsonl", "What is there, then every change, for a program"],
+    ["quorate watch /app -r --initial -o jsonl", "The current entries, then every change, for a script"],
     [
       "quorate watch /app/nginx.conf --initial -- ./reload.sh",
       "Reload for each new value, which is on stdin",
@@ -65,7 +65,7 @@ export const watch = defineCommand({
     const fromRevision = wholeNumber("from-revision", argv.fromRevision, 1);
     const countMax = wholeNumber("count", argv.count, 1);
     if (argv.initial && fromRevision !== undefined) {
-      throw new CommandFailure(exitCode.usage, "--initial and --from-revision exclude each other");
+      throw new CommandFailure(exitCode.usage, "--initial and --from-revision cannot be combined");
     }
     const unservedTimeoutMs = argv.wait === undefined ? undefined : parseDurationMs("wait", argv.wait);
     const command = readHeldCommand(context.afterDashes);
