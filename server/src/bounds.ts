@@ -421,6 +421,20 @@ const values = {
 
   /** Watches of one stream. */
   watchesPerStreamMax: 10_000,
+  /**
+   * The same through the etcd API, whose clients put all watches of a process on one stream: some 200 MB, and
+   * a tenth of a second to close.
+   */
+  etcdWatchesPerStreamMax: 250_000,
+  /**
+   * Election timeouts without a leader during which etcd requests wait for one, and after which streams that
+   * require a leader end: as many as in etcd.
+   */
+  etcdLeaderlessTimeouts: 3,
+  /**
+   * Milliseconds after which the JSON gateway closes an idle connection: far longer than any pool keeps one.
+   */
+  gatewayIdleMs: 3_600_000,
   /** Changes examined for a lagging watch, and bytes in them, before other work gets a turn. */
   watchCatchUpChangesMax: 1_024,
   watchCatchUpBytesMax: 1_048_576,

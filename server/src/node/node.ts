@@ -395,6 +395,11 @@ export class Node {
     return !this.#turns.over && this.#raft.isHeard;
   }
 
+  /** Milliseconds since this node last had a leader that hears it; 0 while it has one, or never had one. */
+  get leaderlessMs(): number {
+    return this.#parts.leadership.leaderlessMs(performance.now());
+  }
+
   /** Id of the leader, 0 when unknown. */
   get leader(): number {
     return this.#raft.leader;

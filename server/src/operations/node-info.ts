@@ -7,6 +7,7 @@ export type NodeInfo = Pick<
   | "isLearner"
   | "leader"
   | "leaderEndpoint"
+  | "leaderlessMs"
   | "leadership"
   | "logWrites"
   | "memberEndpoints"

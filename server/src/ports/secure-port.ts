@@ -15,11 +15,11 @@ import { listenAt } from "./listening.js";
 import { type PortConnections, portConnections } from "./port-connections.js";
 
 /**
- * Clients of gRPC offer only HTTP/2. Whoever offers HTTP/1.1 as well, as curl does, wants the JSON gateway,
- * which speaks that.
+ * A client that offers both protocols may be a gRPC client, which needs HTTP/2. The JSON gateway is served
+ * over either.
  */
 const preferred: NonNullable<TlsOptions["ALPNCallback"]> = ({ protocols }) =>
-  ["http/1.1", "h2"].find((known) => protocols.includes(known));
+  ["h2", "http/1.1"].find((known) => protocols.includes(known));
 
 /**
  * A port with TLS. New connections use the current certificates of the files; existing ones stay open unless

@@ -154,3 +154,18 @@ export function etcdErrorOf(problem: { readonly code: WireErrorCode; readonly me
   if (counterpart !== undefined) return etcdError(counterpart);
   return new EtcdError(statuses[code] ?? UNKNOWN, `etcdserver: ${message}`, code);
 }
+
+/**
+ * The status that ends a gRPC stream. clientv3 reopens a watch stream only after UNAVAILABLE, and not after
+ * "no leader", which etcd sends only to streams that require one. So no temporary failure ends otherwise.
+ */
+export function asStreamError(error: EtcdError, needsLeader: boolean): EtcdError {
+  const { outcome } = error;
+  if (outcome === "OVERLOADED") return new EtcdError(UNAVAILABLE, "etcdserver: overloaded", outcome);
+  if (outcome !== "NO_QUORUM" || needsLeader) return error;
+  return new EtcdError(
+    UNAVAILABLE,
+    "etcdserver: request timed out, possibly due to connection lost",
+    outcome,
+  );
+}

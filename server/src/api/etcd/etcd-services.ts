@@ -9,6 +9,7 @@ import type { NodeInfo } from "../../operations/node-info.js";
 import type { Operations } from "../../operations/operations.js";
 import { WatchAccess } from "../../operations/watches/watch-access.js";
 import type { ServerOptions } from "../../options/server-options.js";
+import { addHealthService } from "../grpc/health.js";
 import { sendingBatches } from "./answers/answer-batches.js";
 import { roleMethods } from "./auth/role-methods.js";
 import { userMethods } from "./auth/user-methods.js";
@@ -21,10 +22,12 @@ import { lockMethods } from "./concurrency/lock-methods.js";
 import { OwnerQueue } from "./concurrency/owner-queue.js";
 import { FirstRevision } from "./first-revision.js";
 import { createGateway } from "./gateway/gateway.js";
+import { serveOtherRequests } from "./gateway/http2-requests.js";
 import { Reports } from "./gateway/reports.js";
 import { addEtcdServices } from "./grpc-services.js";
 import { Headers } from "./header.js";
 import { kvMethods } from "./kv/kv-methods.js";
+import { LeaderLoss } from "./leader-loss.js";
 import { keepAliveMethod, leaseMethods } from "./lease/lease-methods.js";
 import { callFor, type StreamMethod, streaming, type UnaryMethod } from "./method.js";
 import { Serving } from "./serving.js";
@@ -61,10 +64,11 @@ export function createEtcdApi(settings: GrpcOptions, parts: EtcdParts): EtcdApi 
   const queue = new OwnerQueue(operations);
   const headers = new Headers(node, operations.state, clusterId);
   const serving = new Serving(node, new FirstRevision(operations), operations.pace);
+  const leaderLoss = new LeaderLoss(node, options.electionTimeoutMs);
   const served: (UnaryMethod | StreamMethod)[] = [
     ...kvMethods(operations, headers),
     ...leaseMethods(operations, headers, Math.ceil((1.5 * options.electionTimeoutMs) / 1_000)),
-    keepAliveMethod(operations, headers),
+    keepAliveMethod(operations, headers, leaderLoss),
     streaming(Watch.method.watch, watchCall, (stream) => {
       const { caller, client } = stream;
       const access = new WatchAccess(operations.state, guard, {
@@ -82,9 +86,11 @@ export function createEtcdApi(settings: GrpcOptions, parts: EtcdParts): EtcdApi 
     ...electionMethods(operations, headers, queue),
   ];
   // A watch stream checks its credentials itself, together with the permissions of each watch.
-  const methods = served.map((method) =>
-    "open" in method && method.call !== watchCall ? whileAuthenticated(method, guard.callers) : method,
-  );
+  const methods = served
+    .map((method) => leaderLoss.handling(method))
+    .map((method) =>
+      "open" in method && method.call !== watchCall ? whileAuthenticated(method, guard.callers) : method,
+    );
   // Answers come whole, however large: the bound on a read is another.
   const grpc = new Server({
     ...settings,
@@ -92,5 +98,9 @@ export function createEtcdApi(settings: GrpcOptions, parts: EtcdParts): EtcdApi 
     interceptors: [sendingBatches],
   });
   addEtcdServices(grpc, methods, serving, guard);
-  return { grpc, gateway: createGateway(methods, serving, guard, new Reports(node)) };
+  // As in etcd, a node without a leader is SERVING: liveness probes use this service.
+  node.onStop(addHealthService(grpc, { services: [], isReady: () => true }));
+  const gateway = createGateway(methods, serving, guard, new Reports(node));
+  serveOtherRequests(grpc, (request, response) => gateway.emit("request", request, response));
+  return { grpc, gateway };
 }

@@ -21,7 +21,7 @@ import { type AnswerBatch, AnswerBatches } from "./answers/answer-batches.js";
 import { LongAnswer } from "./answers/long-answer.js";
 import { inProtobuf } from "./answers/long-writing.js";
 import { OrderedAnswers, type Ready } from "./answers/ordered-answers.js";
-import { type EtcdError, etcdErrorOf } from "./errors.js";
+import { asStreamError, type EtcdError, etcdErrorOf } from "./errors.js";
 import type { StreamMethod, UnaryMethod } from "./method.js";
 import { type Serving, toEtcdError } from "./serving.js";
 
@@ -35,7 +35,7 @@ export function addEtcdServices(
   guard: Guard,
 ): void {
   const calls = new Map(methods.map(({ desc, call }) => [`/${desc.parent.typeName}/${desc.name}`, call]));
-  const guarded = guardedServer(server, guard, { calls, credentialsOf, toError });
+  const guarded = guardedServer(server, guard, { calls, credentialsOf, toError, toStreamError });
   for (const service of new Set(methods.map(({ desc }) => desc.parent))) {
     const own = methods.filter(({ desc }) => desc.parent === service);
     guarded.addService(
@@ -92,7 +92,7 @@ function streamingCall(
       .begin(needsLeader(call), () => {
         if (!call.cancelled) open(call, method, serving, guard);
       })
-      .catch((thrown: unknown) => call.emit("error", toStatus(toEtcdError(thrown))));
+      .catch((thrown: unknown) => call.emit("error", streamStatus(toEtcdError(thrown), call)));
   };
 }
 
@@ -102,7 +102,7 @@ function open(call: Duplex, { open: begin, desc }: StreamMethod, serving: Servin
   const address = call.getPeer();
   const limiter = guard.callers.limiters.of(caller.user, address);
   const client = new RequestClient(caller.user, address, limiter, () => call.cancelled);
-  const fail = (error: EtcdError): void => void call.emit("error", toStatus(error));
+  const fail = (error: EtcdError): void => void call.emit("error", streamStatus(error, call));
   const answers = new OrderedAnswers(
     (answer) => serving.written(answer, inProtobuf, client),
     (thrown) => fail(toEtcdError(thrown)),
@@ -111,6 +111,7 @@ function open(call: Duplex, { open: begin, desc }: StreamMethod, serving: Servin
   const handler = begin({
     client,
     caller,
+    needsLeader: needsLeader(call),
     write: (answer, sent) => answers.add(answer, (ready) => batches.write(ready, sent)),
     pause: () => void (isTwoWay && call.pause()),
     resume: () => void (isTwoWay && call.resume()),
@@ -152,6 +153,13 @@ function firstIn(metadata: Metadata, name: string): string | undefined {
 }
 
 const toError: GuardedProtocol["toError"] = (problem: Problem) => toStatus(etcdErrorOf(problem));
+
+const toStreamError: NonNullable<GuardedProtocol["toStreamError"]> = (problem, call) =>
+  streamStatus(etcdErrorOf(problem), call);
+
+function streamStatus(error: EtcdError, call: Pick<Duplex, "metadata">): StatusObject {
+  return toStatus(asStreamError(error, needsLeader(call)));
+}
 
 function toStatus({ code, message, outcome }: EtcdError): StatusObject {
   const metadata = new Metadata();

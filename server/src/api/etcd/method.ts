@@ -43,6 +43,8 @@ export function unary<Input extends DescMessage, Output extends DescMessage>(
 export interface EtcdStream<Answer> {
   readonly client: Client;
   readonly caller: Caller;
+  /** Whether the client sent `hasleader`: it wants the stream to end when the node has lost its leader. */
+  readonly needsLeader?: boolean;
   /** Calls `sent` when the client can have read the answer. */
   write(answer: Answer | LongAnswer, sent: () => void): void;
   /** Stops reading requests until `resume` is called. */

@@ -68,6 +68,8 @@ export interface GuardedProtocol {
   readonly credentialsOf: (call: ShowingCall) => Credentials;
   /** The problem as the protocol's clients know it. Its metadata has the code, as `quorate-error`. */
   readonly toError: (problem: Problem) => StatusObject;
+  /** The same for a stream that is not admitted, if it differs. */
+  readonly toStreamError?: (problem: Problem, call: { readonly metadata: Metadata }) => StatusObject;
 }
 
 /**
@@ -121,11 +123,13 @@ class GuardedCalls {
   readonly #guard: Guard;
   readonly #credentialsOf: GuardedProtocol["credentialsOf"];
   readonly #toError: GuardedProtocol["toError"];
+  readonly #toStreamError: NonNullable<GuardedProtocol["toStreamError"]>;
 
-  constructor(guard: Guard, { credentialsOf, toError }: GuardedProtocol) {
+  constructor(guard: Guard, { credentialsOf, toError, toStreamError = toError }: GuardedProtocol) {
     this.#guard = guard;
     this.#credentialsOf = credentialsOf;
     this.#toError = toError;
+    this.#toStreamError = toStreamError;
   }
 
   unary(handler: unknown, method: Method, row: Call): Unary {
@@ -287,7 +291,7 @@ class GuardedCalls {
       if (!this.#limitFields(call)) return;
       const done = (caller: Caller | Problem): void => {
         if (!isCaller(caller)) {
-          call.emit("error", this.#toError(caller));
+          call.emit("error", this.#toStreamError(caller, call));
           return;
         }
         admitted(call.metadata, caller);

@@ -40,6 +40,7 @@ export class WatchHub implements Part {
   /** Live watches were offered every change up to this revision. */
   #offeredRevision: number;
   #watchCount = 0;
+  #outlivingCount = 0;
   #catchUpScheduled = false;
   #closed = false;
   #nextProgressMs = 0;
@@ -59,6 +60,7 @@ export class WatchHub implements Part {
   add(spec: WatchSpec, nextRevision: number, sink: WatchSink): Watch {
     const watch = new Watch(spec, nextRevision, sink, this.#previousOf);
     this.#watchCount++;
+    if (watch.outlivesLeader) this.#outlivingCount++;
     if (nextRevision > this.#history.revision) this.#goLive(watch);
     else this.#lag(watch);
     return watch;
@@ -68,6 +70,7 @@ export class WatchHub implements Part {
     if (watch.removed) return;
     watch.removed = true;
     this.#watchCount--;
+    if (watch.outlivesLeader) this.#outlivingCount--;
     this.#lagging.delete(watch);
     this.#touched.delete(watch);
     this.#live.delete(watch);
@@ -226,9 +229,11 @@ export class WatchHub implements Part {
     return watches.every(isSynced) ? revision : undefined;
   }
 
-  /** Ends every watch: the node stops, or can no longer know whether it is up to date. */
+  /** Ends every watch because the node stops, or, with NO_QUORUM, those that need a leader. */
   endAll(code: "UNAVAILABLE" | "NO_QUORUM", message: string): void {
+    if (code === "NO_QUORUM" && this.#outlivingCount === this.#watchCount) return;
     for (const watch of [...this.#lagging, ...this.#live.all()]) {
+      if (code === "NO_QUORUM" && watch.outlivesLeader) continue;
       watch.end(code, message, 0);
       this.remove(watch);
     }

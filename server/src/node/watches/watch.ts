@@ -35,6 +35,8 @@ export type WatchEndCode = "COMPACTED" | "UNAVAILABLE" | "NO_QUORUM" | "CANCELLE
 export interface WatchSink {
   /** Whether its client reads too slowly to be sent more. */
   readonly blocked: boolean;
+  /** Whether the watch stays open while the node has no leader. It continues when the node catches up. */
+  readonly outlivesLeader?: boolean;
   /**
    * Delivers changes, up to about `bounds.watchReplyBytesMax` bytes, after which everything up to `revision`
    * is delivered. With `more`, all of them belong to the revision after that one, and the next call continues
@@ -82,6 +84,10 @@ export class Watch {
 
   get nextRevision(): number {
     return this.#next;
+  }
+
+  get outlivesLeader(): boolean {
+    return this.#sink.outlivesLeader === true;
   }
 
   get blocked(): boolean {

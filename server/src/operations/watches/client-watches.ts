@@ -45,6 +45,10 @@ export interface WatchStream {
    * to be called.
    */
   readonly blocked: boolean;
+  /** Whether its watches begin, and stay open, while the node has no leader. */
+  readonly outlivesLeader?: boolean;
+  /** The most watches that it may have; `bounds.watchesPerStreamMax` if absent. */
+  readonly watchesMax?: number;
   /** No watch can go on. The stream is to be ended, and `close` called. */
   fail(problem: Problem): void;
 }
@@ -122,6 +126,10 @@ export class ClientWatches {
     this.#hasUnheld = true;
     this.#parts.node.read((failure) => {
       if (!this.#watches.has(watch)) return;
+      if (failure !== undefined && failure.code !== "UNAVAILABLE" && this.outlivesLeader) {
+        this.#beginLocally(watch, request);
+        return;
+      }
       const strange = failure ?? request.problem?.();
       if (strange === undefined) this.#begin(watch, request);
       else this.end(watch, strange);
@@ -129,9 +137,22 @@ export class ClientWatches {
     return watch;
   }
 
+  /** Begins a watch on this node's state, which may be stale. The watch misses no later change. */
+  #beginLocally(watch: ClientWatch, request: WatchRequest): void {
+    const begin = (): void => {
+      if (this.#watches.has(watch)) this.#begin(watch, request);
+    };
+    this.#parts.pace.make(begin, (failure) => this.end(watch, failure));
+  }
+
+  get outlivesLeader(): boolean {
+    return this.#parts.stream.outlivesLeader === true;
+  }
+
   #refusalOf({ initial }: WatchRequest): Problem | undefined {
-    if (this.#watches.size >= bounds.watchesPerStreamMax) {
-      return new RequestError("OVERLOADED", `a stream may have ${bounds.watchesPerStreamMax} watches`);
+    const { watchesMax = bounds.watchesPerStreamMax } = this.#parts.stream;
+    if (this.#watches.size >= watchesMax) {
+      return new RequestError("OVERLOADED", `a stream may have ${watchesMax} watches`);
     }
     return initial ? this.#parts.access.refusalOfRead() : undefined;
   }
@@ -270,6 +291,10 @@ export class ClientWatch implements WatchSink {
 
   get blocked(): boolean {
     return this.#watches.blocked;
+  }
+
+  get outlivesLeader(): boolean {
+    return this.#watches.outlivesLeader;
   }
 
   events(changes: readonly Change[], revision: number, more: boolean): void {

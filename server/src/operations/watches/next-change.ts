@@ -34,6 +34,8 @@ export function nextChange(
       }, CLIENT_CHECK_MS).unref();
       const watch = node.watches.add(spec, from, {
         blocked: false,
+        // A client that waits for a lock keeps its place in the queue during an outage.
+        outlivesLeader: true,
         events: () => settle(),
         progress: () => undefined,
         end: (code, message) =>

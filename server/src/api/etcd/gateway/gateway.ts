@@ -1,5 +1,7 @@
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from "node:http";
+import { Http2ServerResponse } from "node:http2";
 import { status } from "@grpc/grpc-js";
+import { bounds } from "../../../bounds.js";
 import { type Caller, nobody } from "../../../operations/auth/callers.js";
 import { bearerToken, type Credentials } from "../../../operations/auth/credentials.js";
 import type { Guard } from "../../../operations/auth/guard.js";
@@ -8,7 +10,7 @@ import { RequestClient } from "../../../operations/origin.js";
 import { LongAnswer } from "../answers/long-answer.js";
 import { inJson, inJsonLine } from "../answers/long-writing.js";
 import { OrderedAnswers } from "../answers/ordered-answers.js";
-import { EtcdError, etcdError } from "../errors.js";
+import { EtcdError, etcdError, unimplemented } from "../errors.js";
 import type { StreamMethod, UnaryMethod } from "../method.js";
 import { type Serving, toEtcdError } from "../serving.js";
 import { errorBody, httpStatusOf, streamErrorBody } from "./gateway-errors.js";
@@ -26,7 +28,10 @@ const HEAD_MAX_MS = 10_000;
  */
 const STALLED_MS = 30_000;
 
-/** The JSON gateway: the same calls as by gRPC, one POST each, and a few reports for GET. */
+/**
+ * The JSON gateway: the same calls as by gRPC, one POST each, and a few reports for GET. Its "request" event
+ * also accepts the requests and responses of HTTP/2's compatibility API.
+ */
 export function createGateway(
   methods: readonly (UnaryMethod | StreamMethod)[],
   serving: Serving,
@@ -46,12 +51,18 @@ export function createGateway(
     }
     const method = routes.find(path);
     if (method === undefined) fail(response, new EtcdError(status.NOT_FOUND, "Not Found"));
+    else if (request.headers.upgrade?.toLowerCase() === "websocket")
+      fail(
+        response,
+        unimplemented("WebSocket is not supported: POST the request, and read the response as a stream"),
+      );
     else if (request.method !== "POST")
       fail(response, new EtcdError(status.UNIMPLEMENTED, "Method Not Allowed"));
     else if ("serve" in method) serveOne(method, authorizer, request, response);
     else serveStream(method, authorizer, request, response);
   });
   server.headersTimeout = HEAD_MAX_MS;
+  server.keepAliveTimeout = bounds.gatewayIdleMs;
   // The body of a watch may stay open for as long as the watch.
   server.requestTimeout = 0;
   return server;
@@ -132,7 +143,7 @@ function serveStream(
     response.end();
   };
   const serve = ({ caller, client }: Admitted): void => {
-    if (response.destroyed) return;
+    if (client.isGone) return;
     const answers = new OrderedAnswers(
       (answer) => authorizer.serving.written(answer, inJsonLine, client),
       (thrown) => end(toEtcdError(thrown)),
@@ -140,6 +151,7 @@ function serveStream(
     const handler = method.open({
       client,
       caller,
+      needsLeader: needsLeader(request),
       write: (message, sent) =>
         answers.add(message, (ready) => {
           if (isOver) return;
@@ -154,18 +166,27 @@ function serveStream(
       handler.closed();
     });
     const documents = new Documents();
+    let hasRequest = false;
     request.setEncoding("utf8");
     request.on("data", (piece: string) => {
       if (isOver) return;
       try {
-        for (const text of documents.add(piece)) handler.request(requestOf(method.desc.input, text));
+        for (const text of documents.add(piece)) {
+          hasRequest = true;
+          handler.request(requestOf(method.desc.input, text));
+        }
         if (documents.length > BODY_BYTES_MAX) throw etcdError("requestTooLarge");
       } catch (thrown) {
         handler.closed();
         end(toEtcdError(thrown));
       }
     });
-    request.on("end", () => handler.finished());
+    request.on("end", () => {
+      // An empty body is an empty request, as for unary calls.
+      if (!hasRequest && !isOver && method.desc.methodKind === "server_streaming")
+        handler.request(requestOf(method.desc.input, "{}"));
+      handler.finished();
+    });
   };
   authorizer.admit(method, request, response, serve).catch((thrown: unknown) => end(toEtcdError(thrown)));
 }
@@ -206,10 +227,17 @@ class GatewayAuthorizer {
           );
     const limiter = this.guard.callers.limiters.of(caller.user, address);
     const onEnd = lasts ? undefined : (ended: () => void): void => void response.once("close", ended);
-    const client = new RequestClient(caller.user, address, limiter, () => response.destroyed, onEnd);
-    const needsLeader = request.headers["grpc-metadata-hasleader"] === "true";
-    return this.serving.begin(needsLeader, () => serve({ caller, client }));
+    const client = new RequestClient(caller.user, address, limiter, () => isClosed(response), onEnd);
+    return this.serving.begin(needsLeader(request), () => serve({ caller, client }));
   }
+}
+
+function needsLeader({ headers }: IncomingMessage): boolean {
+  return headers["grpc-metadata-hasleader"] === "true";
+}
+
+function isClosed(response: ServerResponse | Http2ServerResponse): boolean {
+  return response instanceof Http2ServerResponse ? response.stream.destroyed : response.destroyed;
 }
 
 function credentialsOf({ headers: { authorization } }: IncomingMessage): Credentials {

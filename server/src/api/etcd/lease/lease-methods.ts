@@ -26,10 +26,12 @@ import {
   leaseIdField,
   leaseIdOf,
 } from "../../../state-machine/index.js";
+import { Outflow } from "../../grpc/outflow.js";
 import { answerWith, type LongAnswer } from "../answers/long-answer.js";
-import { etcdError, etcdErrorOf } from "../errors.js";
+import { type EtcdError, etcdError } from "../errors.js";
 import type { Headers } from "../header.js";
 import { keyToEtcd } from "../keys.js";
+import type { LeaderLoss } from "../leader-loss.js";
 import { originOf, TTL_MAX } from "../limits.js";
 import {
   type EtcdStream,
@@ -40,6 +42,7 @@ import {
   unary,
 } from "../method.js";
 import { numberOf } from "../numbers.js";
+import { toEtcdError } from "../serving.js";
 import { translated } from "../translated.js";
 
 const secondsOf = (ms: number): number => Math.floor(ms / 1_000);
@@ -163,28 +166,43 @@ async function stateOf(
 }
 
 /** The call by which clients keep leases alive: each request is answered, in their order. */
-export function keepAliveMethod(operations: Operations, headers: Headers): StreamMethod {
+export function keepAliveMethod(
+  operations: Operations,
+  headers: Headers,
+  leaderLoss: LeaderLoss,
+): StreamMethod {
   return streaming(
     Lease.method.leaseKeepAlive,
     operationCalls.keepAlive,
-    (stream) => new KeepAlives(stream, operations, headers),
+    (stream) => new KeepAlives(stream, operations, headers, leaderLoss),
   );
 }
 
 /** Requests that may wait on one stream. */
 const WAITING_MAX = 1_024;
+/** Bytes of memory that an unsent response takes. */
+const RESPONSE_BYTES = 256;
 
 class KeepAlives implements StreamHandler<LeaseKeepAliveRequest> {
   readonly #stream: EtcdStream<Written<LeaseKeepAliveResponse>>;
   readonly #operations: Operations;
   readonly #headers: Headers;
+  readonly #leaderLoss: LeaderLoss;
+  readonly #outflow: Outflow<Written<LeaseKeepAliveResponse>>;
   readonly #waiting: bigint[] = [];
   #isRenewing = false;
   #isFinished = false;
   #isOver = false;
 
-  constructor(stream: EtcdStream<Written<LeaseKeepAliveResponse>>, operations: Operations, headers: Headers) {
+  constructor(
+    stream: EtcdStream<Written<LeaseKeepAliveResponse>>,
+    operations: Operations,
+    headers: Headers,
+    leaderLoss: LeaderLoss,
+  ) {
     this.#stream = stream;
+    this.#leaderLoss = leaderLoss;
+    this.#outflow = new Outflow(stream, () => this.#renew());
     this.#operations = operations;
     this.#headers = headers;
   }
@@ -207,40 +225,43 @@ class KeepAlives implements StreamHandler<LeaseKeepAliveRequest> {
 
   /** Renews all leases that wait at once: a busy client has hundreds of them on one stream. */
   #renew(): void {
-    if (this.#isRenewing || this.#isOver) return;
+    if (this.#isRenewing || this.#isOver || this.#outflow.blocked) return;
     const ids = this.#waiting.splice(0);
     if (ids.length === 0) {
       if (this.#isFinished) this.#end();
       return;
     }
     this.#isRenewing = true;
-    const origin = { client: this.#stream.client };
-    this.#operations.keepAlive(origin, ids.map(leaseIdOf), (outcome) => {
-      this.#isRenewing = false;
-      if (this.#isOver) return;
-      if (outcome.kind !== "keptAlive") {
-        this.#end(outcome);
-        return;
-      }
-      this.#answer(ids, outcome);
-      this.#stream.resume();
-      this.#renew();
-    });
+    const { client } = this.#stream;
+    const attempt = (): Promise<KeptAlive> =>
+      outcomeOf<KeptAlive>((done) => this.#operations.keepAlive({ client }, ids.map(leaseIdOf), done));
+    this.#leaderLoss.retrying(client, attempt).then(
+      (renewed) => {
+        this.#isRenewing = false;
+        if (this.#isOver) return;
+        this.#answer(ids, renewed);
+        // Requests are not read while the client does not read the responses.
+        if (!this.#outflow.blocked) this.#stream.resume();
+        this.#renew();
+      },
+      (thrown: unknown) => void (this.#isOver || this.#end(toEtcdError(thrown))),
+    );
   }
 
   #answer(ids: readonly bigint[], { ttlsMs }: KeptAlive): void {
     const header = this.#headers.now();
     for (const [at, ID] of ids.entries()) {
       const TTL = secondsOf(ttlsMs[at] ?? 0);
-      this.#stream.write(
+      this.#outflow.reserve(RESPONSE_BYTES);
+      this.#outflow.write(
         { $typeName: "etcdserverpb.LeaseKeepAliveResponse", header, ID, TTL },
-        () => undefined,
+        RESPONSE_BYTES,
       );
     }
   }
 
-  #end(problem?: Parameters<typeof etcdErrorOf>[0]): void {
+  #end(error?: EtcdError): void {
     this.#isOver = true;
-    this.#stream.end(problem === undefined ? undefined : etcdErrorOf(problem));
+    this.#stream.end(error);
   }
 }

@@ -45,6 +45,9 @@ export interface WatchStreamParts {
  * other, so that these answers come in their order; a revision comes whole, unless the client takes parts.
  */
 export class EtcdWatchStream implements StreamHandler<WatchRequest>, WatchStream {
+  /** As in etcd. `LeaderLoss` ends the streams whose clients require a leader. */
+  readonly outlivesLeader = true;
+  readonly watchesMax = bounds.etcdWatchesPerStreamMax;
   readonly #stream: EtcdStream<Written<WatchResponse>>;
   readonly #parts: WatchStreamParts;
   readonly #outflow: Outflow<Reply>;
@@ -201,7 +204,8 @@ interface EventBatch {
 
 const unread: Problem = {
   kind: "failure",
-  code: "CANCELLED",
+  // clientv3 resumes its watches after this status, and would close them after CANCELLED.
+  code: "UNAVAILABLE",
   message: "the client of this watch has read nothing for too long: watch again",
 };
 

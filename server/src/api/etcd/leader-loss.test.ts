@@ -1,0 +1,57 @@
+import { status } from "@grpc/grpc-js";
+import { Watch } from "@quorate/proto/etcd";
+import { expect, it, vi } from "vitest";
+import { nobody } from "../../operations/auth/callers.js";
+import { stream } from "../../operations/calls.js";
+import { RequestError } from "../../operations/errors.js";
+import { unlimited } from "../../operations/limits/limiters.js";
+import { RequestClient } from "../../operations/origin.js";
+import { asStreamError, etcdError, etcdErrorOf } from "./errors.js";
+import { LeaderLoss } from "./leader-loss.js";
+import { streaming } from "./method.js";
+
+const client = new RequestClient("", "127.0.0.1:1", unlimited);
+const noQuorum = new RequestError("NO_QUORUM", "no leader");
+
+it("a request waits for the next leader", async () => {
+  const node = { leader: 0, leaderlessMs: 1 };
+  const attempt = vi.fn().mockRejectedValueOnce(noQuorum).mockResolvedValue("applied");
+  const response = new LeaderLoss(node, 60_000).retrying(client, attempt);
+  node.leader = 2;
+  expect(await response).toBe("applied");
+});
+
+it("a request is not repeated if it may have been applied, or at a node that is cut off", async () => {
+  for (const [error, leaderlessMs] of [
+    [new RequestError("OUTCOME_UNKNOWN", "the leader changed"), 0],
+    [noQuorum, 180_000],
+  ] as const) {
+    const attempt = vi.fn().mockRejectedValue(error);
+    const loss = new LeaderLoss({ leader: 2, leaderlessMs }, 60_000);
+    await expect(loss.retrying(client, attempt)).rejects.toBe(error);
+    expect(attempt).toHaveBeenCalledOnce();
+  }
+});
+
+it("only the streams that require a leader end without one", async () => {
+  const handler = { request: vi.fn(), finished: vi.fn(), closed: vi.fn() };
+  const loss = new LeaderLoss({ leader: 0, leaderlessMs: 3_000 }, 1_000);
+  const method = loss.handling(streaming(Watch.method.watch, stream, () => handler));
+  const [plain, requiring] = [false, true].map((needsLeader) => {
+    const calls = { write: vi.fn(), pause: vi.fn(), resume: vi.fn(), end: vi.fn() };
+    if ("open" in method) method.open({ client, caller: nobody, needsLeader, ...calls });
+    return calls.end;
+  });
+  await vi.waitFor(() => expect(requiring).toHaveBeenCalledWith(etcdError("noLeader")), 20_000);
+  expect(plain).not.toHaveBeenCalled();
+  expect(handler.closed).toHaveBeenCalledOnce();
+});
+
+it.each(["NO_QUORUM", "OVERLOADED", "UNAVAILABLE", "OUTCOME_UNKNOWN"] as const)(
+  "clientv3 reopens a stream that ends with %s",
+  (code) => {
+    const error = asStreamError(etcdErrorOf({ code, message: "temporary" }), false);
+    expect(error.code).toBe(status.UNAVAILABLE);
+    expect(error.message).not.toBe(etcdError("noLeader").message);
+  },
+);

@@ -1,0 +1,99 @@
+import { setTimeout as sleep } from "node:timers/promises";
+import { bounds } from "../../bounds.js";
+import { isOperation } from "../../operations/calls.js";
+import type { NodeInfo } from "../../operations/node-info.js";
+import type { Client } from "../../operations/origin.js";
+import { etcdError } from "./errors.js";
+import type { StreamMethod, UnaryMethod } from "./method.js";
+import { toEtcdError } from "./serving.js";
+
+/** Milliseconds between two checks for a leader. */
+const CHECK_MS = 25;
+/**
+ * The longest pause between two attempts, in milliseconds, while a leader is known but does not accept them.
+ */
+const PAUSE_MAX_MS = 400;
+
+/**
+ * Handles the loss of the leader as etcd does. Its clients retry no write, and some retry nothing, so a
+ * request waits for the election. A stream stays open, unless its client requires a leader.
+ */
+export class LeaderLoss {
+  readonly #node: Pick<NodeInfo, "leader" | "leaderlessMs">;
+  readonly #patienceMs: number;
+  /** For each open stream that requires a leader, the function that ends it. */
+  readonly #streams = new Set<() => void>();
+  #checks: NodeJS.Timeout | undefined;
+
+  constructor(node: Pick<NodeInfo, "leader" | "leaderlessMs">, electionTimeoutMs: number) {
+    this.#node = node;
+    this.#patienceMs = bounds.etcdLeaderlessTimeouts * electionTimeoutMs;
+  }
+
+  get #isCutOff(): boolean {
+    return this.#node.leaderlessMs >= this.#patienceMs;
+  }
+
+  /**
+   * Repeats an attempt that failed with NO_QUORUM, which means that it changed nothing. A node that is cut
+   * off does not wait, so that clients turn to another one.
+   */
+  async retrying<Response>(client: Client, attempt: () => Promise<Response>): Promise<Response> {
+    let deadlineMs: number | undefined;
+    for (let pauseMs = CHECK_MS; ; pauseMs = Math.min(2 * pauseMs, PAUSE_MAX_MS)) {
+      try {
+        return await attempt();
+      } catch (thrown) {
+        if (toEtcdError(thrown).outcome !== "NO_QUORUM") throw thrown;
+        deadlineMs ??= performance.now() + this.#patienceMs;
+        do {
+          if (this.#isCutOff || performance.now() >= deadlineMs) throw thrown;
+          await sleep(this.#node.leader === 0 ? CHECK_MS : pauseMs, undefined, { ref: false });
+          if (client.isGone) throw thrown;
+        } while (this.#node.leader === 0);
+      }
+    }
+  }
+
+  /** The method with these rules. Other calls than operations make several changes, and are not repeated. */
+  handling(method: UnaryMethod | StreamMethod): UnaryMethod | StreamMethod {
+    if ("open" in method) return this.#endingStreams(method);
+    if (!isOperation(method.call)) return method;
+    return {
+      ...method,
+      serve: (request, client) => this.retrying(client, () => method.serve(request, client)),
+    };
+  }
+
+  #endingStreams(method: StreamMethod): StreamMethod {
+    return {
+      ...method,
+      open: (stream) => {
+        const handler = method.open(stream);
+        if (stream.needsLeader !== true) return handler;
+        const closed = (): void => {
+          this.#streams.delete(end);
+          handler.closed();
+        };
+        const end = (): void => {
+          closed();
+          stream.end(etcdError("noLeader"));
+        };
+        this.#streams.add(end);
+        this.#checks ??= setInterval(() => this.#check(), CHECK_MS * 10).unref();
+        return {
+          request: (request) => void (this.#streams.has(end) && handler.request(request)),
+          finished: () => void (this.#streams.has(end) && handler.finished()),
+          closed,
+        };
+      },
+    };
+  }
+
+  #check(): void {
+    if (this.#isCutOff) for (const end of this.#streams) end();
+    if (this.#streams.size > 0) return;
+    clearInterval(this.#checks);
+    this.#checks = undefined;
+  }
+}
