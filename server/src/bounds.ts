@@ -28,8 +28,7 @@ const values = {
    */
   answerBytesMax: 4_194_304,
   /**
-   * The same where a protocol has no pages: some hundred milliseconds to send, in a message that its clients
-   * take.
+   * The same for a transaction in a protocol without pages. A read of a range reserves as much at first.
    */
   wholeAnswerBytesMax: 67_108_864,
   /**
@@ -38,6 +37,12 @@ const values = {
    */
   largeResponsesBytesMax: 268_435_456,
   unreservedBytesMax: 1_048_576,
+  /** Bytes from which the response to a range is encoded while it is sent, and never exists as a whole. */
+  streamedResponseBytesMin: 8_388_608,
+  /** Bytes of the largest message that gRPC's libraries accept. */
+  grpcResponseBytesMax: 2_147_483_647,
+  /** Keys in one chunk of a RangeStream: some milliseconds to write. */
+  rangeChunkKeysMax: 2_048,
   /**
    * Bytes of lists that are kept to be answered again, and about as many of them as they were sent: some
    * dozens of large directories.

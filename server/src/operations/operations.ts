@@ -38,7 +38,7 @@ import { type HistoryPage, historyPage } from "./reads/history-page.js";
 import { type Freshness, KeyReads } from "./reads/key-reads.js";
 import { ReadPace } from "./reads/read-pace.js";
 import { type SubtreeStat, statSubtree } from "./reads/subtree-walk.js";
-import { readingWhole } from "./reads/whole-read.js";
+import type { Selection } from "./reads/whole-read.js";
 import { type OutcomeQuery, queryOutcome } from "./sessions/outcome-query.js";
 import { SessionOpening, type SessionOpeningParts } from "./sessions/session-opening.js";
 import { StateReader } from "./state-reader.js";
@@ -136,10 +136,10 @@ export class Operations {
     range: Range,
     done: Done<RangeResult>,
     freshness: Freshness = "linearizable",
+    selection?: Selection,
   ): void {
     const operation = this.#begin(operationCalls.list, range, origin, done);
-    if (operation !== undefined)
-      this.#reads.list(operation, range, freshness, readingWhole, bounds.wholeAnswerBytesMax);
+    if (operation !== undefined) this.#reads.list(operation, range, freshness, { selection });
   }
 
   /** The changes of one key that are still known: at most `limit`, 0 for as many as fit in one answer. */

@@ -4,7 +4,7 @@
 
 import type { WireWriter } from "../../wire/writer.js";
 import type { Written } from "../../wire/written.js";
-import type { CompactionRequest, CompactionResponse, Compare, DeleteRangeRequest, DeleteRangeResponse, PutRequest, PutResponse, RangeRequest, RangeResponse, RequestOp, ResponseOp, TxnRequest, TxnResponse } from "./kv_pb.js";
+import type { CompactionRequest, CompactionResponse, Compare, DeleteRangeRequest, DeleteRangeResponse, PutRequest, PutResponse, RangeRequest, RangeResponse, RangeStreamResponse, RequestOp, ResponseOp, TxnRequest, TxnResponse } from "./kv_pb.js";
 import type { WireReader } from "../../wire/reader.js";
 import { readKeyValue, writeKeyValue } from "./mvcc_wire.js";
 import { readResponseHeader, writeResponseHeader } from "./types_wire.js";
@@ -159,6 +159,33 @@ export function readRangeResponse(r: WireReader, end: number): RangeResponse {
         break;
       case 32:
         m.count = r.int64();
+        break;
+      default:
+        r.leave();
+    }
+  }
+  r.expect(end);
+  return m;
+}
+
+export function writeRangeStreamResponse(w: WireWriter, m: Written<RangeStreamResponse>): void {
+  if (m.$unknown !== undefined) w.unknown(m.$unknown);
+  if (m.rangeResponse !== undefined) {
+    const end = w.length;
+    writeRangeResponse(w, m.rangeResponse);
+    w.lengthFrom(end, 10);
+  }
+}
+
+export function readRangeStreamResponse(r: WireReader, end: number): RangeStreamResponse {
+  const m: RangeStreamResponse = {
+    $typeName: "etcdserverpb.RangeStreamResponse",
+  };
+  while (r.at < end) {
+    switch (r.tag()) {
+      case 10:
+        if (m.rangeResponse !== undefined) r.leave();
+        m.rangeResponse = readRangeResponse(r, r.end(end));
         break;
       default:
         r.leave();

@@ -4,7 +4,7 @@
 
 import type { WireWriter } from "../../wire/writer.js";
 import type { Written } from "../../wire/written.js";
-import type { AlarmMember, AlarmRequest, AlarmResponse, DefragmentRequest, DefragmentResponse, DowngradeRequest, DowngradeResponse, HashKVRequest, HashKVResponse, HashRequest, HashResponse, MoveLeaderRequest, MoveLeaderResponse, SnapshotRequest, SnapshotResponse, StatusRequest, StatusResponse } from "./maintenance_pb.js";
+import type { AlarmMember, AlarmRequest, AlarmResponse, DefragmentRequest, DefragmentResponse, DowngradeInfo, DowngradeRequest, DowngradeResponse, HashKVRequest, HashKVResponse, HashRequest, HashResponse, MoveLeaderRequest, MoveLeaderResponse, SnapshotRequest, SnapshotResponse, StatusRequest, StatusResponse } from "./maintenance_pb.js";
 import type { WireReader } from "../../wire/reader.js";
 import { readResponseHeader, writeResponseHeader } from "./types_wire.js";
 
@@ -135,6 +135,17 @@ export function readStatusRequest(r: WireReader, end: number): StatusRequest {
 
 export function writeStatusResponse(w: WireWriter, m: Written<StatusResponse>): void {
   if (m.$unknown !== undefined) w.unknown(m.$unknown);
+  if (m.downgradeInfo !== undefined) {
+    const end = w.length;
+    writeDowngradeInfo(w, m.downgradeInfo);
+    w.lengthFrom(end, 106);
+  }
+  if (m.dbSizeQuota != 0) {
+    w.int64(m.dbSizeQuota, 96);
+  }
+  if (m.storageVersion !== "") {
+    w.string(m.storageVersion, 90);
+  }
   if (m.isLearner !== false) {
     w.bool(m.isLearner, 80);
   }
@@ -181,6 +192,8 @@ export function readStatusResponse(r: WireReader, end: number): StatusResponse {
     errors: [],
     dbSizeInUse: 0n,
     isLearner: false,
+    storageVersion: "",
+    dbSizeQuota: 0n,
   };
   while (r.at < end) {
     switch (r.tag()) {
@@ -214,6 +227,48 @@ export function readStatusResponse(r: WireReader, end: number): StatusResponse {
         break;
       case 80:
         m.isLearner = r.bool();
+        break;
+      case 90:
+        m.storageVersion = r.string(end);
+        break;
+      case 96:
+        m.dbSizeQuota = r.int64();
+        break;
+      case 106:
+        if (m.downgradeInfo !== undefined) r.leave();
+        m.downgradeInfo = readDowngradeInfo(r, r.end(end));
+        break;
+      default:
+        r.leave();
+    }
+  }
+  r.expect(end);
+  return m;
+}
+
+export function writeDowngradeInfo(w: WireWriter, m: Written<DowngradeInfo>): void {
+  if (m.$unknown !== undefined) w.unknown(m.$unknown);
+  if (m.targetVersion !== "") {
+    w.string(m.targetVersion, 18);
+  }
+  if (m.enabled !== false) {
+    w.bool(m.enabled, 8);
+  }
+}
+
+export function readDowngradeInfo(r: WireReader, end: number): DowngradeInfo {
+  const m: DowngradeInfo = {
+    $typeName: "etcdserverpb.DowngradeInfo",
+    enabled: false,
+    targetVersion: "",
+  };
+  while (r.at < end) {
+    switch (r.tag()) {
+      case 8:
+        m.enabled = r.bool();
+        break;
+      case 18:
+        m.targetVersion = r.string(end);
         break;
       default:
         r.leave();
@@ -347,6 +402,9 @@ export function readHashKVRequest(r: WireReader, end: number): HashKVRequest {
 
 export function writeHashKVResponse(w: WireWriter, m: Written<HashKVResponse>): void {
   if (m.$unknown !== undefined) w.unknown(m.$unknown);
+  if (m.hashRevision != 0) {
+    w.int64(m.hashRevision, 32);
+  }
   if (m.compactRevision != 0) {
     w.int64(m.compactRevision, 24);
   }
@@ -365,6 +423,7 @@ export function readHashKVResponse(r: WireReader, end: number): HashKVResponse {
     $typeName: "etcdserverpb.HashKVResponse",
     hash: 0,
     compactRevision: 0n,
+    hashRevision: 0n,
   };
   while (r.at < end) {
     switch (r.tag()) {
@@ -377,6 +436,9 @@ export function readHashKVResponse(r: WireReader, end: number): HashKVResponse {
         break;
       case 24:
         m.compactRevision = r.int64();
+        break;
+      case 32:
+        m.hashRevision = r.int64();
         break;
       default:
         r.leave();
@@ -406,6 +468,9 @@ export function readSnapshotRequest(r: WireReader, end: number): SnapshotRequest
 
 export function writeSnapshotResponse(w: WireWriter, m: Written<SnapshotResponse>): void {
   if (m.$unknown !== undefined) w.unknown(m.$unknown);
+  if (m.version !== "") {
+    w.string(m.version, 34);
+  }
   if (m.blob.length !== 0) {
     w.bytes(m.blob, 26);
   }
@@ -424,6 +489,7 @@ export function readSnapshotResponse(r: WireReader, end: number): SnapshotRespon
     $typeName: "etcdserverpb.SnapshotResponse",
     remainingBytes: 0n,
     blob: r.nothing,
+    version: "",
   };
   while (r.at < end) {
     switch (r.tag()) {
@@ -436,6 +502,9 @@ export function readSnapshotResponse(r: WireReader, end: number): SnapshotRespon
         break;
       case 26:
         m.blob = r.bytes(end);
+        break;
+      case 34:
+        m.version = r.string(end);
         break;
       default:
         r.leave();

@@ -27,6 +27,7 @@ import { Reports } from "./gateway/reports.js";
 import { addEtcdServices } from "./grpc-services.js";
 import { Headers } from "./header.js";
 import { kvMethods } from "./kv/kv-methods.js";
+import { rangeStreamMethod } from "./kv/range-stream.js";
 import { LeaderLoss } from "./leader-loss.js";
 import { keepAliveMethod, leaseMethods } from "./lease/lease-methods.js";
 import { callFor, type StreamMethod, streaming, type UnaryMethod } from "./method.js";
@@ -67,6 +68,7 @@ export function createEtcdApi(settings: GrpcOptions, parts: EtcdParts): EtcdApi 
   const leaderLoss = new LeaderLoss(node, options.electionTimeoutMs);
   const served: (UnaryMethod | StreamMethod)[] = [
     ...kvMethods(operations, headers),
+    rangeStreamMethod(operations, headers),
     ...leaseMethods(operations, headers, Math.ceil((1.5 * options.electionTimeoutMs) / 1_000)),
     keepAliveMethod(operations, headers, leaderLoss),
     streaming(Watch.method.watch, watchCall, (stream) => {

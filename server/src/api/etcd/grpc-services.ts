@@ -7,6 +7,7 @@ import {
   type Server,
   type ServerDuplexStream,
   type StatusObject,
+  status,
 } from "@grpc/grpc-js";
 import { type GrpcMethod, metadataNames } from "@quorate/proto";
 import { etcdServiceDefinition } from "@quorate/proto/etcd";
@@ -18,9 +19,10 @@ import { certificateNameOf, type ShowingCall } from "../grpc/credentials.js";
 import { callerOf, clientOf, type GuardedProtocol, guardedServer } from "../grpc/guarded-server.js";
 import { statusDetails } from "../grpc/status-details.js";
 import { type AnswerBatch, AnswerBatches } from "./answers/answer-batches.js";
-import { LongAnswer } from "./answers/long-answer.js";
+import { LongAnswer, StreamedAnswer } from "./answers/long-answer.js";
 import { inProtobuf } from "./answers/long-writing.js";
 import { OrderedAnswers, type Ready } from "./answers/ordered-answers.js";
+import { beginMessage } from "./answers/streamed-message.js";
 import { asStreamError, type EtcdError, etcdErrorOf } from "./errors.js";
 import type { StreamMethod, UnaryMethod } from "./method.js";
 import { type Serving, toEtcdError } from "./serving.js";
@@ -72,10 +74,16 @@ function unaryCall({ serve }: UnaryMethod, serving: Serving): handleUnaryCall<Me
     serving
       .begin(needsLeader(call), async () => {
         const answer = await serve(call.request, client);
+        if (answer instanceof StreamedAnswer) {
+          const output = beginMessage(call, await serving.measured(answer, inProtobuf, client));
+          await serving.send(answer, inProtobuf, client, output);
+          return undefined;
+        }
         return answer instanceof LongAnswer ? await serving.written(answer, inProtobuf, client) : answer;
       })
       .then(
-        (answer) => callback(null, answer),
+        (answer) =>
+          answer === undefined ? callback({ code: status.OK, details: "OK" }) : callback(null, answer),
         (thrown: unknown) => callback(toStatus(toEtcdError(thrown))),
       );
   };

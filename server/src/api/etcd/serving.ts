@@ -1,10 +1,11 @@
-import { problemOf } from "../../operations/errors.js";
+import type { Writable } from "node:stream";
+import { cancelled, errorOf, problemOf } from "../../operations/errors.js";
 import type { NodeInfo } from "../../operations/node-info.js";
 import type { Client } from "../../operations/origin.js";
 import { inTurns } from "../../operations/reads/paced-steps.js";
 import type { ReadPace } from "../../operations/reads/read-pace.js";
 import type { LongAnswer } from "./answers/long-answer.js";
-import { type Form, writing } from "./answers/long-writing.js";
+import { type Form, measuring, writing } from "./answers/long-writing.js";
 import { EtcdError, etcdError, etcdErrorOf } from "./errors.js";
 import type { FirstRevision } from "./first-revision.js";
 
@@ -43,6 +44,38 @@ export class Serving {
   async written(answer: LongAnswer, form: Form, client: Client): Promise<Buffer> {
     return await inTurns(writing(answer, form), this.#pace, client);
   }
+
+  /** The length of a long answer in bytes. */
+  async measured(answer: LongAnswer, form: Form, client: Client): Promise<number> {
+    return await inTurns(measuring(answer, form), this.#pace, client);
+  }
+
+  /**
+   * Writes a long answer to `output`. Each slice is encoded when the one before has been sent.
+   * @throws RequestError when the node stops, or the client is gone, before the end.
+   */
+  async send(answer: LongAnswer, form: Form, client: Client, output: Writable): Promise<void> {
+    const steps = form(answer, (piece) => output.write(piece));
+    while (steps.next().done !== true) {
+      await drained(output);
+      if (client.isGone) throw cancelled();
+      await new Promise<void>((next, reject) =>
+        this.#pace.makeLater(next, (failure) => reject(errorOf(failure)), client),
+      );
+    }
+  }
+}
+
+/** Resolves when a stream accepts more, or has closed. */
+function drained(output: Writable): Promise<void> {
+  return new Promise((resolve) => {
+    const proceed = (): void => {
+      output.off("drain", proceed).off("close", proceed);
+      resolve();
+    };
+    if (output.writableNeedDrain && !output.destroyed) output.on("drain", proceed).on("close", proceed);
+    else resolve();
+  });
 }
 
 /** Whatever was thrown, as etcd's clients are told. */

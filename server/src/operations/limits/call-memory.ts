@@ -17,6 +17,12 @@ export class CallMemory {
     return this.#reservation !== undefined;
   }
 
+  /** Frees the reservation, so that the call can wait for a larger one. */
+  release(): void {
+    this.#reservation?.release();
+    this.#reservation = undefined;
+  }
+
   /**
    * Calls `ready` once `bytes` are reserved, or the call has ended. A call that has a reservation resizes it
    * and does not wait: two calls that waited for each other's memory would never end.

@@ -1,7 +1,7 @@
 import { bounds } from "../../bounds.js";
 import { type Failure, unawaited } from "../../node/failure.js";
 import type { Node } from "../../node/node.js";
-import type { Range, RangeResult, StateMachine, Steps } from "../../state-machine/index.js";
+import type { Range, RangeResult, Steps } from "../../state-machine/index.js";
 import type { Problem } from "../errors.js";
 import type { InFlightOperation } from "../in-flight-operation.js";
 import type { RequestLog } from "../observers/request-log.js";
@@ -9,6 +9,7 @@ import { readingBounded } from "./bounded-read.js";
 import { KeptLists } from "./kept-lists.js";
 import type { ReadPace } from "./read-pace.js";
 import { readInSteps } from "./reserved-steps.js";
+import { readingWhole, type Selection } from "./whole-read.js";
 
 /**
  * How new the state must be that a read is answered from. `linearizable`: it has everything that was
@@ -26,8 +27,10 @@ export interface KeyReadsParts {
   readonly minRevisionWaitMs: number;
 }
 
-/** Makes the answer to a list, in steps. */
-type Reading = (machine: () => StateMachine, range: Range, bytesMax: number) => Steps<RangeResult | Problem>;
+/** For a list that is read completely, whatever its size. */
+export interface WholeRead {
+  readonly selection: Selection | undefined;
+}
 
 /** Reads keys for clients. */
 export class KeyReads {
@@ -52,14 +55,15 @@ export class KeyReads {
     );
   }
 
-  /** `reading` makes the answer, in steps. */
+  /** Reads a list in steps: as much as fits in one response, unless it is to be `whole`. */
   list(
     operation: InFlightOperation<RangeResult>,
     range: Range,
     freshness: Freshness,
-    reading: Reading = readingBounded,
-    bytesMax: number = bounds.answerBytesMax,
+    whole?: WholeRead,
   ): void {
+    const bytesMax = whole === undefined ? bounds.answerBytesMax : bounds.wholeAnswerBytesMax;
+    const isCached = whole?.selection === undefined;
     const { node, pace } = this.#parts;
     const { client } = operation.origin;
     const refuse = (failure: Failure): void => operation.end(failure);
@@ -69,7 +73,7 @@ export class KeyReads {
         operation.end(refusal);
         return;
       }
-      const kept = this.#kept.find(node.machine, range, bytesMax);
+      const kept = isCached ? this.#kept.find(node.machine, range, bytesMax) : undefined;
       if (kept !== undefined) {
         operation.end(kept);
         return;
@@ -79,11 +83,14 @@ export class KeyReads {
         // the same revision.
         const hasRest = outcome.kind === "range" && outcome.more && range.revision !== 0;
         if (hasRest) node.heldHistory.readOn(range.revision, performance.now());
-        if (outcome.kind === "range") this.#kept.keep(node.machine, range, bytesMax, outcome);
+        if (outcome.kind === "range" && isCached) this.#kept.keep(node.machine, range, bytesMax, outcome);
         operation.end(advised(outcome, freshness));
       };
-      const begin = () => reading(() => node.machine, range, bytesMax);
-      readInSteps<RangeResult>(pace, { client, bytesMax, begin, done });
+      const begin = (bytes: number): Steps<RangeResult | Problem> =>
+        whole === undefined
+          ? readingBounded(() => node.machine, range, bytes)
+          : readingWhole(() => node.machine, range, bytes, whole.selection);
+      readInSteps<RangeResult>(pace, { client, bytesMax, canGrow: true, begin, done });
     };
     this.#whenFresh(operation, freshness, () =>
       pace.make(() => this.#afterApply(operation, list), refuse, client),

@@ -125,7 +125,7 @@ class TxnRead {
     if (this.#endsStep(found)) yield;
     if (!this.#readsWhole) return cut(found, this.#room);
     this.#room.leftBytes -= resultBytes(found);
-    return this.#room.leftBytes < 0 ? new ResponseTooLarge() : found;
+    return this.#room.leftBytes < 0 ? new ResponseTooLarge(txnBytesMax(true)) : found;
   }
 
   *#fetching(range: Range): Steps<RangeResult | Problem> {

@@ -80,3 +80,15 @@ it("is refused if it has more bytes than one answer can", () => {
     message: expect.stringContaining("read fewer keys at a time"),
   });
 });
+
+it("counts only values that it does not share with the state", () => {
+  const test = new TestMachine();
+  const keys = keysOf(20);
+  for (const key of keys) test.run(put(key, "x".repeat(10_000)));
+  const past = { ...all, revision: test.machine.revision };
+  test.run(put("/other"));
+  expect(read(test, past, () => undefined, 50_000)).toMatchObject({ count: 20 });
+  for (const key of keys) test.run(put(key, "y".repeat(10_000)));
+  expect(read(test, all, () => undefined, 50_000)).toMatchObject({ count: 20 });
+  expect(read(test, past, () => undefined, 50_000)).toMatchObject({ code: "TOO_LARGE" });
+});

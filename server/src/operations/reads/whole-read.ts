@@ -1,10 +1,33 @@
 import { bounds } from "../../bounds.js";
-import type { Key, Range, RangeEntry, RangeResult, StateMachine, Steps } from "../../state-machine/index.js";
+import type {
+  Entry,
+  Key,
+  Range,
+  RangeEntry,
+  RangeResult,
+  StateMachine,
+  Steps,
+} from "../../state-machine/index.js";
 import { type Problem, RequestError } from "../errors.js";
+import { keyRange } from "../ranges.js";
 import { bytesOf, readingAnew, STEP_ENTRIES } from "./bounded-read.js";
 
 /** Keys counted in one step. */
 const STEP_KEYS = 8_192;
+
+/** Bytes of memory that an entry takes in a result, without its value: two objects and a reference. */
+const ENTRY_BYTES = 160;
+/** A value up to this length counts as a copy: that is cheaper than finding out. */
+const SHORT_VALUE_BYTES = 64;
+
+/** Reduces a range while it is read, so that the entries which the response omits take no memory. */
+export interface Selection {
+  readonly matches: (entry: Entry) => boolean;
+  /** How many entries `best` keeps; 0 for all. */
+  readonly limit: number;
+  /** The `limit` entries that can still be in the response. Entries that sort as equal keep their order. */
+  readonly best: (entries: RangeEntry[]) => Steps<RangeEntry[]>;
+}
 
 type Read = Pick<StateMachine, "read" | "revision">;
 type Reading<Result> = Steps<Result | Problem>;
@@ -16,15 +39,28 @@ type Reading<Result> = Steps<Result | Problem>;
  * Invariant: everything is as of one revision, which for a read of the current state is no older than the
  * call. If that revision is compacted meanwhile, the read begins anew.
  *
- * Returns a problem if it has more than `bytesMax` bytes of keys and values: nobody could catch an error that
- * is thrown in a later turn.
+ * Returns a problem if the result needs more than `bytesMax` bytes of memory: nobody could catch an error
+ * that is thrown in a later turn. Current values need none, since the result shares them with the state.
  */
-export function* readingWhole(machine: () => Read, range: Range, bytesMax: number): Reading<RangeResult> {
-  return yield* readingAnew(range, () => readingAt(machine, range, bytesMax));
+export function* readingWhole(
+  machine: () => Read,
+  range: Range,
+  bytesMax: number,
+  selection?: Selection,
+): Reading<RangeResult> {
+  return yield* readingAnew(range, () => readingAt(machine, range, bytesMax, selection));
 }
 
-function* readingAt(machine: () => Read, range: Range, bytesMax: number): Reading<RangeResult> {
-  const entries: RangeEntry[] = [];
+function* readingAt(
+  machine: () => Read,
+  range: Range,
+  bytesMax: number,
+  selection: Selection | undefined,
+): Reading<RangeResult> {
+  let entries: RangeEntry[] = [];
+  const copies = new WeakSet<RangeEntry>();
+  const memoryOf = (found: RangeEntry): number =>
+    ENTRY_BYTES + (copies.has(found) ? (found.entry?.value.length ?? 0) : 0);
   const limit = range.countOnly ? 0 : range.limit === 0 ? Number.POSITIVE_INFINITY : range.limit;
   const current = machine().revision;
   const revision = range.revision === 0 ? current : range.revision;
@@ -36,10 +72,12 @@ function* readingAt(machine: () => Read, range: Range, bytesMax: number): Readin
     count = counted.count;
   }
   let bytes = 0;
+  let readBytes = 0;
+  let readCount = 0;
   let key: Key = range.key;
   let more = true;
-  while (more && entries.length < limit) {
-    const wanted = Math.min(STEP_ENTRIES, limit - entries.length);
+  while (more && readCount < limit) {
+    const wanted = Math.min(STEP_ENTRIES, limit - readCount);
     const page = machine().read({
       ...range,
       key,
@@ -49,29 +87,45 @@ function* readingAt(machine: () => Read, range: Range, bytesMax: number): Readin
       bytesMax: bounds.unreservedBytesMax,
     });
     if (page.kind === "error") return page;
-    for (const entry of page.entries) {
-      bytes += bytesOf(entry);
-      entries.push(entry);
+    readCount += page.entries.length;
+    for (const found of page.entries) {
+      readBytes += bytesOf(found);
+      if (found.entry !== undefined && selection?.matches(found.entry) === false) continue;
+      if (revision !== page.revision && isCopy(machine(), found)) copies.add(found);
+      bytes += memoryOf(found);
+      entries.push(found);
     }
-    if (bytes > bytesMax) return new ResponseTooLarge();
+    if (selection !== undefined && selection.limit > 0 && entries.length >= 2 * selection.limit) {
+      entries = yield* selection.best(entries);
+      bytes = entries.reduce((sum, found) => sum + memoryOf(found), 0);
+    }
+    if (bytes > bytesMax) return new ResponseTooLarge(bytesMax);
     more = page.more;
     const last = page.entries.at(-1);
     if (last !== undefined) key = `${last.key}\0`;
     // Only a small result is complete after the first step.
-    if ((more && entries.length < limit) || bytes > bounds.unreservedBytesMax) yield;
+    if ((more && readCount < limit) || readBytes > bounds.unreservedBytesMax) yield;
   }
   if (count === undefined) {
     const rest = more ? yield* counting(machine, { ...range, key, revision }) : 0;
     if (typeof rest !== "number") return rest;
-    count = entries.length + rest;
+    count = readCount + rest;
   }
   return {
     kind: "range",
     revision: current,
     entries,
-    more: !range.countOnly && count > entries.length,
+    more: !range.countOnly && count > readCount,
     count,
   };
+}
+
+/** Whether an entry of a past revision has a value of its own, because its key has changed since. */
+function isCopy(machine: Read, { key, entry }: RangeEntry): boolean {
+  if (entry === undefined || entry.value.length === 0) return false;
+  if (entry.value.length <= SHORT_VALUE_BYTES) return true;
+  const now = machine.read(keyRange(key));
+  return now.kind === "error" || now.entries[0]?.entry?.modRevision !== entry.modRevision;
 }
 
 /** How many keys a range had at its revision. */
@@ -89,12 +143,9 @@ function* counting(machine: () => Read, range: Range): Reading<number> {
   }
 }
 
-/** A read would return more than a response without pages may have. */
+/** A read needs more memory than a response without pages may take. */
 export class ResponseTooLarge extends RequestError {
-  constructor() {
-    super(
-      "TOO_LARGE",
-      `an answer may have ${bounds.wholeAnswerBytesMax} bytes of keys and values: read fewer keys at a time`,
-    );
+  constructor(bytesMax: number) {
+    super("TOO_LARGE", `this response may take ${bytesMax} bytes of memory: read fewer keys at a time`);
   }
 }

@@ -25,6 +25,13 @@ export class LongAnswer {
   }
 }
 
+/** A long answer that is too large to exist as a whole. Its slices can be read more than once. */
+export class StreamedAnswer extends LongAnswer {
+  constructor({ desc, head, list, slices }: LongAnswer) {
+    super(desc, head, list, slices);
+  }
+}
+
 /** Some items of a list, or one that has a long answer within it. */
 export type Slice = readonly unknown[] | InnerAnswer;
 
@@ -54,7 +61,7 @@ export function answerWith<Output extends Message, Item>(
   const { items, make } = source;
   return sliceEnd(source, 0) === items.length
     ? { ...head, [list]: items.map((item) => make(item)) }
-    : new LongAnswer(desc, head, list, slicesOf(source));
+    : new LongAnswer(desc, head, list, { [Symbol.iterator]: () => slicesOf(source) });
 }
 
 function* slicesOf<Item>(source: ListOf<Item>): Generator<readonly unknown[]> {

@@ -11,7 +11,7 @@ const COPIED_BYTES = 4_194_304;
 
 /** Makes the bytes of a long answer in steps. A form says how a message is written. */
 export function* writing(answer: LongAnswer, form: Form): Steps<Buffer> {
-  const pieces = yield* form(answer);
+  const pieces = yield* collecting(answer, form);
   const whole = Buffer.allocUnsafeSlow(lengthOf(pieces));
   let at = 0;
   let copied = 0;
@@ -25,51 +25,67 @@ export function* writing(answer: LongAnswer, form: Form): Steps<Buffer> {
   return whole;
 }
 
-/** How an answer is written, in pieces. */
-export type Form = (answer: LongAnswer) => Steps<Buffer[]>;
+/** How an answer is written: each step passes about one slice to `emit`, in pieces. */
+export type Form = (answer: LongAnswer, emit: (piece: Buffer) => void) => Steps<void>;
 
-/** In protobuf's wire format, in which the lists of messages that follow each other are one. */
-export function* inProtobuf({ desc, head, list, slices }: LongAnswer): Steps<Buffer[]> {
-  const codec = etcdCodecOf(desc);
-  const pieces: Buffer[] = [codec.encode(head)];
-  for (const slice of slices) {
-    if ("answer" in slice) {
-      const inner = yield* inProtobuf(slice.answer);
-      const opening = beginning(slice.desc, slice.field, lengthOf(inner));
-      pieces.push(beginning(desc, list, opening.length + lengthOf(inner)), opening);
-      for (const piece of inner) pieces.push(piece);
-    } else pieces.push(codec.encode(onlyList(desc, list, slice)));
-    yield;
-  }
+function* collecting(answer: LongAnswer, form: Form): Steps<Buffer[]> {
+  const pieces: Buffer[] = [];
+  yield* form(answer, (piece) => pieces.push(piece));
   return pieces;
 }
 
+/** The length of an answer in bytes, without keeping them. */
+export function* measuring(answer: LongAnswer, form: Form): Steps<number> {
+  let length = 0;
+  yield* form(answer, (piece) => {
+    length += piece.length;
+  });
+  return length;
+}
+
+/** In protobuf's wire format, in which the lists of messages that follow each other are one. */
+export const inProtobuf: Form = function* ({ desc, head, list, slices }, emit) {
+  const codec = etcdCodecOf(desc);
+  emit(codec.encode(head));
+  for (const slice of slices) {
+    if ("answer" in slice) {
+      const inner = yield* collecting(slice.answer, inProtobuf);
+      const opening = beginning(slice.desc, slice.field, lengthOf(inner));
+      emit(beginning(desc, list, opening.length + lengthOf(inner)));
+      emit(opening);
+      for (const piece of inner) emit(piece);
+    } else emit(codec.encode(onlyList(desc, list, slice)));
+    yield;
+  }
+};
+
 /** As the gateway's clients read it. */
-export function* inJson({ desc, head, list, slices }: LongAnswer): Steps<Buffer[]> {
+export const inJson: Form = function* ({ desc, head, list, slices }, emit) {
   const name = nameOf(desc, list);
   const begun = JSON.stringify(answerJson(desc, head)).slice(0, -1);
-  const pieces: Buffer[] = [Buffer.from(`${begun}${begun === "{" ? "" : ","}"${name}":[`)];
+  emit(Buffer.from(`${begun}${begun === "{" ? "" : ","}"${name}":[`));
   let comma = "";
   for (const slice of slices) {
     if ("answer" in slice) {
-      pieces.push(Buffer.from(`${comma}{"${nameOf(slice.desc, slice.field)}":`));
-      for (const piece of yield* inJson(slice.answer)) pieces.push(piece);
-      pieces.push(Buffer.from("}"));
+      emit(Buffer.from(`${comma}{"${nameOf(slice.desc, slice.field)}":`));
+      yield* inJson(slice.answer, emit);
+      emit(Buffer.from("}"));
     } else {
       const items = Reflect.get(Object(answerJson(desc, onlyList(desc, list, slice))), name);
-      pieces.push(Buffer.from(comma + JSON.stringify(items).slice(1, -1)));
+      emit(Buffer.from(comma + JSON.stringify(items).slice(1, -1)));
     }
     comma = ",";
     yield;
   }
-  pieces.push(Buffer.from("]}"));
-  return pieces;
-}
+  emit(Buffer.from("]}"));
+};
 
 /** The same as a line of a stream. */
-export function* inJsonLine(answer: LongAnswer): Steps<Buffer[]> {
-  return [Buffer.from('{"result":'), ...(yield* inJson(answer)), Buffer.from("}\n")];
-}
+export const inJsonLine: Form = function* (answer, emit) {
+  emit(Buffer.from('{"result":'));
+  yield* inJson(answer, emit);
+  emit(Buffer.from("}\n"));
+};
 
 function onlyList(desc: DescMessage, list: string, items: Slice): Written<Message> {
   return { ...create(desc), [list]: items };

@@ -17,7 +17,7 @@ import type { NodeInfo } from "../../../operations/node-info.js";
 import type { Operations } from "../../../operations/operations.js";
 import type { StateView } from "../../../operations/state-reader.js";
 import { etcdError, unimplemented } from "../errors.js";
-import { ETCD_VERSION } from "../etcd-version.js";
+import { ETCD_CLUSTER_VERSION, ETCD_VERSION } from "../etcd-version.js";
 import type { Headers } from "../header.js";
 import { type StreamMethod, streaming, type UnaryMethod, unary } from "../method.js";
 import { memberOf } from "./member-methods.js";
@@ -53,6 +53,9 @@ export function maintenanceMethods(
           errors: leader === 0 ? ["etcdserver: no leader"] : [],
           dbSizeInUse: view.spaceBytes - view.historyBytes,
           isLearner,
+          storageVersion: ETCD_CLUSTER_VERSION,
+          dbSizeQuota: view.limits.spaceBytesMax,
+          downgradeInfo: { $typeName: "etcdserverpb.DowngradeInfo", enabled: false, targetVersion: "" },
         };
       }),
     ),
@@ -91,7 +94,13 @@ export function maintenanceMethods(
         if (revision !== 0n && revision !== BigInt(now)) {
           throw unimplemented("only the hash of the current state is known");
         }
-        return { $typeName: "etcdserverpb.HashKVResponse", header: headers.now(), hash, compactRevision };
+        return {
+          $typeName: "etcdserverpb.HashKVResponse",
+          header: headers.now(),
+          hash,
+          compactRevision,
+          hashRevision: now,
+        };
       }),
     ),
     unary(

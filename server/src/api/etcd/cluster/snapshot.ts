@@ -5,6 +5,7 @@ import type { SnapshotResponse } from "@quorate/proto/etcd";
 import type { BeginBackup } from "../../../backup/requested-backup.js";
 import { bounds } from "../../../bounds.js";
 import { RequestError } from "../../../operations/errors.js";
+import { ETCD_CLUSTER_VERSION } from "../etcd-version.js";
 import type { Headers } from "../header.js";
 import type { EtcdStream, StreamHandler } from "../method.js";
 import { toEtcdError } from "../serving.js";
@@ -75,7 +76,13 @@ export class SnapshotStream implements StreamHandler<unknown> {
   async #sendPiece(blob: Buffer, left: number): Promise<void> {
     if (this.#isOver) throw gone();
     const header = this.#headers.now();
-    const piece = { $typeName: "etcdserverpb.SnapshotResponse", header, remainingBytes: left, blob } as const;
+    const piece = {
+      $typeName: "etcdserverpb.SnapshotResponse",
+      version: ETCD_CLUSTER_VERSION,
+      header,
+      remainingBytes: left,
+      blob,
+    } as const;
     const stalled = setTimeout(() => this.#interrupt?.(), bounds.historyHeldMs);
     await new Promise<void>((resolve, reject) => {
       this.#interrupt = () => reject(gone());

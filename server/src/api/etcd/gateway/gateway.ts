@@ -7,7 +7,7 @@ import { bearerToken, type Credentials } from "../../../operations/auth/credenti
 import type { Guard } from "../../../operations/auth/guard.js";
 import { outcomeOf } from "../../../operations/errors.js";
 import { RequestClient } from "../../../operations/origin.js";
-import { LongAnswer } from "../answers/long-answer.js";
+import { LongAnswer, StreamedAnswer } from "../answers/long-answer.js";
 import { inJson, inJsonLine } from "../answers/long-writing.js";
 import { OrderedAnswers } from "../answers/ordered-answers.js";
 import { EtcdError, etcdError, unimplemented } from "../errors.js";
@@ -84,6 +84,13 @@ function serveOne(
           message,
           async () => {
             const result = await method.serve(message, client);
+            if (result instanceof StreamedAnswer) {
+              response.setTimeout(STALLED_MS, () => response.destroy());
+              response.writeHead(200, { "content-type": "application/json" });
+              const output = response instanceof Http2ServerResponse ? response.stream : response;
+              await authorizer.serving.send(result, inJson, client, output);
+              return undefined;
+            }
             return result instanceof LongAnswer
               ? await authorizer.serving.written(result, inJson, client)
               : answerJson(method.desc.output, result);
@@ -93,8 +100,8 @@ function serveOne(
       ),
     )
     .then(
-      (body) => answer(response, 200, body),
-      (thrown: unknown) => fail(response, toEtcdError(thrown)),
+      (body) => (response.headersSent ? response.end() : answer(response, 200, body)),
+      (thrown: unknown) => (response.headersSent ? response.destroy() : fail(response, toEtcdError(thrown))),
     );
 }
 

@@ -1,5 +1,5 @@
 import type { NodeInfo } from "../../../operations/node-info.js";
-import { ETCD_VERSION } from "../etcd-version.js";
+import { ETCD_CLUSTER_VERSION, ETCD_VERSION } from "../etcd-version.js";
 
 interface Report {
   readonly status: number;
@@ -22,7 +22,7 @@ export class Reports {
 
   find(path: string, query: URLSearchParams): Report | undefined {
     if (path === "/version") {
-      const cluster = ETCD_VERSION.replace(/\d+$/, "0");
+      const cluster = ETCD_CLUSTER_VERSION;
       return { status: 200, body: { etcdserver: ETCD_VERSION, etcdcluster: cluster, storage: cluster } };
     }
     if (path === "/health")

@@ -1,5 +1,6 @@
 import type { Written } from "@quorate/proto";
 import { type CompactionResponse, KV } from "@quorate/proto/etcd";
+import { bounds } from "../../../bounds.js";
 import { changes, operationCalls } from "../../../operations/calls.js";
 import { outcomeOf } from "../../../operations/errors.js";
 import type { Operations } from "../../../operations/operations.js";
@@ -11,9 +12,11 @@ import {
   type PutResult,
   type RangeResult,
   readsPast,
+  resultBytes,
   TXN_PAST_BYTES_MAX,
   type TxnResult,
 } from "../../../state-machine/index.js";
+import { LongAnswer, StreamedAnswer } from "../answers/long-answer.js";
 import { reserved, reservedFor } from "../answers/reserving.js";
 import { answerTooLarge } from "../errors.js";
 import type { Headers } from "../header.js";
@@ -21,7 +24,7 @@ import { originOf } from "../limits.js";
 import { type UnaryMethod, unary } from "../method.js";
 import { numberOf } from "../numbers.js";
 import { translated } from "../translated.js";
-import { answeringRange, toRange } from "./ranges.js";
+import { answeringRange, selectionOf, toRange } from "./ranges.js";
 import { answeringTxn, toTxn } from "./transactions.js";
 import { toDelete, toDeleteResponse, toPut, toPutResponse } from "./writes.js";
 
@@ -33,14 +36,19 @@ export function kvMethods(operations: Operations, headers: Headers): UnaryMethod
       const freshness = request.serializable ? 0 : "linearizable";
       const result = await outcomeOf<RangeResult>((done) => {
         if (range.end === undefined) operations.read({ client }, range, done, freshness);
-        else operations.readWhole({ client }, range, done, freshness);
+        else operations.readWhole({ client }, range, done, freshness, selectionOf(request));
       }).catch(explained);
-      if (range.end !== undefined) await reservedFor(client, result);
-      return await inTurns(
+      const bytes = range.end === undefined ? 0 : resultBytes(result);
+      // A result from the cache of lists has no reservation yet.
+      if (bytes > bounds.unreservedBytesMax && client.memory?.isReserved === false)
+        await reserved(client, bytes);
+      const response = await inTurns(
         answeringRange(request, result, headers.at(result.revision)),
         operations.pace,
         client,
       );
+      const isLarge = response instanceof LongAnswer && bytes >= bounds.streamedResponseBytesMin;
+      return isLarge ? new StreamedAnswer(response) : response;
     }),
     unary(KV.method.put, operationCalls.put, async (request, client) => {
       const put = translated(operations, "put", client, request, toPut);

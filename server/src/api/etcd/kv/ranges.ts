@@ -7,10 +7,12 @@ import {
   type ResponseHeader,
   RangeRequest_SortTarget as Target,
 } from "@quorate/proto/etcd";
+import type { Selection } from "../../../operations/reads/whole-read.js";
 import {
   compareValues,
   type Entry,
   type Range,
+  type RangeEntry,
   type RangeResult,
   type Steps,
 } from "../../../state-machine/index.js";
@@ -24,8 +26,17 @@ import { listOf } from "./key-value.js";
 /** Entries looked at in one step: less than a millisecond. */
 const STEP_ENTRIES = 8_192;
 
+/** Whether a request has no filter, and asks for the order in which keys are stored. */
+export function isPlain(request: RangeRequest): boolean {
+  const { minModRevision, maxModRevision, minCreateRevision, maxCreateRevision } = request;
+  const bounds = [minModRevision, maxModRevision, minCreateRevision, maxCreateRevision];
+  const isInKeyOrder = request.sortTarget === Target.KEY && request.sortOrder !== Order.DESCEND;
+  return isInKeyOrder && bounds.every((bound) => bound === 0n);
+}
+
 /** Whether the answer depends on more keys than it shows, so that the limit applies last. */
 function needsAll(request: RangeRequest): boolean {
+  if (isPlain(request)) return false;
   return (
     request.sortOrder !== Order.NONE ||
     request.minModRevision !== 0n ||
@@ -63,6 +74,24 @@ export function toRange(request: RangeRequest): Range {
     countOnly: request.countOnly,
     childrenOf: undefined,
   };
+}
+
+/** What can be dropped while the range of a request is read; undefined if nothing. */
+export function selectionOf(request: RangeRequest): Selection | undefined {
+  if (!needsAll(request)) return undefined;
+  // One more than the limit shows whether there are more.
+  const limit = limitOf(request) && limitOf(request) + 1;
+  const { sortTarget, sortOrder } = request;
+  const sign = sortOrder === Order.DESCEND ? -1 : 1;
+  function* best(entries: RangeEntry[]): Steps<RangeEntry[]> {
+    if (sortTarget === Target.KEY) return sign < 0 ? entries.slice(-limit) : entries.slice(0, limit);
+    const difference = differences[sortTarget];
+    const sorted = yield* sorting(entries, ({ entry: left }, { entry: right }) =>
+      left === undefined || right === undefined ? 0 : sign * difference(left, right),
+    );
+    return sorted.slice(0, limit);
+  }
+  return { matches: (entry) => passes(request, entry), limit, best };
 }
 
 /** Makes the answer to a request of what {@link toRange} asked for, in steps if that is much. */

@@ -1,0 +1,94 @@
+import type { Written } from "@quorate/proto";
+import { KV, type RangeRequest, type RangeResponse, type RangeStreamResponse } from "@quorate/proto/etcd";
+import { bounds } from "../../../bounds.js";
+import { operationCalls } from "../../../operations/calls.js";
+import { outcomeOf } from "../../../operations/errors.js";
+import type { Operations } from "../../../operations/operations.js";
+import type { Range, RangeResult } from "../../../state-machine/index.js";
+import { unimplemented } from "../errors.js";
+import type { Headers } from "../header.js";
+import { type EtcdStream, type StreamHandler, type StreamMethod, streaming } from "../method.js";
+import { toEtcdError } from "../serving.js";
+import { translated } from "../translated.js";
+import { toKeyValue } from "./key-value.js";
+import { isPlain, toRange } from "./ranges.js";
+
+/** etcd 3.7's RangeStream: the response to a Range in chunks, all of one revision. */
+export function rangeStreamMethod(operations: Operations, headers: Headers): StreamMethod {
+  return streaming(
+    KV.method.rangeStream,
+    operationCalls.list,
+    (stream) => new RangeChunks(stream, operations, headers),
+  );
+}
+
+/**
+ * Reads the next chunk when the client has received the one before, so a range of any size needs one chunk.
+ */
+class RangeChunks implements StreamHandler<RangeRequest> {
+  readonly #stream: EtcdStream<Written<RangeStreamResponse>>;
+  readonly #operations: Operations;
+  readonly #headers: Headers;
+  #isOver = false;
+
+  constructor(stream: EtcdStream<Written<RangeStreamResponse>>, operations: Operations, headers: Headers) {
+    this.#stream = stream;
+    this.#operations = operations;
+    this.#headers = headers;
+  }
+
+  request(request: RangeRequest): void {
+    this.#send(request).then(
+      () => this.#isOver || this.#stream.end(),
+      (thrown: unknown) => this.#isOver || this.#stream.end(toEtcdError(thrown)),
+    );
+  }
+
+  finished(): void {}
+
+  closed(): void {
+    this.#isOver = true;
+  }
+
+  async #send(request: RangeRequest): Promise<void> {
+    const { client } = this.#stream;
+    const range = translated(this.#operations, "list", client, request, toStreamedRange);
+    const freshness = request.serializable ? 0 : "linearizable";
+    const { count, revision } = await outcomeOf<RangeResult>((done) => {
+      if (range.end === undefined)
+        this.#operations.read({ client }, { ...range, countOnly: true }, done, freshness);
+      else this.#operations.readWhole({ client }, { ...range, countOnly: true }, done, freshness);
+    });
+    const total = range.countOnly ? 0 : Math.min(count, range.limit || count);
+    const last = { header: this.#headers.at(revision), count, more: !range.countOnly && total < count };
+    if (total === 0) await this.#write({ kvs: [], ...last });
+    for (let left = total, key = range.key; left > 0 && !this.#isOver; ) {
+      const limit = Math.min(left, bounds.rangeChunkKeysMax);
+      const page = { ...range, key, limit, revision: range.revision || revision, uncounted: true } as const;
+      const { entries, more } = await outcomeOf<RangeResult>((done) =>
+        this.#operations.read({ client }, page, done, 0),
+      );
+      const kvs = entries.flatMap(({ entry }) =>
+        entry === undefined ? [] : toKeyValue(entry, range.keysOnly),
+      );
+      left = more ? left - entries.length : 0;
+      key = `${entries.at(-1)?.key}\0`;
+      await this.#write(left > 0 ? { kvs, count: 0, more: false } : { kvs, ...last });
+    }
+  }
+
+  #write(chunk: Omit<Written<RangeResponse>, "$typeName">): Promise<void> {
+    const rangeResponse = { $typeName: "etcdserverpb.RangeResponse", ...chunk } as const;
+    return new Promise((sent) => {
+      if (this.#isOver) sent();
+      else this.#stream.write({ $typeName: "etcdserverpb.RangeStreamResponse", rangeResponse }, sent);
+    });
+  }
+}
+
+function toStreamedRange(request: RangeRequest): Range {
+  const range = toRange(request);
+  if (!isPlain(request))
+    throw unimplemented("RangeStream supports neither sorting nor revision filters: use Range");
+  return range;
+}
