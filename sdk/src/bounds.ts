@@ -15,14 +15,14 @@ const values = {
   /** Bytes in one message, about: stays far below gRPC's limit whatever the last operation adds. */
   batchBytesMax: 1024 * 1024,
   /** Bytes of one operation, about: a server could not receive more. */
-  operationBytesMax: 8 * 1024 * 1024,
+  operationBytesMax: 12 * 1024 * 1024,
   /**
    * UTF-16 units of a path, name or address, far less than would burst a message: clients of etcd may give a
    * key any 2 MiB, of which each byte can take three units in its name here.
    */
   textUnitsMax: 6_291_456,
-  /** Operations and compares of a transaction, nested ones counted: far more than any server takes. */
-  txnPartsMax: 4_096,
+  /** Operations and compares of a transaction, nested ones counted: more than any server takes. */
+  txnPartsMax: 65_536,
   /** Depth of nested transactions: likewise. */
   txnDepthMax: 32,
   /** Resolution of operation deadlines and retries: one coarse timer instead of one per operation. */

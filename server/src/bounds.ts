@@ -13,6 +13,12 @@ const values = {
   /** Operations of a transaction, nested ones included, and as many compares. */
   txnOperationsMax: 128,
   /**
+   * The most to which `--value-bytes-max` and `--txn-operations-max` can raise these limits: the largest
+   * value that etcd recommends, and a transaction that is applied in a tenth of a second.
+   */
+  raisedValueBytesMax: 10_485_760,
+  raisedTxnOperationsMax: 16_384,
+  /**
    * Keys that the compares and lists of one transaction may scan, and those of all transactions in flight at
    * a node together: about 0.2 s during which no node applies anything else. `txnKeysFree`: a transaction
    * that scans no more keys than this is always admitted.
@@ -65,6 +71,8 @@ const values = {
   keepAlivesGatheredMs: 25,
   /** Bytes of one gRPC message in either direction, above every other bound. */
   grpcMessageBytesMax: 16_777_216,
+  /** The same for a response to a client: a watch event may have the largest value twice. */
+  grpcReplyBytesMax: 33_554_432,
   /**
    * Bytes of the text of a gRPC status. Percent-encoded, it still fits in the 8 KiB of headers that gRPC's C
    * library accepts.
@@ -144,10 +152,10 @@ const values = {
   /** Bytes and commands of one log entry: small enough to copy and fsync without a stall. */
   batchBytesMax: 1_048_576,
   /**
-   * Bytes of an encoded log entry, checked before it is proposed: several times the largest request, and half
-   * of what one message between peers can carry.
+   * Bytes of an encoded log entry, checked before it is proposed: more than the largest request with raised
+   * limits. Together with `peerBatchBytesMax`, it fits in one message between peers.
    */
-  entryBytesMax: 8_388_608,
+  entryBytesMax: 12_582_912,
   // With 128, 0.9 of the throughput at 100 puts in flight.
   batchCommandsMax: 512,
   /** Commands waiting at one node to be applied; beyond that, callers get OVERLOADED. */

@@ -47,7 +47,7 @@ export interface ClientServicesParts {
 const grpcOptions = {
   "grpc.enable_channelz": 0,
   "grpc.max_receive_message_length": bounds.grpcMessageBytesMax,
-  "grpc.max_send_message_length": bounds.grpcMessageBytesMax,
+  "grpc.max_send_message_length": bounds.grpcReplyBytesMax,
   "grpc.keepalive_time_ms": 30_000,
   "grpc.keepalive_timeout_ms": 10_000,
 } as const;

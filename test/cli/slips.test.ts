@@ -188,7 +188,7 @@ it("an input without an end is refused, and does not fill the memory", async () 
   ]) {
     expect(await inShell(line)).toMatchObject({
       code: 2,
-      stderr: expect.stringMatching(/has more than 8388608 bytes/),
+      stderr: expect.stringMatching(/has more than 16777216 bytes/),
     });
   }
   expect(await client.get("/endless")).toBeUndefined();

@@ -3,10 +3,10 @@ import { CommandFailure } from "../errors/command-failure.js";
 import { exitCode } from "../errors/exit-code.js";
 
 /** The most bytes of a file, of stdin or of one line to read into memory: more than any request can carry. */
-export const INPUT_BYTES_MAX = 8_388_608;
+export const INPUT_BYTES_MAX = 16_777_216;
 
-/** The most bytes of a value: the server's limit, for messages about input that is never sent. */
-export const VALUE_BYTES_MAX = 1_572_864;
+/** The most bytes of a value: the highest `--value-bytes-max` of a server. */
+export const VALUE_BYTES_MAX = 10_485_760;
 
 /**
  * Reads an input to its end.
@@ -41,6 +41,6 @@ export async function wholeFile(path: string, what: string): Promise<Uint8Array>
 export function tooLong(what: string): CommandFailure {
   return new CommandFailure(
     exitCode.usage,
-    `${what} has more than ${INPUT_BYTES_MAX} bytes, and a value may have ${VALUE_BYTES_MAX}`,
+    `${what} has more than ${INPUT_BYTES_MAX} bytes, and a value may have ${VALUE_BYTES_MAX} at most`,
   );
 }

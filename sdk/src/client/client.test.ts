@@ -113,7 +113,7 @@ describe("keys", () => {
     const before = node.requests.length;
     await expect(client.get("/a", { revision: 1.5 })).rejects.toMatchObject({ code: "INVALID_ARGUMENT" });
     await expect(client.put("/a", "x", { lease: -1 })).rejects.toMatchObject({ code: "INVALID_ARGUMENT" });
-    await expect(client.put("/a", new Uint8Array(9 * 1024 * 1024))).rejects.toMatchObject({
+    await expect(client.put("/a", new Uint8Array(13 * 1024 * 1024))).rejects.toMatchObject({
       code: "TOO_LARGE",
     });
     expect(node.requests).toHaveLength(before);

@@ -156,7 +156,14 @@ function bodyToCase(body: CommandBody): CommandMessage["command"] {
           $typeName: "quorate.v1.LimitsCommand",
           spaceBytesMax: BigInt(body.spaceBytesMax),
           sessionResultBytesMax: BigInt(body.sessionResultBytesMax),
+          txnOperationsMax: BigInt(body.txnOperationsMax ?? 0),
+          valueBytesMax: BigInt(body.valueBytesMax ?? 0),
         },
+      };
+    case "alarm":
+      return {
+        case: "alarm",
+        value: { $typeName: "quorate.v1.AlarmCommand", memberId: BigInt(body.member), raised: body.isRaised },
       };
     case "historyId":
       return { case: "historyId", value: { $typeName: "quorate.v1.HistoryIdCommand", id: body.id } };
@@ -221,13 +228,17 @@ function bodyFromCase(command: CommandMessage["command"]): CommandBody {
       };
     }
     case "limits": {
-      const { spaceBytesMax, sessionResultBytesMax } = command.value;
+      const { spaceBytesMax, sessionResultBytesMax, txnOperationsMax, valueBytesMax } = command.value;
       return {
         kind: "limits",
         spaceBytesMax: Number(spaceBytesMax),
         sessionResultBytesMax: Number(sessionResultBytesMax),
+        ...(txnOperationsMax !== 0n && { txnOperationsMax: Number(txnOperationsMax) }),
+        ...(valueBytesMax !== 0n && { valueBytesMax: Number(valueBytesMax) }),
       };
     }
+    case "alarm":
+      return { kind: "alarm", member: String(command.value.memberId), isRaised: command.value.raised };
     case "historyId":
       return { kind: "historyId", id: command.value.id };
     case "raise":

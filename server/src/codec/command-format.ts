@@ -64,6 +64,12 @@ export const RESERVE_FORMAT = 12;
  */
 export const LEASE_IDS_FORMAT = 13;
 
+/** From this format on, the agreed limits include the size of values and of transactions. */
+export const REQUEST_LIMITS_FORMAT = 13;
+
+/** From this format on, an administrator can raise an alarm. */
+const ALARM_FORMAT = 13;
+
 /** From this format on, members reject a transaction that reads too many bytes at past revisions. */
 export const PAST_READS_FORMAT = 13;
 
@@ -96,9 +102,14 @@ function hasLargeValue(operation: CommandBody | TxnOperation): boolean {
 export function formatOf(body: CommandBody): number {
   switch (body.kind) {
     case "quota":
-    case "limits":
     case "checkpoint":
       return 2;
+    case "limits":
+      return body.txnOperationsMax === undefined && body.valueBytesMax === undefined
+        ? 2
+        : REQUEST_LIMITS_FORMAT;
+    case "alarm":
+      return ALARM_FORMAT;
     case "historyId":
       return 4;
     case "raise":

@@ -47,6 +47,13 @@ export class ClusterOperations {
     return await this.#submit(user, command);
   }
 
+  /** Raises or clears the NOSPACE alarm of a member, given as a decimal id. Requires an administrator. */
+  async setAlarm(user: string, member: string, isRaised: boolean): Promise<void> {
+    const command = { kind: "alarm", member, isRaised } as const;
+    await requireClusterVersion(this.#node, formatOf(command), "alarms");
+    await this.#submit(user, command);
+  }
+
   /** Sets or removes a quota. Resolves to the quota and the revision right after the change. */
   async setQuota(
     user: string,

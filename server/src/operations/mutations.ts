@@ -15,6 +15,7 @@ import { isProblem, RequestError } from "./errors.js";
 import type { InFlightOperation } from "./in-flight-operation.js";
 import { checkEnd } from "./leases/ownerless-leases.js";
 import { checked } from "./limits/mutation-bounds.js";
+import { requestLimitsOf } from "./limits/mutation-limits.js";
 import { TxnRoom } from "./limits/txn-room.js";
 import type { Mutation, MutationResults } from "./operation-request.js";
 import { readTxn } from "./reads/read-only-txns.js";
@@ -56,7 +57,7 @@ export class Mutations {
 
   /** @throws RequestError for an invalid mutation. */
   make(operation: InFlightOperation<Result>, mutation: Mutation, fence: Fence | undefined): void {
-    const body = checked(mutation, operation.origin.limits);
+    const body = checked(mutation, operation.origin.limits, requestLimitsOf(this.#node.machine.limits));
     const { sessionId = 0, secret } = operation.origin;
     if (sessionId === 0 || secret === undefined) {
       this.#begin(operation, body, fence);

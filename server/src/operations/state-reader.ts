@@ -1,6 +1,8 @@
+import { bounds } from "../bounds.js";
 import type { Node } from "../node/node.js";
-import type { Auth, StateMachine } from "../state-machine/index.js";
+import { type Auth, GROWTH_STOPPED_BYTES, type StateMachine } from "../state-machine/index.js";
 import { errorOf } from "./errors.js";
+import { type RequestLimits, requestLimitsOf } from "./limits/mutation-limits.js";
 
 /**
  * The state between two log entries. A view is valid only during the callback that receives it, and throws
@@ -41,6 +43,28 @@ export class StateReader {
   /** "" while the state has none. */
   get historyId(): string {
     return this.#node.machine.historyId;
+  }
+
+  /** The limits of a request. They change in one step, so they can be read at any time. */
+  get requestLimits(): RequestLimits {
+    return requestLimitsOf(this.#node.machine.limits);
+  }
+
+  /** The members, as decimal ids, for which an administrator has raised the NOSPACE alarm. */
+  get raisedAlarms(): readonly string[] {
+    return this.#node.machine.limits.alarms ?? [];
+  }
+
+  /** Whether the store rejects puts for lack of space, or is about to, and no compaction can change that. */
+  get isFull(): boolean {
+    const { limits, roughLiveBytes } = this.#node.machine;
+    const { spaceBytesMax } = limits;
+    if (spaceBytesMax === GROWTH_STOPPED_BYTES) return true;
+    const marginBytes = Math.min(
+      this.requestLimits.valueBytesMax,
+      (1 - bounds.spaceFullRatio) * spaceBytesMax,
+    );
+    return spaceBytesMax !== 0 && roughLiveBytes > spaceBytesMax - marginBytes;
   }
 
   /** The current revision, for callers that cannot wait; undefined while an entry is half applied. */

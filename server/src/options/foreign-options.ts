@@ -9,6 +9,8 @@ export const foreignOptions: ReadonlyMap<string, string> = new Map([
   ["initial-cluster-token", "cluster-token"],
   ["heartbeat-interval", "heartbeat-ms"],
   ["quota-backend-bytes", "space-bytes-max"],
+  ["max-request-bytes", "value-bytes-max"],
+  ["max-txn-ops", "txn-operations-max"],
   ["auto-compaction-retention", "history-kept-ms"],
   ["snapshot-count", "log-entries-kept"],
   ["cert-file", "client-tls-cert"],

@@ -1,3 +1,4 @@
+import { bounds } from "../bounds.js";
 import {
   dialledAddress,
   isMemberName,
@@ -307,6 +308,24 @@ export const optionDefinitions = {
     default: 2_147_483_648,
     min: 1_048_576,
     zeroIsUnbounded: true,
+  }),
+  valueBytesMax: wholeNumber({
+    help: "Bytes of a value; a request may carry 512 KiB more of keys and values",
+    advice:
+      "Takes the place of etcd's `--max-request-bytes`. Large values delay all other requests. The leader's value applies, from cluster version 13: give every node the same, also to restore a backup with such values",
+    unit: "bytes",
+    default: bounds.valueBytesMax,
+    min: bounds.valueBytesMax,
+    max: bounds.raisedValueBytesMax,
+  }),
+  txnOperationsMax: wholeNumber({
+    help: "Operations of a transaction, and as many compares",
+    advice:
+      "Takes the place of etcd's `--max-txn-ops`. The leader's value applies, from cluster version 13: give every node the same",
+    unit: "",
+    default: bounds.txnOperationsMax,
+    min: bounds.txnOperationsMax,
+    max: bounds.raisedTxnOperationsMax,
   }),
   diskSpaceMinBytes: wholeNumber({
     help: "Bytes that must stay free on the disk of the data directory",

@@ -8,6 +8,7 @@ import type {
   Grant,
   Raise,
   Revoke,
+  SetAlarm,
   SetHistoryId,
   SetLimits,
   SetMember,
@@ -29,6 +30,7 @@ import { refuse } from "./results/refusal.js";
 import type { DoneResult, Result } from "./results/result.js";
 import { boundedResult } from "./results/result-bytes.js";
 import type { AgreedLimits } from "./space/agreed-limits.js";
+import { refusalOfAlarm, withAlarm } from "./space/alarms.js";
 import type { QuotaTable } from "./space/quota.js";
 import type { SpaceGuard } from "./space/space-guard.js";
 import type { StepBudget } from "./step-budget.js";
@@ -164,7 +166,7 @@ export class Applier {
       if (refusal !== undefined) return refusal;
     }
     const fenced = fence === undefined ? undefined : checkFence(this.#mvcc, fence);
-    return fenced ?? this.#applyBody(body, user);
+    return fenced ?? refusalOfAlarm(body, this.#limits.current) ?? this.#applyBody(body, user);
   }
 
   #applyBody(body: CommandBody, user: string): Outcome {
@@ -191,6 +193,8 @@ export class Applier {
         return this.#settingQuota(body);
       case "limits":
         return this.#setLimits(body);
+      case "alarm":
+        return this.#setAlarm(body);
       case "historyId":
         return this.#setHistoryId(body);
       case "raise":
@@ -229,8 +233,16 @@ export class Applier {
     return (yield* this.#quotas.setting(quota, measure)) ?? this.#done();
   }
 
-  #setLimits({ spaceBytesMax, sessionResultBytesMax }: SetLimits): Result {
-    this.#limits.set({ spaceBytesMax, sessionResultBytesMax });
+  #setAlarm(alarm: SetAlarm): Result {
+    const limits = withAlarm(this.#limits.current, alarm);
+    if ("kind" in limits) return limits;
+    this.#limits.set(limits);
+    return this.#done();
+  }
+
+  #setLimits({ kind: _, ...limits }: SetLimits): Result {
+    const { alarms } = this.#limits.current;
+    this.#limits.set({ ...limits, ...(alarms && { alarms }) });
     return this.#done();
   }
 

@@ -65,6 +65,7 @@ export type CommandBody =
   | SetMember
   | SetQuota
   | SetLimits
+  | SetAlarm
   | SetHistoryId
   | Raise;
 
@@ -257,8 +258,16 @@ export interface SetQuota extends Quota {
 }
 
 /** Replaces the limits that every node applies. */
-export interface SetLimits extends Limits {
+export interface SetLimits extends Omit<Limits, "alarms"> {
   readonly kind: "limits";
+}
+
+/** Raises or clears the NOSPACE alarm of a member. */
+export interface SetAlarm {
+  readonly kind: "alarm";
+  /** Any unsigned 64-bit integer, in decimal digits. */
+  readonly member: string;
+  readonly isRaised: boolean;
 }
 
 /** Gives the history an id, 16 hexadecimal digits, unless it has one. */

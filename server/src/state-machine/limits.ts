@@ -25,6 +25,9 @@ export interface LeaseBounds {
  */
 export const leaseBounds: LeaseBounds = { countMax: 1_000_000, resultBytesMax: 1_073_741_824 };
 
+/** Maximum number of raised alarms: one for each member, many times over. Replicated. */
+export const ALARMS_MAX = 64;
+
 /** Maximum number of quotas: lookups are by path, but all are written to disk together when one changes. */
 export const QUOTAS_MAX = 1_024;
 

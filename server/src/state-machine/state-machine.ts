@@ -386,7 +386,12 @@ export class StateMachine {
     return this.#whole(this.#mvcc).spaceBytes;
   }
 
-  /** How many of them are history. */
+  /** Bytes that no compaction can free. It may be read while an entry is half applied. */
+  get roughLiveBytes(): number {
+    return this.#mvcc.spaceBytes - this.#mvcc.historyBytes;
+  }
+
+  /** How many bytes of `spaceBytes` are history. */
   get historyBytes(): number {
     return this.#whole(this.#mvcc).historyBytes;
   }

@@ -14,6 +14,7 @@ import { sendingBatches } from "./answers/answer-batches.js";
 import { roleMethods } from "./auth/role-methods.js";
 import { userMethods } from "./auth/user-methods.js";
 import { whileAuthenticated } from "./authenticated-streams.js";
+import { Alarms } from "./cluster/alarms.js";
 import { maintenanceMethods } from "./cluster/maintenance-methods.js";
 import { MemberEndpoints } from "./cluster/member-endpoints.js";
 import { memberMethods } from "./cluster/member-methods.js";
@@ -65,6 +66,7 @@ export function createEtcdApi(settings: GrpcOptions, parts: EtcdParts): EtcdApi 
   const queue = new OwnerQueue(operations);
   const headers = new Headers(node, operations.state, clusterId);
   const serving = new Serving(node, new FirstRevision(operations), operations.pace);
+  const alarms = new Alarms(node, operations);
   const leaderLoss = new LeaderLoss(node, options.electionTimeoutMs);
   const served: (UnaryMethod | StreamMethod)[] = [
     ...kvMethods(operations, headers),
@@ -81,7 +83,7 @@ export function createEtcdApi(settings: GrpcOptions, parts: EtcdParts): EtcdApi 
       return new EtcdWatchStream(stream, access, { operations, headers });
     }),
     ...memberMethods(node, operations, headers, endpoints, options.peerTlsCert === "" ? "http" : "https"),
-    ...maintenanceMethods(node, operations, headers, parts.beginBackup),
+    ...maintenanceMethods(node, operations, headers, parts.beginBackup, alarms),
     ...userMethods(operations.state, accounts, headers, options.clientTlsCa !== ""),
     ...roleMethods(accounts, headers),
     ...lockMethods(operations, headers, queue),
@@ -102,7 +104,7 @@ export function createEtcdApi(settings: GrpcOptions, parts: EtcdParts): EtcdApi 
   addEtcdServices(grpc, methods, serving, guard);
   // As in etcd, a node without a leader is SERVING: liveness probes use this service.
   node.onStop(addHealthService(grpc, { services: [], isReady: () => true }));
-  const gateway = createGateway(methods, serving, guard, new Reports(node));
+  const gateway = createGateway(methods, serving, guard, new Reports(node, alarms), operations.state);
   serveOtherRequests(grpc, (request, response) => gateway.emit("request", request, response));
   return { grpc, gateway };
 }

@@ -1,5 +1,5 @@
 import { bounds } from "../../bounds.js";
-import { formatOf } from "../../codec/command-format.js";
+import { formatOf, REQUEST_LIMITS_FORMAT } from "../../codec/command-format.js";
 import type { Raft } from "../../raft/index.js";
 import { type CommandBody, GROWTH_STOPPED_BYTES, type Limits } from "../../state-machine/index.js";
 import type { LogStore } from "../../storage/log/log-store.js";
@@ -16,7 +16,8 @@ import { RepeatedProposal } from "./repeated-proposal.js";
 
 /** What maintenance needs. */
 export interface MaintenanceParts {
-  readonly options: Pick<NodeOptions, "spaceBytesMax" | keyof HistoryRetention | keyof LogRetention>;
+  readonly options: Pick<NodeOptions, "spaceBytesMax" | keyof HistoryRetention | keyof LogRetention> &
+    Partial<Pick<NodeOptions, "txnOperationsMax" | "valueBytesMax">>;
   readonly raft: Pick<Raft, "leadsUpToDate" | "cut">;
   readonly log: Pick<LogStore, "start" | "startKeeping" | "cutTo">;
   readonly state: Pick<StateKeeper, "machine" | "durableIndex" | "flush" | "flushDue" | "rests" | "sync">;
@@ -59,7 +60,7 @@ export class Maintenance implements Part {
     this.#limits = new RepeatedProposal({
       understood,
       submit,
-      format: formatOf({ kind: "limits", ...state.machine.limits }),
+      format: formatOf({ kind: "limits", spaceBytesMax: 0, sessionResultBytesMax: 0 }),
       isMissing: () => !areEqual(state.machine.limits, this.#wantedLimits),
       command: () => ({ kind: "limits", ...this.#wantedLimits }),
     });
@@ -135,10 +136,13 @@ export class Maintenance implements Part {
   }
 
   get #wantedLimits(): Limits {
-    const { options, stopsGrowth } = this.#parts;
+    const { options, stopsGrowth, understood } = this.#parts;
+    const { txnOperationsMax = 0, valueBytesMax = 0 } = understood(REQUEST_LIMITS_FORMAT) ? options : {};
     return {
       spaceBytesMax: stopsGrowth(this.#growthStopped) ? GROWTH_STOPPED_BYTES : options.spaceBytesMax,
       sessionResultBytesMax: bounds.sessionResultBytesMax,
+      ...(txnOperationsMax > bounds.txnOperationsMax && { txnOperationsMax }),
+      ...(valueBytesMax > bounds.valueBytesMax && { valueBytesMax }),
     };
   }
 
@@ -170,5 +174,10 @@ export class Maintenance implements Part {
 }
 
 function areEqual(a: Limits, b: Limits): boolean {
-  return a.spaceBytesMax === b.spaceBytesMax && a.sessionResultBytesMax === b.sessionResultBytesMax;
+  return (
+    a.spaceBytesMax === b.spaceBytesMax &&
+    a.sessionResultBytesMax === b.sessionResultBytesMax &&
+    a.txnOperationsMax === b.txnOperationsMax &&
+    a.valueBytesMax === b.valueBytesMax
+  );
 }

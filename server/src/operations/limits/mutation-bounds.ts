@@ -11,21 +11,25 @@ import { checkedName } from "../auth/names.js";
 import { RequestError } from "../errors.js";
 import type { Mutation } from "../operation-request.js";
 import { keyOf, pathOf } from "../path.js";
-import type { MutationLimits } from "./mutation-limits.js";
+import type { MutationLimits, RequestLimits } from "./mutation-limits.js";
 
 /**
  * Checks a mutation before it is submitted, and raises a TTL that is too short. What is refused here changes
  * nothing.
  * @throws RequestError if it is invalid or too large.
  */
-export function checked(mutation: Mutation, limits: MutationLimits = bounds): Mutation {
+export function checked(
+  mutation: Mutation,
+  limits: MutationLimits | undefined,
+  agreed: RequestLimits,
+): Mutation {
   switch (mutation.kind) {
     case "put":
     case "delete":
-      checkBytes(mutation);
+      checkBytes(mutation, agreed);
       return mutation;
     case "txn":
-      checkWhole(mutation, limits);
+      checkWhole(mutation, limits?.txnOperationsMax ?? agreed.txnOperationsMax, agreed);
       return mutation;
     case "grant":
       return checkedGrant(mutation, limits);
@@ -34,8 +38,7 @@ export function checked(mutation: Mutation, limits: MutationLimits = bounds): Mu
   }
 }
 
-function checkPut({ key, value, sequential }: Put): void {
-  const { valueBytesMax } = bounds;
+function checkPut({ key, value, sequential }: Put, valueBytesMax: number): void {
   if (value.length > valueBytesMax) {
     throw new RequestError(
       "TOO_LARGE",
@@ -67,11 +70,11 @@ export function checkedGrant(grant: Grant, limits: MutationLimits = bounds): Gra
   return ttlMs < bounds.leaseTtlMinMs ? { ...grant, ttlMs: bounds.leaseTtlMinMs } : grant;
 }
 
-function checkWhole(txn: Txn, limits: MutationLimits): void {
-  const defect = checkTxn(txn, limits.txnOperationsMax);
+function checkWhole(txn: Txn, operationsMax: number, agreed: RequestLimits): void {
+  const defect = checkTxn(txn, operationsMax);
   switch (defect?.kind) {
     case undefined:
-      checkBytes(txn);
+      checkBytes(txn, agreed);
       return;
     case "tooManyOperations":
       throw new RequestError(
@@ -94,21 +97,21 @@ function checkWhole(txn: Txn, limits: MutationLimits): void {
 /**
  * Limits the bytes of keys and values in a request: they become one log entry, which is sent as one message.
  */
-function checkBytes(operation: TxnOperation): void {
-  const bytes = bytesOf(operation);
-  if (bytes > bounds.requestBytesMax) {
+function checkBytes(operation: TxnOperation, { valueBytesMax, requestBytesMax }: RequestLimits): void {
+  const bytes = bytesOf(operation, valueBytesMax);
+  if (bytes > requestBytesMax) {
     throw new RequestError(
       "TOO_LARGE",
-      `a request may carry ${bounds.requestBytesMax} bytes of keys and values; this one carries ${bytes}`,
+      `a request may carry ${requestBytesMax} bytes of keys and values; this one carries ${bytes}`,
     );
   }
 }
 
 /** Checks each put on the way. */
-function bytesOf(operation: TxnOperation): number {
+function bytesOf(operation: TxnOperation, valueBytesMax: number): number {
   switch (operation.kind) {
     case "put":
-      checkPut(operation);
+      checkPut(operation, valueBytesMax);
       return operation.key.length + operation.value.length;
     case "delete":
     case "range":
@@ -120,8 +123,8 @@ function bytesOf(operation: TxnOperation): number {
           ({ key, end, target }) =>
             key.length + (end?.length ?? 0) + (target.kind === "value" ? target.value.length : 0),
         ) +
-        sum(operation.then, bytesOf) +
-        sum(operation.otherwise, bytesOf)
+        sum(operation.then, (inner) => bytesOf(inner, valueBytesMax)) +
+        sum(operation.otherwise, (inner) => bytesOf(inner, valueBytesMax))
       );
   }
 }

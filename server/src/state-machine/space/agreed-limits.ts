@@ -9,6 +9,15 @@ export interface Limits {
   readonly spaceBytesMax: number;
   /** Bytes of results that a session may keep; the last result may exceed it. */
   readonly sessionResultBytesMax: number;
+  /** Operations of a transaction; absent for the default. Checked before a command is proposed. */
+  readonly txnOperationsMax?: number;
+  /** Bytes of a value; absent for the default. Checked before a command is proposed. */
+  readonly valueBytesMax?: number;
+  /**
+   * The members, as decimal ids, for which an administrator has raised the NOSPACE alarm; absent for none.
+   * While there is one, the store does not grow.
+   */
+  readonly alarms?: readonly string[];
 }
 
 const none: Limits = { spaceBytesMax: 0, sessionResultBytesMax: 0 };
@@ -53,12 +62,24 @@ export class AgreedLimits {
    * existed keep their hash.
    */
   #feed(): boolean {
-    const { spaceBytesMax, sessionResultBytesMax } = this.#limits;
-    if (spaceBytesMax === 0 && sessionResultBytesMax === 0) return false;
+    const {
+      spaceBytesMax,
+      sessionResultBytesMax,
+      txnOperationsMax = 0,
+      valueBytesMax = 0,
+      alarms = [],
+    } = this.#limits;
+    const hasNewer = txnOperationsMax !== 0 || valueBytesMax !== 0 || alarms.length > 0;
+    if (spaceBytesMax === 0 && sessionResultBytesMax === 0 && !hasNewer) return false;
     const digest = this.#digest;
     digest.start(LIMITS_TAG);
     digest.number(spaceBytesMax);
     digest.number(sessionResultBytesMax);
+    if (hasNewer) {
+      digest.number(txnOperationsMax);
+      digest.number(valueBytesMax);
+      for (const member of alarms) digest.text(member);
+    }
     digest.finish();
     return true;
   }

@@ -76,24 +76,46 @@ class Writes {
   readonly sequences = new Set<Key>();
   /** Deleted ranges [first, end); "" for no end. */
   readonly deletes: (readonly [Key, Key])[] = [];
+  /** The same, divided into single keys and other ranges: a transaction may have thousands of the former. */
+  readonly #deletedKeys = new Set<Key>();
+  readonly #deletedRanges: (readonly [Key, Key])[] = [];
   /** A key that is written twice. */
   duplicate: Key | undefined = undefined;
+
+  delete(range: readonly [Key, Key]): void {
+    const [key, end] = range;
+    this.deletes.push(range);
+    if (end === `${key}\0`) this.#deletedKeys.add(key);
+    else this.#deletedRanges.push(range);
+  }
 
   join(other: Writes): void {
     for (const key of other.puts) this.puts.add(key);
     for (const prefix of other.sequences) this.sequences.add(prefix);
-    this.deletes.push(...other.deletes);
+    for (const range of other.deletes) this.delete(range);
     this.duplicate ??= other.duplicate;
   }
 
   /** A key that both write, unless both delete it. */
   overlap(other: Writes): Key | undefined {
-    return this.#overlapOfPuts(other) ?? other.#overlapOfPuts(this);
+    if (other.#deletedRanges.length > 0 || other.sequences.size > 0 || this.sequences.size > 0) {
+      return this.#overlapOfPuts(other) ?? other.#overlapOfPuts(this);
+    }
+    // `other` is one operation, and has only single keys: look those up, instead of visiting all before it.
+    for (const key of other.#deletedKeys) if (this.puts.has(key)) return key;
+    return other.#overlapOfPuts(this);
+  }
+
+  #deletesKey(key: Key): boolean {
+    return (
+      this.#deletedKeys.has(key) ||
+      this.#deletedRanges.some(([from, end]) => from <= key && (end === "" || key < end))
+    );
   }
 
   #overlapOfPuts(other: Writes): Key | undefined {
     for (const key of this.puts) {
-      if (other.puts.has(key) || other.#deletesFrom(key, key)) return key;
+      if (other.puts.has(key) || other.#deletesKey(key)) return key;
       const prefix = sequencePrefix(key);
       if (prefix !== undefined && other.sequences.has(prefix)) return key;
     }
@@ -131,7 +153,7 @@ function writesOfOne(operation: TxnOperation): Writes {
       (operation.sequential ? writes.sequences : writes.puts).add(operation.key);
       return writes;
     case "delete":
-      writes.deletes.push(...deletedRanges(operation));
+      for (const range of deletedRanges(operation)) writes.delete(range);
       return writes;
     case "txn":
       // Only one of the branches is applied, so they may overlap each other.

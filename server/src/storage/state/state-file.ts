@@ -4,7 +4,6 @@ import { keyFromBytes, keyToBytes } from "../../codec/bytes.js";
 import type { SetMember } from "../../state-machine/command.js";
 import type { Change } from "../../state-machine/keys/entry.js";
 import type { LeaseId } from "../../state-machine/leases/lease-id.js";
-import type { Limits } from "../../state-machine/space/agreed-limits.js";
 import type { Quota } from "../../state-machine/space/quota.js";
 import type { LeaseImage, StateDelta, StateImage, StateMeta } from "../../state-machine/state-image.js";
 import type { StateStorage } from "../../state-machine/state-storage.js";
@@ -15,16 +14,17 @@ import { CorruptData } from "../errors.js";
 import { damageOf, openDatabase } from "../sqlite.js";
 import { BackgroundSync } from "./background-sync.js";
 import { ChangeTable } from "./change-table.js";
+import { readLimits, writeLimits } from "./limits-table.js";
 import { decodeLease, decodeMember, encodeLease, encodeMember } from "./state-records.js";
 import {
   addHistoryId,
-  addLargeIds,
   addSecrets,
   addUsers,
   formatOf,
   HISTORY_ID_STATE_FORMAT,
   leaseIdIn,
   prepareTables,
+  raiseToLevel13,
   SECRETS_STATE_FORMAT,
 } from "./state-tables.js";
 
@@ -52,8 +52,6 @@ type MetaRow = Omit<StateMeta, "configuration"> & {
   readonly configuration: Buffer;
   readonly checksum: number;
 };
-
-type LimitsColumns = [spaceBytesMax: number, sessionResultBytesMax: number];
 
 interface RecordRow {
   readonly id: number;
@@ -86,7 +84,6 @@ export class StateFile implements StateStorage {
   readonly #deleteMembers: Statement<[]>;
   readonly #putQuota: Statement<[Uint8Array, number, number]>;
   readonly #deleteQuotas: Statement<[]>;
-  readonly #putLimits: Statement<LimitsColumns>;
   readonly #putMeta: Statement<MetaColumns>;
   readonly #selectMeta: Statement<[], MetaRow>;
   readonly #begin: Statement<[]>;
@@ -124,7 +121,6 @@ export class StateFile implements StateStorage {
     this.#deleteMembers = db.prepare("DELETE FROM member");
     this.#putQuota = db.prepare("INSERT INTO quota VALUES (?, ?, ?)");
     this.#deleteQuotas = db.prepare("DELETE FROM quota");
-    this.#putLimits = db.prepare("INSERT OR REPLACE INTO limits VALUES (0, ?, ?)");
     this.#putMeta = db.prepare("INSERT OR REPLACE INTO meta VALUES (0, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?)");
     this.#selectMeta = db.prepare(
       `SELECT applied_index AS appliedIndex, applied_term AS appliedTerm, revision,
@@ -165,7 +161,7 @@ export class StateFile implements StateStorage {
       leases: this.#leases(),
       members: this.#members(),
       quotas: this.#quotas(),
-      limits: this.#limits(),
+      limits: readLimits(this.#db),
       historyId: this.#historyId(),
     };
   }
@@ -294,7 +290,7 @@ export class StateFile implements StateStorage {
     // A lease that ended within this delta may still be named in the history.
     const isLarge = (id: LeaseId): boolean => typeof id !== "number";
     if (delta.leasesRemoved.some(isLarge) || delta.leases.some(({ id }) => isLarge(id)))
-      addLargeIds(this.#db);
+      raiseToLevel13(this.#db);
     for (const id of delta.leasesRemoved) {
       if (budget.ends(1)) yield;
       this.#deleteLease.run(id);
@@ -324,7 +320,7 @@ export class StateFile implements StateStorage {
       }
     }
     if (delta.limits !== undefined) {
-      this.#putLimits.run(delta.limits.spaceBytesMax, delta.limits.sessionResultBytesMax);
+      writeLimits(this.#db, delta.limits);
     }
     if (delta.historyId !== undefined) addHistoryId(this.#db, delta.historyId);
     const { meta } = delta;
@@ -369,14 +365,6 @@ export class StateFile implements StateStorage {
   #historyId(): string | undefined {
     if (formatOf(this.#db) < HISTORY_ID_STATE_FORMAT) return undefined;
     return this.#db.prepare<[], string>("SELECT history_id FROM history").pluck().get();
-  }
-
-  #limits(): Limits | undefined {
-    return this.#db
-      .prepare<[], Limits>(
-        "SELECT space_bytes_max AS spaceBytesMax, session_result_bytes_max AS sessionResultBytesMax FROM limits",
-      )
-      .get();
   }
 }
 

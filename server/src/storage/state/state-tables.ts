@@ -19,10 +19,10 @@ export const USERS_STATE_FORMAT = 6;
  */
 export const SECRETS_STATE_FORMAT = 7;
 /**
- * Adds lease ids that are negative or above 2^53. Used from the first one on, once all members read this
- * format.
+ * Adds lease ids that are negative or above 2^53, limits of requests, and alarms. Used from the first one on,
+ * once all members read this format.
  */
-export const LARGE_IDS_STATE_FORMAT = 8;
+export const LEVEL_13_STATE_FORMAT = 8;
 
 /**
  * SQL that reads a column as a `LeaseId`. Writing needs nothing of the kind: SQLite converts the text of an
@@ -67,9 +67,9 @@ export function prepareTables(db: Database, file: string): void {
     })();
   }
   const format = formatOf(db);
-  if (format < STATE_FORMAT || format > LARGE_IDS_STATE_FORMAT) {
+  if (format < STATE_FORMAT || format > LEVEL_13_STATE_FORMAT) {
     throw new UnusableDataDirectory(
-      `${file} has state format ${format}, this version of Quorate reads formats ${STATE_FORMAT} to ${LARGE_IDS_STATE_FORMAT}`,
+      `${file} has state format ${format}, this version of Quorate reads formats ${STATE_FORMAT} to ${LEVEL_13_STATE_FORMAT}`,
     );
   }
 }
@@ -134,13 +134,13 @@ export function addSecrets(db: Database): void {
 }
 
 /**
- * Raises the format, in the transaction of a delta: an older version would round the ids, and take the state
- * for damaged.
+ * Raises the format, in the transaction of a delta: an older version would round large lease ids or miss
+ * limits, and take the state for damaged.
  */
-export function addLargeIds(db: Database): void {
-  if (formatOf(db) >= LARGE_IDS_STATE_FORMAT) return;
+export function raiseToLevel13(db: Database): void {
+  if (formatOf(db) >= LEVEL_13_STATE_FORMAT) return;
   db.exec(historyTable);
-  raiseFormat(db, LARGE_IDS_STATE_FORMAT);
+  raiseFormat(db, LEVEL_13_STATE_FORMAT);
 }
 
 function raiseFormat(db: Database, format: number): void {

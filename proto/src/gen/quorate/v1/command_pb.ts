@@ -12,7 +12,7 @@ import type { Message } from "@bufbuild/protobuf";
  * Describes the file quorate/v1/command.proto.
  */
 export const file_quorate_v1_command: GenFile = /*@__PURE__*/
-  fileDesc("ChhxdW9yYXRlL3YxL2NvbW1hbmQucHJvdG8SCnF1b3JhdGUudjEiZwoMQ29tbWFuZEJhdGNoEg4KBmZvcm1hdBgBIAEoDRIOCgZvcmlnaW4YAiABKAYSEAoIYmF0Y2hfaWQYAyABKAQSJQoIY29tbWFuZHMYBCADKAsyEy5xdW9yYXRlLnYxLkNvbW1hbmQihQYKB0NvbW1hbmQSEgoKc2Vzc2lvbl9pZBgBIAEoAxIQCghzZXF1ZW5jZRgCIAEoBBIWCg5sb3dlc3RfcGVuZGluZxgDIAEoBBInCgVmZW5jZRgEIAEoCzIYLnF1b3JhdGUudjEuRmVuY2VDb21tYW5kEiUKA3B1dBgFIAEoCzIWLnF1b3JhdGUudjEuUHV0Q29tbWFuZEgAEjYKDGRlbGV0ZV9yYW5nZRgGIAEoCzIeLnF1b3JhdGUudjEuRGVsZXRlUmFuZ2VDb21tYW5kSAASJQoDdHhuGAcgASgLMhYucXVvcmF0ZS52MS5UeG5Db21tYW5kSAASKQoFZ3JhbnQYCCABKAsyGC5xdW9yYXRlLnYxLkdyYW50Q29tbWFuZEgAEisKBnJldm9rZRgJIAEoCzIZLnF1b3JhdGUudjEuUmV2b2tlQ29tbWFuZEgAEisKBmV4cGlyZRgKIAEoCzIZLnF1b3JhdGUudjEuRXhwaXJlQ29tbWFuZEgAEi0KB2NvbXBhY3QYCyABKAsyGi5xdW9yYXRlLnYxLkNvbXBhY3RDb21tYW5kSAASKwoGbWVtYmVyGAwgASgLMhkucXVvcmF0ZS52MS5NZW1iZXJDb21tYW5kSAASKQoFcXVvdGEYDSABKAsyGC5xdW9yYXRlLnYxLlF1b3RhQ29tbWFuZEgAEisKBmxpbWl0cxgOIAEoCzIZLnF1b3JhdGUudjEuTGltaXRzQ29tbWFuZEgAEjMKCmNoZWNrcG9pbnQYDyABKAsyHS5xdW9yYXRlLnYxLkNoZWNrcG9pbnRDb21tYW5kSAASMgoKaGlzdG9yeV9pZBgQIAEoCzIcLnF1b3JhdGUudjEuSGlzdG9yeUlkQ29tbWFuZEgAEikKBXJhaXNlGBIgASgLMhgucXVvcmF0ZS52MS5SYWlzZUNvbW1hbmRIABIMCgR1c2VyGBEgASgJEhIKCmF0dHJpYnV0ZWQYEyABKAgSEwoLYnlfb3BlcmF0b3IYFCABKAhCCQoHY29tbWFuZCJfCgxGZW5jZUNvbW1hbmQSCwoDa2V5GAEgASgMEg0KBXRva2VuGAIgASgDEg4KBnF1ZXVlZBgDIAEoCBIOCgZzaGFyZWQYBCABKAgSEwoLY291bnRzX2V0Y2QYBSABKAgirwEKClB1dENvbW1hbmQSCwoDa2V5GAEgASgMEg0KBXZhbHVlGAIgASgMEhAKCGxlYXNlX2lkGAMgASgDEhIKCnNlcXVlbnRpYWwYBCABKAgSFwoPcmV0dXJuX3ByZXZpb3VzGAUgASgIEhQKDGlnbm9yZV92YWx1ZRgGIAEoCBIUCgxpZ25vcmVfbGVhc2UYByABKAgSGgoSdW5sZXNzX2V0Y2RfcXVldWVkGAggASgIIl4KEkRlbGV0ZVJhbmdlQ29tbWFuZBILCgNrZXkYASABKAwSEQoJcmFuZ2VfZW5kGAIgASgMEhcKD3JldHVybl9wcmV2aW91cxgDIAEoCBIPCgdzdWJ0cmVlGAQgASgIIogBCgxSYW5nZUNvbW1hbmQSCwoDa2V5GAEgASgMEhEKCXJhbmdlX2VuZBgCIAEoDBINCgVsaW1pdBgDIAEoAxIQCghyZXZpc2lvbhgEIAEoAxIRCglrZXlzX29ubHkYBSABKAgSEgoKY291bnRfb25seRgGIAEoCBIQCghjaGlsZHJlbhgHIAEoCCLOAQoKVHhuQ29tbWFuZBIsCghjb21wYXJlcxgBIAMoCzIaLnF1b3JhdGUudjEuQ29tcGFyZUNvbW1hbmQSLQoEdGhlbhgCIAMoCzIfLnF1b3JhdGUudjEuVHhuT3BlcmF0aW9uQ29tbWFuZBIyCglvdGhlcndpc2UYAyADKAsyHy5xdW9yYXRlLnYxLlR4bk9wZXJhdGlvbkNvbW1hbmQSFAoMdXNlc19yZXNlcnZlGAQgASgIEhkKEWxpbWl0c19wYXN0X3JlYWRzGAUgASgIIsgBCg5Db21wYXJlQ29tbWFuZBILCgNrZXkYASABKAwSEQoJcmFuZ2VfZW5kGAIgASgMEhAKCHJlbGF0aW9uGAMgASgNEhEKB3ZlcnNpb24YBCABKANIABIZCg9jcmVhdGVfcmV2aXNpb24YBSABKANIABIWCgxtb2RfcmV2aXNpb24YBiABKANIABIPCgV2YWx1ZRgHIAEoDEgAEhIKCGxlYXNlX2lkGAggASgDSAASDwoHc3VidHJlZRgJIAEoCEIICgZ0YXJnZXQi0wEKE1R4bk9wZXJhdGlvbkNvbW1hbmQSKQoFcmFuZ2UYASABKAsyGC5xdW9yYXRlLnYxLlJhbmdlQ29tbWFuZEgAEiUKA3B1dBgCIAEoCzIWLnF1b3JhdGUudjEuUHV0Q29tbWFuZEgAEjYKDGRlbGV0ZV9yYW5nZRgDIAEoCzIeLnF1b3JhdGUudjEuRGVsZXRlUmFuZ2VDb21tYW5kSAASJQoDdHhuGAQgASgLMhYucXVvcmF0ZS52MS5UeG5Db21tYW5kSABCCwoJb3BlcmF0aW9uIqwBCgxHcmFudENvbW1hbmQSDgoGdHRsX21zGAEgASgDEhAKCGxlYXNlX2lkGAIgASgDEg8KB3Nlc3Npb24YAyABKAgSEwoLc2VjcmV0X2hhc2gYBCABKAkSEAoIZmlyc3RfaWQYBSABKAMSKwoIcmVzdG9yZWQYBiABKAsyGS5xdW9yYXRlLnYxLlJlc3RvcmVkU3RhdGUSFQoNYWxsb3dzX2FueV9pZBgHIAEoCCIzCg1SZXN0b3JlZFN0YXRlEhQKDHJlbWFpbmluZ19tcxgBIAEoAxIMCgR1c2VyGAIgASgJIiEKDVJldm9rZUNvbW1hbmQSEAoIbGVhc2VfaWQYASABKAMiRQoNRXhwaXJlQ29tbWFuZBIMCgR0ZXJtGAEgASgEEhEKCWxlYXNlX2lkcxgCIAMoAxITCgthc19vZl9pbmRleBgDIAEoBCJfChFDaGVja3BvaW50Q29tbWFuZBIMCgR0ZXJtGAEgASgEEhEKCWxlYXNlX2lkcxgCIAMoAxIUCgxyZW1haW5pbmdfbXMYAyADKAMSEwoLYXNfb2ZfaW5kZXgYBCABKAQiIgoOQ29tcGFjdENvbW1hbmQSEAoIcmV2aXNpb24YASABKAMirgEKDU1lbWJlckNvbW1hbmQSEQoJbWVtYmVyX2lkGAEgASgEEgwKBG5hbWUYAiABKAkSFAoMcGVlcl9hZGRyZXNzGAMgASgJEhcKD2NsaWVudF9lbmRwb2ludBgEIAEoCRIOCgZmb3JtYXQYBSABKA0SEwoLaW5jYXJuYXRpb24YBiABKAkSKAoJcGxhY2VtZW50GAcgASgLMhUucXVvcmF0ZS52MS5QbGFjZW1lbnQiRgoJUGxhY2VtZW50EgwKBHpvbmUYASABKAkSFwoPbGVhZGVyX3ByaW9yaXR5GAIgASgNEhIKCnNlZWtzX3ZvdGUYAyABKAgiQAoMUXVvdGFDb21tYW5kEgsKA2tleRgBIAEoDBIQCghrZXlzX21heBgCIAEoAxIRCglieXRlc19tYXgYAyABKAMiSgoNTGltaXRzQ29tbWFuZBIXCg9zcGFjZV9ieXRlc19tYXgYASABKAMSIAoYc2Vzc2lvbl9yZXN1bHRfYnl0ZXNfbWF4GAIgASgDIh4KEEhpc3RvcnlJZENvbW1hbmQSCgoCaWQYASABKAkiIAoMUmFpc2VDb21tYW5kEhAKCHJldmlzaW9uGAEgASgDIskBCgtMZWFzZVJlY29yZBIOCgZ0dGxfbXMYASABKAMSDwoHc2Vzc2lvbhgCIAEoCBIWCg5sb3dlc3RfcGVuZGluZxgDIAEoBBIwCgdyZXN1bHRzGAQgAygLMh8ucXVvcmF0ZS52MS5TZXNzaW9uUmVzdWx0UmVjb3JkEhUKDWdyYW50ZWRfaW5kZXgYBSABKAQSFAoMcmVtYWluaW5nX21zGAYgASgDEg0KBW93bmVyGAcgASgJEhMKC3NlY3JldF9oYXNoGAggASgJIlIKE1Nlc3Npb25SZXN1bHRSZWNvcmQSEAoIc2VxdWVuY2UYASABKAQSKQoGcmVzdWx0GAIgASgLMhkucXVvcmF0ZS52MS5Db21tYW5kUmVzdWx0IsMCCg1Db21tYW5kUmVzdWx0EikKBWVycm9yGAEgASgLMhgucXVvcmF0ZS52MS5Db21tYW5kRXJyb3JIABIkCgNwdXQYAiABKAsyFS5xdW9yYXRlLnYxLlB1dFJlc3VsdEgAEjUKDGRlbGV0ZV9yYW5nZRgDIAEoCzIdLnF1b3JhdGUudjEuRGVsZXRlUmFuZ2VSZXN1bHRIABIkCgN0eG4YBCABKAsyFS5xdW9yYXRlLnYxLlR4blJlc3VsdEgAEigKBWdyYW50GAUgASgLMhcucXVvcmF0ZS52MS5HcmFudFJlc3VsdEgAEiYKBGRvbmUYBiABKAsyFi5xdW9yYXRlLnYxLkRvbmVSZXN1bHRIABIoCgVyYW5nZRgHIAEoCzIXLnF1b3JhdGUudjEuUmFuZ2VSZXN1bHRIAEIICgZyZXN1bHQiPwoMQ29tbWFuZEVycm9yEgwKBGNvZGUYASABKA0SDwoHbWVzc2FnZRgCIAEoCRIQCghyZXZpc2lvbhgDIAEoAyK1AQoLU3RvcmVkRW50cnkSCwoDa2V5GAEgASgMEg0KBXZhbHVlGAIgASgMEhcKD2NyZWF0ZV9yZXZpc2lvbhgDIAEoAxIUCgxtb2RfcmV2aXNpb24YBCABKAMSDwoHdmVyc2lvbhgFIAEoAxIQCghsZWFzZV9pZBgGIAEoAxITCgtjaGlsZF9jb3VudBgHIAEoAxIVCg12YWx1ZV9vbWl0dGVkGAggASgIEgwKBHVzZXIYCSABKAkiVQoJUHV0UmVzdWx0EhAKCHJldmlzaW9uGAEgASgDEgsKA2tleRgCIAEoDBIpCghwcmV2aW91cxgDIAEoCzIXLnF1b3JhdGUudjEuU3RvcmVkRW50cnkiYQoRRGVsZXRlUmFuZ2VSZXN1bHQSEAoIcmV2aXNpb24YASABKAMSDwoHZGVsZXRlZBgCIAEoAxIpCghwcmV2aW91cxgDIAMoCzIXLnF1b3JhdGUudjEuU3RvcmVkRW50cnkiXAoJVHhuUmVzdWx0EhEKCXN1Y2NlZWRlZBgBIAEoCBIQCghyZXZpc2lvbhgCIAEoAxIqCgdyZXN1bHRzGAMgAygLMhkucXVvcmF0ZS52MS5Db21tYW5kUmVzdWx0ImYKC1JhbmdlUmVzdWx0EhAKCHJldmlzaW9uGAEgASgDEigKB2VudHJpZXMYAiADKAsyFy5xdW9yYXRlLnYxLlN0b3JlZEVudHJ5EgwKBG1vcmUYAyABKAgSDQoFY291bnQYBCABKAMiLwoLR3JhbnRSZXN1bHQSEAoIbGVhc2VfaWQYASABKAMSDgoGdHRsX21zGAIgASgDIh4KCkRvbmVSZXN1bHQSEAoIcmV2aXNpb24YASABKANiBnByb3RvMw");
+  fileDesc("ChhxdW9yYXRlL3YxL2NvbW1hbmQucHJvdG8SCnF1b3JhdGUudjEiZwoMQ29tbWFuZEJhdGNoEg4KBmZvcm1hdBgBIAEoDRIOCgZvcmlnaW4YAiABKAYSEAoIYmF0Y2hfaWQYAyABKAQSJQoIY29tbWFuZHMYBCADKAsyEy5xdW9yYXRlLnYxLkNvbW1hbmQisAYKB0NvbW1hbmQSEgoKc2Vzc2lvbl9pZBgBIAEoAxIQCghzZXF1ZW5jZRgCIAEoBBIWCg5sb3dlc3RfcGVuZGluZxgDIAEoBBInCgVmZW5jZRgEIAEoCzIYLnF1b3JhdGUudjEuRmVuY2VDb21tYW5kEiUKA3B1dBgFIAEoCzIWLnF1b3JhdGUudjEuUHV0Q29tbWFuZEgAEjYKDGRlbGV0ZV9yYW5nZRgGIAEoCzIeLnF1b3JhdGUudjEuRGVsZXRlUmFuZ2VDb21tYW5kSAASJQoDdHhuGAcgASgLMhYucXVvcmF0ZS52MS5UeG5Db21tYW5kSAASKQoFZ3JhbnQYCCABKAsyGC5xdW9yYXRlLnYxLkdyYW50Q29tbWFuZEgAEisKBnJldm9rZRgJIAEoCzIZLnF1b3JhdGUudjEuUmV2b2tlQ29tbWFuZEgAEisKBmV4cGlyZRgKIAEoCzIZLnF1b3JhdGUudjEuRXhwaXJlQ29tbWFuZEgAEi0KB2NvbXBhY3QYCyABKAsyGi5xdW9yYXRlLnYxLkNvbXBhY3RDb21tYW5kSAASKwoGbWVtYmVyGAwgASgLMhkucXVvcmF0ZS52MS5NZW1iZXJDb21tYW5kSAASKQoFcXVvdGEYDSABKAsyGC5xdW9yYXRlLnYxLlF1b3RhQ29tbWFuZEgAEisKBmxpbWl0cxgOIAEoCzIZLnF1b3JhdGUudjEuTGltaXRzQ29tbWFuZEgAEjMKCmNoZWNrcG9pbnQYDyABKAsyHS5xdW9yYXRlLnYxLkNoZWNrcG9pbnRDb21tYW5kSAASMgoKaGlzdG9yeV9pZBgQIAEoCzIcLnF1b3JhdGUudjEuSGlzdG9yeUlkQ29tbWFuZEgAEikKBXJhaXNlGBIgASgLMhgucXVvcmF0ZS52MS5SYWlzZUNvbW1hbmRIABIpCgVhbGFybRgXIAEoCzIYLnF1b3JhdGUudjEuQWxhcm1Db21tYW5kSAASDAoEdXNlchgRIAEoCRISCgphdHRyaWJ1dGVkGBMgASgIEhMKC2J5X29wZXJhdG9yGBQgASgIQgkKB2NvbW1hbmQiXwoMRmVuY2VDb21tYW5kEgsKA2tleRgBIAEoDBINCgV0b2tlbhgCIAEoAxIOCgZxdWV1ZWQYAyABKAgSDgoGc2hhcmVkGAQgASgIEhMKC2NvdW50c19ldGNkGAUgASgIIq8BCgpQdXRDb21tYW5kEgsKA2tleRgBIAEoDBINCgV2YWx1ZRgCIAEoDBIQCghsZWFzZV9pZBgDIAEoAxISCgpzZXF1ZW50aWFsGAQgASgIEhcKD3JldHVybl9wcmV2aW91cxgFIAEoCBIUCgxpZ25vcmVfdmFsdWUYBiABKAgSFAoMaWdub3JlX2xlYXNlGAcgASgIEhoKEnVubGVzc19ldGNkX3F1ZXVlZBgIIAEoCCJeChJEZWxldGVSYW5nZUNvbW1hbmQSCwoDa2V5GAEgASgMEhEKCXJhbmdlX2VuZBgCIAEoDBIXCg9yZXR1cm5fcHJldmlvdXMYAyABKAgSDwoHc3VidHJlZRgEIAEoCCKIAQoMUmFuZ2VDb21tYW5kEgsKA2tleRgBIAEoDBIRCglyYW5nZV9lbmQYAiABKAwSDQoFbGltaXQYAyABKAMSEAoIcmV2aXNpb24YBCABKAMSEQoJa2V5c19vbmx5GAUgASgIEhIKCmNvdW50X29ubHkYBiABKAgSEAoIY2hpbGRyZW4YByABKAgizgEKClR4bkNvbW1hbmQSLAoIY29tcGFyZXMYASADKAsyGi5xdW9yYXRlLnYxLkNvbXBhcmVDb21tYW5kEi0KBHRoZW4YAiADKAsyHy5xdW9yYXRlLnYxLlR4bk9wZXJhdGlvbkNvbW1hbmQSMgoJb3RoZXJ3aXNlGAMgAygLMh8ucXVvcmF0ZS52MS5UeG5PcGVyYXRpb25Db21tYW5kEhQKDHVzZXNfcmVzZXJ2ZRgEIAEoCBIZChFsaW1pdHNfcGFzdF9yZWFkcxgFIAEoCCLIAQoOQ29tcGFyZUNvbW1hbmQSCwoDa2V5GAEgASgMEhEKCXJhbmdlX2VuZBgCIAEoDBIQCghyZWxhdGlvbhgDIAEoDRIRCgd2ZXJzaW9uGAQgASgDSAASGQoPY3JlYXRlX3JldmlzaW9uGAUgASgDSAASFgoMbW9kX3JldmlzaW9uGAYgASgDSAASDwoFdmFsdWUYByABKAxIABISCghsZWFzZV9pZBgIIAEoA0gAEg8KB3N1YnRyZWUYCSABKAhCCAoGdGFyZ2V0ItMBChNUeG5PcGVyYXRpb25Db21tYW5kEikKBXJhbmdlGAEgASgLMhgucXVvcmF0ZS52MS5SYW5nZUNvbW1hbmRIABIlCgNwdXQYAiABKAsyFi5xdW9yYXRlLnYxLlB1dENvbW1hbmRIABI2CgxkZWxldGVfcmFuZ2UYAyABKAsyHi5xdW9yYXRlLnYxLkRlbGV0ZVJhbmdlQ29tbWFuZEgAEiUKA3R4bhgEIAEoCzIWLnF1b3JhdGUudjEuVHhuQ29tbWFuZEgAQgsKCW9wZXJhdGlvbiKsAQoMR3JhbnRDb21tYW5kEg4KBnR0bF9tcxgBIAEoAxIQCghsZWFzZV9pZBgCIAEoAxIPCgdzZXNzaW9uGAMgASgIEhMKC3NlY3JldF9oYXNoGAQgASgJEhAKCGZpcnN0X2lkGAUgASgDEisKCHJlc3RvcmVkGAYgASgLMhkucXVvcmF0ZS52MS5SZXN0b3JlZFN0YXRlEhUKDWFsbG93c19hbnlfaWQYByABKAgiMwoNUmVzdG9yZWRTdGF0ZRIUCgxyZW1haW5pbmdfbXMYASABKAMSDAoEdXNlchgCIAEoCSIhCg1SZXZva2VDb21tYW5kEhAKCGxlYXNlX2lkGAEgASgDIkUKDUV4cGlyZUNvbW1hbmQSDAoEdGVybRgBIAEoBBIRCglsZWFzZV9pZHMYAiADKAMSEwoLYXNfb2ZfaW5kZXgYAyABKAQiXwoRQ2hlY2twb2ludENvbW1hbmQSDAoEdGVybRgBIAEoBBIRCglsZWFzZV9pZHMYAiADKAMSFAoMcmVtYWluaW5nX21zGAMgAygDEhMKC2FzX29mX2luZGV4GAQgASgEIiIKDkNvbXBhY3RDb21tYW5kEhAKCHJldmlzaW9uGAEgASgDIq4BCg1NZW1iZXJDb21tYW5kEhEKCW1lbWJlcl9pZBgBIAEoBBIMCgRuYW1lGAIgASgJEhQKDHBlZXJfYWRkcmVzcxgDIAEoCRIXCg9jbGllbnRfZW5kcG9pbnQYBCABKAkSDgoGZm9ybWF0GAUgASgNEhMKC2luY2FybmF0aW9uGAYgASgJEigKCXBsYWNlbWVudBgHIAEoCzIVLnF1b3JhdGUudjEuUGxhY2VtZW50IkYKCVBsYWNlbWVudBIMCgR6b25lGAEgASgJEhcKD2xlYWRlcl9wcmlvcml0eRgCIAEoDRISCgpzZWVrc192b3RlGAMgASgIIkAKDFF1b3RhQ29tbWFuZBILCgNrZXkYASABKAwSEAoIa2V5c19tYXgYAiABKAMSEQoJYnl0ZXNfbWF4GAMgASgDIn8KDUxpbWl0c0NvbW1hbmQSFwoPc3BhY2VfYnl0ZXNfbWF4GAEgASgDEiAKGHNlc3Npb25fcmVzdWx0X2J5dGVzX21heBgCIAEoAxIaChJ0eG5fb3BlcmF0aW9uc19tYXgYAyABKAMSFwoPdmFsdWVfYnl0ZXNfbWF4GAQgASgDIjEKDEFsYXJtQ29tbWFuZBIRCgltZW1iZXJfaWQYASABKAQSDgoGcmFpc2VkGAIgASgIIh4KEEhpc3RvcnlJZENvbW1hbmQSCgoCaWQYASABKAkiIAoMUmFpc2VDb21tYW5kEhAKCHJldmlzaW9uGAEgASgDIskBCgtMZWFzZVJlY29yZBIOCgZ0dGxfbXMYASABKAMSDwoHc2Vzc2lvbhgCIAEoCBIWCg5sb3dlc3RfcGVuZGluZxgDIAEoBBIwCgdyZXN1bHRzGAQgAygLMh8ucXVvcmF0ZS52MS5TZXNzaW9uUmVzdWx0UmVjb3JkEhUKDWdyYW50ZWRfaW5kZXgYBSABKAQSFAoMcmVtYWluaW5nX21zGAYgASgDEg0KBW93bmVyGAcgASgJEhMKC3NlY3JldF9oYXNoGAggASgJIlIKE1Nlc3Npb25SZXN1bHRSZWNvcmQSEAoIc2VxdWVuY2UYASABKAQSKQoGcmVzdWx0GAIgASgLMhkucXVvcmF0ZS52MS5Db21tYW5kUmVzdWx0IsMCCg1Db21tYW5kUmVzdWx0EikKBWVycm9yGAEgASgLMhgucXVvcmF0ZS52MS5Db21tYW5kRXJyb3JIABIkCgNwdXQYAiABKAsyFS5xdW9yYXRlLnYxLlB1dFJlc3VsdEgAEjUKDGRlbGV0ZV9yYW5nZRgDIAEoCzIdLnF1b3JhdGUudjEuRGVsZXRlUmFuZ2VSZXN1bHRIABIkCgN0eG4YBCABKAsyFS5xdW9yYXRlLnYxLlR4blJlc3VsdEgAEigKBWdyYW50GAUgASgLMhcucXVvcmF0ZS52MS5HcmFudFJlc3VsdEgAEiYKBGRvbmUYBiABKAsyFi5xdW9yYXRlLnYxLkRvbmVSZXN1bHRIABIoCgVyYW5nZRgHIAEoCzIXLnF1b3JhdGUudjEuUmFuZ2VSZXN1bHRIAEIICgZyZXN1bHQiPwoMQ29tbWFuZEVycm9yEgwKBGNvZGUYASABKA0SDwoHbWVzc2FnZRgCIAEoCRIQCghyZXZpc2lvbhgDIAEoAyK1AQoLU3RvcmVkRW50cnkSCwoDa2V5GAEgASgMEg0KBXZhbHVlGAIgASgMEhcKD2NyZWF0ZV9yZXZpc2lvbhgDIAEoAxIUCgxtb2RfcmV2aXNpb24YBCABKAMSDwoHdmVyc2lvbhgFIAEoAxIQCghsZWFzZV9pZBgGIAEoAxITCgtjaGlsZF9jb3VudBgHIAEoAxIVCg12YWx1ZV9vbWl0dGVkGAggASgIEgwKBHVzZXIYCSABKAkiVQoJUHV0UmVzdWx0EhAKCHJldmlzaW9uGAEgASgDEgsKA2tleRgCIAEoDBIpCghwcmV2aW91cxgDIAEoCzIXLnF1b3JhdGUudjEuU3RvcmVkRW50cnkiYQoRRGVsZXRlUmFuZ2VSZXN1bHQSEAoIcmV2aXNpb24YASABKAMSDwoHZGVsZXRlZBgCIAEoAxIpCghwcmV2aW91cxgDIAMoCzIXLnF1b3JhdGUudjEuU3RvcmVkRW50cnkiXAoJVHhuUmVzdWx0EhEKCXN1Y2NlZWRlZBgBIAEoCBIQCghyZXZpc2lvbhgCIAEoAxIqCgdyZXN1bHRzGAMgAygLMhkucXVvcmF0ZS52MS5Db21tYW5kUmVzdWx0ImYKC1JhbmdlUmVzdWx0EhAKCHJldmlzaW9uGAEgASgDEigKB2VudHJpZXMYAiADKAsyFy5xdW9yYXRlLnYxLlN0b3JlZEVudHJ5EgwKBG1vcmUYAyABKAgSDQoFY291bnQYBCABKAMiLwoLR3JhbnRSZXN1bHQSEAoIbGVhc2VfaWQYASABKAMSDgoGdHRsX21zGAIgASgDIh4KCkRvbmVSZXN1bHQSEAoIcmV2aXNpb24YASABKANiBnByb3RvMw");
 
 /**
  * The data of one log entry: mutations that one node collected, in the order in which they are applied.
@@ -199,6 +199,14 @@ export type Command = Message<"quorate.v1.Command"> & {
      */
     value: RaiseCommand;
     case: "raise";
+  } | {
+    /**
+     * Raises or clears an alarm. Format 13.
+     *
+     * @generated from field: quorate.v1.AlarmCommand alarm = 23;
+     */
+    value: AlarmCommand;
+    case: "alarm";
   } | { case: undefined; value?: undefined };
 
   /**
@@ -975,6 +983,20 @@ export type LimitsCommand = Message<"quorate.v1.LimitsCommand"> & {
    * @generated from field: int64 session_result_bytes_max = 2;
    */
   sessionResultBytesMax: bigint;
+
+  /**
+   * Operations that a transaction may have; 0 for the default. Format 13.
+   *
+   * @generated from field: int64 txn_operations_max = 3;
+   */
+  txnOperationsMax: bigint;
+
+  /**
+   * Bytes that a value may have; 0 for the default. Format 13.
+   *
+   * @generated from field: int64 value_bytes_max = 4;
+   */
+  valueBytesMax: bigint;
 };
 
 /**
@@ -983,6 +1005,34 @@ export type LimitsCommand = Message<"quorate.v1.LimitsCommand"> & {
  */
 export const LimitsCommandSchema: GenMessage<LimitsCommand> = /*@__PURE__*/
   messageDesc(file_quorate_v1_command, 18);
+
+/**
+ * The NOSPACE alarm of etcd's API.
+ *
+ * @generated from message quorate.v1.AlarmCommand
+ */
+export type AlarmCommand = Message<"quorate.v1.AlarmCommand"> & {
+  /**
+   * The member that the alarm names; any number.
+   *
+   * @generated from field: uint64 member_id = 1;
+   */
+  memberId: bigint;
+
+  /**
+   * Whether it is raised, or else cleared.
+   *
+   * @generated from field: bool raised = 2;
+   */
+  raised: boolean;
+};
+
+/**
+ * Describes the message quorate.v1.AlarmCommand.
+ * Use `create(AlarmCommandSchema)` to create a new message.
+ */
+export const AlarmCommandSchema: GenMessage<AlarmCommand> = /*@__PURE__*/
+  messageDesc(file_quorate_v1_command, 19);
 
 /**
  * @generated from message quorate.v1.HistoryIdCommand
@@ -1001,7 +1051,7 @@ export type HistoryIdCommand = Message<"quorate.v1.HistoryIdCommand"> & {
  * Use `create(HistoryIdCommandSchema)` to create a new message.
  */
 export const HistoryIdCommandSchema: GenMessage<HistoryIdCommand> = /*@__PURE__*/
-  messageDesc(file_quorate_v1_command, 19);
+  messageDesc(file_quorate_v1_command, 20);
 
 /**
  * @generated from message quorate.v1.RaiseCommand
@@ -1020,7 +1070,7 @@ export type RaiseCommand = Message<"quorate.v1.RaiseCommand"> & {
  * Use `create(RaiseCommandSchema)` to create a new message.
  */
 export const RaiseCommandSchema: GenMessage<RaiseCommand> = /*@__PURE__*/
-  messageDesc(file_quorate_v1_command, 20);
+  messageDesc(file_quorate_v1_command, 21);
 
 /**
  * A session's or lease's record in the state database.
@@ -1090,7 +1140,7 @@ export type LeaseRecord = Message<"quorate.v1.LeaseRecord"> & {
  * Use `create(LeaseRecordSchema)` to create a new message.
  */
 export const LeaseRecordSchema: GenMessage<LeaseRecord> = /*@__PURE__*/
-  messageDesc(file_quorate_v1_command, 21);
+  messageDesc(file_quorate_v1_command, 22);
 
 /**
  * A result kept for a retry.
@@ -1118,7 +1168,7 @@ export type SessionResultRecord = Message<"quorate.v1.SessionResultRecord"> & {
  * Use `create(SessionResultRecordSchema)` to create a new message.
  */
 export const SessionResultRecordSchema: GenMessage<SessionResultRecord> = /*@__PURE__*/
-  messageDesc(file_quorate_v1_command, 22);
+  messageDesc(file_quorate_v1_command, 23);
 
 /**
  * What a command returned.
@@ -1195,7 +1245,7 @@ export type CommandResult = Message<"quorate.v1.CommandResult"> & {
  * Use `create(CommandResultSchema)` to create a new message.
  */
 export const CommandResultSchema: GenMessage<CommandResult> = /*@__PURE__*/
-  messageDesc(file_quorate_v1_command, 23);
+  messageDesc(file_quorate_v1_command, 24);
 
 /**
  * @generated from message quorate.v1.CommandError
@@ -1228,7 +1278,7 @@ export type CommandError = Message<"quorate.v1.CommandError"> & {
  * Use `create(CommandErrorSchema)` to create a new message.
  */
 export const CommandErrorSchema: GenMessage<CommandError> = /*@__PURE__*/
-  messageDesc(file_quorate_v1_command, 24);
+  messageDesc(file_quorate_v1_command, 25);
 
 /**
  * A key of the flat store.
@@ -1305,7 +1355,7 @@ export type StoredEntry = Message<"quorate.v1.StoredEntry"> & {
  * Use `create(StoredEntrySchema)` to create a new message.
  */
 export const StoredEntrySchema: GenMessage<StoredEntry> = /*@__PURE__*/
-  messageDesc(file_quorate_v1_command, 25);
+  messageDesc(file_quorate_v1_command, 26);
 
 /**
  * @generated from message quorate.v1.PutResult
@@ -1338,7 +1388,7 @@ export type PutResult = Message<"quorate.v1.PutResult"> & {
  * Use `create(PutResultSchema)` to create a new message.
  */
 export const PutResultSchema: GenMessage<PutResult> = /*@__PURE__*/
-  messageDesc(file_quorate_v1_command, 26);
+  messageDesc(file_quorate_v1_command, 27);
 
 /**
  * @generated from message quorate.v1.DeleteRangeResult
@@ -1371,7 +1421,7 @@ export type DeleteRangeResult = Message<"quorate.v1.DeleteRangeResult"> & {
  * Use `create(DeleteRangeResultSchema)` to create a new message.
  */
 export const DeleteRangeResultSchema: GenMessage<DeleteRangeResult> = /*@__PURE__*/
-  messageDesc(file_quorate_v1_command, 27);
+  messageDesc(file_quorate_v1_command, 28);
 
 /**
  * @generated from message quorate.v1.TxnResult
@@ -1404,7 +1454,7 @@ export type TxnResult = Message<"quorate.v1.TxnResult"> & {
  * Use `create(TxnResultSchema)` to create a new message.
  */
 export const TxnResultSchema: GenMessage<TxnResult> = /*@__PURE__*/
-  messageDesc(file_quorate_v1_command, 28);
+  messageDesc(file_quorate_v1_command, 29);
 
 /**
  * @generated from message quorate.v1.RangeResult
@@ -1444,7 +1494,7 @@ export type RangeResult = Message<"quorate.v1.RangeResult"> & {
  * Use `create(RangeResultSchema)` to create a new message.
  */
 export const RangeResultSchema: GenMessage<RangeResult> = /*@__PURE__*/
-  messageDesc(file_quorate_v1_command, 29);
+  messageDesc(file_quorate_v1_command, 30);
 
 /**
  * @generated from message quorate.v1.GrantResult
@@ -1470,7 +1520,7 @@ export type GrantResult = Message<"quorate.v1.GrantResult"> & {
  * Use `create(GrantResultSchema)` to create a new message.
  */
 export const GrantResultSchema: GenMessage<GrantResult> = /*@__PURE__*/
-  messageDesc(file_quorate_v1_command, 30);
+  messageDesc(file_quorate_v1_command, 31);
 
 /**
  * @generated from message quorate.v1.DoneResult
@@ -1489,5 +1539,5 @@ export type DoneResult = Message<"quorate.v1.DoneResult"> & {
  * Use `create(DoneResultSchema)` to create a new message.
  */
 export const DoneResultSchema: GenMessage<DoneResult> = /*@__PURE__*/
-  messageDesc(file_quorate_v1_command, 31);
+  messageDesc(file_quorate_v1_command, 32);
 

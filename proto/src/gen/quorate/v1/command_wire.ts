@@ -6,7 +6,7 @@
 
 import type { WireWriter } from "../../../wire/writer.js";
 import type { Written } from "../../../wire/written.js";
-import type { CheckpointCommand, Command, CommandBatch, CommandError, CommandResult, CompactCommand, CompareCommand, DeleteRangeCommand, DeleteRangeResult, DoneResult, ExpireCommand, FenceCommand, GrantCommand, GrantResult, HistoryIdCommand, LeaseRecord, LimitsCommand, MemberCommand, Placement, PutCommand, PutResult, QuotaCommand, RaiseCommand, RangeCommand, RangeResult, RestoredState, RevokeCommand, SessionResultRecord, StoredEntry, TxnCommand, TxnOperationCommand, TxnResult } from "./command_pb.js";
+import type { AlarmCommand, CheckpointCommand, Command, CommandBatch, CommandError, CommandResult, CompactCommand, CompareCommand, DeleteRangeCommand, DeleteRangeResult, DoneResult, ExpireCommand, FenceCommand, GrantCommand, GrantResult, HistoryIdCommand, LeaseRecord, LimitsCommand, MemberCommand, Placement, PutCommand, PutResult, QuotaCommand, RaiseCommand, RangeCommand, RangeResult, RestoredState, RevokeCommand, SessionResultRecord, StoredEntry, TxnCommand, TxnOperationCommand, TxnResult } from "./command_pb.js";
 import type { WireReader } from "../../../wire/reader.js";
 
 export function writeCommandBatch(w: WireWriter, m: Written<CommandBatch>): void {
@@ -59,6 +59,11 @@ export function readCommandBatch(r: WireReader, end: number): CommandBatch {
 
 export function writeCommand(w: WireWriter, m: Written<Command>): void {
   if (m.$unknown !== undefined) w.unknown(m.$unknown);
+  if (m.command.case === "alarm") {
+    const end = w.length;
+    writeAlarmCommand(w, m.command.value);
+    w.lengthFrom(end, 186);
+  }
   if (m.byOperator !== false) {
     w.bool(m.byOperator, 160);
   }
@@ -235,6 +240,10 @@ export function readCommand(r: WireReader, end: number): Command {
         break;
       case 160:
         m.byOperator = r.bool();
+        break;
+      case 186:
+        if (m.command.case !== undefined) r.leave();
+        m.command = { case: "alarm", value: readAlarmCommand(r, r.end(end)) };
         break;
       default:
         r.leave();
@@ -1071,6 +1080,12 @@ export function readQuotaCommand(r: WireReader, end: number): QuotaCommand {
 
 export function writeLimitsCommand(w: WireWriter, m: Written<LimitsCommand>): void {
   if (m.$unknown !== undefined) w.unknown(m.$unknown);
+  if (m.valueBytesMax != 0) {
+    w.int64(m.valueBytesMax, 32);
+  }
+  if (m.txnOperationsMax != 0) {
+    w.int64(m.txnOperationsMax, 24);
+  }
   if (m.sessionResultBytesMax != 0) {
     w.int64(m.sessionResultBytesMax, 16);
   }
@@ -1084,6 +1099,8 @@ export function readLimitsCommand(r: WireReader, end: number): LimitsCommand {
     $typeName: "quorate.v1.LimitsCommand",
     spaceBytesMax: 0n,
     sessionResultBytesMax: 0n,
+    txnOperationsMax: 0n,
+    valueBytesMax: 0n,
   };
   while (r.at < end) {
     switch (r.tag()) {
@@ -1092,6 +1109,44 @@ export function readLimitsCommand(r: WireReader, end: number): LimitsCommand {
         break;
       case 16:
         m.sessionResultBytesMax = r.int64();
+        break;
+      case 24:
+        m.txnOperationsMax = r.int64();
+        break;
+      case 32:
+        m.valueBytesMax = r.int64();
+        break;
+      default:
+        r.leave();
+    }
+  }
+  r.expect(end);
+  return m;
+}
+
+export function writeAlarmCommand(w: WireWriter, m: Written<AlarmCommand>): void {
+  if (m.$unknown !== undefined) w.unknown(m.$unknown);
+  if (m.raised !== false) {
+    w.bool(m.raised, 16);
+  }
+  if (m.memberId != 0) {
+    w.uint64(m.memberId, 8);
+  }
+}
+
+export function readAlarmCommand(r: WireReader, end: number): AlarmCommand {
+  const m: AlarmCommand = {
+    $typeName: "quorate.v1.AlarmCommand",
+    memberId: 0n,
+    raised: false,
+  };
+  while (r.at < end) {
+    switch (r.tag()) {
+      case 8:
+        m.memberId = r.uint64();
+        break;
+      case 16:
+        m.raised = r.bool();
         break;
       default:
         r.leave();

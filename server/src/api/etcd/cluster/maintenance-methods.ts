@@ -1,8 +1,6 @@
 import type { Written } from "@quorate/proto";
 import {
-  AlarmRequest_AlarmAction as Action,
   type AlarmResponse,
-  AlarmType,
   type DefragmentResponse,
   type DowngradeResponse,
   type HashKVResponse,
@@ -20,6 +18,7 @@ import { etcdError, unimplemented } from "../errors.js";
 import { ETCD_CLUSTER_VERSION, ETCD_VERSION } from "../etcd-version.js";
 import type { Headers } from "../header.js";
 import { type StreamMethod, streaming, type UnaryMethod, unary } from "../method.js";
+import type { Alarms } from "./alarms.js";
 import { memberOf } from "./member-methods.js";
 import { SnapshotStream } from "./snapshot.js";
 
@@ -34,6 +33,7 @@ export function maintenanceMethods(
   { state, cluster }: Pick<Operations, "state" | "cluster">,
   headers: Headers,
   beginBackup: BeginBackup,
+  alarms: Alarms,
 ): (UnaryMethod | StreamMethod)[] {
   /** The same on all nodes that have applied the same entries. */
   const stateHash = (view: StateView): number => Number.parseInt(view.hash.slice(-8), 16);
@@ -50,7 +50,10 @@ export function maintenanceMethods(
           raftIndex: status.commitIndex,
           raftTerm: status.term,
           raftAppliedIndex: view.appliedIndex,
-          errors: leader === 0 ? ["etcdserver: no leader"] : [],
+          errors: [
+            ...(leader === 0 ? ["etcdserver: no leader"] : []),
+            ...alarms.members.map((member) => `memberID:${member} alarm:NOSPACE `),
+          ],
           dbSizeInUse: view.spaceBytes - view.historyBytes,
           isLearner,
           storageVersion: ETCD_CLUSTER_VERSION,
@@ -59,20 +62,9 @@ export function maintenanceMethods(
         };
       }),
     ),
-    unary(method.alarm, probe, async ({ action }): Promise<Written<AlarmResponse>> => {
-      if (action === Action.ACTIVATE) throw unimplemented("alarms are raised by the nodes themselves");
-      // There is nothing to disarm: an alarm ends when its cause does.
-      const isFull = node.disk.isLow || node.memory.isLow;
-      const alarm = {
-        $typeName: "etcdserverpb.AlarmMember",
-        memberID: node.status.id,
-        alarm: AlarmType.NOSPACE,
-      } as const;
-      return {
-        $typeName: "etcdserverpb.AlarmResponse",
-        header: headers.now(),
-        alarms: isFull ? [alarm] : [],
-      };
+    unary(method.alarm, probe, async (request, { user }): Promise<Written<AlarmResponse>> => {
+      const found = await alarms.serve(request, user);
+      return { $typeName: "etcdserverpb.AlarmResponse", header: headers.now(), alarms: found };
     }),
     unary(
       method.defragment,

@@ -1,3 +1,4 @@
+import { bounds } from "../../../bounds.js";
 import { once } from "node:events";
 import type { Server } from "node:http";
 import { type AddressInfo, connect, type Socket } from "node:net";
@@ -34,7 +35,7 @@ afterEach(() => {
 async function gatewayWith(method: UnaryMethod | StreamMethod, audit?: Audit): Promise<Socket> {
   const serving = new Serving({ leader: 1 }, { hasBegun: true } as never, new ReadPace());
   const guard = new Guard({ limiters: { of: () => unlimited } } as never, {} as never, audit as never);
-  server = createGateway([method], serving, guard, new Reports({} as never));
+  server = createGateway([method], serving, guard, new Reports({} as never, { members: [] }), { requestLimits: bounds });
   server.once("connection", (connection) => {
     served = connection;
   });

@@ -1,3 +1,4 @@
+import { type StateReader } from "../../../operations/state-reader.js";
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from "node:http";
 import { Http2ServerResponse } from "node:http2";
 import { status } from "@grpc/grpc-js";
@@ -18,8 +19,6 @@ import { answerJson, Documents, requestOf } from "./json.js";
 import type { Reports } from "./reports.js";
 import { Routes } from "./routes.js";
 
-/** Bytes of a request: the largest of gRPC, in base64. */
-const BODY_BYTES_MAX = 4 * 1024 * 1024;
 /** Milliseconds that a request's head may take to arrive. */
 const HEAD_MAX_MS = 10_000;
 
@@ -37,8 +36,9 @@ export function createGateway(
   serving: Serving,
   guard: Guard,
   reports: Reports,
+  state: Pick<StateReader, "requestLimits">,
 ): Server {
-  const authorizer = new GatewayAuthorizer(serving, guard);
+  const authorizer = new GatewayAuthorizer(serving, guard, state);
   const routes = new Routes(methods);
   const server = createServer((request, response) => {
     const [path = "", query = ""] = (request.url ?? "").split("?");
@@ -74,7 +74,7 @@ function serveOne(
   request: IncomingMessage,
   response: ServerResponse,
 ): void {
-  bodyOf(request)
+  bodyOf(request, authorizer.bodyBytesMax)
     .then((text) => requestOf(method.desc.input, text))
     .then((message) =>
       authorizer.admit(method, request, response, ({ client }) =>
@@ -109,19 +109,19 @@ function outcomeOfError(thrown: unknown): string {
   return toEtcdError(thrown).outcome;
 }
 
-async function bodyOf(request: IncomingMessage): Promise<string> {
+async function bodyOf(request: IncomingMessage, bytesMax: number): Promise<string> {
   request.setTimeout(STALLED_MS, () => request.destroy());
   const parts: Buffer[] = [];
   let bytes = 0;
   // A body that is too large is read to its end: clients look for the answer only then.
   for await (const part of request as AsyncIterable<Buffer>) {
     bytes += part.length;
-    if (bytes <= BODY_BYTES_MAX) parts.push(part);
+    if (bytes <= bytesMax) parts.push(part);
     else parts.length = 0;
   }
   // The answer may take long, as that to a lock which somebody has.
   request.setTimeout(0);
-  if (bytes > BODY_BYTES_MAX) throw etcdError("requestTooLarge");
+  if (bytes > bytesMax) throw etcdError("requestTooLarge");
   return Buffer.concat(parts).toString();
 }
 
@@ -182,7 +182,7 @@ function serveStream(
           hasRequest = true;
           handler.request(requestOf(method.desc.input, text));
         }
-        if (documents.length > BODY_BYTES_MAX) throw etcdError("requestTooLarge");
+        if (documents.length > authorizer.bodyBytesMax) throw etcdError("requestTooLarge");
       } catch (thrown) {
         handler.closed();
         end(toEtcdError(thrown));
@@ -208,10 +208,17 @@ interface Admitted {
 class GatewayAuthorizer {
   readonly serving: Serving;
   readonly guard: Guard;
+  readonly #state: Pick<StateReader, "requestLimits">;
 
-  constructor(serving: Serving, guard: Guard) {
+  constructor(serving: Serving, guard: Guard, state: Pick<StateReader, "requestLimits">) {
     this.serving = serving;
     this.guard = guard;
+    this.#state = state;
+  }
+
+  /** Bytes of a request: the largest one of gRPC, in base64 and with the names of its fields. */
+  get bodyBytesMax(): number {
+    return 2 * this.#state.requestLimits.requestBytesMax;
   }
 
   async admit<Answer>(

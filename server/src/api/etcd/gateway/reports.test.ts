@@ -1,4 +1,5 @@
 import { expect, it } from "vitest";
+import { Alarms } from "../cluster/alarms.js";
 import { Reports } from "./reports.js";
 
 /** What a healthy voter answers, unless it differs as given. */
@@ -7,12 +8,15 @@ function get(url: string, differences: object = {}) {
   const node = {
     readiness: { ready: true, reason: "ok" },
     leader: 1,
+    status: { id: 1 },
     isLearner: false,
     disk: room,
     memory: room,
   };
   const [path = "", query] = url.split("?");
-  return new Reports({ ...node, ...differences } as never).find(path, new URLSearchParams(query));
+  const differing = { ...node, ...differences } as never;
+  const alarms = new Alarms(differing, { state: { raisedAlarms: [], isFull: false } } as never);
+  return new Reports(differing, alarms).find(path, new URLSearchParams(query));
 }
 
 const ok = { status: 200, body: "ok\n" };

@@ -1,4 +1,5 @@
 import type { NodeInfo } from "../../../operations/node-info.js";
+import type { Alarms } from "../cluster/alarms.js";
 import { ETCD_CLUSTER_VERSION, ETCD_VERSION } from "../etcd-version.js";
 
 interface Report {
@@ -7,7 +8,7 @@ interface Report {
   readonly body: object | string;
 }
 
-type ReportingNode = Pick<NodeInfo, "readiness" | "leader" | "isLearner" | "disk" | "memory">;
+type ReportingNode = Pick<NodeInfo, "readiness" | "leader" | "isLearner">;
 
 /** The checks of a probe by their names in etcd, each with why it fails; "" if it does not. */
 type Checks = Readonly<Record<string, string>>;
@@ -15,8 +16,10 @@ type Checks = Readonly<Record<string, string>>;
 /** What etcd tells by GET, without asking who wants to know. */
 export class Reports {
   readonly #node: ReportingNode;
+  readonly #alarms: Pick<Alarms, "members">;
 
-  constructor(node: ReportingNode) {
+  constructor(node: ReportingNode, alarms: Pick<Alarms, "members">) {
+    this.#alarms = alarms;
     this.#node = node;
   }
 
@@ -34,8 +37,8 @@ export class Reports {
   }
 
   #health(isOnlyAlive: boolean, excluded: readonly string[]): Report {
-    const { readiness, leader, disk, memory } = this.#node;
-    const isFull = (disk.isLow || memory.isLow) && !excluded.includes("NOSPACE");
+    const { readiness, leader } = this.#node;
+    const isFull = this.#alarms.members.length > 0 && !excluded.includes("NOSPACE");
     const absence = leader === 0 ? "RAFT NO LEADER" : readiness.reason;
     const reason = !isOnlyAlive && !readiness.ready ? absence : isFull ? "ALARM NOSPACE" : "";
     return { status: reason === "" ? 200 : 503, body: { health: String(reason === ""), reason } };

@@ -64,7 +64,9 @@ export function kvMethods(operations: Operations, headers: Headers): UnaryMethod
       return toDeleteResponse(result, headers.at(result.revision));
     }),
     unary(KV.method.txn, operationCalls.txn, async (request, client) => {
-      const txn = translated(operations, "txn", client, request, toTxn);
+      const txn = translated(operations, "txn", client, request, (given) =>
+        toTxn(given, operations.state.requestLimits.txnOperationsMax),
+      );
       if (readsPast(txn) && !isReadOnly(txn)) await reserved(client, TXN_PAST_BYTES_MAX);
       const result = await outcomeOf<TxnResult>((done) =>
         operations.change(originOf(client), txn, done),

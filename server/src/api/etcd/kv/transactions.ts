@@ -9,6 +9,7 @@ import {
   type TxnResponse,
   TxnResponseSchema,
 } from "@quorate/proto/etcd";
+import { bounds } from "../../../bounds.js";
 import {
   checkTxn,
   type Result,
@@ -24,12 +25,12 @@ import { bytesOfEntry } from "./key-value.js";
 import { answeringRange, toRange } from "./ranges.js";
 import { toDelete, toDeleteResponse, toPut, toPutResponse } from "./writes.js";
 
-/** Operations in a list of a transaction, less those of the transactions around it: etcd's default. */
-const OPERATIONS_MAX = 128;
-
-/** @throws EtcdError for a transaction that etcd refuses. */
-export function toTxn(request: TxnRequest): Txn {
-  const txn = toPart(request, OPERATIONS_MAX);
+/**
+ * `limit`: the most operations in a list of a transaction, less those of the transactions around it.
+ * @throws EtcdError for a transaction that etcd refuses.
+ */
+export function toTxn(request: TxnRequest, limit: number = bounds.txnOperationsMax): Txn {
+  const txn = toPart(request, limit);
   const defect = checkTxn(txn, Number.POSITIVE_INFINITY);
   if (defect?.kind === "duplicateKey") throw etcdError("duplicateKey");
   if (defect !== undefined) throw etcdError("tooManyOps");

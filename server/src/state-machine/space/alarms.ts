@@ -1,0 +1,39 @@
+import { isAuthKey } from "../auth/auth-records.js";
+import type { CommandBody, SetAlarm, TxnOperation } from "../command.js";
+import { ALARMS_MAX } from "../limits.js";
+import { refuse } from "../results/refusal.js";
+import type { ErrorResult } from "../results/result.js";
+import type { Limits } from "./agreed-limits.js";
+
+/** The limits after an alarm was raised or cleared. */
+export function withAlarm(
+  { alarms = [], ...limits }: Limits,
+  { member, isRaised }: SetAlarm,
+): Limits | ErrorResult {
+  const others = alarms.filter((other) => other !== member);
+  const all = isRaised ? [...others, member].sort() : others;
+  if (all.length > ALARMS_MAX)
+    return refuse("INVALID_ARGUMENT", `there may be ${ALARMS_MAX} alarms: disarm some`);
+  return all.length === 0 ? limits : { ...limits, alarms: all };
+}
+
+/**
+ * Why an alarm forbids a command. As in etcd, a transaction is refused if either branch has a put. Sessions
+ * and the cluster's own keys are exempt: an administrator must be able to log in, delete keys and disarm.
+ */
+export function refusalOfAlarm(body: CommandBody, { alarms }: Limits): ErrorResult | undefined {
+  if (alarms === undefined || !(body.kind === "grant" ? !body.session : putsClientKey(body)))
+    return undefined;
+  return refuse(
+    "SPACE_EXCEEDED",
+    "an administrator has raised the NOSPACE alarm through the etcd API: `etcdctl alarm disarm` clears it",
+  );
+}
+
+function putsClientKey(operation: CommandBody | TxnOperation): boolean {
+  if (operation.kind === "put") return !isAuthKey(operation.key);
+  return (
+    operation.kind === "txn" &&
+    (operation.then.some(putsClientKey) || operation.otherwise.some(putsClientKey))
+  );
+}

@@ -1,0 +1,66 @@
+import type { Database } from "better-sqlite3";
+import type { Limits } from "../../state-machine/index.js";
+import { raiseToLevel13 } from "./state-tables.js";
+
+interface NewerRow {
+  readonly txnOperationsMax: number;
+  readonly valueBytesMax: number;
+  /** Member ids, separated by spaces. */
+  readonly alarms: string;
+}
+
+/**
+ * Writes the agreed limits, in the transaction of a delta. Those of feature level 13 get a table when first
+ * set.
+ */
+export function writeLimits(db: Database, limits: Limits): void {
+  const {
+    spaceBytesMax,
+    sessionResultBytesMax,
+    txnOperationsMax = 0,
+    valueBytesMax = 0,
+    alarms = [],
+  } = limits;
+  db.prepare("INSERT OR REPLACE INTO limits VALUES (0, ?, ?)").run(spaceBytesMax, sessionResultBytesMax);
+  if (txnOperationsMax === 0 && valueBytesMax === 0 && alarms.length === 0 && !hasNewer(db)) return;
+  raiseToLevel13(db);
+  db.exec(`
+    CREATE TABLE IF NOT EXISTS request_limits (
+      id INTEGER PRIMARY KEY CHECK (id = 0), txn_operations_max INTEGER NOT NULL,
+      value_bytes_max INTEGER NOT NULL, alarms TEXT NOT NULL) STRICT;
+  `);
+  db.prepare("INSERT OR REPLACE INTO request_limits VALUES (0, ?, ?, ?)").run(
+    txnOperationsMax,
+    valueBytesMax,
+    alarms.join(" "),
+  );
+}
+
+/** The agreed limits; undefined if none were written. */
+export function readLimits(db: Database): Limits | undefined {
+  const limits = db
+    .prepare<[], Limits>(
+      "SELECT space_bytes_max AS spaceBytesMax, session_result_bytes_max AS sessionResultBytesMax FROM limits",
+    )
+    .get();
+  if (limits === undefined || !hasNewer(db)) return limits;
+  const {
+    txnOperationsMax = 0,
+    valueBytesMax = 0,
+    alarms = "",
+  } = db
+    .prepare<[], NewerRow>(
+      "SELECT txn_operations_max AS txnOperationsMax, value_bytes_max AS valueBytesMax, alarms FROM request_limits",
+    )
+    .get() ?? {};
+  return {
+    ...limits,
+    ...(txnOperationsMax !== 0 && { txnOperationsMax }),
+    ...(valueBytesMax !== 0 && { valueBytesMax }),
+    ...(alarms !== "" && { alarms: alarms.split(" ") }),
+  };
+}
+
+function hasNewer(db: Database): boolean {
+  return db.prepare("SELECT 1 FROM sqlite_schema WHERE name = 'request_limits'").get() !== undefined;
+}
