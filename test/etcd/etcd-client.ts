@@ -13,7 +13,11 @@ import {
   KV,
   Lease,
   type LeaseKeepAliveResponse,
+  Lock,
   Maintenance,
+  RangeRequestSchema,
+  type RangeResponse,
+  type RangeStreamResponse,
   type SnapshotResponse,
   Watch,
   type WatchRequest,
@@ -26,11 +30,12 @@ const services = {
   ...etcdServiceDefinition(KV),
   ...etcdServiceDefinition(Lease),
   ...etcdServiceDefinition(Auth),
+  ...etcdServiceDefinition(Lock),
+  ...etcdServiceDefinition(Maintenance),
 };
 const { watch } = etcdServiceDefinition(Watch);
-const { snapshot } = etcdServiceDefinition(Maintenance);
 
-const methods = { ...KV.method, ...Lease.method, ...Auth.method };
+const methods = { ...KV.method, ...Lease.method, ...Auth.method, ...Lock.method, ...Maintenance.method };
 type Methods = typeof methods;
 /** The name of a unary call. */
 export type UnaryName = {
@@ -53,16 +58,35 @@ export class EtcdClient {
     return client;
   }
 
+  /** A client on the same connection whose calls require a leader, as with clientv3's `WithRequireLeader`. */
+  requiringLeader(): EtcdClient {
+    const client = new EtcdClient(this.#client);
+    client.#metadata.add("hasleader", "true");
+    return client;
+  }
+
+  /** The chunks of a RangeStream. */
+  async rangeStream(request: MessageInitShape<typeof RangeRequestSchema>): Promise<RangeResponse[]> {
+    const stream = this.#client.stream(services.rangeStream, this.#metadata);
+    stream.end(create(RangeRequestSchema, request));
+    const chunks: RangeResponse[] = [];
+    for await (const { rangeResponse } of stream as AsyncIterable<RangeStreamResponse>) {
+      if (rangeResponse !== undefined) chunks.push(rangeResponse);
+    }
+    return chunks;
+  }
+
   /** Makes a unary call. Rejects with a ServiceError. */
   async call<Name extends UnaryName>(
     name: Name,
     request: MessageInitShape<Methods[Name]["input"]>,
+    timeoutMs = 30_000,
   ): Promise<MessageShape<Methods[Name]["output"]>> {
     const { input } = methods[name] as {
       readonly input: DescMessage;
     };
     const method = services[name] as unknown as GrpcMethod<Message, MessageShape<Methods[Name]["output"]>>;
-    return await this.#client.call(method, create(input, request as never), 30_000, this.#metadata);
+    return await this.#client.call(method, create(input, request as never), timeoutMs, this.#metadata);
   }
 
   /** Renews a lease once. Resolves to its TTL in seconds. */
@@ -79,7 +103,7 @@ export class EtcdClient {
 
   /** The backup that `etcdctl snapshot save` would write. */
   async snapshot(): Promise<Buffer> {
-    const stream = this.#client.stream(snapshot, this.#metadata);
+    const stream = this.#client.stream(services.snapshot, this.#metadata);
     stream.end({ $typeName: "etcdserverpb.SnapshotRequest" });
     const blobs: Uint8Array[] = [];
     for await (const { blob } of stream as AsyncIterable<SnapshotResponse>) blobs.push(blob);

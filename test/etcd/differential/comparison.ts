@@ -15,9 +15,13 @@ const faults = [
 ];
 
 /** Why two answers may differ, as docs/etcd.md says. Everything else is a defect. */
-const allowed: readonly ((ours: unknown, etcds: unknown) => boolean)[] = [
+const allowed: readonly ((ours: unknown, etcds: unknown, step: unknown) => boolean)[] = [
   // A transaction that may change a key twice, which etcd finds out only in part.
   (ours) => isError(ours, "etcdserver: duplicate key given in txn request"),
+  // During an alarm, etcd overlooks the puts of nested transactions.
+  (ours, _, step) =>
+    isError(ours, "etcdserver: mvcc: database space exceeded") &&
+    /"requestTxn".*"requestPut"/.test(textOf(step)),
   // A request with two faults, of which each server tells the one that it finds first.
   (ours, etcds) => faults.some((text) => isError(ours, text)) && faults.some((text) => isError(etcds, text)),
 ];
@@ -42,7 +46,7 @@ export function compared(given: readonly unknown[], ours: Transcript, etcds: Tra
   for (const [at, answer] of ours.answers.entries()) {
     const other = etcds.answers[at];
     if (isDeepStrictEqual(answer, other)) continue;
-    if (!allowed.some((isAllowed) => isAllowed(answer, other))) {
+    if (!allowed.some((isAllowed) => isAllowed(answer, other, given[at]))) {
       const difference = `step ${at + 1}, ${textOf(given[at])}\n  Quorate: ${textOf(answer)}\n  etcd:    ${textOf(other)}`;
       return { steps: at, difference };
     }

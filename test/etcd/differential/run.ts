@@ -1,9 +1,10 @@
+import { setTimeout as sleep } from "node:timers/promises";
 import type { MessageInitShape } from "@bufbuild/protobuf";
 import type { ServiceError } from "@grpc/grpc-js";
 import type { WatchCreateRequestSchema } from "@quorate/proto/etcd";
 import type { EtcdClient, UnaryName, WatchCall } from "../etcd-client.js";
 import { plain } from "./plain.js";
-import { rebased, type Step } from "./steps.js";
+import { type Contention, disarm, rebased, type Step } from "./steps.js";
 
 /**
  * What a server answered to each step, and what each watch was told, with revisions and leases as the steps
@@ -19,13 +20,12 @@ export interface Transcript {
 export const all = { key: Uint8Array.of(0), rangeEnd: Uint8Array.of(0) } as const;
 /** Written at the end of a run. */
 const last = Buffer.from("zz-last");
-let runs = 0n;
+/** Where the lease ids of a run begin: small, beyond what a number holds, the largest, and negative. */
+const firstLeases = [1_000_000_000n, 2n ** 53n - 2n, 2n ** 63n - 4n, -(2n ** 63n) - 1n];
 
 /** Empties a store and asks it the steps. */
 export async function transcriptOf(client: EtcdClient, steps: readonly Step[]): Promise<Transcript> {
-  // Above all ids that either server chooses by itself.
-  runs += 1n;
-  const firstLease = 1_000_000_000n + 10n * runs;
+  const firstLease = firstLeases[steps.length % firstLeases.length] ?? 0n;
   await client.call("put", { key: last });
   const { header } = await client.call("deleteRange", all);
   const base = header?.revision ?? 0n;
@@ -38,15 +38,33 @@ export async function transcriptOf(client: EtcdClient, steps: readonly Step[]): 
     const answer =
       step.kind === "watch"
         ? await watches.begin(request as never)
-        : await answerTo(client, step.kind, request);
+        : step.kind === "locks"
+          ? await contend(client, request as Contention)
+          : await answerTo(client, step.kind, request);
     answers.push(relative(answer));
   }
+  await client.call("alarm", disarm);
   const { header: end } = await client.call("put", { key: last });
   await watches.caughtUp(end?.revision ?? 0n);
   watches.end();
   for (const id of [1n, 2n, 3n])
     await client.call("leaseRevoke", { ID: firstLease + id }).catch(() => undefined);
   return { answers, watches: watches.told(base).map(relative) };
+}
+
+/** The responses to both Lock calls, and to what releases them. The queue is empty afterwards. */
+async function contend(client: EtcdClient, { holder, waiter, revokes }: Contention): Promise<unknown[]> {
+  const name = Buffer.from("/lock");
+  const unlock = ({ lease }: Contention["holder"]): Promise<unknown> =>
+    answerTo(client, "unlock", { key: Buffer.from(`/lock/${lease.toString(16)}`) });
+  const queue = { key: Buffer.from("/lock/"), rangeEnd: Buffer.from("/lock0"), countOnly: true };
+  const held = await answerTo(client, "lock", { name, ...holder });
+  const waited: unknown[] = [];
+  const waiting = answerTo(client, "lock", { name, ...waiter }).then((answer) => waited.push(answer));
+  while (waited.length === 0 && (await client.call("range", queue)).count < 2n) await sleep(2);
+  const released = await (revokes ? answerTo(client, "leaseRevoke", { ID: holder.lease }) : unlock(holder));
+  await waiting;
+  return [held, released, ...waited, await unlock(waiter)];
 }
 
 /** Milliseconds after which progress is asked for again: etcd answers only if no watch lags. */

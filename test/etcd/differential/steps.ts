@@ -29,7 +29,23 @@ export type Step =
   | { readonly kind: "leaseGrant"; readonly request: { readonly ID: bigint; readonly TTL: bigint } }
   | { readonly kind: "leaseRevoke" | "keepAlive"; readonly request: { readonly ID: bigint } }
   | { readonly kind: "leaseTimeToLive"; readonly request: { readonly ID: bigint; readonly keys: boolean } }
+  | {
+      readonly kind: "alarm";
+      readonly request: { readonly action: number; readonly memberID: bigint; readonly alarm: number };
+    }
+  | { readonly kind: "locks"; readonly request: Contention }
   | { readonly kind: "watch"; readonly request: Watch };
+
+/** One lease takes a lock, another waits for it, and the first gives it up. */
+export interface Contention {
+  readonly holder: { readonly lease: bigint };
+  readonly waiter: { readonly lease: bigint };
+  /** Whether the holder's lease is revoked, instead of an Unlock. */
+  readonly revokes: boolean;
+}
+
+/** The request that clears the alarm which steps raise. */
+export const disarm = { action: 2, memberID: 2n ** 64n - 1n, alarm: 1 } as const;
 
 const bytes = (text: string): Uint8Array => Buffer.from(text, "latin1");
 
@@ -126,6 +142,17 @@ const ID = fc.constantFrom(1n, 2n, 3n);
 const step = <Kind extends Step["kind"]>(kind: Kind, request: fc.Arbitrary<unknown>): fc.Arbitrary<Step> =>
   request.map((given) => ({ kind, request: given }) as unknown as Step);
 
+// Disarmed more often than raised, so that most puts succeed.
+const alarm = fc.constantFrom(0, 1, 2, 2, 2, 2).map((action) => ({ ...disarm, action }));
+
+const contention: fc.Arbitrary<Contention> = fc
+  .tuple(ID, fc.constantFrom(0n, 1n), fc.boolean())
+  .map(([lease, skip, revokes]) => ({
+    holder: { lease },
+    waiter: { lease: ((lease + skip) % 3n) + 1n },
+    revokes,
+  }));
+
 /** A few operations in a row. */
 export const steps: fc.Arbitrary<readonly Step[]> = fc.array(
   fc.oneof(
@@ -138,6 +165,8 @@ export const steps: fc.Arbitrary<readonly Step[]> = fc.array(
     { weight: 4, arbitrary: step("leaseRevoke", fc.record({ ID })) },
     { weight: 4, arbitrary: step("keepAlive", fc.record({ ID })) },
     { weight: 4, arbitrary: step("leaseTimeToLive", fc.record({ ID, keys: fc.boolean() })) },
+    { weight: 4, arbitrary: step("alarm", alarm) },
+    { weight: 4, arbitrary: step("locks", contention) },
     // etcd lets one that begins in the past wait for a tenth of a second.
     { weight: 1, arbitrary: step("watch", watch) },
   ),

@@ -1,0 +1,39 @@
+import { expect, it, onTestFinished } from "vitest";
+import { LocalCluster } from "../cluster/local-cluster.js";
+import { EtcdClient } from "./etcd-client.js";
+
+const key = Buffer.from("/k");
+const name = Buffer.from("/lock");
+
+it("without a leader, only the streams that require one end: other watches and lock waiters continue", async () => {
+  await using cluster = await LocalCluster.start({ etcd: true });
+  await cluster.waitForLeader();
+  const etcd = new EtcdClient(cluster.etcdEndpoint(0));
+  onTestFinished(() => etcd.close());
+  const watching = async (client: EtcdClient) => {
+    const watch = client.watch();
+    watch.send({ case: "createRequest", value: { key } as never });
+    await watch.until(([first]) => first?.created === true && !first.canceled);
+    return watch;
+  };
+  const [plain, requiring] = [await watching(etcd), await watching(etcd.requiringLeader())];
+  for (const ID of [1n, 2n]) await etcd.call("leaseGrant", { ID, TTL: 600n });
+  const held = await etcd.call("lock", { name, lease: 1n });
+  const waiter = etcd.call("lock", { name, lease: 2n }, 120_000);
+  const queue = { key: Buffer.from("/lock/"), rangeEnd: Buffer.from("/lock0") };
+  await expect.poll(async () => (await etcd.call("range", queue)).count, { timeout: 30_000 }).toBe(2n);
+
+  for (const other of [1, 2]) await cluster.kill(other);
+  await expect(requiring.until(() => false)).rejects.toThrow("etcdserver: no leader");
+  const late = await watching(etcd);
+  for (const other of [1, 2]) cluster.launch(other);
+  await cluster.waitForAgreement();
+
+  await etcd.call("put", { key });
+  for (const watch of [plain, late]) {
+    await watch.until((answers) => answers.some(({ events }) => events.length > 0));
+    watch.end();
+  }
+  await etcd.call("unlock", { key: held.key });
+  expect(Buffer.from((await waiter).key).toString()).toBe("/lock/2");
+});
