@@ -5,6 +5,8 @@ import { buffer, text } from "node:stream/consumers";
 import { connect as openTls } from "node:tls";
 import { afterAll, beforeAll, expect, it } from "vitest";
 import { CertificateFolder } from "../cluster/certificate-folder.js";
+import { eventually } from "../cluster/eventually.js";
+import { freePorts } from "../cluster/free-ports.js";
 import { LocalCluster } from "../cluster/local-cluster.js";
 
 let certificates: CertificateFolder;
@@ -14,14 +16,23 @@ let session: ClientHttp2Session;
 
 beforeAll(async () => {
   certificates = await CertificateFolder.make(["n1"], ["ann"]);
-  const flags = certificates.flagsOf("n1");
-  cluster = await LocalCluster.start({ nodes: 1, etcd: true, flags, tls: certificates.clientTls("ann") });
-  const [host = "", port] = cluster.etcdEndpoint(0).split(":");
+  const [port = 0] = await freePorts(1);
+  const host = "127.0.0.1";
+  const flags = [...certificates.flagsOf("n1"), "--etcd-listen", `${host}:${port}`];
+  cluster = await LocalCluster.start({ nodes: 1, flags, tls: certificates.clientTls("ann") });
   const read = (file: string) => certificates.read(file);
-  tls = { host, port: Number(port), ca: read("ca.crt"), cert: read("ann.crt"), key: read("ann.key") };
+  tls = { host, port, ca: read("ca.crt"), cert: read("ann.crt"), key: read("ann.key") };
+  await eventually(
+    () =>
+      byHttp1({ path: "/version" }).then(
+        () => true,
+        () => false,
+      ),
+    "the etcd port to open",
+  );
   // As curl does, and gRPC clients that share their TLS settings with an HTTP client.
   const createConnection = () => openTls({ ...tls, ALPNProtocols: ["h2", "http/1.1"] });
-  session = connect(`https://${cluster.etcdEndpoint(0)}`, { createConnection });
+  session = connect(`https://${host}:${port}`, { createConnection });
 });
 
 afterAll(async () => {

@@ -10,6 +10,9 @@ import { eventually } from "../cluster/eventually.js";
 import { LocalCluster } from "../cluster/local-cluster.js";
 import { EtcdClient } from "./etcd-client.js";
 
+/** Milliseconds for a call that moves tens of megabytes. */
+const SLOW_MS = 120_000;
+
 const bytes = (text: string): Uint8Array => Buffer.from(text);
 const textOf = (key: Uint8Array): string => Buffer.from(key).toString();
 const prefix = (path: string) => ({ key: bytes(`${path}/`), rangeEnd: bytes(`${path}0`) });
@@ -39,11 +42,15 @@ describe("a node with large ranges", () => {
   });
 
   it("returns more than 64 MiB, also of a revision whose values were deleted since", async () => {
-    const now = await etcd.call("range", { ...prefix("/large"), limit: 10_000n });
+    const now = await etcd.call("range", { ...prefix("/large"), limit: 10_000n }, SLOW_MS);
     expect(now.kvs.map(({ key }) => textOf(key))).toEqual(large);
     expect(now.kvs.every((kv) => value.equals(kv.value))).toBe(true);
     await etcd.call("deleteRange", prefix("/large"));
-    const past = await etcd.call("range", { ...prefix("/large"), revision: now.header?.revision ?? 0n });
+    const past = await etcd.call(
+      "range",
+      { ...prefix("/large"), revision: now.header?.revision ?? 0n },
+      SLOW_MS,
+    );
     expect(past.kvs.filter((kv) => value.equals(kv.value))).toHaveLength(large.length);
     const body = JSON.stringify({
       key: btoa("/large/"),
@@ -115,7 +122,7 @@ describe("a node with large ranges", () => {
 
 describe("a cluster with raised limits", () => {
   const LARGEST = 10_485_760;
-  const valueFlags = ["--value-bytes-max", "10MiB"];
+  const valueFlags = ["--value-bytes-max", "10MiB", "--election-timeout-ms", "4000"];
   let cluster: LocalCluster;
   let clients: EtcdClient[];
 
@@ -147,7 +154,7 @@ describe("a cluster with raised limits", () => {
   it("replicates a value of 10 MiB, serves it through both APIs, and restores it", async () => {
     const value = randomBytes(LARGEST);
     await using quorate = await cluster.connect();
-    const { revision } = await quorate.put("/big", value);
+    const { revision } = await quorate.put("/big", value, { timeoutMs: SLOW_MS });
     await clients[1]?.call("put", { key: bytes("/big"), value });
     for await (const event of quorate.watch("/big", { fromRevision: revision + 1, previous: true })) {
       expect(event.previous?.value.length).toBe(LARGEST);
@@ -157,13 +164,20 @@ describe("a cluster with raised limits", () => {
     await expect(tooLarge).rejects.toThrow("etcdserver: request is too large");
     const dir = mkdtempSync(join(tmpdir(), "quorate-sizes-"));
     onTestFinished(() => rmSync(dir, { recursive: true }));
-    expect(await cli(["backup", "create", join(dir, "all")], cluster)).toMatchObject({ code: 0 });
+    expect(await cli(["backup", "create", join(dir, "all"), "--timeout", "120s"], cluster)).toMatchObject({
+      code: 0,
+    });
     await using target = await LocalCluster.start({ nodes: 1, flags: valueFlags });
-    expect(await cli(["backup", "restore", join(dir, "all")], target)).toMatchObject({ code: 0, stderr: "" });
+    expect(await cli(["backup", "restore", join(dir, "all"), "--timeout", "120s"], target)).toMatchObject({
+      code: 0,
+      stderr: "",
+    });
     await target.shutDown(0);
     target.launch(0);
     await target.waitForLeader();
     await using restored = await target.connect();
-    expect(value.equals((await restored.get("/big"))?.value ?? Buffer.of())).toBe(true);
+    expect(value.equals((await restored.get("/big", { timeoutMs: SLOW_MS }))?.value ?? Buffer.of())).toBe(
+      true,
+    );
   });
 });

@@ -1,9 +1,9 @@
-import { bounds } from "../../../bounds.js";
 import { once } from "node:events";
 import type { Server } from "node:http";
 import { type AddressInfo, connect, type Socket } from "node:net";
 import { Auth, KV, Watch, type WatchRequest } from "@quorate/proto/etcd";
 import { afterEach, expect, it } from "vitest";
+import { bounds } from "../../../bounds.js";
 import { Guard } from "../../../operations/auth/guard.js";
 import type { Call } from "../../../operations/calls.js";
 import { unlimited } from "../../../operations/limits/limiters.js";
@@ -35,7 +35,9 @@ afterEach(() => {
 async function gatewayWith(method: UnaryMethod | StreamMethod, audit?: Audit): Promise<Socket> {
   const serving = new Serving({ leader: 1 }, { hasBegun: true } as never, new ReadPace());
   const guard = new Guard({ limiters: { of: () => unlimited } } as never, {} as never, audit as never);
-  server = createGateway([method], serving, guard, new Reports({} as never, { members: [] }), { requestLimits: bounds });
+  server = createGateway([method], serving, guard, new Reports({} as never, { members: [] }), {
+    requestLimits: bounds,
+  });
   server.once("connection", (connection) => {
     served = connection;
   });

@@ -1,4 +1,3 @@
-import { type StateReader } from "../../../operations/state-reader.js";
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from "node:http";
 import { Http2ServerResponse } from "node:http2";
 import { status } from "@grpc/grpc-js";
@@ -8,6 +7,7 @@ import { bearerToken, type Credentials } from "../../../operations/auth/credenti
 import type { Guard } from "../../../operations/auth/guard.js";
 import { outcomeOf } from "../../../operations/errors.js";
 import { RequestClient } from "../../../operations/origin.js";
+import type { StateReader } from "../../../operations/state-reader.js";
 import { LongAnswer, StreamedAnswer } from "../answers/long-answer.js";
 import { inJson, inJsonLine } from "../answers/long-writing.js";
 import { OrderedAnswers } from "../answers/ordered-answers.js";
