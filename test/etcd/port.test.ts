@@ -21,7 +21,7 @@ beforeAll(async () => {
   const flags = [...certificates.flagsOf("n1"), "--etcd-listen", `${host}:${port}`];
   cluster = await LocalCluster.start({ nodes: 1, flags, tls: certificates.clientTls("ann") });
   const read = (file: string) => certificates.read(file);
-  tls = { host, port, ca: read("ca.crt"), cert: read("ann.crt"), key: read("ann.key") };
+  tls = { host, port, ca: read("ca.crt"), cert: read("client-ann.crt"), key: read("client-ann.key") };
   await eventually(
     () =>
       byHttp1({ path: "/version" }).then(

@@ -55,12 +55,15 @@ export async function transcriptOf(client: EtcdClient, steps: readonly Step[]): 
 /** The responses to both Lock calls, and to what releases them. The queue is empty afterwards. */
 async function contend(client: EtcdClient, { holder, waiter, revokes }: Contention): Promise<unknown[]> {
   const name = Buffer.from("/lock");
+  // etcd's Lock service gives every error the status UNKNOWN: see docs/etcd.md.
+  const lock = (contender: Contention["holder"]): Promise<unknown> =>
+    client.call("lock", { name, ...contender }).catch(({ details }: ServiceError) => ({ details }));
   const unlock = ({ lease }: Contention["holder"]): Promise<unknown> =>
     answerTo(client, "unlock", { key: Buffer.from(`/lock/${lease.toString(16)}`) });
   const queue = { key: Buffer.from("/lock/"), rangeEnd: Buffer.from("/lock0"), countOnly: true };
-  const held = await answerTo(client, "lock", { name, ...holder });
+  const held = await lock(holder);
   const waited: unknown[] = [];
-  const waiting = answerTo(client, "lock", { name, ...waiter }).then((answer) => waited.push(answer));
+  const waiting = lock(waiter).then((answer) => waited.push(answer));
   while (waited.length === 0 && (await client.call("range", queue)).count < 2n) await sleep(2);
   const released = await (revokes ? answerTo(client, "leaseRevoke", { ID: holder.lease }) : unlock(holder));
   await waiting;
