@@ -156,7 +156,8 @@ describe("a cluster with raised limits", () => {
     await using quorate = await cluster.connect();
     const { revision } = await quorate.put("/big", value, { timeoutMs: SLOW_MS });
     // On a busy machine, the node may give up on so large a proposal.
-    const put = async () => (await clients[1]?.call("put", { key: bytes("/big"), value }).catch(() => undefined)) !== undefined;
+    const put = async () =>
+      (await clients[1]?.call("put", { key: bytes("/big"), value }).catch(() => undefined)) !== undefined;
     await eventually(put, "the etcd API to accept the value");
     for await (const event of quorate.watch("/big", { fromRevision: revision + 1, previous: true })) {
       expect(event.previous?.value.length).toBe(LARGEST);

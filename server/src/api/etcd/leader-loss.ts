@@ -1,4 +1,3 @@
-import { setTimeout as sleep } from "node:timers/promises";
 import { bounds } from "../../bounds.js";
 import { isOperation } from "../../operations/calls.js";
 import type { NodeInfo } from "../../operations/node-info.js";
@@ -48,7 +47,7 @@ export class LeaderLoss {
         deadlineMs ??= performance.now() + this.#patienceMs;
         do {
           if (this.#isCutOff || performance.now() >= deadlineMs) throw thrown;
-          await sleep(this.#node.leader === 0 ? CHECK_MS : pauseMs, undefined, { ref: false });
+          await new Promise((later) => setTimeout(later, this.#node.leader === 0 ? CHECK_MS : pauseMs));
           if (client.isGone) throw thrown;
         } while (this.#node.leader === 0);
       }
