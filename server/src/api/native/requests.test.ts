@@ -26,9 +26,6 @@ const numbers: Record<string, (value: bigint) => unknown> = {
   version: (value) => compareWith("version", value),
   createRevision: (value) => compareWith("createRevision", value),
   modRevision: (value) => compareWith("modRevision", value),
-  leaseId: (value) => compareWith("leaseId", value),
-  "lease of a put": (value) => toPut(create(PutRequestSchema, { path: "/a", leaseId: value })),
-  "lease of a grant": (value) => toGrant(create(GrantRequestSchema, { ttlMs: 5_000n, leaseId: value })),
   "ttl of a grant": (value) => checkedGrant(toGrant(create(GrantRequestSchema, { ttlMs: value }))),
   "fencing token": (value) => toFence(create(FenceSchema, { key: "/a", token: value })),
   "revision of a get": (value) => toGet(create(GetRequestSchema, { path: "/a", revision: value })),
@@ -45,6 +42,16 @@ describe.each(Object.entries(numbers))("the %s of a request", (_, translate) => 
     expect(() => translate(2_000n)).not.toThrow();
   });
 });
+
+it.each([-1n, 2n ** 53n, 2n ** 63n - 1n, -(2n ** 63n)])(
+  "a request keeps the lease id %d exactly",
+  (leaseId) => {
+    const lease = String(leaseId);
+    expect(toPut(create(PutRequestSchema, { path: "/a", leaseId }))).toMatchObject({ lease });
+    expect(toGrant(create(GrantRequestSchema, { ttlMs: 5_000n, leaseId }))).toMatchObject({ lease });
+    expect(compareWith("leaseId", leaseId)).toMatchObject({ compares: [{ target: { number: lease } }] });
+  },
+);
 
 describe("a compare of a subtree", () => {
   const missing = (path: string): Txn => {
