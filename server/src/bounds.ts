@@ -13,12 +13,6 @@ const values = {
   /** Operations of a transaction, nested ones included, and as many compares. */
   txnOperationsMax: 128,
   /**
-   * The most to which `--value-bytes-max` and `--txn-operations-max` can raise these limits: the largest
-   * value that etcd recommends, and a transaction that is applied in a tenth of a second.
-   */
-  raisedValueBytesMax: 10_485_760,
-  raisedTxnOperationsMax: 16_384,
-  /**
    * Keys that the compares and lists of one transaction may scan, and those of all transactions in flight at
    * a node together: about 0.2 s during which no node applies anything else. `txnKeysFree`: a transaction
    * that scans no more keys than this is always admitted.

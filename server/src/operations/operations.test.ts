@@ -112,9 +112,12 @@ it("a read for a client that is gone is not made", () => {
 
 it("a range that is too large for one answer is refused, and frees its user's limits", () => {
   state.run(put("/a", new Uint8Array(bounds.wholeAnswerBytesMax)));
+  const { revision } = state.machine;
+  // Only a value that was overwritten since takes memory in a response.
+  state.run(put("/a", ""));
   const client = new RequestClient("anna", "", limiterOf(1));
   const outcomes: unknown[] = [];
-  const all = range("/", { end: "0", limit: 0 });
+  const all = range("/", { end: "0", limit: 0, revision });
   operations.readWhole({ client }, all, (outcome) => outcomes.push(outcome));
   expect(outcomes).toMatchObject([{ code: "TOO_LARGE" }]);
   expect(client.limiter.begin()).toBeUndefined();

@@ -1,4 +1,3 @@
-import { bounds } from "../bounds.js";
 import {
   dialledAddress,
   isMemberName,
@@ -314,18 +313,18 @@ export const optionDefinitions = {
     advice:
       "Takes the place of etcd's `--max-request-bytes`. Large values delay all other requests. The leader's value applies, from cluster version 13: give every node the same, also to restore a backup with such values",
     unit: "bytes",
-    default: bounds.valueBytesMax,
-    min: bounds.valueBytesMax,
-    max: bounds.raisedValueBytesMax,
+    default: 1_572_864,
+    min: 1_572_864,
+    max: 10_485_760,
   }),
   txnOperationsMax: wholeNumber({
     help: "Operations of a transaction, and as many compares",
     advice:
       "Takes the place of etcd's `--max-txn-ops`. The leader's value applies, from cluster version 13: give every node the same",
     unit: "",
-    default: bounds.txnOperationsMax,
-    min: bounds.txnOperationsMax,
-    max: bounds.raisedTxnOperationsMax,
+    default: 128,
+    min: 128,
+    max: 16_384,
   }),
   diskSpaceMinBytes: wholeNumber({
     help: "Bytes that must stay free on the disk of the data directory",

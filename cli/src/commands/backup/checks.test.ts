@@ -51,7 +51,7 @@ it.each<[string, Contents]>([
   ["on line 2 is invalid", { records: [role(true, "\0auth"), user] }],
   ["no user is an administrator", { records: [role(false, "/a"), user] }],
   ["key 1 has an invalid name", { key: "/a//b" }],
-  ["key 1: ", { value: "x".repeat(1_600_000) }],
+  ["key 1: ", { value: "x".repeat(10_485_761) }],
   ["a quota is invalid", { quotas: [{ path: "/a", keysMax: -1, bytesMax: 0 }] }],
   ["a lease is invalid", { leases: [{ id: 0, ttlMs: 1_000, remainingMs: 1, user: "" }] }],
 ])("rejects what a cluster would reject: %s", async (problem, contents) => {
