@@ -10,10 +10,11 @@ export class AnswerRoom {
 
   /**
    * Takes room for an entry, node or path of this many bytes, and returns whether there was enough. An
-   * estimate will do.
+   * estimate will do. The first item always fits: with a raised limit, one value can exceed the whole room.
    */
   take(bytes: number): boolean {
-    if (bytes > this.#leftBytes || this.#leftItems === 0) return false;
+    const isFirst = this.#leftItems === bounds.answerItemsMax;
+    if ((bytes > this.#leftBytes && !isFirst) || this.#leftItems === 0) return false;
     this.#leftItems -= 1;
     this.#leftBytes -= bytes;
     return true;
