@@ -57,7 +57,7 @@ export function pack(root, packages, folder, url) {
         const repository = { type: "git", url: `git+${url}.git`, directory: directory || undefined };
         writeFileSync(file, `${JSON.stringify({ ...manifest, repository }, null, 2)}\n`);
       }
-      const workspace = directory === "" ? [] : ["--workspace", directory];
+      const workspace = directory === "" ? [] : ["--workspace", manifest.name];
       npm(root, ["pack", "--loglevel=warn", ...workspace, "--pack-destination", folder]);
     } finally {
       if (url !== undefined) writeFileSync(file, original);

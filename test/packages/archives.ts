@@ -39,7 +39,7 @@ export async function tryArchives(
       const { stdout } = await run(bin(command), ["--version"], here);
       if (!stdout.includes(version)) throw new Error(`${command} --version prints ${stdout}, not ${version}`);
     }
-    await run(bin("quorate-jepsen"), ["run", "--nemesis", "none", "--time-limit", "3", "--rate", "20"], here);
+    await run(bin("quorate-jepsen"), ["run", "--nemesis", "none", "--time-limit", "5", "--rate", "20"], here);
     const program = `import { startCluster } from "${testing}"; await (await startCluster())[Symbol.asyncDispose]();`;
     await run(process.execPath, ["--input-type=module", "-e", program], here);
     console.log(`installed, took a lock and ran each command: ${own.map(([each]) => each).join(", ")}`);
