@@ -80,17 +80,6 @@ export const colonFirst = {
 };
 
 /**
- * Replaces `node:worker_threads` by a stub: the command line starts no threads, so it has none to transfer
- * memory to.
- */
-export const noThreads = {
-  name: "no-threads",
-  resolveId: (id) => (id === "node:worker_threads" ? "\0no-threads" : undefined),
-  load: (id) =>
-    id === "\0no-threads" ? "export const markAsUntransferable = () => {}, Worker = undefined;" : undefined,
-};
-
-/**
  * Removes two costs of loading yargs. Its string-width compiles Unicode tables, although every character of
  * our help is one column wide. And outside node_modules it searches for a package.json from the working
  * directory, which may be huge or deleted.

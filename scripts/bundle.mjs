@@ -14,7 +14,7 @@ import {
 import { dirname, join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { rolldown } from "rolldown";
-import { colonFirst, descriptors, descriptorsApart, leanYargs, noThreads } from "./bundle-plugins.mjs";
+import { colonFirst, descriptors, descriptorsApart, leanYargs } from "./bundle-plugins.mjs";
 import { noticesOf } from "./notices.mjs";
 
 const root = join(dirname(fileURLToPath(import.meta.url)), "..");
@@ -35,7 +35,7 @@ const cli = {
     protobuf: "protobuf.js",
   },
   external: [],
-  plugins: [descriptorsApart, descriptors, colonFirst, noThreads, leanYargs],
+  plugins: [descriptorsApart, descriptors, colonFirst, leanYargs],
   inject: { performance: [join(root, "cli/dist/clock.js"), "performance"] },
   // CommonJS loads synchronously, ES modules over several turns of the event loop.
   output: { format: "cjs", minify: true },

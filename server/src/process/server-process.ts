@@ -21,7 +21,6 @@ import { makeDirectory } from "../storage/make-directory.js";
 import type { NodeStorage } from "../storage/node-storage.js";
 import { SystemRefusal } from "../storage/system-refusal.js";
 import { VERSION } from "../version.js";
-import { retainFreedMemory } from "./retained-memory.js";
 
 const EXIT_OK = 0;
 const EXIT_FATAL = 1;
@@ -39,7 +38,6 @@ async function main(storage: NodeStorage): Promise<void> {
   process.umask(0o077);
   const slips: string[] = [];
   const options = await readOptions(ownArguments(), process.env, (slip) => slips.push(slip));
-  retainFreedMemory();
   const names = new MemberNames();
   const logLevels = new LogLevels(options.logLevel);
   const logger = createLogger(
