@@ -1,4 +1,4 @@
-# Three nodes on one machine, which alone can reach them: they ask nobody who he is until `quorate auth enable`. From the machine:
+# Three nodes that are reachable only from this machine. They require no authentication until `quorate auth enable`. From the host:
 #   quorate --endpoints 127.0.0.1:7400,127.0.0.1:7410,127.0.0.1:7420 status
 # From a container in the network `quorate_default`: quorate --endpoints q1:7400,q2:7400,q3:7400 status
 name: quorate
@@ -6,14 +6,14 @@ name: quorate
 x-node: &node
   image: quorate
   build: .
-  # Also after a start of the machine. A node whose member was removed ends at once each time: `docker compose stop` it.
+  # Also restarts after a reboot. A node whose member was removed exits on every start: stop it with `docker compose stop`.
   restart: unless-stopped
-  # Takes in what commands of `docker compose exec` leave behind.
+  # Reaps the orphaned processes of `docker compose exec`.
   init: true
   read_only: true
   cap_drop: [ALL]
   security_opt: ["no-new-privileges:true"]
-  # A graceful stop answers everybody who waits and writes the state to disk; it takes well under this.
+  # A graceful shutdown responds to pending requests and writes the state to disk, which takes much less time than this.
   stop_grace_period: 10s
 
 x-environment: &environment

@@ -1,7 +1,7 @@
-# With TLS between the nodes and to their clients. First, once:
+# Adds TLS between the nodes and for clients. First create the certificates:
 #   quorate cert init
 #   for node in q1 q2 q3; do quorate cert node $node --machine certs/$node; done
-# The containers run as user 1000, who must be able to read these folders: `chown -R 1000 certs/q?` if you are another one. Then:
+# The containers run as user 1000, which must be able to read these directories: run `chown -R 1000 certs/q?` if necessary. Then:
 #   docker compose -f compose.yaml -f deploy/container/compose.secure.yaml up --build --detach
 #   docker compose exec q1 quorate auth enable      # prints the token of the first administrator
 services:

@@ -1,5 +1,5 @@
-# Makes a cluster of one member, quorate-0, out of what that node has on its volume, when too few of the others will ever come back:
-# "When the quorum is lost for good" in docs/deployment.md. The node itself must not run. What was there stays in `old`, on the same volume.
+# Creates a cluster with the single member quorate-0 from that node's volume, after a permanent loss of quorum: see "Kubernetes" in
+# docs/deployment.md. The node must be stopped. Its previous data is kept in `old` on the same volume.
 apiVersion: v1
 kind: Pod
 metadata:

@@ -1,4 +1,4 @@
-# Each alert fires under its fault, no sooner than it should, and not without: `promtool test rules alerts.test.yml`.
+# Checks that each alert fires for its fault, neither early nor without the fault: `promtool test rules alerts.test.yml`.
 rule_files: [alerts.yml]
 evaluation_interval: 15s
 tests:
@@ -47,28 +47,28 @@ tests:
         exp_alerts:
           - exp_labels: { job: q, severity: critical }
             exp_annotations:
-              summary: No node knows a leader, so nothing can be written
-              description: "`quorate status` shows which nodes answer. A majority must run and reach each other: `quorate runbook quorum-lost` when it never will."
+              summary: The cluster has no leader and cannot accept writes
+              description: "`quorate status` shows which nodes respond. A majority must be running and connected. If it is permanently lost, see `quorate runbook quorum-lost`."
       - { alertname: QuorateNodeWithoutLeader, eval_time: 1m15s }
       - alertname: QuorateNodeWithoutLeader
         eval_time: 1m30s
         exp_alerts:
           - exp_labels: { job: q, instance: n1, severity: warning }
             exp_annotations:
-              summary: n1 knows no leader
-              description: It is cut off from the others, or they have none.
+              summary: n1 has no leader
+              description: The node is partitioned from the others, or the cluster has no leader.
       - { alertname: QuorateNodeDown, eval_time: 2m15s }
       - alertname: QuorateNodeDown
         eval_time: 2m30s
         exp_alerts:
           - exp_labels: { job: q, instance: n2, severity: warning }
             exp_annotations:
-              summary: n2 does not answer
-              description: The last lines of its log say why it ended. With three nodes, the cluster stops if another one fails before it is back.
+              summary: n2 is not responding
+              description: The end of its log shows why it exited. With three nodes, the cluster stops if another one fails before it is back.
           - exp_labels: { job: q, instance: n3, severity: warning }
             exp_annotations:
-              summary: n3 does not answer
-              description: The last lines of its log say why it ended. With three nodes, the cluster stops if another one fails before it is back.
+              summary: n3 is not responding
+              description: The end of its log shows why it exited. With three nodes, the cluster stops if another one fails before it is back.
 
   - name: all nodes are gone, and another job's targets as well
     interval: 15s
@@ -82,8 +82,8 @@ tests:
         exp_alerts:
           - exp_labels: { job: q, severity: critical }
             exp_annotations:
-              summary: No node knows a leader, so nothing can be written
-              description: "`quorate status` shows which nodes answer. A majority must run and reach each other: `quorate runbook quorum-lost` when it never will."
+              summary: The cluster has no leader and cannot accept writes
+              description: "`quorate status` shows which nodes respond. A majority must be running and connected. If it is permanently lost, see `quorate runbook quorum-lost`."
 
   - name: one of two clusters has no leader
     interval: 15s
@@ -115,8 +115,8 @@ tests:
         exp_alerts:
           - exp_labels: { job: q, severity: warning }
             exp_annotations:
-              summary: The leader has changed 5 times in a quarter of an hour
-              description: "A disk, the network or a processor is too slow for the election timeout: `quorate runbook slow-disk`"
+              summary: The leader has changed 5 times in 15 minutes
+              description: "A disk, the network or a CPU is too slow for the election timeout: `quorate runbook slow-disk`"
 
   - name: a member that is left behind
     interval: 15s
@@ -130,7 +130,7 @@ tests:
           - exp_labels: { job: q, instance: n1, member: n3, severity: warning }
             exp_annotations:
               summary: n3 is 20k log entries behind
-              description: It is down, cut off, or slower than the others.
+              description: The member is down, partitioned, or slower than the others.
 
   - name: a follower that receives no log entries
     interval: 15s
@@ -169,7 +169,7 @@ tests:
           - exp_labels: { job: q, instance: n1, severity: warning }
             exp_annotations:
               summary: Writes to the log of n1 take 475ms
-              description: "Every write waits for that on a majority of the nodes: `quorate runbook slow-disk`"
+              description: "Every write waits for the log on a majority of the nodes: `quorate runbook slow-disk`"
 
   - name: a store that is nearly full, and one without a bound
     interval: 15s
@@ -185,8 +185,8 @@ tests:
         exp_alerts:
           - exp_labels: { job: q, severity: warning }
             exp_annotations:
-              summary: 95% of the space for keys is taken
-              description: "Once it is full, puts are refused. Delete keys, or raise --space-bytes-max on every node: `quorate runbook full-store`"
+              summary: 95% of the store's space is in use
+              description: "Puts are rejected once the store is full. Delete keys, or raise --space-bytes-max on every node: `quorate runbook full-store`"
 
   - name: a state that fills the memory
     interval: 15s
@@ -203,7 +203,7 @@ tests:
           - exp_labels: { severity: critical, job: q, instance: n1 }
             exp_annotations:
               summary: The state of n1 fills its memory
-              description: "Puts are refused while too few nodes have room. Delete keys, or give Node.js a larger heap: `quorate runbook full-store`"
+              description: "Puts are rejected while too few nodes have free memory. Delete keys, or give Node.js a larger heap: `quorate runbook full-store`"
 
   - name: a disk that is nearly full
     interval: 15s
@@ -217,7 +217,7 @@ tests:
           - exp_labels: { job: q, instance: n1, severity: critical }
             exp_annotations:
               summary: The disk of n1 is nearly full
-              description: "The node does not lead any more. Make room on the disk of its data directory: `quorate runbook full-disk`"
+              description: "The node gives up leadership. Free space on the disk of its data directory: `quorate runbook full-disk`"
 
   - name: backups that fail each minute, and a leader that has had none for two intervals
     interval: 1m
@@ -233,8 +233,8 @@ tests:
         exp_alerts:
           - exp_labels: { job: q, severity: warning }
             exp_annotations:
-              summary: No backup can be made
-              description: "The leader's log says why, `the backup failed`: often the disk of --backup-dir is full or not there."
+              summary: Scheduled backups are failing
+              description: "Search the leader's log for `the backup failed`. Often the disk of --backup-dir is full or not mounted."
       - { alertname: QuorateBackupOld, eval_time: 15m }
       - alertname: QuorateBackupOld
         eval_time: 16m
@@ -242,7 +242,7 @@ tests:
           - exp_labels: { job: q, severity: warning }
             exp_annotations:
               summary: The newest backup is 2h 6m 0s old
-              description: "The leader makes them in --backup-dir, and its log says what became of the last one. `quorate backup create` makes one now."
+              description: "The leader writes backups to --backup-dir, and logs the result of each attempt. `quorate backup create` makes one now."
 
   - name: a certificate that nobody renews
     interval: 1m
@@ -257,4 +257,4 @@ tests:
           - exp_labels: { job: q, instance: n1, port: client, severity: warning }
             exp_annotations:
               summary: The certificate of n1 for its client port expires in 13d 23h 54m 0s
-              description: "Put a new one in its place, as `quorate cert node --force` does: the node takes it without a restart. Once it has expired, nobody connects any more: `quorate runbook expired-certificate`"
+              description: "Replace the certificate, for example with `quorate cert node --force`; the node reloads it without a restart. Connections fail once it has expired: `quorate runbook expired-certificate`"

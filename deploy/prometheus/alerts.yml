@@ -1,10 +1,10 @@
-# Rules for Prometheus: `rule_files: [alerts.yml]`. Each says what to look at first. The nodes of a cluster are told by their job, and
-# by their namespace where they have one: scrape every cluster under a job of its own.
+# Prometheus alerting rules: `rule_files: [alerts.yml]`. Each description says what to check first. Nodes are grouped into clusters by job,
+# and by namespace if they have one, so scrape each cluster in a separate job.
 groups:
   - name: quorate
     rules:
       - alert: QuorateNoLeader
-        # A node that does not answer any more knows none either: else nobody would be called when all are gone.
+        # An unreachable node counts as having no leader. Otherwise this alert would not fire when all nodes are down.
         expr: >-
           max by (job, namespace) (
             quorate_has_leader or up == 0 and on (job, instance) present_over_time(quorate_has_leader[1d])
@@ -12,35 +12,35 @@ groups:
         for: 30s
         labels: { severity: critical }
         annotations:
-          summary: No node knows a leader, so nothing can be written
-          description: "`quorate status` shows which nodes answer. A majority must run and reach each other: `quorate runbook quorum-lost` when it never will."
+          summary: The cluster has no leader and cannot accept writes
+          description: "`quorate status` shows which nodes respond. A majority must be running and connected. If it is permanently lost, see `quorate runbook quorum-lost`."
       - alert: QuorateNodeDown
         expr: up == 0 and on (job, instance) present_over_time(quorate_has_leader[1d])
         for: 2m
         labels: { severity: warning }
         annotations:
-          summary: "{{ $labels.instance }} does not answer"
-          description: The last lines of its log say why it ended. With three nodes, the cluster stops if another one fails before it is back.
+          summary: "{{ $labels.instance }} is not responding"
+          description: The end of its log shows why it exited. With three nodes, the cluster stops if another one fails before it is back.
       - alert: QuorateNodeWithoutLeader
         expr: quorate_has_leader == 0
         for: 1m
         labels: { severity: warning }
         annotations:
-          summary: "{{ $labels.instance }} knows no leader"
-          description: It is cut off from the others, or they have none.
+          summary: "{{ $labels.instance }} has no leader"
+          description: The node is partitioned from the others, or the cluster has no leader.
       - alert: QuorateLeaderChanges
         expr: max by (job, namespace) (increase(quorate_leader_changes_total[15m])) > 3
         labels: { severity: warning }
         annotations:
-          summary: "The leader has changed {{ $value | humanize }} times in a quarter of an hour"
-          description: "A disk, the network or a processor is too slow for the election timeout: `quorate runbook slow-disk`"
+          summary: "The leader has changed {{ $value | humanize }} times in 15 minutes"
+          description: "A disk, the network or a CPU is too slow for the election timeout: `quorate runbook slow-disk`"
       - alert: QuorateMemberLags
         expr: quorate_follower_lag_entries > 10000
         for: 5m
         labels: { severity: warning }
         annotations:
           summary: "{{ $labels.member }} is {{ $value | humanize }} log entries behind"
-          description: It is down, cut off, or slower than the others.
+          description: The member is down, partitioned, or slower than the others.
       - alert: QuorateReplicationStalled
         expr: quorate_replication_stalled == 1
         for: 1m
@@ -54,34 +54,34 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "Writes to the log of {{ $labels.instance }} take {{ $value | humanizeDuration }}"
-          description: "Every write waits for that on a majority of the nodes: `quorate runbook slow-disk`"
+          description: "Every write waits for the log on a majority of the nodes: `quorate runbook slow-disk`"
       - alert: QuorateSpace
         expr: max by (job, namespace) (quorate_space_bytes / (quorate_space_max_bytes > 0)) > 0.9
         for: 5m
         labels: { severity: warning }
         annotations:
-          summary: "{{ $value | humanizePercentage }} of the space for keys is taken"
-          description: "Once it is full, puts are refused. Delete keys, or raise --space-bytes-max on every node: `quorate runbook full-store`"
+          summary: "{{ $value | humanizePercentage }} of the store's space is in use"
+          description: "Puts are rejected once the store is full. Delete keys, or raise --space-bytes-max on every node: `quorate runbook full-store`"
       - alert: QuorateMemoryLow
         expr: quorate_memory_low == 1
         for: 1m
         labels: { severity: critical }
         annotations:
           summary: "The state of {{ $labels.instance }} fills its memory"
-          description: "Puts are refused while too few nodes have room. Delete keys, or give Node.js a larger heap: `quorate runbook full-store`"
+          description: "Puts are rejected while too few nodes have free memory. Delete keys, or give Node.js a larger heap: `quorate runbook full-store`"
       - alert: QuorateDiskLow
         expr: quorate_disk_low == 1
         for: 1m
         labels: { severity: critical }
         annotations:
           summary: "The disk of {{ $labels.instance }} is nearly full"
-          description: "The node does not lead any more. Make room on the disk of its data directory: `quorate runbook full-disk`"
+          description: "The node gives up leadership. Free space on the disk of its data directory: `quorate runbook full-disk`"
       - alert: QuorateBackupFails
         expr: sum by (job, namespace) (increase(quorate_backup_failures_total[15m])) > 3
         labels: { severity: warning }
         annotations:
-          summary: No backup can be made
-          description: "The leader's log says why, `the backup failed`: often the disk of --backup-dir is full or not there."
+          summary: Scheduled backups are failing
+          description: "Search the leader's log for `the backup failed`. Often the disk of --backup-dir is full or not mounted."
       - alert: QuorateBackupOld
         expr: >-
           max by (job, namespace) (quorate_backup_age_seconds) > 2 * max by (job, namespace) (quorate_backup_interval_seconds)
@@ -89,11 +89,11 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "The newest backup is {{ $value | humanizeDuration }} old"
-          description: "The leader makes them in --backup-dir, and its log says what became of the last one. `quorate backup create` makes one now."
+          description: "The leader writes backups to --backup-dir, and logs the result of each attempt. `quorate backup create` makes one now."
       - alert: QuorateCertificateExpires
         expr: quorate_certificate_expiry_seconds < 14 * 86400
         for: 5m
         labels: { severity: warning }
         annotations:
           summary: "The certificate of {{ $labels.instance }} for its {{ $labels.port }} port expires in {{ $value | humanizeDuration }}"
-          description: "Put a new one in its place, as `quorate cert node --force` does: the node takes it without a restart. Once it has expired, nobody connects any more: `quorate runbook expired-certificate`"
+          description: "Replace the certificate, for example with `quorate cert node --force`; the node reloads it without a restart. Connections fail once it has expired: `quorate runbook expired-certificate`"

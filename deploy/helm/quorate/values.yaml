@@ -1,44 +1,43 @@
 image:
   repository: quorate
-  # The version of the chart by default.
+  # Defaults to the chart's version.
   tag: ""
   pullPolicy: IfNotPresent
 
-# How many nodes found the cluster, 3 or 5. They are its identity: never change it. To grow, see `replicas`.
+# The number of founding members, 3 or 5. It identifies the cluster, so never change it. To grow the cluster, use `replicas`.
 founders: 3
-# How many nodes run; 0 for the founders alone. Before one more, `quorate member add`; before one less, `quorate member remove`. What was
-# changed by `kubectl scale` must stand here before the next upgrade, which would stop the added nodes.
+# The number of running nodes; 0 means `founders`. Run `quorate member add` before you raise it, and `quorate member remove` before you
+# lower it. After `kubectl scale`, set the new number here, or the next upgrade stops the added nodes.
 replicas: 0
 
 clusterToken: quorate
 
-# Options of the server beside those that are made here, by their environment variables, in quotes: for large numbers Helm has a spelling
-# of its own. QUORATE_HISTORY_KEPT_MS: "3600000". Those of OpenTelemetry have the nodes send traces.
+# Additional server options, as environment variables: QUORATE_HISTORY_KEPT_MS: "3600000". Quote the values, because Helm reformats large
+# numbers. OpenTelemetry's variables enable tracing.
 # The console is off, because its port is open to probes and Prometheus. After `quorate auth enable`, set QUORATE_CONSOLE: "on" here.
 options: {}
 
-# Mebibytes of each node. An eighth is for what the store counts of keys, values and history, since small keys take up to seven times that.
+# Memory for each node. The store is limited to an eighth of it, because small keys take up to seven times their accounted size.
 memoryMebibytes: 2048
 cpu: 500m
 
 storage:
   size: 10Gi
-  # Kubernetes' own choice by default.
+  # Defaults to the cluster's default storage class.
   className: ""
 
-# Whether each node must have a machine of its own. Without, a single machine may take the whole cluster along.
+# Whether each node must run on a different machine. Otherwise one machine's failure can stop the whole cluster.
 machinesApart: true
 
-# Volumes beside those that are made here, for backups, say:
+# Additional volumes, for example for backups:
 # - volume: { name: backups, persistentVolumeClaim: { claimName: backups } }
 #   mount: { name: backups, mountPath: /backups }
 mounts: []
-# More about the pods, as Kubernetes has it: imagePullSecrets, nodeSelector, priorityClassName, serviceAccountName, tolerations.
+# Additional pod settings: imagePullSecrets, nodeSelector, priorityClassName, serviceAccountName, tolerations.
 pod: {}
 
-# A secret with ca.crt, ca.crl, quorate.crt, quorate.key, and peer-ca.crt, peer-ca.crl, quorate-peer.crt, quorate-peer.key, as `quorate cert`
-# makes them.
-# Without it, whoever reaches the nodes can read and change everything.
+# A secret with the files that `quorate cert` creates: ca.crt, ca.crl, quorate.crt, quorate.key, peer-ca.crt, peer-ca.crl, quorate-peer.crt
+# and quorate-peer.key. Without it, anyone who can reach the nodes can read and change all data.
 tlsSecret: ""
 
 # For the Prometheus operator.

@@ -1,4 +1,4 @@
-# Machines are drained one after the other: two of three nodes away at once would be an outage.
+# Drains one machine at a time, because losing two of three nodes would cause an outage.
 apiVersion: policy/v1
 kind: PodDisruptionBudget
 metadata:

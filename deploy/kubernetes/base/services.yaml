@@ -1,4 +1,4 @@
-# What clients connect to: `quorate:7400`. From any node they learn the addresses of all.
+# Clients connect to `quorate:7400`, and learn the addresses of all nodes from any one of them.
 apiVersion: v1
 kind: Service
 metadata:
@@ -7,7 +7,7 @@ spec:
   ports:
     - { name: client, port: 7400, targetPort: client }
 ---
-# Gives every node a name of its own. Also before it is ready: a new cluster is ready only once its nodes have found each other.
+# Gives each node a DNS name even before it is ready, because nodes must find each other before a new cluster becomes ready.
 apiVersion: v1
 kind: Service
 metadata:

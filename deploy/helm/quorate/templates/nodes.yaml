@@ -8,9 +8,9 @@ spec:
   replicas: {{ .Values.replicas | default .Values.founders | int }}
   selector:
     matchLabels: {{- include "quorate.labels" . | nindent 6 }}
-  # All at once, since a new cluster needs all its members. Updates go one by one all the same, each when the last is ready.
+  # Pods start in parallel, because a new cluster needs all its members. Updates still replace one ready pod at a time.
   podManagementPolicy: Parallel
-  # A volume is the memory of a member: what it voted and acknowledged. It goes by hand alone.
+  # A volume holds a member's votes and acknowledged entries, so it is never deleted automatically.
   persistentVolumeClaimRetentionPolicy: { whenDeleted: Retain, whenScaled: Retain }
   template:
     metadata:
@@ -18,14 +18,14 @@ spec:
       annotations:
         prometheus.io/scrape: "true"
         prometheus.io/port: "7402"
-        # Nodes read their options when they start: a change of them restarts one after the other.
+        # Nodes read their options at startup, so a change triggers a rolling restart.
         checksum/configuration: {{ include (print $.Template.BasePath "/configuration.yaml") . | sha256sum }}
     spec:
       automountServiceAccountToken: false
-      # Else Kubernetes sets variables for the address of each service, named like options.
+      # Otherwise Kubernetes sets variables for each service's address, and their names collide with options.
       enableServiceLinks: false
-      # Asked to stop, a node hands leadership over and lets its clients go, within about a second. There is no preStop hook for it,
-      # and must be none that removes the member: it comes back.
+      # On SIGTERM, a node transfers leadership and disconnects its clients within about a second, so it needs no preStop hook. Never add a
+      # hook that removes the member: the pod will return.
       terminationGracePeriodSeconds: 30
       securityContext:
         runAsNonRoot: true
@@ -34,7 +34,7 @@ spec:
         fsGroup: 1000
         fsGroupChangePolicy: OnRootMismatch
         seccompProfile: { type: RuntimeDefault }
-      # Nodes that fail together are one node.
+      # Nodes on the same machine would fail together.
       {{- if .Values.machinesApart }}
       affinity:
         podAntiAffinity:
@@ -56,7 +56,7 @@ spec:
           command: [sh, -c]
           args:
             - |
-              # A node that is no founder was added with `quorate member add`, and joins. Once it has, neither matters to it.
+              # A node that is not a founder joins after `quorate member add`. This matters only for its first start.
               case ",$QUORATE_INITIAL_CLUSTER" in
                 *",$QUORATE_NAME="*) ;;
                 *) unset QUORATE_INITIAL_CLUSTER; export QUORATE_JOIN={{ .Release.Name }}:7400 ;;
@@ -71,7 +71,7 @@ spec:
             - { name: client, containerPort: 7400 }
             - { name: peer, containerPort: 7401 }
             - { name: http, containerPort: 7402 }
-          # Alive is a node that answers, whatever the others do: to restart those that wait for a majority would keep it away.
+          # Liveness does not depend on other nodes: restarting nodes that wait for a quorum would prevent one from forming.
           startupProbe:
             httpGet: { path: /livez, port: http{{ if .Values.options.QUORATE_HTTP_TLS_CERT }}, scheme: HTTPS{{ end }} }
             periodSeconds: 2
@@ -86,7 +86,7 @@ spec:
             periodSeconds: 5
             timeoutSeconds: 2
             failureThreshold: 2
-          # No limit for the processor: a node that is held back loses its leadership.
+          # No CPU limit, because a throttled node loses its leadership.
           resources:
             requests: { cpu: {{ .Values.cpu }}, memory: {{ int .Values.memoryMebibytes }}Mi }
             limits: { memory: {{ int .Values.memoryMebibytes }}Mi }

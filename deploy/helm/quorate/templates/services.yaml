@@ -15,7 +15,7 @@ metadata:
   labels: {{- include "quorate.labels" . | nindent 4 }}
 spec:
   clusterIP: None
-  # A new cluster is ready only once its nodes have found each other.
+  # Nodes must resolve each other before a new cluster can become ready.
   publishNotReadyAddresses: true
   selector: {{- include "quorate.labels" . | nindent 4 }}
   ports:

@@ -1,4 +1,4 @@
-# A new cluster of five, which lives through two failures at once. One of three that runs grows by `quorate member add`, not by this.
+# A new cluster of five nodes, which tolerates two failures. To grow a running cluster, use `quorate member add` instead.
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
 resources: [../../base]

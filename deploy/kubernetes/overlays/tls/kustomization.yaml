@@ -1,10 +1,10 @@
-# Nodes and clients show each other certificates. All nodes share one, for every name that they are reached by, here those of five:
+# Mutual TLS for nodes and clients. All nodes share one certificate that lists all their names, here for five nodes:
 #   quorate cert init
 #   quorate cert node quorate --host '*.quorate-peers.NAMESPACE.svc' --host quorate.NAMESPACE.svc \
 #     $(printf ' --host quorate-%d.quorate-peers' 0 1 2 3 4)
 #   cd certs && kubectl create secret generic quorate-tls --namespace NAMESPACE \
 #     $(printf ' --from-file %s' ca.crt ca.crl quorate.crt quorate.key peer-ca.crt peer-ca.crl quorate-peer.crt quorate-peer.key)
-# Nodes read them again when the secret changes. The keys of the two authorities, ca.key and peer-ca.key, stay where no node is.
+# Nodes reload the files when the secret changes. Keep the CA keys, ca.key and peer-ca.key, off the nodes.
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
 resources: [../../base]
