@@ -183,7 +183,7 @@ describe("the options of a server", () => {
     [["--name", "n1", "--initial-cluster", "n1=a:1", "--join", "b:2"], /use only one of them/],
     [["--name", "n1", "--election-timeout-ms", "499"], /at least five heartbeats \(500\)/],
     [["--name", "n1", "--log-bytes-kept", "1048575"], /must be a whole number from 1048576/],
-    [["--name", "n1", "--history-kept-ms", "999"], /must be 0 for no bound, or a whole number from 1000/],
+    [["--name", "n1", "--history-kept-ms", "999"], /must be 0 for no limit, or a whole number from 1000/],
   ])("refuse the arguments %j", async (args, says) => {
     await expect(readOptions(args, {})).rejects.toThrow(says);
   });

@@ -13,13 +13,13 @@ export const file_quorate_v1_auth: GenFile = /*@__PURE__*/
   fileDesc("ChVxdW9yYXRlL3YxL2F1dGgucHJvdG8SCnF1b3JhdGUudjEiWAoEUnVsZRIMCgRkZW55GAEgASgIEiEKBnJpZ2h0cxgCIAMoDjIRLnF1b3JhdGUudjEuUmlnaHQSDAoEcGF0aBgDIAEoCRIRCglyZWN1cnNpdmUYBCABKAgicAoEVXNlchIMCgRuYW1lGAEgASgJEg0KBXJvbGVzGAIgAygJEh8KF3JlcXVlc3RzX3Blcl9zZWNvbmRfbWF4GAMgASgDEhkKDG1vZF9yZXZpc2lvbhgEIAEoA0gAiAEBQg8KDV9tb2RfcmV2aXNpb24ifAoIQXV0aFJvbGUSDAoEbmFtZRgBIAEoCRIVCg1hZG1pbmlzdHJhdG9yGAIgASgIEh8KBXJ1bGVzGAMgAygLMhAucXVvcmF0ZS52MS5SdWxlEhkKDG1vZF9yZXZpc2lvbhgEIAEoA0gAiAEBQg8KDV9tb2RfcmV2aXNpb24iVwoFVG9rZW4SCgoCaWQYASABKAkSDAoEdXNlchgCIAEoCRIMCgRub3RlGAMgASgJEhIKCmNyZWF0ZWRfbXMYBCABKAMSEgoKZXhwaXJlc19tcxgFIAEoAyIPCg1XaG9BbUlSZXF1ZXN0IlUKDldob0FtSVJlc3BvbnNlEg8KB2VuYWJsZWQYASABKAgSDAoEdXNlchgCIAEoCRINCgVyb2xlcxgDIAMoCRIVCg1hZG1pbmlzdHJhdG9yGAQgASgIIjEKDUVuYWJsZVJlcXVlc3QSDAoEdXNlchgBIAEoCRISCgp0b2tlbl9oYXNoGAIgASgJIi0KDkVuYWJsZVJlc3BvbnNlEgwKBHVzZXIYASABKAkSDQoFdG9rZW4YAiABKAkiEAoORGlzYWJsZVJlcXVlc3QiEQoPRGlzYWJsZVJlc3BvbnNlImIKDlNldFVzZXJSZXF1ZXN0Eh4KBHVzZXIYASABKAsyEC5xdW9yYXRlLnYxLlVzZXISHAoPaWZfbW9kX3JldmlzaW9uGAIgASgDSACIAQFCEgoQX2lmX21vZF9yZXZpc2lvbiI1Cg9TZXRVc2VyUmVzcG9uc2USFQoIb3V0ZGF0ZWQYASABKAhIAIgBAUILCglfb3V0ZGF0ZWQiIQoRRGVsZXRlVXNlclJlcXVlc3QSDAoEbmFtZRgBIAEoCSIUChJEZWxldGVVc2VyUmVzcG9uc2UiEgoQTGlzdFVzZXJzUmVxdWVzdCI0ChFMaXN0VXNlcnNSZXNwb25zZRIfCgV1c2VycxgBIAMoCzIQLnF1b3JhdGUudjEuVXNlciJmCg5TZXRSb2xlUmVxdWVzdBIiCgRyb2xlGAEgASgLMhQucXVvcmF0ZS52MS5BdXRoUm9sZRIcCg9pZl9tb2RfcmV2aXNpb24YAiABKANIAIgBAUISChBfaWZfbW9kX3JldmlzaW9uIjUKD1NldFJvbGVSZXNwb25zZRIVCghvdXRkYXRlZBgBIAEoCEgAiAEBQgsKCV9vdXRkYXRlZCIhChFEZWxldGVSb2xlUmVxdWVzdBIMCgRuYW1lGAEgASgJIhQKEkRlbGV0ZVJvbGVSZXNwb25zZSISChBMaXN0Um9sZXNSZXF1ZXN0IjgKEUxpc3RSb2xlc1Jlc3BvbnNlEiMKBXJvbGVzGAEgAygLMhQucXVvcmF0ZS52MS5BdXRoUm9sZSJAChJDcmVhdGVUb2tlblJlcXVlc3QSDAoEdXNlchgBIAEoCRIMCgRub3RlGAIgASgJEg4KBnR0bF9tcxgDIAEoAyJHChNDcmVhdGVUb2tlblJlc3BvbnNlEg4KBnNlY3JldBgBIAEoCRIgCgV0b2tlbhgCIAEoCzIRLnF1b3JhdGUudjEuVG9rZW4iIAoSRGVsZXRlVG9rZW5SZXF1ZXN0EgoKAmlkGAEgASgJIiYKE0RlbGV0ZVRva2VuUmVzcG9uc2USDwoHZGVsZXRlZBgBIAEoCCITChFMaXN0VG9rZW5zUmVxdWVzdCI3ChJMaXN0VG9rZW5zUmVzcG9uc2USIQoGdG9rZW5zGAEgAygLMhEucXVvcmF0ZS52MS5Ub2tlbiJfCgxDaGVja1JlcXVlc3QSDAoEdXNlchgBIAEoCRIgCgVyaWdodBgCIAEoDjIRLnF1b3JhdGUudjEuUmlnaHQSDAoEcGF0aBgDIAEoCRIRCglyZWN1cnNpdmUYBCABKAgiQAoNQ2hlY2tSZXNwb25zZRIPCgdhbGxvd2VkGAEgASgIEh4KBHJ1bGUYAiABKAsyEC5xdW9yYXRlLnYxLlJ1bGUiPgoMTG9naW5SZXF1ZXN0EgwKBHVzZXIYASABKAkSEAoIcGFzc3dvcmQYAiABKAkSDgoGdHRsX21zGAMgASgDIi4KDUxvZ2luUmVzcG9uc2USDQoFdG9rZW4YASABKAkSDgoGdHRsX21zGAIgASgDIk4KElNldFBhc3N3b3JkUmVxdWVzdBIMCgR1c2VyGAEgASgJEhAKCHBhc3N3b3JkGAIgASgJEhgKEGN1cnJlbnRfcGFzc3dvcmQYAyABKAkiFQoTU2V0UGFzc3dvcmRSZXNwb25zZSItCgtTYXZlUmVxdWVzdBIQCghyZXZpc2lvbhgBIAEoAxIMCgRuZXh0GAIgASgJIj4KDFNhdmVSZXNwb25zZRIPCgdlbmFibGVkGAEgASgIEg8KB3JlY29yZHMYAiADKAkSDAoEbmV4dBgDIAEoCSI/Cg5SZXN0b3JlUmVxdWVzdBIPCgdyZWNvcmRzGAEgAygJEg8KB2VuYWJsZWQYAiABKAgSCwoDYWRkGAMgASgIIjIKD1Jlc3RvcmVSZXNwb25zZRINCgV0b2tlbhgBIAEoCRIQCgh0b2tlbl9pZBgCIAEoCSqDAQoFUmlnaHQSFQoRUklHSFRfVU5TUEVDSUZJRUQQABIOCgpSSUdIVF9MSVNUEAESDgoKUklHSFRfUkVBRBACEg8KC1JJR0hUX1dBVENIEAMSDwoLUklHSFRfV1JJVEUQBBIQCgxSSUdIVF9ERUxFVEUQBRIPCgtSSUdIVF9RVU9UQRAGMsEJCgtBdXRoU2VydmljZRI/CgZXaG9BbUkSGS5xdW9yYXRlLnYxLldob0FtSVJlcXVlc3QaGi5xdW9yYXRlLnYxLldob0FtSVJlc3BvbnNlEj8KBkVuYWJsZRIZLnF1b3JhdGUudjEuRW5hYmxlUmVxdWVzdBoaLnF1b3JhdGUudjEuRW5hYmxlUmVzcG9uc2USQgoHRGlzYWJsZRIaLnF1b3JhdGUudjEuRGlzYWJsZVJlcXVlc3QaGy5xdW9yYXRlLnYxLkRpc2FibGVSZXNwb25zZRJCCgdTZXRVc2VyEhoucXVvcmF0ZS52MS5TZXRVc2VyUmVxdWVzdBobLnF1b3JhdGUudjEuU2V0VXNlclJlc3BvbnNlEksKCkRlbGV0ZVVzZXISHS5xdW9yYXRlLnYxLkRlbGV0ZVVzZXJSZXF1ZXN0Gh4ucXVvcmF0ZS52MS5EZWxldGVVc2VyUmVzcG9uc2USSAoJTGlzdFVzZXJzEhwucXVvcmF0ZS52MS5MaXN0VXNlcnNSZXF1ZXN0Gh0ucXVvcmF0ZS52MS5MaXN0VXNlcnNSZXNwb25zZRJCCgdTZXRSb2xlEhoucXVvcmF0ZS52MS5TZXRSb2xlUmVxdWVzdBobLnF1b3JhdGUudjEuU2V0Um9sZVJlc3BvbnNlEksKCkRlbGV0ZVJvbGUSHS5xdW9yYXRlLnYxLkRlbGV0ZVJvbGVSZXF1ZXN0Gh4ucXVvcmF0ZS52MS5EZWxldGVSb2xlUmVzcG9uc2USSAoJTGlzdFJvbGVzEhwucXVvcmF0ZS52MS5MaXN0Um9sZXNSZXF1ZXN0Gh0ucXVvcmF0ZS52MS5MaXN0Um9sZXNSZXNwb25zZRJOCgtDcmVhdGVUb2tlbhIeLnF1b3JhdGUudjEuQ3JlYXRlVG9rZW5SZXF1ZXN0Gh8ucXVvcmF0ZS52MS5DcmVhdGVUb2tlblJlc3BvbnNlEk4KC0RlbGV0ZVRva2VuEh4ucXVvcmF0ZS52MS5EZWxldGVUb2tlblJlcXVlc3QaHy5xdW9yYXRlLnYxLkRlbGV0ZVRva2VuUmVzcG9uc2USSwoKTGlzdFRva2VucxIdLnF1b3JhdGUudjEuTGlzdFRva2Vuc1JlcXVlc3QaHi5xdW9yYXRlLnYxLkxpc3RUb2tlbnNSZXNwb25zZRI8CgVDaGVjaxIYLnF1b3JhdGUudjEuQ2hlY2tSZXF1ZXN0GhkucXVvcmF0ZS52MS5DaGVja1Jlc3BvbnNlEjwKBUxvZ2luEhgucXVvcmF0ZS52MS5Mb2dpblJlcXVlc3QaGS5xdW9yYXRlLnYxLkxvZ2luUmVzcG9uc2USTgoLU2V0UGFzc3dvcmQSHi5xdW9yYXRlLnYxLlNldFBhc3N3b3JkUmVxdWVzdBofLnF1b3JhdGUudjEuU2V0UGFzc3dvcmRSZXNwb25zZRI5CgRTYXZlEhcucXVvcmF0ZS52MS5TYXZlUmVxdWVzdBoYLnF1b3JhdGUudjEuU2F2ZVJlc3BvbnNlEkIKB1Jlc3RvcmUSGi5xdW9yYXRlLnYxLlJlc3RvcmVSZXF1ZXN0GhsucXVvcmF0ZS52MS5SZXN0b3JlUmVzcG9uc2ViBnByb3RvMw");
 
 /**
- * Allows or denies rights. What no rule allows is denied, and what any denies is, whatever others say.
+ * Allows or denies permissions. Access is denied unless a rule allows it, and a deny rule overrides all allow rules.
  *
  * @generated from message quorate.v1.Rule
  */
 export type Rule = Message<"quorate.v1.Rule"> & {
   /**
-   * Deny them rather than allow them.
+   * Deny the permissions instead of allowing them.
    *
    * @generated from field: bool deny = 1;
    */
@@ -33,14 +33,15 @@ export type Rule = Message<"quorate.v1.Rule"> & {
   rights: Right[];
 
   /**
-   * The key, or with `recursive` the root of the subtree. "${user}" in it is the name of the user who has the role.
+   * The key, or with `recursive` the root of the subtree. "${user}" is replaced with the name of the user who has the
+   * role.
    *
    * @generated from field: string path = 3;
    */
   path: string;
 
   /**
-   * The key and everything below it.
+   * Check the key and all keys below it.
    *
    * @generated from field: bool recursive = 4;
    */
@@ -73,14 +74,14 @@ export type User = Message<"quorate.v1.User"> & {
   roles: string[];
 
   /**
-   * Requests a second that each node takes from it; 0 for what the node allows everybody.
+   * The user's rate limit on each node, in requests per second; 0 for the node's default.
    *
    * @generated from field: int64 requests_per_second_max = 3;
    */
   requestsPerSecondMax: bigint;
 
   /**
-   * The revision that last changed it. Only in answers.
+   * The revision of the last change. Set only in responses.
    *
    * @generated from field: optional int64 mod_revision = 4;
    */
@@ -99,28 +100,28 @@ export const UserSchema: GenMessage<User> = /*@__PURE__*/
  */
 export type AuthRole = Message<"quorate.v1.AuthRole"> & {
   /**
-   * As that of a user.
+   * The name, with the same syntax as a user name.
    *
    * @generated from field: string name = 1;
    */
   name: string;
 
   /**
-   * Who has it may do everything, and change users, roles, tokens and members.
+   * Grants full access, including changes to users, roles, tokens and members.
    *
    * @generated from field: bool administrator = 2;
    */
   administrator: boolean;
 
   /**
-   * What it allows and denies.
+   * The role's rules.
    *
    * @generated from field: repeated quorate.v1.Rule rules = 3;
    */
   rules: Rule[];
 
   /**
-   * The revision that last changed it. Only in answers.
+   * The revision of the last change. Set only in responses.
    *
    * @generated from field: optional int64 mod_revision = 4;
    */
@@ -139,35 +140,35 @@ export const AuthRoleSchema: GenMessage<AuthRole> = /*@__PURE__*/
  */
 export type Token = Message<"quorate.v1.Token"> & {
   /**
-   * What it is called where it is not shown.
+   * The public ID of the token.
    *
    * @generated from field: string id = 1;
    */
   id: string;
 
   /**
-   * Whoever has it is this user.
+   * The user that the token authenticates.
    *
    * @generated from field: string user = 2;
    */
   user: string;
 
   /**
-   * What it is for.
+   * A description of the token's purpose.
    *
    * @generated from field: string note = 3;
    */
   note: string;
 
   /**
-   * Milliseconds since 1970 when it was made.
+   * Creation time in milliseconds since 1970.
    *
    * @generated from field: int64 created_ms = 4;
    */
   createdMs: bigint;
 
   /**
-   * Milliseconds since 1970 when it ends; 0 for never.
+   * Expiry time in milliseconds since 1970; 0 if the token does not expire.
    *
    * @generated from field: int64 expires_ms = 5;
    */
@@ -199,7 +200,7 @@ export const WhoAmIRequestSchema: GenMessage<WhoAmIRequest> = /*@__PURE__*/
  */
 export type WhoAmIResponse = Message<"quorate.v1.WhoAmIResponse"> & {
   /**
-   * Whether authentication is on.
+   * Whether authentication is enabled.
    *
    * @generated from field: bool enabled = 1;
    */
@@ -220,7 +221,7 @@ export type WhoAmIResponse = Message<"quorate.v1.WhoAmIResponse"> & {
   roles: string[];
 
   /**
-   * Whether it may do everything.
+   * Whether the user is an administrator.
    *
    * @generated from field: bool administrator = 4;
    */
@@ -246,8 +247,8 @@ export type EnableRequest = Message<"quorate.v1.EnableRequest"> & {
   user: string;
 
   /**
-   * SHA-256 of a token that the caller has made for it, 64 hexadecimal digits. So the token is safe before
-   * authentication is on, and the call may be repeated. Empty: the server makes one.
+   * SHA-256 of a token that the caller generated, as 64 hexadecimal digits. This lets the caller store the token before
+   * authentication is enabled, and makes the call safe to retry. If empty, the server generates a token.
    *
    * @generated from field: string token_hash = 2;
    */
@@ -266,14 +267,14 @@ export const EnableRequestSchema: GenMessage<EnableRequest> = /*@__PURE__*/
  */
 export type EnableResponse = Message<"quorate.v1.EnableResponse"> & {
   /**
-   * That user.
+   * The administrator's name.
    *
    * @generated from field: string user = 1;
    */
   user: string;
 
   /**
-   * The token of the user, if the caller has made none: nobody is told it again.
+   * The administrator's token, if the server generated it. It cannot be retrieved again.
    *
    * @generated from field: string token = 2;
    */
@@ -318,14 +319,14 @@ export const DisableResponseSchema: GenMessage<DisableResponse> = /*@__PURE__*/
  */
 export type SetUserRequest = Message<"quorate.v1.SetUserRequest"> & {
   /**
-   * The user as it is to be.
+   * The user's new settings.
    *
    * @generated from field: quorate.v1.User user = 1;
    */
   user?: User | undefined;
 
   /**
-   * If present, the user is set only while its mod_revision is this one; 0 while there is no such user.
+   * If present, the user is changed only if its mod_revision has this value; 0 means that the user must not exist.
    *
    * @generated from field: optional int64 if_mod_revision = 2;
    */
@@ -344,7 +345,7 @@ export const SetUserRequestSchema: GenMessage<SetUserRequest> = /*@__PURE__*/
  */
 export type SetUserResponse = Message<"quorate.v1.SetUserResponse"> & {
   /**
-   * Present and true if nothing was changed, since if_mod_revision did not hold.
+   * Present and true if nothing was changed because if_mod_revision did not match.
    *
    * @generated from field: optional bool outdated = 1;
    */
@@ -427,14 +428,14 @@ export const ListUsersResponseSchema: GenMessage<ListUsersResponse> = /*@__PURE_
  */
 export type SetRoleRequest = Message<"quorate.v1.SetRoleRequest"> & {
   /**
-   * The role as it is to be.
+   * The role's new settings.
    *
    * @generated from field: quorate.v1.AuthRole role = 1;
    */
   role?: AuthRole | undefined;
 
   /**
-   * If present, the role is set only while its mod_revision is this one; 0 while there is no such role.
+   * If present, the role is changed only if its mod_revision has this value; 0 means that the role must not exist.
    *
    * @generated from field: optional int64 if_mod_revision = 2;
    */
@@ -453,7 +454,7 @@ export const SetRoleRequestSchema: GenMessage<SetRoleRequest> = /*@__PURE__*/
  */
 export type SetRoleResponse = Message<"quorate.v1.SetRoleResponse"> & {
   /**
-   * Present and true if nothing was changed, since if_mod_revision did not hold.
+   * Present and true if nothing was changed because if_mod_revision did not match.
    *
    * @generated from field: optional bool outdated = 1;
    */
@@ -536,21 +537,21 @@ export const ListRolesResponseSchema: GenMessage<ListRolesResponse> = /*@__PURE_
  */
 export type CreateTokenRequest = Message<"quorate.v1.CreateTokenRequest"> & {
   /**
-   * The user whose token it is to be.
+   * The user that the token will authenticate.
    *
    * @generated from field: string user = 1;
    */
   user: string;
 
   /**
-   * What it is for, in up to 256 characters.
+   * A description of the token's purpose, of up to 256 characters.
    *
    * @generated from field: string note = 2;
    */
   note: string;
 
   /**
-   * Milliseconds for which it is good; 0 for ever.
+   * The token's lifetime in milliseconds; 0 for no expiry.
    *
    * @generated from field: int64 ttl_ms = 3;
    */
@@ -569,14 +570,14 @@ export const CreateTokenRequestSchema: GenMessage<CreateTokenRequest> = /*@__PUR
  */
 export type CreateTokenResponse = Message<"quorate.v1.CreateTokenResponse"> & {
   /**
-   * What its owner presents, as "authorization: Bearer ..." in the metadata of calls: nobody is told it again.
+   * The secret, which a client sends as "authorization: Bearer ..." in call metadata. It cannot be retrieved again.
    *
    * @generated from field: string secret = 1;
    */
   secret: string;
 
   /**
-   * What is known of it.
+   * The token's metadata.
    *
    * @generated from field: quorate.v1.Token token = 2;
    */
@@ -614,7 +615,7 @@ export const DeleteTokenRequestSchema: GenMessage<DeleteTokenRequest> = /*@__PUR
  */
 export type DeleteTokenResponse = Message<"quorate.v1.DeleteTokenResponse"> & {
   /**
-   * Whether there was one.
+   * Whether the token existed.
    *
    * @generated from field: bool deleted = 1;
    */
@@ -672,7 +673,7 @@ export type CheckRequest = Message<"quorate.v1.CheckRequest"> & {
   user: string;
 
   /**
-   * The right.
+   * The permission to check.
    *
    * @generated from field: quorate.v1.Right right = 2;
    */
@@ -686,7 +687,7 @@ export type CheckRequest = Message<"quorate.v1.CheckRequest"> & {
   path: string;
 
   /**
-   * The key and everything below it.
+   * Check the key and all keys below it.
    *
    * @generated from field: bool recursive = 4;
    */
@@ -705,14 +706,14 @@ export const CheckRequestSchema: GenMessage<CheckRequest> = /*@__PURE__*/
  */
 export type CheckResponse = Message<"quorate.v1.CheckResponse"> & {
   /**
-   * Whether the user has it.
+   * Whether the user has the permission.
    *
    * @generated from field: bool allowed = 1;
    */
   allowed: boolean;
 
   /**
-   * The rule that decides, as it stands in the role; not set for an administrator, and where no rule is about it.
+   * The deciding rule, as written in the role. Absent for an administrator, and if no rule matches.
    *
    * @generated from field: quorate.v1.Rule rule = 2;
    */
@@ -745,7 +746,7 @@ export type LoginRequest = Message<"quorate.v1.LoginRequest"> & {
   password: string;
 
   /**
-   * Milliseconds for which the token is to be good, up to a day; 0 for half an hour.
+   * The token's lifetime in milliseconds, up to a day; 0 for 30 minutes.
    *
    * @generated from field: int64 ttl_ms = 3;
    */
@@ -764,14 +765,14 @@ export const LoginRequestSchema: GenMessage<LoginRequest> = /*@__PURE__*/
  */
 export type LoginResponse = Message<"quorate.v1.LoginResponse"> & {
   /**
-   * To be presented as any other token; empty while authentication is off, and nobody needs one.
+   * A token that is used like any other. Empty while authentication is disabled.
    *
    * @generated from field: string token = 1;
    */
   token: string;
 
   /**
-   * Milliseconds for which it is good from now on; 0 without one.
+   * The token's remaining lifetime in milliseconds; 0 if there is no token.
    *
    * @generated from field: int64 ttl_ms = 2;
    */
@@ -797,14 +798,14 @@ export type SetPasswordRequest = Message<"quorate.v1.SetPasswordRequest"> & {
   user: string;
 
   /**
-   * 8 to 1,024 bytes; empty to take it away, which is for administrators.
+   * 8 to 1,024 bytes. An administrator can remove a password by leaving this empty.
    *
    * @generated from field: string password = 2;
    */
   password: string;
 
   /**
-   * The one that the user has now: by it everybody changes his own. Administrators need none.
+   * The current password, which users need in order to change their own. Administrators can omit it.
    *
    * @generated from field: string current_password = 3;
    */
@@ -843,7 +844,7 @@ export type SaveRequest = Message<"quorate.v1.SaveRequest"> & {
   revision: bigint;
 
   /**
-   * Go on from here, as the answer before said; empty to begin.
+   * The `next` value of the previous response; empty for the first page.
    *
    * @generated from field: string next = 2;
    */
@@ -862,21 +863,21 @@ export const SaveRequestSchema: GenMessage<SaveRequest> = /*@__PURE__*/
  */
 export type SaveResponse = Message<"quorate.v1.SaveResponse"> & {
   /**
-   * Whether authentication was on.
+   * Whether authentication was enabled.
    *
    * @generated from field: bool enabled = 1;
    */
   enabled: boolean;
 
   /**
-   * A record each, as JSON. A user comes after his roles.
+   * The records, each as JSON. A user's record follows those of the user's roles.
    *
    * @generated from field: repeated string records = 2;
    */
   records: string[];
 
   /**
-   * Where to go on; empty when these were the last.
+   * The cursor for the next page; empty after the last page.
    *
    * @generated from field: string next = 3;
    */
@@ -895,21 +896,22 @@ export const SaveResponseSchema: GenMessage<SaveResponse> = /*@__PURE__*/
  */
 export type RestoreRequest = Message<"quorate.v1.RestoreRequest"> & {
   /**
-   * Some of the records, as Save told them, up to 256: administrators first, with their roles, and others in that order.
+   * Up to 256 records as returned by Save. Administrators and their roles come first, then the others in their saved
+   * order.
    *
    * @generated from field: repeated string records = 1;
    */
   records: string[];
 
   /**
-   * Whether authentication was on: it is from then on.
+   * Whether authentication was enabled in the backup. The restore applies this setting.
    *
    * @generated from field: bool enabled = 2;
    */
   enabled: boolean;
 
   /**
-   * Add them to those of the request before, rather than replace all that there are.
+   * Add the records to those of the previous request instead of replacing all records.
    *
    * @generated from field: bool add = 3;
    */
@@ -928,14 +930,15 @@ export const RestoreRequestSchema: GenMessage<RestoreRequest> = /*@__PURE__*/
  */
 export type RestoreResponse = Message<"quorate.v1.RestoreResponse"> & {
   /**
-   * Of an administrator among them, to go on with, for a day at most; empty with `add`, and while authentication is off.
+   * A token for one of the restored administrators, valid for up to a day, with which to continue the restore. Empty
+   * with `add`, and if authentication is disabled.
    *
    * @generated from field: string token = 1;
    */
   token: string;
 
   /**
-   * What the token is called where it is not shown: delete it in the end.
+   * The ID of that token. Delete the token after the restore.
    *
    * @generated from field: string token_id = 2;
    */
@@ -950,7 +953,7 @@ export const RestoreResponseSchema: GenMessage<RestoreResponse> = /*@__PURE__*/
   messageDesc(file_quorate_v1_auth, 37);
 
 /**
- * What a rule is about.
+ * A permission that a rule allows or denies.
  *
  * @generated from enum quorate.v1.Right
  */
@@ -963,42 +966,42 @@ export enum Right {
   UNSPECIFIED = 0,
 
   /**
-   * To see which keys there are, without their values.
+   * List keys, without their values.
    *
    * @generated from enum value: RIGHT_LIST = 1;
    */
   LIST = 1,
 
   /**
-   * To see values, past ones included. Who may read may list.
+   * Read current and past values. Includes the list permission.
    *
    * @generated from enum value: RIGHT_READ = 2;
    */
   READ = 2,
 
   /**
-   * To be told changes.
+   * Watch for changes.
    *
    * @generated from enum value: RIGHT_WATCH = 3;
    */
   WATCH = 3,
 
   /**
-   * To put.
+   * Put keys.
    *
    * @generated from enum value: RIGHT_WRITE = 4;
    */
   WRITE = 4,
 
   /**
-   * To delete.
+   * Delete keys.
    *
    * @generated from enum value: RIGHT_DELETE = 5;
    */
   DELETE = 5,
 
   /**
-   * To set the quota of a subtree.
+   * Set the quota of a subtree.
    *
    * @generated from enum value: RIGHT_QUOTA = 6;
    */
@@ -1012,13 +1015,13 @@ export const RightSchema: GenEnum<Right> = /*@__PURE__*/
   enumDesc(file_quorate_v1_auth, 0);
 
 /**
- * Who may do what. While authentication is off, everybody may do everything.
+ * Authentication and role-based access control (RBAC). While authentication is disabled, every client has full access.
  *
  * @generated from service quorate.v1.AuthService
  */
 export const AuthService: GenService<{
   /**
-   * Tells whom the server takes the caller for.
+   * Returns the caller's identity.
    *
    * @generated from rpc quorate.v1.AuthService.WhoAmI
    */
@@ -1028,7 +1031,7 @@ export const AuthService: GenService<{
     output: typeof WhoAmIResponseSchema;
   },
   /**
-   * Turns authentication on, and makes the first administrator. Refused when it is on.
+   * Enables authentication and creates the first administrator. Fails if authentication is already enabled.
    *
    * @generated from rpc quorate.v1.AuthService.Enable
    */
@@ -1038,7 +1041,7 @@ export const AuthService: GenService<{
     output: typeof EnableResponseSchema;
   },
   /**
-   * Turns it off. Users, roles and tokens stay as they are.
+   * Disables authentication. Users, roles and tokens are kept.
    *
    * @generated from rpc quorate.v1.AuthService.Disable
    */
@@ -1048,7 +1051,7 @@ export const AuthService: GenService<{
     output: typeof DisableResponseSchema;
   },
   /**
-   * Adds a user, or changes the roles of one.
+   * Adds a user, or changes a user's roles.
    *
    * @generated from rpc quorate.v1.AuthService.SetUser
    */
@@ -1058,7 +1061,7 @@ export const AuthService: GenService<{
     output: typeof SetUserResponseSchema;
   },
   /**
-   * Deletes a user and all tokens of it. Deleting one that does not exist is no error.
+   * Deletes a user and the user's tokens. Deleting a user that does not exist is not an error.
    *
    * @generated from rpc quorate.v1.AuthService.DeleteUser
    */
@@ -1068,7 +1071,7 @@ export const AuthService: GenService<{
     output: typeof DeleteUserResponseSchema;
   },
   /**
-   * All users, by name.
+   * Lists all users by name.
    *
    * @generated from rpc quorate.v1.AuthService.ListUsers
    */
@@ -1078,7 +1081,7 @@ export const AuthService: GenService<{
     output: typeof ListUsersResponseSchema;
   },
   /**
-   * Adds a role, or replaces what one allows and denies.
+   * Adds a role, or replaces its rules.
    *
    * @generated from rpc quorate.v1.AuthService.SetRole
    */
@@ -1088,7 +1091,7 @@ export const AuthService: GenService<{
     output: typeof SetRoleResponseSchema;
   },
   /**
-   * Deletes a role: who has it has no right by it any more.
+   * Deletes a role. Its users lose the permissions that it granted.
    *
    * @generated from rpc quorate.v1.AuthService.DeleteRole
    */
@@ -1098,7 +1101,7 @@ export const AuthService: GenService<{
     output: typeof DeleteRoleResponseSchema;
   },
   /**
-   * All roles, by name.
+   * Lists all roles by name.
    *
    * @generated from rpc quorate.v1.AuthService.ListRoles
    */
@@ -1108,7 +1111,7 @@ export const AuthService: GenService<{
     output: typeof ListRolesResponseSchema;
   },
   /**
-   * Makes a token for a user. It is told this once.
+   * Creates a token for a user. Only this response contains the token's secret.
    *
    * @generated from rpc quorate.v1.AuthService.CreateToken
    */
@@ -1118,7 +1121,7 @@ export const AuthService: GenService<{
     output: typeof CreateTokenResponseSchema;
   },
   /**
-   * Takes a token back.
+   * Revokes a token.
    *
    * @generated from rpc quorate.v1.AuthService.DeleteToken
    */
@@ -1128,7 +1131,7 @@ export const AuthService: GenService<{
     output: typeof DeleteTokenResponseSchema;
   },
   /**
-   * All tokens, without what their owners have.
+   * Lists all tokens, without their secrets.
    *
    * @generated from rpc quorate.v1.AuthService.ListTokens
    */
@@ -1138,7 +1141,7 @@ export const AuthService: GenService<{
     output: typeof ListTokensResponseSchema;
   },
   /**
-   * Tells whether a user has a right, and which rule decides.
+   * Checks whether a user has a permission, and returns the deciding rule.
    *
    * @generated from rpc quorate.v1.AuthService.Check
    */
@@ -1148,7 +1151,7 @@ export const AuthService: GenService<{
     output: typeof CheckResponseSchema;
   },
   /**
-   * Gives a token for a password, for a while. Refused for a time after too many that were wrong.
+   * Exchanges a password for a temporary token. Logins are rejected for a while after too many wrong passwords.
    *
    * @generated from rpc quorate.v1.AuthService.Login
    */
@@ -1158,7 +1161,7 @@ export const AuthService: GenService<{
     output: typeof LoginResponseSchema;
   },
   /**
-   * Gives a user a password, or takes it away. Tokens that were given for the one before end.
+   * Sets or removes a user's password, and revokes the tokens that were issued for the previous one.
    *
    * @generated from rpc quorate.v1.AuthService.SetPassword
    */
@@ -1168,7 +1171,7 @@ export const AuthService: GenService<{
     output: typeof SetPasswordResponseSchema;
   },
   /**
-   * Tells what a backup keeps of users, roles, passwords and tokens. Secrets are in it as hashes.
+   * Exports users, roles, passwords and tokens for a backup. Secrets are exported as hashes.
    *
    * @generated from rpc quorate.v1.AuthService.Save
    */
@@ -1178,7 +1181,7 @@ export const AuthService: GenService<{
     output: typeof SaveResponseSchema;
   },
   /**
-   * Has those of a backup take the place of all that there are.
+   * Replaces all users, roles, passwords and tokens with those from a backup.
    *
    * @generated from rpc quorate.v1.AuthService.Restore
    */

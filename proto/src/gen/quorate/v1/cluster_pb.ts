@@ -58,7 +58,7 @@ export type StatusResponse = Message<"quorate.v1.StatusResponse"> & {
   endpoint: string;
 
   /**
-   * What it is now.
+   * The node's current role.
    *
    * @generated from field: quorate.v1.Role role = 5;
    */
@@ -72,7 +72,7 @@ export type StatusResponse = Message<"quorate.v1.StatusResponse"> & {
   term: bigint;
 
   /**
-   * Id of the leader it follows, 0 for none.
+   * ID of the leader that it follows; 0 for none.
    *
    * @generated from field: uint64 leader_id = 7;
    */
@@ -86,7 +86,7 @@ export type StatusResponse = Message<"quorate.v1.StatusResponse"> & {
   revision: bigint;
 
   /**
-   * The compacted revision: the oldest that can still be read or watched from.
+   * The compacted revision, which is the oldest that can still be read or watched.
    *
    * @generated from field: int64 compacted_revision = 9;
    */
@@ -107,9 +107,9 @@ export type StatusResponse = Message<"quorate.v1.StatusResponse"> & {
   commitIndex: bigint;
 
   /**
-   * Hash of the state at applied_index, 16 hexadecimal digits: equal on all nodes at equal applied index. While authentication is
-   * on, only administrators get it, and others get "": whoever knows the rest of the state could guess a value and check it against
-   * the hash.
+   * Hash of the state at applied_index, as 16 hexadecimal digits. It is equal on all nodes at the same applied index.
+   * With authentication enabled it is empty except for administrators, because a user who knows the rest of the state
+   * could use it to verify a guessed value.
    *
    * @generated from field: string state_hash = 12;
    */
@@ -123,14 +123,14 @@ export type StatusResponse = Message<"quorate.v1.StatusResponse"> & {
   version: string;
 
   /**
-   * How many keys exist.
+   * Number of keys.
    *
    * @generated from field: int64 key_count = 14;
    */
   keyCount: bigint;
 
   /**
-   * How many leases exist, sessions included.
+   * Number of leases, including sessions.
    *
    * @generated from field: int64 lease_count = 15;
    */
@@ -144,49 +144,50 @@ export type StatusResponse = Message<"quorate.v1.StatusResponse"> & {
   logFirstIndex: bigint;
 
   /**
-   * How many watches it serves.
+   * Number of watches on this node.
    *
    * @generated from field: int64 watch_count = 17;
    */
   watchCount: bigint;
 
   /**
-   * Whether the leader does not hear it, though it hears the leader: it serves nothing that needs the leader.
+   * The node receives the leader's messages, but the leader does not receive the node's. The node rejects requests that
+   * need the leader.
    *
    * @generated from field: bool unheard = 18;
    */
   unheard: boolean;
 
   /**
-   * Id of the history that its state is of, 16 hexadecimal digits; empty while it knows none.
+   * The history ID, as 16 hexadecimal digits; empty if the node has none yet.
    *
    * @generated from field: string history_id = 19;
    */
   historyId: string;
 
   /**
-   * Whether the disk of its data directory has less room than it is to have.
+   * Free space on the disk of the data directory is below the configured minimum.
    *
    * @generated from field: bool disk_low = 20;
    */
   diskLow: boolean;
 
   /**
-   * Whether its state fills what memory its process may have.
+   * The process is close to its memory limit.
    *
    * @generated from field: bool memory_low = 21;
    */
   memoryLow: boolean;
 
   /**
-   * Its clock on the wall, in milliseconds since 1970; 0 from a version that does not tell.
+   * The node's wall clock in milliseconds since 1970; 0 from versions that do not report it.
    *
    * @generated from field: int64 time_ms = 22;
    */
   timeMs: bigint;
 
   /**
-   * Whether it receives the leader's heartbeats but not its log entries: it serves nothing that needs the leader.
+   * The node receives the leader's heartbeats but not its log entries. It rejects requests that need the leader.
    *
    * @generated from field: bool stalled = 23;
    */
@@ -251,49 +252,49 @@ export type Member = Message<"quorate.v1.Member"> & {
   name: string;
 
   /**
-   * Address that its peers dial.
+   * Address at which the other members connect to it.
    *
    * @generated from field: string peer_address = 3;
    */
   peerAddress: string;
 
   /**
-   * Endpoint it advertises to clients; empty until it first joined.
+   * Endpoint that it advertises to clients; empty until it has joined.
    *
    * @generated from field: string client_endpoint = 4;
    */
   clientEndpoint: string;
 
   /**
-   * Whether it has no vote.
+   * Whether it is a learner, which does not vote.
    *
    * @generated from field: bool learner = 5;
    */
   learner: boolean;
 
   /**
-   * Whether the asked node takes it for the leader.
+   * Whether the responding node considers it the leader.
    *
    * @generated from field: bool leader = 6;
    */
   leader: boolean;
 
   /**
-   * The newest CommandBatch format it understands; 0 until it first joined.
+   * The highest feature level (CommandBatch format) that it supports; 0 until it has joined.
    *
    * @generated from field: uint32 format = 7;
    */
   format: number;
 
   /**
-   * Its zone, as its operator calls that; empty for none.
+   * Its zone (failure domain); empty for none.
    *
    * @generated from field: string zone = 8;
    */
   zone: string;
 
   /**
-   * How much it is to lead, 0 to 100; absent of versions that do not say.
+   * Its leader priority, from 0 to 100; absent for versions that do not report it.
    *
    * @generated from field: optional uint32 leader_priority = 9;
    */
@@ -312,14 +313,14 @@ export const MemberSchema: GenMessage<Member> = /*@__PURE__*/
  */
 export type AddMemberRequest = Message<"quorate.v1.AddMemberRequest"> & {
   /**
-   * Its name, which no member has: letters, digits, "_", "." and "-", at most 64.
+   * A unique name of up to 64 letters, digits, "_", "." and "-".
    *
    * @generated from field: string name = 1;
    */
   name: string;
 
   /**
-   * host:port at which its peers are to dial it.
+   * host:port at which the other members connect to it.
    *
    * @generated from field: string peer_address = 2;
    */
@@ -402,7 +403,7 @@ export type UpdateMemberRequest = Message<"quorate.v1.UpdateMemberRequest"> & {
   member: string;
 
   /**
-   * host:port at which its peers are to dial it.
+   * host:port at which the other members connect to it.
    *
    * @generated from field: string peer_address = 2;
    */
@@ -478,7 +479,7 @@ export const RemoveMemberResponseSchema: GenMessage<RemoveMemberResponse> = /*@_
  */
 export type TransferLeadershipRequest = Message<"quorate.v1.TransferLeadershipRequest"> & {
   /**
-   * Name or id of the voter that is to lead; empty to let the leader choose.
+   * Name or ID of the voter to make the leader; empty to let the current leader choose.
    *
    * @generated from field: string member = 1;
    */
@@ -497,7 +498,7 @@ export const TransferLeadershipRequestSchema: GenMessage<TransferLeadershipReque
  */
 export type TransferLeadershipResponse = Message<"quorate.v1.TransferLeadershipResponse"> & {
   /**
-   * The leader now.
+   * The new leader.
    *
    * @generated from field: quorate.v1.Member leader = 1;
    */
@@ -523,7 +524,7 @@ export const TransferLeadershipResponseSchema: GenMessage<TransferLeadershipResp
  */
 export type RaiseRevisionRequest = Message<"quorate.v1.RaiseRevisionRequest"> & {
   /**
-   * The lowest that will do, up to 2^52.
+   * The minimum revision, up to 2^52.
    *
    * @generated from field: int64 revision = 1;
    */
@@ -574,7 +575,7 @@ export const ReportRequestSchema: GenMessage<ReportRequest> = /*@__PURE__*/
  */
 export type ReportResponse = Message<"quorate.v1.ReportResponse"> & {
   /**
-   * Its clock on the wall, in milliseconds since 1970.
+   * The node's wall clock in milliseconds since 1970.
    *
    * @generated from field: int64 time_ms = 1;
    */
@@ -588,35 +589,35 @@ export type ReportResponse = Message<"quorate.v1.ReportResponse"> & {
   uptimeMs: bigint;
 
   /**
-   * Milliseconds of processor time that its process has used.
+   * CPU time that the process has used, in milliseconds.
    *
    * @generated from field: int64 cpu_ms = 3;
    */
   cpuMs: bigint;
 
   /**
-   * Bytes of memory that its process has.
+   * Memory that the process uses, in bytes.
    *
    * @generated from field: int64 memory_bytes = 4;
    */
   memoryBytes: bigint;
 
   /**
-   * Thousandths of the heap that are needed; absent while nobody knows.
+   * Heap usage in thousandths of the limit; absent until it has been measured.
    *
    * @generated from field: optional uint32 heap_share = 5;
    */
   heapShare?: number | undefined;
 
   /**
-   * Bytes that are free on the disk of its data directory; 0 where nobody looks.
+   * Free bytes on the disk of the data directory; 0 if the disk is not monitored.
    *
    * @generated from field: int64 disk_free_bytes = 6;
    */
   diskFreeBytes: bigint;
 
   /**
-   * Bytes that are to be, 0 for no bound.
+   * The required minimum of free bytes; 0 for none.
    *
    * @generated from field: int64 disk_min_bytes = 7;
    */
@@ -630,119 +631,120 @@ export type ReportResponse = Message<"quorate.v1.ReportResponse"> & {
   spaceBytes: bigint;
 
   /**
-   * How many there may be, 0 for any number; 1 while nothing may grow, since too many nodes have almost no room left.
+   * The limit for `space_bytes`; 0 for no limit. It is 1 while growth is blocked because too many nodes are low on disk
+   * or memory.
    *
    * @generated from field: int64 space_bytes_max = 9;
    */
   spaceBytesMax: bigint;
 
   /**
-   * How many leases there may be, sessions among them.
+   * The maximum number of leases, including sessions.
    *
    * @generated from field: int64 leases_max = 10;
    */
   leasesMax: bigint;
 
   /**
-   * Clients whose session it serves.
+   * Number of session streams on this node.
    *
    * @generated from field: int64 session_streams = 11;
    */
   sessionStreams: bigint;
 
   /**
-   * The certificates that it shows.
+   * The TLS certificates that the node presents.
    *
    * @generated from field: repeated quorate.v1.CertificateReport certificates = 12;
    */
   certificates: CertificateReport[];
 
   /**
-   * The backups that it makes while it leads; absent where it makes none.
+   * The scheduled backups that the node takes while it is the leader; absent if none are configured.
    *
    * @generated from field: quorate.v1.BackupsReport backups = 13;
    */
   backups?: BackupsReport | undefined;
 
   /**
-   * What clients asked it for.
+   * Client requests, by operation.
    *
    * @generated from field: repeated quorate.v1.OperationReport operations = 14;
    */
   operations: OperationReport[];
 
   /**
-   * What of that failed, by why it did.
+   * Failed requests, by error code.
    *
    * @generated from field: repeated quorate.v1.FailureReport failures = 15;
    */
   failures: FailureReport[];
 
   /**
-   * Its writes to the log, each with fdatasync.
+   * Latency of log writes, including fdatasync.
    *
    * @generated from field: quorate.v1.DurationsReport log_writes = 16;
    */
   logWrites?: DurationsReport | undefined;
 
   /**
-   * Where most of the latest changes of keys were, the busiest subtree first.
+   * The subtrees with the most recent changes, busiest first.
    *
    * @generated from field: repeated quorate.v1.SubtreeReport subtrees = 17;
    */
   subtrees: SubtreeReport[];
 
   /**
-   * How many changes that was found out from.
+   * Number of recent changes on which `subtrees` is based.
    *
    * @generated from field: int64 recent_changes = 18;
    */
   recentChanges: bigint;
 
   /**
-   * The latest changes of the leader that it heard of, the newest first.
+   * The most recent leader changes that the node observed, newest first.
    *
    * @generated from field: repeated quorate.v1.LeadershipReport leaderships = 19;
    */
   leaderships: LeadershipReport[];
 
   /**
-   * Watches of the client that has most on one connection.
+   * The highest number of watches on one connection.
    *
    * @generated from field: int64 client_watches = 20;
    */
   clientWatches: bigint;
 
   /**
-   * How many those may be.
+   * The limit for `client_watches`.
    *
    * @generated from field: int64 client_watches_max = 21;
    */
   clientWatchesMax: bigint;
 
   /**
-   * The longest turns of its event loop within the last ten minutes or more, by what took most of each.
+   * The longest event-loop iterations of at least the last ten minutes, by their main cause.
    *
    * @generated from field: repeated quorate.v1.TurnReport turns = 22;
    */
   turns: TurnReport[];
 
   /**
-   * Its --heartbeat-ms; 0 from a version that does not tell.
+   * The node's --heartbeat-ms; 0 from versions that do not report it.
    *
    * @generated from field: uint32 heartbeat_ms = 23;
    */
   heartbeatMs: number;
 
   /**
-   * Its --election-timeout-ms; 0 from a version that does not tell.
+   * The node's --election-timeout-ms; 0 from versions that do not report it.
    *
    * @generated from field: uint32 election_timeout_ms = 24;
    */
   electionTimeoutMs: number;
 
   /**
-   * Audit records that it has lost since it last wrote any; absent if none.
+   * Number of audit records lost since the last successful write; absent if there are none.
    *
    * @generated from field: optional int64 audit_records_lost = 25;
    */
@@ -768,14 +770,14 @@ export const ReportResponseSchema: GenMessage<ReportResponse> = /*@__PURE__*/
  */
 export type TurnReport = Message<"quorate.v1.TurnReport"> & {
   /**
-   * apply, log, state, leases, reads, watches, snapshots, other, or collector for the collection of garbage.
+   * apply, log, state, leases, reads, watches, snapshots, other, or collector (garbage collection).
    *
    * @generated from field: string cause = 1;
    */
   cause: string;
 
   /**
-   * Microseconds of processor time, without the collection of garbage.
+   * CPU time in microseconds, excluding garbage collection.
    *
    * @generated from field: int64 cpu_us = 2;
    */
@@ -808,21 +810,21 @@ export type CertificateReport = Message<"quorate.v1.CertificateReport"> & {
   expiresMs: bigint;
 
   /**
-   * Present and true if the port has revocation lists, but none of a CA that it trusts.
+   * Present and true if the port has revocation lists, but none of them is from a trusted CA.
    *
    * @generated from field: optional bool foreign_revocation_lists = 3;
    */
   foreignRevocationLists?: boolean | undefined;
 
   /**
-   * How many certificates its lists revoke. Absent if the port asks callers for none.
+   * Number of certificates in its revocation lists. Absent if the port does not request client certificates.
    *
    * @generated from field: optional uint32 revoked = 4;
    */
   revoked?: number | undefined;
 
   /**
-   * Why its files cannot be used as they are now, so that it keeps what it read last. Absent if they can.
+   * Why the files could not be reloaded; the port keeps using the last valid ones. Absent if they are valid.
    *
    * @generated from field: optional string files_problem = 5;
    */
@@ -841,28 +843,29 @@ export const CertificateReportSchema: GenMessage<CertificateReport> = /*@__PURE_
  */
 export type BackupsReport = Message<"quorate.v1.BackupsReport"> & {
   /**
-   * Milliseconds from one to the next.
+   * The backup interval in milliseconds.
    *
    * @generated from field: int64 every_ms = 1;
    */
   everyMs: bigint;
 
   /**
-   * Milliseconds since the newest was begun, or since the node leads where there is none; absent while it does not lead.
+   * Milliseconds since the latest backup started or, if there is none, since the node became the leader. Absent if the
+   * node is not the leader.
    *
    * @generated from field: optional int64 age_ms = 2;
    */
   ageMs?: bigint | undefined;
 
   /**
-   * How many failed since it started.
+   * Number of failed backups since startup.
    *
    * @generated from field: int64 failures = 3;
    */
   failures: bigint;
 
   /**
-   * Whether the last one did.
+   * Whether the latest backup failed.
    *
    * @generated from field: bool failing = 4;
    */
@@ -881,21 +884,21 @@ export const BackupsReportSchema: GenMessage<BackupsReport> = /*@__PURE__*/
  */
 export type OperationReport = Message<"quorate.v1.OperationReport"> & {
   /**
-   * As in Operation: put, say.
+   * The name of the operation, such as "put".
    *
    * @generated from field: string name = 1;
    */
   name: string;
 
   /**
-   * How many there were.
+   * Number of failures.
    *
    * @generated from field: int64 count = 2;
    */
   count: bigint;
 
   /**
-   * How long some of them took.
+   * Latency of a sample of the requests.
    *
    * @generated from field: quorate.v1.DurationsReport durations = 3;
    */
@@ -921,7 +924,7 @@ export type FailureReport = Message<"quorate.v1.FailureReport"> & {
   code: string;
 
   /**
-   * How many there were.
+   * Number of failures.
    *
    * @generated from field: int64 count = 2;
    */
@@ -936,20 +939,20 @@ export const FailureReportSchema: GenMessage<FailureReport> = /*@__PURE__*/
   messageDesc(file_quorate_v1_cluster, 23);
 
 /**
- * How often something took how long.
+ * A latency histogram.
  *
  * @generated from message quorate.v1.DurationsReport
  */
 export type DurationsReport = Message<"quorate.v1.DurationsReport"> & {
   /**
-   * Upper bounds in microseconds, rising.
+   * Upper bounds of the buckets in microseconds, in increasing order.
    *
    * @generated from field: repeated int64 bounds_us = 1;
    */
   boundsUs: bigint[];
 
   /**
-   * How often it took up to each, and more than the one before; the last is for what took longer than all.
+   * The count in each bucket, not cumulative. The last count is for durations above all bounds.
    *
    * @generated from field: repeated int64 counts = 2;
    */
@@ -975,7 +978,7 @@ export type SubtreeReport = Message<"quorate.v1.SubtreeReport"> & {
   path: string;
 
   /**
-   * How many of the recent changes were in it.
+   * Number of recent changes in the subtree.
    *
    * @generated from field: int64 changes = 2;
    */
@@ -994,7 +997,7 @@ export const SubtreeReportSchema: GenMessage<SubtreeReport> = /*@__PURE__*/
  */
 export type LeadershipReport = Message<"quorate.v1.LeadershipReport"> & {
   /**
-   * When the node heard of it, in milliseconds since 1970.
+   * When the node observed the change, in milliseconds since 1970.
    *
    * @generated from field: int64 time_ms = 1;
    */
@@ -1015,7 +1018,7 @@ export type LeadershipReport = Message<"quorate.v1.LeadershipReport"> & {
   leader: string;
 
   /**
-   * Why there was another one, as far as this node knows, for people.
+   * A human-readable reason for the change, as far as this node knows it.
    *
    * @generated from field: string reason = 4;
    */
@@ -1041,7 +1044,7 @@ export const LeadershipReportSchema: GenMessage<LeadershipReport> = /*@__PURE__*
  */
 export type LogLevelRequest = Message<"quorate.v1.LogLevelRequest"> & {
   /**
-   * The least severity that is to be logged: trace, debug, info, warn, error, fatal, or silent for none; empty to leave it.
+   * The new log level: trace, debug, info, warn, error, fatal or silent. Empty keeps the current level.
    *
    * @generated from field: string level = 1;
    */
@@ -1060,7 +1063,7 @@ export const LogLevelRequestSchema: GenMessage<LogLevelRequest> = /*@__PURE__*/
  */
 export type LogLevelResponse = Message<"quorate.v1.LogLevelResponse"> & {
   /**
-   * The level now.
+   * The current log level.
    *
    * @generated from field: string level = 1;
    */
@@ -1086,7 +1089,7 @@ export type JoinRequest = Message<"quorate.v1.JoinRequest"> & {
   name: string;
 
   /**
-   * Random number of its data directory, in hexadecimal digits; empty to ask only.
+   * The random ID of its data directory, in hexadecimal; empty to look up the member without binding it.
    *
    * @generated from field: string incarnation = 2;
    */
@@ -1154,14 +1157,14 @@ export enum Role {
   FOLLOWER = 1,
 
   /**
-   * Stands for election.
+   * Is a candidate in an election.
    *
    * @generated from enum value: ROLE_CANDIDATE = 2;
    */
   CANDIDATE = 2,
 
   /**
-   * Leads.
+   * Is the leader.
    *
    * @generated from enum value: ROLE_LEADER = 3;
    */
@@ -1182,13 +1185,13 @@ export const RoleSchema: GenEnum<Role> = /*@__PURE__*/
   enumDesc(file_quorate_v1_cluster, 0);
 
 /**
- * The cluster itself.
+ * Cluster status and membership.
  *
  * @generated from service quorate.v1.ClusterService
  */
 export const ClusterService: GenService<{
   /**
-   * The asked node's own view; needs no quorum.
+   * Returns the local status of the node. Works without a quorum.
    *
    * @generated from rpc quorate.v1.ClusterService.Status
    */
@@ -1198,7 +1201,7 @@ export const ClusterService: GenService<{
     output: typeof StatusResponseSchema;
   },
   /**
-   * The members, as the asked node knows them; needs no quorum.
+   * Lists the members that the node knows. Works without a quorum.
    *
    * @generated from rpc quorate.v1.ClusterService.Members
    */
@@ -1208,9 +1211,9 @@ export const ClusterService: GenService<{
     output: typeof MembersResponseSchema;
   },
   /**
-   * Adds a member, at first as a learner. Answers once that is committed and applied at the asked node. A member of the
-   * same name and peer address that exists already is returned as it is. Like the next four, it may be asked of any
-   * node, which passes it on to the leader; what is refused fails with ERROR_CODE_MEMBERSHIP_REFUSED.
+   * Adds a member as a learner, and returns after the node has applied the change. If a member with the same name and
+   * peer address exists, it is returned unchanged. Any node accepts this call and the next four, and forwards them to
+   * the leader. A rejected change fails with ERROR_CODE_MEMBERSHIP_REFUSED.
    *
    * @generated from rpc quorate.v1.ClusterService.AddMember
    */
@@ -1220,7 +1223,7 @@ export const ClusterService: GenService<{
     output: typeof AddMemberResponseSchema;
   },
   /**
-   * Gives a learner a vote, once it has caught up.
+   * Promotes a learner that has caught up to a voter.
    *
    * @generated from rpc quorate.v1.ClusterService.PromoteMember
    */
@@ -1230,7 +1233,8 @@ export const ClusterService: GenService<{
     output: typeof PromoteMemberResponseSchema;
   },
   /**
-   * Changes where the other members dial a member. It keeps its id, its data and its role, and is to be restarted there.
+   * Changes the peer address of a member, which keeps its ID, data and role. Restart the member at the new address
+   * afterwards.
    *
    * @generated from rpc quorate.v1.ClusterService.UpdateMember
    */
@@ -1240,7 +1244,7 @@ export const ClusterService: GenService<{
     output: typeof UpdateMemberResponseSchema;
   },
   /**
-   * Removes a member for good: its id is never used again.
+   * Removes a member permanently. Its ID is never reused.
    *
    * @generated from rpc quorate.v1.ClusterService.RemoveMember
    */
@@ -1250,7 +1254,7 @@ export const ClusterService: GenService<{
     output: typeof RemoveMemberResponseSchema;
   },
   /**
-   * Makes another voter the leader.
+   * Transfers leadership to another voter.
    *
    * @generated from rpc quorate.v1.ClusterService.TransferLeadership
    */
@@ -1260,9 +1264,9 @@ export const ClusterService: GenService<{
     output: typeof TransferLeadershipResponseSchema;
   },
   /**
-   * Raises the store's revision to at least the given one, and marks all revisions before it as compacted. For a restored backup:
-   * clients that remember earlier revisions then get an error. Does nothing if the store is already there, so the call may be
-   * repeated.
+   * Raises the store's revision to at least the given one, and marks all earlier revisions as compacted. This is used
+   * after a restore, so that clients with older revisions get an error. Idempotent: it does nothing if the revision is
+   * already high enough.
    *
    * @generated from rpc quorate.v1.ClusterService.RaiseRevision
    */
@@ -1272,7 +1276,7 @@ export const ClusterService: GenService<{
     output: typeof RaiseRevisionResponseSchema;
   },
   /**
-   * How the asked node fares and what it did since it started: what status tells everybody is not in it. Needs no quorum.
+   * Returns the node's resource usage and its statistics since startup. Works without a quorum.
    *
    * @generated from rpc quorate.v1.ClusterService.Report
    */
@@ -1282,7 +1286,7 @@ export const ClusterService: GenService<{
     output: typeof ReportResponseSchema;
   },
   /**
-   * Tells which severities the asked node logs, and changes that until its next start. Needs no quorum.
+   * Returns the node's log level, and optionally changes it until the next restart. Works without a quorum.
    *
    * @generated from rpc quorate.v1.ClusterService.LogLevel
    */
@@ -1292,8 +1296,8 @@ export const ClusterService: GenService<{
     output: typeof LogLevelResponseSchema;
   },
   /**
-   * Asked by a node that is to join: which member it is. With an incarnation, it claims that member for its data
-   * directory, through the log. Needs a quorum.
+   * Called by a joining node to look up its member. With an incarnation, it also binds that member to the node's data
+   * directory through the log. Requires a quorum.
    *
    * @generated from rpc quorate.v1.ClusterService.Join
    */

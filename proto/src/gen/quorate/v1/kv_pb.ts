@@ -26,7 +26,7 @@ export type GetRequest = Message<"quorate.v1.GetRequest"> & {
   path: string;
 
   /**
-   * How fresh the answer must be. Ignored inside a transaction.
+   * The consistency level. Ignored inside a transaction.
    *
    * @generated from field: quorate.v1.Consistency consistency = 2;
    */
@@ -47,7 +47,7 @@ export type GetRequest = Message<"quorate.v1.GetRequest"> & {
   revision: bigint;
 
   /**
-   * Leave the value out: the right to list the key is enough then.
+   * Omit the value. The request then needs only the list permission.
    *
    * @generated from field: bool keys_only = 5;
    */
@@ -99,35 +99,35 @@ export type ListRequest = Message<"quorate.v1.ListRequest"> & {
   path: string;
 
   /**
-   * false: its direct children with their child counts. true: every entry below it.
+   * If false, list the direct children and their child counts. If true, list every entry below the directory.
    *
    * @generated from field: bool recursive = 2;
    */
   recursive: boolean;
 
   /**
-   * At most so many nodes; 0 for the server's maximum.
+   * Maximum number of nodes; 0 for the server's limit.
    *
    * @generated from field: int64 limit = 3;
    */
   limit: bigint;
 
   /**
-   * Only what sorts after this path: the last one of the page before. Empty for the first page.
+   * List only paths that sort after this one, which is the last path of the previous page. Empty for the first page.
    *
    * @generated from field: string after = 4;
    */
   after: string;
 
   /**
-   * Leave the values out.
+   * Omit the values.
    *
    * @generated from field: bool keys_only = 5;
    */
   keysOnly: boolean;
 
   /**
-   * How fresh the answer must be. Ignored inside a transaction.
+   * The consistency level. Ignored inside a transaction.
    *
    * @generated from field: quorate.v1.Consistency consistency = 6;
    */
@@ -174,8 +174,8 @@ export type ListResponse = Message<"quorate.v1.ListResponse"> & {
   nodes: Node[];
 
   /**
-   * True when the limit, or the room of one answer, cut the list: continue with `after` set to the last node's path.
-   * There is at least one node then.
+   * True if `limit` or the response size limit truncated the list, which then has at least one node. To continue, set
+   * `after` to the path of the last node.
    *
    * @generated from field: bool more = 3;
    */
@@ -190,7 +190,7 @@ export const ListResponseSchema: GenMessage<ListResponse> = /*@__PURE__*/
   messageDesc(file_quorate_v1_kv, 3);
 
 /**
- * A place in the hierarchy: a key, a directory, or both.
+ * A position in the hierarchy: a key, a directory, or both.
  *
  * @generated from message quorate.v1.Node
  */
@@ -203,14 +203,14 @@ export type Node = Message<"quorate.v1.Node"> & {
   path: string;
 
   /**
-   * The entry at the path; absent for a pure directory.
+   * The entry at this path; absent if the path is only a directory.
    *
    * @generated from field: quorate.v1.Entry entry = 2;
    */
   entry?: Entry | undefined;
 
   /**
-   * How many direct children it has. Always 0 in a recursive list.
+   * Number of direct children. Always 0 in a recursive list.
    *
    * @generated from field: int64 child_count = 3;
    */
@@ -229,7 +229,7 @@ export const NodeSchema: GenMessage<Node> = /*@__PURE__*/
  */
 export type PutRequest = Message<"quorate.v1.PutRequest"> & {
   /**
-   * The key. With `sequential`, the directory-like prefix that gets a server-assigned last segment.
+   * The key. With `sequential`, the directory in which the server creates the key.
    *
    * @generated from field: string path = 1;
    */
@@ -243,7 +243,7 @@ export type PutRequest = Message<"quorate.v1.PutRequest"> & {
   value: Uint8Array;
 
   /**
-   * The lease to attach the key to; 0 detaches it from any.
+   * The lease to attach the key to; 0 detaches the key from its lease.
    *
    * @generated from field: int64 lease_id = 3;
    */
@@ -257,14 +257,14 @@ export type PutRequest = Message<"quorate.v1.PutRequest"> & {
   sequential: boolean;
 
   /**
-   * Return the entry as it was before.
+   * Return the previous entry.
    *
    * @generated from field: bool return_previous = 5;
    */
   returnPrevious: boolean;
 
   /**
-   * Ownership to check at apply. Not allowed inside a transaction: set it on the transaction.
+   * A fencing token to check. Not allowed on an operation inside a transaction; set it on the transaction.
    *
    * @generated from field: quorate.v1.Fence fence = 6;
    */
@@ -297,14 +297,14 @@ export type PutResponse = Message<"quorate.v1.PutResponse"> & {
   revision: bigint;
 
   /**
-   * The key written: of interest when it was sequential.
+   * The key that was written. With `sequential`, this includes the generated number.
    *
    * @generated from field: string path = 2;
    */
   path: string;
 
   /**
-   * The entry before, if asked for and present.
+   * The previous entry, if it was requested and existed.
    *
    * @generated from field: quorate.v1.Entry previous = 3;
    */
@@ -330,21 +330,21 @@ export type DeleteRequest = Message<"quorate.v1.DeleteRequest"> & {
   path: string;
 
   /**
-   * Also delete everything below it.
+   * Also delete all keys below it.
    *
    * @generated from field: bool recursive = 2;
    */
   recursive: boolean;
 
   /**
-   * Return the deleted entries, as far as one answer has room for them.
+   * Return the deleted entries, up to the response size limit.
    *
    * @generated from field: bool return_previous = 3;
    */
   returnPrevious: boolean;
 
   /**
-   * Ownership to check at apply. Not allowed inside a transaction: set it on the transaction.
+   * A fencing token to check. Not allowed on an operation inside a transaction; set it on the transaction.
    *
    * @generated from field: quorate.v1.Fence fence = 4;
    */
@@ -384,7 +384,7 @@ export type DeleteResponse = Message<"quorate.v1.DeleteResponse"> & {
   deleted: bigint;
 
   /**
-   * The entries deleted, if asked for: in key order, about 4 MiB of them at most. `deleted` tells how many there were.
+   * The deleted entries in key order, if requested, up to about 4 MiB. `deleted` has the full count.
    *
    * @generated from field: repeated quorate.v1.Entry previous = 3;
    */
@@ -403,28 +403,28 @@ export const DeleteResponseSchema: GenMessage<DeleteResponse> = /*@__PURE__*/
  */
 export type TxnRequest = Message<"quorate.v1.TxnRequest"> & {
   /**
-   * All must hold for `then` to be applied. An empty list holds.
+   * `then` is applied if all compares are true, or if there are none.
    *
    * @generated from field: repeated quorate.v1.Compare compares = 1;
    */
   compares: Compare[];
 
   /**
-   * Applied when every compare holds.
+   * Applied if every compare is true.
    *
    * @generated from field: repeated quorate.v1.TxnOperation then = 2;
    */
   then: TxnOperation[];
 
   /**
-   * Applied when some compare does not.
+   * Applied if any compare is false.
    *
    * @generated from field: repeated quorate.v1.TxnOperation otherwise = 3;
    */
   otherwise: TxnOperation[];
 
   /**
-   * Ownership to check at apply, whichever branch is taken. Only on the outermost transaction.
+   * A fencing token to check, whichever branch is taken. Only on the outermost transaction.
    *
    * @generated from field: quorate.v1.Fence fence = 4;
    */
@@ -438,8 +438,9 @@ export type TxnRequest = Message<"quorate.v1.TxnRequest"> & {
   exactlyOnce?: ExactlyOnce | undefined;
 
   /**
-   * If it puts only empty values, it may exceed quotas and the space limit by a small reserve: for keys without which
-   * nothing can be deleted, such as the claim of a message. Only on the outermost transaction.
+   * Allows a transaction that puts only empty values to exceed quotas and the storage limit by a small reserve. This is
+   * for keys that are needed in order to delete data, such as the claim on a queue message. Only on the outermost
+   * transaction.
    *
    * @generated from field: bool uses_reserve = 6;
    */
@@ -469,7 +470,7 @@ export const TxnRequestSchema: GenMessage<TxnRequest> = /*@__PURE__*/
  */
 export type Compare = Message<"quorate.v1.Compare"> & {
   /**
-   * The key, or with `recursive` the root of the subtree: the compare then holds for the key and every key below.
+   * The key. With `recursive`, the root of a subtree: the condition must be true for that key and every key below it.
    *
    * @generated from field: string path = 1;
    */
@@ -483,14 +484,14 @@ export type Compare = Message<"quorate.v1.Compare"> & {
   recursive: boolean;
 
   /**
-   * The relation that the key's attribute (left) must have to the given one (right).
+   * How the key's attribute (left operand) must relate to the target (right operand).
    *
    * @generated from field: quorate.v1.Relation relation = 3;
    */
   relation: Relation;
 
   /**
-   * The attribute and what it is compared with. All numbers are 0 on a missing key; a value compare on it is false.
+   * The attribute to compare, and the target value. For a missing key, all numbers are 0 and a value compare is false.
    *
    * @generated from oneof quorate.v1.Compare.target
    */
@@ -557,7 +558,7 @@ export type TxnOperation = Message<"quorate.v1.TxnOperation"> & {
    */
   operation: {
     /**
-     * Reads a key; sees the operations before it.
+     * Reads a key, including the effects of earlier operations in the transaction.
      *
      * @generated from field: quorate.v1.GetRequest get = 1;
      */
@@ -565,7 +566,7 @@ export type TxnOperation = Message<"quorate.v1.TxnOperation"> & {
     case: "get";
   } | {
     /**
-     * Lists a directory; sees the operations before it.
+     * Lists a directory, including the effects of earlier operations in the transaction.
      *
      * @generated from field: quorate.v1.ListRequest list = 2;
      */
@@ -610,7 +611,7 @@ export const TxnOperationSchema: GenMessage<TxnOperation> = /*@__PURE__*/
  */
 export type TxnResponse = Message<"quorate.v1.TxnResponse"> & {
   /**
-   * Whether every compare held.
+   * Whether every compare was true.
    *
    * @generated from field: bool succeeded = 1;
    */
@@ -651,7 +652,7 @@ export type TxnOperationResult = Message<"quorate.v1.TxnOperationResult"> & {
    */
   result: {
     /**
-     * Of a get.
+     * The result of a get.
      *
      * @generated from field: quorate.v1.GetResponse get = 1;
      */
@@ -659,7 +660,7 @@ export type TxnOperationResult = Message<"quorate.v1.TxnOperationResult"> & {
     case: "get";
   } | {
     /**
-     * Of a list.
+     * The result of a list.
      *
      * @generated from field: quorate.v1.ListResponse list = 2;
      */
@@ -667,7 +668,7 @@ export type TxnOperationResult = Message<"quorate.v1.TxnOperationResult"> & {
     case: "list";
   } | {
     /**
-     * Of a put.
+     * The result of a put.
      *
      * @generated from field: quorate.v1.PutResponse put = 3;
      */
@@ -675,7 +676,7 @@ export type TxnOperationResult = Message<"quorate.v1.TxnOperationResult"> & {
     case: "put";
   } | {
     /**
-     * Of a delete.
+     * The result of a delete.
      *
      * @generated from field: quorate.v1.DeleteResponse delete = 4;
      */
@@ -683,7 +684,7 @@ export type TxnOperationResult = Message<"quorate.v1.TxnOperationResult"> & {
     case: "delete";
   } | {
     /**
-     * Of a nested transaction.
+     * The result of a nested transaction.
      *
      * @generated from field: quorate.v1.TxnResponse txn = 5;
      */
@@ -711,21 +712,21 @@ export type HistoryRequest = Message<"quorate.v1.HistoryRequest"> & {
   path: string;
 
   /**
-   * Changes from this revision on; 0 for the oldest that is kept. Below the compacted revision: ERROR_CODE_COMPACTED.
+   * The first revision to return; 0 for the oldest that is kept. A compacted revision fails with ERROR_CODE_COMPACTED.
    *
    * @generated from field: int64 from_revision = 2;
    */
   fromRevision: bigint;
 
   /**
-   * Changes up to this revision; 0 for the current one. Above the current one: ERROR_CODE_FUTURE_REVISION.
+   * The last revision to return; 0 for the current one. A future revision fails with ERROR_CODE_FUTURE_REVISION.
    *
    * @generated from field: int64 to_revision = 3;
    */
   toRevision: bigint;
 
   /**
-   * At most so many; 0 for the server's maximum.
+   * Maximum number of events; 0 for the server's limit.
    *
    * @generated from field: int64 limit = 4;
    */
@@ -751,15 +752,15 @@ export type HistoryResponse = Message<"quorate.v1.HistoryResponse"> & {
   revision: bigint;
 
   /**
-   * The changes of the key, oldest first, deletes among them. Without `previous`.
+   * The changes of the key, including deletes, oldest first. Events have no `previous`.
    *
    * @generated from field: repeated quorate.v1.Event events = 2;
    */
   events: Event[];
 
   /**
-   * True when the limit, or the room of one answer, cut it: continue with from_revision past that of the last event, and
-   * to_revision as it was, or `revision` of the first answer. There is at least one event then.
+   * True if `limit` or the response size limit truncated the list, which then has at least one event. To continue, set
+   * from_revision past the last event, and keep to_revision or set it to `revision` of the first response.
    *
    * @generated from field: bool more = 3;
    */
@@ -822,12 +823,12 @@ export const RelationSchema: GenEnum<Relation> = /*@__PURE__*/
   enumDesc(file_quorate_v1_kv, 0);
 
 /**
- * The key namespace. Any node serves any call.
+ * The key namespace. Every node serves every call.
  *
- * One answer carries about 4 MiB of keys and values. A list that has more is cut and says so in `more`, as does the
- * `previous` of a recursive delete in `deleted`. A transaction's results share that room in the order of its operations:
- * once it is used up, entries still come but without their values (Entry.value_omitted), and of a list or a recursive
- * delete only the first entry comes.
+ * A response carries about 4 MiB of keys and values. A longer list is truncated and sets `more`. The `previous` entries
+ * of a recursive delete are truncated too, while `deleted` counts all keys. The results of a transaction share the
+ * limit in the order of its operations. After the limit is reached, entries are returned without values
+ * (Entry.value_omitted), and a list or recursive delete returns only its first entry.
  *
  * @generated from service quorate.v1.KVService
  */
@@ -843,7 +844,7 @@ export const KVService: GenService<{
     output: typeof GetResponseSchema;
   },
   /**
-   * Reads the children of a directory, or everything below it.
+   * Lists the children of a directory, or all keys below it.
    *
    * @generated from rpc quorate.v1.KVService.List
    */
@@ -863,7 +864,7 @@ export const KVService: GenService<{
     output: typeof PutResponseSchema;
   },
   /**
-   * Deletes one key, or it and everything below it.
+   * Deletes one key, or a whole subtree.
    *
    * @generated from rpc quorate.v1.KVService.Delete
    */
@@ -873,7 +874,7 @@ export const KVService: GenService<{
     output: typeof DeleteResponseSchema;
   },
   /**
-   * Compares, then applies one of two lists of operations, as one atomic change at one revision.
+   * Evaluates the compares, then applies one of two lists of operations atomically, at one revision.
    *
    * @generated from rpc quorate.v1.KVService.Txn
    */
@@ -883,7 +884,7 @@ export const KVService: GenService<{
     output: typeof TxnResponseSchema;
   },
   /**
-   * Reads the versions of one key, oldest first, as far as they are not compacted. Linearizable.
+   * Reads the versions of one key that have not been compacted, oldest first. Linearizable.
    *
    * @generated from rpc quorate.v1.KVService.History
    */

@@ -19,21 +19,21 @@ export const file_quorate_v1_lease: GenFile = /*@__PURE__*/
  */
 export type GrantRequest = Message<"quorate.v1.GrantRequest"> & {
   /**
-   * How long the lease lives without a keepalive, in milliseconds.
+   * Milliseconds after which the lease expires without a keepalive.
    *
    * @generated from field: int64 ttl_ms = 1;
    */
   ttlMs: bigint;
 
   /**
-   * The id wished for; 0 lets the server choose.
+   * The requested lease ID; 0 lets the server choose one.
    *
    * @generated from field: int64 lease_id = 2;
    */
   leaseId: bigint;
 
   /**
-   * Ownership to check at apply.
+   * A fencing token to check.
    *
    * @generated from field: quorate.v1.Fence fence = 3;
    */
@@ -122,14 +122,14 @@ export const GrantResponseSchema: GenMessage<GrantResponse> = /*@__PURE__*/
  */
 export type RevokeRequest = Message<"quorate.v1.RevokeRequest"> & {
   /**
-   * The lease to end.
+   * The lease to revoke.
    *
    * @generated from field: int64 lease_id = 1;
    */
   leaseId: bigint;
 
   /**
-   * Ownership to check at apply.
+   * A fencing token to check.
    *
    * @generated from field: quorate.v1.Fence fence = 2;
    */
@@ -170,13 +170,13 @@ export const RevokeResponseSchema: GenMessage<RevokeResponse> = /*@__PURE__*/
   messageDesc(file_quorate_v1_lease, 4);
 
 /**
- * Fails as a whole with NO_QUORUM while it is not decided whether one of the leases has run out; to be sent again then.
+ * The whole request fails with NO_QUORUM while the expiry of any of its leases is undecided. Retry it.
  *
  * @generated from message quorate.v1.KeepAliveRequest
  */
 export type KeepAliveRequest = Message<"quorate.v1.KeepAliveRequest"> & {
   /**
-   * The leases to keep alive.
+   * The leases to renew.
    *
    * @generated from field: repeated int64 lease_ids = 1;
    */
@@ -195,7 +195,7 @@ export const KeepAliveRequestSchema: GenMessage<KeepAliveRequest> = /*@__PURE__*
  */
 export type KeepAliveResponse = Message<"quorate.v1.KeepAliveResponse"> & {
   /**
-   * For each lease asked for, in order: its new time to live in milliseconds, 0 when it does not exist.
+   * The new TTL in milliseconds of each requested lease, in order; 0 if the lease does not exist.
    *
    * @generated from field: repeated int64 ttls_ms = 1;
    */
@@ -228,14 +228,14 @@ export type TimeToLiveRequest = Message<"quorate.v1.TimeToLiveRequest"> & {
   keys: boolean;
 
   /**
-   * Only keys that sort after this path: the last one of the page before. Empty for the first page.
+   * List only keys that sort after this path, which is the last key of the previous page. Empty for the first page.
    *
    * @generated from field: string after = 3;
    */
   after: string;
 
   /**
-   * At most so many keys; 0 for as many as one answer has room for.
+   * Maximum number of keys; 0 for as many as fit in one response.
    *
    * @generated from field: int64 limit = 4;
    */
@@ -268,14 +268,14 @@ export type TimeToLiveResponse = Message<"quorate.v1.TimeToLiveResponse"> & {
   grantedTtlMs: bigint;
 
   /**
-   * Its keys, if asked for, in order: as many as one answer has room for.
+   * The keys of the lease in order, if requested, up to the response size limit.
    *
    * @generated from field: repeated string paths = 3;
    */
   paths: string[];
 
   /**
-   * It has more keys after the last of `paths`.
+   * The lease has more keys after the last of `paths`.
    *
    * @generated from field: bool more = 4;
    */
@@ -289,7 +289,7 @@ export type TimeToLiveResponse = Message<"quorate.v1.TimeToLiveResponse"> & {
   session: boolean;
 
   /**
-   * How many keys live on it.
+   * Number of keys attached to the lease.
    *
    * @generated from field: int64 key_count = 6;
    */
@@ -308,14 +308,14 @@ export const TimeToLiveResponseSchema: GenMessage<TimeToLiveResponse> = /*@__PUR
  */
 export type LeasesRequest = Message<"quorate.v1.LeasesRequest"> & {
   /**
-   * Only leases with a larger id: the last one of the page before.
+   * List only leases with a larger ID than this one, which is the last ID of the previous page.
    *
    * @generated from field: int64 after = 1;
    */
   after: bigint;
 
   /**
-   * At most so many; 0 for as many as one answer has room for.
+   * Maximum number of leases; 0 for as many as fit in one response.
    *
    * @generated from field: int64 limit = 2;
    */
@@ -341,14 +341,14 @@ export const LeasesRequestSchema: GenMessage<LeasesRequest> = /*@__PURE__*/
  */
 export type LeasesResponse = Message<"quorate.v1.LeasesResponse"> & {
   /**
-   * The leases, sessions included, in id order: as many as one answer has room for.
+   * The leases and sessions in ID order, up to the response size limit.
    *
    * @generated from field: repeated quorate.v1.LeaseInfo leases = 1;
    */
   leases: LeaseInfo[];
 
   /**
-   * There are more, with larger ids.
+   * There are more leases with larger IDs.
    *
    * @generated from field: bool more = 2;
    */
@@ -388,28 +388,28 @@ export type LeaseInfo = Message<"quorate.v1.LeaseInfo"> & {
   session: boolean;
 
   /**
-   * How many keys live on it.
+   * Number of keys attached to the lease.
    *
    * @generated from field: int64 key_count = 4;
    */
   keyCount: bigint;
 
   /**
-   * The user whom it was granted to; empty for a call without credentials.
+   * The user who was granted the lease; empty if the client was unauthenticated.
    *
    * @generated from field: string user = 5;
    */
   user: string;
 
   /**
-   * host:port of the session's client, if the node that answers serves it.
+   * host:port of the session's client, if that client is connected to the responding node.
    *
    * @generated from field: string address = 6;
    */
   address: string;
 
   /**
-   * Milliseconds until it expires, if requested; at least 1 then.
+   * Milliseconds until the lease expires (at least 1), if requested.
    *
    * @generated from field: int64 remaining_ms = 7;
    */
@@ -424,7 +424,7 @@ export const LeaseInfoSchema: GenMessage<LeaseInfo> = /*@__PURE__*/
   messageDesc(file_quorate_v1_lease, 11);
 
 /**
- * Leases: keys attached to one are deleted together when it ends.
+ * Leases. All keys attached to a lease are deleted together when it expires or is revoked.
  *
  * @generated from service quorate.v1.LeaseService
  */
@@ -440,7 +440,7 @@ export const LeaseService: GenService<{
     output: typeof GrantResponseSchema;
   },
   /**
-   * Ends a lease and deletes its keys, in one revision.
+   * Revokes a lease and deletes its keys in one revision.
    *
    * @generated from rpc quorate.v1.LeaseService.Revoke
    */
@@ -450,7 +450,7 @@ export const LeaseService: GenService<{
     output: typeof RevokeResponseSchema;
   },
   /**
-   * Gives leases their full time to live again.
+   * Renews leases for their full TTL.
    *
    * @generated from rpc quorate.v1.LeaseService.KeepAlive
    */
@@ -460,7 +460,7 @@ export const LeaseService: GenService<{
     output: typeof KeepAliveResponseSchema;
   },
   /**
-   * Tells how long a lease still has, and its keys.
+   * Returns the remaining TTL of a lease, and optionally its keys.
    *
    * @generated from rpc quorate.v1.LeaseService.TimeToLive
    */

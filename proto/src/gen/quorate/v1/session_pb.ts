@@ -30,7 +30,7 @@ export type OutcomeRequest = Message<"quorate.v1.OutcomeRequest"> & {
   sessionId: bigint;
 
   /**
-   * Its sequence there.
+   * The mutation's sequence number.
    *
    * @generated from field: uint64 sequence = 2;
    */
@@ -49,21 +49,21 @@ export const OutcomeRequestSchema: GenMessage<OutcomeRequest> = /*@__PURE__*/
  */
 export type OutcomeResponse = Message<"quorate.v1.OutcomeResponse"> & {
   /**
-   * What became of it.
+   * The outcome of the mutation.
    *
    * @generated from field: quorate.v1.Verdict verdict = 1;
    */
   verdict: Verdict;
 
   /**
-   * With VERDICT_APPLIED: its result. In that of a transaction every read comes as a list.
+   * With VERDICT_APPLIED: the result. In a transaction's result, every read is returned as a list.
    *
    * @generated from field: quorate.v1.OperationResult result = 2;
    */
   result?: OperationResult | undefined;
 
   /**
-   * With VERDICT_NOT_APPLIED: why, where the mutation itself was refused.
+   * With VERDICT_NOT_APPLIED: the error, if the mutation was rejected.
    *
    * @generated from field: quorate.v1.Error refusal = 3;
    */
@@ -82,28 +82,28 @@ export const OutcomeResponseSchema: GenMessage<OutcomeResponse> = /*@__PURE__*/
  */
 export type SessionRequest = Message<"quorate.v1.SessionRequest"> & {
   /**
-   * In the first message of a stream, and only there.
+   * Required in the first message of a stream, and not allowed in later ones.
    *
    * @generated from field: quorate.v1.SessionHello hello = 1;
    */
   hello?: SessionHello | undefined;
 
   /**
-   * The lowest sequence the client still waits for: the server may forget every result below it.
+   * The lowest sequence number whose result the client still needs. The server may discard results below it.
    *
    * @generated from field: uint64 lowest_pending = 2;
    */
   lowestPending: bigint;
 
   /**
-   * Operations, answered in any order.
+   * Operations. Their results arrive in any order.
    *
    * @generated from field: repeated quorate.v1.Operation operations = 3;
    */
   operations: Operation[];
 
   /**
-   * Ends the session: its keys are deleted and the stream closes once that is committed.
+   * Closes the session and deletes its keys. The server closes the stream after committing that.
    *
    * @generated from field: bool close = 4;
    */
@@ -136,14 +136,14 @@ export type SessionHello = Message<"quorate.v1.SessionHello"> & {
   ttlMs: bigint;
 
   /**
-   * The history that the client goes on from; empty for any.
+   * The history ID that the client expects; empty for any.
    *
    * @generated from field: string history_id = 3;
    */
   historyId: string;
 
   /**
-   * The newest revision of that history that the client has seen; 0 for none.
+   * The highest revision that the client has seen under that history ID; 0 for none.
    *
    * @generated from field: int64 seen_revision = 4;
    */
@@ -164,7 +164,8 @@ export const SessionHelloSchema: GenMessage<SessionHello> = /*@__PURE__*/
  */
 export type Operation = Message<"quorate.v1.Operation"> & {
   /**
-   * Number within the session, from 1 and rising; the same at every retry. A keepalive may have any that no other operation has.
+   * Sequence number within the session, increasing from 1. A retry uses the same number. A keepalive may use any number
+   * that no other operation uses.
    *
    * @generated from field: uint64 sequence = 1;
    */
@@ -217,7 +218,7 @@ export type Operation = Message<"quorate.v1.Operation"> & {
     case: "list";
   } | {
     /**
-     * Gives leases, the session's own among them, their full time again.
+     * Renews leases for their full TTL. These may include the session's own lease.
      *
      * @generated from field: quorate.v1.KeepAliveRequest keep_alive = 7;
      */
@@ -250,7 +251,7 @@ export type Operation = Message<"quorate.v1.Operation"> & {
   } | { case: undefined; value?: undefined };
 
   /**
-   * The span of the client that asks; absent where nobody traces.
+   * The client's span; absent without tracing.
    *
    * @generated from field: quorate.v1.TraceContext trace = 11;
    */
@@ -269,8 +270,8 @@ export const OperationSchema: GenMessage<Operation> = /*@__PURE__*/
  */
 export type SessionReply = Message<"quorate.v1.SessionReply"> & {
   /**
-   * In the first reply of a stream, and only there. When the session has expired the stream instead ends with
-   * ERROR_CODE_SESSION_EXPIRED.
+   * Set only in the first reply of a stream. If the session has expired, the stream fails with
+   * ERROR_CODE_SESSION_EXPIRED instead.
    *
    * @generated from field: quorate.v1.SessionWelcome welcome = 1;
    */
@@ -284,22 +285,23 @@ export type SessionReply = Message<"quorate.v1.SessionReply"> & {
   results: OperationResult[];
 
   /**
-   * Client endpoint of the leader, whenever it changed: a client does well to move there. Empty when unchanged.
+   * Client endpoint of the leader, sent when it changes; otherwise empty. Clients have lower latency when they connect
+   * to the leader.
    *
    * @generated from field: string leader_endpoint = 3;
    */
   leaderEndpoint: string;
 
   /**
-   * Client endpoints of the cluster's members, with the welcome and whenever they changed; empty when unchanged. A
-   * client that lives long finds the cluster by them after the nodes it was given are gone.
+   * Client endpoints of all members, sent with the welcome and when they change; otherwise empty. A long-running client
+   * uses them to find the cluster after its configured nodes have been replaced.
    *
    * @generated from field: repeated string endpoints = 4;
    */
   endpoints: string[];
 
   /**
-   * The history, with the welcome or as soon as the node knows it; empty when it was told before.
+   * The history ID, sent once: with the welcome, or as soon as the node knows it.
    *
    * @generated from field: string history_id = 5;
    */
@@ -332,7 +334,7 @@ export type SessionWelcome = Message<"quorate.v1.SessionWelcome"> & {
   ttlMs: bigint;
 
   /**
-   * Name of the node that answers.
+   * Name of the responding node.
    *
    * @generated from field: string node = 3;
    */
@@ -346,8 +348,8 @@ export type SessionWelcome = Message<"quorate.v1.SessionWelcome"> & {
   leaderEndpoint: string;
 
   /**
-   * Sessions that this node serves now, this one included. If the node is slow, all their clients notice at once. So the more there
-   * are, the longer each client has to wait before it tries another node on a mere suspicion.
+   * Number of sessions on this node, including this one. All clients of a slow node notice it at the same time, so a
+   * client should wait longer before switching nodes when this number is high.
    *
    * @generated from field: uint64 sessions = 5;
    */
@@ -362,7 +364,7 @@ export const SessionWelcomeSchema: GenMessage<SessionWelcome> = /*@__PURE__*/
   messageDesc(file_quorate_v1_session, 6);
 
 /**
- * Result of the operation of the same sequence.
+ * The result of the operation with the same sequence number.
  *
  * @generated from message quorate.v1.OperationResult
  */
@@ -375,7 +377,7 @@ export type OperationResult = Message<"quorate.v1.OperationResult"> & {
   sequence: bigint;
 
   /**
-   * The response of the operation's case, or an error.
+   * The response that matches the operation's type, or an error.
    *
    * @generated from oneof quorate.v1.OperationResult.result
    */
@@ -389,7 +391,7 @@ export type OperationResult = Message<"quorate.v1.OperationResult"> & {
     case: "error";
   } | {
     /**
-     * Of a put.
+     * The result of a put.
      *
      * @generated from field: quorate.v1.PutResponse put = 3;
      */
@@ -397,7 +399,7 @@ export type OperationResult = Message<"quorate.v1.OperationResult"> & {
     case: "put";
   } | {
     /**
-     * Of a get.
+     * The result of a get.
      *
      * @generated from field: quorate.v1.GetResponse get = 4;
      */
@@ -405,7 +407,7 @@ export type OperationResult = Message<"quorate.v1.OperationResult"> & {
     case: "get";
   } | {
     /**
-     * Of a delete.
+     * The result of a delete.
      *
      * @generated from field: quorate.v1.DeleteResponse delete = 5;
      */
@@ -413,7 +415,7 @@ export type OperationResult = Message<"quorate.v1.OperationResult"> & {
     case: "delete";
   } | {
     /**
-     * Of a txn.
+     * The result of a txn.
      *
      * @generated from field: quorate.v1.TxnResponse txn = 6;
      */
@@ -421,7 +423,7 @@ export type OperationResult = Message<"quorate.v1.OperationResult"> & {
     case: "txn";
   } | {
     /**
-     * Of a list.
+     * The result of a list.
      *
      * @generated from field: quorate.v1.ListResponse list = 7;
      */
@@ -429,7 +431,7 @@ export type OperationResult = Message<"quorate.v1.OperationResult"> & {
     case: "list";
   } | {
     /**
-     * Of a keep_alive.
+     * The result of a keep_alive.
      *
      * @generated from field: quorate.v1.KeepAliveResponse keep_alive = 8;
      */
@@ -437,7 +439,7 @@ export type OperationResult = Message<"quorate.v1.OperationResult"> & {
     case: "keepAlive";
   } | {
     /**
-     * Of a grant.
+     * The result of a grant.
      *
      * @generated from field: quorate.v1.GrantResponse grant = 9;
      */
@@ -445,7 +447,7 @@ export type OperationResult = Message<"quorate.v1.OperationResult"> & {
     case: "grant";
   } | {
     /**
-     * Of a revoke.
+     * The result of a revoke.
      *
      * @generated from field: quorate.v1.RevokeResponse revoke = 10;
      */
@@ -453,7 +455,7 @@ export type OperationResult = Message<"quorate.v1.OperationResult"> & {
     case: "revoke";
   } | {
     /**
-     * Of a time_to_live.
+     * The result of a time_to_live.
      *
      * @generated from field: quorate.v1.TimeToLiveResponse time_to_live = 11;
      */
@@ -470,7 +472,7 @@ export const OperationResultSchema: GenMessage<OperationResult> = /*@__PURE__*/
   messageDesc(file_quorate_v1_session, 7);
 
 /**
- * What became of a mutation.
+ * The outcome of a mutation.
  *
  * @generated from enum quorate.v1.Verdict
  */
@@ -483,22 +485,22 @@ export enum Verdict {
   UNSPECIFIED = 0,
 
   /**
-   * It was applied, once.
+   * The mutation was applied exactly once.
    *
    * @generated from enum value: VERDICT_APPLIED = 1;
    */
   APPLIED = 1,
 
   /**
-   * It was not applied, and never will be.
+   * The mutation was not applied, and never will be.
    *
    * @generated from enum value: VERDICT_NOT_APPLIED = 2;
    */
   NOT_APPLIED = 2,
 
   /**
-   * Its result is not kept any more: the session ended, or its client acknowledged the result. It will not be applied
-   * from now on.
+   * The result is no longer stored, because the session ended or the client acknowledged the result. The mutation will
+   * not be applied in the future.
    *
    * @generated from enum value: VERDICT_FORGOTTEN = 3;
    */
@@ -512,20 +514,20 @@ export const VerdictSchema: GenEnum<Verdict> = /*@__PURE__*/
   enumDesc(file_quorate_v1_session, 0);
 
 /**
- * Sessions: the fast path. A session is a replicated record that makes mutations exactly-once, and a lease of the same id on which
- * keys can live.
+ * Sessions are the fastest way to send operations. A session is a replicated record that makes mutations exactly-once.
+ * It is also a lease with the same ID, to which ephemeral keys can be attached.
  *
- * A client can open a session with a secret in the metadata `quorate-session-secret`: up to 128 characters that it chose at random.
- * Then every call that resumes the session, keeps it alive, or sends a mutation under its numbers must present the same secret
- * there.
+ * A client can protect a session with a random secret of up to 128 characters in the metadata key
+ * `quorate-session-secret`. Every call that resumes the session, renews it or sends a mutation in it must then present
+ * the same secret.
  *
  * @generated from service quorate.v1.SessionService
  */
 export const SessionService: GenService<{
   /**
-   * One stream carries a session: operations are numbered, batched, pipelined, and answered by number in any order.
-   * When it breaks, open another with the session's id and send again whatever was not answered, under the same
-   * numbers. The session lives on for its TTL without a stream.
+   * Opens or resumes a session. Operations are numbered, batched and pipelined, and their results arrive in any order.
+   * If the stream breaks, open a new one with the session's ID, and resend all operations that have no result, with the
+   * same sequence numbers. A session without a stream expires after its TTL.
    *
    * @generated from rpc quorate.v1.SessionService.Connect
    */
@@ -535,10 +537,10 @@ export const SessionService: GenService<{
     output: typeof SessionReplySchema;
   },
   /**
-   * Tells the outcome of a mutation whose answer its client did not wait for. The answer is final: a mutation that has not been
-   * applied when this is called never will be. So call it only for a mutation that was given up. For a session with a secret, the
-   * metadata `quorate-session-secret` must hold the secret or its SHA-256 in hexadecimal digits. The hash alone permits nothing but
-   * this call.
+   * Returns the outcome of a mutation whose result the client did not receive. The outcome is final: if the mutation
+   * has not been applied yet, this call prevents it from being applied. Call it only for a mutation that the client has
+   * abandoned. If the session has a secret, the metadata key `quorate-session-secret` must hold the secret or its
+   * SHA-256 hash in hexadecimal. The hash is accepted only by this call.
    *
    * @generated from rpc quorate.v1.SessionService.Outcome
    */

@@ -15,42 +15,42 @@ export const file_quorate_v1_space: GenFile = /*@__PURE__*/
   fileDesc("ChZxdW9yYXRlL3YxL3NwYWNlLnByb3RvEgpxdW9yYXRlLnYxIlcKBVF1b3RhEgwKBHBhdGgYASABKAkSEAoIa2V5c19tYXgYAiABKAMSEQoJYnl0ZXNfbWF4GAMgASgDEgwKBGtleXMYBCABKAMSDQoFYnl0ZXMYBSABKAMiGwoLU3RhdFJlcXVlc3QSDAoEcGF0aBgBIAEoCSKNAQoMU3RhdFJlc3BvbnNlEhAKCHJldmlzaW9uGAEgASgDEgwKBGtleXMYAiABKAMSDQoFYnl0ZXMYAyABKAMSIAoFcXVvdGEYBCABKAsyES5xdW9yYXRlLnYxLlF1b3RhEhMKC3NwYWNlX2J5dGVzGAUgASgDEhcKD3NwYWNlX2J5dGVzX21heBgGIAEoAyJmCg9TZXRRdW90YVJlcXVlc3QSDAoEcGF0aBgBIAEoCRIQCghrZXlzX21heBgCIAEoAxIRCglieXRlc19tYXgYAyABKAMSIAoFZmVuY2UYBCABKAsyES5xdW9yYXRlLnYxLkZlbmNlIkYKEFNldFF1b3RhUmVzcG9uc2USEAoIcmV2aXNpb24YASABKAMSIAoFcXVvdGEYAiABKAsyES5xdW9yYXRlLnYxLlF1b3RhIh8KD0dldFF1b3RhUmVxdWVzdBIMCgRwYXRoGAEgASgJIjQKEEdldFF1b3RhUmVzcG9uc2USIAoFcXVvdGEYASABKAsyES5xdW9yYXRlLnYxLlF1b3RhIhMKEUxpc3RRdW90YXNSZXF1ZXN0IjcKEkxpc3RRdW90YXNSZXNwb25zZRIhCgZxdW90YXMYASADKAsyES5xdW9yYXRlLnYxLlF1b3RhMqQCCgxTcGFjZVNlcnZpY2USOQoEU3RhdBIXLnF1b3JhdGUudjEuU3RhdFJlcXVlc3QaGC5xdW9yYXRlLnYxLlN0YXRSZXNwb25zZRJFCghTZXRRdW90YRIbLnF1b3JhdGUudjEuU2V0UXVvdGFSZXF1ZXN0GhwucXVvcmF0ZS52MS5TZXRRdW90YVJlc3BvbnNlEkUKCEdldFF1b3RhEhsucXVvcmF0ZS52MS5HZXRRdW90YVJlcXVlc3QaHC5xdW9yYXRlLnYxLkdldFF1b3RhUmVzcG9uc2USSwoKTGlzdFF1b3RhcxIdLnF1b3JhdGUudjEuTGlzdFF1b3Rhc1JlcXVlc3QaHi5xdW9yYXRlLnYxLkxpc3RRdW90YXNSZXNwb25zZWIGcHJvdG8z", [file_quorate_v1_types]);
 
 /**
- * How much a subtree may hold. A put or transaction that would exceed it is refused with ERROR_CODE_QUOTA_EXCEEDED;
- * deletes, puts that do not grow what is exceeded, and the ends of leases always pass.
+ * The limits of a subtree. A put or transaction that would exceed them is rejected with ERROR_CODE_QUOTA_EXCEEDED.
+ * Deletes, lease expiry, and puts that do not increase the exceeded amount are always allowed.
  *
  * @generated from message quorate.v1.Quota
  */
 export type Quota = Message<"quorate.v1.Quota"> & {
   /**
-   * The subtree; "/" for everything.
+   * The subtree; "/" for all paths.
    *
    * @generated from field: string path = 1;
    */
   path: string;
 
   /**
-   * At most so many keys, 0 for any number.
+   * Maximum number of keys; 0 for no limit.
    *
    * @generated from field: int64 keys_max = 2;
    */
   keysMax: bigint;
 
   /**
-   * At most so many bytes of keys and values, 0 for any number.
+   * Maximum bytes of keys and values; 0 for no limit.
    *
    * @generated from field: int64 bytes_max = 3;
    */
   bytesMax: bigint;
 
   /**
-   * How many keys it holds.
+   * Number of keys in the subtree.
    *
    * @generated from field: int64 keys = 4;
    */
   keys: bigint;
 
   /**
-   * How many bytes of keys and values it holds.
+   * Bytes of keys and values in the subtree.
    *
    * @generated from field: int64 bytes = 5;
    */
@@ -69,7 +69,7 @@ export const QuotaSchema: GenMessage<Quota> = /*@__PURE__*/
  */
 export type StatRequest = Message<"quorate.v1.StatRequest"> & {
   /**
-   * The subtree; "/" for everything.
+   * The subtree; "/" for all paths.
    *
    * @generated from field: string path = 1;
    */
@@ -88,42 +88,43 @@ export const StatRequestSchema: GenMessage<StatRequest> = /*@__PURE__*/
  */
 export type StatResponse = Message<"quorate.v1.StatResponse"> & {
   /**
-   * The revision as of which was counted.
+   * The revision at which the keys were counted.
    *
    * @generated from field: int64 revision = 1;
    */
   revision: bigint;
 
   /**
-   * How many keys it holds.
+   * Number of keys in the subtree.
    *
    * @generated from field: int64 keys = 2;
    */
   keys: bigint;
 
   /**
-   * How many bytes of keys and values it holds.
+   * Bytes of keys and values in the subtree.
    *
    * @generated from field: int64 bytes = 3;
    */
   bytes: bigint;
 
   /**
-   * Its own quota; absent when it has none.
+   * The quota set on this subtree itself; absent if there is none.
    *
    * @generated from field: quorate.v1.Quota quota = 4;
    */
   quota?: Quota | undefined;
 
   /**
-   * Bytes that everything retained takes in the whole store: keys, values, history, and a fixed part for each version.
+   * Bytes used by the whole store: keys, values, old versions, and a fixed overhead for each version.
    *
    * @generated from field: int64 space_bytes = 5;
    */
   spaceBytes: bigint;
 
   /**
-   * How much that may be, 0 for any number; 1 while nothing may grow, since too many nodes have almost no room left.
+   * The limit for `space_bytes`; 0 for no limit. It is 1 while growth is blocked because too many nodes are low on disk
+   * or memory.
    *
    * @generated from field: int64 space_bytes_max = 6;
    */
@@ -142,28 +143,28 @@ export const StatResponseSchema: GenMessage<StatResponse> = /*@__PURE__*/
  */
 export type SetQuotaRequest = Message<"quorate.v1.SetQuotaRequest"> & {
   /**
-   * The subtree; "/" for everything.
+   * The subtree; "/" for all paths.
    *
    * @generated from field: string path = 1;
    */
   path: string;
 
   /**
-   * At most so many keys, 0 for any number.
+   * Maximum number of keys; 0 for no limit.
    *
    * @generated from field: int64 keys_max = 2;
    */
   keysMax: bigint;
 
   /**
-   * At most so many bytes of keys and values, 0 for any number. Both 0 remove the quota.
+   * Maximum bytes of keys and values; 0 for no limit. Setting both limits to 0 removes the quota.
    *
    * @generated from field: int64 bytes_max = 3;
    */
   bytesMax: bigint;
 
   /**
-   * Ownership to check at apply.
+   * A fencing token to check.
    *
    * @generated from field: quorate.v1.Fence fence = 4;
    */
@@ -189,7 +190,7 @@ export type SetQuotaResponse = Message<"quorate.v1.SetQuotaResponse"> & {
   revision: bigint;
 
   /**
-   * The quota, and what the subtree holds by now; absent when it was removed.
+   * The quota and its current usage; absent if the quota was removed.
    *
    * @generated from field: quorate.v1.Quota quota = 2;
    */
@@ -208,7 +209,7 @@ export const SetQuotaResponseSchema: GenMessage<SetQuotaResponse> = /*@__PURE__*
  */
 export type GetQuotaRequest = Message<"quorate.v1.GetQuotaRequest"> & {
   /**
-   * The subtree; "/" for everything.
+   * The subtree; "/" for all paths.
    *
    * @generated from field: string path = 1;
    */
@@ -227,7 +228,7 @@ export const GetQuotaRequestSchema: GenMessage<GetQuotaRequest> = /*@__PURE__*/
  */
 export type GetQuotaResponse = Message<"quorate.v1.GetQuotaResponse"> & {
   /**
-   * The quota; absent when the subtree has none of its own.
+   * The quota set on this subtree itself; absent if there is none.
    *
    * @generated from field: quorate.v1.Quota quota = 1;
    */
@@ -274,13 +275,13 @@ export const ListQuotasResponseSchema: GenMessage<ListQuotasResponse> = /*@__PUR
   messageDesc(file_quorate_v1_space, 8);
 
 /**
- * What subtrees hold, and how much they may. A subtree is a key and everything below it. Any node serves any call.
+ * Storage usage and quotas of subtrees. A subtree is a key and all keys below it. Every node serves every call.
  *
  * @generated from service quorate.v1.SpaceService
  */
 export const SpaceService: GenService<{
   /**
-   * Counts the keys of a subtree and their bytes. Linearizable: as of one revision, not before the call.
+   * Counts the keys and bytes of a subtree at one revision. Linearizable.
    *
    * @generated from rpc quorate.v1.SpaceService.Stat
    */
@@ -290,7 +291,7 @@ export const SpaceService: GenService<{
     output: typeof StatResponseSchema;
   },
   /**
-   * Sets or removes the quota of a subtree. Setting it again changes nothing more, so the call may be repeated.
+   * Sets or removes the quota of a subtree. Idempotent.
    *
    * @generated from rpc quorate.v1.SpaceService.SetQuota
    */
@@ -310,7 +311,7 @@ export const SpaceService: GenService<{
     output: typeof GetQuotaResponseSchema;
   },
   /**
-   * Lists all quotas with what their subtrees hold, in path order. Linearizable.
+   * Lists all quotas and their usage, in path order. Linearizable.
    *
    * @generated from rpc quorate.v1.SpaceService.ListQuotas
    */

@@ -2,14 +2,14 @@
 // @generated from file quorate/v1/types.proto (package quorate.v1, syntax proto3)
 /* eslint-disable */
 
-// What every Quorate service shares: entries, events, fences, consistency levels and errors.
+// Types that all Quorate services share: entries, events, fences, consistency levels and errors.
 //
-// Revisions, sessions, leases and fencing tokens mean something within one history only: that of a cluster from its first
-// command on. A cluster that lost its data, or was made from a backup, has another one. A history has a random id of 16
-// hexadecimal digits, from shortly after it began; nodes tell it with every answer, and a request may name the history
-// that it goes on from. In unary calls both travel as metadata "quorate-history", of the request and of the answer's
-// headers; streams have fields for it. A request that names another history than the node's fails with
-// ERROR_CODE_HISTORY_CHANGED, at a node that knows none yet with ERROR_CODE_UNAVAILABLE. Status alone is never refused.
+// Revisions, sessions, leases and fencing tokens are valid only under one history ID. A cluster chooses its history ID,
+// 16 random hexadecimal digits, shortly after it first starts; a cluster that lost its data or was restored from a
+// backup has a new one. Every response carries the history ID, and a request may name the one that it expects. Unary
+// calls use the metadata key "quorate-history" in request and response headers; streams have fields for it. A request
+// that names a different history ID fails with ERROR_CODE_HISTORY_CHANGED, or with ERROR_CODE_UNAVAILABLE if the node
+// has none yet. Status is never rejected for this reason.
 
 import type { GenEnum, GenFile, GenMessage } from "@bufbuild/protobuf/codegenv2";
 import { enumDesc, fileDesc, messageDesc } from "@bufbuild/protobuf/codegenv2";
@@ -22,7 +22,7 @@ export const file_quorate_v1_types: GenFile = /*@__PURE__*/
   fileDesc("ChZxdW9yYXRlL3YxL3R5cGVzLnByb3RvEgpxdW9yYXRlLnYxIpsBCgVFbnRyeRIMCgRwYXRoGAEgASgJEg0KBXZhbHVlGAIgASgMEhcKD2NyZWF0ZV9yZXZpc2lvbhgDIAEoAxIUCgxtb2RfcmV2aXNpb24YBCABKAMSDwoHdmVyc2lvbhgFIAEoAxIQCghsZWFzZV9pZBgGIAEoAxIVCg12YWx1ZV9vbWl0dGVkGAcgASgIEgwKBHVzZXIYCCABKAkicwoFRXZlbnQSIwoEa2luZBgBIAEoDjIVLnF1b3JhdGUudjEuRXZlbnRLaW5kEiAKBWVudHJ5GAIgASgLMhEucXVvcmF0ZS52MS5FbnRyeRIjCghwcmV2aW91cxgDIAEoCzIRLnF1b3JhdGUudjEuRW50cnkiMwoFRmVuY2USCwoDa2V5GAEgASgJEg0KBXRva2VuGAIgASgDEg4KBnNoYXJlZBgDIAEoCCJLCgtFeGFjdGx5T25jZRISCgpzZXNzaW9uX2lkGAEgASgDEhAKCHNlcXVlbmNlGAIgASgEEhYKDmxvd2VzdF9wZW5kaW5nGAMgASgEIjcKDFRyYWNlQ29udGV4dBITCgt0cmFjZXBhcmVudBgBIAEoCRISCgp0cmFjZXN0YXRlGAIgASgJImcKBUVycm9yEiMKBGNvZGUYASABKA4yFS5xdW9yYXRlLnYxLkVycm9yQ29kZRIPCgdtZXNzYWdlGAIgASgJEhAKCHJldmlzaW9uGAMgASgDEhYKDnJldHJ5X2FmdGVyX21zGAQgASgDKlIKCUV2ZW50S2luZBIaChZFVkVOVF9LSU5EX1VOU1BFQ0lGSUVEEAASEgoORVZFTlRfS0lORF9QVVQQARIVChFFVkVOVF9LSU5EX0RFTEVURRACKmYKC0NvbnNpc3RlbmN5EhsKF0NPTlNJU1RFTkNZX1VOU1BFQ0lGSUVEEAASHAoYQ09OU0lTVEVOQ1lfTElORUFSSVpBQkxFEAESHAoYQ09OU0lTVEVOQ1lfU0VSSUFMSVpBQkxFEAIqlwYKCUVycm9yQ29kZRIaChZFUlJPUl9DT0RFX1VOU1BFQ0lGSUVEEAASHwobRVJST1JfQ09ERV9JTlZBTElEX0FSR1VNRU5UEAESGAoURVJST1JfQ09ERV9UT09fTEFSR0UQAhIeChpFUlJPUl9DT0RFX0xFQVNFX05PVF9GT1VORBADEhsKF0VSUk9SX0NPREVfTEVBU0VfRVhJU1RTEAQSHgoaRVJST1JfQ09ERV9TRVNTSU9OX0VYUElSRUQQBRIhCh1FUlJPUl9DT0RFX1NFUVVFTkNFX0ZPUkdPVFRFThAGEhUKEUVSUk9SX0NPREVfRkVOQ0VEEAcSGAoURVJST1JfQ09ERV9DT01QQUNURUQQCBIeChpFUlJPUl9DT0RFX0ZVVFVSRV9SRVZJU0lPThAJEhgKFEVSUk9SX0NPREVfTk9fUVVPUlVNEAoSHgoaRVJST1JfQ09ERV9PVVRDT01FX1VOS05PV04QCxIZChVFUlJPUl9DT0RFX09WRVJMT0FERUQQDBIaChZFUlJPUl9DT0RFX1VOQVZBSUxBQkxFEA0SIAocRVJST1JfQ09ERV9ERUFETElORV9FWENFRURFRBAOEhgKFEVSUk9SX0NPREVfQ0FOQ0VMTEVEEA8SFwoTRVJST1JfQ09ERV9JTlRFUk5BTBAQEiEKHUVSUk9SX0NPREVfTUVNQkVSU0hJUF9SRUZVU0VEEBESHQoZRVJST1JfQ09ERV9RVU9UQV9FWENFRURFRBASEh0KGUVSUk9SX0NPREVfU1BBQ0VfRVhDRUVERUQQExIbChdFUlJPUl9DT0RFX1NFU1NJT05fRlVMTBAUEh4KGkVSUk9SX0NPREVfTEVBU0VTX0VYQ0VFREVEEBUSHAoYRVJST1JfQ09ERV9LRVlfTk9UX0ZPVU5EEBYSHgoaRVJST1JfQ09ERV9ISVNUT1JZX0NIQU5HRUQQFxIeChpFUlJPUl9DT0RFX1VOQVVUSEVOVElDQVRFRBAYEiAKHEVSUk9SX0NPREVfUEVSTUlTU0lPTl9ERU5JRUQQGWIGcHJvdG8z");
 
 /**
- * A key with its value, as it stood at one revision.
+ * A key and its value at one revision.
  *
  * @generated from message quorate.v1.Entry
  */
@@ -35,14 +35,14 @@ export type Entry = Message<"quorate.v1.Entry"> & {
   path: string;
 
   /**
-   * The value. Empty when the call asked for keys only.
+   * The value. Empty if the request was for keys only.
    *
    * @generated from field: bytes value = 2;
    */
   value: Uint8Array;
 
   /**
-   * Revision at which the key came to be: it changes when a deleted key is created again.
+   * Revision at which the key was created. It changes when a deleted key is created again.
    *
    * @generated from field: int64 create_revision = 3;
    */
@@ -56,29 +56,30 @@ export type Entry = Message<"quorate.v1.Entry"> & {
   modRevision: bigint;
 
   /**
-   * 1 for a key just created, one more at each change since.
+   * 1 for a new key, incremented by each change.
    *
    * @generated from field: int64 version = 5;
    */
   version: bigint;
 
   /**
-   * The lease the key lives on, 0 for none.
+   * The lease that the key is attached to; 0 for none.
    *
    * @generated from field: int64 lease_id = 6;
    */
   leaseId: bigint;
 
   /**
-   * The value was left out because the answer had no room for it. Only in answers of transactions: read the key alone.
+   * The value was omitted because the response reached its size limit. Occurs only in transaction responses; use Get to
+   * read the value.
    *
    * @generated from field: bool value_omitted = 7;
    */
   valueOmitted: boolean;
 
   /**
-   * Name of the user who wrote this version or, for a delete, who deleted the key. Empty for a caller without credentials, for the
-   * cluster itself, as when a lease ends, and where the call asked for keys only.
+   * Name of the user who wrote this version or deleted the key. Empty for unauthenticated clients, for changes that the
+   * cluster made (such as lease expiry), and if the request was for keys only.
    *
    * @generated from field: string user = 8;
    */
@@ -99,21 +100,21 @@ export const EntrySchema: GenMessage<Entry> = /*@__PURE__*/
  */
 export type Event = Message<"quorate.v1.Event"> & {
   /**
-   * What happened to the key.
+   * The kind of change.
    *
    * @generated from field: quorate.v1.EventKind kind = 1;
    */
   kind: EventKind;
 
   /**
-   * The entry as the change left it. For a delete: only path, mod_revision and user.
+   * The entry after the change. A delete has only path, mod_revision and user.
    *
    * @generated from field: quorate.v1.Entry entry = 2;
    */
   entry?: Entry | undefined;
 
   /**
-   * The entry before the change, when the watch asked for it and history still holds it.
+   * The entry before the change, if the watch requested it and that version has not been compacted.
    *
    * @generated from field: quorate.v1.Entry previous = 3;
    */
@@ -128,8 +129,8 @@ export const EventSchema: GenMessage<Event> = /*@__PURE__*/
   messageDesc(file_quorate_v1_types, 1);
 
 /**
- * An ownership to be checked where the mutation is applied: the mutation is rejected with ERROR_CODE_FENCED unless
- * `key` (the path of a lock or an election) is held under `token` at that point of the history.
+ * A fencing token that is checked atomically with the mutation. The mutation is rejected with ERROR_CODE_FENCED unless
+ * the lock or election at `key` is held under `token` when the mutation is applied.
  *
  * @generated from message quorate.v1.Fence
  */
@@ -142,15 +143,15 @@ export type Fence = Message<"quorate.v1.Fence"> & {
   key: string;
 
   /**
-   * Fencing token of the ownership: the create revision of its holder's entry.
+   * The fencing token: the create revision of the holder's entry.
    *
    * @generated from field: int64 token = 2;
    */
   token: bigint;
 
   /**
-   * The ownership is shared: every entry in the queue under its token holds it, not only the first. For the readers of a read-write
-   * lock and the holders of a semaphore, which know by other means that it is their turn.
+   * Accept any entry in the queue that has this token, not only the first. Readers of a read-write lock and holders of
+   * a semaphore set this; the client is responsible for waiting for its turn.
    *
    * @generated from field: bool shared = 3;
    */
@@ -165,8 +166,8 @@ export const FenceSchema: GenMessage<Fence> = /*@__PURE__*/
   messageDesc(file_quorate_v1_types, 2);
 
 /**
- * Names a mutation within a session, so that it is applied once however often it is sent. Used by unary calls only:
- * on a session stream the operation's own sequence does this.
+ * An idempotency key: identifies a mutation within a session, so that it is applied once even if it is retried. Only
+ * for unary calls; on a session stream, the operation's sequence number has this purpose.
  *
  * @generated from message quorate.v1.ExactlyOnce
  */
@@ -179,14 +180,14 @@ export type ExactlyOnce = Message<"quorate.v1.ExactlyOnce"> & {
   sessionId: bigint;
 
   /**
-   * Number of the mutation in its session, from 1, the same at every retry.
+   * Sequence number of the mutation in its session, starting at 1. A retry uses the same number.
    *
    * @generated from field: uint64 sequence = 2;
    */
   sequence: bigint;
 
   /**
-   * The lowest sequence whose result the caller still waits for. Results below it are forgotten.
+   * The lowest sequence number whose result the client still needs. The server discards results below it.
    *
    * @generated from field: uint64 lowest_pending = 3;
    */
@@ -201,21 +202,20 @@ export const ExactlyOnceSchema: GenMessage<ExactlyOnce> = /*@__PURE__*/
   messageDesc(file_quorate_v1_types, 3);
 
 /**
- * The position of a call in a trace, as in W3C Trace Context: every participant reports its part of the call below this span. Unary
- * calls use metadata of these names instead.
+ * The parent span of an operation, in W3C Trace Context format. Unary calls use metadata keys with these names instead.
  *
  * @generated from message quorate.v1.TraceContext
  */
 export type TraceContext = Message<"quorate.v1.TraceContext"> & {
   /**
-   * The trace, the span in it, and whether it is sampled: "00-0af7651916cd43dd8448eb211c80319c-b7ad6b7169203331-01".
+   * Trace ID, span ID and sampling flag, for example "00-0af7651916cd43dd8448eb211c80319c-b7ad6b7169203331-01".
    *
    * @generated from field: string traceparent = 1;
    */
   traceparent: string;
 
   /**
-   * What tracing systems add; empty for nothing.
+   * Vendor-specific trace data; may be empty.
    *
    * @generated from field: string tracestate = 2;
    */
@@ -230,7 +230,7 @@ export const TraceContextSchema: GenMessage<TraceContext> = /*@__PURE__*/
   messageDesc(file_quorate_v1_types, 4);
 
 /**
- * Why a call failed. Every code but OUTCOME_UNKNOWN means that a mutation did not happen.
+ * The reason why a call failed. Every code except OUTCOME_UNKNOWN means that the mutation was not applied.
  *
  * @generated from message quorate.v1.Error
  */
@@ -243,14 +243,14 @@ export type Error = Message<"quorate.v1.Error"> & {
   code: ErrorCode;
 
   /**
-   * What went wrong and what to do about it, for people.
+   * A human-readable description of the problem and how to fix it.
    *
    * @generated from field: string message = 2;
    */
   message: string;
 
   /**
-   * With COMPACTED: the compacted revision, the oldest that can still be read or watched from. With
+   * With COMPACTED: the compacted revision, which is the oldest that can still be read or watched. With
    * FUTURE_REVISION: the current revision.
    *
    * @generated from field: int64 revision = 3;
@@ -258,8 +258,8 @@ export type Error = Message<"quorate.v1.Error"> & {
   revision: bigint;
 
   /**
-   * With OVERLOADED: milliseconds after which to try again; 0 where that is not known. On unary calls it travels in the
-   * trailer "grpc-retry-pushback-ms".
+   * With OVERLOADED: milliseconds to wait before retrying; 0 if unknown. Unary calls return it in the trailer
+   * "grpc-retry-pushback-ms".
    *
    * @generated from field: int64 retry_after_ms = 4;
    */
@@ -294,7 +294,7 @@ export enum EventKind {
   PUT = 1,
 
   /**
-   * The key was deleted, by a call or because its lease ended.
+   * The key was deleted by a request, or because its lease expired or was revoked.
    *
    * @generated from enum value: EVENT_KIND_DELETE = 2;
    */
@@ -308,7 +308,7 @@ export const EventKindSchema: GenEnum<EventKind> = /*@__PURE__*/
   enumDesc(file_quorate_v1_types, 0);
 
 /**
- * How fresh a read must be.
+ * The consistency level of a read.
  *
  * @generated from enum quorate.v1.Consistency
  */
@@ -328,7 +328,7 @@ export enum Consistency {
   LINEARIZABLE = 1,
 
   /**
-   * Answered from the asked node's own state, which may lag. Works without a quorum.
+   * Served from the local state of the node, which may be stale. Works without a quorum.
    *
    * @generated from enum value: CONSISTENCY_SERIALIZABLE = 2;
    */
@@ -342,7 +342,7 @@ export const ConsistencySchema: GenEnum<Consistency> = /*@__PURE__*/
   enumDesc(file_quorate_v1_types, 1);
 
 /**
- * Stable error codes. On unary calls the code's name travels in the trailer "quorate-error".
+ * Stable error codes. Unary calls return the name of the code in the trailer "quorate-error".
  *
  * @generated from enum quorate.v1.ErrorCode
  */
@@ -355,98 +355,98 @@ export enum ErrorCode {
   UNSPECIFIED = 0,
 
   /**
-   * A field is missing, malformed or out of its bounds.
+   * A field is missing, malformed or out of range.
    *
    * @generated from enum value: ERROR_CODE_INVALID_ARGUMENT = 1;
    */
   INVALID_ARGUMENT = 1,
 
   /**
-   * A value, request or transaction is over its limit.
+   * A value, request or transaction exceeds its size limit.
    *
    * @generated from enum value: ERROR_CODE_TOO_LARGE = 2;
    */
   TOO_LARGE = 2,
 
   /**
-   * The named lease does not exist: it expired, was revoked, or never was.
+   * The lease expired, was revoked, or never existed.
    *
    * @generated from enum value: ERROR_CODE_LEASE_NOT_FOUND = 3;
    */
   LEASE_NOT_FOUND = 3,
 
   /**
-   * A lease of that id exists already.
+   * A lease with this ID already exists.
    *
    * @generated from enum value: ERROR_CODE_LEASE_EXISTS = 4;
    */
   LEASE_EXISTS = 4,
 
   /**
-   * The session ended; its keys and locks are gone. Open a new one.
+   * The session expired or was closed, and its keys and locks were deleted. Open a new session.
    *
    * @generated from enum value: ERROR_CODE_SESSION_EXPIRED = 5;
    */
   SESSION_EXPIRED = 5,
 
   /**
-   * The result of this sequence was already acknowledged and forgotten.
+   * The client already acknowledged the result for this sequence number, and the server discarded it.
    *
    * @generated from enum value: ERROR_CODE_SEQUENCE_FORGOTTEN = 6;
    */
   SEQUENCE_FORGOTTEN = 6,
 
   /**
-   * The fence's ownership is not held under its token.
+   * The lock or election is not held under the fence's token.
    *
    * @generated from enum value: ERROR_CODE_FENCED = 7;
    */
   FENCED = 7,
 
   /**
-   * The asked revision was compacted; see Error.revision.
+   * The requested revision was compacted; see Error.revision.
    *
    * @generated from enum value: ERROR_CODE_COMPACTED = 8;
    */
   COMPACTED = 8,
 
   /**
-   * The asked revision has not happened yet; see Error.revision.
+   * The requested revision is newer than the current one; see Error.revision.
    *
    * @generated from enum value: ERROR_CODE_FUTURE_REVISION = 9;
    */
   FUTURE_REVISION = 9,
 
   /**
-   * No leader that a majority follows can be reached from the asked node. Retry later or elsewhere.
+   * The node cannot reach a leader that has a quorum. Retry later or on another node.
    *
    * @generated from enum value: ERROR_CODE_NO_QUORUM = 10;
    */
   NO_QUORUM = 10,
 
   /**
-   * The mutation may or may not have been applied. Only a mutation outside a session ends so at once.
+   * The mutation may or may not have been applied. Only a mutation outside a session fails with this code immediately.
    *
    * @generated from enum value: ERROR_CODE_OUTCOME_UNKNOWN = 11;
    */
   OUTCOME_UNKNOWN = 11,
 
   /**
-   * A bounded queue is full. Retry after a pause.
+   * A bounded queue is full. Retry after a delay.
    *
    * @generated from enum value: ERROR_CODE_OVERLOADED = 12;
    */
   OVERLOADED = 12,
 
   /**
-   * The node is starting or stopping. Retry elsewhere.
+   * The node is starting or stopping. Retry on another node.
    *
    * @generated from enum value: ERROR_CODE_UNAVAILABLE = 13;
    */
   UNAVAILABLE = 13,
 
   /**
-   * The deadline passed before the answer came.
+   * The deadline expired before the response arrived.
    *
    * @generated from enum value: ERROR_CODE_DEADLINE_EXCEEDED = 14;
    */
@@ -460,71 +460,74 @@ export enum ErrorCode {
   CANCELLED = 15,
 
   /**
-   * A defect of the server.
+   * A bug in the server.
    *
    * @generated from enum value: ERROR_CODE_INTERNAL = 16;
    */
   INTERNAL = 16,
 
   /**
-   * The membership or the leader cannot be changed so, now. The message says why and what to do first.
+   * The membership change or leadership transfer is not possible now. The message gives the reason and the steps to
+   * take first.
    *
    * @generated from enum value: ERROR_CODE_MEMBERSHIP_REFUSED = 17;
    */
   MEMBERSHIP_REFUSED = 17,
 
   /**
-   * The put or transaction would exceed the quota of a subtree that it writes to. The message names path and limit.
+   * The put or transaction would exceed the quota of a subtree. The message names the path and the limit.
    *
    * @generated from enum value: ERROR_CODE_QUOTA_EXCEEDED = 18;
    */
   QUOTA_EXCEEDED = 18,
 
   /**
-   * The put or transaction would exceed the cluster's space. Deletes go on, and what they free counts after compaction.
+   * The put or transaction would exceed the cluster's storage limit. Deletes still work; they free space at the next
+   * compaction.
    *
    * @generated from enum value: ERROR_CODE_SPACE_EXCEEDED = 19;
    */
   SPACE_EXCEEDED = 19,
 
   /**
-   * The session keeps as many results for retries as it may: raise the lowest pending sequence.
+   * The session has stored the maximum number of results for retries. Raise the lowest pending sequence number.
    *
    * @generated from enum value: ERROR_CODE_SESSION_FULL = 20;
    */
   SESSION_FULL = 20,
 
   /**
-   * There are as many leases, sessions among them, as there may be. Those that end make room.
+   * The cluster has reached its limit of leases and sessions. Retry after some have expired or been revoked.
    *
    * @generated from enum value: ERROR_CODE_LEASES_EXCEEDED = 21;
    */
   LEASES_EXCEEDED = 21,
 
   /**
-   * The key whose value or lease a put was to keep does not exist.
+   * The put was to keep the value or lease of a key that does not exist.
    *
    * @generated from enum value: ERROR_CODE_KEY_NOT_FOUND = 22;
    */
   KEY_NOT_FOUND = 22,
 
   /**
-   * The request goes on from another history than the node's: the cluster lost its data or was made from a backup, or
-   * another one answers there. Nothing of the old history means anything here: begin anew.
+   * The request names a different history ID than the node's: the cluster lost its data or was restored from a backup,
+   * or the address belongs to another cluster. Discard all revisions, sessions, leases and fencing tokens, and start
+   * again.
    *
    * @generated from enum value: ERROR_CODE_HISTORY_CHANGED = 23;
    */
   HISTORY_CHANGED = 23,
 
   /**
-   * The call has no credentials although authentication is on, or its token is unknown, revoked or expired.
+   * Authentication is enabled and the call has no credentials, or its token is unknown, revoked or expired.
    *
    * @generated from enum value: ERROR_CODE_UNAUTHENTICATED = 24;
    */
   UNAUTHENTICATED = 24,
 
   /**
-   * The user has no right to all that the call asks for.
+   * The user lacks a permission that the call requires.
    *
    * @generated from enum value: ERROR_CODE_PERMISSION_DENIED = 25;
    */

@@ -2,14 +2,14 @@
 // @generated from file quorate/v1/types.proto (package quorate.v1, syntax proto3)
 /* eslint-disable */
 
-// What every Quorate service shares: entries, events, fences, consistency levels and errors.
+// Types that all Quorate services share: entries, events, fences, consistency levels and errors.
 //
-// Revisions, sessions, leases and fencing tokens mean something within one history only: that of a cluster from its first
-// command on. A cluster that lost its data, or was made from a backup, has another one. A history has a random id of 16
-// hexadecimal digits, from shortly after it began; nodes tell it with every answer, and a request may name the history
-// that it goes on from. In unary calls both travel as metadata "quorate-history", of the request and of the answer's
-// headers; streams have fields for it. A request that names another history than the node's fails with
-// ERROR_CODE_HISTORY_CHANGED, at a node that knows none yet with ERROR_CODE_UNAVAILABLE. Status alone is never refused.
+// Revisions, sessions, leases and fencing tokens are valid only under one history ID. A cluster chooses its history ID,
+// 16 random hexadecimal digits, shortly after it first starts; a cluster that lost its data or was restored from a
+// backup has a new one. Every response carries the history ID, and a request may name the one that it expects. Unary
+// calls use the metadata key "quorate-history" in request and response headers; streams have fields for it. A request
+// that names a different history ID fails with ERROR_CODE_HISTORY_CHANGED, or with ERROR_CODE_UNAVAILABLE if the node
+// has none yet. Status is never rejected for this reason.
 
 import type { WireWriter } from "../../../wire/writer.js";
 import type { Written } from "../../../wire/written.js";

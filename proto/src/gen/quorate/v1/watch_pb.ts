@@ -33,7 +33,7 @@ export type WatchRequest = Message<"quorate.v1.WatchRequest"> & {
     case: "create";
   } | {
     /**
-     * Ends a watch.
+     * Cancels a watch.
      *
      * @generated from field: quorate.v1.WatchCancel cancel = 2;
      */
@@ -68,58 +68,58 @@ export type WatchCreate = Message<"quorate.v1.WatchCreate"> & {
   path: string;
 
   /**
-   * Watch the key and everything below it.
+   * Watch the key and all keys below it.
    *
    * @generated from field: bool recursive = 3;
    */
   recursive: boolean;
 
   /**
-   * The first revision to deliver; 0 for the one after the current. One below the compacted revision, or a future
-   * one, is an error.
+   * The first revision to deliver; 0 for the one after the current revision. A compacted or future revision is an
+   * error.
    *
    * @generated from field: int64 start_revision = 4;
    */
   startRevision: bigint;
 
   /**
-   * First deliver the current entries, then every change after them. Excludes `start_revision`.
+   * Deliver the current entries first, then every later change. Cannot be combined with `start_revision`.
    *
    * @generated from field: bool initial = 5;
    */
   initial: boolean;
 
   /**
-   * Put the entry before the change into each event, where history still holds it.
+   * Include the previous entry in each event, unless it has been compacted.
    *
    * @generated from field: bool previous = 6;
    */
   previous: boolean;
 
   /**
-   * Leave out events of these kinds.
+   * Omit events of these kinds.
    *
    * @generated from field: repeated quorate.v1.EventKind exclude = 7;
    */
   exclude: EventKind[];
 
   /**
-   * Send a progress mark when nothing was delivered for a while.
+   * Send periodic progress notifications while there are no events.
    *
    * @generated from field: bool progress = 8;
    */
   progress: boolean;
 
   /**
-   * The history that the watch goes on in; empty for any.
+   * The history ID that the client expects; empty for any.
    *
    * @generated from field: string history_id = 9;
    */
   historyId: string;
 
   /**
-   * The client accepts replies that are for several watches, see `also_for`: events that many of its watches see then come only
-   * once.
+   * The client accepts one reply for several watches (see `also_for`), so that events that match many of its watches
+   * are sent once.
    *
    * @generated from field: bool shared_replies = 10;
    */
@@ -138,7 +138,7 @@ export const WatchCreateSchema: GenMessage<WatchCreate> = /*@__PURE__*/
  */
 export type WatchCancel = Message<"quorate.v1.WatchCancel"> & {
   /**
-   * The watch to end. An unknown one is ignored.
+   * The watch to cancel. An unknown ID is ignored.
    *
    * @generated from field: uint64 watch_id = 1;
    */
@@ -170,7 +170,7 @@ export type WatchReply = Message<"quorate.v1.WatchReply"> & {
    */
   reply: {
     /**
-     * The watch exists: always its first reply.
+     * The watch was created. This is always its first reply.
      *
      * @generated from field: quorate.v1.WatchCreated created = 2;
      */
@@ -194,7 +194,7 @@ export type WatchReply = Message<"quorate.v1.WatchReply"> & {
     case: "events";
   } | {
     /**
-     * Everything up to a revision was delivered.
+     * All events up to a revision have been delivered.
      *
      * @generated from field: quorate.v1.WatchProgress progress = 5;
      */
@@ -202,7 +202,7 @@ export type WatchReply = Message<"quorate.v1.WatchReply"> & {
     case: "progress";
   } | {
     /**
-     * The watch is over; always its last reply.
+     * The watch was cancelled or failed. This is always its last reply.
      *
      * @generated from field: quorate.v1.WatchEnded ended = 6;
      */
@@ -211,14 +211,14 @@ export type WatchReply = Message<"quorate.v1.WatchReply"> & {
   } | { case: undefined; value?: undefined };
 
   /**
-   * The history that the reply is of; empty while the node knows none.
+   * The node's history ID; empty if it has none yet.
    *
    * @generated from field: string history_id = 7;
    */
   historyId: string;
 
   /**
-   * Further watches that these events are for, each with `shared_replies`.
+   * Other watches that also receive these events. Each of them set `shared_replies`.
    *
    * @generated from field: repeated uint64 also_for = 8;
    */
@@ -256,14 +256,14 @@ export const WatchCreatedSchema: GenMessage<WatchCreated> = /*@__PURE__*/
  */
 export type WatchInitial = Message<"quorate.v1.WatchInitial"> & {
   /**
-   * Entries as of `revision`, in path order, continuing the page before.
+   * Entries as of `revision`, in path order, continuing the previous page.
    *
    * @generated from field: repeated quorate.v1.Entry entries = 1;
    */
   entries: Entry[];
 
   /**
-   * The revision at which they were read: changes after it follow.
+   * The revision at which the entries were read. Events for later revisions follow.
    *
    * @generated from field: int64 revision = 2;
    */
@@ -296,16 +296,16 @@ export type WatchEvents = Message<"quorate.v1.WatchEvents"> & {
   events: Event[];
 
   /**
-   * Every event up to this revision was delivered: a watch resumes from the next one. With `more`, the revision whose
-   * events are being delivered is not included yet.
+   * All events up to this revision have been delivered, so a watch can resume from the next revision. With `more`, this
+   * excludes the partly delivered revision.
    *
    * @generated from field: int64 revision = 2;
    */
   revision: bigint;
 
   /**
-   * More events of the last one's revision follow in the next reply of this watch. Whoever wants whole revisions keeps
-   * these events until a reply without `more`.
+   * The next reply of this watch has more events of the same revision. To process whole revisions, buffer events until
+   * a reply without `more` arrives.
    *
    * @generated from field: bool more = 3;
    */
@@ -343,7 +343,7 @@ export const WatchProgressSchema: GenMessage<WatchProgress> = /*@__PURE__*/
  */
 export type WatchEnded = Message<"quorate.v1.WatchEnded"> & {
   /**
-   * Why: CANCELLED when the client asked.
+   * The reason. The code is CANCELLED if the client cancelled the watch.
    *
    * @generated from field: quorate.v1.Error error = 1;
    */
@@ -364,8 +364,8 @@ export const WatchEndedSchema: GenMessage<WatchEnded> = /*@__PURE__*/
  */
 export const WatchService: GenService<{
   /**
-   * Many watches share one stream. A revision's events come in one reply, unless they are more than about 1 MiB: then in
-   * several that follow each other, all but the last with `more`.
+   * Many watches share one stream. The events of a revision arrive in one reply. If they exceed about 1 MiB, they
+   * arrive in consecutive replies, of which all but the last set `more`.
    *
    * @generated from rpc quorate.v1.WatchService.Watch
    */
