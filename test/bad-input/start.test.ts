@@ -82,12 +82,12 @@ describe("a server refuses to start with", () => {
     [
       "a shorter history than the minimum",
       { "history-kept-ms": "999" },
-      /--history-kept-ms must be 0 for no bound, or a whole number from 1000/,
+      /--history-kept-ms must be 0 for no limit, or a whole number from 1000/,
     ],
     [
       "less space than the minimum",
       { "space-bytes-max": "1048575" },
-      /--space-bytes-max must be 0 for no bound, or a whole number from 1048576/,
+      /--space-bytes-max must be 0 for no limit, or a whole number from 1048576/,
     ],
     [
       "less history than the minimum",
