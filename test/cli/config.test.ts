@@ -92,7 +92,7 @@ it("publishes nothing that a JSON Schema refuses, and checks what is there", asy
   const checked = ["--schema", schema];
   expect(await config("set", "/config/mail", "limits", "{requests: 0}", ...checked)).toMatchObject({
     code: 1,
-    stderr: "quorate: /config/mail is not as the schema says: limits.requests: must be >= 1\n",
+    stderr: "quorate: /config/mail does not match the schema: limits.requests: must be >= 1\n",
   });
   expect((await config("get", "/config/mail")).code).toBe(1);
   await output("set", "/config/mail", "limits", "{requests: 0}");

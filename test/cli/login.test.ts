@@ -59,10 +59,10 @@ it("setting a user tells of the roles or the rate that were not named, and so ar
     ).stderr;
   expect(await set("--role", "administrator")).toBe("");
   expect(await set("--requests-per-second", "9")).toBe(
-    "note: carl has no role any more; to keep them, add --role administrator\n",
+    "note: carl no longer has any roles; to keep them, add --role administrator\n",
   );
   expect(await set("--role", "administrator")).toBe(
-    "note: carl has no rate of its own any more; to keep it, add --requests-per-second 9\n",
+    "note: carl no longer has a rate limit; to keep it, add --requests-per-second 9\n",
   );
 });
 

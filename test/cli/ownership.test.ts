@@ -194,7 +194,7 @@ describe("lock KEY -- command", () => {
     process.kill(guardian ?? 0, "SIGKILL");
     const { code, stderr } = await held.end();
     expect(code).toBe(1);
-    expect(stderr).toMatch(/^quorate: sh: the process that watches over it was killed/);
+    expect(stderr).toMatch(/^quorate: sh: its supervisor process was killed/);
     await eventually(() => !isAlive(command ?? 0), "the command to be gone");
   });
 

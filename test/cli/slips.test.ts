@@ -199,7 +199,7 @@ it("a context is in use when it says so", async () => {
   expect((await cli(["context", "set", "prod", "--endpoints", "127.0.0.1:9"], { env })).code).toBe(0);
   expect(JSON.parse(readFileSync(env.QUORATE_CONTEXTS, "utf8")).current).toBeUndefined();
   const used = await cli(["context", "use", "prod"], { env, endpoints: cluster.endpoints });
-  expect(used.stderr).toMatch(/QUORATE_ENDPOINTS in the environment goes before it/);
+  expect(used.stderr).toMatch(/QUORATE_ENDPOINTS in the environment overrides it/);
   await inShell("q cert init --dir c");
   const keeps = `QUORATE_CONTEXTS=${env.QUORATE_CONTEXTS} q context`;
   const options = "--tls-ca c/ca.crt --tls-key c/ca.key --token secret";

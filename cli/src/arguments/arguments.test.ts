@@ -192,7 +192,7 @@ describe("a context", () => {
     await writeContexts(env, { current: "near", contexts: { near: { timeout: "soon" } } });
     expect(() => readGlobalOptions({}, env)).toThrow(/--timeout.*\(from the context near\)$/);
     writeFileSync(join(directory, "contexts.json"), "[");
-    expect(() => readGlobalOptions({}, env)).toThrow(/contexts\.json is no file of contexts/);
+    expect(() => readGlobalOptions({}, env)).toThrow(/contexts\.json is not a valid contexts file/);
   });
 });
 

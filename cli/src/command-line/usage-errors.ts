@@ -24,7 +24,7 @@ export function wrongUsage(problem: string, command: Command): CommandFailure {
     .replace(/^Unknown arguments?: (.*)/s, 'unexpected argument "$1"')
     .replace(
       /^Invalid values:\s+Argument: (\S+), Given: (.*), Choices: (.*)[\s\S]*/,
-      (_, name, given, choices) => `${named(name)}: ${given} is none of ${choices.replaceAll('"', "")}`,
+      (_, name, given, choices) => `${named(name)}: ${given} is not one of ${choices.replaceAll('"', "")}`,
     );
   return failure(command, `${text}; usage: ${usageLine(command)} (see ${helpCall(command)})`);
 }

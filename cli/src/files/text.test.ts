@@ -26,7 +26,7 @@ it.each([
 
 it("refuses UTF-16 that is cut off, and a file of half a mark", async () => {
   await expect(linesOf(littleEndian.subarray(0, -1), 8)).rejects.toThrow(
-    "import: the text is no valid UTF-16",
+    "import: the text is not valid UTF-16",
   );
   await expect(linesOf(Buffer.of(0xff), 8)).rejects.toThrow("import: line 1 is not valid UTF-8");
 });

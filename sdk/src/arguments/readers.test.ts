@@ -108,7 +108,7 @@ describe("an argument", () => {
   it("is refused that never ends: a transaction in itself, one of too many parts, paths without number", () => {
     const spec: { then: unknown[] } = { then: [] };
     spec.then.push({ kind: "txn", spec });
-    expect(() => txn(spec)).toThrow("more than 32 deep");
+    expect(() => txn(spec)).toThrow("more than 32 levels deep");
     let wide = op.get("/a");
     expect(() => {
       for (let level = 0; level < 30; level += 1) wide = op.txn({ then: [wide, wide] });
@@ -182,7 +182,7 @@ describe("an argument", () => {
       get("/a", { revisoin: 5 });
       expect(warnings()[1]).toContain("did you mean `revision`?");
       get("/a", { colour: 5 });
-      expect(warnings()[2]).toContain("there are timeoutMs, signal, consistency");
+      expect(warnings()[2]).toContain("the options are timeoutMs, signal, consistency");
       put("/a", "b", { colour: 5 });
       expect(warnings().slice(2, 4)).toEqual([
         expect.stringMatching(/^get: the option `colour`/),

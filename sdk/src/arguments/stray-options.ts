@@ -27,7 +27,7 @@ export function warnOfStray(name: string, known: readonly string[]): void {
       : known.length === 0
         ? "this call has no options"
         : `the options are ${known.join(", ")}`;
-  process.emitWarning(`unknown option ${said} is ignored: ${advice}`, {
+  process.emitWarning(`${said} is ignored because it is unknown: ${advice}`, {
     type: "QuorateWarning",
     code: "QUORATE_STRAY_OPTION",
   });

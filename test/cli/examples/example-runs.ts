@@ -161,7 +161,7 @@ export const exampleRuns = ({
   },
   "quorate auth regain --data-dir /var/lib/quorate": {
     instead: [["/var/lib/quorate", stoppedDir]],
-    prints: /root may do everything:\n {2}export QUORATE_TOKEN=quorate_[0-9a-f]{64}$/m,
+    prints: /root has full access:\n {2}export QUORATE_TOKEN=quorate_[0-9a-f]{64}$/m,
   },
   "quorate console": { instead: [["console", `console ${httpUrl}`]], prints: /^http:\S+$/m },
   "quorate console http://10.0.0.1:7402": {

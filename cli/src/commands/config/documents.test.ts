@@ -62,7 +62,7 @@ it("an unquoted word in JSON from stdin is read as a string, with a warning", as
 
 it("a no-break space does not turn a field or an element into a text", async () => {
   for (const text of ["limits:\n  requests:\u00a0100", "hosts:\n  -\u00a0db1"]) {
-    await expect(parsed(text)).rejects.toThrow("would become a text; it has no-break spaces");
+    await expect(parsed(text)).rejects.toThrow("would be read as a string; it has no-break spaces");
   }
   expect(await parsed("a: 'b:\u00a0c'\nprice: 5\u00a0€")).toEqual({ a: "b:\u00a0c", price: "5\u00a0€" });
 });

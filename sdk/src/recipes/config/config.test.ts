@@ -140,7 +140,7 @@ describe("a configuration", () => {
     await expect(config.publish({ limits: { requests: 7 } })).rejects.toBeInstanceOf(CompareFailed);
     await Promise.all([written, told]);
     await expect(config.publish({ limits: { requests: 7 } }, { ifRevision: 2 })).rejects.toThrow(
-      /revision 3/,
+      /current revision is 3/,
     );
     const wrong = config.publish({ database: JSON.parse('{"url":5}') });
     await expect(wrong).rejects.toMatchObject({ code: "INVALID_DOCUMENT", revision: undefined });

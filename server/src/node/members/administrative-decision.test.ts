@@ -101,7 +101,7 @@ describe("adding", () => {
     expect(add(raft, "n3", "h:9")).toEqual(refused(/a member "n3" already exists at h:3/));
     // A voter was not added a moment ago: who adds it again has lost it, and must remove it first.
     expect(add(raft, "n3", "h:3")).toEqual(refused(/a member "n3" already exists.*quorate member remove n3/));
-    expect(add(raft, "n9", "h:3")).toEqual(refused(/"n3" has the peer address h:3/));
+    expect(add(raft, "n9", "h:3")).toEqual(refused(/"n3" already has the peer address h:3/));
     expect(raft.changes).toEqual([]);
   });
 
@@ -128,7 +128,7 @@ describe("removing", () => {
 
   it("lets the dead go, and refuses what would leave no live majority", () => {
     const raft = new Leader(three, [2]);
-    expect(remove(raft, "n2")).toEqual(refused(/without "n2" only 1 of 2 voters would be up/));
+    expect(remove(raft, "n2")).toEqual(refused(/without "n2", only 1 of 2 voters would be up/));
     expect(remove(raft, "n1")).toEqual(refused(/only 1 of 2/));
     expect(raft.changes).toEqual([]);
     expect(remove(raft, "n3")).toMatchObject({ kind: "decided" });
@@ -148,7 +148,7 @@ describe("promoting", () => {
     expect(promote(new Leader(two, [2, 3]), "n2")).toMatchObject({ kind: "decided", index: 5 });
     const four = [...three, member(4, "learner")];
     expect(promote(new Leader(four, [2, 4]), "n4")).toMatchObject({ kind: "decided" });
-    expect(promote(new Leader(four, [4]), "n4")).toEqual(refused(/with "n4" voting only 2 of 4 voters/));
+    expect(promote(new Leader(four, [4]), "n4")).toEqual(refused(/after promoting "n4", only 2 of 4 voters/));
   });
 });
 
@@ -168,7 +168,7 @@ describe("moving", () => {
     const moved: Member = { ...member(3), address: "new:3", readdressed: true };
     const raft = new Leader([member(1), member(2), moved], [2, 3]);
     expect(update(raft, "n3", "new:3")).toEqual({ kind: "decided", memberId: 3, index: 5 });
-    expect(update(raft, "n3", "h:2")).toEqual(refused(/member "n2" has the peer address h:2 already/));
+    expect(update(raft, "n3", "h:2")).toEqual(refused(/member "n2" already has the peer address h:2/));
     expect(raft.changes).toEqual([]);
   });
 
@@ -181,7 +181,7 @@ describe("moving", () => {
   it("refuses to move a voter that the others cannot do without", () => {
     const raft = new Leader(three, [2]);
     expect(update(raft, "n2", "new:2")).toEqual(
-      refused(/while "n2" moves only 1 of 3 voters would be up, and 2 are needed: bring the voters/),
+      refused(/while "n2" moves, only 1 of 3 voters would be up, and 2 are needed: restart the voters/),
     );
     expect(update(raft, "n1", "new:1")).toEqual(refused(/only 1 of 3/));
     expect(raft.changes).toEqual([]);
