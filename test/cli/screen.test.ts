@@ -161,7 +161,7 @@ describe.runIf(hasTmux)("on a terminal", () => {
     screen.type("get /screen/a");
     await screen.shows(/^value of \/screen\/a$/m);
     screen.type(`${command} --endpoints 127.0.0.1:1 --timeout 1h`);
-    await screen.shows(/nothing listens/);
+    await screen.shows(/nothing is listening/);
     screen.key("C-c");
     await screen.shows(/\nquorate>$/);
     screen.type("get /screen/b");
