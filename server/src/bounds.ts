@@ -201,19 +201,24 @@ const values = {
   authSavedMax: 1_000,
   /** Lifetime in milliseconds of the token with which a backup is restored: longer than a restore takes. */
   restoringTokenTtlMs: 86_400_000,
-  /** Bytes of a password: a shorter one is found by brute force, and a longer one is no safer. */
+  /**
+   * Bytes of a password: a shorter one is found by brute force, and a longer one is no safer. etcd has no
+   * minimum, so only `--password-bytes-min` applies to its API.
+   */
   passwordBytesMin: 8,
   passwordBytesMax: 1_024,
   /**
    * Passwords checked at a time: each takes 32 MiB and one of the four pool threads for some tenths of a
-   * second, and the preparation of log segments needs those threads as well. And how many may wait: some
-   * seconds' worth.
+   * second, and the preparation of log segments needs those threads as well. And how many may wait: the
+   * logins of a large fleet that restarts.
    */
   passwordChecksMax: 2,
-  passwordChecksWaitingMax: 64,
+  passwordChecksWaitingMax: 10_000,
   /** Default and longest lifetime of a token that is issued for a password, in milliseconds. */
   loginTtlMs: 1_800_000,
   loginTtlMaxMs: 86_400_000,
+  /** Tokens of etcd clients whose renewal a node remembers: about 20 MB. */
+  renewedTokensMax: 100_000,
   /**
    * Wrong passwords for one user from one address, within `loginFailuresMs`, after which none is checked
    * until that time is over.

@@ -78,7 +78,7 @@ export class ClientServices {
     this.#parts = parts;
     this.operations = operations;
     this.guard = guard;
-    this.#accounts = new Accounts(node);
+    this.#accounts = new Accounts(node, options.passwordBytesMin);
 
     const server = guardedServer(this.#grpc, guard, quorateProtocol);
     this.sessions = addSessionService(server, node, operations, callers, new LostRevisions(logger));

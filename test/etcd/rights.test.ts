@@ -167,16 +167,13 @@ describe("users and roles", () => {
     expect((await admin("user/get", { name: "ann" })).roles).toEqual(["app"]);
   });
 
-  it("a permission is told as it was given, and refused if it would hold for fewer keys", async () => {
+  it("a permission is reported as it was granted", async () => {
     await admin("role/add", { name: "wide" });
     const all = { ...key("\0"), range_end: base64("\0") };
-    expect(await grant("wide", all)).toMatchObject({
-      code: 12,
-      message: expect.stringContaining("prefix /"),
-    });
+    await grant("wide", all);
     await grant("wide", below("plain"));
     await grant("wide", below(""));
-    expect((await admin("role/get", { role: "wide" })).perm).toMatchObject([below(""), below("plain")]);
+    expect((await admin("role/get", { role: "wide" })).perm).toMatchObject([all, below(""), below("plain")]);
   });
 
   it("a prefix need not begin with a slash", async () => {

@@ -13,7 +13,9 @@ interface Records {
       readonly rights: readonly (typeof rights)[number][];
       readonly key: string;
       readonly recursive: boolean;
+      readonly end?: string;
     }[];
+    readonly isImplicit?: true;
   };
   readonly user: {
     readonly id: string;
@@ -55,6 +57,15 @@ export function administratorsIn(saved: readonly SavedAuthRecord[]): ReadonlySet
   );
 }
 
+/** Bytes in the name of a user or role. Every version of a key stores its user's name. */
+export const NAME_BYTES_MAX = 512;
+
+/** Whether a user or role can have this name. Control characters would corrupt logs and terminal output. */
+export function isAuthName(given: unknown): boolean {
+  if (typeof given !== "string" || !/^[^\p{Control}\p{Surrogate}]+$/u.test(given)) return false;
+  return new TextEncoder().encode(given).length <= NAME_BYTES_MAX;
+}
+
 type Check = (given: unknown) => boolean;
 
 const matching =
@@ -77,7 +88,6 @@ const fieldsOf =
 const flag: Check = (given) => typeof given === "boolean";
 const whole: Check = (given) => Number.isSafeInteger(given) && Number(given) >= 0;
 const hexadecimal = matching(/^(?:[0-9a-f]{2})+$/);
-const name = matching(/^(?!\.+$)[\w.-]{1,64}$/);
 const bytes = matching(/^[\0-\xff]*$/);
 
 /** The valid fields of each kind: an invalid record would stop every node that reads it. */
@@ -93,12 +103,14 @@ const shapes: {
         // Any key of a client, also one that is not a path. Those of the cluster begin with a zero byte.
         key: matching(/^(?!\0)[\0-\xff]*$/),
         recursive: flag,
+        end: (given) => given === undefined || bytes(given),
       }),
     ),
+    isImplicit: (given) => given === undefined || given === true,
   },
   user: {
     id: hexadecimal,
-    roles: listOf(name),
+    roles: listOf(isAuthName),
     requestsPerSecondMax: (given) => given === undefined || whole(given),
   },
   password: {
@@ -111,7 +123,7 @@ const shapes: {
   },
   token: {
     id: hexadecimal,
-    user: name,
+    user: isAuthName,
     userId: hexadecimal,
     note: bytes,
     createdMs: whole,
@@ -131,6 +143,6 @@ export function savedAuthRecord(line: string): SavedAuthRecord | undefined {
   const { auth, name: called, record }: Readonly<Record<string, unknown>> = { ...given };
   const kind = kinds.find((each) => each === auth);
   if (kind === undefined || typeof called !== "string" || !fieldsOf(shapes[kind])(record)) return undefined;
-  const isName = kind === "token" ? /^[0-9a-f]{64}$/.test(called) : name(called);
+  const isName = kind === "token" ? /^[0-9a-f]{64}$/.test(called) : isAuthName(called);
   return isName ? ({ kind, name: called, record } as SavedAuthRecord) : undefined;
 }

@@ -1,6 +1,6 @@
 import { argument, call, options } from "../arguments/call.js";
 import { fieldsOf, optionsOf } from "../arguments/option-reader.js";
-import { callOptions, path } from "../arguments/parameters.js";
+import { callOptions } from "../arguments/parameters.js";
 import {
   absolutePath,
   flag,
@@ -55,9 +55,12 @@ export const password: Reader<string> = (given) => {
 const right = oneOf("list", "read", "watch", "write", "delete", "quota") satisfies Reader<Right>;
 /** Limit on the names, rights or rules in one call: far more than anybody needs. */
 const MANY_MAX = 10_000;
+/** A path, or a range of keys, whose syntax the server checks. */
+const place: Reader<string> = (given) =>
+  typeof given === "string" && /^(?:prefix|range):/.test(given) ? nonEmptyText(given) : absolutePath(given);
 const roleRule = fieldsOf<RoleRule>({
   rights: listOf(right, MANY_MAX),
-  path: absolutePath,
+  path: place,
   recursive: optional(flag),
   deny: optional(flag),
 });
@@ -113,5 +116,5 @@ export const authCalls = {
   login: call("auth.login", user, argument("password", password), options(loginOptions)),
   save: call("auth.save", options(saveOptions)),
   restore: call("auth.restore", argument("records", listOf(nonEmptyText, MANY_MAX)), options(restoreOptions)),
-  check: call("auth.check", user, argument("right", right), path, options(checkOptions)),
+  check: call("auth.check", user, argument("right", right), argument("path", place), options(checkOptions)),
 };

@@ -13,7 +13,12 @@ export type Right = "list" | "read" | "watch" | "write" | "delete" | "quota";
  */
 export interface RoleRule {
   readonly rights: readonly Right[];
-  /** The key or, with `recursive`, the root of the subtree. `${user}` in it stands for the user's name. */
+  /**
+   * The key or, with `recursive`, the root of the subtree. `${user}` in it stands for the user's name. Or a
+   * range of keys, whether they are paths or not: `prefix:BYTES`, `prefix:` for all keys, or `range:FROM,TO`,
+   * which excludes `TO` and has no upper bound without it. Ranges are literal; write `%`, a comma in a bound,
+   * and bytes other than printable ASCII as `%XX`.
+   */
   readonly path: string;
   /** The key and everything below it. Default false. */
   readonly recursive?: boolean | undefined;

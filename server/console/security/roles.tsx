@@ -4,7 +4,7 @@ import { ChangeButton } from "../parts/change-button.js";
 import { Confirm } from "../parts/dialog.js";
 import { useLoaded } from "../parts/use-loaded.js";
 import { changedMeanwhile, LOOK_MS } from "./look.js";
-import { placeOf, type Rule, rights, textOfRule, wireRight } from "./rules.js";
+import { placeOf, type Rule, rights, textOfRange, textOfRule, wireRight } from "./rules.js";
 
 interface Role {
   readonly name: string;
@@ -160,6 +160,7 @@ function RuleFields({ rule, change, remove }: RuleFieldsProps) {
         Path
         <input
           value={path}
+          placeholder="/path, prefix:BYTES or range:FROM,TO"
           required
           spellcheck={false}
           onInput={(event) => change({ ...rule, path: event.currentTarget.value })}
@@ -182,6 +183,7 @@ function RuleFields({ rule, change, remove }: RuleFieldsProps) {
           <input
             type="checkbox"
             checked={recursive}
+            disabled={textOfRange(path) !== undefined}
             onChange={() => change({ ...rule, recursive: !recursive })}
           />
           and everything below

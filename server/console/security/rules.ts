@@ -12,7 +12,16 @@ export const rights = ["list", "read", "watch", "write", "delete", "quota"] as c
 export function textOfRule({ deny = false, rights: about = [], path, recursive = false }: Rule): string {
   const names = about.map((right) => right.replace("RIGHT_", "").toLowerCase()).join(", ");
   const place = !recursive ? path : path === "/" ? "everything" : `${path} and below`;
-  return `${deny ? "never " : ""}${names} on ${place}`;
+  return `${deny ? "never " : ""}${names} on ${textOfRange(path) ?? place}`;
+}
+
+/** Describes the path of a rule that is a prefix or a range; undefined for any other. */
+export function textOfRange(path: string): string | undefined {
+  const [, prefix] = /^prefix:(.*)$/s.exec(path) ?? [];
+  if (prefix !== undefined) return prefix === "" ? "all keys" : `keys that begin with ${prefix}`;
+  const [, from, to] = /^range:([^,]*),(.*)$/s.exec(path) ?? [];
+  if (from === undefined) return undefined;
+  return `keys from ${from || "the first"} ${to === "" ? "on" : `to before ${to}`}`;
 }
 
 export function wireRight(right: string): string {
@@ -21,6 +30,7 @@ export function wireRight(right: string): string {
 
 /** A place as the cluster takes it. A slash at its end means all below it, as on the command line. */
 export function placeOf(path: string, recursive = false): { path: string; recursive: boolean } {
+  if (textOfRange(path) !== undefined) return { path, recursive: false };
   const isSubtree = path.length > 1 && path.endsWith("/");
   return isSubtree ? { path: path.slice(0, -1), recursive: true } : { path, recursive };
 }

@@ -70,6 +70,12 @@ export const REQUEST_LIMITS_FORMAT = 13;
 /** From this format on, an administrator can raise an alarm. */
 const ALARM_FORMAT = 13;
 
+/**
+ * From this format on, a rule can cover any range of keys, users and roles can have any name, and the role
+ * `root` is built in.
+ */
+export const ETCD_AUTH_FORMAT = 13;
+
 /** From this format on, members reject a transaction that reads too many bytes at past revisions. */
 export const PAST_READS_FORMAT = 13;
 

@@ -43,6 +43,11 @@ const digitValues = Array.from({ length: 0x80 }, (_, code) => {
 
 /** The name of a key that is not a path. Other bytes than printable ASCII are written as %XX, as is "%". */
 export function nameOfBytes(key: Key): string {
+  return BYTE_KEYS + escapedKey(key);
+}
+
+/** The bytes of a key as in {@link nameOfBytes}, without the prefix. */
+export function escapedKey(key: Key): string {
   const bytes = bytesOfKey(key);
   const name = Buffer.allocUnsafe(3 * bytes.length);
   let length = 0;
@@ -55,7 +60,7 @@ export function nameOfBytes(key: Key): string {
       name[length++] = HEX_DIGITS[byte & 0xf] ?? 0;
     }
   }
-  return BYTE_KEYS + name.toString("latin1", 0, length);
+  return name.toString("latin1", 0, length);
 }
 
 /** The key with such a name; undefined if the name is malformed. */

@@ -214,6 +214,15 @@ export const optionDefinitions = {
     min: 1,
     zeroIsUnbounded: true,
   }),
+  passwordBytesMin: wholeNumber({
+    help: "Minimum length of new passwords",
+    advice:
+      "Like etcd, the etcd API has no minimum by default. The native API always requires at least 8 bytes. Set the same value on all nodes",
+    unit: "bytes",
+    default: 0,
+    min: 0,
+    max: 1_024,
+  }),
   userRequestsInFlightMax: wholeNumber({
     help: "Maximum concurrent requests of one user; without authentication, of one address",
     advice: "By default half of the node's total limit",

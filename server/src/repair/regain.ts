@@ -18,10 +18,10 @@ import type { Regained } from "./report.js";
  * it.
  */
 export function regain(directory: string, user: string): Regained {
-  // The server's rule for names of users.
+  // A name that members of every version accept.
   if (!isMemberName(user) || /^\.+$/.test(user)) {
     throw new ConfigurationError(
-      `a user name must be 1 to 64 letters, digits, "_", "." or "-"; got "${user}"`,
+      `for this command, a user name must be 1 to 64 letters, digits, "_", "." or "-"; got "${user}"`,
     );
   }
   using lock = lockForReading(directory);

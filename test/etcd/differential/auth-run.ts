@@ -18,7 +18,6 @@ export class Authenticating implements AsyncDisposable {
 
   static async begin(nobody: EtcdClient): Promise<Authenticating> {
     for (const name of users) await nobody.call("userAdd", { name, password });
-    await nobody.call("roleAdd", { name: "root" });
     await nobody.call("userGrantRole", { user: "root", role: "root" });
     await nobody.call("authEnable", {});
     const login = async (name: string): Promise<EtcdClient> =>

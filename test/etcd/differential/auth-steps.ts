@@ -29,21 +29,36 @@ const range = (key: string, rangeEnd = ""): object => ({
   key: Buffer.from(key),
   rangeEnd: Buffer.from(rangeEnd),
 });
-const keys = ["/a/x", "/a/y", "/b/x", "/b/c/x", "k", "d/x"];
+const keys = ["/a", "/a/x", "/a/y", "/ab", "/b/x", "/b/c/x", "k", "d/x", "\0", "\x01z"];
 const key = fc.constantFrom(...keys.map((each) => Buffer.from(each)));
-/** What a permission can be for in Quorate. None of the keys is itself a directory: see docs/etcd.md. */
-const places = [
-  ...keys.map((each) => range(each)),
+/**
+ * No two permissions have the same first key: etcd would keep both when one of them is granted again with
+ * another type. See docs/etcd.md.
+ */
+const singles = ["/a/x", "/a/y", "/b/x", "/b/c/x", "k", "d/x"].map((each) => range(each));
+const ranges = [
   ...[range("/a/", "/a0"), range("/b/", "/b0"), range("/b/c/", "/b/c0"), range("/", "0"), range("d/", "d0")],
+  ...[range("/a", "/b"), range("/b", "e"), range("0", "l"), range("e", "\0"), range("\0", "\0")],
+  ...[range("\x01", "/a/y"), range("/a0", "/b/")],
 ];
-const place = fc.oneof(fc.constantFrom(...places), fc.constantFrom(...places.slice(keys.length)));
+const invalid = [range("", ""), range("", "\0"), range("m", "a"), range("n", "n")];
+const place = fc.oneof(
+  { weight: 4, arbitrary: fc.constantFrom(...singles) },
+  { weight: 12, arbitrary: fc.constantFrom(...ranges) },
+  { weight: 1, arbitrary: fc.constantFrom(...invalid) },
+);
+const bound = fc.constantFrom(...keys, "/", "/a/", "/a0", "/b", "/b/", "/b0", "0", "e", "l");
 const bounded = fc.oneof(
-  { weight: 8, arbitrary: place },
-  fc.constantFrom(range("/a/x", "/a/z"), range("/a/x", "/b/x")),
+  key.map((first) => ({ key: first })),
+  fc.uniqueArray(bound, { minLength: 2, maxLength: 2 }).map((two) => {
+    const [first = "", end = ""] = two.toSorted();
+    return range(first, end);
+  }),
+  fc.constantFrom(...ranges.slice(0, 8)),
 );
 const asked = fc.oneof(
   { weight: 9, arbitrary: bounded },
-  fc.constantFrom(range("/b/", "\0"), range("\0", "\0")),
+  bound.map((first) => range(first, "\0")),
 );
 
 const put = fc.record({ key, value: fc.constant(Buffer.from("v")), prevKv: fc.boolean() });

@@ -4,10 +4,10 @@ import { type CommandGroup, defineCommand } from "../../command.js";
 import { CommandFailure } from "../../errors/command-failure.js";
 import { exitCode } from "../../errors/exit-code.js";
 import { tableLines } from "../../output/table.js";
-import { parseRules, patternWarning, ruleSyntax, ruleText } from "./rules.js";
+import { isRange, parseRules, patternWarning, ruleSyntax, ruleText } from "./rules.js";
 
 const single = { session: "none" } as const;
-const name = { describe: 'Letters, digits, "_", "." and "-"', required: true } as const;
+const name = { describe: "Any text without control characters", required: true } as const;
 
 const set = defineCommand({
   name: "role set",
@@ -27,6 +27,7 @@ const set = defineCommand({
   examples: [
     ["quorate role set orders --allow read,watch,write,delete:/orders/", "Everything at and below /orders"],
     ["quorate role set staff --allow read:/ --deny read:/secrets/", "Read access to all but one subtree"],
+    ["quorate role set audit --allow read:prefix:", "All keys, including those that are not paths"],
   ],
   async run(argv, context) {
     const rules = [...parseRules("allow", argv.allow), ...parseRules("deny", argv.deny)];
@@ -42,7 +43,7 @@ const set = defineCommand({
 
 /** Tells when a rule is about a single key and leaves out what lies below it, as a forgotten slash does. */
 async function noteOnReach(client: Quorate, rule: Required<RoleRule>): Promise<string | undefined> {
-  if (rule.recursive || rule.path.includes("$")) return undefined;
+  if (rule.recursive || isRange(rule.path) || rule.path.includes("$")) return undefined;
   // Who may change roles need not be let to look.
   const below = await client.list(rule.path, { limit: 1 }).catch(() => undefined);
   return below === undefined || below.nodes.length === 0

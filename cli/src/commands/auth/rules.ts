@@ -13,7 +13,7 @@ export const rightNames = [
 
 /** The syntax of a rule, in options and tables. */
 export const ruleSyntax =
-  'RIGHTS:PATH: some of list, read, watch, write, delete and quota, or "all"; a path that ends with a slash is it and all below it';
+  'RIGHTS:PATH: some of list, read, watch, write, delete and quota, or "all"; a path that ends with a slash is it and all below it; in place of a path, prefix:BYTES or range:FROM,TO covers a range of keys';
 
 /**
  * What other services understand in a path, and what would mean a key of that very name here: the rule would
@@ -31,20 +31,30 @@ const slips: readonly (readonly [pattern: RegExp, why: string])[] = [
 /** Parses the rules given as options, such as `read,write:/orders/`. */
 export function parseRules(option: "allow" | "deny", texts: readonly string[] = []): Required<RoleRule>[] {
   return texts.map((text) => {
-    const [, names = "", path = ""] = /^([^:]*):(\/.*)$/s.exec(text) ?? [];
+    const [, names = "", path = ""] = /^([^:]*):((?:\/|etcd:|prefix:|range:).*)$/s.exec(text) ?? [];
     const rights = names === "all" ? rightNames : names.split(",").map((name) => rightOf(option, text, name));
-    const recursive = path.endsWith("/");
+    const recursive = !isRange(path) && path.endsWith("/");
     return {
       rights,
-      path: path === "/" ? path : path.replace(/\/$/, ""),
+      path: recursive && path !== "/" ? path.slice(0, -1) : path,
       recursive,
       deny: option === "deny",
     };
   });
 }
 
+/** Whether the path of a rule names a range of keys. */
+export function isRange(path: string): boolean {
+  return /^(?:prefix|range):/.test(path);
+}
+
 /** A warning for a rule whose path looks like a pattern of another service; undefined for any other rule. */
 export function patternWarning(rule: Required<RoleRule>): string | undefined {
+  if (isRange(rule.path)) {
+    return /\$\{user\}/.test(rule.path)
+      ? `quorate: warning: "${ruleText(rule)}" is literal: \${user} stands for the user only in a path`
+      : undefined;
+  }
   const [, why] = slips.find(([pattern]) => pattern.test(rule.path)) ?? [];
   if (why === undefined) return undefined;
   return `quorate: warning: --${rule.deny ? "deny" : "allow"} "${ruleText(rule)}" matches only that literal path: ${why}`;

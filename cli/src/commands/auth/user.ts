@@ -7,7 +7,7 @@ import { tableLines } from "../../output/table.js";
 import { adviseOnPassword, passwordFile, readCurrentPassword, readNewPassword } from "./password.js";
 
 const single = { session: "none" } as const;
-const name = { describe: 'Letters, digits, "_", "." and "-"', required: true } as const;
+const name = { describe: "Any text without control characters", required: true } as const;
 
 const set = defineCommand({
   name: "user set",

@@ -1,6 +1,6 @@
 import { status } from "@grpc/grpc-js";
 import type { WireErrorCode } from "@quorate/proto";
-import { DifferentUsers, unidentified } from "../../operations/auth/callers.js";
+import { DifferentUsers, enabledMeanwhile, unidentified } from "../../operations/auth/callers.js";
 
 /** The end of a call that failed, with the status and text that etcd gives it: its clients compare both. */
 export class EtcdError extends Error {
@@ -147,6 +147,8 @@ const statuses: Readonly<Partial<Record<WireErrorCode, status>>> = {
 export function etcdErrorOf(problem: { readonly code: WireErrorCode; readonly message: string }): EtcdError {
   const { code, message } = problem;
   if (problem === unidentified) return new EtcdError(...etcdErrors.userEmpty, code);
+  // After UNAVAILABLE, clientv3 logs in and resumes its watches. UNAUTHENTICATED would end them for good.
+  if (problem === enabledMeanwhile) return new EtcdError(UNAVAILABLE, `etcdserver: ${message}`, code);
   // Told that their token is invalid, clients would log in again and again.
   if (problem instanceof DifferentUsers)
     return new EtcdError(PERMISSION_DENIED, `etcdserver: ${message}`, code);

@@ -10,10 +10,10 @@ export class Accounts {
   readonly logins: Logins;
   readonly transfer: AuthTransfer;
 
-  constructor(node: AuthNode) {
+  constructor(node: AuthNode, passwordBytesMin = 0) {
     this.store = new AuthStore(node);
     this.administration = new AuthAdministration(this.store);
-    this.logins = new Logins(node, this.store);
+    this.logins = new Logins(node, this.store, passwordBytesMin);
     this.transfer = new AuthTransfer(node, this.store);
   }
 }

@@ -1,6 +1,6 @@
 import { randomBytes } from "node:crypto";
 import { bounds } from "../../bounds.js";
-import { OPERATOR_FORMAT, USER_FORMAT } from "../../codec/command-format.js";
+import { ETCD_AUTH_FORMAT, OPERATOR_FORMAT, USER_FORMAT } from "../../codec/command-format.js";
 import type { Failure } from "../../node/failure.js";
 import { nextTurn } from "../../node/next-turn.js";
 import type { Node } from "../../node/node.js";
@@ -23,6 +23,7 @@ import {
   type RangeResult,
   type Result,
   subtreeEnd,
+  unescapedName,
 } from "../../state-machine/index.js";
 import { requireClusterVersion } from "../cluster-version.js";
 import { RequestError } from "../errors.js";
@@ -72,6 +73,11 @@ export class AuthStore {
 
   get isOn(): boolean {
     return this.#node.machine.auth.isOn;
+  }
+
+  /** Whether every member supports range rules and the other features of `ETCD_AUTH_FORMAT`. */
+  get hasEtcdAuthFormat(): boolean {
+    return this.#node.memberList.understands(ETCD_AUTH_FORMAT);
   }
 
   isAdministrator(user: string): boolean {
@@ -197,6 +203,13 @@ export class AuthStore {
     writes: readonly (Put | DeleteRange)[],
   ): Promise<boolean> {
     await requireClusterVersion(this.#node, USER_FORMAT, "users");
+    if (writes.some(needsEtcdAuthFormat)) {
+      await requireClusterVersion(
+        this.#node,
+        ETCD_AUTH_FORMAT,
+        "range rules, such names or a built-in role root",
+      );
+    }
     const txn = { kind: "txn", compares, then: writes, otherwise: [] } as const;
     return await this.#submit(sessionless(txn, undefined, user));
   }
@@ -238,7 +251,17 @@ function rangeOf(kind: AuthKind): { readonly first: Key; readonly end: Key } {
 }
 
 function named<Kind extends AuthKind>(kind: Kind, { key, value, modRevision }: Entry): Named<Kind> {
-  return { name: key.slice(authKey(kind, "").length), record: authRecord(kind, value), modRevision };
+  const name = unescapedName(key.slice(authKey(kind, "").length));
+  return { name, record: authRecord(kind, value), modRevision };
+}
+
+/** Whether an older member would misread the record, and so grant other rights than the rest of the cluster. */
+function needsEtcdAuthFormat(write: Put | DeleteRange): boolean {
+  if (write.kind !== "put") return false;
+  if (write.key.includes("%")) return true;
+  if (!write.key.startsWith(authKey("role", ""))) return false;
+  const { rules, isImplicit } = authRecord("role", write.value);
+  return isImplicit === true || rules.some(({ end }) => end !== undefined);
 }
 
 /** Why a change was not made. */

@@ -73,7 +73,7 @@ describe("users that are restored", () => {
     const asWhom = async (caller: Caller, certified?: string): Promise<string | undefined> => {
       state.by("root", del(authOnKey));
       await restored({ enabled: true }, caller, certified);
-      const tokens = state.range(authKey("token", ""), { end: authKey("token", "~") }).entries;
+      const tokens = state.range(authKey("token", ""), { end: authKey("token", "z") }).entries;
       return /"user":"(\w+)"/.exec(state.text(tokens[0]?.key ?? "") ?? "")?.[1];
     };
     expect(await asWhom(nobody)).toBe("anna");

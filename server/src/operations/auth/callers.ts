@@ -5,6 +5,7 @@ import { type Problem, problemOf, RequestError } from "../errors.js";
 import { type LimiterBounds, Limiters } from "../limits/limiters.js";
 import type { Credentials } from "./credentials.js";
 import { isSigned, readLoginToken } from "./login-tokens.js";
+import { TokenRenewals } from "./token-renewals.js";
 
 /** Who makes a call. */
 export interface Caller {
@@ -41,6 +42,12 @@ const knownByNow = new RequestError(
 export const unidentified = new RequestError(
   "UNAUTHENTICATED",
   "this cluster requires authentication: give a token, or a certificate in the name of a user",
+);
+
+/** Ends a stream that was opened without credentials while authentication was off. */
+export const enabledMeanwhile = new RequestError(
+  "UNAUTHENTICATED",
+  "authentication has been enabled: reconnect with credentials",
 );
 
 /** For a call whose token and certificate are of different users: a new token does not help. */
@@ -92,6 +99,7 @@ export class Callers {
   readonly limiters: Limiters;
   readonly #node: IdentifyingNode;
   readonly #issuer: Issuer | undefined;
+  readonly #renewals = new TokenRenewals();
   readonly #lasting = new Set<() => void>();
   #looks: NodeJS.Timeout | undefined;
   #seenVersion = 0;
@@ -200,11 +208,13 @@ export class Callers {
     if (login === undefined) return this.#ownerOf(hashOf(token));
     const { user } = login;
     const password = this.#node.machine.auth.password(user);
-    if (password === undefined || login.expiresMs <= Date.now() || !isSigned(login, password))
-      return undefined;
+    if (password === undefined || !isSigned(login, password) || !this.#renewals.use(login)) return undefined;
     // A stream that was opened with a login token may continue as long as the password is valid: it need not
-    // break whenever its client gets a new token.
-    const isGood = (): boolean => this.#node.machine.auth.password(user)?.tokenKey === password.tokenKey;
+    // break whenever its client gets a new token. An open stream counts as use of the token.
+    const isGood = (): boolean => {
+      this.#renewals.use(login);
+      return this.#node.machine.auth.password(user)?.tokenKey === password.tokenKey;
+    };
     return { user, tokenHash: undefined, isGood };
   }
 
@@ -222,6 +232,7 @@ export class Callers {
     if (known instanceof RequestError) return known;
     if (known !== undefined && known !== nobody) return knownByNow;
     if (!auth.isOn) return undefined;
+    if (user === "") return enabledMeanwhile;
     if (tokenHash !== undefined ? this.#ownerOf(tokenHash) !== undefined : auth.person(user) !== undefined) {
       if (isGood === undefined || isGood()) return undefined;
     }

@@ -1,4 +1,5 @@
 import { bounds } from "../../bounds.js";
+import { escapedName } from "../../state-machine/index.js";
 import { RequestError } from "../errors.js";
 
 /** A login is refused without a look at its password. */
@@ -68,9 +69,10 @@ export class LoginFailures {
 type Counted = readonly [key: string, max: number];
 
 function countedFor(
-  user: string,
+  name: string,
   address: string | undefined,
 ): readonly [own: Counted, ...others: Counted[]] {
+  const user = escapedName(name);
   if (address === undefined) return [[user, bounds.loginFailuresMax]];
   return [
     [`${user} ${address}`, bounds.loginFailuresMax],

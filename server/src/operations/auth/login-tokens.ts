@@ -1,38 +1,49 @@
 import { createHmac, timingSafeEqual } from "node:crypto";
-import type { PasswordRecord } from "../../state-machine/index.js";
+import { escapedName, type PasswordRecord, unescapedName } from "../../state-machine/index.js";
 
 // A login token contains its user and its expiry, signed with a key that is stored with the password. So a
-// login writes nothing, every node can verify the token, and it becomes invalid with the password. No user
-// name contains a "~".
+// login writes nothing, every node can verify the token, and it becomes invalid with the password. No
+// escaped name contains a "~".
 
-const kind = "quorate_login";
+const FIXED = "quorate_login";
+const RENEWABLE = "quorate_renewable";
 
 /** The contents of a token, not verified until {@link isSigned} is called. */
 export interface LoginToken {
   readonly user: string;
   /** Milliseconds since 1970. */
   readonly expiresMs: number;
+  /** Whether each use extends its life: see `TokenRenewals`. */
+  readonly isRenewable: boolean;
   readonly signature: string;
 }
 
 /** Creates a token for a client that gave the user's password. */
-export function newLoginToken(user: string, expiresMs: number, { tokenKey }: PasswordRecord): string {
-  return [kind, user, expiresMs, signatureOf(user, expiresMs, tokenKey)].join("~");
+export function newLoginToken(
+  user: string,
+  expiresMs: number,
+  { tokenKey }: PasswordRecord,
+  isRenewable = false,
+): string {
+  const signature = signatureOf({ user, expiresMs, isRenewable }, tokenKey);
+  return [isRenewable ? RENEWABLE : FIXED, escapedName(user), expiresMs, signature].join("~");
 }
 
 /** Undefined for a token of another kind. */
 export function readLoginToken(token: string): LoginToken | undefined {
-  const [first, user = "", expires = "", signature = "", ...others] = token.split("~");
-  if (first !== kind || others.length > 0 || !/^\d{1,15}$/.test(expires)) return undefined;
-  return { user, expiresMs: Number(expires), signature };
+  const [kind, user = "", expires = "", signature = "", ...others] = token.split("~");
+  const isRenewable = kind === RENEWABLE;
+  if ((kind !== FIXED && !isRenewable) || others.length > 0 || !/^\d{1,15}$/.test(expires)) return undefined;
+  return { user: unescapedName(user), expiresMs: Number(expires), isRenewable, signature };
 }
 
-export function isSigned({ user, expiresMs, signature }: LoginToken, { tokenKey }: PasswordRecord): boolean {
-  const right = Buffer.from(signatureOf(user, expiresMs, tokenKey));
-  const given = Buffer.from(signature);
+export function isSigned(token: LoginToken, { tokenKey }: PasswordRecord): boolean {
+  const right = Buffer.from(signatureOf(token, tokenKey));
+  const given = Buffer.from(token.signature);
   return given.length === right.length && timingSafeEqual(given, right);
 }
 
-function signatureOf(user: string, expiresMs: number, tokenKey: string): string {
-  return createHmac("sha256", Buffer.from(tokenKey, "hex")).update(`${user}~${expiresMs}`).digest("hex");
+function signatureOf({ user, expiresMs, isRenewable }: Omit<LoginToken, "signature">, key: string): string {
+  const signed = `${user}~${expiresMs}${isRenewable ? "~renewable" : ""}`;
+  return createHmac("sha256", Buffer.from(key, "hex")).update(signed).digest("hex");
 }

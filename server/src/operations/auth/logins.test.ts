@@ -167,13 +167,38 @@ describe("a login", () => {
   });
 
   it("by many who know the password at once is none of these", async () => {
-    const many = Array.from({ length: 30 }, () => login("anna", "correct horse"));
+    const many = Array.from({ length: 1_000 }, () => login("anna", "correct horse"));
+    let turns = 0;
+    let timer = setImmediate(function count() {
+      turns += 1;
+      timer = setImmediate(count);
+    });
     expect(new Set(await Promise.all(many))).toEqual(new Set(["in"]));
+    clearImmediate(timer);
+    expect(scrypt).toHaveBeenCalledTimes(bounds.passwordChecksMax);
+    // Other work, such as keepalives, runs between the checks.
+    expect(turns).toBeGreaterThan(400);
+  });
+
+  it("with a remembered password is rejected after too many wrong ones, and after a change", async () => {
+    expect(await login("anna", "correct horse")).toBe("in");
+    expect(await login("bert", "correct horse")).toBe(wrong);
+    const guesses = Array.from({ length: 20 }, (_, i) => login("anna", `guess ${i}`));
+    expect(await login("anna", "correct horse")).toMatch(/too many wrong/);
+    await Promise.all(guesses);
+    await setPassword("anna", "another horse");
+    expect(await login("anna", "correct horse", "10.0.0.2:1")).toBe(wrong);
+  });
+
+  it("with a password that is too long does not match the empty password", async () => {
+    await logins.storePassword(root, "anna", "");
+    expect(await login("anna", "x".repeat(bounds.passwordBytesMax + 1))).toBe(wrong);
+    expect(await login("anna", "")).toBe("in");
   });
 
   it("waits for its turn, and is refused where too many do", async () => {
     const max = bounds.passwordChecksMax + bounds.passwordChecksWaitingMax;
-    const many = Array.from({ length: max + 1 }, (_, i) => login("anna", "correct horse", `10.0.1.${i}:1`));
+    const many = Array.from({ length: max + 1 }, () => login("anna", "correct horse"));
     const answers = await Promise.all(many);
     expect(answers.filter((answer) => /too many passwords are being checked/.test(answer))).toHaveLength(1);
   });

@@ -31,6 +31,8 @@ export interface Login {
   readonly password: string;
   /** How long the token is to last, in milliseconds; 0 for the usual time. */
   readonly ttlMs: number;
+  /** Whether each use of the token extends its life, as in etcd. */
+  readonly isRenewed?: true;
 }
 
 /** A password to set, "" for none, and the present one, if that is given. */
@@ -47,15 +49,17 @@ export class Logins {
   readonly #checks = new PasswordChecks();
   readonly #failures = new LoginFailures();
   readonly #wrong = new WrongPasswords();
+  readonly #passwordBytesMin: number;
 
-  constructor(node: AuthNode, store: AuthStore) {
+  constructor(node: AuthNode, store: AuthStore, passwordBytesMin = 0) {
+    this.#passwordBytesMin = passwordBytesMin;
     this.#node = node;
     this.#store = store;
   }
 
   /** Returns a token; "" while authentication is off. */
   async login(
-    { user, password, ttlMs: asked }: Login,
+    { user, password, ttlMs: asked, isRenewed }: Login,
     { peer, user: known, isGivenUp }: LoginClient,
   ): Promise<{ readonly token: string; readonly ttlMs: number }> {
     const name = checkedName(user, "a user");
@@ -68,15 +72,17 @@ export class Logins {
     if (!this.#store.isOn) return { token: "", ttlMs: 0 };
     const address = known === name ? undefined : networkOf(addressOf(peer));
     const kept = this.#node.machine.auth.password(name);
-    // No password is empty. One that is too long is checked as "", so that its refusal takes as long as any
+    // A password that is too long is checked against no record, so that its rejection takes as long as any
     // other.
-    const given = Buffer.byteLength(password) > bounds.passwordBytesMax ? "" : password;
+    const isTooLong = Buffer.byteLength(password) > bounds.passwordBytesMax;
     const record = await this.#checked(
-      { user: name, address, password: given, salt: kept?.salt },
-      kept,
+      { user: name, address, password: isTooLong ? "" : password, salt: isTooLong ? undefined : kept?.salt },
+      isTooLong ? undefined : kept,
       isGivenUp,
     );
-    return { token: newLoginToken(name, Date.now() + ttlMs, record), ttlMs };
+    // Older members would reject a renewable token.
+    const isRenewable = isRenewed === true && this.#store.hasEtcdAuthFormat;
+    return { token: newLoginToken(name, Date.now() + ttlMs, record, isRenewable), ttlMs };
   }
 
   /**
@@ -117,7 +123,8 @@ export class Logins {
       throw new RequestError("PERMISSION_DENIED", `${refusal.message}: ${own}`);
     }
     const name = checkedName(user, "a user");
-    if (password !== "") checkNewPassword(password);
+    if (password !== "")
+      checkNewPassword(password, Math.max(bounds.passwordBytesMin, this.#passwordBytesMin));
     await this.#store.fresh();
     const found = this.#store.find("user", name);
     if (found === undefined) throw noUser(name);
@@ -142,9 +149,24 @@ export class Logins {
       if (await this.#store.writeByOperator(isSame, [putOf(key, authValue<"password">(record))])) return;
       throw new RequestError("OVERLOADED", "others are changing the same records: try again after a pause");
     }
-    if (password === "") await checkAdministratorIsLeft(this.#store, caller, { passwordOf: name });
+    await this.storePassword(caller, name, password === "" ? undefined : password);
+  }
+
+  /** @throws RequestError if a password is too long, or shorter than the operator allows. */
+  checkLength(password: string): void {
+    checkNewPassword(password, this.#passwordBytesMin);
+  }
+
+  /** Sets a user's password as an administrator; undefined removes it. The empty password is a password. */
+  async storePassword(caller: Caller, name: string, password: string | undefined): Promise<void> {
+    if (password !== undefined) this.checkLength(password);
+    await this.#store.fresh();
+    const found = this.#store.find("user", name);
+    if (found === undefined) throw noUser(name);
+    const key = authKey("password", name);
+    if (password === undefined) await checkAdministratorIsLeft(this.#store, caller, { passwordOf: name });
     const write =
-      password === ""
+      password === undefined
         ? deleteOf(key)
         : putOf(key, authValue<"password">(await this.#checks.recordOf(found.record.id, password)));
     if (!(await this.#store.write(caller, [exists(authKey("user", name))], [write]))) throw noUser(name);

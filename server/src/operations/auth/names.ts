@@ -1,10 +1,11 @@
+import { isAuthName, NAME_BYTES_MAX } from "@quorate/common/backup/auth-records";
 import { RequestError } from "../errors.js";
 
-/** Checks the name of a user or role. A valid one can also be a path segment. */
+/** Checks the name of a user or role. */
 export function checkedName(name: string, what: string): string {
-  if (/^[\w.-]{1,64}$/.test(name) && !/^\.+$/.test(name)) return name;
+  if (isAuthName(name)) return name;
   throw new RequestError(
     "INVALID_ARGUMENT",
-    `the name of ${what} is 1 to 64 letters, digits, "_", "." or "-"`,
+    `the name of ${what} must have 1 to ${NAME_BYTES_MAX} bytes of UTF-8, without control characters`,
   );
 }

@@ -1,4 +1,4 @@
-import { randomBytes, scrypt, timingSafeEqual } from "node:crypto";
+import { createHmac, randomBytes, scrypt, timingSafeEqual } from "node:crypto";
 import { bounds } from "../../bounds.js";
 import type { PasswordRecord } from "../../state-machine/index.js";
 import { RequestError } from "../errors.js";
@@ -17,27 +17,35 @@ const SALT_BYTES = 16;
 const nobodys = { ...parameters, salt: "00".repeat(SALT_BYTES), hash: "00".repeat(HASH_BYTES) };
 
 /** @throws RequestError for a password that is too short or too long to be set. */
-export function checkNewPassword(password: string): void {
+export function checkNewPassword(password: string, bytesMin: number): void {
   const bytes = Buffer.byteLength(password);
-  if (bytes >= bounds.passwordBytesMin && bytes <= bounds.passwordBytesMax) return;
+  if (bytes >= bytesMin && bytes <= bounds.passwordBytesMax) return;
   throw new RequestError(
     "INVALID_ARGUMENT",
-    `a password has ${bounds.passwordBytesMin} to ${bounds.passwordBytesMax} bytes`,
+    `a password has ${bytesMin} to ${bounds.passwordBytesMax} bytes`,
   );
 }
 
 /**
  * Hashes and checks passwords off the event loop, a limited number at a time, and never while a command is
- * applied.
+ * applied. A password that was verified once is recognized without scrypt, so that many copies of a program
+ * can log in at once.
+ *
+ * Invariant: a guess is compared with a remembered password only after `begin` has counted it. Otherwise the
+ * quick response to a right password would let a client test guesses, and cancel the slow ones uncounted.
  */
 export class PasswordChecks {
   #running = 0;
   readonly #waiting: (() => void)[] = [];
+  /** Makes the digests useless outside of this process. */
+  readonly #key = randomBytes(HASH_BYTES);
+  /** Digests of verified passwords, each with its stored hash; the oldest first. */
+  readonly #verified = new Set<string>();
 
   /** The record to store for a user's password. Rejects with OVERLOADED. */
   async recordOf(userId: string, password: string): Promise<PasswordRecord> {
     const salt = randomBytes(SALT_BYTES).toString("hex");
-    const hash = await this.#hash(password, { ...parameters, salt });
+    const hash = await this.#inTurn(() => hashOf(password, { ...parameters, salt }));
     const tokenKey = randomBytes(HASH_BYTES).toString("hex");
     return { userId, salt, hash: hash.toString("hex"), ...parameters, tokenKey };
   }
@@ -46,33 +54,30 @@ export class PasswordChecks {
    * Whether the password matches the stored record; false if there is no record. Calls `begin` when it is
    * this check's turn. Rejects with OVERLOADED, and with what `begin` throws.
    */
-  async isRight(password: string, kept: PasswordRecord | undefined, begin: () => void): Promise<boolean> {
-    const { hash, ...salted } = kept ?? nobodys;
-    const isSame = timingSafeEqual(await this.#hash(password, salted, begin), Buffer.from(hash, "hex"));
-    return isSame && kept !== undefined;
+  isRight(password: string, kept: PasswordRecord | undefined, begin: () => void): Promise<boolean> {
+    return this.#inTurn(async () => {
+      begin();
+      const { hash, ...salted } = kept ?? nobodys;
+      const digest = createHmac("sha256", this.#key).update(`${hash} ${password}`).digest("base64");
+      if (this.#verified.has(digest)) return true;
+      const isSame = timingSafeEqual(await hashOf(password, salted), Buffer.from(hash, "hex"));
+      if (!isSame || kept === undefined) return false;
+      this.#verified.add(digest);
+      const [oldest] = this.#verified;
+      if (this.#verified.size > bounds.authNamesMax && oldest !== undefined) this.#verified.delete(oldest);
+      return true;
+    });
   }
 
-  async #hash(
-    password: string,
-    { salt, cost, blockSize, parallelization }: Parameters & { readonly salt: string },
-    begin?: () => void,
-  ): Promise<Buffer> {
+  async #inTurn<Result>(work: () => Promise<Result>): Promise<Result> {
     await this.#turn();
     try {
-      begin?.();
-      return await new Promise((resolve, reject) => {
-        // Keyboards produce different code points for the same letter.
-        const text = password.normalize("NFKC");
-        const options = { cost, blockSize, parallelization, maxmem: 256 * cost * blockSize };
-        scrypt(text, Buffer.from(salt, "hex"), HASH_BYTES, options, (error, hash) => {
-          if (error === null) resolve(hash);
-          else reject(error);
-        });
-      });
+      return await work();
     } finally {
       const next = this.#waiting.shift();
       if (next === undefined) this.#running -= 1;
-      else next();
+      // In a later turn of the event loop: thousands of quick checks in a row would delay keepalives.
+      else setImmediate(next);
     }
   }
 
@@ -87,4 +92,19 @@ export class PasswordChecks {
     }
     await new Promise<void>((resolve) => this.#waiting.push(resolve));
   }
+}
+
+function hashOf(
+  password: string,
+  { salt, cost, blockSize, parallelization }: Parameters & { readonly salt: string },
+): Promise<Buffer> {
+  return new Promise((resolve, reject) => {
+    // Keyboards produce different code points for the same letter.
+    const text = password.normalize("NFKC");
+    const options = { cost, blockSize, parallelization, maxmem: 256 * cost * blockSize };
+    scrypt(text, Buffer.from(salt, "hex"), HASH_BYTES, options, (error, hash) => {
+      if (error === null) resolve(hash);
+      else reject(error);
+    });
+  });
 }

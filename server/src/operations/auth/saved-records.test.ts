@@ -49,7 +49,7 @@ describe("a record that is no such one", () => {
   it.each([
     ["no JSON", "{"],
     ["of no kind", { ...user, auth: "on" }],
-    ["of a name that nobody can have", { ...user, name: "../on" }],
+    ["of a name that nobody can have", { ...user, name: "line\nbreak" }],
     ["without a field", { ...user, record: { id: "0a" } }],
     ["with a field of another type", { ...user, record: { id: "0a", roles: "some" } }],
     [

@@ -31,26 +31,52 @@ export type AuthKind = "user" | "role" | "token" | "password";
 
 /** The key of a record. The name of a token is its SHA-256, in hexadecimal digits. */
 export function authKey(kind: AuthKind, name: string): Key {
-  return `${prefix}${kind}/${name}`;
+  return `${prefix}${kind}/${escapedName(name)}`;
+}
+
+/**
+ * The name of a user or role in ASCII, for keys and tokens. Letters, digits, "_", "." and "-" are unchanged;
+ * any other UTF-16 code unit becomes %XXXX.
+ */
+export function escapedName(name: string): string {
+  return name.replace(/[^\w.-]/g, (unit) => `%${hexOf(unit)}`);
+}
+
+/** The inverse of {@link escapedName}. */
+export function unescapedName(escaped: string): string {
+  return escaped.replace(/%([0-9a-f]{4})/g, (_, hex: string) =>
+    String.fromCharCode(Number.parseInt(hex, 16)),
+  );
+}
+
+function hexOf(unit: string): string {
+  return unit.charCodeAt(0).toString(16).padStart(4, "0");
 }
 
 /** The rights that rules allow or deny. The right to read a key includes the right to list it. */
 export const rights = ["list", "read", "watch", "write", "delete", "quota"] as const;
 export type Right = (typeof rights)[number];
 
-/** Allows or denies rights to a key, or with `recursive` to it and everything below it. */
+/** Allows or denies rights to a key, with `recursive` to it and everything below it, or with `end` to a range. */
 export interface Rule {
   readonly deny: boolean;
   readonly rights: readonly Right[];
   /** "" with `recursive` is everything. `${user}` in it stands for the name of the user who has the role. */
   readonly key: Key;
   readonly recursive: boolean;
+  /**
+   * The rule covers the keys from `key` up to but not including this one; "" for no upper bound. `recursive`
+   * is then false, and both bounds are literal.
+   */
+  readonly end?: Key;
 }
 
 /** What users with the role may do. An administrator may do everything. */
 export interface RoleRecord {
   readonly administrator: boolean;
   readonly rules: readonly Rule[];
+  /** Marks etcd's built-in role `root` while users have it although nobody has added it. */
+  readonly isImplicit?: true;
 }
 
 export interface UserRecord {
@@ -103,7 +129,7 @@ export interface AuthRecords {
 
 /** A record as a value: JSON with one byte per code unit, since keys are such strings. */
 export function authValue<Kind extends AuthKind>(record: AuthRecords[Kind]): Value {
-  return JSON.stringify(record);
+  return JSON.stringify(record).replace(/[\u0100-\uffff]/g, (unit) => `\\u${hexOf(unit)}`);
 }
 
 /** The record in a value that {@link authValue} made. */

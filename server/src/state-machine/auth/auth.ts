@@ -15,7 +15,7 @@ import {
   type Right,
   type TokenRecord,
 } from "./auth-records.js";
-import { needsOf } from "./needs.js";
+import { needsOf, scopeBelow } from "./needs.js";
 import type { Scope } from "./rule-index.js";
 import { UserPermissions } from "./user-permissions.js";
 
@@ -117,7 +117,7 @@ export class Auth {
     const person = this.person(user);
     if (person === undefined) return refuse("PERMISSION_DENIED", unknown(user));
     if (person.isAdministrator) return undefined;
-    if (fence !== undefined && !person.may("list", { key: fence.key, recursive: true })) {
+    if (fence !== undefined && !person.may("list", scopeBelow(fence.key))) {
       return denied(person, "list", { key: fence.key, recursive: true });
     }
     switch (body.kind) {

@@ -1,5 +1,5 @@
 import type { CommandBody, Compare, KeyRange, Range, TxnOperation } from "../command.js";
-import type { Key } from "../keys/key.js";
+import { type Key, subtreeEnd, subtreeStart } from "../keys/key.js";
 import { noPath, type Right } from "./auth-records.js";
 import type { Scope } from "./rule-index.js";
 
@@ -16,7 +16,10 @@ export interface Need {
 export function* needsOf(operation: TxnOperation): Generator<Need> {
   switch (operation.kind) {
     case "put":
-      yield { right: "write", scope: { key: operation.key, recursive: operation.sequential } };
+      yield {
+        right: "write",
+        scope: operation.sequential ? scopeBelow(operation.key) : { key: operation.key, recursive: false },
+      };
       if (operation.returnPrevious) yield { right: "read", scope: { key: operation.key, recursive: false } };
       return;
     case "delete": {
@@ -43,21 +46,26 @@ function needOf(compare: Compare): Need {
   return { right, scope: scopeOf(compare, compare.subtree) };
 }
 
+/** The scope of an operation that touches the keys below a key, but not the key itself. */
+export function scopeBelow(key: Key): Scope {
+  return { key, recursive: true, range: { key: subtreeStart(key), end: subtreeEnd(key) } };
+}
+
 /**
  * What a range touches: the deepest directory that has all of it and, if the range leaves out any of that,
- * the part. One that does not lie below one directory may include any key, so it is only for administrators.
+ * the part. One that does not lie below one directory may include any key, so it needs range rules.
  */
-export function scopeOf(range: KeyRange, subtree: boolean): Scope {
-  const { key, end } = range;
+export function scopeOf({ key, end }: KeyRange, subtree: boolean): Scope {
   if (end === undefined) return { key, recursive: subtree };
+  const range = { key, end };
   const rest = restOfDirectory(range);
-  if (rest !== undefined) return { key: rest, recursive: true };
+  if (rest !== undefined) return { key: rest, recursive: true, range };
   if (end === `${key}\0`) return { key, recursive: false };
   let shared = 0;
   while (shared < end.length && key.charCodeAt(shared) === end.charCodeAt(shared)) shared += 1;
   const slash = key.slice(0, shared).lastIndexOf("/");
-  if (slash === -1) return { key: noPath, recursive: true };
-  return { key: key.slice(0, slash), recursive: true, part: { key, end } };
+  if (slash === -1) return { key: noPath, recursive: true, range };
+  return { key: key.slice(0, slash), recursive: true, part: range, range };
 }
 
 /**

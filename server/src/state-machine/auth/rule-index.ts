@@ -9,12 +9,17 @@ export interface Scope {
   readonly recursive: boolean;
   /** Of what is below the key, only this range, from `key` up to but not including `end`. */
   readonly part?: KeyRange & { readonly end: Key };
+  /**
+   * The exact keys, if the fields above describe more; an `end` of "" is no upper bound. Only `RangeIndex`
+   * uses it.
+   */
+  readonly range?: KeyRange & { readonly end: Key };
 }
 
 const SLASH = 0x2f;
 
 /**
- * A user's rules about one right, by key. Each operation is checked, each of a transaction and each of
+ * A user's rules about one right, by key, if none of them is a range. Each operation is checked, each of a transaction and each of
  * thousands of watches, so it looks only at the rules of the keys above its own, however many others there
  * are.
  */

@@ -1,5 +1,5 @@
 import type { Entry } from "../keys/entry.js";
-import { type AuthKind, type AuthRecords, authRange, authRecord } from "./auth-records.js";
+import { type AuthKind, type AuthRecords, authRange, authRecord, unescapedName } from "./auth-records.js";
 
 // How a backup stores users and their rights: the records of the state, one line of JSON each. Secrets are
 // stored only as hashes. The key that signs login tokens is left out, since anybody who had it could forge
@@ -18,7 +18,8 @@ const kinds = ["role", "user", "password", "token"] as const satisfies readonly 
 
 /** The saved form of a user, role, password or token; undefined for any other entry of {@link authRange}. */
 export function savedLine({ key, value }: Entry): string | undefined {
-  const [found = "", name = ""] = key.slice(authRange.key.length).split("/");
+  const [found = "", escaped = ""] = key.slice(authRange.key.length).split("/");
+  const name = unescapedName(escaped);
   const kind = kinds.find((each) => each === found);
   if (kind === undefined) return undefined;
   if (kind !== "password") return JSON.stringify({ auth: kind, name, record: authRecord(kind, value) });

@@ -1,5 +1,6 @@
 import { type Key, subtreeEnd, subtreeStart } from "../keys/key.js";
 import type { Right, RoleRecord, Rule } from "./auth-records.js";
+import { type Interval, intervalsOfRule, intervalsOfScope, RangeIndex } from "./range-index.js";
 import { RuleIndex, type Scope } from "./rule-index.js";
 
 const SLASH = 0x2f;
@@ -11,19 +12,23 @@ export class UserPermissions {
   /** Undefined for the node's general limit. */
   readonly requestsPerSecondMax: number | undefined;
   readonly #rules: readonly Rule[];
-  /** The rules about each right that was asked for. */
-  readonly #about = new Map<Right, RuleIndex>();
+  /** Whether any rule is a range. Only then do rules add up: older versions apply the log without that. */
+  readonly #hasRanges: boolean;
+  /** The rules about each right that was checked. */
+  readonly #byPath = new Map<Right, RuleIndex>();
+  readonly #byRange = new Map<Right, RangeIndex>();
 
   constructor(name: string, roles: readonly RoleRecord[], requestsPerSecondMax?: number) {
     this.name = name;
     this.requestsPerSecondMax = requestsPerSecondMax;
     this.isAdministrator = roles.some(({ administrator }) => administrator);
     this.#rules = roles.flatMap(({ rules }) => rules.map((rule) => ruleOf(rule, name)));
+    this.#hasRanges = this.#rules.some(({ end }) => end !== undefined);
   }
 
   /** The outermost subtrees that rules let this user list, and the single keys outside of them, in order. */
   get listed(): { readonly subtrees: Key[]; readonly keys: Key[] } {
-    const rules = this.#rules.filter((rule) => !rule.deny && isAbout(rule, "list"));
+    const rules = this.#rulesAbout("list").flatMap((rule) => (rule.deny ? [] : asPathRule(rule)));
     const named = (recursive: boolean): Key[] =>
       [...new Set(rules.filter((rule) => rule.recursive === recursive).map(({ key }) => key))].sort();
     const subtrees = named(true);
@@ -34,32 +39,70 @@ export class UserPermissions {
   }
 
   /**
-   * Whether a single rule allows the whole scope, and none denies any part of it. Rules are not combined to
-   * cover a scope, and a right to a part does not yield a partial answer: the gaps would reveal something.
+   * Whether the rules allow the whole scope, and none denies any part of it. A right to a part does not yield
+   * a partial response: the gaps would reveal something.
    */
   may(right: Right, scope: Scope): boolean {
     if (this.isAdministrator) return true;
-    let about = this.#about.get(right);
-    if (about === undefined) {
-      about = new RuleIndex(this.#rules.filter((rule) => isAbout(rule, right)));
-      this.#about.set(right, about);
-    }
-    return about.allows(scope);
+    return (this.#hasRanges ? this.#rangeIndex(right) : this.#pathIndex(right)).allows(scope);
   }
 
-  /** The rule that decides: the one that denies, else the one that allows; undefined when none does. */
+  /** The rule that decides: the one that denies, else the first that allows; undefined when none does. */
   deciding(right: Right, scope: Scope): Rule | undefined {
-    const about = this.#rules.filter((rule) => isAbout(rule, right));
-    return (
-      about.find((rule) => rule.deny && meets(rule, scope)) ??
-      about.find((rule) => !rule.deny && covers(rule, scope))
-    );
+    const about = this.#rulesAbout(right);
+    if (!this.#hasRanges) {
+      return (
+        about.find((rule) => rule.deny && meets(rule, scope)) ??
+        about.find((rule) => !rule.deny && covers(rule, scope))
+      );
+    }
+    const needed = intervalsOfScope(scope);
+    const relevant = about.filter((rule) => overlap(intervalsOfRule(rule), needed));
+    return this.#rangeIndex(right).allows(scope) ? relevant[0] : relevant.find(({ deny }) => deny);
+  }
+
+  #pathIndex(right: Right): RuleIndex {
+    const index = this.#byPath.get(right) ?? new RuleIndex(this.#rulesAbout(right));
+    this.#byPath.set(right, index);
+    return index;
+  }
+
+  #rangeIndex(right: Right): RangeIndex {
+    const index = this.#byRange.get(right) ?? new RangeIndex(this.#rulesAbout(right));
+    this.#byRange.set(right, index);
+    return index;
+  }
+
+  #rulesAbout(right: Right): Rule[] {
+    return this.#rules.filter((rule) => isAbout(rule, right));
   }
 }
 
 function ruleOf(rule: Rule, user: string): Rule {
-  // A user's name contains no slash, so it adds no path segment.
-  return { ...rule, key: rule.key.replace(/\$\{user\}/g, () => user) };
+  if (rule.end !== undefined) return rule;
+  return { ...rule, key: rule.key.replace(/\$\{user\}/g, () => segmentOf(user)) };
+}
+
+/**
+ * A user's name as one path segment, in UTF-8. "/" and "%" stay escaped: otherwise the subtree of the user
+ * "ann/x" would lie in that of "ann".
+ */
+function segmentOf(user: string): Key {
+  return encodeURIComponent(user).replace(/%(?!2F|25)(..)/g, (_, hex: string) =>
+    String.fromCharCode(Number.parseInt(hex, 16)),
+  );
+}
+
+/** For a range, the directory at its start if the range includes everything below that. */
+function asPathRule(rule: Rule): Rule[] {
+  if (rule.end === undefined) return [rule];
+  const key = rule.key.replace(/\/$/, "");
+  const isCovered = rule.end === "" || rule.end >= subtreeEnd(key);
+  return isCovered ? [{ ...rule, key, recursive: true }] : [];
+}
+
+function overlap(some: readonly Interval[], others: readonly Interval[]): boolean {
+  return some.some((one) => others.some((other) => one.from < other.to && other.from < one.to));
 }
 
 /**

@@ -60,7 +60,7 @@ export const RuleSchema: GenMessage<Rule> = /*@__PURE__*/
  */
 export type User = Message<"quorate.v1.User"> & {
   /**
-   * 1 to 64 letters, digits, "_", "." or "-".
+   * 1 to 512 bytes, without control characters.
    *
    * @generated from field: string name = 1;
    */

@@ -1,68 +1,71 @@
 import type { Written } from "@quorate/proto";
 import { type Permission, Permission_Type as Type } from "@quorate/proto/etcd";
-import { type Key, type Right, type RoleRecord, type Rule, scopeOf } from "../../../state-machine/index.js";
-import { unimplemented } from "../errors.js";
+import type { Place } from "../../../operations/auth/rule-places.js";
+import {
+  type Right,
+  type RoleRecord,
+  type Rule,
+  subtreeEnd,
+  subtreeStart,
+} from "../../../state-machine/index.js";
 import { endFromEtcd, keyFromEtcd, keyToEtcd } from "../keys.js";
 
 const reading: readonly Right[] = ["read", "watch"];
 const writing: readonly Right[] = ["write", "delete"];
 
-/** What a permission of etcd is about: a key, or everything below one. */
-export type Place = Pick<Rule, "key" | "recursive">;
-
-/**
- * The place of a range of keys.
- * @throws EtcdError for a range that is not all that lies below a key: rights here are about keys and their
- * subtrees.
- */
-export function placeOf({ key, rangeEnd }: Pick<Permission, "key" | "rangeEnd">): Place {
-  const first = key.length === 0 ? "" : keyFromEtcd(key);
+/** The keys of a permission; undefined for an empty key or an empty range, which etcd rejects. */
+export function placeOf({ key, rangeEnd }: Pick<Permission, "key" | "rangeEnd">): Place | undefined {
+  if (key.length === 0) return undefined;
+  const first = keyFromEtcd(key);
   const end = endFromEtcd(rangeEnd);
-  // In a rule, this stands for the name of the user.
-  if (/\$\{user\}/.test(first))
-    throw unimplemented("no permission can be given to a key that holds a placeholder for the user");
-  if (end === undefined) return { key: first, recursive: false };
-  if (end === "" && (key.length === 0 || (key.length === 1 && key[0] === 0)))
-    throw unimplemented(
-      "only the role root has all keys: give a permission for the prefix /, or for others that end with a slash",
-    );
-  const scope = scopeOf({ key: first, end }, false);
-  if (end !== "" && scope.part === undefined && first === `${scope.key}/`) return scope;
-  throw unimplemented(
-    "a permission is for one key, or for all keys below a directory, such as from /app/ to /app0",
-  );
+  if (end !== undefined) return end === "" || end > first ? { key: first, recursive: false, end } : undefined;
+  // In a rule about a single key, the placeholder would stand for the name of the user.
+  const hasPlaceholder = /\$\{user\}/.test(first);
+  return { key: first, recursive: false, ...(hasPlaceholder && { end: `${first}\0` }) };
 }
 
-/** The rights of a type of permission. */
+/** For a cluster without range rules: the subtree, if the place is the prefix of a directory. */
+export function asSubtree(place: Place): Place {
+  const directory = place.key.slice(0, -1);
+  const isDirectory = place.key === subtreeStart(directory) && place.end === subtreeEnd(directory);
+  return isDirectory && !/\$\{user\}/.test(directory) ? { key: directory, recursive: true } : place;
+}
+
+/** Whether a rule is reported as a permission for this place. */
+export function isPermissionFor(place: Place, rule: Rule): boolean {
+  const [wanted, found] = [rangeOf(place), rangeOf(rule)];
+  return !rule.deny && wanted.key === found.key && wanted.rangeEnd === found.rangeEnd;
+}
+
+/** The rights of a type of permission; none for an unknown type. */
 export function rightsOf(type: Type): readonly Right[] {
   if (type === Type.READ) return reading;
-  return type === Type.WRITE ? writing : [...reading, ...writing];
+  if (type === Type.WRITE) return writing;
+  return type === Type.READWRITE ? [...reading, ...writing] : [];
 }
 
 /** What a role allows, in the order of the keys. */
 export function permissionsOf({ administrator, rules }: RoleRecord): Written<Permission>[] {
   if (administrator)
     return [{ $typeName: "authpb.Permission", permType: Type.READWRITE, key: "\0", rangeEnd: "\0" }];
-  const first = ({ key, recursive }: Rule): Key => (recursive ? `${key}/` : key);
   return rules
-    .toSorted((a, b) => Number(first(a) > first(b)) - Number(first(a) < first(b)))
-    .flatMap((rule) => toPermission(rule) ?? []);
+    .flatMap((rule) => toPermission(rule) ?? [])
+    .sort((a, b) => Number(a.key > b.key) - Number(a.key < b.key));
 }
 
-/** A rule as a permission; undefined for one that etcd has no word for. */
-function toPermission({ deny, rights, key, recursive }: Rule): Written<Permission> | undefined {
-  const reads = rights.includes("read");
-  const writes = rights.includes("write");
-  if (deny || (!reads && !writes)) return undefined;
+/** A rule as a permission; undefined for one that etcd cannot express. */
+function toPermission(rule: Rule): Written<Permission> | undefined {
+  const reads = rule.rights.includes("read");
+  const writes = rule.rights.includes("write");
+  if (rule.deny || (!reads && !writes)) return undefined;
   return {
     $typeName: "authpb.Permission",
     permType: reads && writes ? Type.READWRITE : reads ? Type.READ : Type.WRITE,
-    ...rangeOf(key, recursive),
+    ...rangeOf(rule),
   };
 }
 
-function rangeOf(key: Key, recursive: boolean): { readonly key: string; readonly rangeEnd: string } {
-  if (!recursive) return { key: keyToEtcd(key), rangeEnd: "" };
-  const directory = key === "" ? "" : keyToEtcd(key);
-  return { key: `${directory}/`, rangeEnd: `${directory}0` };
+function rangeOf({ key, recursive, end }: Place): { readonly key: string; readonly rangeEnd: string } {
+  if (recursive) return { key: keyToEtcd(subtreeStart(key)), rangeEnd: keyToEtcd(subtreeEnd(key)) };
+  return { key: keyToEtcd(key), rangeEnd: end === undefined ? "" : keyToEtcd(end) || "\0" };
 }

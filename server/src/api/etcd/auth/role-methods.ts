@@ -17,7 +17,7 @@ import type { Rule } from "../../../state-machine/index.js";
 import { etcdError } from "../errors.js";
 import type { Headers } from "../header.js";
 import { type UnaryMethod, unary } from "../method.js";
-import { type Place, permissionsOf, placeOf, rightsOf } from "./permissions.js";
+import { asSubtree, isPermissionFor, permissionsOf, placeOf, rightsOf } from "./permissions.js";
 import { changeRecord, checkAdministrator, rolesOf } from "./record-changes.js";
 
 const { method } = Auth;
@@ -27,22 +27,17 @@ export const ROOT = "root";
 
 export const callerOf = ({ user }: Client): Caller => ({ user, tokenHash: undefined });
 
-const isAt =
-  ({ key, recursive }: Place) =>
-  (rule: Rule): boolean =>
-    !rule.deny && rule.key === key && rule.recursive === recursive;
-
 /** The calls about roles of etcd's Auth service. */
 export function roleMethods({ store, administration }: Accounts, headers: Headers): UnaryMethod[] {
   const found = async (name: string) => {
     await store.fresh();
     const role = store.find("role", name);
-    if (role === undefined) throw etcdError("roleNotFound");
+    if (role === undefined || role.record.isImplicit) throw etcdError("roleNotFound");
     return role.record;
   };
   const changeRules = (client: Client, name: string, change: (rules: readonly Rule[]) => Rule[]) =>
     changeRecord(store, callerOf(client), ["role", name], (role) => {
-      if (role === undefined) throw etcdError("roleNotFound");
+      if (role === undefined || role.isImplicit) throw etcdError("roleNotFound");
       const rules = change(role.rules);
       if (rules.length > bounds.authRulesMax) throw etcdError("requestTooLarge");
       return { ...role, rules };
@@ -54,7 +49,12 @@ export function roleMethods({ store, administration }: Accounts, headers: Header
       async ({ name }, client): Promise<Written<AuthRoleAddResponse>> => {
         if (name === "") throw etcdError("roleEmpty");
         const role = { administrator: name === ROOT, rules: [] };
-        if (!(await administration.setRole(callerOf(client), name, role, 0))) throw etcdError("roleExists");
+        await store.fresh();
+        const before = store.find("role", name);
+        const replaced = before?.record.isImplicit ? before.modRevision : 0;
+        if (!(await administration.setRole(callerOf(client), name, role, replaced))) {
+          throw etcdError("roleExists");
+        }
         return { $typeName: "etcdserverpb.AuthRoleAddResponse", header: headers.now() };
       },
     ),
@@ -70,15 +70,18 @@ export function roleMethods({ store, administration }: Accounts, headers: Header
     ),
     unary(method.roleList, reads("administrator"), async (): Promise<Written<AuthRoleListResponse>> => {
       await store.fresh();
-      const roles = (await store.all("role")).map(({ name }) => name);
+      const roles = (await store.all("role"))
+        .flatMap(({ name, record }) => (record.isImplicit ? [] : name))
+        .sort();
       return { $typeName: "etcdserverpb.AuthRoleListResponse", header: headers.now(), roles };
     }),
     unary(
       method.roleDelete,
       changes("administrator"),
       async ({ role }, client): Promise<Written<AuthRoleDeleteResponse>> => {
-        await found(role);
+        await store.fresh();
         if (store.isOn && role === ROOT) throw etcdError("invalidAuthManagement");
+        await found(role);
         await administration.deleteRole(callerOf(client), role);
         return { $typeName: "etcdserverpb.AuthRoleDeleteResponse", header: headers.now() };
       },
@@ -87,11 +90,16 @@ export function roleMethods({ store, administration }: Accounts, headers: Header
       method.roleGrantPermission,
       changes("administrator"),
       async ({ name, perm }, client): Promise<Written<AuthRoleGrantPermissionResponse>> => {
+        if (perm === undefined) throw etcdError("permissionNotGiven");
+        const [place, rights] = [placeOf(perm), rightsOf(perm.permType)];
+        if (place === undefined || rights.length === 0) throw etcdError("invalidAuthManagement");
         await changeRules(client, name, (rules) => {
-          if (perm === undefined) throw etcdError("permissionNotGiven");
-          const place = placeOf(perm);
-          const granted: Rule = { ...place, deny: false, rights: rightsOf(perm.permType) };
-          return [...rules.filter((rule) => !isAt(place)(rule)), granted];
+          const granted: Rule = {
+            ...(store.hasEtcdAuthFormat ? place : asSubtree(place)),
+            deny: false,
+            rights,
+          };
+          return [...rules.filter((rule) => !isPermissionFor(place, rule)), granted];
         });
         return { $typeName: "etcdserverpb.AuthRoleGrantPermissionResponse", header: headers.now() };
       },
@@ -101,7 +109,8 @@ export function roleMethods({ store, administration }: Accounts, headers: Header
       changes("administrator"),
       async (request, client): Promise<Written<AuthRoleRevokePermissionResponse>> => {
         await changeRules(client, request.role, (rules) => {
-          const isRevoked = isAt(placeOf(request));
+          const place = placeOf(request);
+          const isRevoked = (rule: Rule): boolean => place !== undefined && isPermissionFor(place, rule);
           if (!rules.some(isRevoked)) throw etcdError("permissionNotGranted");
           return rules.filter((rule) => !isRevoked(rule));
         });

@@ -16,7 +16,6 @@ import {
 import type { Accounts } from "../../../operations/auth/accounts.js";
 import { checkAdministratorIsLeft } from "../../../operations/auth/last-administrator.js";
 import { TooManyPasswords } from "../../../operations/auth/login-failures.js";
-import { checkNewPassword } from "../../../operations/auth/password-checks.js";
 import { changes, reads } from "../../../operations/calls.js";
 import { RequestError } from "../../../operations/errors.js";
 import type { StateReader } from "../../../operations/state-reader.js";
@@ -27,6 +26,9 @@ import { changeRecord, checkAdministrator, rolesOf } from "./record-changes.js";
 import { callerOf, ROOT } from "./role-methods.js";
 
 const { method } = Auth;
+
+/** In etcd, the role `root` can be granted without having been added. */
+const implicitRoot = { administrator: true, rules: [], isImplicit: true } as const;
 
 /**
  * The calls about users of etcd's Auth service, and those about the service itself. `hasCertificates`:
@@ -79,7 +81,7 @@ export function userMethods(
       method.authenticate,
       { ...changes("open"), isRationed: true },
       async ({ name, password }, client): Promise<Written<AuthenticateResponse>> => {
-        const login = { user: name, password, ttlMs: 0 };
+        const login = { user: name, password, ttlMs: 0, isRenewed: true } as const;
         const who = { peer: client.address, user: "", isGivenUp: () => client.isGone };
         const { token } = await logins.login(login, who).catch((thrown: unknown) => {
           if (thrown instanceof TooManyPasswords) throw tooManyPasswords(thrown);
@@ -103,11 +105,9 @@ export function userMethods(
         const caller = callerOf(client);
         const hasPassword = options?.noPassword !== true;
         // Before a user is made for it.
-        if (hasPassword) checkNewPassword(password);
+        if (hasPassword) logins.checkLength(password);
         if (!(await administration.setUser(caller, name, [], 0, 0))) throw etcdError("userExists");
-        if (hasPassword) {
-          await logins.setPassword(caller, { user: name, password, currentPassword: "" }, () => false);
-        }
+        if (hasPassword) await logins.storePassword(caller, name, password);
         return { $typeName: "etcdserverpb.AuthUserAddResponse", header: headers.now() };
       },
     ),
@@ -127,7 +127,7 @@ export function userMethods(
     ),
     unary(method.userList, reads("administrator"), async (): Promise<Written<AuthUserListResponse>> => {
       await store.fresh();
-      const users = (await store.all("user")).map(({ name }) => name);
+      const users = (await store.all("user")).map(({ name }) => name).sort();
       return { $typeName: "etcdserverpb.AuthUserListResponse", header: headers.now(), users };
     }),
     unary(
@@ -145,12 +145,8 @@ export function userMethods(
       changes("administrator"),
       async ({ name, password }, client): Promise<Written<AuthUserChangePasswordResponse>> => {
         await found(name);
-        checkNewPassword(password);
-        await logins.setPassword(
-          callerOf(client),
-          { user: name, password, currentPassword: "" },
-          () => false,
-        );
+        // As in etcd, a change to the empty password leaves the user without one.
+        await logins.storePassword(callerOf(client), name, password === "" ? undefined : password);
         return { $typeName: "etcdserverpb.AuthUserChangePasswordResponse", header: headers.now() };
       },
     ),
@@ -158,6 +154,11 @@ export function userMethods(
       method.userGrantRole,
       changes("administrator"),
       async ({ user, role }, client): Promise<Written<AuthUserGrantRoleResponse>> => {
+        if (role === ROOT) {
+          await found(user);
+          // Has no effect if the role exists.
+          await administration.setRole(callerOf(client), ROOT, implicitRoot, 0);
+        }
         await changeRecord(store, callerOf(client), ["user", user], (before) => {
           if (before === undefined) throw etcdError("userNotFound");
           if (store.find("role", role) === undefined) throw etcdError("roleNotFound");

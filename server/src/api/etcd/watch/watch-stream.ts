@@ -2,6 +2,7 @@ import type { Written } from "@quorate/proto";
 import type { WatchCreateRequest, WatchRequest, WatchResponse } from "@quorate/proto/etcd";
 import { bounds } from "../../../bounds.js";
 import type { WatchSpec } from "../../../node/watches/watch.js";
+import { enabledMeanwhile } from "../../../operations/auth/callers.js";
 import type { Problem } from "../../../operations/errors.js";
 import type { Operations } from "../../../operations/operations.js";
 import type {
@@ -95,7 +96,8 @@ export class EtcdWatchStream implements StreamHandler<WatchRequest>, WatchStream
   fail(problem: Problem): void {
     if (this.#isOver) return;
     // Clients log in again when they hear this about a watch, but not when it ends their stream.
-    if (problem.code === "UNAUTHENTICATED") {
+    // After `enabledMeanwhile` they open a new stream, and resume the watches that were not cancelled.
+    if (problem.code === "UNAUTHENTICATED" && problem !== enabledMeanwhile) {
       for (const { watch } of [...this.#byId.values()])
         if (watch !== undefined) this.#watches.end(watch, problem);
     }

@@ -3,9 +3,10 @@ import { AuthService, grpcServiceDefinition } from "@quorate/proto";
 import type { Accounts } from "../../../operations/auth/accounts.js";
 import { type Caller, type Callers, nobody } from "../../../operations/auth/callers.js";
 import { checkedName } from "../../../operations/auth/names.js";
+import { placeOfPath } from "../../../operations/auth/rule-places.js";
 import { outcomeOf, RequestError } from "../../../operations/errors.js";
-import { directoryKeyOf, keyOf } from "../../../operations/path.js";
 import type { StateReader } from "../../../operations/state-reader.js";
+import { scopeOf } from "../../../state-machine/index.js";
 import type { ServiceServer } from "../../grpc/guarded-server.js";
 import { allBound } from "../history-binding.js";
 import { grpcHandlers, type MethodList, methodList, type UnaryCall } from "../method.js";
@@ -37,7 +38,8 @@ export function addAuthService(
     await store.fresh();
     const person = state.auth.person(checkedName(user, "a user"));
     if (person === undefined) throw new RequestError("INVALID_ARGUMENT", `there is no user ${user}`);
-    const scope = { key: recursive ? directoryKeyOf(path) : keyOf(path), recursive };
+    const place = placeOfPath(path, recursive);
+    const scope = scopeOf({ key: place.key, end: place.end }, place.recursive);
     const rule = person.deciding(rightOf(right), scope);
     return {
       allowed: person.may(rightOf(right), scope),

@@ -9,8 +9,8 @@ import {
   Right as WireRight,
 } from "@quorate/proto";
 import type { Named } from "../../../operations/auth/auth-store.js";
+import { pathOfPlace, placeOfPath } from "../../../operations/auth/rule-places.js";
 import { RequestError } from "../../../operations/errors.js";
-import { directoryKeyOf, directoryPathOf, keyOf } from "../../../operations/path.js";
 import type { Right, RoleRecord, Rule, TokenRecord } from "../../../state-machine/index.js";
 
 const toWire: Readonly<Record<Right, WireRight>> = {
@@ -37,8 +37,7 @@ function fromRule({ deny, rights, path, recursive }: RuleMessage): Rule {
   return {
     deny,
     rights: rights.map(rightOf),
-    key: recursive ? directoryKeyOf(path) : keyOf(path),
-    recursive,
+    ...placeOfPath(path, recursive),
   };
 }
 
@@ -51,12 +50,12 @@ export function toRole({
   return { name, administrator, rules: rules.map(toRule), modRevision: BigInt(modRevision) };
 }
 
-export function toRule({ deny, rights, key, recursive }: Rule): MessageInitShape<typeof RuleSchema> {
+export function toRule({ deny, rights, ...place }: Rule): MessageInitShape<typeof RuleSchema> {
   return {
     deny,
     rights: rights.map((right) => toWire[right]),
-    path: directoryPathOf(key),
-    recursive,
+    path: pathOfPlace(place),
+    recursive: place.recursive,
   };
 }
 

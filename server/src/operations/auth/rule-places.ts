@@ -1,0 +1,61 @@
+import type { Key, Rule } from "../../state-machine/index.js";
+import { BYTE_KEYS, bytesOfKey, escapedKey, keyOfBytes, keyOfName } from "../byte-keys.js";
+import { RequestError } from "../errors.js";
+import { directoryKeyOf, directoryPathOf, keyOf } from "../path.js";
+
+// The native API writes a range in the `path` of a rule: "prefix:BYTES" or "range:FROM,TO". A separate field
+// would be dropped by older clients and servers, which would silently turn the range into a single key.
+
+/** The keys that a rule covers. */
+export type Place = Pick<Rule, "key" | "recursive" | "end">;
+
+const PREFIX = "prefix:";
+const RANGE = "range:";
+
+/** The smallest key of a client: one zero byte. */
+const smallestKey = keyOfBytes("\0");
+
+/**
+ * The place that a rule's path names. `recursive` has no effect on a prefix or range.
+ * @throws RequestError for an invalid path, or an empty range.
+ */
+export function placeOfPath(path: string, recursive: boolean): Place {
+  if (path.startsWith(PREFIX)) {
+    const prefix = boundOf(path.slice(PREFIX.length), path);
+    return { key: prefix || smallestKey, recursive: false, end: prefixEnd(prefix) };
+  }
+  if (!path.startsWith(RANGE)) return { key: recursive ? directoryKeyOf(path) : keyOf(path), recursive };
+  const [from = "", to, ...others] = path.slice(RANGE.length).split(",");
+  if (to === undefined || others.length > 0) {
+    throw invalid("a range is written range:FROM,TO, with %2c for a comma in a key", path);
+  }
+  const [key, end] = [boundOf(from, path) || smallestKey, boundOf(to, path)];
+  if (end !== "" && end <= key) throw invalid("the end of a range must sort after its start", path);
+  return { key, recursive: false, end };
+}
+
+/** The inverse of {@link placeOfPath}. */
+export function pathOfPlace({ key, end }: Place): string {
+  if (end === undefined) return directoryPathOf(key);
+  if (key === smallestKey && end === "") return PREFIX;
+  if (end === prefixEnd(key)) return PREFIX + escapedKey(key);
+  return RANGE + [key, end].map((bound) => escapedKey(bound).replaceAll(",", "%2c")).join(",");
+}
+
+/** The first key after all that have this prefix; "" if there is none. */
+function prefixEnd(prefix: Key): Key {
+  const bytes = bytesOfKey(prefix);
+  let last = bytes.length - 1;
+  while (bytes.charCodeAt(last) === 0xff) last -= 1;
+  return last < 0 ? "" : keyOfBytes(bytes.slice(0, last) + String.fromCharCode(bytes.charCodeAt(last) + 1));
+}
+
+function boundOf(text: string, path: string): Key {
+  const key = text === "" ? "" : keyOfName(BYTE_KEYS + text);
+  if (key === undefined) throw invalid('write "%" and bytes other than printable ASCII as %XX', path);
+  return key;
+}
+
+function invalid(rule: string, path: string): RequestError {
+  return new RequestError("INVALID_ARGUMENT", `${rule}: ${JSON.stringify(path.slice(0, 80))}`);
+}

@@ -1,0 +1,30 @@
+import { bounds } from "../../bounds.js";
+import type { LoginToken } from "./login-tokens.js";
+
+/** A use is recorded if it adds this many milliseconds, so that tokens of short commands take no memory. */
+const STEP_MS = 10_000;
+
+/**
+ * The expiry of login tokens. A renewable token expires `bounds.loginTtlMs` after its last use at this node.
+ * As in etcd, each node tracks that in its own memory, so a request writes nothing to the log.
+ */
+export class TokenRenewals {
+  /** Expiries in milliseconds since 1970, by signature; the earliest first. */
+  readonly #expiries = new Map<string, number>();
+
+  /** Records the use of a token whose signature is valid. Returns false if the token has expired. */
+  use({ signature, expiresMs, isRenewable }: LoginToken): boolean {
+    const nowMs = Date.now();
+    const currentMs = this.#expiries.get(signature) ?? expiresMs;
+    if (currentMs <= nowMs) return false;
+    const renewedMs = nowMs + bounds.loginTtlMs;
+    if (!isRenewable || renewedMs - currentMs < STEP_MS) return true;
+    this.#expiries.delete(signature);
+    this.#expiries.set(signature, renewedMs);
+    const [earliest] = this.#expiries;
+    if (earliest !== undefined && (earliest[1] <= nowMs || this.#expiries.size > bounds.renewedTokensMax)) {
+      this.#expiries.delete(earliest[0]);
+    }
+    return true;
+  }
+}

@@ -1,0 +1,82 @@
+import { expect, it } from "vitest";
+import { authKey, type Rule } from "./auth-records.js";
+import { scopeBelow, scopeOf } from "./needs.js";
+import { UserPermissions } from "./user-permissions.js";
+
+const reading = (key: string, end: string): Rule => ({
+  deny: false,
+  rights: ["read"],
+  key,
+  recursive: false,
+  end,
+});
+const withRules = (rules: Rule[], name = "ann"): UserPermissions =>
+  new UserPermissions(name, [{ administrator: false, rules }]);
+const reads = (person: UserPermissions, key: string, end?: string): boolean =>
+  person.may("read", scopeOf({ key, end }, false));
+
+it("allows a range exactly if every key in it is allowed and none is denied", () => {
+  let state = 11;
+  const below = (count: number): number => {
+    state = (Math.imul(state, 1_103_515_245) + 12_345) & 0x7fffffff;
+    return (state >>> 8) % count;
+  };
+  const bounds = ["/", "/a", "/a-", "/a/", "/a/b", "/a0", "/b", "0", "k", "\xff"];
+  // A key from every stretch between two boundaries that the rules can have.
+  const keys = bounds.flatMap((key) => [key, `${key}\0`, `${key}/`, `${key}0`]);
+  const range = (): [string, string] => {
+    const first = below(bounds.length);
+    return [bounds[first] ?? "", bounds[first + 1 + below(bounds.length - first)] ?? ""];
+  };
+  const isIn = (key: string, first: string, end: string): boolean =>
+    key >= first && (end === "" || key < end);
+  const covers = ({ key: first, recursive, end }: Rule, key: string): boolean =>
+    end === undefined ? key === first || (recursive && key.startsWith(`${first}/`)) : isIn(key, first, end);
+  const outcomes = new Set<boolean>();
+  for (let run = 0; run < 2_000; run += 1) {
+    const others = Array.from({ length: below(5) }, (): Rule => {
+      const [key, end] = range();
+      const place = below(2) === 0 ? { key, end, recursive: false } : { key, recursive: below(2) === 0 };
+      return { deny: below(4) === 0, rights: ["read"], ...place };
+    });
+    const rules = [reading(...range()), ...others];
+    const [first, end] = range();
+    const expected = keys
+      .filter((key) => isIn(key, first, end))
+      .map((key) => rules.filter((rule) => covers(rule, key)))
+      .every((found) => found.length > 0 && !found.some(({ deny }) => deny));
+    const person = withRules(rules);
+    const isDecided = person.deciding("read", scopeOf({ key: first, end }, false))?.deny === false;
+    expect([rules, first, end, reads(person, first, end), isDecided]).toEqual([
+      rules,
+      first,
+      end,
+      expected,
+      expected,
+    ]);
+    outcomes.add(expected);
+  }
+  expect(outcomes.size).toBe(2);
+});
+
+it("never allows the cluster's own keys", () => {
+  const person = withRules([reading("\x01\x01", ""), reading("", "")]);
+  expect(reads(person, "\x01", "")).toBe(true);
+  expect(reads(person, authKey("password", "root"))).toBe(false);
+  expect(reads(person, "\0", "")).toBe(false);
+});
+
+it("allows the keys below a directory, but not its own key, for its prefix", () => {
+  const person = withRules([reading("/app/", "/app0")]);
+  expect(person.may("read", scopeBelow("/app"))).toBe(true);
+  expect(person.may("read", { key: "/app", recursive: true })).toBe(false);
+  expect(person.listed).toEqual({ subtrees: ["/app"], keys: [] });
+});
+
+it("puts any user name into a path as one segment", () => {
+  const own: Rule = { deny: false, rights: ["read"], key: `/home/${"$"}{user}`, recursive: true };
+  expect(reads(withRules([own], "ann/x"), "/home/ann/x")).toBe(false);
+  expect(reads(withRules([own], "ann/x"), "/home/ann%2Fx")).toBe(true);
+  expect(reads(withRules([own], "ann%2Fx"), "/home/ann%2Fx")).toBe(false);
+  expect(reads(withRules([own], "jörg@x"), "/home/j\xc3\xb6rg@x")).toBe(true);
+});

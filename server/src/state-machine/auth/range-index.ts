@@ -1,0 +1,92 @@
+import { type Key, subtreeEnd, subtreeStart } from "../keys/key.js";
+import type { Rule } from "./auth-records.js";
+import type { Scope } from "./rule-index.js";
+
+/** The keys from `from` up to but not including `to`. */
+export interface Interval {
+  readonly from: Key;
+  readonly to: Key;
+}
+
+/** Sorts after every key, since keys consist of bytes. */
+const AFTER_ALL: Key = "\u0100";
+/** The cluster's own keys, such as those of users, sort before this one. No client key does. */
+const CLIENT_KEYS: Key = "\x01";
+/** The smallest key that a client can write. */
+const SMALLEST_KEY: Key = "\x01\x01";
+
+/**
+ * A user's rules about one right, as sorted intervals. Adjacent and overlapping rules add up, as permissions
+ * do in etcd.
+ *
+ * Invariant: no rule allows a key of the cluster itself.
+ */
+export class RangeIndex {
+  readonly #allowed: readonly Interval[];
+  readonly #denied: readonly Interval[];
+
+  constructor(rules: readonly Rule[]) {
+    const allowed = rules.flatMap((rule) => (rule.deny ? [] : intervalsOfRule(rule)));
+    this.#allowed = merged(allowed.filter(({ from }) => from >= CLIENT_KEYS));
+    this.#denied = merged(rules.flatMap((rule) => (rule.deny ? intervalsOfRule(rule) : [])));
+  }
+
+  /** Whether every key of the scope is allowed, and none is denied. */
+  allows(scope: Scope): boolean {
+    return intervalsOfScope(scope).every(({ from, to }) => to <= this.allowedUntil(from));
+  }
+
+  /** The first key from `key` on that is not allowed: `key` itself, or the end of the allowed keys after it. */
+  allowedUntil(key: Key): Key {
+    const allowed = firstEndingAfter(this.#allowed, key);
+    if (allowed === undefined || allowed.from > key) return key;
+    const denied = firstEndingAfter(this.#denied, key);
+    if (denied === undefined || denied.from >= allowed.to) return allowed.to;
+    return denied.from > key ? denied.from : key;
+  }
+}
+
+/** The keys that a rule covers. */
+export function intervalsOfRule({ key, recursive, end }: Rule): Interval[] {
+  return end === undefined ? intervalsOfPath(key, recursive) : [intervalOfRange(key, end)];
+}
+
+/** The keys that an operation touches. As in etcd, an empty range needs the right to its first key. */
+export function intervalsOfScope({ key, recursive, range }: Scope): Interval[] {
+  if (range === undefined) return intervalsOfPath(key, recursive);
+  const interval = intervalOfRange(range.key, range.end);
+  return interval.from < interval.to ? [interval] : intervalsOfPath(range.key, false);
+}
+
+function intervalOfRange(key: Key, end: Key): Interval {
+  return { from: key === CLIENT_KEYS ? SMALLEST_KEY : key, to: end === "" ? AFTER_ALL : end };
+}
+
+function intervalsOfPath(key: Key, recursive: boolean): Interval[] {
+  const itself = { from: key, to: `${key}\0` };
+  if (!recursive) return [itself];
+  const below = { from: subtreeStart(key), to: subtreeEnd(key) };
+  // The root directory is not a key.
+  return key === "" ? [below] : [itself, below];
+}
+
+/** The same keys as disjoint intervals, in order. */
+function merged(intervals: Interval[]): Interval[] {
+  const result: Interval[] = [];
+  for (const next of intervals.sort((a, b) => Number(a.from > b.from) - Number(a.from < b.from))) {
+    const last = result.at(-1);
+    if (last === undefined || last.to < next.from) result.push(next);
+    else if (last.to < next.to) result[result.length - 1] = { from: last.from, to: next.to };
+  }
+  return result;
+}
+
+function firstEndingAfter(intervals: readonly Interval[], key: Key): Interval | undefined {
+  let [low, high] = [0, intervals.length];
+  while (low < high) {
+    const middle = (low + high) >>> 1;
+    if ((intervals[middle]?.to ?? AFTER_ALL) > key) high = middle;
+    else low = middle + 1;
+  }
+  return intervals[low];
+}
