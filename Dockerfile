@@ -45,7 +45,8 @@ RUN ln -s /quorate/node_modules/@quorate/cli/bundle/main.js /usr/local/bin/quora
 # The user `node`, as a number: Kubernetes must see that it is not root.
 USER 1000:1000
 VOLUME /data
-EXPOSE 7400 7401 7402
+# 7403 is for the etcd API, which is off unless QUORATE_ETCD_LISTEN=0.0.0.0:7403 is set.
+EXPOSE 7400 7401 7402 7403
 # Alive, not ready: a node that waits for its peers must not be restarted for it.
 HEALTHCHECK --interval=5s --timeout=2s --start-period=10s --retries=3 CMD ["healthcheck"]
 ENTRYPOINT ["quorate"]

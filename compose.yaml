@@ -1,6 +1,7 @@
 # Three nodes that are reachable only from this machine. They require no authentication until `quorate auth enable`. From the host:
 #   quorate --endpoints 127.0.0.1:7400,127.0.0.1:7410,127.0.0.1:7420 status
 # From a container in the network `quorate_default`: quorate --endpoints q1:7400,q2:7400,q3:7400 status
+# deploy/container/compose.etcd.yaml adds the etcd API.
 name: quorate
 
 x-node: &node

@@ -4,6 +4,7 @@ import type { Logger } from "pino";
 import { clientRestrictions } from "./api/console/exposure.js";
 import { hostOf } from "./api/console/guard.js";
 import { ConsoleOpening } from "./api/console/opening.js";
+import { MemberEndpoints } from "./api/etcd/cluster/member-endpoints.js";
 import type { EtcdApi } from "./api/etcd/etcd-services.js";
 import { guardedServer } from "./api/grpc/guarded-server.js";
 import { addHealthService } from "./api/grpc/health.js";
@@ -113,7 +114,11 @@ export class ClientServices {
   async listen(): Promise<void> {
     const { node, options, port, identity } = this.#parts;
     await listenGrpc(this.#grpc, port, options.clientListen, "--client-listen");
-    if (options.etcdListen === undefined) return;
+    if (options.etcdListen === undefined) {
+      // An earlier start may have advertised the port.
+      new MemberEndpoints(node, this.operations, "").publish();
+      return;
+    }
     const { createEtcdApi } = await import("./api/etcd/etcd-services.js");
     const { requestedBackups } = await import("./backup/requested-backup.js");
     const etcd = createEtcdApi(grpcOptions, {

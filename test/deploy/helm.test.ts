@@ -33,6 +33,10 @@ describe("the chart", () => {
     expect(essence(renderChart({}, skip))).toEqual(essence(renderFolder("base", skip)));
   });
 
+  it("exposes the etcd port as the overlay does", ({ skip }) => {
+    expect(essence(renderChart({ etcd: true }, skip))).toEqual(essence(renderFolder("overlays/etcd", skip)));
+  });
+
   it("makes five nodes with TLS as well", ({ skip }) => {
     const five = found<Configured>(renderFolder("overlays/five-nodes", skip), "ConfigMap");
     const secured = found(renderFolder("overlays/tls", skip), "StatefulSet");

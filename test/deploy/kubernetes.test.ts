@@ -18,7 +18,7 @@ type Nodes = StatefulSet & KubernetesObject;
 
 const podOf = (objects: KubernetesObject[]) => found<Nodes>(objects, "StatefulSet").spec?.template.spec;
 
-describe.each(["base", "overlays/tls", "overlays/five-nodes"])("deploy/kubernetes/%s", (folder) => {
+describe.each(["base", "overlays/tls", "overlays/five-nodes", "overlays/etcd"])("deploy/kubernetes/%s", (folder) => {
   it("is what Kubernetes takes", ({ skip }) => {
     const objects = renderFolder(folder, skip);
     expect(objects.map(({ kind }) => kind)).toContain("StatefulSet");
@@ -60,6 +60,19 @@ describe.each(["base", "overlays/tls", "overlays/five-nodes"])("deploy/kubernete
     expect(text).toMatch(/"(?:podSelector|labelSelector|selector)":/);
     expect(text).not.toMatch(/"(?:podSelector|labelSelector|selector|matchLabels)":\{\}/);
   });
+});
+
+it("exposes the etcd port in the overlay for it, and only there", ({ skip }) => {
+  const objects = renderFolder("overlays/etcd", skip);
+  const [container] = podOf(objects)?.containers ?? [];
+  expect(container?.ports).toContainEqual({ name: "etcd", containerPort: 7403 });
+  expect(container?.env?.slice(-2)).toEqual([
+    { name: "QUORATE_ETCD_LISTEN", value: "0.0.0.0:7403" },
+    { name: "QUORATE_ETCD_ADVERTISE", value: "$(QUORATE_NAME).quorate-peers.$(NAMESPACE).svc:7403" },
+  ]);
+  const routing = objects.filter((object) => /"(?:targetPort|port)":"etcd"/.test(JSON.stringify(object)));
+  expect(routing.map(({ kind }) => kind).sort()).toEqual(["NetworkPolicy", "Service", "Service"]);
+  expect(JSON.stringify(renderFolder("base", skip))).not.toMatch(/etcd/i);
 });
 
 it("has a monitor that the Prometheus operator takes", () => {

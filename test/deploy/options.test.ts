@@ -1,5 +1,6 @@
 import { readdirSync, readFileSync, statSync } from "node:fs";
 import { expect, it } from "vitest";
+import { parse } from "yaml";
 import { environmentVariable, optionName } from "../../server/src/options/option.js";
 import { optionDefinitions } from "../../server/src/options/server-options.js";
 import { deployed } from "./program.js";
@@ -33,4 +34,15 @@ it.each([
   "helm/quorate/templates/configuration.yaml",
 ])("turns the console off in %s, because the HTTP port is open to monitoring", (file) => {
   expect(readFileSync(deployed(file), "utf8")).toMatch(/^ *QUORATE_CONSOLE(?:=off|: "off")$/m);
+});
+
+it("advertises the etcd port that compose publishes for each node", () => {
+  const { services } = parse(readFileSync(deployed("container/compose.etcd.yaml"), "utf8")) as {
+    services: Record<string, { environment: Record<string, string>; ports: string[] }>;
+  };
+  expect(Object.keys(services)).toEqual(["q1", "q2", "q3"]);
+  for (const { environment, ports } of Object.values(services)) {
+    const inside = environment.QUORATE_ETCD_LISTEN?.split(":")[1];
+    expect(ports).toEqual([`${environment.QUORATE_ETCD_ADVERTISE}:${inside}`]);
+  }
 });

@@ -40,5 +40,8 @@ pod: {}
 # and quorate-peer.key. Without it, anyone who can reach the nodes can read and change all data.
 tlsSecret: ""
 
+# Whether the nodes also serve the etcd API, on port 7403, with the certificates and users of the client port.
+etcd: false
+
 # For the Prometheus operator.
 podMonitor: false

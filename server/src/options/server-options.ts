@@ -121,6 +121,7 @@ export const optionDefinitions = {
   }),
   etcdAdvertise: structured({
     help: "Endpoint advertised to etcd v3 clients in the member list",
+    advice: "A wildcard host is replaced by that of `--client-advertise`, or of the node's peer address",
     default: { description: "--etcd-listen", derive: (textOf) => textOf("etcd-listen") },
     allowed: "host:port",
     read: (given, flag) => (given === "" ? "" : dialledAddress(given, flag)),

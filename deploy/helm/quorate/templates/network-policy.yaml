@@ -8,7 +8,7 @@ spec:
     matchLabels: {{- include "quorate.labels" . | nindent 6 }}
   policyTypes: [Ingress]
   ingress:
-    - ports: [{ port: client }, { port: http }]
+    - ports: [{ port: client }, { port: http }{{ if .Values.etcd }}, { port: etcd }{{ end }}]
     - ports: [{ port: peer }]
       from:
         - podSelector:

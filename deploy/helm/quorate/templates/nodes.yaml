@@ -67,10 +67,17 @@ spec:
             - { name: QUORATE_NAME, valueFrom: { fieldRef: { fieldPath: metadata.name } } }
             - { name: NAMESPACE, valueFrom: { fieldRef: { fieldPath: metadata.namespace } } }
             - { name: QUORATE_CLIENT_ADVERTISE, value: $(QUORATE_NAME).{{ .Release.Name }}-peers.$(NAMESPACE).svc:7400 }
+            {{- if .Values.etcd }}
+            - { name: QUORATE_ETCD_LISTEN, value: "0.0.0.0:7403" }
+            - { name: QUORATE_ETCD_ADVERTISE, value: $(QUORATE_NAME).{{ .Release.Name }}-peers.$(NAMESPACE).svc:7403 }
+            {{- end }}
           ports:
             - { name: client, containerPort: 7400 }
             - { name: peer, containerPort: 7401 }
             - { name: http, containerPort: 7402 }
+            {{- if .Values.etcd }}
+            - { name: etcd, containerPort: 7403 }
+            {{- end }}
           # Liveness does not depend on other nodes: restarting nodes that wait for a quorum would prevent one from forming.
           startupProbe:
             httpGet: { path: /livez, port: http{{ if .Values.options.QUORATE_HTTP_TLS_CERT }}, scheme: HTTPS{{ end }} }

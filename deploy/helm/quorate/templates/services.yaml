@@ -7,6 +7,9 @@ spec:
   selector: {{- include "quorate.labels" . | nindent 4 }}
   ports:
     - { name: client, port: 7400, targetPort: client }
+    {{- if .Values.etcd }}
+    - { name: etcd, port: 7403, targetPort: etcd }
+    {{- end }}
 ---
 apiVersion: v1
 kind: Service
@@ -22,3 +25,6 @@ spec:
     - { name: client, port: 7400, targetPort: client }
     - { name: peer, port: 7401, targetPort: peer }
     - { name: http, port: 7402, targetPort: http }
+    {{- if .Values.etcd }}
+    - { name: etcd, port: 7403, targetPort: etcd }
+    {{- end }}

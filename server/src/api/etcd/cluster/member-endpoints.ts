@@ -6,7 +6,7 @@ import { keyRange } from "../../../operations/ranges.js";
 import type { StateView } from "../../../operations/state-reader.js";
 import { type Key, keyOfCluster, type Put } from "../../../state-machine/index.js";
 
-type PublishingNode = Pick<NodeInfo, "onStop" | "status">;
+type PublishingNode = Pick<NodeInfo, "onStop" | "readiness" | "status">;
 
 /**
  * Where etcd's clients reach the members. Each member keeps its own endpoint in an entry of the cluster's
@@ -17,7 +17,7 @@ export class MemberEndpoints {
   readonly #operations: Operations;
   readonly #own: string;
 
-  /** `own`: the URL of this node. */
+  /** `own`: the URL of this node; "" if it does not serve the etcd API. */
   constructor(node: PublishingNode, operations: Operations, own: string) {
     this.#node = node;
     this.#operations = operations;
@@ -26,11 +26,10 @@ export class MemberEndpoints {
 
   /** The URL of a member; undefined if it has published none. */
   of(view: StateView, memberId: number): string | undefined {
-    if (memberId === this.#node.status.id) return this.#own;
-    return stored(view, keyFor(memberId));
+    return (memberId === this.#node.status.id ? this.#own : stored(view, keyFor(memberId))) || undefined;
   }
 
-  /** Tells the cluster where this node is, and tries again until it knows. */
+  /** Stores this node's URL, or withdraws an earlier one, and retries until that has succeeded. */
   publish(): void {
     let timer: NodeJS.Timeout | undefined;
     let isStopped = false;
@@ -51,6 +50,11 @@ export class MemberEndpoints {
   async #publishOnce(): Promise<boolean> {
     const { state, cluster } = this.#operations;
     const key = keyFor(this.#node.status.id);
+    if (this.#own === "") {
+      // Most nodes have nothing to withdraw, which the local state shows once the node has caught up.
+      if (!this.#node.readiness.ready) return false;
+      if (!(await state.afterApply((view) => stored(view, key)))) return true;
+    }
     if ((await state.linearizableRead((view) => stored(view, key))) === this.#own) return true;
     const put: Put = {
       kind: "put",

@@ -20,6 +20,7 @@ import type { StateView } from "../../../operations/state-reader.js";
 import { etcdError, unimplemented } from "../errors.js";
 import type { Headers } from "../header.js";
 import { type UnaryMethod, unary } from "../method.js";
+import { dialableUrl } from "./client-url.js";
 import type { MemberEndpoints } from "./member-endpoints.js";
 
 /** The member with this ID. */
@@ -45,7 +46,9 @@ export function memberMethods(
   const members = (view?: StateView): Written<Member>[] =>
     node.memberList.members().map((member) => {
       const { id, name, role, record } = member;
-      const client = view && endpoints.of(view, id);
+      const url = view && endpoints.of(view, id);
+      const addresses = [record?.clientEndpoint ?? "", peerAddressOf(member)];
+      const client = url === undefined ? undefined : dialableUrl(url, addresses);
       return {
         $typeName: "etcdserverpb.Member",
         ID: id,

@@ -1,0 +1,17 @@
+const wildcard = /^(?:0\.0\.0\.0|\[[0:]+\])$/;
+const loopback = /^(?:localhost|127\.[\d.]+|\[::1\])$/;
+
+/**
+ * The URL of a member as clients can dial it; undefined if there is none. A wildcard host is replaced by a
+ * host from the member's other `addresses` (host:port): the first that other machines can reach, if any.
+ */
+export function dialableUrl(url: string, addresses: readonly string[]): string | undefined {
+  const [, scheme, host = "", port = "0"] = /^(\w+):\/\/(.+):(\d+)$/.exec(url) ?? [];
+  if (port === "0") return undefined;
+  if (!wildcard.test(host)) return url;
+  const hosts = addresses
+    .map((address) => address.replace(/:\d+$/, ""))
+    .filter((each) => each !== "" && !wildcard.test(each));
+  const chosen = hosts.find((each) => !loopback.test(each)) ?? hosts[0];
+  return chosen === undefined ? undefined : `${scheme}://${chosen}:${port}`;
+}
