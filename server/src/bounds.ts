@@ -213,7 +213,7 @@ const values = {
    * logins of a large fleet that restarts.
    */
   passwordChecksMax: 2,
-  passwordChecksWaitingMax: 10_000,
+  passwordChecksWaitingMax: 4_000,
   /** Default and longest lifetime of a token that is issued for a password, in milliseconds. */
   loginTtlMs: 1_800_000,
   loginTtlMaxMs: 86_400_000,

@@ -18,49 +18,52 @@ type Nodes = StatefulSet & KubernetesObject;
 
 const podOf = (objects: KubernetesObject[]) => found<Nodes>(objects, "StatefulSet").spec?.template.spec;
 
-describe.each(["base", "overlays/tls", "overlays/five-nodes", "overlays/etcd"])("deploy/kubernetes/%s", (folder) => {
-  it("is what Kubernetes takes", ({ skip }) => {
-    const objects = renderFolder(folder, skip);
-    expect(objects.map(({ kind }) => kind)).toContain("StatefulSet");
-    for (const object of objects) validate(object);
-  });
+describe.each(["base", "overlays/tls", "overlays/five-nodes", "overlays/etcd"])(
+  "deploy/kubernetes/%s",
+  (folder) => {
+    it("is what Kubernetes takes", ({ skip }) => {
+      const objects = renderFolder(folder, skip);
+      expect(objects.map(({ kind }) => kind)).toContain("StatefulSet");
+      for (const object of objects) validate(object);
+    });
 
-  it("founds a cluster of the nodes that it starts, at the names that they get", ({ skip }) => {
-    const objects = renderFolder(folder, skip);
-    const { metadata, spec } = found<Nodes>(objects, "StatefulSet");
-    const names = Array.from({ length: spec?.replicas ?? 0 }, (_, at) => `${metadata?.name}-${at}`);
-    const { data } = found<Configured>(objects, "ConfigMap");
-    const at = (port: number) => names.map((name) => `${name}.${spec?.serviceName}:${port}`);
-    expect(data?.QUORATE_INITIAL_CLUSTER).toBe(
-      at(7401)
-        .map((address, i) => `${names[i]}=${address}`)
-        .join(),
-    );
-    expect(data?.QUORATE_ENDPOINTS).toBe(at(7400).join());
-  });
+    it("founds a cluster of the nodes that it starts, at the names that they get", ({ skip }) => {
+      const objects = renderFolder(folder, skip);
+      const { metadata, spec } = found<Nodes>(objects, "StatefulSet");
+      const names = Array.from({ length: spec?.replicas ?? 0 }, (_, at) => `${metadata?.name}-${at}`);
+      const { data } = found<Configured>(objects, "ConfigMap");
+      const at = (port: number) => names.map((name) => `${name}.${spec?.serviceName}:${port}`);
+      expect(data?.QUORATE_INITIAL_CLUSTER).toBe(
+        at(7401)
+          .map((address, i) => `${names[i]}=${address}`)
+          .join(),
+      );
+      expect(data?.QUORATE_ENDPOINTS).toBe(at(7400).join());
+    });
 
-  it("restarts no node for what others do, and removes no member when one stops", ({ skip }) => {
-    const [container] = podOf(renderFolder(folder, skip))?.containers ?? [];
-    expect(container?.livenessProbe?.httpGet?.path).toBe("/livez");
-    expect(container?.startupProbe?.httpGet?.path).toBe("/livez");
-    expect(container?.readinessProbe?.httpGet?.path).toBe("/readyz");
-    expect(container?.lifecycle).toBeUndefined();
-  });
+    it("restarts no node for what others do, and removes no member when one stops", ({ skip }) => {
+      const [container] = podOf(renderFolder(folder, skip))?.containers ?? [];
+      expect(container?.livenessProbe?.httpGet?.path).toBe("/livez");
+      expect(container?.startupProbe?.httpGet?.path).toBe("/livez");
+      expect(container?.readinessProbe?.httpGet?.path).toBe("/readyz");
+      expect(container?.lifecycle).toBeUndefined();
+    });
 
-  it("gives each node a machine of its own", ({ skip }) => {
-    const apart = podOf(renderFolder(folder, skip))?.affinity?.podAntiAffinity;
-    const labelSelector = { matchLabels: { "app.kubernetes.io/name": "quorate" } };
-    expect(apart?.requiredDuringSchedulingIgnoredDuringExecution).toEqual([
-      { topologyKey: "kubernetes.io/hostname", labelSelector },
-    ]);
-  });
+    it("gives each node a machine of its own", ({ skip }) => {
+      const apart = podOf(renderFolder(folder, skip))?.affinity?.podAntiAffinity;
+      const labelSelector = { matchLabels: { "app.kubernetes.io/name": "quorate" } };
+      expect(apart?.requiredDuringSchedulingIgnoredDuringExecution).toEqual([
+        { topologyKey: "kubernetes.io/hostname", labelSelector },
+      ]);
+    });
 
-  it("selects the nodes, and not everything, wherever it selects", ({ skip }) => {
-    const text = JSON.stringify(renderFolder(folder, skip));
-    expect(text).toMatch(/"(?:podSelector|labelSelector|selector)":/);
-    expect(text).not.toMatch(/"(?:podSelector|labelSelector|selector|matchLabels)":\{\}/);
-  });
-});
+    it("selects the nodes, and not everything, wherever it selects", ({ skip }) => {
+      const text = JSON.stringify(renderFolder(folder, skip));
+      expect(text).toMatch(/"(?:podSelector|labelSelector|selector)":/);
+      expect(text).not.toMatch(/"(?:podSelector|labelSelector|selector|matchLabels)":\{\}/);
+    });
+  },
+);
 
 it("exposes the etcd port in the overlay for it, and only there", ({ skip }) => {
   const objects = renderFolder("overlays/etcd", skip);

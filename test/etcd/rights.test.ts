@@ -94,12 +94,36 @@ describe("while authentication is on", () => {
     expect((await post("/kv/range", key("/app/y"), ann)).body.count).toBeUndefined();
   });
 
-  it("a lease of somebody else is not seen, used or ended", async () => {
-    const { body } = await post("/lease/grant", { TTL: 100 }, root);
-    const { ID } = body;
-    expect((await post("/lease/leases", {}, ann)).body.leases).toBeUndefined();
+  it("a lease is shared with users who have permission for all of its keys", async () => {
+    const { ID } = (await post("/lease/grant", { TTL: 100 }, root)).body;
+    await post("/kv/put", { ...key("/app/first"), lease: ID }, root);
+    await using native = await cluster.connect({ token: ann });
+    await native.put("/app/second", "", { lease: Number(ID) });
+    expect((await post("/kv/put", { ...key("/app/third"), lease: ID }, ann)).status).toBe(200);
+    expect((await post("/lease/timetolive", { ID, keys: true }, ann)).body.keys).toHaveLength(3);
+    expect((await post("/lease/keepalive", { ID }, ann)).body).toMatchObject({ result: { TTL: "100" } });
+    expect((await post("/lease/revoke", { ID }, ann)).status).toBe(200);
+  });
+
+  it("a native session of another user stays private", async () => {
+    await using native = await cluster.connect({ token: root });
+    await native.put("/app/held", "", { lease: "session" });
+    const { kvs } = (await post("/kv/range", key("/app/held"), ann)).body;
+    const ID = (kvs as { lease: string }[])[0]?.lease;
     for (const path of ["/lease/revoke", "/lease/timetolive"])
       expect((await post(path, { ID }, ann)).status).toBe(403);
+    expect((await post("/kv/put", { ...key("/app/z"), lease: ID }, ann)).status).toBe(403);
+  });
+
+  it("a lease with a key that the user may not write is not listed, used or ended", async () => {
+    const { body } = await post("/lease/grant", { TTL: 100 }, root);
+    const { ID } = body;
+    await post("/kv/put", { ...key("/other"), lease: ID }, root);
+    expect((await post("/lease/timetolive", { ID }, ann)).status).toBe(200);
+    expect((await post("/lease/keepalive", { ID }, ann)).body).toMatchObject({ error: { code: 7 } });
+    expect((await post("/lease/leases", {}, ann)).body.leases).toBeUndefined();
+    for (const path of ["/lease/revoke", "/lease/timetolive"])
+      expect((await post(path, { ID, keys: true }, ann)).status).toBe(403);
     expect((await post("/kv/put", { ...key("/app/z"), lease: ID }, ann)).status).toBe(403);
     expect((await post("/lease/revoke", { ID }, root)).status).toBe(200);
   });

@@ -98,11 +98,12 @@ async function* leasesOf({ node, goOn }: ArchiveSource): AsyncGenerator<string> 
     after = page[bounds.backupPageLeases - 1]?.id;
     const leases = page.filter(({ isSession }) => !isSession);
     const times = await remainingTimes(node, leases);
-    const saved = leases.map(({ id, ttlMs, owner }, at) => ({
+    const saved = leases.map(({ id, ttlMs, owner, isShared }, at) => ({
       id,
       ttlMs,
       remainingMs: times[at],
-      user: owner,
+      // A lease without a user is restored as a shared one.
+      user: isShared ? "" : owner,
     }));
     if (saved.length > 0) {
       yield separator + JSON.stringify(saved).slice(1, -1);

@@ -97,6 +97,7 @@ function bodyToCase(body: CommandBody): CommandMessage["command"] {
           leaseId: BigInt(body.lease),
           session: body.session,
           secretHash: body.secretHash ?? "",
+          shared: body.isShared === true,
           firstId: BigInt(body.firstId ?? 0),
           allowsAnyId: body.allowsAnyId === true,
           restored: body.restored && {
@@ -191,6 +192,7 @@ function bodyFromCase(command: CommandMessage["command"]): CommandBody {
         lease: leaseIdOf(leaseId),
         session,
         ...(secretHash !== "" && { secretHash }),
+        ...(command.value.shared && { isShared: true }),
         ...(allowsAnyId && { allowsAnyId }),
         ...(firstId !== 0n && { firstId: Number(firstId) }),
         ...(restored && { restored: { remainingMs: Number(restored.remainingMs), owner: restored.user } }),

@@ -71,8 +71,8 @@ export const REQUEST_LIMITS_FORMAT = 13;
 const ALARM_FORMAT = 13;
 
 /**
- * From this format on, a rule can cover any range of keys, users and roles can have any name, and the role
- * `root` is built in.
+ * From this format on, a rule can cover any range of keys, users and roles can have any name, the role
+ * `root` is built in, and a lease can be shared between users.
  */
 export const ETCD_AUTH_FORMAT = 13;
 
@@ -123,6 +123,7 @@ export function formatOf(body: CommandBody): number {
     case "member":
       return body.placement === undefined ? 1 : PLACEMENT_FORMAT;
     case "grant":
+      if (body.isShared === true) return ETCD_AUTH_FORMAT;
       if (body.firstId !== undefined || body.restored !== undefined || body.allowsAnyId)
         return LEASE_IDS_FORMAT;
       return body.secretHash === undefined ? 1 : SESSION_SECRET_FORMAT;
@@ -160,6 +161,11 @@ export function asUnderstood(
   understands: (format: number) => boolean,
 ): Command | undefined {
   const { user, fence, body } = command;
+  // Older members keep every lease private to its user.
+  if (body.kind === "grant" && body.isShared === true && !understands(ETCD_AUTH_FORMAT)) {
+    const { isShared: _, ...grant } = body;
+    return asUnderstood({ ...command, body: grant }, understands);
+  }
   // While a voter of a new cluster has not announced any format, no member is known to be too old.
   if (hasLargeValue(body) && understands(1) && !understands(LARGE_VALUE_FORMAT)) return undefined;
   if (body.kind === "grant" && body.allowsAnyId !== true && isLargeId(body.lease)) {

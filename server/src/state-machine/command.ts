@@ -174,6 +174,11 @@ export interface Grant {
   readonly session: boolean;
   /** For a session: the hash of its secret; absent if it has none. */
   readonly secretHash?: string;
+  /**
+   * For a lease that is not a session: whether permissions on its keys decide who may use it, as in etcd,
+   * instead of its owner.
+   */
+  readonly isShared?: true;
   /** A random id at which generated ids start, unless the history has such a start already. */
   readonly firstId?: number;
   /** Present if the lease comes from a backup: `lease` may then be an id that another history generated. */

@@ -35,6 +35,8 @@ export interface LeaseImage {
   readonly owner: string;
   /** See Grant; "" for none. */
   readonly secretHash: string;
+  /** See Grant. */
+  readonly isShared?: true | undefined;
   readonly session: SessionImage | undefined;
 }
 

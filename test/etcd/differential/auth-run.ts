@@ -1,6 +1,6 @@
 import { status } from "@grpc/grpc-js";
-import type { EtcdClient, UnaryName } from "../etcd-client.js";
-import { type AuthStep, type Caller, guest, roles } from "./auth-steps.js";
+import type { EtcdClient } from "../etcd-client.js";
+import { type AuthStep, type Caller, guest, leases, roles } from "./auth-steps.js";
 import { plain } from "./plain.js";
 import { all, answerTo, refusalOf, type Transcript } from "./run.js";
 
@@ -30,6 +30,10 @@ export class Authenticating implements AsyncDisposable {
   async transcriptOf(steps: readonly AuthStep[]): Promise<Transcript> {
     const { root } = this.#clients;
     await root.call("deleteRange", all);
+    for (const ID of leases) {
+      await answerTo(root, "leaseRevoke", { ID });
+      await this.#clients.ann.call("leaseGrant", { ID, TTL: 1_000n });
+    }
     await answerTo(root, "userDelete", { name: guest });
     for (const role of roles) {
       await answerTo(root, "roleDelete", { role });
@@ -41,7 +45,7 @@ export class Authenticating implements AsyncDisposable {
     return { answers: answers.map((answer) => plain(answer, { base: undefined })), watches: [] };
   }
 
-  async #ask(by: Caller, kind: UnaryName | "watch", request: object): Promise<unknown> {
+  async #ask(by: Caller, kind: AuthStep["kind"], request: object): Promise<unknown> {
     if (kind !== "watch") return await answerTo(this.#clients[by], kind, request);
     const call = this.#clients[by].watch();
     call.send({ case: "createRequest", value: request as never });
@@ -58,6 +62,7 @@ export class Authenticating implements AsyncDisposable {
 
   async [Symbol.asyncDispose](): Promise<void> {
     const { root, nobody } = this.#clients;
+    for (const ID of leases) await answerTo(root, "leaseRevoke", { ID });
     await root.call("authDisable", {});
     for (const name of (await nobody.call("userList", {})).users) await nobody.call("userDelete", { name });
     for (const role of (await nobody.call("roleList", {})).roles) await nobody.call("roleDelete", { role });

@@ -8,7 +8,7 @@ export type Caller = (typeof callers)[number];
 /** A call while authentication is on. */
 export interface AuthStep {
   readonly by: Caller;
-  readonly kind: UnaryName | "watch";
+  readonly kind: UnaryName | "keepAlive" | "watch";
   readonly request: object;
 }
 
@@ -17,6 +17,10 @@ export const roles = ["one", "two"] as const;
 /** The user that steps add and delete. The others stay, since each login takes a tenth of a second. */
 export const guest = "cy";
 
+/** The leases that every run begins with. */
+export const leases = [901n, 902n] as const;
+
+const lease = fc.constantFrom(...leases);
 const role = fc.constantFrom(...roles);
 const user = fc.constantFrom("ann", "ann", "bob", guest);
 const administrator = fc.oneof(
@@ -111,6 +115,10 @@ export const authSteps: fc.Arbitrary<readonly AuthStep[]> = fc.array(
     step(3, anybody, "roleGet", fc.record({ role })),
     step(1, administrator, "roleList", fc.constant({})),
     step(12, anybody, "put", put),
+    step(8, anybody, "put", fc.record({ key, lease })),
+    step(3, anybody, "keepAlive", fc.record({ ID: lease })),
+    step(3, anybody, "leaseTimeToLive", fc.record({ ID: lease, keys: fc.boolean() })),
+    step(1, anybody, "leaseRevoke", fc.record({ ID: lease })),
     step(12, anybody, "range", asked),
     step(6, anybody, "deleteRange", remove),
     step(8, anybody, "txn", txn),

@@ -54,6 +54,21 @@ export const rightMutations: readonly Mutation[] = [
     find: '    if (operation.kind === "put") return this.refusalOfLease(user, operation.lease);\n',
     replace: '    if (operation.kind === "put") return undefined;\n',
   }),
+  wrongRight("shared-lease-checks-one-range", "only the first keys of a shared lease need permission", {
+    file: "server/src/state-machine/auth/user-permissions.ts",
+    find: "      key = keys.ceiling(end);\n",
+    replace: "      key = undefined;\n",
+  }),
+  wrongRight(
+    "range-ignores-denial",
+    "a range is allowed although a rule denies keys inside it",
+    {
+      file: "server/src/state-machine/auth/range-index.ts",
+      find: "return denied.from > key ? denied.from : key;",
+      replace: "return denied.from > key ? allowed.to : key;",
+    },
+    ["server/src/state-machine/auth/range-index.test.ts"],
+  ),
   wrongRight("session-tells-strangers", "the results that a session keeps are told to others", {
     file: "server/src/state-machine/applier.ts",
     find: 'this.#auth.refusalOfLease(command.user ?? "", sessionId) !== undefined',

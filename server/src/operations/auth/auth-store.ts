@@ -164,7 +164,7 @@ export class AuthStore {
   }
 
   /**
-   * Ends the leases and sessions of a name that no user has at the moment. They belong to a deleted user: a
+   * Ends the private leases and sessions of a name that no user has at the moment. They belong to a deleted user: a
    * later user of the same name would get access to what those sessions did and read.
    */
   async endLeasesOfDeleted(name: string, { user }: Caller): Promise<void> {
@@ -187,8 +187,8 @@ export class AuthStore {
     for (let last: LeaseId = 0; ; ) {
       await this.#node.whole();
       const part: readonly LeaseInfo[] = this.#node.machine.leasesAfter(last, bounds.searchedLeasesMax);
-      for (const { id, owner } of part) {
-        if (owner === name) found.push(id);
+      for (const { id, owner, isShared } of part) {
+        if (owner === name && !isShared) found.push(id);
         last = id;
       }
       if (part.length < bounds.searchedLeasesMax) return found;

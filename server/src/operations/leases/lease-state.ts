@@ -27,7 +27,7 @@ export function leaseState(
   { lease: id, keys: asked }: LeaseRequest,
   remainingMs: number,
 ): LeaseState | Problem {
-  const refusal = machine.auth.refusalOfLease(user, id);
+  const refusal = machine.auth.refusalOfLease(user, id, asked === undefined ? "none" : "list");
   if (refusal !== undefined) return refusal;
   const lease = machine.leaseInfo(id);
   if (lease === undefined || asked === undefined) {

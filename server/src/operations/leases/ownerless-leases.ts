@@ -27,7 +27,7 @@ export function refusalOfKeys(
 
 /** Whether a lease's keys must be looked at before this user may end it, or see them. */
 export function isOwnerless({ auth }: Pick<StateMachine, "auth">, user: string, lease: LeaseInfo): boolean {
-  return auth.isOn && lease.owner === "" && auth.person(user)?.isAdministrator !== true;
+  return auth.isOn && lease.owner === "" && !lease.isShared && auth.person(user)?.isAdministrator !== true;
 }
 
 /**

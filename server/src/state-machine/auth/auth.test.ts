@@ -185,6 +185,23 @@ it.each(["read", "list"] as const)("who is denied to %s may not watch either", (
   expect(["/b", "/a/b", "/a", "/a/secret", "/a/secret/x", ""].filter(mayWatch)).toEqual(["/b", "/a/b"]);
 });
 
+it("a shared lease is for users who may write all of its keys, also after a restart", () => {
+  const machine = guarded([allow("/a"), allow("/c"), allow("/c/secret", { deny: true })]);
+  const lease = 7;
+  change(machine, { kind: "grant", ttlMs: 10_000, lease, session: false, isShared: true });
+  machine.flush();
+  machine.restart();
+  const on = (key: string): CommandBody => ({ ...put(key), lease });
+  for (const key of ["/a/1", "/a/2", "/c/1"]) expect(as(machine, anna, on(key))).toBe("put");
+  for (const key of ["/b", "/c/secret/1", "/d"]) {
+    change(machine, on(key));
+    expect(as(machine, anna, on("/a/3"))).toBe("PERMISSION_DENIED");
+    expect(as(machine, anna, { kind: "revoke", lease })).toBe("PERMISSION_DENIED");
+    change(machine, del(key));
+  }
+  expect(as(machine, anna, { kind: "revoke", lease })).toBe("done");
+});
+
 it("leases and sessions are those of who was granted them, also after a restart", () => {
   const machine = guarded([allow("")]);
   change(machine, put(authKey("user", "bert"), authValue<"user">({ id: "2", roles: ["some"] })));

@@ -142,10 +142,20 @@ export class Auth {
     }
   }
 
-  /** Why a user may not use a lease or session; one without an owner is open to everybody. */
-  refusalOfLease(user: string, id: LeaseId): ErrorResult | undefined {
+  /**
+   * Why a user may not use a lease or session. A shared lease requires `right` to all of its keys, as in etcd.
+   * Any other is for its owner, or for everybody if it has none.
+   */
+  refusalOfLease(user: string, id: LeaseId, right: Right | "none" = "write"): ErrorResult | undefined {
     if (!this.isOn) return undefined;
-    const owner = this.#leases.get(id)?.owner ?? "";
+    const lease = this.#leases.get(id);
+    if (lease?.isShared) {
+      const { attached } = lease;
+      if (right === "none" || attached === undefined || this.person(user)?.mayAll(right, attached))
+        return undefined;
+      return refuse("PERMISSION_DENIED", `${user} has no right to ${right} all keys of lease ${id}`);
+    }
+    const owner = lease?.owner ?? "";
     if (owner === "" || owner === user || this.person(user)?.isAdministrator === true) return undefined;
     return refuse("PERMISSION_DENIED", `lease ${id} is not one of ${user || "a call without credentials"}`);
   }

@@ -1,4 +1,5 @@
 import { type Key, subtreeEnd, subtreeStart } from "../keys/key.js";
+import type { OrderedKeys } from "../keys/ordered-keys.js";
 import type { Right, RoleRecord, Rule } from "./auth-records.js";
 import { type Interval, intervalsOfRule, intervalsOfScope, RangeIndex } from "./range-index.js";
 import { RuleIndex, type Scope } from "./rule-index.js";
@@ -45,6 +46,21 @@ export class UserPermissions {
   may(right: Right, scope: Scope): boolean {
     if (this.isAdministrator) return true;
     return (this.#hasRanges ? this.#rangeIndex(right) : this.#pathIndex(right)).allows(scope);
+  }
+
+  /**
+   * Whether the user has a right to each of these keys. The time depends on the number of rules, not of keys:
+   * all keys within one allowed range are skipped at once.
+   */
+  mayAll(right: Right, keys: Pick<OrderedKeys, "ceiling">): boolean {
+    if (this.isAdministrator) return true;
+    const index = this.#rangeIndex(right);
+    for (let key = keys.ceiling(""); key !== undefined; ) {
+      const end = index.allowedUntil(key);
+      if (end === key) return false;
+      key = keys.ceiling(end);
+    }
+    return true;
   }
 
   /** The rule that decides: the one that denies, else the first that allows; undefined when none does. */

@@ -30,6 +30,8 @@ export interface LeaseInfo {
   readonly owner: string;
   /** For a session: the hash of its secret; "" if it has none. */
   readonly secretHash: string;
+  /** Whether permissions on its keys decide who may use it, instead of its owner. */
+  readonly isShared: true | undefined;
   /** For a session: the lowest sequence whose result it keeps. */
   readonly session: { readonly lowestPending: number } | undefined;
   readonly keyCount: number;
@@ -50,6 +52,7 @@ export class Lease implements LeaseInfo {
   readonly session: Session | undefined;
   readonly owner: string;
   readonly secretHash: string;
+  readonly isShared: true | undefined;
   remainingMs = 0;
   /** Created with the first key: most sessions have none. */
   attached: OrderedKeys | undefined = undefined;
@@ -60,11 +63,12 @@ export class Lease implements LeaseInfo {
   hashB = 0;
 
   constructor(
-    { id, ttlMs, grantedIndex, owner, secretHash }: Omit<LeaseImage, "remainingMs" | "session">,
+    { id, ttlMs, grantedIndex, owner, secretHash, isShared }: Omit<LeaseImage, "remainingMs" | "session">,
     session: Session | undefined,
   ) {
     this.owner = owner;
     this.secretHash = secretHash;
+    this.isShared = isShared;
     this.id = id;
     this.ttlMs = ttlMs;
     this.grantedIndex = grantedIndex;
@@ -190,7 +194,9 @@ export class LeaseTable {
       );
     }
     const { secretHash = "" } = command;
-    const granted = { id, ttlMs, grantedIndex: index, owner, secretHash };
+    // Backups and imports carry a shared lease as one without an owner.
+    const isShared = restored?.owner === "" || command.isShared;
+    const granted = { id, ttlMs, grantedIndex: index, owner, secretHash, isShared };
     const lease = new Lease(granted, session ? new Session() : undefined);
     if (restored !== undefined) lease.remainingMs = restored.remainingMs < ttlMs ? restored.remainingMs : 0;
     else if (isInRange && typeof id === "number") this.#nextId = Math.max(this.#nextId, id + 1);
@@ -343,6 +349,7 @@ export class LeaseTable {
     if (lease.remainingMs > 0) digest.number(lease.remainingMs);
     if (lease.owner !== "") digest.text(lease.owner);
     if (lease.secretHash !== "") digest.text(lease.secretHash);
+    if (lease.isShared) digest.number(-1);
     digest.finish();
     lease.hashA = digest.a;
     lease.hashB = digest.b;
@@ -378,6 +385,7 @@ function imageOf(lease: Lease): LeaseImage {
     remainingMs: lease.remainingMs,
     owner: lease.owner,
     secretHash: lease.secretHash,
+    isShared: lease.isShared,
     session:
       session === undefined
         ? undefined

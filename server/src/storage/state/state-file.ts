@@ -289,7 +289,7 @@ export class StateFile implements StateStorage {
     }
     // A lease that ended within this delta may still be named in the history.
     const isLarge = (id: LeaseId): boolean => typeof id !== "number";
-    if (delta.leasesRemoved.some(isLarge) || delta.leases.some(({ id }) => isLarge(id)))
+    if (delta.leasesRemoved.some(isLarge) || delta.leases.some(({ id, isShared }) => isLarge(id) || isShared))
       raiseToLevel13(this.#db);
     for (const id of delta.leasesRemoved) {
       if (budget.ends(1)) yield;

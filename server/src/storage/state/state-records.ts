@@ -20,6 +20,7 @@ export function encodeLease(lease: LeaseImage): Uint8Array {
     remainingMs: BigInt(lease.remainingMs),
     owner: lease.owner,
     secretHash: lease.secretHash,
+    shared: lease.isShared === true,
     session: session !== undefined,
     lowestPending: BigInt(session === undefined ? 0 : session.lowestPending),
     results: (session?.results ?? []).map(([sequence, result]) => ({
@@ -48,6 +49,7 @@ export function decodeLease(id: LeaseId, bytes: Uint8Array): LeaseImage {
     remainingMs: Number(record.remainingMs),
     owner: record.owner,
     secretHash: record.secretHash,
+    ...(record.shared && { isShared: true }),
     session: record.session ? { lowestPending: Number(record.lowestPending), results } : undefined,
   };
 }

@@ -693,6 +693,13 @@ export type GrantCommand = Message<"quorate.v1.GrantCommand"> & {
    * @generated from field: bool allows_any_id = 7;
    */
   allowsAnyId: boolean;
+
+  /**
+   * Whether other users may use the lease by etcd's rules. Format 13.
+   *
+   * @generated from field: bool shared = 10;
+   */
+  shared: boolean;
 };
 
 /**
@@ -1133,6 +1140,13 @@ export type LeaseRecord = Message<"quorate.v1.LeaseRecord"> & {
    * @generated from field: string secret_hash = 8;
    */
   secretHash: string;
+
+  /**
+   * See GrantCommand.
+   *
+   * @generated from field: bool shared = 9;
+   */
+  shared: boolean;
 };
 
 /**

@@ -691,6 +691,9 @@ export function readTxnOperationCommand(r: WireReader, end: number): TxnOperatio
 
 export function writeGrantCommand(w: WireWriter, m: Written<GrantCommand>): void {
   if (m.$unknown !== undefined) w.unknown(m.$unknown);
+  if (m.shared !== false) {
+    w.bool(m.shared, 80);
+  }
   if (m.allowsAnyId !== false) {
     w.bool(m.allowsAnyId, 56);
   }
@@ -725,6 +728,7 @@ export function readGrantCommand(r: WireReader, end: number): GrantCommand {
     secretHash: "",
     firstId: 0n,
     allowsAnyId: false,
+    shared: false,
   };
   while (r.at < end) {
     switch (r.tag()) {
@@ -749,6 +753,9 @@ export function readGrantCommand(r: WireReader, end: number): GrantCommand {
         break;
       case 56:
         m.allowsAnyId = r.bool();
+        break;
+      case 80:
+        m.shared = r.bool();
         break;
       default:
         r.leave();
@@ -1208,6 +1215,9 @@ export function readRaiseCommand(r: WireReader, end: number): RaiseCommand {
 
 export function writeLeaseRecord(w: WireWriter, m: Written<LeaseRecord>): void {
   if (m.$unknown !== undefined) w.unknown(m.$unknown);
+  if (m.shared !== false) {
+    w.bool(m.shared, 72);
+  }
   if (m.secretHash !== "") {
     w.string(m.secretHash, 66);
   }
@@ -1247,6 +1257,7 @@ export function readLeaseRecord(r: WireReader, end: number): LeaseRecord {
     remainingMs: 0n,
     owner: "",
     secretHash: "",
+    shared: false,
   };
   while (r.at < end) {
     switch (r.tag()) {
@@ -1273,6 +1284,9 @@ export function readLeaseRecord(r: WireReader, end: number): LeaseRecord {
         break;
       case 66:
         m.secretHash = r.string(end);
+        break;
+      case 72:
+        m.shared = r.bool();
         break;
       default:
         r.leave();

@@ -50,7 +50,13 @@ export async function acquire(
   request: AcquireRequest,
 ): Promise<Acquired> {
   if (request.lease !== 0) return await new Acquisition(queue, request).run();
-  const grant = { kind: "grant", ttlMs: DEFAULT_LEASE_TTL_MS, lease: 0, session: false } as const;
+  const grant = {
+    kind: "grant",
+    ttlMs: DEFAULT_LEASE_TTL_MS,
+    lease: 0,
+    session: false,
+    isShared: true,
+  } as const;
   const { client } = request;
   const { lease } = await outcomeOf<GrantResult>((done) => operations.change(originOf(client), grant, done));
   try {

@@ -57,7 +57,13 @@ export function leaseMethods(operations: Operations, headers: Headers, ttlMin: n
         const grant = translated(operations, "grant", client, request, ({ TTL, ID }) => {
           const ttl = Math.max(ttlMin, numberOf(TTL));
           if (ttl > TTL_MAX) throw etcdError("leaseTtlTooLarge");
-          return { kind: "grant", ttlMs: ttl * 1_000, lease: leaseIdOf(ID), session: false } as const;
+          return {
+            kind: "grant",
+            ttlMs: ttl * 1_000,
+            lease: leaseIdOf(ID),
+            session: false,
+            isShared: true,
+          } as const;
         });
         const { lease, ttlMs } = await outcomeOf<GrantResult>((done) =>
           operations.change(originOf(client), grant, done),
