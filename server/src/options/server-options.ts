@@ -145,7 +145,7 @@ export const optionDefinitions = {
       "Include intermediate certificates. Its SANs must include the hosts by which clients reach the node. Like all certificate files, it is read again when it changes",
     default: "",
   }),
-  clientTlsKey: path({ help: "Private key (PEM) of the HTTP port", default: "" }),
+  clientTlsKey: path({ help: "Private key (PEM) of the client port", default: "" }),
   clientTlsCa: path({
     help: "CA certificates (PEM) that client certificates are verified against",
     advice:
@@ -163,7 +163,7 @@ export const optionDefinitions = {
     advice: "Its SANs must include the host of the peer address or the node's name, preferably both",
     default: "",
   }),
-  peerTlsKey: path({ help: "Private key (PEM) of the HTTP port", default: "" }),
+  peerTlsKey: path({ help: "Private key (PEM) of the peer port", default: "" }),
   peerTlsCa: path({
     help: "CA certificates (PEM) that peer certificates are verified against",
     advice: "Use a dedicated CA that does not sign client certificates",
