@@ -164,8 +164,8 @@ export class AuthStore {
   }
 
   /**
-   * Ends the private leases and sessions of a name that no user has at the moment. They belong to a deleted user: a
-   * later user of the same name would get access to what those sessions did and read.
+   * Ends the private leases and sessions of a name that no user has at the moment. They belong to a deleted
+   * user: a later user of the same name would get access to what those sessions did and read.
    */
   async endLeasesOfDeleted(name: string, { user }: Caller): Promise<void> {
     const left = await this.#leasesOf(name);
@@ -255,7 +255,9 @@ function named<Kind extends AuthKind>(kind: Kind, { key, value, modRevision }: E
   return { name, record: authRecord(kind, value), modRevision };
 }
 
-/** Whether an older member would misread the record, and so grant other rights than the rest of the cluster. */
+/**
+ * Whether an older member would misread the record, and so grant other rights than the rest of the cluster.
+ */
 function needsEtcdAuthFormat(write: Put | DeleteRange): boolean {
   if (write.kind !== "put") return false;
   if (write.key.includes("%")) return true;

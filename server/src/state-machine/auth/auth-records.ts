@@ -57,7 +57,9 @@ function hexOf(unit: string): string {
 export const rights = ["list", "read", "watch", "write", "delete", "quota"] as const;
 export type Right = (typeof rights)[number];
 
-/** Allows or denies rights to a key, with `recursive` to it and everything below it, or with `end` to a range. */
+/**
+ * Allows or denies rights to a key, with `recursive` to it and everything below it, or with `end` to a range.
+ */
 export interface Rule {
   readonly deny: boolean;
   readonly rights: readonly Right[];

@@ -143,8 +143,8 @@ export class Auth {
   }
 
   /**
-   * Why a user may not use a lease or session. A shared lease requires `right` to all of its keys, as in etcd.
-   * Any other is for its owner, or for everybody if it has none.
+   * Why a user may not use a lease or session. A shared lease requires `right` to all of its keys, as in
+   * etcd. Any other is for its owner, or for everybody if it has none.
    */
   refusalOfLease(user: string, id: LeaseId, right: Right | "none" = "write"): ErrorResult | undefined {
     if (!this.isOn) return undefined;

@@ -36,7 +36,9 @@ export class RangeIndex {
     return intervalsOfScope(scope).every(({ from, to }) => to <= this.allowedUntil(from));
   }
 
-  /** The first key from `key` on that is not allowed: `key` itself, or the end of the allowed keys after it. */
+  /**
+   * The first key from `key` on that is not allowed: `key` itself, or the end of the allowed keys after it.
+   */
   allowedUntil(key: Key): Key {
     const allowed = firstEndingAfter(this.#allowed, key);
     if (allowed === undefined || allowed.from > key) return key;

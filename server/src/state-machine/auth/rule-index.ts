@@ -19,9 +19,9 @@ export interface Scope {
 const SLASH = 0x2f;
 
 /**
- * A user's rules about one right, by key, if none of them is a range. Each operation is checked, each of a transaction and each of
- * thousands of watches, so it looks only at the rules of the keys above its own, however many others there
- * are.
+ * A user's rules about one right, by key, if none of them is a range. Each operation is checked, each of a
+ * transaction and each of thousands of watches, so it looks only at the rules of the keys above its own,
+ * however many others there are.
  */
 export class RuleIndex {
   readonly #rules = new Map<Key, Rule[]>();
