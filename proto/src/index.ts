@@ -14,6 +14,7 @@ export * from "./gen/grpc/reflection/v1/reflection_pb.js";
 export * from "./gen/quorate/v1/auth_pb.js";
 export * from "./gen/quorate/v1/cluster_pb.js";
 export * from "./gen/quorate/v1/command_pb.js";
+export * from "./gen/quorate/v1/import_pb.js";
 export * from "./gen/quorate/v1/kv_pb.js";
 export * from "./gen/quorate/v1/lease_pb.js";
 export * from "./gen/quorate/v1/peer_pb.js";

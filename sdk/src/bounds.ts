@@ -16,6 +16,8 @@ const values = {
   batchBytesMax: 1024 * 1024,
   /** Bytes of one operation, about: a server could not receive more. */
   operationBytesMax: 12 * 1024 * 1024,
+  /** Changes, and leases, in one batch of an import: the limit of the servers. */
+  importItemsMax: 1_024,
   /**
    * UTF-16 units of a path, name or address, far less than would burst a message: clients of etcd may give a
    * key any 2 MiB, of which each byte can take three units in its name here.

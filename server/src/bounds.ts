@@ -10,6 +10,8 @@ const values = {
   valueBytesMax: 1_572_864,
   /** Bytes of one request: a value with its overhead, or a transaction of small ones. */
   requestBytesMax: 2_097_152,
+  /** Changes, and leases, in one batch of an import: its checks take about a millisecond. */
+  importItemsMax: 1_024,
   /** Operations of a transaction, nested ones included, and as many compares. */
   txnOperationsMax: 128,
   /**

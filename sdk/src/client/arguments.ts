@@ -16,6 +16,7 @@ import {
 } from "../arguments/readers.js";
 import { bounds } from "../bounds.js";
 import type { LogLevel } from "../cluster/cluster.js";
+import { importBatch } from "../cluster/import-batch.js";
 import type { MutationId } from "../errors/quorate-error.js";
 import {
   deleteOptions,
@@ -141,6 +142,7 @@ export const clientCalls = {
     argument("member", optional(nonEmptyText)),
     options(callOptions),
   ),
+  importBatch: call("importBatch", argument("batch", importBatch), options(callOptions)),
   raiseRevision: call("raiseRevision", argument("revision", positiveNumber), options(callOptions)),
   // `close` itself accepts any arguments, as when it is used as an event listener: refusing them would leave
   // the client open.

@@ -385,6 +385,10 @@ export class QuorateClient extends SessionRecipes implements Quorate, ConfigClie
     return attempt(() => this.#cluster.transferLeadership(...clientCalls.transferLeadership(...given)));
   }
 
+  importBatch(...given: Parameters<Quorate["importBatch"]>): Promise<number> {
+    return attempt(() => this.#cluster.importBatch(...clientCalls.importBatch(...given)));
+  }
+
   raiseRevision(...given: Parameters<Quorate["raiseRevision"]>): Promise<number> {
     return attempt(() => this.#cluster.raiseRevision(...clientCalls.raiseRevision(...given)));
   }

@@ -135,6 +135,7 @@ function sense(name: string, parameters: readonly Argument<unknown>[]): unknown[
     records: ["{}"],
     ttlMs: 60_000,
     lease: { id: 77, ttlMs: 60_000, remainingMs: 30_000, user: "shop" },
+    batch: { revision: 9, changes: [], leases: [] },
     member: "n1",
     name: "n1",
     peerAddress: "n1:7401",

@@ -5,6 +5,7 @@ import type { EndpointPool } from "../endpoints/endpoint-pool.js";
 import type { CallOptions } from "../process/call-options.js";
 import type { Cluster, LogLevel } from "./cluster.js";
 import { ClusterClock } from "./cluster-clock.js";
+import { type ImportBatch, importRequest } from "./import-batch.js";
 import { type Member, memberOf } from "./member.js";
 import { MemberRefresh } from "./member-refresh.js";
 import { type NodeReport, nodeReport } from "./node-report.js";
@@ -165,6 +166,12 @@ export class ClusterClient implements Cluster {
       options,
     );
     return Number(response.revision);
+  }
+
+  async importBatch(batch: ImportBatch, options: CallOptions): Promise<number> {
+    // A batch that was applied is rejected when it is repeated.
+    const call = { method: service.import, request: importRequest(batch), mutation: false };
+    return Number((await this.#unary.call(call, options)).revision);
   }
 
   #learn(member: Member): Member {

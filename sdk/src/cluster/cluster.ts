@@ -1,4 +1,5 @@
 import type { CallOptions } from "../process/call-options.js";
+import type { ImportBatch } from "./import-batch.js";
 import type { Member } from "./member.js";
 import type { NodeReport } from "./node-report.js";
 import type { NodeStatus } from "./node-status.js";
@@ -67,4 +68,11 @@ export interface Cluster {
    * old cluster fail with Compacted and its fencing tokens are lower than all new ones. Idempotent.
    */
   raiseRevision(revision: number, options?: CallOptions): Promise<number>;
+  /**
+   * Writes keys and leases of another store under their own revisions, versions and ids, all or none. Resolves
+   * with the store's revision, `batch.revision + 1`. Compacts all history and ends all watches with Compacted,
+   * so it is for a cluster that no client uses yet. Rejects with Compacted if the store has reached
+   * `batch.revision`: repeat the batch with a higher one. Requires an administrator and feature level 13.
+   */
+  importBatch(batch: ImportBatch, options?: CallOptions): Promise<number>;
 }

@@ -78,6 +78,15 @@ describe("command codec", () => {
     { kind: "historyId", id: "0123456789abcdef" },
     { kind: "raise", revision: 2 ** 52 },
     {
+      kind: "import",
+      revision: 9,
+      changes: [
+        { key: "/a", modRevision: 7, entry: { value: "v", createRevision: 3, version: 2, lease: "-7" } },
+        { key: "/b", modRevision: 8, entry: undefined },
+      ],
+      leases: [{ id: "-7", ttlMs: 5_000, remainingMs: 2_000 }],
+    },
+    {
       kind: "member",
       memberId: 2 ** 52,
       name: "n1",
@@ -117,6 +126,7 @@ describe("command codec", () => {
     expect(formatOf(put("/a"), { kind: "quota", key: "/a", keysMax: 1, bytesMax: 0 })).toBe(2);
     expect(formatOf(put("/a"), { kind: "historyId", id: "aa" })).toBe(4);
     expect(formatOf(put("/a"), { kind: "raise", revision: 5 })).toBe(7);
+    expect(formatOf({ kind: "import", revision: 5, changes: [], leases: [] })).toBe(13);
   });
 
   it("has a fence look at the queue alone once every member knows how", () => {

@@ -8,6 +8,7 @@ import type { Command, CommandBody } from "../state-machine/command.js";
 import { leaseIdOf } from "../state-machine/leases/lease-id.js";
 import { asBuffer, keyFromBytes, keyToBytes } from "./bytes.js";
 import { COMMAND_FORMAT, formatOfCommand, UnknownFormat } from "./command-format.js";
+import { importFromMessage, importToMessage } from "./import-codec.js";
 import { memberFromMessage, memberToMessage } from "./member-codec.js";
 import {
   deleteFromMessage,
@@ -168,6 +169,8 @@ function bodyToCase(body: CommandBody): CommandMessage["command"] {
       };
     case "historyId":
       return { case: "historyId", value: { $typeName: "quorate.v1.HistoryIdCommand", id: body.id } };
+    case "import":
+      return { case: "import", value: importToMessage(body) };
     case "raise":
       return {
         case: "raise",
@@ -243,6 +246,8 @@ function bodyFromCase(command: CommandMessage["command"]): CommandBody {
       return { kind: "alarm", member: String(command.value.memberId), isRaised: command.value.raised };
     case "historyId":
       return { kind: "historyId", id: command.value.id };
+    case "import":
+      return importFromMessage(command.value);
     case "raise":
       return { kind: "raise", revision: Number(command.value.revision) };
     case undefined:

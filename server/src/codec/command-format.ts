@@ -76,6 +76,9 @@ const ALARM_FORMAT = 13;
  */
 export const ETCD_AUTH_FORMAT = 13;
 
+/** From this format on, keys and leases of another store can be imported with their revisions and ids. */
+export const IMPORT_FORMAT = 13;
+
 /** From this format on, members reject a transaction that reads too many bytes at past revisions. */
 export const PAST_READS_FORMAT = 13;
 
@@ -118,6 +121,8 @@ export function formatOf(body: CommandBody): number {
       return ALARM_FORMAT;
     case "historyId":
       return 4;
+    case "import":
+      return IMPORT_FORMAT;
     case "raise":
       return 7;
     case "member":

@@ -225,6 +225,7 @@ export class Node {
       yield;
       done = during("apply", () => entry.step());
     }
+    if (done.hasImported === true) watches.installed();
     // Before the proposals: a change is already on its way to the watches when its writer gets the answer.
     const telling = watches.changed(done.changes);
     while (during("watches", () => telling.next()).done !== true) {

@@ -4,10 +4,19 @@ import type { KnownMember } from "../node/members/member-list.js";
 import type { Node } from "../node/node.js";
 import { sessionless } from "../node/requests/proposals.js";
 import { isMemberName } from "../options/addresses.js";
-import type { CommandBody, Fence, Put, QuotaUsage, Result, SetQuota } from "../state-machine/index.js";
+import type {
+  CommandBody,
+  Fence,
+  Import,
+  Put,
+  QuotaUsage,
+  Result,
+  SetQuota,
+} from "../state-machine/index.js";
 import { requireClusterVersion } from "./cluster-version.js";
 import { isProblem, outcomeOf, RequestError } from "./errors.js";
 import { type JoinedNode, join } from "./join.js";
+import { checkedImport } from "./limits/import-bounds.js";
 import { checkPeerAddress } from "./peer-address.js";
 
 /** The parts of a node that cluster operations need. */
@@ -52,6 +61,13 @@ export class ClusterOperations {
     const command = { kind: "alarm", member, isRaised } as const;
     await requireClusterVersion(this.#node, formatOf(command), "alarms");
     await this.#submit(user, command);
+  }
+
+  /** Imports keys and leases of another store. Resolves to the store's revision. */
+  async import(user: string, batch: Import): Promise<number> {
+    const command = checkedImport(batch);
+    await requireClusterVersion(this.#node, formatOf(command), "imports that preserve revisions");
+    return await this.#submit(user, command);
   }
 
   /** Sets or removes a quota. Resolves to the quota and the revision right after the change. */

@@ -6,6 +6,7 @@ import type {
   Compact,
   Expire,
   Grant,
+  Import,
   Raise,
   Revoke,
   SetAlarm,
@@ -16,6 +17,7 @@ import type {
 } from "./command.js";
 import { checkFence } from "./fence.js";
 import type { HistoryId } from "./history-id.js";
+import { importing } from "./import.js";
 import { subtreeEnd, subtreeStart } from "./keys/key.js";
 import type { Mvcc } from "./keys/mvcc.js";
 import type { Lease, LeaseTable } from "./leases/lease.js";
@@ -74,6 +76,8 @@ export class Applier {
   leasesGranted: LeaseId[] = [];
   /** Ids of the leases ended by it. */
   leasesEnded: LeaseId[] = [];
+  /** Whether it has imported keys. */
+  hasImported = false;
 
   /** `budget` divides the steps of commands. */
   constructor(tables: StateTables, budget: StepBudget) {
@@ -96,6 +100,7 @@ export class Applier {
     this.#term = term;
     this.leasesGranted = [];
     this.leasesEnded = [];
+    this.hasImported = false;
   }
 
   /**
@@ -197,6 +202,8 @@ export class Applier {
         return this.#setAlarm(body);
       case "historyId":
         return this.#setHistoryId(body);
+      case "import":
+        return this.#importing(body);
       case "raise":
         return this.#raising(body);
     }
@@ -324,6 +331,20 @@ export class Applier {
       return refuse("INVALID_ARGUMENT", `the revision must be from 0 to ${RAISED_REVISION_MAX}`);
     }
     if (revision > this.#mvcc.revision) yield* this.#mvcc.raising(revision, this.#budget);
+    return this.#done();
+  }
+
+  *#importing(batch: Import): Steps<Result> {
+    const tables = {
+      mvcc: this.#mvcc,
+      leases: this.#leases,
+      writer: this.#writer,
+      spaceGuard: this.#spaceGuard,
+    };
+    const refusal = yield* importing(tables, batch, this.#index, this.#budget);
+    if (refusal !== undefined) return refusal;
+    this.hasImported = true;
+    for (const { id } of batch.leases) this.leasesGranted.push(id);
     return this.#done();
   }
 

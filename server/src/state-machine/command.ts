@@ -1,3 +1,4 @@
+import type { Entry } from "./keys/entry.js";
 import type { Key } from "./keys/key.js";
 import type { Value } from "./keys/value.js";
 import type { LeaseId } from "./leases/lease-id.js";
@@ -67,6 +68,7 @@ export type CommandBody =
   | SetLimits
   | SetAlarm
   | SetHistoryId
+  | Import
   | Raise;
 
 /**
@@ -288,4 +290,29 @@ export interface SetHistoryId {
 export interface Raise {
   readonly kind: "raise";
   readonly revision: number;
+}
+
+/** Writes keys and leases of another store under their own revisions, versions and ids: see `importing`. */
+export interface Import {
+  readonly kind: "import";
+  /** The revision at which the batch takes place. Afterwards the store is at the next one. */
+  readonly revision: number;
+  readonly changes: readonly ImportedChange[];
+  readonly leases: readonly ImportedLease[];
+}
+
+/** The last change of a key in another store. */
+export interface ImportedChange {
+  readonly key: Key;
+  readonly modRevision: number;
+  /** Undefined for a delete. */
+  readonly entry: Pick<Entry, "value" | "createRevision" | "version" | "lease"> | undefined;
+}
+
+/** A lease of another store. */
+export interface ImportedLease {
+  readonly id: LeaseId;
+  readonly ttlMs: number;
+  /** Milliseconds until it expires without a keepalive; 0 for its full TTL. */
+  readonly remainingMs: number;
 }

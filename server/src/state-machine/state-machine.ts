@@ -46,6 +46,11 @@ export interface Applied {
   readonly results: readonly Result[];
   /** The changes of all commands, in order. */
   readonly changes: readonly Change[];
+  /**
+   * Present if a command imported keys. `changes` is then empty, and the history before the import is
+   * compacted: watches must continue from history, as after a snapshot.
+   */
+  readonly hasImported?: true;
   /** Ids of the leases granted, sessions included. */
   readonly leasesGranted: readonly LeaseId[];
   /** Ids of the leases that ended. */
@@ -272,8 +277,10 @@ export class StateMachine {
     this.#appliedIndex = index;
     this.#appliedTerm = term;
     this.#underWay = undefined;
+    const { leasesGranted, leasesEnded, hasImported } = applier;
+    if (hasImported) return { results, changes: [], hasImported, leasesGranted, leasesEnded };
     const changes = this.#mvcc.lastSeq === before ? [] : this.#changeLog.since(before + 1);
-    return { results, changes, leasesGranted: applier.leasesGranted, leasesEnded: applier.leasesEnded };
+    return { results, changes, leasesGranted, leasesEnded };
   }
 
   /** Reads from the current state of this node. */

@@ -1,11 +1,13 @@
 import type { Auth } from "./auth/auth.js";
 import { isAuthKey } from "./auth/auth-records.js";
-import type { DeleteRange, KeyRange, Put } from "./command.js";
+import type { DeleteRange, ImportedChange, KeyRange, Put } from "./command.js";
 import { checkNoEtcdContender } from "./fence.js";
 import type { Entry } from "./keys/entry.js";
 import { type Key, sequentialKey, shownKey, subtreeEnd, subtreeStart } from "./keys/key.js";
 import type { Mvcc } from "./keys/mvcc.js";
+import type { Value } from "./keys/value.js";
 import type { LeaseTable } from "./leases/lease.js";
+import type { LeaseId } from "./leases/lease-id.js";
 import { keysIn } from "./reads/range-read.js";
 import { refuse } from "./results/refusal.js";
 import type { DeleteResult, ErrorResult, PutResult } from "./results/result.js";
@@ -62,13 +64,28 @@ export class Writer {
       if (put.ignoreLease) lease = kept?.lease ?? 0;
     }
     const previous = mvcc.put(key, value, lease);
+    this.#written(key, value, lease, previous);
+    return { kind: "put", revision: mvcc.revision, key, previous: put.returnPrevious ? previous : undefined };
+  }
+
+  /** Applies an imported change that was checked. */
+  import({ key, modRevision, entry }: ImportedChange): void {
+    if (entry === undefined) {
+      this.deleteKey(key);
+      return;
+    }
+    const { value, createRevision, version, lease } = entry;
+    const previous = this.#mvcc.import({ key, value, createRevision, modRevision, version, lease });
+    this.#written(key, value, lease, previous);
+  }
+
+  #written(key: Key, value: Value, lease: LeaseId, previous: Entry | undefined): void {
     this.#leases.move(key, previous === undefined ? 0 : previous.lease, lease);
     if (isAuthKey(key)) this.#auth.changed();
     if (!this.#quotas.isEmpty) {
       if (previous === undefined) this.#quotas.changed(key, 1, key.length + value.length);
       else this.#quotas.changed(key, 0, value.length - previous.value.length);
     }
-    return { kind: "put", revision: mvcc.revision, key, previous: put.returnPrevious ? previous : undefined };
   }
 
   /** Applies a delete: at once that of a single key, in steps that of a range. */

@@ -175,6 +175,42 @@ export const historyMutations: readonly Mutation[] = [
     ],
   },
   {
+    name: "import-leaves-history-readable",
+    wrong: "a watch from just before an import continues without the imported changes",
+    trips: ["HISTORY"],
+    court: "unit tests",
+    tests: ["server/src/state-machine/import.test.ts"],
+    edits: [
+      {
+        file: "server/src/state-machine/import.ts",
+        find: "  yield* mvcc.raising(revision + 1, budget);\n",
+        replace: "  yield* mvcc.compacting(revision, budget);\n",
+      },
+    ],
+  },
+  {
+    name: "import-lowers-revisions",
+    wrong: "an import replaces a key with an older version, so its fencing token falls",
+    trips: ["HISTORY"],
+    court: "unit tests",
+    tests: ["server/src/state-machine/import.test.ts"],
+    edits: [
+      {
+        file: "server/src/state-machine/import.ts",
+        find: "  if (current === undefined) return undefined;\n",
+        replace: "  if (current === undefined || entry !== undefined) return undefined;\n",
+      },
+    ],
+  },
+  {
+    name: "import-without-credentials",
+    wrong: "an import without a user counts as a command of the cluster itself",
+    trips: ["HISTORY"],
+    court: "unit tests",
+    tests: ["server/src/state-machine/import.test.ts"],
+    edits: [{ file: "server/src/state-machine/auth/auth.ts", find: ', "import"', replace: "" }],
+  },
+  {
     name: "raise-ends-watches",
     wrong: "a watch that lacks nothing is told that it does, since the store was raised",
     trips: ["WATCH"],

@@ -14,7 +14,17 @@ it("the audit log has whatever changes something or gives somebody a secret", ()
     [
       ...["Put", "Delete", "Txn", "Grant", "Revoke", "SetQuota"],
       ...["AddMember", "PromoteMember", "UpdateMember", "RemoveMember", "TransferLeadership", "Join"],
-      ...["RaiseRevision", "LogLevel", "Enable", "Disable", "SetUser", "DeleteUser", "SetRole", "DeleteRole"],
+      ...[
+        "RaiseRevision",
+        "Import",
+        "LogLevel",
+        "Enable",
+        "Disable",
+        "SetUser",
+        "DeleteUser",
+        "SetRole",
+        "DeleteRole",
+      ],
       ...["CreateToken", "DeleteToken", "Login", "SetPassword", "Save", "Restore"],
     ].sort(),
   );

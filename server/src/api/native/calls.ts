@@ -65,6 +65,7 @@ const cluster: Calls<typeof ClusterService> = {
   removeMember: changes("administrator"),
   transferLeadership: changes("administrator"),
   raiseRevision: changes("administrator"),
+  import: changes("administrator"),
   // It contains paths.
   report: reads("administrator"),
   logLevel: changes("administrator"),

@@ -285,6 +285,11 @@ function weight(body: CommandBody | Range): number {
           64,
         ),
       );
+    case "import":
+      return body.changes.reduce(
+        (sum, { key, entry }) => sum + 64 + key.length + (entry?.value.length ?? 0),
+        64 + 32 * body.leases.length,
+      );
     case "delete":
     case "range":
       return rangeWeight(body);

@@ -118,7 +118,7 @@ export class WatchHub implements Part {
     if (this.#lagging.size > 0) this.#scheduleCatchUp();
   }
 
-  /** A snapshot replaced the state: every watch continues from history. */
+  /** A snapshot replaced the state, or keys were imported: every watch continues from history. */
   installed(): void {
     for (const watch of [...this.#live.all()]) {
       watch.seenTo(this.#offeredRevision);

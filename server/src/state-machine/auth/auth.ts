@@ -230,7 +230,7 @@ function isOfCluster(body: CommandBody | Range): boolean {
 }
 
 const ofClients: ReadonlySet<(CommandBody | Range)["kind"]> = new Set([
-  ...(["put", "delete", "txn", "range", "quota", "alarm", "raise"] as const),
+  ...(["put", "delete", "txn", "range", "quota", "alarm", "raise", "import"] as const),
 ]);
 
 function unknown(user: string): string {

@@ -41,13 +41,22 @@ export class ChangeLog {
     const last = this.#changes[this.#changes.length - 1];
     if (last !== undefined && this.length > 0) {
       invariant(change.seq === last.seq + 1, `change ${change.seq} follows ${last.seq}`);
-      invariant(change.revision >= last.revision, `revision ${change.revision} follows ${last.revision}`);
+      const isInOrder = change.revision >= last.revision || last.revision < this.#firstRevision;
+      invariant(isInOrder, `revision ${change.revision} follows ${last.revision}`);
     }
     this.#changes.push(change);
     const bytes = bytesOf(change);
     this.#sizes.push(bytes);
     this.#bytes += bytes;
     this.#enforce();
+  }
+
+  /**
+   * Makes the window begin at a revision above all of its changes. Earlier changes stay only until they are on
+   * disk, and more of them may be appended in any order.
+   */
+  skipTo(firstRevision: number): void {
+    this.#firstRevision = firstRevision;
   }
 
   /** Empties the window, which will begin at `firstRevision`. */
@@ -110,7 +119,8 @@ export class ChangeLog {
       this.#head += 1;
     }
     if (this.#head === from) return;
-    this.#firstRevision = (this.#changes[this.#head - 1] ?? oldest).revision + 1;
+    const dropped = this.#changes[this.#head - 1] ?? oldest;
+    this.#firstRevision = Math.max(this.#firstRevision, dropped.revision + 1);
     // Cut the array when half of it is dropped: each change is moved at most once on average. Until then the
     // dropped ones stay referenced, which is at most another window's worth.
     if (this.#head > 64 && this.#head > this.#changes.length / 2) {

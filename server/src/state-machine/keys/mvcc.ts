@@ -175,14 +175,7 @@ export class Mvcc {
     const revision = this.#raise();
     const known = this.#records.get(key);
     const previous = known?.current;
-    if (known !== undefined) {
-      invariant(known.revision < revision, "two changes of one key in one revision");
-      known.supersede();
-      if (previous === undefined) this.deleted.delete(key);
-      else this.#supersede(revision, known, previous);
-    }
-    if (previous === undefined) this.live.add(key);
-    this.#liveBytes += versionBytes(key, value);
+    this.#replace(key, value, known, previous);
     const entry: Entry = {
       key,
       value,
@@ -193,6 +186,39 @@ export class Mvcc {
     };
     this.#change(known ?? this.#records.add(key), revision, attributed(entry, this.#user), previous);
     return previous;
+  }
+
+  /**
+   * Begins a command that imports at a later revision. It must end by `raising` the store beyond it, because
+   * imported changes have revisions of their own, in any order.
+   */
+  beginImport(revision: number): void {
+    invariant(revision > this.#revision, `an import at revision ${revision}, after ${this.#revision}`);
+    this.#revision = revision;
+    this.#changed = true;
+    this.#changeLog.skipTo(revision + 1);
+  }
+
+  /** Writes an entry of another store as it is; returns the entry before. */
+  import(entry: Entry): Entry | undefined {
+    const known = this.#records.get(entry.key);
+    const previous = known?.current;
+    this.#replace(entry.key, entry.value, known, previous);
+    this.#change(known ?? this.#records.add(entry.key), entry.modRevision, entry, previous);
+    return previous;
+  }
+
+  /** Updates history, indexes and sizes for a new version of a key at the current revision. */
+  #replace(key: Key, value: Value, known: KeyRecord | undefined, previous: Entry | undefined): void {
+    const revision = this.#revision;
+    if (known !== undefined) {
+      invariant(known.revision < revision, "two changes of one key in one revision");
+      known.supersede();
+      if (previous === undefined) this.deleted.delete(key);
+      else this.#supersede(revision, known, previous);
+    }
+    if (previous === undefined) this.live.add(key);
+    this.#liveBytes += versionBytes(key, value);
   }
 
   /** Deletes a key; returns the entry before, undefined when there was none: then nothing changes. */
@@ -270,9 +296,11 @@ export class Mvcc {
       // Every KiB of a value takes as long as a small change.
       if (budget.ends(1 + ((change.entry?.value.length ?? 0) >>> 10))) yield;
       invariant(change.seq > this.#lastSeq, `change ${change.seq} is out of order`);
-      invariant(change.revision >= this.#revision, `change ${change.seq} goes back in revision`);
+      // Imported changes are in any order, but they and all changes before them are compacted.
+      const isInOrder = change.revision >= this.#revision || this.#revision < compactedRevision;
+      invariant(isInOrder, `change ${change.seq} goes back in revision`);
       this.#lastSeq = change.seq;
-      this.#revision = change.revision;
+      this.#revision = Math.max(this.#revision, change.revision);
       const previous = this.#restoreChange(change, onLease);
       if (change.revision < compactedRevision) continue;
       // The change log would drop anything further from the end; from the compacted revision on, seqs have no

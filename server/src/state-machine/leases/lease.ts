@@ -1,4 +1,4 @@
-import type { Grant } from "../command.js";
+import type { Grant, ImportedLease } from "../command.js";
 import { Digest, LEASE_TAG, RESULT_TAG, type StateHash } from "../hash.js";
 import { invariant } from "../invariant.js";
 import type { Key } from "../keys/key.js";
@@ -205,6 +205,36 @@ export class LeaseTable {
     this.#addHash(lease);
     this.#touch(lease);
     return lease;
+  }
+
+  /** Why these leases cannot all be imported; undefined if they can. */
+  checkImport(leases: readonly ImportedLease[]): ErrorResult | undefined {
+    let added = 0;
+    for (const { id, ttlMs } of leases) {
+      if (id === 0 || ttlMs < 1) return refuse("INVALID_ARGUMENT", "an imported lease needs an id and a TTL");
+      const existing = this.#leases.get(id);
+      if (existing?.isSession === true) return refuse("LEASE_EXISTS", `a session has the id of lease ${id}`);
+      if (existing === undefined) added += 1;
+    }
+    const { countMax } = this.#bounds;
+    if (this.#leases.size + added <= countMax) return undefined;
+    return refuse("LEASES_EXCEEDED", `the cluster can have at most ${countMax} leases and sessions`);
+  }
+
+  /**
+   * Grants a lease that was checked, without an owner. It takes the place and the keys of one with its id, and
+   * counts as granted at `index`, so that a pending expiry or checkpoint of that one is void.
+   */
+  import({ id, ttlMs, remainingMs }: ImportedLease, index: number): void {
+    const replaced = this.#leases.get(id);
+    if (replaced !== undefined) this.remove(replaced);
+    const restored = { remainingMs, owner: "" };
+    const lease = this.grant(
+      { kind: "grant", ttlMs, lease: id, session: false, restored, allowsAnyId: true },
+      index,
+    );
+    invariant(!("kind" in lease), `lease ${id} cannot be imported`);
+    lease.attached = replaced?.attached;
   }
 
   /** Removes a lease. Its keys must be deleted within the same command. */

@@ -13,6 +13,8 @@ export function isUnchangedSince(
   from: Key,
   end: Key | undefined,
 ): boolean {
+  // An import makes the window begin after it: its changes have revisions of the past.
+  if (revision + 1 < changeLog.firstRevision) return false;
   for (let seq = lastSeq; seq > 0; seq -= 1) {
     const change = changeLog.bySeq(seq);
     if (change === undefined) return false;

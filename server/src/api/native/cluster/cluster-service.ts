@@ -2,6 +2,7 @@ import { create } from "@bufbuild/protobuf";
 import {
   ClusterService,
   grpcServiceDefinition,
+  ImportResponseSchema,
   JoinResponseSchema,
   MembersResponseSchema,
   RaiseRevisionResponseSchema,
@@ -18,6 +19,7 @@ import { allBound } from "../history-binding.js";
 import { grpcHandlers, type Method, type MethodList, methodList, type UnaryCall } from "../method.js";
 import { revision } from "../requests.js";
 import { administrationCalls } from "./administration-calls.js";
+import { toImport } from "./import-request.js";
 import { type LogLevelSetting, logLevelCall } from "./log-level-call.js";
 import { toMember } from "./member-response.js";
 import { type Reported, reportCall } from "./report-call.js";
@@ -90,6 +92,11 @@ export function addClusterService(
     return create(RaiseRevisionResponseSchema, { revision: BigInt(raised) });
   };
 
+  const importBatch: Method<typeof ClusterService.method.import> = async (call) => {
+    const imported = await cluster.import(call.caller.user, toImport(call.request));
+    return create(ImportResponseSchema, { revision: BigInt(imported) });
+  };
+
   const join: Method<typeof ClusterService.method.join> = async ({ request }) => {
     const member = await cluster.join(identity.clusterId, request.name, request.incarnation);
     return create(JoinResponseSchema, {
@@ -105,7 +112,7 @@ export function addClusterService(
     logLevel: logLevelCall(identity.logLevels),
     join,
   };
-  const bound = { members, ...administrationCalls(node, cluster), raiseRevision };
+  const bound = { members, ...administrationCalls(node, cluster), raiseRevision, import: importBatch };
   server.addService(
     { ...grpcServiceDefinition(ClusterService) },
     { ...grpcHandlers(unbound), ...allBound(state, grpcHandlers(bound)) },

@@ -1,0 +1,93 @@
+import type { ImportRequest } from "@quorate/proto";
+import { fieldsOf } from "../arguments/option-reader.js";
+import { absolutePath, bytesOrText, listOf, optional, positiveNumber } from "../arguments/readers.js";
+import { bounds } from "../bounds.js";
+import { type LeaseId, wireLeaseId } from "../kv/lease-id.js";
+import { leaseIdReader } from "../kv/option-readers.js";
+
+/** Keys and leases of another store, for `importBatch`. */
+export interface ImportBatch {
+  /** The revision at which the batch takes place: above the store's, and at least each `modRevision`. */
+  readonly revision: number;
+  /** Up to 1,024, each of another key. */
+  readonly changes: readonly ImportedChange[];
+  /** Up to 1,024. A lease that exists keeps its keys, and gets this TTL and remaining time. */
+  readonly leases: readonly ImportedLease[];
+}
+
+/** The last change of a key in another store. */
+export interface ImportedChange {
+  readonly path: string;
+  /** The revision of the change in that store. */
+  readonly modRevision: number;
+  /** Absent for a delete. */
+  readonly put?: ImportedPut | undefined;
+}
+
+/** What a put in another store left. */
+export interface ImportedPut {
+  readonly value: string | Uint8Array;
+  readonly createRevision: number;
+  readonly version: number;
+  /** A lease that exists, or is in the batch. Default none. */
+  readonly lease?: LeaseId | undefined;
+}
+
+/** A lease of another store. */
+export interface ImportedLease {
+  readonly id: LeaseId;
+  /** Granted time to live, in milliseconds. */
+  readonly ttlMs: number;
+  /** Milliseconds until it expires without a keepalive. */
+  readonly remainingMs: number;
+}
+
+const put = fieldsOf<ImportedPut>({
+  value: bytesOrText,
+  createRevision: positiveNumber,
+  version: positiveNumber,
+  lease: optional(leaseIdReader),
+});
+const change = fieldsOf<ImportedChange>({
+  path: absolutePath,
+  modRevision: positiveNumber,
+  put: optional(put),
+});
+const lease = fieldsOf<ImportedLease>({
+  id: leaseIdReader,
+  ttlMs: positiveNumber,
+  remainingMs: positiveNumber,
+});
+
+/** Validates a batch. */
+export const importBatch = fieldsOf<ImportBatch>({
+  revision: positiveNumber,
+  changes: listOf(change, bounds.importItemsMax),
+  leases: listOf(lease, bounds.importItemsMax),
+});
+
+/** The request for a valid batch. */
+export function importRequest({ revision, changes, leases }: ImportBatch): ImportRequest {
+  return {
+    $typeName: "quorate.v1.ImportRequest",
+    revision: BigInt(revision),
+    changes: changes.map(({ path, modRevision, put: written }) => ({
+      $typeName: "quorate.v1.ImportedChange",
+      path,
+      modRevision: BigInt(modRevision),
+      put: written && {
+        $typeName: "quorate.v1.ImportedPut",
+        value: typeof written.value === "string" ? new TextEncoder().encode(written.value) : written.value,
+        createRevision: BigInt(written.createRevision),
+        version: BigInt(written.version),
+        leaseId: wireLeaseId(written.lease ?? 0),
+      },
+    })),
+    leases: leases.map(({ id, ttlMs, remainingMs }) => ({
+      $typeName: "quorate.v1.ImportedLease",
+      leaseId: wireLeaseId(id),
+      ttlMs: BigInt(ttlMs),
+      remainingMs: BigInt(remainingMs),
+    })),
+  };
+}

@@ -1,0 +1,27 @@
+import type { ImportRequest } from "@quorate/proto";
+import { keyOf } from "../../../operations/path.js";
+import { type Import, leaseIdOf } from "../../../state-machine/index.js";
+import { revision, wholeNumber } from "../requests.js";
+
+/** @throws RequestError for an invalid path or number. */
+export function toImport(request: ImportRequest): Import {
+  return {
+    kind: "import",
+    revision: revision(request.revision),
+    changes: request.changes.map(({ path, modRevision, put }) => ({
+      key: keyOf(path),
+      modRevision: revision(modRevision),
+      entry: put && {
+        value: put.value,
+        createRevision: revision(put.createRevision),
+        version: wholeNumber(put.version, "a version"),
+        lease: leaseIdOf(put.leaseId),
+      },
+    })),
+    leases: request.leases.map(({ leaseId, ttlMs, remainingMs }) => ({
+      id: leaseIdOf(leaseId),
+      ttlMs: wholeNumber(ttlMs, "a TTL"),
+      remainingMs: wholeNumber(remainingMs, "the remaining time"),
+    })),
+  };
+}
