@@ -7,20 +7,9 @@ import { eventually } from "../cluster/eventually.js";
 import { freePorts } from "../cluster/free-ports.js";
 import { LocalCluster } from "../cluster/local-cluster.js";
 import { EtcdClient } from "./etcd-client.js";
-import { EtcdProcess, etcdVersion } from "./etcd-process.js";
+import { type Source, startSource } from "./move-source.js";
 
 const bytes = (text: string): Uint8Array => Buffer.from(text, "latin1");
-
-/** What is moved from: etcd, or where there is none, a cluster of Quorate by etcd's API. */
-interface Source extends AsyncDisposable {
-  readonly endpoint: string;
-}
-
-async function startSource(): Promise<Source> {
-  if (etcdVersion() !== undefined) return await EtcdProcess.start();
-  const old = await LocalCluster.start({ nodes: 1, etcd: true });
-  return { endpoint: old.etcdEndpoint(0), [Symbol.asyncDispose]: () => old[Symbol.asyncDispose]() };
-}
 
 let source: Source;
 let cluster: LocalCluster;
@@ -180,6 +169,23 @@ describe("quorate import etcd", () => {
 });
 
 describe("quorate mirror", () => {
+  it("copies a backlog that fills etcd's largest request", async () => {
+    const start = () => new CliProcess(["mirror", "--from", source.endpoint], cluster);
+    {
+      await using running = start();
+      await running.complains(/mirroring both ways/);
+      running.signal("SIGINT");
+      await running.end();
+    }
+    await Promise.all(
+      Array.from({ length: 130 }, (_, at) => quorate.put(`/docs/${1_000 + at}`, "x".repeat(13_090))),
+    );
+    await using again = start();
+    await eventually(async () => Object.keys(await keysInEtcd()).length === 130, "the backlog");
+    again.signal("SIGINT");
+    expect(await again.end()).toMatchObject({ code: 0 });
+  });
+
   it("names the keys that are only here when it begins anew, and mirrors them once they are put", async () => {
     await put("app/both", "there");
     await quorate.put("etcd:app/both", "here");

@@ -26,7 +26,7 @@ export const features: readonly { readonly level: number; readonly feature: stri
 ];
 
 /** The levels of features that some commands do without on an older cluster. */
-export const featureLevels = { users: 6, raisedRevisions: 7, restoredLeases: 13 } as const;
+export const featureLevels = { users: 6, raisedRevisions: 7, restoredLeases: 13, imports: 13 } as const;
 
 /** The feature level of a cluster, and what keeps it from rising. */
 export interface FeatureLevel {

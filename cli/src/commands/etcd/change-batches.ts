@@ -1,6 +1,11 @@
 import { PARTS_MAX, TXN_BYTES_MAX } from "../keys/bounds.js";
 import type { EtcdChange } from "./etcd-watch.js";
 
+/** Bytes that a change takes in a request besides its key and value. etcd's limit includes them. */
+const FRAMING_BYTES = 32;
+/** Bytes of a request that are left for its header, and for the operations that the caller adds. */
+const RESERVED_BYTES = 8_192;
+
 /**
  * Groups changes into as few transactions as their limits allow, each with the last change of a key. What was
  * changed at one revision stays together where it fits. `partsFree`: operations that the caller adds to each.
@@ -15,7 +20,8 @@ export function changeBatches(changes: readonly EtcdChange[], partsFree = 0): Et
     bytes = 0;
   };
   const fits = (some: readonly EtcdChange[]): boolean =>
-    batch.size + some.length <= PARTS_MAX - partsFree && bytes + bytesOf(some) <= TXN_BYTES_MAX;
+    batch.size + some.length <= PARTS_MAX - partsFree &&
+    bytes + bytesOf(some) <= TXN_BYTES_MAX - RESERVED_BYTES;
   for (const together of byRevision(changes)) {
     if (!fits(together)) next();
     for (const change of together) {
@@ -38,6 +44,7 @@ function byRevision(changes: readonly EtcdChange[]): EtcdChange[][] {
   return groups;
 }
 
-function bytesOf(changes: readonly EtcdChange[]): number {
-  return changes.reduce((sum, { key, value }) => sum + key.length + (value?.length ?? 0), 0);
+/** The size of changes in a request, in bytes. */
+export function bytesOf(changes: readonly EtcdChange[]): number {
+  return changes.reduce((sum, { key, value }) => sum + FRAMING_BYTES + key.length + (value?.length ?? 0), 0);
 }

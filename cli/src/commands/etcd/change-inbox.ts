@@ -1,13 +1,16 @@
-import type { EtcdChanges } from "./etcd-watch.js";
+import { bytesOf } from "./change-batches.js";
+import type { EtcdChange, EtcdChanges } from "./etcd-watch.js";
 
-/** Changes that may wait to be taken before no more are read from the watch. */
+/** Changes, and their bytes, that may wait to be taken before no more are read from the watch. */
 const WAITING_MAX = 100_000;
+const WAITING_BYTES_MAX = 268_435_456;
 
-/** Reads a watch while other work goes on, and keeps what it tells until it is taken. */
+/** Reads a watch while other work goes on, and buffers its changes until they are taken. */
 export class ChangeInbox<Watch extends AsyncIterable<EtcdChanges>> {
   readonly watch: Watch;
-  #told: EtcdChanges[] = [];
+  #received: EtcdChanges[] = [];
   #count = 0;
+  #bytes = 0;
   #failure: { readonly error: unknown } | undefined;
   #wake = (): void => undefined;
   #taken = (): void => undefined;
@@ -17,19 +20,25 @@ export class ChangeInbox<Watch extends AsyncIterable<EtcdChanges>> {
     void this.#read();
   }
 
-  /** What has been told since the last call. @throws what the watch has failed with. */
+  /** What was received since the last call. @throws what the watch has failed with. */
   take(): EtcdChanges[] {
     if (this.#failure !== undefined) throw this.#failure.error;
-    const told = this.#told;
-    this.#told = [];
+    const received = this.#received;
+    this.#received = [];
     this.#count = 0;
+    this.#bytes = 0;
     this.#taken();
-    return told;
+    return received;
+  }
+
+  /** The oldest change that has not been taken. */
+  get next(): EtcdChange | undefined {
+    return this.#received.find(({ changes }) => changes.length > 0)?.changes[0];
   }
 
   /** Resolves when there is something to take, or after this many milliseconds. */
   async any(waitMs: number, signal?: AbortSignal): Promise<void> {
-    if (this.#told.length > 0 || this.#failure !== undefined || signal?.aborted === true) return;
+    if (this.#received.length > 0 || this.#failure !== undefined || signal?.aborted === true) return;
     await new Promise<void>((resolve) => {
       const wake = (): void => {
         clearTimeout(timer);
@@ -44,11 +53,12 @@ export class ChangeInbox<Watch extends AsyncIterable<EtcdChanges>> {
 
   async #read(): Promise<void> {
     try {
-      for await (const told of this.watch) {
-        this.#told.push(told);
-        this.#count += told.changes.length;
+      for await (const received of this.watch) {
+        this.#received.push(received);
+        this.#count += received.changes.length;
+        this.#bytes += bytesOf(received.changes);
         this.#wake();
-        if (this.#count < WAITING_MAX) continue;
+        if (this.#count < WAITING_MAX && this.#bytes < WAITING_BYTES_MAX) continue;
         await new Promise<void>((resolve) => {
           this.#taken = resolve;
         });

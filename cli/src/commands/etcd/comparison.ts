@@ -1,3 +1,4 @@
+import type { KeyValue } from "@quorate/proto/etcd";
 import type { Entry, Quorate } from "@quorate/sdk";
 import { bytesOfName, nameOfBytes, wholeStore } from "../keys/foreign-names.js";
 import type { EtcdClient } from "./etcd-client.js";
@@ -7,13 +8,13 @@ import { isMirrorKey, mirrorKeys } from "./mirror-side.js";
 /** Keys in which two stores differ. */
 export interface Differing {
   count: number;
-  /** Names of the first of them. */
+  /** The names of the first of them, with what differs. */
   readonly examples: string[];
 }
 
 /** What two stores have in common, and what not. */
 export interface Comparison {
-  /** Keys that both have with the same value, both on a lease or both on none. */
+  /** Keys that are equal in both. */
   same: number;
   /** Keys that etcd has, and that are missing here or differ. */
   readonly different: Differing;
@@ -21,7 +22,18 @@ export interface Comparison {
   readonly surplus: Differing;
 }
 
-const EXAMPLES_MAX = 5;
+/** What is compared. */
+export interface ComparisonScope {
+  /** Undefined for all keys. */
+  readonly path: string | undefined;
+  /** The revision of etcd. */
+  readonly revision: number;
+  /** Whether revisions, versions and lease ids must be equal, too. */
+  readonly isPreserved: boolean;
+}
+
+/** Differences that a message names. */
+export const EXAMPLES_MAX = 5;
 
 /**
  * Compares all keys below a path, or all there are, with those that etcd had at a revision.
@@ -30,9 +42,8 @@ const EXAMPLES_MAX = 5;
 export async function compareWithEtcd(
   client: Quorate,
   etcd: EtcdClient,
-  path: string | undefined,
-  revision: number,
-  told: (keys: number) => void,
+  { path, revision, isPreserved }: ComparisonScope,
+  progress: (keys: number) => void,
 ): Promise<Comparison> {
   const found: Comparison = {
     same: 0,
@@ -46,22 +57,39 @@ export async function compareWithEtcd(
   const here = keysHere(client, path);
   let own = await here.next();
   // Both come in the order of their bytes.
-  for await (const { key, value, lease } of keysOf(etcd, path, revision)) {
+  for await (const original of keysOf(etcd, path, revision)) {
+    const { key } = original;
     for (; own.done !== true && Buffer.compare(own.value.key, key) < 0; own = await here.next())
       differs("surplus", own.value.entry.path);
     const isThere = own.done !== true && Buffer.compare(own.value.key, key) === 0;
     const entry = isThere && own.done !== true ? own.value.entry : undefined;
-    const isSame =
-      entry !== undefined &&
-      Buffer.compare(entry.value, value) === 0 &&
-      (entry.lease !== 0) === (lease !== 0n);
-    if (isSame) found.same += 1;
-    else differs("different", nameOfBytes(Buffer.from(key)));
+    const difference = entry === undefined ? "missing" : differenceOf(entry, original, isPreserved);
+    if (difference === undefined) found.same += 1;
+    else differs("different", `${nameOfBytes(Buffer.from(key))}: ${difference}`);
     if (isThere) own = await here.next();
-    told(found.same + found.different.count);
+    progress(found.same + found.different.count);
   }
   for (; own.done !== true; own = await here.next()) differs("surplus", own.value.entry.path);
   return found;
+}
+
+/** The first field in which a copy differs from its original; undefined if there is none. */
+export function differenceOf(
+  copy: Pick<Entry, "value" | "createRevision" | "modRevision" | "version" | "lease" | "exactLease">,
+  original: Omit<KeyValue, "$typeName" | "key">,
+  isPreserved: boolean,
+): string | undefined {
+  if (Buffer.compare(copy.value, original.value) !== 0) return "another value";
+  if ((copy.lease === 0) !== (original.lease === 0n)) return copy.lease === 0 ? "no lease" : "on a lease";
+  if (!isPreserved) return undefined;
+  const fields = [
+    ["create revision", copy.createRevision, original.createRevision],
+    ["mod revision", copy.modRevision, original.modRevision],
+    ["version", copy.version, original.version],
+    ["lease", copy.exactLease ?? copy.lease, original.lease],
+  ] as const;
+  const unequal = fields.find(([, here, there]) => BigInt(here) !== there);
+  return unequal && `${unequal[0]} ${unequal[1]} instead of ${unequal[2]}`;
 }
 
 async function* keysOf(etcd: EtcdClient, path: string | undefined, revision: number) {

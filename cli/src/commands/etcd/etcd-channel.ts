@@ -3,19 +3,23 @@ import { checkServerIdentity } from "node:tls";
 import { Client, credentials } from "@grpc/grpc-js";
 import type { EtcdAccess } from "./etcd-options.js";
 
-/** etcd's answers have no bound. */
-const unbounded = { "grpc.max_receive_message_length": -1, "grpc.max_send_message_length": -1 };
+/** etcd's responses have no size limit. Like etcdctl and the SDK, the client ignores `http_proxy`. */
+const options = {
+  "grpc.max_receive_message_length": -1,
+  "grpc.max_send_message_length": -1,
+  "grpc.enable_http_proxy": 0,
+};
 
 /** A client of one node of etcd. With TLS, the node's certificate must be for the host that is dialled. */
 export function clientOf(endpoint: string, tls: EtcdAccess["tls"]): Client {
-  if (tls === undefined) return new Client(endpoint, credentials.createInsecure(), unbounded);
+  if (tls === undefined) return new Client(endpoint, credentials.createInsecure(), options);
   const host = endpoint.replace(/:\d+$/, "").replace(/^\[(.*)\]$/, "$1");
   const secured = credentials.createSsl(tls.ca ?? null, tls.key ?? null, tls.cert ?? null, {
     checkServerIdentity: (_, certificate) => checkServerIdentity(host, certificate),
   });
   // RFC 6066 allows no address as the name of a server, and Node.js warns of one.
   const name = isIP(host) === 0 ? host : "etcd";
-  return new Client(endpoint, secured, { ...unbounded, "grpc.ssl_target_name_override": name });
+  return new Client(endpoint, secured, { ...options, "grpc.ssl_target_name_override": name });
 }
 
 /** Why a connection failed, without what grpc-js puts around it. */

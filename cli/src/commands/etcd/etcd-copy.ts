@@ -1,12 +1,7 @@
-import type { Lease, Quorate, TxnOp } from "@quorate/sdk";
-import { nameOfBytes } from "../keys/foreign-names.js";
-import { changeBatches } from "./change-batches.js";
 import { ChangeInbox } from "./change-inbox.js";
 import type { EtcdClient } from "./etcd-client.js";
-import { type EtcdChange, type EtcdChanges, EtcdWatch } from "./etcd-watch.js";
+import { type EtcdChange, type EtcdChanges, EtcdWatch, putOf } from "./etcd-watch.js";
 import type { KeyRange } from "./key-range.js";
-import { LeaseCopies } from "./lease-copies.js";
-import { patiently } from "./patience.js";
 
 /** Milliseconds between two requests for progress. */
 const LOOK_MS = 500;
@@ -18,9 +13,10 @@ interface ReadPart {
   readonly revision: number;
 }
 
-/** Chooses the leases of the copies. */
-export interface CopyLeases extends Pick<LeaseCopies, "count" | "moved"> {
-  of(id: bigint): Promise<Lease | number | undefined>;
+/** Writes etcd's changes into this cluster. */
+export interface CopyTarget {
+  /** Also called without changes, about twice a second. */
+  write(changes: readonly EtcdChange[]): Promise<void>;
 }
 
 /**
@@ -31,11 +27,9 @@ export interface CopyLeases extends Pick<LeaseCopies, "count" | "moved"> {
  * read before it was made; a later page has the others.
  */
 export class EtcdCopy implements Disposable {
-  readonly #client: Quorate;
   readonly #etcd: EtcdClient;
   readonly #range: KeyRange;
-  readonly #put: typeof import("@quorate/sdk").op;
-  readonly #leases: CopyLeases;
+  readonly #target: CopyTarget;
   #inbox: ChangeInbox<EtcdWatch> | undefined;
   #parts: ReadPart[] = [];
   /** Keys that were copied, and changes made since. */
@@ -44,42 +38,36 @@ export class EtcdCopy implements Disposable {
   /** Everything up to this revision of etcd is here. */
   revision = 0;
 
-  constructor(
-    client: Quorate,
-    etcd: EtcdClient,
-    range: KeyRange,
-    op: typeof import("@quorate/sdk").op,
-    leases: CopyLeases = new LeaseCopies(client, etcd),
-  ) {
-    this.#client = client;
+  constructor(etcd: EtcdClient, range: KeyRange, target: CopyTarget) {
     this.#etcd = etcd;
     this.#range = range;
-    this.#put = op;
-    this.#leases = leases;
+    this.#target = target;
   }
 
-  get leases(): number {
-    return this.#leases.count;
+  /** The oldest change in etcd that is known and has not been copied. */
+  get pending(): EtcdChange | undefined {
+    return this.#inbox?.next;
   }
 
-  /** Copies all keys that there are. `told` is called with their number so far. */
-  async all(told: (keys: number) => void): Promise<void> {
+  /** Copies all existing keys. `progress` is called with their number so far. */
+  async all(progress: (keys: number) => void): Promise<void> {
     const first = await this.#etcd.revision(this.#range);
     this.#inbox = new ChangeInbox(new EtcdWatch(this.#etcd, this.#range, first + 1));
     this.revision = first;
     for await (const { entries, revision, more } of this.#etcd.pages(this.#range)) {
-      await this.#write(entries.map((entry) => ({ ...entry, revision })));
+      await this.#target.write(entries.map(putOf));
       this.keys += entries.length;
       this.#parts.push({ last: more ? Buffer.from(entries.at(-1)?.key ?? []) : undefined, revision });
-      told(this.keys);
+      progress(this.keys);
       await this.#apply(this.#inbox.take());
     }
   }
 
   /** Applies changes until everything up to a revision is here, or for ever. */
   async follow(until: () => number, signal?: AbortSignal): Promise<void> {
+    await this.#apply(this.#inbox?.take() ?? []);
     while (this.revision < until() && signal?.aborted !== true) {
-      this.#inbox?.watch.askProgress();
+      this.#inbox?.watch.requestProgress();
       await this.#inbox?.any(LOOK_MS, signal);
       await this.#apply(this.#inbox?.take() ?? []);
     }
@@ -89,13 +77,14 @@ export class EtcdCopy implements Disposable {
     this.#inbox?.watch.end();
   }
 
-  async #apply(told: readonly EtcdChanges[]): Promise<void> {
-    const due = told.flatMap(({ changes }) => changes.filter((change) => this.#isNew(change)));
-    await this.#write(due);
+  async #apply(received: readonly EtcdChanges[]): Promise<void> {
+    const due = received.flatMap(({ changes }) => changes.filter((change) => this.#isNew(change)));
+    await this.#target.write(due);
     this.changes += due.length;
-    this.revision = told.at(-1)?.revision ?? this.revision;
+    this.revision = received.at(-1)?.revision ?? this.revision;
     const last = this.#parts.at(-1);
-    if (last !== undefined && last.last === undefined && this.revision >= last.revision) {
+    // An event, unlike a progress response, proves that no earlier one is still to come.
+    if (last !== undefined && last.last === undefined && (due.at(-1)?.revision ?? 0) > last.revision) {
       this.#parts = [{ last: undefined, revision: 0 }];
     }
   }
@@ -110,22 +99,5 @@ export class EtcdCopy implements Disposable {
     }
     const part = this.#parts[from];
     return part !== undefined && revision > part.revision;
-  }
-
-  async #write(changes: readonly EtcdChange[]): Promise<void> {
-    for (const batch of changeBatches(changes)) {
-      const then = await Promise.all(batch.map((change) => this.#operation(change)));
-      await patiently(() => this.#client.txn({ then }));
-      for (const { key, value, lease } of batch) {
-        await this.#leases.moved(nameOfBytes(Buffer.from(key)), value === undefined ? 0n : lease);
-      }
-    }
-  }
-
-  async #operation({ key, value, lease }: EtcdChange): Promise<TxnOp> {
-    const name = nameOfBytes(Buffer.from(key));
-    if (value === undefined) return this.#put.delete(name);
-    const copy = await this.#leases.of(lease);
-    return this.#put.put(name, value, copy === undefined ? {} : { lease: copy });
   }
 }

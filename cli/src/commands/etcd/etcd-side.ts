@@ -3,7 +3,7 @@ import { PARTS_MAX } from "../keys/bounds.js";
 import { ChangeInbox } from "./change-inbox.js";
 import type { CopyLease } from "./copy-lease.js";
 import { type EtcdClient, wholeRange } from "./etcd-client.js";
-import { type EtcdChange, EtcdWatch } from "./etcd-watch.js";
+import { type EtcdChange, EtcdWatch, putOf } from "./etcd-watch.js";
 import { type KeyRange, single } from "./key-range.js";
 import { isLeased, LOOK_MS, type MirrorKeys, type MirrorSide, type Place } from "./mirror-side.js";
 
@@ -49,7 +49,7 @@ export class EtcdSide implements MirrorSide, Disposable {
       const success = keys.slice(at, at + PARTS_MAX).map((key) => rangeOf(wholeRange(single(key))));
       for (const { response } of (await this.#txn(success)).responses) {
         const entry = response.case === "responseRange" ? response.value.kvs[0] : undefined;
-        present.push(entry && { ...entry, revision: Number(entry.modRevision) });
+        present.push(entry && putOf(entry));
       }
     }
     return present;

@@ -1,3 +1,4 @@
+import { create } from "@bufbuild/protobuf";
 import {
   type handleBidiStreamingCall,
   type handleUnaryCall,
@@ -9,9 +10,13 @@ import {
 import {
   Auth,
   etcdServiceDefinition,
+  KV,
+  type RangeRequest,
+  RangeResponseSchema,
   Watch,
   type WatchRequest,
   type WatchResponse,
+  WatchResponseSchema,
 } from "@quorate/proto/etcd";
 import { afterEach, expect, it, vi } from "vitest";
 import { EtcdClient } from "./etcd-client.js";
@@ -20,65 +25,162 @@ import { rangeBelow } from "./key-range.js";
 
 type Stream = ServerDuplexStream<WatchRequest, WatchResponse>;
 
-let server: Server;
-let client: EtcdClient;
-let watch: EtcdWatch;
+/** The behaviour of a scripted member of etcd, which issues the tokens "1", "2" and so on. */
+interface Member {
+  /** Called with the revision at which a watch begins. */
+  readonly watch?: (stream: Stream, from: number, token: string) => void;
+  readonly range?: handleUnaryCall<RangeRequest, unknown>;
+}
+
+const all = rangeBelow(undefined);
+const ends: (() => void)[] = [];
 
 afterEach(() => {
   vi.restoreAllMocks();
-  watch.end();
-  client[Symbol.dispose]();
-  server.forceShutdown();
+  vi.unstubAllEnvs();
+  for (const end of ends.splice(0).reverse()) end();
 });
 
-/** Watches an etcd that hands out the tokens "1", "2" and so on, and serves each stream as given. */
-async function watching(serve: (stream: Stream, token: string) => void) {
+const atRevision7: handleUnaryCall<RangeRequest, unknown> = (_call, done) =>
+  done(null, create(RangeResponseSchema, { header: { revision: 7n } }));
+
+async function start({ watch, range = atRevision7 }: Member): Promise<string> {
   let logins = 0;
   const authenticate: handleUnaryCall<unknown, unknown> = (_call, done) => {
     logins += 1;
     done(null, { $typeName: "etcdserverpb.AuthenticateResponse", token: String(logins) });
   };
-  const open: handleBidiStreamingCall<WatchRequest, WatchResponse> = (stream) =>
-    serve(stream, String(stream.metadata.get("token")[0]));
-  server = new Server();
+  const open: handleBidiStreamingCall<WatchRequest, WatchResponse> = (stream) => {
+    stream.on("data", ({ requestUnion }: WatchRequest) => {
+      if (requestUnion.case !== "createRequest") return;
+      watch?.(stream, Number(requestUnion.value.startRevision), String(stream.metadata.get("token")[0]));
+    });
+  };
+  const server = new Server();
   server.addService({ authenticate: etcdServiceDefinition(Auth).authenticate }, { authenticate });
+  server.addService({ range: etcdServiceDefinition(KV).range }, { range });
   server.addService(etcdServiceDefinition(Watch), { watch: open });
-  const port = await new Promise<number>((resolve) =>
-    server.bindAsync("127.0.0.1:0", ServerCredentials.createInsecure(), (_error, bound) => resolve(bound)),
+  ends.push(() => server.forceShutdown());
+  return await new Promise((resolve) =>
+    server.bindAsync("127.0.0.1:0", ServerCredentials.createInsecure(), (_, port) =>
+      resolve(`127.0.0.1:${port}`),
+    ),
   );
-  const user = { name: "root", password: "secret" };
-  client = new EtcdClient({ endpoints: [`127.0.0.1:${port}`], tls: undefined, user }, 30_000);
-  watch = new EtcdWatch(client, rangeBelow(undefined), 1);
-  return watch[Symbol.asyncIterator]();
 }
 
-const progress = (revision: bigint): WatchResponse => ({
-  $typeName: "etcdserverpb.WatchResponse",
-  header: { $typeName: "etcdserverpb.ResponseHeader", clusterId: 1n, memberId: 1n, raftTerm: 1n, revision },
-  ...{
-    watchId: 0n,
-    created: false,
-    canceled: false,
-    compactRevision: 0n,
-    cancelReason: "",
-    fragment: false,
-    events: [],
-  },
+async function clientOf(...members: readonly Member[]): Promise<EtcdClient> {
+  const endpoints = await Promise.all(members.map(start));
+  const client = new EtcdClient(
+    { endpoints, tls: undefined, user: { name: "root", password: "secret" } },
+    30_000,
+  );
+  ends.push(() => client[Symbol.dispose]());
+  return client;
+}
+
+/** Returns a function that resolves to the next delivery: its revision and its number of changes. */
+async function watching(...members: readonly Member[]): Promise<() => Promise<unknown>> {
+  const watch = new EtcdWatch(await clientOf(...members), all, 1);
+  ends.push(() => watch.end());
+  const deliveries = watch[Symbol.asyncIterator]();
+  return async () => {
+    const { value } = await deliveries.next();
+    return value && [value.revision, value.changes.length];
+  };
+}
+
+const progress = (revision: number) =>
+  create(WatchResponseSchema, { header: { revision: BigInt(revision) } });
+const event = (revision: number) =>
+  create(WatchResponseSchema, { events: [{ kv: { key: Buffer.from("k"), modRevision: BigInt(revision) } }] });
+
+/** Makes every reading of the clock a second later than the last. */
+function slowClock(): void {
+  let nowMs = performance.now();
+  vi.spyOn(performance, "now").mockImplementation(() => {
+    nowMs += 1_000;
+    return nowMs;
+  });
+}
+
+it.each(["invalid auth token", "revision of auth store is old"])("logs in again after `%s`", async (text) => {
+  const details = `etcdserver: ${text}`;
+  const refusal = create(WatchResponseSchema, { created: true, canceled: true, cancelReason: details });
+  const next = await watching({
+    watch: (stream, _, token) => stream.write(token === "2" ? event(7) : refusal),
+  });
+  expect(await next()).toEqual([7, 1]);
+  const client = await clientOf({
+    range: (call, done) =>
+      call.metadata.get("token")[0] === "2"
+        ? atRevision7(call, done)
+        : done({ code: status.INVALID_ARGUMENT, details }),
+  });
+  // Concurrent requests share one login.
+  expect(await Promise.all([1, 2, 3].map(() => client.revision(all)))).toEqual([7, 7, 7]);
 });
 
-it("logs in again when its token has expired", async () => {
-  const cancelReason = "rpc error: code = Unauthenticated desc = etcdserver: invalid auth token";
-  const refusal = { ...progress(1n), created: true, canceled: true, cancelReason };
-  const told = await watching((stream, token) => stream.write(token === "2" ? progress(7n) : refusal));
-  expect((await told.next()).value).toEqual({ changes: [], revision: 7 });
-});
-
-it("goes on when its node fails after a long time without changes", async () => {
+it("resumes when its member fails after a long time without changes", async () => {
   const streams: Stream[] = [];
-  const told = await watching((stream) => stream.write(progress(BigInt(streams.push(stream)))));
-  await told.next();
+  const next = await watching({ watch: (stream) => stream.write(event(streams.push(stream))) });
+  await next();
   const now = performance.now.bind(performance);
   vi.spyOn(performance, "now").mockImplementation(() => now() + 600_000);
   streams[0]?.emit("error", { code: status.UNAVAILABLE, details: "stopping" });
-  expect((await told.next()).value).toEqual({ changes: [], revision: 2 });
+  expect(await next()).toEqual([2, 1]);
+});
+
+it("leaves a member that keeps the stream open but responds to nothing", async () => {
+  const next = await watching(
+    { watch: (stream) => stream.write(event(3)), range: () => undefined },
+    { watch: (stream, from) => stream.write(event(from)) },
+  );
+  expect([await next(), await next()]).toEqual([
+    [3, 1],
+    [4, 1],
+  ]);
+}, 60_000);
+
+it("delivers events that follow a progress response for a later revision, as etcd 3.4.23 sends them", async () => {
+  const responses = [progress(9), event(5), progress(9), progress(9), event(8)];
+  const next = await watching({ watch: (stream) => responses.map((response) => stream.write(response)) });
+  slowClock();
+  expect([await next(), await next(), await next()]).toEqual([
+    [5, 1],
+    [9, 0],
+    [8, 1],
+  ]);
+});
+
+it.each([
+  [8, true],
+  [11, false],
+])("resumes after a compaction at %i only within confirmed progress", async (compacted, resumes) => {
+  const cancel = create(WatchResponseSchema, { canceled: true, compactRevision: BigInt(compacted) });
+  const next = await watching({
+    watch: (stream, from) =>
+      (from === 1 ? [progress(9), progress(9), cancel] : [event(from + 10)]).map((each) =>
+        stream.write(each),
+      ),
+  });
+  slowClock();
+  expect(await next()).toEqual([9, 0]);
+  if (resumes) expect(await next()).toEqual([compacted + 10, 1]);
+  else await expect(next()).rejects.toThrow("etcd has compacted its changes since revision 1");
+});
+
+it("requests a smaller page after one that timed out", async () => {
+  const client = await clientOf({
+    range: (call, done) =>
+      call.request.limit > 2n ? done({ code: status.DEADLINE_EXCEEDED }) : atRevision7(call, done),
+  });
+  expect((await client.pages(all).next()).value).toMatchObject({ revision: 7 });
+});
+
+it("dials etcd directly when http_proxy is set", async () => {
+  // A gRPC server is no HTTP proxy, so a connection through it would fail.
+  const proxy = `http://${await start({})}`;
+  for (const name of ["grpc_proxy", "https_proxy", "http_proxy"]) vi.stubEnv(name, proxy);
+  for (const name of ["no_grpc_proxy", "no_proxy"]) vi.stubEnv(name, "");
+  expect(await (await clientOf({})).revision(all)).toBe(7);
 });

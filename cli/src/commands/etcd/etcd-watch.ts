@@ -1,8 +1,15 @@
 import { status } from "@grpc/grpc-js";
-import { type Event, Event_EventType, type WatchRequest, type WatchResponse } from "@quorate/proto/etcd";
+import {
+  type Event,
+  Event_EventType,
+  type KeyValue,
+  type WatchRequest,
+  type WatchResponse,
+} from "@quorate/proto/etcd";
 import { CommandFailure } from "../../errors/command-failure.js";
 import { exitCode } from "../../errors/exit-code.js";
-import { type EtcdClient, isInvalidToken, type WatchStream } from "./etcd-client.js";
+import type { EtcdClient, WatchStream } from "./etcd-client.js";
+import { isStaleToken } from "./etcd-connection.js";
 import type { KeyRange } from "./key-range.js";
 
 /** A change of one key of etcd. */
@@ -13,31 +20,48 @@ export interface EtcdChange {
   /** 0 for none. */
   readonly lease: bigint;
   readonly revision: number;
+  /** Both are 0 for a delete. */
+  readonly createRevision: number;
+  readonly version: number;
 }
 
-/** Whole revisions: everything up to `revision` has been told. */
+/** Whole revisions: everything up to `revision` has been delivered. */
 export interface EtcdChanges {
   readonly changes: readonly EtcdChange[];
   readonly revision: number;
 }
 
-/** A watch that goes on at another node when its own is gone, and tells each revision once. */
+/** Milliseconds without events after which a progress response is believed. etcd catches up every 100 ms. */
+const QUIET_MS = 400;
+
+/**
+ * A watch that resumes at another member when its own fails.
+ *
+ * Invariant: every event is delivered once, whatever progress was reported before it. etcd before 3.4.25 and
+ * 3.5.8 sends progress responses ahead of events, so one counts only when another follows it after a quiet
+ * time, and the watch resumes after its last event unless etcd has compacted that revision.
+ */
 export class EtcdWatch implements AsyncIterable<EtcdChanges> {
   readonly #client: EtcdClient;
   readonly #range: KeyRange;
+  /** The revision at which the watch resumes. */
   #next: number;
+  /** The first progress response since the last event on this stream. */
+  #unconfirmed: { readonly revision: number; readonly atMs: number } | undefined;
+  /** The revision of the last progress response that was confirmed. */
+  #confirmed = 0;
   #stream: WatchStream | undefined;
   #isOver = false;
 
-  /** Tells the changes from the revision `from` on. */
+  /** Delivers the changes from the revision `from` on. */
   constructor(client: EtcdClient, range: KeyRange, from: number) {
     this.#client = client;
     this.#range = range;
     this.#next = from;
   }
 
-  /** Has the present revision told soon, even if nothing changes. */
-  askProgress(): void {
+  /** Requests the current revision. It is delivered after a later request, even if nothing changes. */
+  requestProgress(): void {
     const $typeName = "etcdserverpb.WatchProgressRequest";
     this.#send({ case: "progressRequest", value: { $typeName } });
   }
@@ -48,57 +72,73 @@ export class EtcdWatch implements AsyncIterable<EtcdChanges> {
   }
 
   async *[Symbol.asyncIterator](): AsyncGenerator<EtcdChanges, void, undefined> {
-    // Not the time of the last answer: a watch may be quiet for minutes.
+    const { connection } = this.#client;
+    // Not the time of the last response: a watch may be quiet for minutes.
     let failingSinceMs: number | undefined;
     while (!this.#isOver) {
+      const { member } = connection;
       try {
-        this.#stream = await this.#client.watch();
-        // Whoever cancels a stream is told so once more, when nobody reads it.
+        this.#stream = await this.#client.watch(member, this.#range);
+        // Cancelling a stream emits an error, also when nothing reads it any more.
         this.#stream.on("error", () => undefined);
+        if (this.#isOver) return;
+        this.#unconfirmed = undefined;
         this.#begin();
-        for await (const answer of this.#stream as AsyncIterable<WatchResponse>) {
-          const told = this.#told(answer);
+        for await (const response of this.#stream as AsyncIterable<WatchResponse>) {
+          if (response.canceled) {
+            this.#cancelled(Number(response.compactRevision), response.cancelReason);
+            break;
+          }
           failingSinceMs = undefined;
-          if (told !== undefined) yield told;
+          const changes = response.created ? undefined : this.#changesIn(response);
+          if (changes !== undefined) yield changes;
         }
       } catch (error) {
         if (this.#isOver) return;
         if (error instanceof CommandFailure) throw error;
         failingSinceMs ??= performance.now();
-        await this.#client.otherNode(error, failingSinceMs);
+        await connection.failOver(member, error, failingSinceMs);
       } finally {
         this.#stream?.cancel();
       }
     }
   }
 
-  #told({
-    header,
-    created,
-    canceled,
-    compactRevision,
-    cancelReason,
-    events,
-  }: WatchResponse): EtcdChanges | undefined {
-    if (canceled) throw this.#cancelled(Number(compactRevision), cancelReason);
-    if (created) return undefined;
+  #changesIn({ header, events }: WatchResponse): EtcdChanges | undefined {
     const changes = events.flatMap((event) => changeOf(event) ?? []);
-    // An answer with events may be older than its header says.
-    const revision = changes.at(-1)?.revision ?? Number(header?.revision);
+    // A response with events may be older than its header says.
+    const revision = changes.at(-1)?.revision;
+    if (revision === undefined) return this.#progress(Number(header?.revision));
+    this.#unconfirmed = undefined;
     if (revision < this.#next) return undefined;
     this.#next = revision + 1;
     return { changes, revision };
   }
 
-  #cancelled(compacted: number, reason: string): Error {
-    // A token that has expired shows only when the watch is made again; the client gets a new one.
-    const refusal = { code: status.UNAUTHENTICATED, details: reason };
-    if (isInvalidToken(refusal)) return Object.assign(new Error(reason), refusal);
+  #progress(reported: number): EtcdChanges | undefined {
+    const earlier = this.#unconfirmed;
+    const atMs = performance.now();
+    if (earlier !== undefined && atMs - earlier.atMs < QUIET_MS) return undefined;
+    this.#unconfirmed = { revision: reported, atMs };
+    if (earlier === undefined || earlier.revision < this.#next) return undefined;
+    this.#confirmed = earlier.revision;
+    return { changes: [], revision: earlier.revision };
+  }
+
+  /** Returns if the watch can resume on a new stream. */
+  #cancelled(compacted: number, reason: string): void {
+    if (isStaleToken(reason)) {
+      throw Object.assign(new Error(reason), { code: status.UNAUTHENTICATED, details: reason });
+    }
+    if (compacted > this.#next && compacted <= this.#confirmed + 1) {
+      this.#next = compacted;
+      return;
+    }
     const message =
       compacted > 0
-        ? `etcd has compacted its changes since revision ${this.#next} (now from ${compacted} on): begin again with --force`
+        ? `etcd has compacted its changes since revision ${this.#next} (now from ${compacted} on): start again, in an empty cluster or with --force`
         : `etcd ended the watch: ${reason}`;
-    return new CommandFailure(exitCode.failed, message);
+    throw new CommandFailure(exitCode.failed, message);
   }
 
   #begin(): void {
@@ -127,6 +167,11 @@ export class EtcdWatch implements AsyncIterable<EtcdChanges> {
 
 function changeOf({ type, kv }: Event): EtcdChange | undefined {
   if (kv === undefined) return undefined;
-  const value = type === Event_EventType.DELETE ? undefined : kv.value;
-  return { key: kv.key, value, lease: kv.lease, revision: Number(kv.modRevision) };
+  return type === Event_EventType.DELETE ? { ...putOf(kv), value: undefined } : putOf(kv);
+}
+
+/** The change that wrote an entry. */
+export function putOf({ key, value, lease, modRevision, createRevision, version }: KeyValue): EtcdChange {
+  const revisions = { revision: Number(modRevision), createRevision: Number(createRevision) };
+  return { key, value, lease, ...revisions, version: Number(version) };
 }

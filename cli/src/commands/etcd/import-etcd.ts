@@ -1,24 +1,16 @@
 import { wholeNumber } from "../../arguments/whole-number.js";
 import { withClient } from "../../client/client.js";
-import { type CommandContext, defineCommand } from "../../command.js";
-import { CommandFailure } from "../../errors/command-failure.js";
-import { exitCode } from "../../errors/exit-code.js";
-import { keyProgress } from "../../output/key-progress.js";
+import { defineCommand } from "../../command.js";
 import { count } from "../../output/quantity.js";
-import { untilInterrupted } from "../../signals/interruption.js";
-import type { Comparison } from "./comparison.js";
-import type { EtcdCopy } from "./etcd-copy.js";
 import { bothSides, etcdOptions, raiseByOption } from "./etcd-options.js";
-import { compared, someOf } from "./final-comparison.js";
-import { directoryOf, rangeBelow } from "./key-range.js";
-import { checkEmpty, checkOther } from "./target-checks.js";
+import { directoryOf } from "./key-range.js";
 
 /** `quorate import etcd`: moves a live cluster of etcd. */
 export const importEtcd = defineCommand({
   name: "import etcd",
   summary: "Copy a live etcd, follow its changes until you cut over, and compare",
   details:
-    "To cut over, stop the programs that write to etcd, press Ctrl-C, wait for the comparison, and start them on this cluster. Keys on leases get leases of the same TTL: programs have that long to come back with their own. Users and roles stay behind, since etcd tells nobody their passwords. Without --from, --endpoints names etcd's nodes, and this cluster is your usual one.",
+    "To cut over, stop the programs that write to etcd, press Ctrl-C, wait for the comparison, and start them on this cluster. Into an empty cluster, an administrator's import preserves revisions, versions, lease ids and remaining TTLs and, without a path, copies roles and users; it lists the users that need a new password. Keep clients away from this cluster until the import has ended. Into any other cluster it writes keys as new, on leases of the same TTL. Without --from, --endpoints names etcd's nodes, and this cluster is your usual one.",
   positionals: {
     path: { describe: "Only the keys below it", completes: "key" },
   },
@@ -39,47 +31,35 @@ export const importEtcd = defineCommand({
     const path = directoryOf(below);
     const raisedBy = wholeNumber("raise-by", raiseBy, 0) ?? 0;
     const { access, to } = await bothSides(given, context);
-    const [{ EtcdClient }, { EtcdCopy }, { op }] = await Promise.all([
+    const [{ EtcdClient }, { passwordAdvice, runImport }] = await Promise.all([
       import("./etcd-client.js"),
-      import("./etcd-copy.js"),
-      import("@quorate/sdk"),
+      import("./etcd-import.js"),
     ]);
-    await withClient(to, { session: "lasting" }, async (client) => {
+    const report = await withClient(to, { session: "lasting" }, async (client) => {
       using etcd = new EtcdClient(access, to.options.timeoutMs);
-      const range = rangeBelow(path);
-      const revision = await etcd.revision(range);
-      await checkOther(client, etcd);
-      if (!force) await checkEmpty(client, path);
-      if (raisedBy > 0) await client.raiseRevision(revision + raisedBy);
-      using copy = new EtcdCopy(client, etcd, range, op);
-      await copy.all(keyProgress(to.terminal, "copied"));
-      const present = await etcd.revision(range);
-      await copy.follow(() => present);
-      if (!untilCaughtUp) {
-        to.terminal.error(
-          `quorate: ${count(copy.keys, "key")} copied, and all changes up to revision ${copy.revision}. Following: to cut over, stop the programs that write to etcd, then press Ctrl-C`,
-        );
-        await untilInterrupted(to.terminal, (signal) => copy.follow(() => Number.POSITIVE_INFINITY, signal));
-      }
-      report(await compared(client, etcd, copy, path, to), copy, to);
+      const { terminal } = to;
+      return await runImport({
+        client,
+        etcd,
+        login: access.user,
+        terminal,
+        path,
+        untilCaughtUp,
+        force,
+        raisedBy,
+      });
+    });
+    to.output.document(report, () => {
+      const { keys, revision, changes, preserved, leases, roles, users, needPassword } = report;
+      const followed = changes === 0 ? "" : `, after following ${count(changes, "change")}`;
+      return [
+        `${count(keys, "key")} here as in etcd at revision ${revision}${followed}\n`,
+        preserved
+          ? `revisions, versions and ${count(leases, "lease")} with their ids and remaining TTLs are equal\n`
+          : "",
+        roles + users > 0 ? `${count(roles, "role")} and ${count(users, "user")} are equal\n` : "",
+        needPassword.length > 0 ? `${passwordAdvice(needPassword)}\n` : "",
+      ].join("");
     });
   },
 });
-
-function report({ same, different, surplus }: Comparison, copy: EtcdCopy, context: CommandContext): void {
-  const { keys, changes, leases, revision } = copy;
-  if (different.count > 0) {
-    throw new CommandFailure(
-      exitCode.failed,
-      `import etcd: not as in etcd at revision ${revision}: ${someOf(different)}. Does anything else write here? Begin again with --force`,
-    );
-  }
-  if (surplus.count > 0) context.terminal.error(`quorate: only here, and not in etcd: ${someOf(surplus)}`);
-  context.output.document(
-    { keys: same, copied: keys, changes, leases, surplus: surplus.count, revision },
-    () => {
-      const followed = changes === 0 ? "" : `, after following ${count(changes, "change")}`;
-      return `${count(same, "key")} here as in etcd at revision ${revision}${followed}\n`;
-    },
-  );
-}

@@ -1,23 +1,35 @@
-import type { Lease, Quorate } from "@quorate/sdk";
-import type { EtcdClient } from "./etcd-client.js";
+import type { LeaseId, Quorate } from "@quorate/sdk";
+import { CommandFailure } from "../../errors/command-failure.js";
+import { exitCode } from "../../errors/exit-code.js";
+import { hasCode } from "../../errors/has-code.js";
+import { span } from "../../output/quantity.js";
+import { hasFeature } from "../cluster/feature-level.js";
+import { type EtcdClient, leaseIdOf } from "./etcd-client.js";
+import type { EtcdChange } from "./etcd-watch.js";
 import { patiently } from "./patience.js";
+import type { CopyLeases } from "./rewriting-target.js";
 
-/** Milliseconds: the longest TTL that a lease can have by Quorate's own API. */
+/** Milliseconds: the longest TTL that Quorate's own API grants. */
 const TTL_MAX_MS = 86_400_000;
 
+interface LeaseCopy {
+  readonly id: LeaseId;
+  revoke(): Promise<unknown>;
+}
+
 /**
- * Leases here in place of those of etcd, with the same TTL. They are kept alive for as long as the copy goes
- * on, and then expire unless the programs that own the keys have put them on leases of their own.
+ * Leases here in place of those of etcd, with the same TTL. They last as long as the copy runs, and then
+ * expire unless the programs that own the keys have put them on leases of their own.
  */
-export class LeaseCopies {
+export class LeaseCopies implements CopyLeases {
   readonly #client: Quorate;
-  readonly #etcd: Pick<EtcdClient, "grantedTtl">;
-  readonly #leases = new Map<bigint, Promise<Lease | undefined>>();
+  readonly #etcd: Pick<EtcdClient, "lease">;
+  readonly #leases = new Map<bigint, Promise<LeaseCopy | undefined>>();
   /** The lease in etcd of each key that has one. */
   readonly #ofKeys = new Map<string, bigint>();
   readonly #keyCounts = new Map<bigint, number>();
 
-  constructor(client: Quorate, etcd: Pick<EtcdClient, "grantedTtl">) {
+  constructor(client: Quorate, etcd: Pick<EtcdClient, "lease">) {
     this.#client = client;
     this.#etcd = etcd;
   }
@@ -26,40 +38,59 @@ export class LeaseCopies {
     return this.#leases.size;
   }
 
-  /**
-   * The lease here for one of etcd; undefined if that has ended, and the deletes of its keys are on their
-   * way.
-   */
-  async of(id: bigint): Promise<Lease | undefined> {
-    if (id === 0n) return undefined;
-    const known = this.#leases.get(id) ?? this.#grant(id);
+  /** Undefined if the lease has ended in etcd: the deletes of its keys follow. */
+  async of(id: bigint, key: string): Promise<LeaseId | undefined> {
+    const known = this.#leases.get(id) ?? this.#grant(id, key);
     this.#leases.set(id, known);
-    return await known;
+    const copy = await known;
+    // A program may grant the id again.
+    if (copy === undefined) this.#leases.delete(id);
+    return copy?.id;
   }
 
-  /** A key is on this lease of etcd from now on, 0 for none. Ends the lease that it was the last key of. */
-  async moved(key: string, to: bigint): Promise<void> {
-    const from = this.#ofKeys.get(key) ?? 0n;
-    if (from === to) return;
-    if (to === 0n) this.#ofKeys.delete(key);
-    else {
-      this.#ofKeys.set(key, to);
-      this.#keyCounts.set(to, (this.#keyCounts.get(to) ?? 0) + 1);
+  /** Revokes the leases that have no key after all of the changes. */
+  async written(changes: readonly EtcdChange[]): Promise<void> {
+    const left = new Set<bigint>();
+    for (const { key, value, lease } of changes) {
+      const name = Buffer.from(key).toString("latin1");
+      const from = this.#ofKeys.get(name);
+      if (from !== undefined) {
+        this.#ofKeys.delete(name);
+        this.#count(from, -1);
+        left.add(from);
+      }
+      if (value === undefined || lease === 0n) continue;
+      this.#ofKeys.set(name, lease);
+      this.#count(lease, 1);
     }
-    if (from === 0n) return;
-    const left = (this.#keyCounts.get(from) ?? 1) - 1;
-    this.#keyCounts.set(from, left);
-    if (left > 0) return;
-    const lease = await this.#leases.get(from);
-    this.#leases.delete(from);
-    this.#keyCounts.delete(from);
-    // It has no keys: if it cannot be ended now, it expires.
-    await lease?.revoke().catch(() => undefined);
+    for (const id of left) {
+      if (this.#keyCounts.get(id) !== 0) continue;
+      const lease = await this.#leases.get(id);
+      this.#leases.delete(id);
+      this.#keyCounts.delete(id);
+      // It has no keys: if it cannot be revoked now, it expires.
+      await lease?.revoke().catch(() => undefined);
+    }
   }
 
-  async #grant(id: bigint): Promise<Lease | undefined> {
-    const ttlMs = (await this.#etcd.grantedTtl(id)) * 1_000;
-    if (ttlMs === 0) return undefined;
-    return await patiently(() => this.#client.lease(Math.min(ttlMs, TTL_MAX_MS)));
+  #count(id: bigint, keys: number): void {
+    this.#keyCounts.set(id, (this.#keyCounts.get(id) ?? 0) + keys);
+  }
+
+  async #grant(id: bigint, key: string): Promise<LeaseCopy | undefined> {
+    const client = this.#client;
+    const ttlMs = (await this.#etcd.lease(id))?.ttlMs;
+    if (ttlMs === undefined) return undefined;
+    if (ttlMs <= TTL_MAX_MS) return await patiently(() => client.lease(ttlMs));
+    const tooLong = new CommandFailure(
+      exitCode.failed,
+      `cannot copy ${key}: its lease has a TTL of ${span(ttlMs)}, and one of more than a day requires an administrator and cluster version 13`,
+    );
+    if (!(await hasFeature(client, "restoredLeases"))) throw tooLong;
+    const lease = { id: leaseIdOf(id), ttlMs, remainingMs: ttlMs, user: "" };
+    await patiently(() => client.restoreLease(lease)).catch((error: unknown) => {
+      throw hasCode(error, "PERMISSION_DENIED") ? tooLong : error;
+    });
+    return { id: lease.id, revoke: () => client.revokeLease(lease.id) };
   }
 }

@@ -11,14 +11,13 @@ import { untilInterrupted } from "../../signals/interruption.js";
 import { nameOfBytes } from "../keys/foreign-names.js";
 import { CopyLease } from "./copy-lease.js";
 import type { EtcdClient } from "./etcd-client.js";
-import type { CopyLeases } from "./etcd-copy.js";
 import { bothSides, etcdOptions, raiseByOption } from "./etcd-options.js";
-import { someOf } from "./final-comparison.js";
 import { directoryOf, rangeBelow, single } from "./key-range.js";
 import { clusterLeases, etcdLeases } from "./lease-stores.js";
 import { type MirrorKeys, mirrorKeys, placeOf } from "./mirror-side.js";
 import type { Direction } from "./mirroring.js";
 import { patiently } from "./patience.js";
+import { type CopyLeases, RewritingTarget } from "./rewriting-target.js";
 import { checkEmpty, checkOther } from "./target-checks.js";
 
 /** `quorate mirror`: keeps etcd and this cluster the same, whichever of them programs use. */
@@ -106,7 +105,11 @@ async function startOf(
     });
   }
   const { EtcdCopy } = await import("./etcd-copy.js");
-  using copy = new EtcdCopy(client, etcd, rangeBelow(path), operations, onOneLease(mirrored));
+  using copy = new EtcdCopy(
+    etcd,
+    rangeBelow(path),
+    new RewritingTarget(client, operations, onOneLease(mirrored)),
+  );
   await copy.all(keyProgress(terminal, "copied"));
   const present = await etcd.revision(rangeBelow(path));
   await copy.follow(() => present);
@@ -114,14 +117,12 @@ async function startOf(
   const { revision } = await client.list("/", { limit: 1, keysOnly: true });
   if (force) {
     // They may be new here or deleted there: only their owner knows.
-    const { compareWithEtcd } = await import("./comparison.js");
-    const { surplus } = await compareWithEtcd(
-      client,
-      etcd,
-      path,
-      copy.revision,
-      keyProgress(terminal, "compared"),
-    );
+    const [{ compareWithEtcd }, { someOf }] = await Promise.all([
+      import("./comparison.js"),
+      import("./final-comparison.js"),
+    ]);
+    const scope = { path, revision: copy.revision, isPreserved: false };
+    const { surplus } = await compareWithEtcd(client, etcd, scope, keyProgress(terminal, "compared"));
     if (surplus.count > 0) {
       terminal.error(
         `quorate: only here, and not in etcd: ${someOf(surplus)}. Put them again to have them mirrored, or delete them`,
@@ -143,15 +144,11 @@ function onOneLease({ client, keys, lease }: Mirrored): CopyLeases {
     return id;
   };
   return {
-    async of(original) {
-      if (original === 0n) return undefined;
+    async of() {
       marked ??= mark();
       return await marked;
     },
-    moved: () => Promise.resolve(),
-    get count() {
-      return marked === undefined ? 0 : 1;
-    },
+    written: () => Promise.resolve(),
   };
 }
 

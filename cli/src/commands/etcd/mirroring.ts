@@ -1,3 +1,4 @@
+import { writeBatch } from "./batch-writes.js";
 import { changeBatches } from "./change-batches.js";
 import type { EtcdChange } from "./etcd-watch.js";
 import { isMirrorKey, type MirrorKeys, type MirrorSide } from "./mirror-side.js";
@@ -67,13 +68,15 @@ async function copy(
   const lapsed = newest.filter((change) => ends.has(change.revision));
   const { originals, deletes } = await sortOutLapsed(lapsed, to, keys);
   for (const batch of changeBatches(originals, OWN_PARTS)) {
-    await from.write(batch, { of: back.of, revision: back.revision });
+    await writeBatch(batch, (part) => from.write(part, { of: back.of, revision: back.revision }));
   }
   const due = newest.filter((change) => !ends.has(change.revision) || deletes.has(change));
   const batches = changeBatches(due, OWN_PARTS);
   for (const [at, batch] of batches.entries()) {
     // Until the last one is written, the mirror would have to begin before the first.
-    await to.write(batch, { of, revision: at === batches.length - 1 ? revision : direction.revision });
+    await writeBatch(batch, (part, isLast) =>
+      to.write(part, { of, revision: isLast && at === batches.length - 1 ? revision : direction.revision }),
+    );
     direction.copied += batch.length;
   }
   if (batches.length === 0 && isNoteDue) await to.write([], { of, revision });

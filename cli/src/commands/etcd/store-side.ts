@@ -1,4 +1,4 @@
-import type { op, Quorate, Watch, WatchEvent, WatchProgress } from "@quorate/sdk";
+import type { Entry, op, Quorate, Watch, WatchEvent, WatchProgress } from "@quorate/sdk";
 import { bytesOfName, nameOfBytes, wholeStore } from "../keys/foreign-names.js";
 import { ChangeInbox } from "./change-inbox.js";
 import type { CopyLease } from "./copy-lease.js";
@@ -60,7 +60,7 @@ export class StoreSide implements MirrorSide, AsyncDisposable {
     return await Promise.all(
       keys.map(async (key) => {
         const entry = await patiently(() => this.#client.get(nameOfBytes(Buffer.from(key))));
-        return entry && { key, value: entry.value, lease: BigInt(entry.lease), revision: entry.modRevision };
+        return entry && changeOf(key, entry.modRevision, entry);
       }),
     );
   }
@@ -101,19 +101,24 @@ async function* changesIn(
       continue;
     }
     const { entry, revision } = event;
-    if (event.path !== path) {
-      changes.push({
-        key: bytesOfName(event.path),
-        value: entry?.value,
-        lease: BigInt(entry?.lease ?? 0),
-        revision,
-      });
-    }
+    if (event.path !== path) changes.push(changeOf(bytesOfName(event.path), revision, entry));
     // More events of this revision follow.
     if ((watch.revision ?? 0) < revision) continue;
     yield { changes, revision };
     changes = [];
   }
+}
+
+function changeOf(key: Uint8Array, revision: number, entry: Entry | undefined): EtcdChange {
+  const { value, createRevision = 0, version = 0 } = entry ?? {};
+  return {
+    key,
+    value,
+    lease: BigInt(entry?.exactLease ?? entry?.lease ?? 0),
+    revision,
+    createRevision,
+    version,
+  };
 }
 
 /** What is watched. */

@@ -2,6 +2,7 @@ import { randomInt } from "node:crypto";
 import type { Quorate } from "@quorate/sdk";
 import { CommandFailure } from "../../errors/command-failure.js";
 import { exitCode } from "../../errors/exit-code.js";
+import { hasFeature } from "../cluster/feature-level.js";
 import { wholeStore } from "../keys/foreign-names.js";
 import type { EtcdClient } from "./etcd-client.js";
 
@@ -11,14 +12,14 @@ import type { EtcdClient } from "./etcd-client.js";
  */
 export async function checkOther(
   client: Quorate,
-  etcd: Pick<EtcdClient, "clusterId" | "grantedTtl">,
+  etcd: Pick<EtcdClient, "clusterId" | "lease">,
 ): Promise<void> {
   const { clusterId } = await client.status();
   if (BigInt(`0x${clusterId}`) !== BigInt(etcd.clusterId)) return;
   // Two clusters of Quorate whose first members have the same names share their id, but no lease.
-  const ttlSeconds = randomInt(1_000, 80_000);
-  await using lease = await client.lease(ttlSeconds * 1_000);
-  if ((await etcd.grantedTtl(BigInt(lease.id)).catch(() => 0)) !== ttlSeconds) return;
+  const ttlMs = randomInt(1_000, 80_000) * 1_000;
+  await using lease = await client.lease(ttlMs);
+  if ((await etcd.lease(BigInt(lease.id)).catch(() => undefined))?.ttlMs !== ttlMs) return;
   throw new CommandFailure(
     exitCode.usage,
     "both sides are the same cluster: --from names the nodes of etcd, and --endpoints those of Quorate",
@@ -27,11 +28,27 @@ export async function checkOther(
 
 /** @throws CommandFailure if there is a key below the path, or any at all. */
 export async function checkEmpty(client: Quorate, path: string | undefined): Promise<void> {
-  for await (const entry of client.walk(path ?? wholeStore)) {
-    if (entry.path === path) continue;
-    throw new CommandFailure(
-      exitCode.failed,
-      `there are keys here already, such as ${entry.path}; --force writes those of etcd over them`,
-    );
-  }
+  const key = await firstKey(client, path);
+  if (key === undefined) return;
+  throw new CommandFailure(
+    exitCode.failed,
+    `there are keys here already, such as ${key}; --force writes those of etcd over them`,
+  );
+}
+
+/**
+ * Why an import cannot preserve revisions and lease ids; undefined if it can. Preserving them compacts the
+ * whole store and ends its watches, so the cluster must not be in use.
+ */
+export async function whyNotPreserved(client: Quorate): Promise<string | undefined> {
+  if (!(await hasFeature(client, "imports"))) return "this cluster's version is below 13";
+  const { enabled, administrator } = await client.auth.whoAmI();
+  if (enabled && !administrator) return "you are not an administrator of this cluster";
+  const key = await firstKey(client, undefined);
+  return key === undefined ? undefined : `this cluster has keys, such as ${key}`;
+}
+
+async function firstKey(client: Quorate, path: string | undefined): Promise<string | undefined> {
+  for await (const entry of client.walk(path ?? wholeStore)) if (entry.path !== path) return entry.path;
+  return undefined;
 }

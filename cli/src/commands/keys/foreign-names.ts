@@ -20,10 +20,14 @@ const PATH_BYTES_MAX = 1_024;
 export function nameOfBytes(bytes: Buffer): string {
   const text = bytes.toString("utf8");
   if (bytes.length <= PATH_BYTES_MAX && path.test(text) && Buffer.from(text).equals(bytes)) return text;
-  const escaped = bytes
+  return byteKeys + escapedBytes(bytes);
+}
+
+/** Bytes as text, with "%" and all but printable ASCII as %XX. */
+export function escapedBytes(bytes: Buffer): string {
+  return bytes
     .toString("latin1")
     .replace(/[^ -$&-~]/g, (byte) => `%${byte.charCodeAt(0).toString(16).padStart(2, "0")}`);
-  return byteKeys + escaped;
 }
 
 /** Whether a server accepts this as the name of a key. */

@@ -1,0 +1,47 @@
+import type { QuorateErrorCode } from "@quorate/sdk";
+import { CommandFailure } from "../../errors/command-failure.js";
+import { hasCode } from "../../errors/has-code.js";
+import { nameOfBytes } from "../keys/foreign-names.js";
+import type { EtcdChange } from "./etcd-watch.js";
+
+const batchErrorCodes: readonly QuorateErrorCode[] = [
+  ...(["TOO_LARGE", "INVALID_ARGUMENT", "PERMISSION_DENIED", "QUOTA_EXCEEDED", "SPACE_EXCEEDED"] as const),
+];
+
+const etcdBatchErrors = /request is too large|larger than max|too many operations|permission denied/;
+
+/** Whether the size of a batch, or one of its keys, may have caused the error. */
+function isAboutBatch(error: unknown): boolean {
+  if (error instanceof CommandFailure) return etcdBatchErrors.test(error.message);
+  return batchErrorCodes.some((code) => hasCode(error, code));
+}
+
+/**
+ * Writes a batch, and halves it when the store rejects it: the limits of either store are configurable.
+ * `isLast` is true for the part that completes the batch.
+ * @throws CommandFailure that names the key whose change is rejected even alone.
+ */
+export async function writeBatch(
+  batch: readonly EtcdChange[],
+  write: (part: readonly EtcdChange[], isLast: boolean) => Promise<void>,
+  isLast = true,
+): Promise<void> {
+  try {
+    await write(batch, isLast);
+  } catch (error) {
+    const [first, second] = batch;
+    if (first === undefined || !isAboutBatch(error)) throw error;
+    if (second === undefined) throw await failureOf(first, error);
+    const middle = batch.length >> 1;
+    await writeBatch(batch.slice(0, middle), write, false);
+    await writeBatch(batch.slice(middle), write, isLast);
+  }
+}
+
+async function failureOf({ key, value }: EtcdChange, cause: unknown): Promise<CommandFailure> {
+  const { exitCodeOf } = await import("../../errors/cluster-error.js");
+  const name = nameOfBytes(Buffer.from(key));
+  const change = value === undefined ? `delete ${name}` : `copy ${name} (${value.length} bytes)`;
+  const reason = cause instanceof Error ? cause.message : String(cause);
+  return new CommandFailure(exitCodeOf(cause), `cannot ${change}: ${reason}`, { cause });
+}

@@ -1,0 +1,31 @@
+import { expect, it } from "vitest";
+import { differenceOf } from "./comparison.js";
+
+const value = Buffer.from("v");
+const original = { value, createRevision: 3n, modRevision: 7n, version: 5n, lease: 2n ** 63n - 1n };
+const copy = {
+  value,
+  createRevision: 3,
+  modRevision: 7,
+  version: 5,
+  lease: 2 ** 63,
+  exactLease: `${original.lease}`,
+} as const;
+
+it.each([
+  [{}, undefined],
+  [{ value: Buffer.from("w") }, "another value"],
+  [{ createRevision: 4 }, "create revision 4 instead of 3"],
+  [{ modRevision: 8 }, "mod revision 8 instead of 7"],
+  [{ version: 1 }, "version 1 instead of 5"],
+  [{ lease: 0 }, "no lease"],
+  [{ exactLease: "9223372036854775806" }, "lease 9223372036854775806 instead of 9223372036854775807"],
+] as const)("finds the difference of %o", (changed, difference) => {
+  expect(differenceOf({ ...copy, ...changed }, original, true)).toBe(difference);
+});
+
+it("compares only the value, and whether there is a lease, of a key that was written anew", () => {
+  expect(
+    differenceOf({ value, createRevision: 90, modRevision: 90, version: 1, lease: 4 }, original, false),
+  ).toBeUndefined();
+});

@@ -1,0 +1,184 @@
+import { op, type Quorate } from "@quorate/sdk";
+import { CommandFailure } from "../../errors/command-failure.js";
+import { exitCode } from "../../errors/exit-code.js";
+import { keyProgress } from "../../output/key-progress.js";
+import { count } from "../../output/quantity.js";
+import { untilInterrupted } from "../../signals/interruption.js";
+import type { Terminal } from "../../terminal.js";
+import { hasFeature } from "../cluster/feature-level.js";
+import { bytesOfName, nameOfBytes } from "../keys/foreign-names.js";
+import { AccountCopy } from "./account-copy.js";
+import { readAccounts, requiresAuthentication } from "./etcd-accounts.js";
+import type { EtcdClient } from "./etcd-client.js";
+import { EtcdCopy } from "./etcd-copy.js";
+import type { EtcdAccess } from "./etcd-options.js";
+import { compared, someOf } from "./final-comparison.js";
+import { rangeBelow } from "./key-range.js";
+import { LeaseCopies } from "./lease-copies.js";
+import { patiently } from "./patience.js";
+import { PreservingTarget } from "./preserving-target.js";
+import { RewritingTarget } from "./rewriting-target.js";
+import { checkEmpty, checkOther, whyNotPreserved } from "./target-checks.js";
+
+/** What to import, and how. */
+export interface ImportPlan {
+  readonly client: Quorate;
+  readonly etcd: EtcdClient;
+  readonly login: EtcdAccess["user"];
+  readonly terminal: Terminal;
+  /** Undefined for the whole store, with its roles, users and leases without keys. */
+  readonly path: string | undefined;
+  readonly untilCaughtUp: boolean;
+  readonly force: boolean;
+  readonly raisedBy: number;
+}
+
+/** The outcome of an import, as its JSON output has it. */
+export interface ImportReport {
+  /** Keys that are equal on both sides. */
+  readonly keys: number;
+  readonly copied: number;
+  readonly changes: number;
+  readonly leases: number;
+  readonly surplus: number;
+  /** The revision of etcd that was compared. */
+  readonly revision: number;
+  /** Whether revisions, versions, lease ids and remaining TTLs are those of etcd. */
+  readonly preserved: boolean;
+  readonly roles: number;
+  readonly users: number;
+  readonly needPassword: readonly string[];
+}
+
+/**
+ * Copies etcd, follows it until the cut-over, and compares.
+ * @throws CommandFailure if anything differs.
+ */
+export async function runImport(plan: ImportPlan): Promise<ImportReport> {
+  const { client, etcd, terminal, path, raisedBy } = plan;
+  const range = rangeBelow(path);
+  const raise = async (revision: number): Promise<void> => {
+    if (raisedBy > 0) await patiently(() => client.raiseRevision(revision + raisedBy));
+  };
+  const first = await etcd.revision(range);
+  await checkOther(client, etcd);
+  if (!plan.force) await checkEmpty(client, path);
+  const obstacle = await whyNotPreserved(client);
+  await raise(first);
+  if (obstacle !== undefined) {
+    terminal.error(
+      `quorate: ${obstacle}, so keys get new revisions and versions, leases start anew, and roles and users are not copied`,
+    );
+  }
+  const preserving = obstacle === undefined ? new PreservingTarget(client, etcd) : undefined;
+  const leaseCopies = new LeaseCopies(client, etcd);
+  const accounts = preserving !== undefined && path === undefined ? await beginAccounts(plan) : undefined;
+  await warnIfOpen(plan);
+  using copy = new EtcdCopy(etcd, range, preserving ?? new RewritingTarget(client, op, leaseCopies));
+  await follow(copy, plan);
+
+  const scope = { path, isPreserved: preserving !== undefined };
+  const { same, different, surplus } = await compared(client, etcd, copy, scope, plan);
+  const { revision } = copy;
+  const check = (found: readonly string[], noun: string): void => {
+    if (found.length > 0) throw notEqual(revision, someOf({ count: found.length, examples: found }, noun));
+  };
+  if (different.count > 0) throw notEqual(revision, someOf(different));
+  if (accounts !== undefined) {
+    await accounts.update((await readAccounts(etcd.connection)) ?? accounts.copied);
+    check(await accounts.differences(), "account");
+  }
+  // Not below etcd's revision even with --raise-by 0, so that no fencing token repeats.
+  if (preserving !== undefined) await patiently(() => client.raiseRevision(revision + raisedBy));
+  else await raise(revision);
+  if (preserving !== undefined) {
+    // Last, because the time of the leases runs from here on.
+    await preserving.leases.handOver(accounts === undefined ? [] : await etcd.leases());
+    check(await preserving.leases.differences(), "lease");
+  }
+
+  if (surplus.count > 0) terminal.error(`quorate: only here, and not in etcd: ${someOf(surplus)}`);
+  if (copy.pending !== undefined) {
+    const key = nameOfBytes(Buffer.from(copy.pending.key));
+    terminal.error(
+      `quorate: etcd has changed since revision ${revision}, first at ${key}: this cluster lacks those changes`,
+    );
+  }
+  if (same === 0 && path !== undefined) await warnOfPrefix(path, plan);
+  return {
+    ...{ keys: same, copied: copy.keys, changes: copy.changes },
+    leases: (preserving?.leases ?? leaseCopies).count,
+    ...{ surplus: surplus.count, revision, preserved: scope.isPreserved },
+    roles: accounts?.copied.roles.length ?? 0,
+    users: accounts?.copied.users.length ?? 0,
+    needPassword: accounts?.needPassword ?? [],
+  };
+}
+
+async function follow(copy: EtcdCopy, { etcd, terminal, path, untilCaughtUp }: ImportPlan): Promise<void> {
+  await copy.all(keyProgress(terminal, "copied"));
+  const present = await etcd.revision(rangeBelow(path));
+  await copy.follow(() => present);
+  if (untilCaughtUp) return;
+  await untilInterrupted(terminal, (signal) => {
+    terminal.error(
+      `quorate: ${count(copy.keys, "key")} copied, and all changes up to revision ${copy.revision}. Following: to cut over, stop the programs that write to etcd, then press Ctrl-C`,
+    );
+    return copy.follow(() => Number.POSITIVE_INFINITY, signal);
+  });
+}
+
+/** Copies roles and users before the keys, so that passwords can be set while the import follows etcd. */
+async function beginAccounts({
+  client,
+  etcd,
+  login,
+  terminal,
+}: ImportPlan): Promise<AccountCopy | undefined> {
+  const source = await readAccounts(etcd.connection);
+  if (source === undefined) {
+    terminal.error(
+      "quorate: roles and users are not copied: ETCDCTL_USER must name a user with etcd's root role",
+    );
+    return undefined;
+  }
+  const accounts = await AccountCopy.begin(client, login);
+  await accounts.update(source);
+  const { kept, needPassword } = accounts;
+  if (kept.length > 0)
+    terminal.error(`quorate: not copied, since this cluster has its own: ${kept.join(", ")}`);
+  if (needPassword.length > 0) terminal.error(`quorate: ${passwordAdvice(needPassword)}`);
+  return accounts;
+}
+
+/** Says which users need a password. */
+export function passwordAdvice(users: readonly string[]): string {
+  return `these users need a new password (\`quorate user passwd NAME\`), unless they use a certificate: ${users.join(", ")}`;
+}
+
+async function warnIfOpen({ client, etcd, terminal }: ImportPlan): Promise<void> {
+  if (!(await requiresAuthentication(etcd.connection))) return;
+  if ((await hasFeature(client, "users")) && (await client.auth.whoAmI()).enabled) return;
+  terminal.error(
+    "quorate: etcd requires authentication and this cluster does not, so everybody can read the copy: run `quorate auth enable`",
+  );
+}
+
+/** etcd's clients think in prefixes, but the argument is a directory. */
+async function warnOfPrefix(path: string, { etcd, terminal }: ImportPlan): Promise<void> {
+  const prefix = bytesOfName(path);
+  const pages = etcd.pages({ key: prefix, end: Buffer.concat([prefix, Buffer.from([0xff])]) });
+  // The user may lack the permission for that range.
+  const entry = (await pages.next().catch(() => undefined))?.value?.entries[0];
+  if (entry === undefined) return;
+  terminal.error(
+    `quorate: etcd has no key below ${path}/. The argument is a directory, not a prefix: ${nameOfBytes(Buffer.from(entry.key))} was not copied`,
+  );
+}
+
+function notEqual(revision: number, what: string): CommandFailure {
+  return new CommandFailure(
+    exitCode.failed,
+    `import etcd: not as in etcd at revision ${revision}: ${what}. Does anything else write here? Start again, in an empty cluster or with --force`,
+  );
+}

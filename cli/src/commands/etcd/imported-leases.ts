@@ -1,0 +1,120 @@
+import type { ImportedLease, Quorate } from "@quorate/sdk";
+import { hasCode } from "../../errors/has-code.js";
+import { span } from "../../output/quantity.js";
+import { type EtcdClient, leaseIdOf } from "./etcd-client.js";
+import { patiently } from "./patience.js";
+
+/** Milliseconds: the least TTL of a lease while the import runs, and the time between its renewals. */
+const HELD_MS = 3_600_000;
+const RENEWAL_MS = 600_000;
+
+/** Leases that are read from etcd at once and written in one batch. */
+const BATCH_LEASES = 128;
+
+/** Milliseconds by which a remaining time may differ: etcd reports whole seconds. */
+const TOLERANCE_MS = 1_000;
+
+/** A lease as it was handed over, and when the request for that was sent. */
+interface HandedOver extends ImportedLease {
+  readonly sentMs: number;
+}
+
+/**
+ * The leases of etcd in this cluster, under their own ids.
+ *
+ * Invariant: a lease ends here only after it has ended in etcd. Its clients renew it in etcd until the
+ * cut-over, so until then it has a long TTL here; `handOver` gives it its own TTL and remaining time.
+ */
+export class ImportedLeases {
+  readonly #client: Quorate;
+  readonly #etcd: Pick<EtcdClient, "lease">;
+  readonly #write: (leases: readonly ImportedLease[]) => Promise<void>;
+  readonly #held = new Set<bigint>();
+  readonly #handedOver: HandedOver[] = [];
+  #renewedMs = performance.now();
+
+  constructor(
+    client: Quorate,
+    etcd: Pick<EtcdClient, "lease">,
+    write: (leases: readonly ImportedLease[]) => Promise<void>,
+  ) {
+    this.#client = client;
+    this.#etcd = etcd;
+    this.#write = write;
+  }
+
+  /** How many leases were handed over. */
+  get count(): number {
+    return this.#handedOver.length;
+  }
+
+  /** Makes leases exist here, even those that have ended in etcd: the deletes of their keys follow. */
+  async hold(ids: readonly bigint[]): Promise<void> {
+    const missing = [...new Set(ids)].filter((id) => !this.#held.has(id));
+    if (missing.length === 0) return;
+    const leases = missing.map(async (id) => held(id, (await this.#etcd.lease(id))?.ttlMs ?? 0));
+    await this.#write(await Promise.all(leases));
+    for (const id of missing) this.#held.add(id);
+  }
+
+  /** Every few minutes, renews the leases that etcd still has and revokes the others. */
+  async renewIfDue(): Promise<void> {
+    if (performance.now() - this.#renewedMs < RENEWAL_MS) return;
+    this.#renewedMs = performance.now();
+    for await (const alive of this.#alive()) await this.#write(alive.map(({ id, ttlMs }) => held(id, ttlMs)));
+  }
+
+  /** Gives the held leases, and `others`, the TTL and remaining time that they have in etcd now. */
+  async handOver(others: readonly bigint[]): Promise<void> {
+    for (const id of others) this.#held.add(id);
+    for await (const alive of this.#alive()) {
+      const sentMs = performance.now();
+      const leases = alive.map(({ id, ttlMs, deadlineMs }) => ({
+        id: leaseIdOf(id),
+        ttlMs,
+        remainingMs: Math.max(1, Math.ceil(deadlineMs - sentMs)),
+      }));
+      await this.#write(leases);
+      for (const lease of leases) this.#handedOver.push({ ...lease, sentMs });
+    }
+  }
+
+  /** Reads the leases of this cluster back, and describes each that differs from what etcd reported. */
+  async differences(): Promise<string[]> {
+    const saved = await patiently(() => this.#client.saveLeases());
+    const here = new Map(saved.map((lease) => [lease.id, lease]));
+    const nowMs = performance.now();
+    return this.#handedOver.flatMap(({ id, ttlMs, remainingMs, sentMs }) => {
+      const name = `lease ${BigInt(id).toString(16)}`;
+      const leastMs = remainingMs - (nowMs - sentMs) - TOLERANCE_MS;
+      const found = here.get(id);
+      if (found === undefined) return leastMs > 0 ? `${name} is missing` : [];
+      if (found.ttlMs !== ttlMs) return `${name} has a TTL of ${span(found.ttlMs)}, not ${span(ttlMs)}`;
+      const isSame = found.remainingMs >= leastMs && found.remainingMs <= remainingMs + TOLERANCE_MS;
+      return isSame ? [] : `${name} has ${span(found.remainingMs)} left, not ${span(remainingMs)}`;
+    });
+  }
+
+  /** The held leases that etcd still has, in batches. Revokes the others. */
+  async *#alive() {
+    const ids = [...this.#held];
+    for (let at = 0; at < ids.length; at += BATCH_LEASES) {
+      const batch = ids.slice(at, at + BATCH_LEASES).map(async (id) => {
+        const lease = await this.#etcd.lease(id);
+        if (lease !== undefined) return [{ id, ...lease }];
+        this.#held.delete(id);
+        await patiently(() => this.#client.revokeLease(leaseIdOf(id))).catch((error: unknown) => {
+          if (!hasCode(error, "LEASE_NOT_FOUND")) throw error;
+        });
+        return [];
+      });
+      const alive = (await Promise.all(batch)).flat();
+      if (alive.length > 0) yield alive;
+    }
+  }
+}
+
+function held(id: bigint, grantedMs: number): ImportedLease {
+  const ttlMs = Math.max(grantedMs, HELD_MS);
+  return { id: leaseIdOf(id), ttlMs, remainingMs: ttlMs };
+}

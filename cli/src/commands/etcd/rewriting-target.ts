@@ -1,0 +1,45 @@
+import type { LeaseId, op, Quorate, TxnOp } from "@quorate/sdk";
+import { nameOfBytes } from "../keys/foreign-names.js";
+import { writeBatch } from "./batch-writes.js";
+import { changeBatches } from "./change-batches.js";
+import type { CopyTarget } from "./etcd-copy.js";
+import type { EtcdChange } from "./etcd-watch.js";
+import { patiently } from "./patience.js";
+
+/** Chooses the leases of the copies. */
+export interface CopyLeases {
+  /** The lease here for a key that is on the lease `id` in etcd; undefined for none. */
+  of(id: bigint, key: string): Promise<LeaseId | undefined>;
+  /** Called after each transaction, with its changes. */
+  written(changes: readonly EtcdChange[]): Promise<void>;
+}
+
+/** Copies with ordinary puts, which give keys new revisions and versions and disturb no other client. */
+export class RewritingTarget implements CopyTarget {
+  readonly #client: Quorate;
+  readonly #op: typeof op;
+  readonly #leases: CopyLeases;
+
+  constructor(client: Quorate, operations: typeof op, leases: CopyLeases) {
+    this.#client = client;
+    this.#op = operations;
+    this.#leases = leases;
+  }
+
+  async write(changes: readonly EtcdChange[]): Promise<void> {
+    for (const batch of changeBatches(changes)) {
+      await writeBatch(batch, async (part) => {
+        const then = await Promise.all(part.map((change) => this.#operation(change)));
+        await patiently(() => this.#client.txn({ then }));
+        await this.#leases.written(part);
+      });
+    }
+  }
+
+  async #operation({ key, value, lease }: EtcdChange): Promise<TxnOp> {
+    const name = nameOfBytes(Buffer.from(key));
+    if (value === undefined) return this.#op.delete(name);
+    const copy = lease === 0n ? undefined : await this.#leases.of(lease, name);
+    return this.#op.put(name, value, copy === undefined ? {} : { lease: copy });
+  }
+}

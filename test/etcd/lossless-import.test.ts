@@ -1,0 +1,181 @@
+import { Permission_Type } from "@quorate/proto/etcd";
+import { connect } from "@quorate/sdk";
+import { afterEach, beforeEach, expect, it } from "vitest";
+import { CliProcess, cliProcess } from "../cli/cli-run.js";
+import { eventually } from "../cluster/eventually.js";
+import { LocalCluster } from "../cluster/local-cluster.js";
+import { EtcdClient } from "./etcd-client.js";
+import { type Source, startSource } from "./move-source.js";
+
+const bytes = (text: string): Uint8Array => Buffer.from(text, "latin1");
+const MONTH = 2_592_000n;
+
+let source: Source;
+let cluster: LocalCluster;
+let there: EtcdClient;
+let here: EtcdClient;
+
+beforeEach(async () => {
+  [source, cluster] = await Promise.all([startSource(), LocalCluster.start({ nodes: 1, etcd: true })]);
+  there = new EtcdClient(source.endpoint);
+  here = new EtcdClient(cluster.etcdEndpoint(0));
+});
+
+afterEach(async () => {
+  there?.close();
+  here?.close();
+  await cluster?.[Symbol.asyncDispose]();
+  await source?.[Symbol.asyncDispose]();
+});
+
+const put = (key: string, lease = 0n, value = "1") =>
+  there.call("put", { key: bytes(key), value: bytes(value), lease });
+const grant = async (TTL: bigint, ID = 0n) => (await there.call("leaseGrant", { TTL, ID })).ID;
+const everything = async (store: EtcdClient) =>
+  (await store.call("range", { key: bytes("\0"), rangeEnd: bytes("\0") })).kvs;
+const command = (...flags: string[]) => ["import", "etcd", "--from", source.endpoint, "-o", "json", ...flags];
+
+/** Deletes the only key of a lease and puts another on it, in one revision. */
+const moveKey = (from: string, to: string, lease: bigint) =>
+  there.call("txn", {
+    success: [
+      { request: { case: "requestDeleteRange", value: { key: bytes(from) } } },
+      { request: { case: "requestPut", value: { key: bytes(to), lease } } },
+    ],
+  });
+
+it("preserves revisions, versions, lease ids and remaining TTLs while etcd changes, also after a restart", async () => {
+  for (const name of ["c", "a", "b", "a", "a"]) await put(`/queue/${name}`);
+  const [month, short, negative, ended] = [
+    await grant(MONTH),
+    await grant(600n),
+    await grant(900n, -7n),
+    await grant(600n),
+  ];
+  const keyless = await grant(700n, 2n ** 63n - 1n);
+  await put("\x00\xff", month);
+  await put("/waiting", short);
+  await put("/ended", ended);
+  const watch = here.watch();
+  watch.send({ case: "createRequest", value: { key: bytes("/queue/a") } });
+  await watch.until((responses) => responses.length > 0);
+
+  // Without a raise, which compacts by itself.
+  await using running = new CliProcess(command("--raise-by", "0"), cluster);
+  await running.complains(/Following/);
+  expect((await watch.until((responses) => responses.length > 1))[1]).toMatchObject({
+    canceled: true,
+    events: [],
+  });
+  watch.end();
+  await moveKey("/waiting", "/running", short);
+  await put("/queue/c", negative, "2");
+  await there.call("leaseRevoke", { ID: ended });
+  // A write of the cluster's own takes the revision that the import would use next.
+  await here.call("put", { key: bytes("/own") });
+  await here.call("deleteRange", { key: bytes("/own") });
+  const left = async (store: EtcdClient, ID: bigint) => await store.call("leaseTimeToLive", { ID });
+  await eventually(async () => (await left(there, short)).TTL < 597n, "the lease to age");
+  const before = (await left(there, short)).TTL;
+  const last = (await put("/last")).header?.revision ?? 0n;
+  running.signal("SIGINT");
+  const { code, stdout } = await running.end();
+  expect([code, JSON.parse(stdout)]).toMatchObject([0, { keys: 6, leases: 4, preserved: true }]);
+
+  const check = async (): Promise<void> => {
+    expect(await everything(here)).toEqual(await everything(there));
+    const leases = await Promise.all([month, short, negative, keyless, ended].map((id) => left(here, id)));
+    expect(leases.map(({ grantedTTL }) => grantedTTL)).toEqual([MONTH, 600n, 900n, 700n, 0n]);
+    expect(leases[1]?.TTL).toBeLessThanOrEqual(before + 1n);
+  };
+  await check();
+  await cluster.kill(0);
+  cluster.launch(0);
+  await cluster.waitForLeader();
+  await eventually(async () => (await everything(here).catch(() => undefined)) !== undefined, "the restart");
+  await check();
+  expect(await here.keepAlive(short)).toBe(600);
+  expect((await here.call("put", { key: bytes("/new") })).header?.revision).toBeGreaterThan(last);
+});
+
+it("copies roles and users, and says which need a password", async () => {
+  const { READ, WRITE, READWRITE } = Permission_Type;
+  const permissions = [
+    [READ, "\0", "\0"],
+    [READWRITE, "/one", ""],
+    [WRITE, "a,\xff", "m"],
+    [READWRITE, "svc-", "svc."],
+    [READ, "z", "\0"],
+  ] as const;
+  for (const name of ["root", "app"]) await there.call("roleAdd", { name });
+  for (const [permType, key, end] of permissions) {
+    await there.call("roleGrantPermission", {
+      name: "app",
+      perm: { permType, key: bytes(key), rangeEnd: bytes(end) },
+    });
+  }
+  for (const [user, role] of [
+    ["root", "root"],
+    ["ann@example.com", "app"],
+    ["leaver", "app"],
+  ] as const) {
+    await there.call("userAdd", { name: user, password: "password1" });
+    await there.call("userGrantRole", { user, role });
+  }
+  await there.call("authEnable", {});
+  const root = there.withToken(
+    (await there.call("authenticate", { name: "root", password: "password1" })).token,
+  );
+  await using running = new CliProcess(command(), {
+    endpoints: cluster.endpoints,
+    env: { ETCDCTL_USER: "root:password1" },
+  });
+  await running.complains(/Following/);
+  await root.call("userDelete", { name: "leaver" });
+  running.signal("SIGINT");
+  const { code, stdout, stderr } = await running.end();
+  expect([code, JSON.parse(stdout)]).toMatchObject([
+    0,
+    { roles: 2, users: 2, needPassword: ["ann@example.com"] },
+  ]);
+  expect(stderr).toContain("etcd requires authentication and this cluster does not");
+  expect((await here.call("roleGet", { role: "app" })).perm).toEqual(
+    (await root.call("roleGet", { role: "app" })).perm,
+  );
+  expect((await here.call("userList", {})).users).toEqual(["ann@example.com", "root"]);
+  expect((await here.call("userGet", { name: "ann@example.com" })).roles).toEqual(["app"]);
+  await here.call("authEnable", {});
+  expect((await here.call("authenticate", { name: "root", password: "password1" })).token).not.toBe("");
+});
+
+it("writes keys anew into a cluster that is in use, keeps long TTLs and reused leases, and says so", async () => {
+  await here.call("put", { key: bytes("/mine") });
+  const [month, short] = [await grant(MONTH), await grant(600n)];
+  await put("/app/month", month);
+  await put("/app/waiting", short);
+  await using running = new CliProcess(command("/app"), cluster);
+  await running.complains(/this cluster has keys, such as \/mine, so keys get new revisions[\s\S]*Following/);
+  await moveKey("/app/waiting", "/app/running", short);
+  running.signal("SIGINT");
+  const { code, stdout } = await running.end();
+  expect([code, JSON.parse(stdout)]).toMatchObject([0, { keys: 2, leases: 2, preserved: false }]);
+  const leases = (await everything(here))
+    .slice(0, 2)
+    .map(({ lease: ID }) => here.call("leaseTimeToLive", { ID }));
+  expect((await Promise.all(leases)).map(({ grantedTTL }) => grantedTTL)).toEqual([MONTH, 600n]);
+});
+
+it("names the key that cannot be copied, and the keys that a prefix leaves out", async () => {
+  await put("svc-1");
+  const prefix = await cliProcess(command("svc-", "--until-caught-up"), cluster);
+  expect(prefix.stderr).toContain("not a prefix: etcd:svc-1 was not copied");
+  await using client = await connect(cluster.endpoints);
+  await client.quota.set("/app", { bytesMax: 100 });
+  await put("/app/a");
+  await put("/app/large", 0n, "x".repeat(200));
+  const { code, stderr } = await cliProcess(command("--until-caught-up"), cluster);
+  expect([code === 0, stderr]).toEqual([
+    false,
+    expect.stringContaining("cannot copy /app/large (200 bytes)"),
+  ]);
+});

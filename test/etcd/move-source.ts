@@ -1,0 +1,13 @@
+import { LocalCluster } from "../cluster/local-cluster.js";
+import { EtcdProcess, etcdVersion } from "./etcd-process.js";
+
+/** What a test moves from: etcd or, where there is none, a cluster of Quorate by etcd's API. */
+export interface Source extends AsyncDisposable {
+  readonly endpoint: string;
+}
+
+export async function startSource(): Promise<Source> {
+  if (etcdVersion() !== undefined) return await EtcdProcess.start();
+  const old = await LocalCluster.start({ nodes: 1, etcd: true });
+  return { endpoint: old.etcdEndpoint(0), [Symbol.asyncDispose]: () => old[Symbol.asyncDispose]() };
+}
