@@ -81,6 +81,10 @@ export class CliProcess implements AsyncDisposable {
     return this.#stdout;
   }
 
+  get stderr(): string {
+    return this.#stderr;
+  }
+
   /** Stdout as bytes, for binary output. */
   get bytes(): Buffer {
     return Buffer.concat(this.#chunks);

@@ -16,15 +16,24 @@ const SPACE_BYTES = 8 * 1024 ** 3;
 const REVISIONS_KEPT = 100_000;
 
 /**
+ * {@link installedEtcd} for benchmarks.
+ * @throws Error when etcd or the program that drives it is not installed.
+ */
+export async function findEtcd(): Promise<Installed> {
+  const etcd = await installedEtcd();
+  await run("h2load", ["--version"]).catch((cause: unknown) => {
+    throw new Error(`h2load, which drives etcd, is not installed: ${INSTALL}`, { cause });
+  });
+  return etcd;
+}
+
+/**
  * Three etcd nodes of the Debian package. Everything that affects safety is at its default.
  * @throws Error when it is not installed.
  */
-export async function findEtcd(): Promise<Installed> {
+export async function installedEtcd(): Promise<Installed> {
   const { stdout } = await run("etcd", ["--version"]).catch((cause: unknown) => {
     throw new Error(`etcd is not installed: ${INSTALL}`, { cause });
-  });
-  await run("h2load", ["--version"]).catch((cause: unknown) => {
-    throw new Error(`h2load, which drives etcd, is not installed: ${INSTALL}`, { cause });
   });
   const peer: Peer = {
     name: "etcd",

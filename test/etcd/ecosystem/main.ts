@@ -9,6 +9,7 @@ import * as coredns from "./coredns.js";
 import { needed as neededByKubernetes } from "./kubernetes/control-plane.js";
 import { tryKubernetes } from "./kubernetes/kubernetes.js";
 import { compareKubernetes } from "./kubernetes/speed.js";
+import * as move from "./move/move.js";
 import * as patroni from "./patroni/patroni.js";
 import { demand, type Needed } from "./programs.js";
 import { Store } from "./store.js";
@@ -29,6 +30,7 @@ const trials: Readonly<Record<string, Trial>> = {
     run: onStore((store, checks) => tryKubernetes(store, checks, given.minutes)),
   },
   "kubernetes-speed": { needed: neededByKubernetes, run: () => compareKubernetes(given.rounds) },
+  move: { needed: move.needed, run: (checks) => move.rehearseMove(checks, given.megabytes) },
   clients: { needed: clients.needed, run: onStore(clients.tryClients) },
   traefik: { needed: traefik.needed, run: onStore(traefik.tryTraefik) },
   coredns: { needed: coredns.needed, run: onStore(coredns.tryCoreDns) },
@@ -60,10 +62,11 @@ const given = await yargs(hideBin(process.argv))
   .option("failovers", { type: "number", default: 10, describe: "patroni: how many primaries to kill" })
   .option("rounds", { type: "number", default: 3, describe: "kubernetes-speed: how many on each store" })
   .option("minutes", { type: "number", default: 5, describe: "kubernetes: how long to kill leaders" })
+  .option("megabytes", { type: "number", default: 300, describe: "move: the size of the objects in etcd" })
   .example("$0 patroni", "ten failovers")
   .epilogue("Exit code: 0 all is well, 1 something is not, 3 unusable arguments, or a program is missing.")
   .strict()
-  .check(wholeNumbers({ failovers: 1, minutes: 1, rounds: 1 }))
+  .check(wholeNumbers({ failovers: 1, megabytes: 1, minutes: 1, rounds: 1 }))
   .fail(fail)
   .version(false)
   .parse();

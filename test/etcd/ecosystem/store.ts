@@ -1,4 +1,4 @@
-import { findEtcd } from "../../bench/systems/etcd.js";
+import { installedEtcd } from "../../bench/systems/etcd.js";
 import { QuorateSystem } from "../../bench/systems/quorate.js";
 import type { System } from "../../bench/systems/system.js";
 
@@ -18,7 +18,7 @@ export class Store implements AsyncDisposable {
   /** @throws Error when etcd is asked for, and not installed. */
   static async start(name: StoreName): Promise<Store> {
     if (name === "etcd") {
-      const system = await (await findEtcd()).start();
+      const system = await (await installedEtcd()).start();
       return new Store(system, system.endpoints);
     }
     const system = await QuorateSystem.start();

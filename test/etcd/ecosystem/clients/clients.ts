@@ -14,7 +14,7 @@ const sources = new URL(
   /\/dist\//.test(import.meta.url) ? "../../../../etcd/ecosystem/clients/" : "./",
   import.meta.url,
 );
-const source = (name: string): string => fileURLToPath(new URL(name, sources));
+export const source = (name: string): string => fileURLToPath(new URL(name, sources));
 
 /** Where Debian has the sources of Go's packages. */
 const GO_PATH = "/usr/share/gocode";

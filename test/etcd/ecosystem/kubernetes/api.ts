@@ -7,7 +7,7 @@ const INSIST_MS = 90_000;
 
 /** An object of Kubernetes, as far as the trials look at it. */
 export interface KubernetesObject {
-  readonly metadata: { readonly name: string; readonly resourceVersion?: string };
+  readonly metadata: { readonly name: string; readonly resourceVersion?: string; readonly uid?: string };
   readonly data?: Readonly<Record<string, string>>;
 }
 

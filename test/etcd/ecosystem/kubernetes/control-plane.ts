@@ -35,7 +35,7 @@ export class ControlPlane implements AsyncDisposable {
     this.api = api;
   }
 
-  static async start(store: Store): Promise<ControlPlane> {
+  static async start(store: Pick<Store, "urls">): Promise<ControlPlane> {
     const dir = mkdtempSync(join(tmpdir(), "kubernetes-"));
     const file = (name: string): string => join(dir, name);
     const [port = 0, controllerPort = 0, schedulerPort = 0] = await freePorts(3);

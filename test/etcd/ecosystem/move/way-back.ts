@@ -1,0 +1,68 @@
+import { execFile } from "node:child_process";
+import { join } from "node:path";
+import { promisify } from "node:util";
+import { eventually } from "../../../cluster/eventually.js";
+import { freePorts } from "../../../cluster/free-ports.js";
+import { EtcdProcess } from "../../etcd-process.js";
+import { must } from "../checks.js";
+import { Running } from "../running.js";
+import { keys } from "./contents.js";
+
+const run = promisify(execFile);
+
+/** Milliseconds that the copy into etcd may take. */
+const COPY_MS_MAX = 1_800_000;
+
+/** A new etcd of one node. */
+export interface ReturnedEtcd extends AsyncDisposable {
+  readonly endpoint: string;
+}
+
+/**
+ * Follows "The way back" of docs/replacing-etcd.md: starts an empty etcd above `revision`, and copies all keys
+ * into it from the etcd port `from`.
+ */
+export async function returnToEtcd(dir: string, from: string, revision: number): Promise<ReturnedEtcd> {
+  const snapshot = join(dir, "empty.db");
+  {
+    await using empty = await EtcdProcess.start();
+    await run("etcdctl", ["--endpoints", empty.endpoint, "snapshot", "save", snapshot]);
+  }
+  const [client = 0, peer = 0] = await freePorts(2);
+  const [endpoint, peerUrl] = [`127.0.0.1:${client}`, `http://127.0.0.1:${peer}`];
+  const member = [
+    ...["--name=back", `--data-dir=${join(dir, "back")}`],
+    ...[`--initial-cluster=back=${peerUrl}`, `--initial-advertise-peer-urls=${peerUrl}`],
+  ];
+  await run("etcdutl", [
+    "snapshot",
+    "restore",
+    snapshot,
+    `--bump-revision=${revision}`,
+    "--mark-compacted",
+    ...member,
+  ]);
+  const urls = [`--listen-client-urls=http://${endpoint}`, `--advertise-client-urls=http://${endpoint}`];
+  const etcd = new Running(
+    ["etcd", ...member, ...urls, `--listen-peer-urls=${peerUrl}`],
+    join(dir, "back.log"),
+  );
+  try {
+    const isUp = async (): Promise<boolean> =>
+      (await fetch(`http://${endpoint}/health`).catch(() => undefined))?.ok === true;
+    await eventually(isUp, "the new etcd");
+    await using copy = new Running(
+      ["etcdctl", "--endpoints", from, "make-mirror", endpoint],
+      join(dir, "mirror.log"),
+    );
+    const isComplete = async (): Promise<boolean> => {
+      must(copy.isRunning, `make-mirror has ended: ${copy.log}`);
+      return (await keys(endpoint)).size === (await keys(from)).size;
+    };
+    await eventually(isComplete, "the copy into etcd", COPY_MS_MAX);
+  } catch (error) {
+    await etcd.end("SIGKILL");
+    throw error;
+  }
+  return { endpoint, [Symbol.asyncDispose]: () => etcd.end("SIGKILL") };
+}
