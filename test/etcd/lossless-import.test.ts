@@ -153,7 +153,7 @@ it("writes keys anew into a cluster that is in use, keeps long TTLs and reused l
   const [month, short] = [await grant(MONTH), await grant(600n)];
   await put("/app/month", month);
   await put("/app/waiting", short);
-  await using running = new CliProcess(command("/app"), cluster);
+  await using running = new CliProcess(command("--force"), cluster);
   await running.complains(/this cluster has keys, such as \/mine, so keys get new revisions[\s\S]*Following/);
   await moveKey("/app/waiting", "/app/running", short);
   running.signal("SIGINT");
@@ -163,6 +163,24 @@ it("writes keys anew into a cluster that is in use, keeps long TTLs and reused l
     .slice(0, 2)
     .map(({ lease: ID }) => here.call("leaseTimeToLive", { ID }));
   expect((await Promise.all(leases)).map(({ grantedTTL }) => grantedTTL)).toEqual([MONTH, 600n]);
+});
+
+it("disturbs no watch with the import of a subtree, and preserves its revisions on request", async () => {
+  for (const value of ["1", "2"]) await put("/app/a", 0n, value);
+  const watch = here.watch();
+  watch.send({ case: "createRequest", value: { key: bytes("/app/a") } });
+  await watch.until((responses) => responses.length > 0);
+  const subtree = (...flags: string[]) => cliProcess(command("/app", "--until-caught-up", ...flags), cluster);
+  expect(JSON.parse((await subtree()).stdout)).toMatchObject({ preserved: false });
+  expect((await watch.until((responses) => responses.length > 1))[1]?.events).toHaveLength(1);
+  watch.end();
+  expect(await subtree("--preserve", "--force")).toMatchObject({
+    code: 1,
+    stderr: expect.stringContaining("cannot preserve"),
+  });
+  await here.call("deleteRange", { key: bytes("/app/a") });
+  expect((await subtree("--preserve")).code).toBe(0);
+  expect(await everything(here)).toEqual(await everything(there));
 });
 
 it("names the key that cannot be copied, and the keys that a prefix leaves out", async () => {

@@ -69,10 +69,11 @@ export interface Cluster {
    */
   raiseRevision(revision: number, options?: CallOptions): Promise<number>;
   /**
-   * Writes keys and leases of another store under their own revisions, versions and ids, all or none. Resolves
-   * with the store's revision, `batch.revision + 1`. Compacts all history and ends all watches with Compacted,
-   * so it is for a cluster that no client uses yet. Rejects with Compacted if the store has reached
-   * `batch.revision`: repeat the batch with a higher one. Requires an administrator and feature level 13.
+   * Writes keys and leases of another store under their own revisions, versions and ids, all or none.
+   * Resolves with the store's revision, `batch.revision + 1`. Compacts all history and ends all watches with
+   * Compacted, so it is for a cluster that no client uses yet. Rejects with Compacted if the store has
+   * reached `batch.revision`: repeat the batch with a higher one. Requires an administrator and feature level
+   * 13.
    */
   importBatch(batch: ImportBatch, options?: CallOptions): Promise<number>;
 }

@@ -30,6 +30,8 @@ export interface ImportPlan {
   readonly path: string | undefined;
   readonly untilCaughtUp: boolean;
   readonly force: boolean;
+  /** Whether revisions must be preserved, also below a path. */
+  readonly preserve: boolean;
   readonly raisedBy: number;
 }
 
@@ -63,14 +65,19 @@ export async function runImport(plan: ImportPlan): Promise<ImportReport> {
   const first = await etcd.revision(range);
   await checkOther(client, etcd);
   if (!plan.force) await checkEmpty(client, path);
-  const obstacle = await whyNotPreserved(client);
+  // Other imports, mirrors and clients may use the rest of the cluster while a subtree is imported.
+  const isWanted = plan.preserve || path === undefined;
+  const obstacle = isWanted ? await whyNotPreserved(client) : undefined;
+  if (plan.preserve && obstacle !== undefined) {
+    throw new CommandFailure(exitCode.failed, `cannot preserve revisions: ${obstacle}`);
+  }
   await raise(first);
   if (obstacle !== undefined) {
     terminal.error(
       `quorate: ${obstacle}, so keys get new revisions and versions, leases start anew, and roles and users are not copied`,
     );
   }
-  const preserving = obstacle === undefined ? new PreservingTarget(client, etcd) : undefined;
+  const preserving = isWanted && obstacle === undefined ? new PreservingTarget(client, etcd) : undefined;
   const leaseCopies = new LeaseCopies(client, etcd);
   const accounts = preserving !== undefined && path === undefined ? await beginAccounts(plan) : undefined;
   await warnIfOpen(plan);

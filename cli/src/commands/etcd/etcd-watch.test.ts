@@ -1,4 +1,3 @@
-import { create } from "@bufbuild/protobuf";
 import {
   type handleBidiStreamingCall,
   type handleUnaryCall,
@@ -12,11 +11,10 @@ import {
   etcdServiceDefinition,
   KV,
   type RangeRequest,
-  RangeResponseSchema,
+  type RangeResponse,
   Watch,
   type WatchRequest,
   type WatchResponse,
-  WatchResponseSchema,
 } from "@quorate/proto/etcd";
 import { afterEach, expect, it, vi } from "vitest";
 import { EtcdClient } from "./etcd-client.js";
@@ -41,8 +39,23 @@ afterEach(() => {
   for (const end of ends.splice(0).reverse()) end();
 });
 
+const headerAt = (revision: number) =>
+  ({
+    $typeName: "etcdserverpb.ResponseHeader",
+    clusterId: 1n,
+    memberId: 1n,
+    raftTerm: 1n,
+    revision: BigInt(revision),
+  }) as const;
+
 const atRevision7: handleUnaryCall<RangeRequest, unknown> = (_call, done) =>
-  done(null, create(RangeResponseSchema, { header: { revision: 7n } }));
+  done(null, {
+    $typeName: "etcdserverpb.RangeResponse",
+    header: headerAt(7),
+    kvs: [],
+    more: false,
+    count: 0n,
+  } satisfies RangeResponse);
 
 async function start({ watch, range = atRevision7 }: Member): Promise<string> {
   let logins = 0;
@@ -89,10 +102,33 @@ async function watching(...members: readonly Member[]): Promise<() => Promise<un
   };
 }
 
-const progress = (revision: number) =>
-  create(WatchResponseSchema, { header: { revision: BigInt(revision) } });
-const event = (revision: number) =>
-  create(WatchResponseSchema, { events: [{ kv: { key: Buffer.from("k"), modRevision: BigInt(revision) } }] });
+function response(fields: Partial<WatchResponse>): WatchResponse {
+  const empty = {
+    watchId: 0n,
+    created: false,
+    canceled: false,
+    compactRevision: 0n,
+    cancelReason: "",
+    fragment: false,
+  };
+  return { $typeName: "etcdserverpb.WatchResponse", header: headerAt(1), ...empty, events: [], ...fields };
+}
+
+const progress = (revision: number) => response({ header: headerAt(revision) });
+
+function event(revision: number): WatchResponse {
+  const [key, modRevision] = [Buffer.from("k"), BigInt(revision)];
+  const kv = {
+    $typeName: "mvccpb.KeyValue",
+    key,
+    value: key,
+    modRevision,
+    createRevision: 1n,
+    version: 1n,
+    lease: 0n,
+  } as const;
+  return response({ events: [{ $typeName: "mvccpb.Event", type: 0, kv }] });
+}
 
 /** Makes every reading of the clock a second later than the last. */
 function slowClock(): void {
@@ -105,7 +141,7 @@ function slowClock(): void {
 
 it.each(["invalid auth token", "revision of auth store is old"])("logs in again after `%s`", async (text) => {
   const details = `etcdserver: ${text}`;
-  const refusal = create(WatchResponseSchema, { created: true, canceled: true, cancelReason: details });
+  const refusal = response({ created: true, canceled: true, cancelReason: details });
   const next = await watching({
     watch: (stream, _, token) => stream.write(token === "2" ? event(7) : refusal),
   });
@@ -143,7 +179,7 @@ it("leaves a member that keeps the stream open but responds to nothing", async (
 
 it("delivers events that follow a progress response for a later revision, as etcd 3.4.23 sends them", async () => {
   const responses = [progress(9), event(5), progress(9), progress(9), event(8)];
-  const next = await watching({ watch: (stream) => responses.map((response) => stream.write(response)) });
+  const next = await watching({ watch: (stream) => responses.map((each) => stream.write(each)) });
   slowClock();
   expect([await next(), await next(), await next()]).toEqual([
     [5, 1],
@@ -156,7 +192,7 @@ it.each([
   [8, true],
   [11, false],
 ])("resumes after a compaction at %i only within confirmed progress", async (compacted, resumes) => {
-  const cancel = create(WatchResponseSchema, { canceled: true, compactRevision: BigInt(compacted) });
+  const cancel = response({ canceled: true, compactRevision: BigInt(compacted) });
   const next = await watching({
     watch: (stream, from) =>
       (from === 1 ? [progress(9), progress(9), cancel] : [event(from + 10)]).map((each) =>

@@ -10,7 +10,7 @@ export const importEtcd = defineCommand({
   name: "import etcd",
   summary: "Copy a live etcd, follow its changes until you cut over, and compare",
   details:
-    "To cut over, stop the programs that write to etcd, press Ctrl-C, wait for the comparison, and start them on this cluster. Into an empty cluster, an administrator's import preserves revisions, versions, lease ids and remaining TTLs and, without a path, copies roles and users; it lists the users that need a new password. Keep clients away from this cluster until the import has ended. Into any other cluster it writes keys as new, on leases of the same TTL. Without --from, --endpoints names etcd's nodes, and this cluster is your usual one.",
+    "To cut over, stop the programs that write to etcd, press Ctrl-C, wait for the comparison, and start them on this cluster. Into an empty cluster, an administrator's import without a path preserves revisions, versions, lease ids and remaining TTLs, copies roles and users, and lists the users that need a new password. Keep clients away from this cluster until the import has ended. Otherwise it writes keys as new, on leases of the same TTL. Without --from, --endpoints names etcd's nodes, and this cluster is your usual one.",
   positionals: {
     path: { describe: "Only the keys below it", completes: "key" },
   },
@@ -21,13 +21,17 @@ export const importEtcd = defineCommand({
       type: "boolean",
       describe: "Also write over keys that are here",
     },
+    preserve: {
+      type: "boolean",
+      describe: "Preserve revisions and lease ids also below a path, and fail if that is not possible",
+    },
     raiseBy: raiseByOption,
   },
   examples: [
     ["quorate import etcd --from http://10.0.0.1:2379 --endpoints 10.0.0.4:7400", "Move a cluster of etcd"],
     ["quorate import etcd /app --until-caught-up", "Copy a subtree of the etcd on this machine, once"],
   ],
-  async run({ path: below, untilCaughtUp, force, raiseBy, ...given }, context) {
+  async run({ path: below, untilCaughtUp, force, preserve, raiseBy, ...given }, context) {
     const path = directoryOf(below);
     const raisedBy = wholeNumber("raise-by", raiseBy, 0) ?? 0;
     const { access, to } = await bothSides(given, context);
@@ -46,6 +50,7 @@ export const importEtcd = defineCommand({
         path,
         untilCaughtUp,
         force,
+        preserve,
         raisedBy,
       });
     });
@@ -56,7 +61,7 @@ export const importEtcd = defineCommand({
         `${count(keys, "key")} here as in etcd at revision ${revision}${followed}\n`,
         preserved
           ? `revisions, versions and ${count(leases, "lease")} with their ids and remaining TTLs are equal\n`
-          : "",
+          : "the keys have new revisions and versions\n",
         roles + users > 0 ? `${count(roles, "role")} and ${count(users, "user")} are equal\n` : "",
         needPassword.length > 0 ? `${passwordAdvice(needPassword)}\n` : "",
       ].join("");

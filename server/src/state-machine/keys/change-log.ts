@@ -52,8 +52,8 @@ export class ChangeLog {
   }
 
   /**
-   * Makes the window begin at a revision above all of its changes. Earlier changes stay only until they are on
-   * disk, and more of them may be appended in any order.
+   * Makes the window begin at a revision above all of its changes. Earlier changes stay only until they are
+   * on disk, and more of them may be appended in any order.
    */
   skipTo(firstRevision: number): void {
     this.#firstRevision = firstRevision;

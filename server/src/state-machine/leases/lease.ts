@@ -222,8 +222,8 @@ export class LeaseTable {
   }
 
   /**
-   * Grants a lease that was checked, without an owner. It takes the place and the keys of one with its id, and
-   * counts as granted at `index`, so that a pending expiry or checkpoint of that one is void.
+   * Grants a lease that was checked, without an owner. It takes the place and the keys of one with its id,
+   * and counts as granted at `index`, so that a pending expiry or checkpoint of that one is void.
    */
   import({ id, ttlMs, remainingMs }: ImportedLease, index: number): void {
     const replaced = this.#leases.get(id);

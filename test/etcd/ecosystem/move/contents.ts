@@ -47,7 +47,9 @@ export async function objects(api: Api, field: "resourceVersion" | "uid"): Promi
   return found;
 }
 
-/** The revisions, version and lease of every key in a store. An object's resourceVersion is its mod revision. */
+/**
+ * The revisions, version and lease of every key in a store. An object's resourceVersion is its mod revision.
+ */
 export async function keys(endpoint: string): Promise<Map<string, string>> {
   const client = new EtcdClient(endpoint);
   try {

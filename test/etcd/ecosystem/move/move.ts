@@ -33,7 +33,10 @@ interface Before {
 
 const stage = (text: string): void => console.log(`\n       ${text}`);
 
-/** Moves a Kubernetes control plane and a lock holder from etcd to Quorate and back, as docs/replacing-etcd.md says. */
+/**
+ * Moves a Kubernetes control plane and a lock holder from etcd to Quorate and back, as docs/replacing-etcd.md
+ * says.
+ */
 export async function rehearseMove(checks: Checks, megabytes: number): Promise<void> {
   const dir = mkdtempSync(join(tmpdir(), "quorate-move-"));
   using _dir = { [Symbol.dispose]: () => rmSync(dir, { recursive: true, force: true }) };

@@ -19,8 +19,8 @@ export interface ReturnedEtcd extends AsyncDisposable {
 }
 
 /**
- * Follows "The way back" of docs/replacing-etcd.md: starts an empty etcd above `revision`, and copies all keys
- * into it from the etcd port `from`.
+ * Follows "The way back" of docs/replacing-etcd.md: starts an empty etcd above `revision`, and copies all
+ * keys into it from the etcd port `from`.
  */
 export async function returnToEtcd(dir: string, from: string, revision: number): Promise<ReturnedEtcd> {
   const snapshot = join(dir, "empty.db");
