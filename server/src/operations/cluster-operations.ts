@@ -17,6 +17,7 @@ import { requireClusterVersion } from "./cluster-version.js";
 import { isProblem, outcomeOf, RequestError } from "./errors.js";
 import { type JoinedNode, join } from "./join.js";
 import { checkedImport } from "./limits/import-bounds.js";
+import { requestLimitsOf } from "./limits/mutation-limits.js";
 import { checkPeerAddress } from "./peer-address.js";
 
 /** The parts of a node that cluster operations need. */
@@ -65,7 +66,7 @@ export class ClusterOperations {
 
   /** Imports keys and leases of another store. Resolves to the store's revision. */
   async import(user: string, batch: Import): Promise<number> {
-    const command = checkedImport(batch);
+    const command = checkedImport(batch, requestLimitsOf(this.#node.machine.limits));
     await requireClusterVersion(this.#node, formatOf(command), "imports that preserve revisions");
     return await this.#submit(user, command);
   }

@@ -2,18 +2,19 @@ import { bounds } from "../../bounds.js";
 import { asWrite, type Import } from "../../state-machine/index.js";
 import { RequestError } from "../errors.js";
 import { checked, checkedGrant } from "./mutation-bounds.js";
+import type { RequestLimits } from "./mutation-limits.js";
 
 /**
  * Checks a batch of an import against the size limits of ordinary writes, and raises TTLs that are too short.
  * @throws RequestError if it is invalid or too large.
  */
-export function checkedImport(batch: Import): Import {
+export function checkedImport(batch: Import, agreed: RequestLimits): Import {
   const { importItemsMax } = bounds;
   if (Math.max(batch.changes.length, batch.leases.length) > importItemsMax) {
     throw new RequestError("TOO_LARGE", `a batch may have ${importItemsMax} changes, and as many leases`);
   }
   const writes = { kind: "txn", compares: [], then: batch.changes.map(asWrite), otherwise: [] } as const;
-  checked(writes, { ...bounds, txnOperationsMax: importItemsMax });
+  checked(writes, { ...bounds, txnOperationsMax: importItemsMax }, agreed);
   const leases = batch.leases.map(({ id, ttlMs, remainingMs }) => {
     const restored = { remainingMs, owner: "" };
     const grant = checkedGrant({ kind: "grant", ttlMs, lease: id, session: false, restored });

@@ -34,7 +34,8 @@ export type Rule = Message<"quorate.v1.Rule"> & {
 
   /**
    * The key, or with `recursive` the root of the subtree. "${user}" is replaced with the name of the user who has the
-   * role.
+   * role. A literal range is written "prefix:BYTES" ("prefix:" is all keys) or "range:FROM,TO" (without TO, it has no
+   * upper bound).
    *
    * @generated from field: string path = 3;
    */

@@ -6,13 +6,15 @@
 
 import type { GenFile, GenMessage } from "@bufbuild/protobuf/codegenv2";
 import { fileDesc, messageDesc } from "@bufbuild/protobuf/codegenv2";
+import type { ImportedLease, ImportedPut } from "./import_pb.js";
+import { file_quorate_v1_import } from "./import_pb.js";
 import type { Message } from "@bufbuild/protobuf";
 
 /**
  * Describes the file quorate/v1/command.proto.
  */
 export const file_quorate_v1_command: GenFile = /*@__PURE__*/
-  fileDesc("ChhxdW9yYXRlL3YxL2NvbW1hbmQucHJvdG8SCnF1b3JhdGUudjEiZwoMQ29tbWFuZEJhdGNoEg4KBmZvcm1hdBgBIAEoDRIOCgZvcmlnaW4YAiABKAYSEAoIYmF0Y2hfaWQYAyABKAQSJQoIY29tbWFuZHMYBCADKAsyEy5xdW9yYXRlLnYxLkNvbW1hbmQisAYKB0NvbW1hbmQSEgoKc2Vzc2lvbl9pZBgBIAEoAxIQCghzZXF1ZW5jZRgCIAEoBBIWCg5sb3dlc3RfcGVuZGluZxgDIAEoBBInCgVmZW5jZRgEIAEoCzIYLnF1b3JhdGUudjEuRmVuY2VDb21tYW5kEiUKA3B1dBgFIAEoCzIWLnF1b3JhdGUudjEuUHV0Q29tbWFuZEgAEjYKDGRlbGV0ZV9yYW5nZRgGIAEoCzIeLnF1b3JhdGUudjEuRGVsZXRlUmFuZ2VDb21tYW5kSAASJQoDdHhuGAcgASgLMhYucXVvcmF0ZS52MS5UeG5Db21tYW5kSAASKQoFZ3JhbnQYCCABKAsyGC5xdW9yYXRlLnYxLkdyYW50Q29tbWFuZEgAEisKBnJldm9rZRgJIAEoCzIZLnF1b3JhdGUudjEuUmV2b2tlQ29tbWFuZEgAEisKBmV4cGlyZRgKIAEoCzIZLnF1b3JhdGUudjEuRXhwaXJlQ29tbWFuZEgAEi0KB2NvbXBhY3QYCyABKAsyGi5xdW9yYXRlLnYxLkNvbXBhY3RDb21tYW5kSAASKwoGbWVtYmVyGAwgASgLMhkucXVvcmF0ZS52MS5NZW1iZXJDb21tYW5kSAASKQoFcXVvdGEYDSABKAsyGC5xdW9yYXRlLnYxLlF1b3RhQ29tbWFuZEgAEisKBmxpbWl0cxgOIAEoCzIZLnF1b3JhdGUudjEuTGltaXRzQ29tbWFuZEgAEjMKCmNoZWNrcG9pbnQYDyABKAsyHS5xdW9yYXRlLnYxLkNoZWNrcG9pbnRDb21tYW5kSAASMgoKaGlzdG9yeV9pZBgQIAEoCzIcLnF1b3JhdGUudjEuSGlzdG9yeUlkQ29tbWFuZEgAEikKBXJhaXNlGBIgASgLMhgucXVvcmF0ZS52MS5SYWlzZUNvbW1hbmRIABIpCgVhbGFybRgXIAEoCzIYLnF1b3JhdGUudjEuQWxhcm1Db21tYW5kSAASDAoEdXNlchgRIAEoCRISCgphdHRyaWJ1dGVkGBMgASgIEhMKC2J5X29wZXJhdG9yGBQgASgIQgkKB2NvbW1hbmQiXwoMRmVuY2VDb21tYW5kEgsKA2tleRgBIAEoDBINCgV0b2tlbhgCIAEoAxIOCgZxdWV1ZWQYAyABKAgSDgoGc2hhcmVkGAQgASgIEhMKC2NvdW50c19ldGNkGAUgASgIIq8BCgpQdXRDb21tYW5kEgsKA2tleRgBIAEoDBINCgV2YWx1ZRgCIAEoDBIQCghsZWFzZV9pZBgDIAEoAxISCgpzZXF1ZW50aWFsGAQgASgIEhcKD3JldHVybl9wcmV2aW91cxgFIAEoCBIUCgxpZ25vcmVfdmFsdWUYBiABKAgSFAoMaWdub3JlX2xlYXNlGAcgASgIEhoKEnVubGVzc19ldGNkX3F1ZXVlZBgIIAEoCCJeChJEZWxldGVSYW5nZUNvbW1hbmQSCwoDa2V5GAEgASgMEhEKCXJhbmdlX2VuZBgCIAEoDBIXCg9yZXR1cm5fcHJldmlvdXMYAyABKAgSDwoHc3VidHJlZRgEIAEoCCKIAQoMUmFuZ2VDb21tYW5kEgsKA2tleRgBIAEoDBIRCglyYW5nZV9lbmQYAiABKAwSDQoFbGltaXQYAyABKAMSEAoIcmV2aXNpb24YBCABKAMSEQoJa2V5c19vbmx5GAUgASgIEhIKCmNvdW50X29ubHkYBiABKAgSEAoIY2hpbGRyZW4YByABKAgizgEKClR4bkNvbW1hbmQSLAoIY29tcGFyZXMYASADKAsyGi5xdW9yYXRlLnYxLkNvbXBhcmVDb21tYW5kEi0KBHRoZW4YAiADKAsyHy5xdW9yYXRlLnYxLlR4bk9wZXJhdGlvbkNvbW1hbmQSMgoJb3RoZXJ3aXNlGAMgAygLMh8ucXVvcmF0ZS52MS5UeG5PcGVyYXRpb25Db21tYW5kEhQKDHVzZXNfcmVzZXJ2ZRgEIAEoCBIZChFsaW1pdHNfcGFzdF9yZWFkcxgFIAEoCCLIAQoOQ29tcGFyZUNvbW1hbmQSCwoDa2V5GAEgASgMEhEKCXJhbmdlX2VuZBgCIAEoDBIQCghyZWxhdGlvbhgDIAEoDRIRCgd2ZXJzaW9uGAQgASgDSAASGQoPY3JlYXRlX3JldmlzaW9uGAUgASgDSAASFgoMbW9kX3JldmlzaW9uGAYgASgDSAASDwoFdmFsdWUYByABKAxIABISCghsZWFzZV9pZBgIIAEoA0gAEg8KB3N1YnRyZWUYCSABKAhCCAoGdGFyZ2V0ItMBChNUeG5PcGVyYXRpb25Db21tYW5kEikKBXJhbmdlGAEgASgLMhgucXVvcmF0ZS52MS5SYW5nZUNvbW1hbmRIABIlCgNwdXQYAiABKAsyFi5xdW9yYXRlLnYxLlB1dENvbW1hbmRIABI2CgxkZWxldGVfcmFuZ2UYAyABKAsyHi5xdW9yYXRlLnYxLkRlbGV0ZVJhbmdlQ29tbWFuZEgAEiUKA3R4bhgEIAEoCzIWLnF1b3JhdGUudjEuVHhuQ29tbWFuZEgAQgsKCW9wZXJhdGlvbiKsAQoMR3JhbnRDb21tYW5kEg4KBnR0bF9tcxgBIAEoAxIQCghsZWFzZV9pZBgCIAEoAxIPCgdzZXNzaW9uGAMgASgIEhMKC3NlY3JldF9oYXNoGAQgASgJEhAKCGZpcnN0X2lkGAUgASgDEisKCHJlc3RvcmVkGAYgASgLMhkucXVvcmF0ZS52MS5SZXN0b3JlZFN0YXRlEhUKDWFsbG93c19hbnlfaWQYByABKAgiMwoNUmVzdG9yZWRTdGF0ZRIUCgxyZW1haW5pbmdfbXMYASABKAMSDAoEdXNlchgCIAEoCSIhCg1SZXZva2VDb21tYW5kEhAKCGxlYXNlX2lkGAEgASgDIkUKDUV4cGlyZUNvbW1hbmQSDAoEdGVybRgBIAEoBBIRCglsZWFzZV9pZHMYAiADKAMSEwoLYXNfb2ZfaW5kZXgYAyABKAQiXwoRQ2hlY2twb2ludENvbW1hbmQSDAoEdGVybRgBIAEoBBIRCglsZWFzZV9pZHMYAiADKAMSFAoMcmVtYWluaW5nX21zGAMgAygDEhMKC2FzX29mX2luZGV4GAQgASgEIiIKDkNvbXBhY3RDb21tYW5kEhAKCHJldmlzaW9uGAEgASgDIq4BCg1NZW1iZXJDb21tYW5kEhEKCW1lbWJlcl9pZBgBIAEoBBIMCgRuYW1lGAIgASgJEhQKDHBlZXJfYWRkcmVzcxgDIAEoCRIXCg9jbGllbnRfZW5kcG9pbnQYBCABKAkSDgoGZm9ybWF0GAUgASgNEhMKC2luY2FybmF0aW9uGAYgASgJEigKCXBsYWNlbWVudBgHIAEoCzIVLnF1b3JhdGUudjEuUGxhY2VtZW50IkYKCVBsYWNlbWVudBIMCgR6b25lGAEgASgJEhcKD2xlYWRlcl9wcmlvcml0eRgCIAEoDRISCgpzZWVrc192b3RlGAMgASgIIkAKDFF1b3RhQ29tbWFuZBILCgNrZXkYASABKAwSEAoIa2V5c19tYXgYAiABKAMSEQoJYnl0ZXNfbWF4GAMgASgDIn8KDUxpbWl0c0NvbW1hbmQSFwoPc3BhY2VfYnl0ZXNfbWF4GAEgASgDEiAKGHNlc3Npb25fcmVzdWx0X2J5dGVzX21heBgCIAEoAxIaChJ0eG5fb3BlcmF0aW9uc19tYXgYAyABKAMSFwoPdmFsdWVfYnl0ZXNfbWF4GAQgASgDIjEKDEFsYXJtQ29tbWFuZBIRCgltZW1iZXJfaWQYASABKAQSDgoGcmFpc2VkGAIgASgIIh4KEEhpc3RvcnlJZENvbW1hbmQSCgoCaWQYASABKAkiIAoMUmFpc2VDb21tYW5kEhAKCHJldmlzaW9uGAEgASgDIskBCgtMZWFzZVJlY29yZBIOCgZ0dGxfbXMYASABKAMSDwoHc2Vzc2lvbhgCIAEoCBIWCg5sb3dlc3RfcGVuZGluZxgDIAEoBBIwCgdyZXN1bHRzGAQgAygLMh8ucXVvcmF0ZS52MS5TZXNzaW9uUmVzdWx0UmVjb3JkEhUKDWdyYW50ZWRfaW5kZXgYBSABKAQSFAoMcmVtYWluaW5nX21zGAYgASgDEg0KBW93bmVyGAcgASgJEhMKC3NlY3JldF9oYXNoGAggASgJIlIKE1Nlc3Npb25SZXN1bHRSZWNvcmQSEAoIc2VxdWVuY2UYASABKAQSKQoGcmVzdWx0GAIgASgLMhkucXVvcmF0ZS52MS5Db21tYW5kUmVzdWx0IsMCCg1Db21tYW5kUmVzdWx0EikKBWVycm9yGAEgASgLMhgucXVvcmF0ZS52MS5Db21tYW5kRXJyb3JIABIkCgNwdXQYAiABKAsyFS5xdW9yYXRlLnYxLlB1dFJlc3VsdEgAEjUKDGRlbGV0ZV9yYW5nZRgDIAEoCzIdLnF1b3JhdGUudjEuRGVsZXRlUmFuZ2VSZXN1bHRIABIkCgN0eG4YBCABKAsyFS5xdW9yYXRlLnYxLlR4blJlc3VsdEgAEigKBWdyYW50GAUgASgLMhcucXVvcmF0ZS52MS5HcmFudFJlc3VsdEgAEiYKBGRvbmUYBiABKAsyFi5xdW9yYXRlLnYxLkRvbmVSZXN1bHRIABIoCgVyYW5nZRgHIAEoCzIXLnF1b3JhdGUudjEuUmFuZ2VSZXN1bHRIAEIICgZyZXN1bHQiPwoMQ29tbWFuZEVycm9yEgwKBGNvZGUYASABKA0SDwoHbWVzc2FnZRgCIAEoCRIQCghyZXZpc2lvbhgDIAEoAyK1AQoLU3RvcmVkRW50cnkSCwoDa2V5GAEgASgMEg0KBXZhbHVlGAIgASgMEhcKD2NyZWF0ZV9yZXZpc2lvbhgDIAEoAxIUCgxtb2RfcmV2aXNpb24YBCABKAMSDwoHdmVyc2lvbhgFIAEoAxIQCghsZWFzZV9pZBgGIAEoAxITCgtjaGlsZF9jb3VudBgHIAEoAxIVCg12YWx1ZV9vbWl0dGVkGAggASgIEgwKBHVzZXIYCSABKAkiVQoJUHV0UmVzdWx0EhAKCHJldmlzaW9uGAEgASgDEgsKA2tleRgCIAEoDBIpCghwcmV2aW91cxgDIAEoCzIXLnF1b3JhdGUudjEuU3RvcmVkRW50cnkiYQoRRGVsZXRlUmFuZ2VSZXN1bHQSEAoIcmV2aXNpb24YASABKAMSDwoHZGVsZXRlZBgCIAEoAxIpCghwcmV2aW91cxgDIAMoCzIXLnF1b3JhdGUudjEuU3RvcmVkRW50cnkiXAoJVHhuUmVzdWx0EhEKCXN1Y2NlZWRlZBgBIAEoCBIQCghyZXZpc2lvbhgCIAEoAxIqCgdyZXN1bHRzGAMgAygLMhkucXVvcmF0ZS52MS5Db21tYW5kUmVzdWx0ImYKC1JhbmdlUmVzdWx0EhAKCHJldmlzaW9uGAEgASgDEigKB2VudHJpZXMYAiADKAsyFy5xdW9yYXRlLnYxLlN0b3JlZEVudHJ5EgwKBG1vcmUYAyABKAgSDQoFY291bnQYBCABKAMiLwoLR3JhbnRSZXN1bHQSEAoIbGVhc2VfaWQYASABKAMSDgoGdHRsX21zGAIgASgDIh4KCkRvbmVSZXN1bHQSEAoIcmV2aXNpb24YASABKANiBnByb3RvMw");
+  fileDesc("ChhxdW9yYXRlL3YxL2NvbW1hbmQucHJvdG8SCnF1b3JhdGUudjEiZwoMQ29tbWFuZEJhdGNoEg4KBmZvcm1hdBgBIAEoDRIOCgZvcmlnaW4YAiABKAYSEAoIYmF0Y2hfaWQYAyABKAQSJQoIY29tbWFuZHMYBCADKAsyEy5xdW9yYXRlLnYxLkNvbW1hbmQi3QYKB0NvbW1hbmQSEgoKc2Vzc2lvbl9pZBgBIAEoAxIQCghzZXF1ZW5jZRgCIAEoBBIWCg5sb3dlc3RfcGVuZGluZxgDIAEoBBInCgVmZW5jZRgEIAEoCzIYLnF1b3JhdGUudjEuRmVuY2VDb21tYW5kEiUKA3B1dBgFIAEoCzIWLnF1b3JhdGUudjEuUHV0Q29tbWFuZEgAEjYKDGRlbGV0ZV9yYW5nZRgGIAEoCzIeLnF1b3JhdGUudjEuRGVsZXRlUmFuZ2VDb21tYW5kSAASJQoDdHhuGAcgASgLMhYucXVvcmF0ZS52MS5UeG5Db21tYW5kSAASKQoFZ3JhbnQYCCABKAsyGC5xdW9yYXRlLnYxLkdyYW50Q29tbWFuZEgAEisKBnJldm9rZRgJIAEoCzIZLnF1b3JhdGUudjEuUmV2b2tlQ29tbWFuZEgAEisKBmV4cGlyZRgKIAEoCzIZLnF1b3JhdGUudjEuRXhwaXJlQ29tbWFuZEgAEi0KB2NvbXBhY3QYCyABKAsyGi5xdW9yYXRlLnYxLkNvbXBhY3RDb21tYW5kSAASKwoGbWVtYmVyGAwgASgLMhkucXVvcmF0ZS52MS5NZW1iZXJDb21tYW5kSAASKQoFcXVvdGEYDSABKAsyGC5xdW9yYXRlLnYxLlF1b3RhQ29tbWFuZEgAEisKBmxpbWl0cxgOIAEoCzIZLnF1b3JhdGUudjEuTGltaXRzQ29tbWFuZEgAEjMKCmNoZWNrcG9pbnQYDyABKAsyHS5xdW9yYXRlLnYxLkNoZWNrcG9pbnRDb21tYW5kSAASMgoKaGlzdG9yeV9pZBgQIAEoCzIcLnF1b3JhdGUudjEuSGlzdG9yeUlkQ29tbWFuZEgAEikKBXJhaXNlGBIgASgLMhgucXVvcmF0ZS52MS5SYWlzZUNvbW1hbmRIABIpCgVhbGFybRgXIAEoCzIYLnF1b3JhdGUudjEuQWxhcm1Db21tYW5kSAASKwoGaW1wb3J0GBggASgLMhkucXVvcmF0ZS52MS5JbXBvcnRDb21tYW5kSAASDAoEdXNlchgRIAEoCRISCgphdHRyaWJ1dGVkGBMgASgIEhMKC2J5X29wZXJhdG9yGBQgASgIQgkKB2NvbW1hbmQiXwoMRmVuY2VDb21tYW5kEgsKA2tleRgBIAEoDBINCgV0b2tlbhgCIAEoAxIOCgZxdWV1ZWQYAyABKAgSDgoGc2hhcmVkGAQgASgIEhMKC2NvdW50c19ldGNkGAUgASgIIq8BCgpQdXRDb21tYW5kEgsKA2tleRgBIAEoDBINCgV2YWx1ZRgCIAEoDBIQCghsZWFzZV9pZBgDIAEoAxISCgpzZXF1ZW50aWFsGAQgASgIEhcKD3JldHVybl9wcmV2aW91cxgFIAEoCBIUCgxpZ25vcmVfdmFsdWUYBiABKAgSFAoMaWdub3JlX2xlYXNlGAcgASgIEhoKEnVubGVzc19ldGNkX3F1ZXVlZBgIIAEoCCJeChJEZWxldGVSYW5nZUNvbW1hbmQSCwoDa2V5GAEgASgMEhEKCXJhbmdlX2VuZBgCIAEoDBIXCg9yZXR1cm5fcHJldmlvdXMYAyABKAgSDwoHc3VidHJlZRgEIAEoCCKIAQoMUmFuZ2VDb21tYW5kEgsKA2tleRgBIAEoDBIRCglyYW5nZV9lbmQYAiABKAwSDQoFbGltaXQYAyABKAMSEAoIcmV2aXNpb24YBCABKAMSEQoJa2V5c19vbmx5GAUgASgIEhIKCmNvdW50X29ubHkYBiABKAgSEAoIY2hpbGRyZW4YByABKAgizgEKClR4bkNvbW1hbmQSLAoIY29tcGFyZXMYASADKAsyGi5xdW9yYXRlLnYxLkNvbXBhcmVDb21tYW5kEi0KBHRoZW4YAiADKAsyHy5xdW9yYXRlLnYxLlR4bk9wZXJhdGlvbkNvbW1hbmQSMgoJb3RoZXJ3aXNlGAMgAygLMh8ucXVvcmF0ZS52MS5UeG5PcGVyYXRpb25Db21tYW5kEhQKDHVzZXNfcmVzZXJ2ZRgEIAEoCBIZChFsaW1pdHNfcGFzdF9yZWFkcxgFIAEoCCLIAQoOQ29tcGFyZUNvbW1hbmQSCwoDa2V5GAEgASgMEhEKCXJhbmdlX2VuZBgCIAEoDBIQCghyZWxhdGlvbhgDIAEoDRIRCgd2ZXJzaW9uGAQgASgDSAASGQoPY3JlYXRlX3JldmlzaW9uGAUgASgDSAASFgoMbW9kX3JldmlzaW9uGAYgASgDSAASDwoFdmFsdWUYByABKAxIABISCghsZWFzZV9pZBgIIAEoA0gAEg8KB3N1YnRyZWUYCSABKAhCCAoGdGFyZ2V0ItMBChNUeG5PcGVyYXRpb25Db21tYW5kEikKBXJhbmdlGAEgASgLMhgucXVvcmF0ZS52MS5SYW5nZUNvbW1hbmRIABIlCgNwdXQYAiABKAsyFi5xdW9yYXRlLnYxLlB1dENvbW1hbmRIABI2CgxkZWxldGVfcmFuZ2UYAyABKAsyHi5xdW9yYXRlLnYxLkRlbGV0ZVJhbmdlQ29tbWFuZEgAEiUKA3R4bhgEIAEoCzIWLnF1b3JhdGUudjEuVHhuQ29tbWFuZEgAQgsKCW9wZXJhdGlvbiK8AQoMR3JhbnRDb21tYW5kEg4KBnR0bF9tcxgBIAEoAxIQCghsZWFzZV9pZBgCIAEoAxIPCgdzZXNzaW9uGAMgASgIEhMKC3NlY3JldF9oYXNoGAQgASgJEhAKCGZpcnN0X2lkGAUgASgDEisKCHJlc3RvcmVkGAYgASgLMhkucXVvcmF0ZS52MS5SZXN0b3JlZFN0YXRlEhUKDWFsbG93c19hbnlfaWQYByABKAgSDgoGc2hhcmVkGAogASgIIjMKDVJlc3RvcmVkU3RhdGUSFAoMcmVtYWluaW5nX21zGAEgASgDEgwKBHVzZXIYAiABKAkiIQoNUmV2b2tlQ29tbWFuZBIQCghsZWFzZV9pZBgBIAEoAyJFCg1FeHBpcmVDb21tYW5kEgwKBHRlcm0YASABKAQSEQoJbGVhc2VfaWRzGAIgAygDEhMKC2FzX29mX2luZGV4GAMgASgEIl8KEUNoZWNrcG9pbnRDb21tYW5kEgwKBHRlcm0YASABKAQSEQoJbGVhc2VfaWRzGAIgAygDEhQKDHJlbWFpbmluZ19tcxgDIAMoAxITCgthc19vZl9pbmRleBgEIAEoBCIiCg5Db21wYWN0Q29tbWFuZBIQCghyZXZpc2lvbhgBIAEoAyKuAQoNTWVtYmVyQ29tbWFuZBIRCgltZW1iZXJfaWQYASABKAQSDAoEbmFtZRgCIAEoCRIUCgxwZWVyX2FkZHJlc3MYAyABKAkSFwoPY2xpZW50X2VuZHBvaW50GAQgASgJEg4KBmZvcm1hdBgFIAEoDRITCgtpbmNhcm5hdGlvbhgGIAEoCRIoCglwbGFjZW1lbnQYByABKAsyFS5xdW9yYXRlLnYxLlBsYWNlbWVudCJGCglQbGFjZW1lbnQSDAoEem9uZRgBIAEoCRIXCg9sZWFkZXJfcHJpb3JpdHkYAiABKA0SEgoKc2Vla3Nfdm90ZRgDIAEoCCJACgxRdW90YUNvbW1hbmQSCwoDa2V5GAEgASgMEhAKCGtleXNfbWF4GAIgASgDEhEKCWJ5dGVzX21heBgDIAEoAyJ/Cg1MaW1pdHNDb21tYW5kEhcKD3NwYWNlX2J5dGVzX21heBgBIAEoAxIgChhzZXNzaW9uX3Jlc3VsdF9ieXRlc19tYXgYAiABKAMSGgoSdHhuX29wZXJhdGlvbnNfbWF4GAMgASgDEhcKD3ZhbHVlX2J5dGVzX21heBgEIAEoAyIxCgxBbGFybUNvbW1hbmQSEQoJbWVtYmVyX2lkGAEgASgEEg4KBnJhaXNlZBgCIAEoCCIeChBIaXN0b3J5SWRDb21tYW5kEgoKAmlkGAEgASgJIiAKDFJhaXNlQ29tbWFuZBIQCghyZXZpc2lvbhgBIAEoAyJ+Cg1JbXBvcnRDb21tYW5kEhAKCHJldmlzaW9uGAEgASgDEjAKB2NoYW5nZXMYAiADKAsyHy5xdW9yYXRlLnYxLkltcG9ydENvbW1hbmRDaGFuZ2USKQoGbGVhc2VzGAMgAygLMhkucXVvcmF0ZS52MS5JbXBvcnRlZExlYXNlIl4KE0ltcG9ydENvbW1hbmRDaGFuZ2USCwoDa2V5GAEgASgMEhQKDG1vZF9yZXZpc2lvbhgCIAEoAxIkCgNwdXQYAyABKAsyFy5xdW9yYXRlLnYxLkltcG9ydGVkUHV0ItkBCgtMZWFzZVJlY29yZBIOCgZ0dGxfbXMYASABKAMSDwoHc2Vzc2lvbhgCIAEoCBIWCg5sb3dlc3RfcGVuZGluZxgDIAEoBBIwCgdyZXN1bHRzGAQgAygLMh8ucXVvcmF0ZS52MS5TZXNzaW9uUmVzdWx0UmVjb3JkEhUKDWdyYW50ZWRfaW5kZXgYBSABKAQSFAoMcmVtYWluaW5nX21zGAYgASgDEg0KBW93bmVyGAcgASgJEhMKC3NlY3JldF9oYXNoGAggASgJEg4KBnNoYXJlZBgJIAEoCCJSChNTZXNzaW9uUmVzdWx0UmVjb3JkEhAKCHNlcXVlbmNlGAEgASgEEikKBnJlc3VsdBgCIAEoCzIZLnF1b3JhdGUudjEuQ29tbWFuZFJlc3VsdCLDAgoNQ29tbWFuZFJlc3VsdBIpCgVlcnJvchgBIAEoCzIYLnF1b3JhdGUudjEuQ29tbWFuZEVycm9ySAASJAoDcHV0GAIgASgLMhUucXVvcmF0ZS52MS5QdXRSZXN1bHRIABI1CgxkZWxldGVfcmFuZ2UYAyABKAsyHS5xdW9yYXRlLnYxLkRlbGV0ZVJhbmdlUmVzdWx0SAASJAoDdHhuGAQgASgLMhUucXVvcmF0ZS52MS5UeG5SZXN1bHRIABIoCgVncmFudBgFIAEoCzIXLnF1b3JhdGUudjEuR3JhbnRSZXN1bHRIABImCgRkb25lGAYgASgLMhYucXVvcmF0ZS52MS5Eb25lUmVzdWx0SAASKAoFcmFuZ2UYByABKAsyFy5xdW9yYXRlLnYxLlJhbmdlUmVzdWx0SABCCAoGcmVzdWx0Ij8KDENvbW1hbmRFcnJvchIMCgRjb2RlGAEgASgNEg8KB21lc3NhZ2UYAiABKAkSEAoIcmV2aXNpb24YAyABKAMitQEKC1N0b3JlZEVudHJ5EgsKA2tleRgBIAEoDBINCgV2YWx1ZRgCIAEoDBIXCg9jcmVhdGVfcmV2aXNpb24YAyABKAMSFAoMbW9kX3JldmlzaW9uGAQgASgDEg8KB3ZlcnNpb24YBSABKAMSEAoIbGVhc2VfaWQYBiABKAMSEwoLY2hpbGRfY291bnQYByABKAMSFQoNdmFsdWVfb21pdHRlZBgIIAEoCBIMCgR1c2VyGAkgASgJIlUKCVB1dFJlc3VsdBIQCghyZXZpc2lvbhgBIAEoAxILCgNrZXkYAiABKAwSKQoIcHJldmlvdXMYAyABKAsyFy5xdW9yYXRlLnYxLlN0b3JlZEVudHJ5ImEKEURlbGV0ZVJhbmdlUmVzdWx0EhAKCHJldmlzaW9uGAEgASgDEg8KB2RlbGV0ZWQYAiABKAMSKQoIcHJldmlvdXMYAyADKAsyFy5xdW9yYXRlLnYxLlN0b3JlZEVudHJ5IlwKCVR4blJlc3VsdBIRCglzdWNjZWVkZWQYASABKAgSEAoIcmV2aXNpb24YAiABKAMSKgoHcmVzdWx0cxgDIAMoCzIZLnF1b3JhdGUudjEuQ29tbWFuZFJlc3VsdCJmCgtSYW5nZVJlc3VsdBIQCghyZXZpc2lvbhgBIAEoAxIoCgdlbnRyaWVzGAIgAygLMhcucXVvcmF0ZS52MS5TdG9yZWRFbnRyeRIMCgRtb3JlGAMgASgIEg0KBWNvdW50GAQgASgDIi8KC0dyYW50UmVzdWx0EhAKCGxlYXNlX2lkGAEgASgDEg4KBnR0bF9tcxgCIAEoAyIeCgpEb25lUmVzdWx0EhAKCHJldmlzaW9uGAEgASgDYgZwcm90bzM", [file_quorate_v1_import]);
 
 /**
  * The data of one log entry: mutations that one node collected, in the order in which they are applied.
@@ -207,6 +209,14 @@ export type Command = Message<"quorate.v1.Command"> & {
      */
     value: AlarmCommand;
     case: "alarm";
+  } | {
+    /**
+     * Writes keys and leases of another store. Format 13.
+     *
+     * @generated from field: quorate.v1.ImportCommand import = 24;
+     */
+    value: ImportCommand;
+    case: "import";
   } | { case: undefined; value?: undefined };
 
   /**
@@ -1080,6 +1090,76 @@ export const RaiseCommandSchema: GenMessage<RaiseCommand> = /*@__PURE__*/
   messageDesc(file_quorate_v1_command, 21);
 
 /**
+ * See ImportRequest.
+ *
+ * @generated from message quorate.v1.ImportCommand
+ */
+export type ImportCommand = Message<"quorate.v1.ImportCommand"> & {
+  /**
+   * The revision at which the batch takes place.
+   *
+   * @generated from field: int64 revision = 1;
+   */
+  revision: bigint;
+
+  /**
+   * Each of another key.
+   *
+   * @generated from field: repeated quorate.v1.ImportCommandChange changes = 2;
+   */
+  changes: ImportCommandChange[];
+
+  /**
+   * Granted, or given new times, before the changes.
+   *
+   * @generated from field: repeated quorate.v1.ImportedLease leases = 3;
+   */
+  leases: ImportedLease[];
+};
+
+/**
+ * Describes the message quorate.v1.ImportCommand.
+ * Use `create(ImportCommandSchema)` to create a new message.
+ */
+export const ImportCommandSchema: GenMessage<ImportCommand> = /*@__PURE__*/
+  messageDesc(file_quorate_v1_command, 22);
+
+/**
+ * See ImportedChange.
+ *
+ * @generated from message quorate.v1.ImportCommandChange
+ */
+export type ImportCommandChange = Message<"quorate.v1.ImportCommandChange"> & {
+  /**
+   * The key, in bytes.
+   *
+   * @generated from field: bytes key = 1;
+   */
+  key: Uint8Array;
+
+  /**
+   * The revision of the change in the other store.
+   *
+   * @generated from field: int64 mod_revision = 2;
+   */
+  modRevision: bigint;
+
+  /**
+   * Absent for a delete.
+   *
+   * @generated from field: quorate.v1.ImportedPut put = 3;
+   */
+  put?: ImportedPut | undefined;
+};
+
+/**
+ * Describes the message quorate.v1.ImportCommandChange.
+ * Use `create(ImportCommandChangeSchema)` to create a new message.
+ */
+export const ImportCommandChangeSchema: GenMessage<ImportCommandChange> = /*@__PURE__*/
+  messageDesc(file_quorate_v1_command, 23);
+
+/**
  * A session's or lease's record in the state database.
  *
  * @generated from message quorate.v1.LeaseRecord
@@ -1154,7 +1234,7 @@ export type LeaseRecord = Message<"quorate.v1.LeaseRecord"> & {
  * Use `create(LeaseRecordSchema)` to create a new message.
  */
 export const LeaseRecordSchema: GenMessage<LeaseRecord> = /*@__PURE__*/
-  messageDesc(file_quorate_v1_command, 22);
+  messageDesc(file_quorate_v1_command, 24);
 
 /**
  * A result kept for a retry.
@@ -1182,7 +1262,7 @@ export type SessionResultRecord = Message<"quorate.v1.SessionResultRecord"> & {
  * Use `create(SessionResultRecordSchema)` to create a new message.
  */
 export const SessionResultRecordSchema: GenMessage<SessionResultRecord> = /*@__PURE__*/
-  messageDesc(file_quorate_v1_command, 23);
+  messageDesc(file_quorate_v1_command, 25);
 
 /**
  * What a command returned.
@@ -1259,7 +1339,7 @@ export type CommandResult = Message<"quorate.v1.CommandResult"> & {
  * Use `create(CommandResultSchema)` to create a new message.
  */
 export const CommandResultSchema: GenMessage<CommandResult> = /*@__PURE__*/
-  messageDesc(file_quorate_v1_command, 24);
+  messageDesc(file_quorate_v1_command, 26);
 
 /**
  * @generated from message quorate.v1.CommandError
@@ -1292,7 +1372,7 @@ export type CommandError = Message<"quorate.v1.CommandError"> & {
  * Use `create(CommandErrorSchema)` to create a new message.
  */
 export const CommandErrorSchema: GenMessage<CommandError> = /*@__PURE__*/
-  messageDesc(file_quorate_v1_command, 25);
+  messageDesc(file_quorate_v1_command, 27);
 
 /**
  * A key of the flat store.
@@ -1369,7 +1449,7 @@ export type StoredEntry = Message<"quorate.v1.StoredEntry"> & {
  * Use `create(StoredEntrySchema)` to create a new message.
  */
 export const StoredEntrySchema: GenMessage<StoredEntry> = /*@__PURE__*/
-  messageDesc(file_quorate_v1_command, 26);
+  messageDesc(file_quorate_v1_command, 28);
 
 /**
  * @generated from message quorate.v1.PutResult
@@ -1402,7 +1482,7 @@ export type PutResult = Message<"quorate.v1.PutResult"> & {
  * Use `create(PutResultSchema)` to create a new message.
  */
 export const PutResultSchema: GenMessage<PutResult> = /*@__PURE__*/
-  messageDesc(file_quorate_v1_command, 27);
+  messageDesc(file_quorate_v1_command, 29);
 
 /**
  * @generated from message quorate.v1.DeleteRangeResult
@@ -1435,7 +1515,7 @@ export type DeleteRangeResult = Message<"quorate.v1.DeleteRangeResult"> & {
  * Use `create(DeleteRangeResultSchema)` to create a new message.
  */
 export const DeleteRangeResultSchema: GenMessage<DeleteRangeResult> = /*@__PURE__*/
-  messageDesc(file_quorate_v1_command, 28);
+  messageDesc(file_quorate_v1_command, 30);
 
 /**
  * @generated from message quorate.v1.TxnResult
@@ -1468,7 +1548,7 @@ export type TxnResult = Message<"quorate.v1.TxnResult"> & {
  * Use `create(TxnResultSchema)` to create a new message.
  */
 export const TxnResultSchema: GenMessage<TxnResult> = /*@__PURE__*/
-  messageDesc(file_quorate_v1_command, 29);
+  messageDesc(file_quorate_v1_command, 31);
 
 /**
  * @generated from message quorate.v1.RangeResult
@@ -1508,7 +1588,7 @@ export type RangeResult = Message<"quorate.v1.RangeResult"> & {
  * Use `create(RangeResultSchema)` to create a new message.
  */
 export const RangeResultSchema: GenMessage<RangeResult> = /*@__PURE__*/
-  messageDesc(file_quorate_v1_command, 30);
+  messageDesc(file_quorate_v1_command, 32);
 
 /**
  * @generated from message quorate.v1.GrantResult
@@ -1534,7 +1614,7 @@ export type GrantResult = Message<"quorate.v1.GrantResult"> & {
  * Use `create(GrantResultSchema)` to create a new message.
  */
 export const GrantResultSchema: GenMessage<GrantResult> = /*@__PURE__*/
-  messageDesc(file_quorate_v1_command, 31);
+  messageDesc(file_quorate_v1_command, 33);
 
 /**
  * @generated from message quorate.v1.DoneResult
@@ -1553,5 +1633,5 @@ export type DoneResult = Message<"quorate.v1.DoneResult"> & {
  * Use `create(DoneResultSchema)` to create a new message.
  */
 export const DoneResultSchema: GenMessage<DoneResult> = /*@__PURE__*/
-  messageDesc(file_quorate_v1_command, 32);
+  messageDesc(file_quorate_v1_command, 34);
 

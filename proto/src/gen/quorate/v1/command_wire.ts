@@ -6,8 +6,9 @@
 
 import type { WireWriter } from "../../../wire/writer.js";
 import type { Written } from "../../../wire/written.js";
-import type { AlarmCommand, CheckpointCommand, Command, CommandBatch, CommandError, CommandResult, CompactCommand, CompareCommand, DeleteRangeCommand, DeleteRangeResult, DoneResult, ExpireCommand, FenceCommand, GrantCommand, GrantResult, HistoryIdCommand, LeaseRecord, LimitsCommand, MemberCommand, Placement, PutCommand, PutResult, QuotaCommand, RaiseCommand, RangeCommand, RangeResult, RestoredState, RevokeCommand, SessionResultRecord, StoredEntry, TxnCommand, TxnOperationCommand, TxnResult } from "./command_pb.js";
+import type { AlarmCommand, CheckpointCommand, Command, CommandBatch, CommandError, CommandResult, CompactCommand, CompareCommand, DeleteRangeCommand, DeleteRangeResult, DoneResult, ExpireCommand, FenceCommand, GrantCommand, GrantResult, HistoryIdCommand, ImportCommand, ImportCommandChange, LeaseRecord, LimitsCommand, MemberCommand, Placement, PutCommand, PutResult, QuotaCommand, RaiseCommand, RangeCommand, RangeResult, RestoredState, RevokeCommand, SessionResultRecord, StoredEntry, TxnCommand, TxnOperationCommand, TxnResult } from "./command_pb.js";
 import type { WireReader } from "../../../wire/reader.js";
+import { readImportedLease, readImportedPut, writeImportedLease, writeImportedPut } from "./import_wire.js";
 
 export function writeCommandBatch(w: WireWriter, m: Written<CommandBatch>): void {
   if (m.$unknown !== undefined) w.unknown(m.$unknown);
@@ -59,6 +60,11 @@ export function readCommandBatch(r: WireReader, end: number): CommandBatch {
 
 export function writeCommand(w: WireWriter, m: Written<Command>): void {
   if (m.$unknown !== undefined) w.unknown(m.$unknown);
+  if (m.command.case === "import") {
+    const end = w.length;
+    writeImportCommand(w, m.command.value);
+    w.lengthFrom(end, 194);
+  }
   if (m.command.case === "alarm") {
     const end = w.length;
     writeAlarmCommand(w, m.command.value);
@@ -244,6 +250,10 @@ export function readCommand(r: WireReader, end: number): Command {
       case 186:
         if (m.command.case !== undefined) r.leave();
         m.command = { case: "alarm", value: readAlarmCommand(r, r.end(end)) };
+        break;
+      case 194:
+        if (m.command.case !== undefined) r.leave();
+        m.command = { case: "import", value: readImportCommand(r, r.end(end)) };
         break;
       default:
         r.leave();
@@ -1204,6 +1214,90 @@ export function readRaiseCommand(r: WireReader, end: number): RaiseCommand {
     switch (r.tag()) {
       case 8:
         m.revision = r.int64();
+        break;
+      default:
+        r.leave();
+    }
+  }
+  r.expect(end);
+  return m;
+}
+
+export function writeImportCommand(w: WireWriter, m: Written<ImportCommand>): void {
+  if (m.$unknown !== undefined) w.unknown(m.$unknown);
+  for (let i = m.leases.length - 1; i >= 0; i--) {
+    const end = w.length;
+    writeImportedLease(w, m.leases[i]!);
+    w.lengthFrom(end, 26);
+  }
+  for (let i = m.changes.length - 1; i >= 0; i--) {
+    const end = w.length;
+    writeImportCommandChange(w, m.changes[i]!);
+    w.lengthFrom(end, 18);
+  }
+  if (m.revision != 0) {
+    w.int64(m.revision, 8);
+  }
+}
+
+export function readImportCommand(r: WireReader, end: number): ImportCommand {
+  const m: ImportCommand = {
+    $typeName: "quorate.v1.ImportCommand",
+    revision: 0n,
+    changes: [],
+    leases: [],
+  };
+  while (r.at < end) {
+    switch (r.tag()) {
+      case 8:
+        m.revision = r.int64();
+        break;
+      case 18:
+        m.changes.push(readImportCommandChange(r, r.end(end)));
+        break;
+      case 26:
+        m.leases.push(readImportedLease(r, r.end(end)));
+        break;
+      default:
+        r.leave();
+    }
+  }
+  r.expect(end);
+  return m;
+}
+
+export function writeImportCommandChange(w: WireWriter, m: Written<ImportCommandChange>): void {
+  if (m.$unknown !== undefined) w.unknown(m.$unknown);
+  if (m.put !== undefined) {
+    const end = w.length;
+    writeImportedPut(w, m.put);
+    w.lengthFrom(end, 26);
+  }
+  if (m.modRevision != 0) {
+    w.int64(m.modRevision, 16);
+  }
+  if (m.key.length !== 0) {
+    w.bytes(m.key, 10);
+  }
+}
+
+export function readImportCommandChange(r: WireReader, end: number): ImportCommandChange {
+  const m: ImportCommandChange = {
+    $typeName: "quorate.v1.ImportCommandChange",
+    key: r.nothing,
+    modRevision: 0n,
+  };
+  while (r.at < end) {
+    switch (r.tag()) {
+      case 10:
+        m.key = r.bytes(end);
+        break;
+      case 16:
+        m.modRevision = r.int64();
+        break;
+      case 26:
+        if (m.put !== undefined) r.leave();
+        m.put = readImportedPut(r, r.end(end));
         break;
       default:
         r.leave();
