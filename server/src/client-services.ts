@@ -112,8 +112,14 @@ export class ClientServices {
 
   /** Opens the client port and, if it is configured, the port of etcd's API. */
   async listen(): Promise<void> {
-    const { node, options, port, identity } = this.#parts;
+    const { options, port } = this.#parts;
+    // First, so that a node that responds on its client port also accepts etcd's clients.
+    await this.#listenForEtcd();
     await listenGrpc(this.#grpc, port, options.clientListen, "--client-listen");
+  }
+
+  async #listenForEtcd(): Promise<void> {
+    const { node, options, port, identity } = this.#parts;
     if (options.etcdListen === undefined) {
       // An earlier start may have advertised the port.
       new MemberEndpoints(node, this.operations, "").publish();
