@@ -166,6 +166,7 @@ export class FakeNode {
         $typeName: "quorate.v1.LeasesResponse",
         leases: ids.slice(0, Number(limit)).map((leaseId) => ({
           $typeName: "quorate.v1.LeaseInfo",
+          shared: false,
           leaseId,
           grantedTtlMs: this.store.leases.get(leaseId) ?? 0n,
           session: this.store.sessions.has(leaseId),

@@ -107,7 +107,8 @@ it("serves 1,000 simultaneous logins", async () => {
   expect(logins.filter(({ token }) => token !== "")).toHaveLength(1_000);
 });
 
-it("keeps names and ranges through a backup, a restore and a restart", async () => {
+it("keeps names, ranges and shared leases through a backup, a restore and a restart", async () => {
+  const { ID } = await anybody.withToken(tokens.root).call("leaseGrant", { TTL: 3_600n });
   const file = join(cluster.dir, "backup.quorate");
   const saved = await cli([
     "backup",
@@ -133,7 +134,9 @@ it("keeps names and ranges through a backup, a restore and a restart", async () 
   const etcd = new EtcdClient(restored.etcdEndpoint(0));
   try {
     await using native = await restored.connect({ ...single, user: anna.name, password: anna.password });
-    await expectAnnasRights(native, etcd.withToken((await etcd.call("authenticate", anna)).token));
+    const ofAnna = etcd.withToken((await etcd.call("authenticate", anna)).token);
+    await expectAnnasRights(native, ofAnna);
+    expect(await ofAnna.keepAlive(ID)).toBe(3_600);
     const root = etcd.withToken(
       (await etcd.call("authenticate", { name: "root", password: "secret" })).token,
     );

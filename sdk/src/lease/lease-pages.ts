@@ -38,7 +38,7 @@ function idFields(id: bigint): Pick<LeaseInfo, "id" | "exactId"> {
 /** Every lease that is not a session, with its remaining time. */
 export async function saveLeases(unary: UnaryRunner, options: CallOptions): Promise<SavedLease[]> {
   const saved: SavedLease[] = [];
-  for await (const { leaseId: id, grantedTtlMs, remainingMs, session, user } of listed(
+  for await (const { leaseId: id, grantedTtlMs, remainingMs, session, user, shared } of listed(
     unary,
     true,
     options,
@@ -48,7 +48,7 @@ export async function saveLeases(unary: UnaryRunner, options: CallOptions): Prom
       id: exactLeaseId(id) ?? Number(id),
       ttlMs: Number(grantedTtlMs),
       remainingMs: Number(remainingMs || grantedTtlMs),
-      user,
+      user: shared ? "" : user,
     });
   }
   return saved;

@@ -29,7 +29,7 @@ export interface SavedLease {
   readonly ttlMs: number;
   /** Milliseconds until it expires without a keepalive. */
   readonly remainingMs: number;
-  /** The user it was granted to; "" for none. */
+  /** The user to whom it is private; "" for a lease that users share, as those of etcd clients. */
   readonly user: string;
 }
 

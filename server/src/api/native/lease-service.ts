@@ -62,6 +62,7 @@ function responseOf(
       session: lease.isSession,
       keyCount: BigInt(lease.keyCount),
       user: lease.owner,
+      shared: lease.isShared === true,
       address: sessions.addressOf(Number(lease.id)),
       remainingMs: BigInt(remainingMs[at] ?? 0),
     })),

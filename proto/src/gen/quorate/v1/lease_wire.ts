@@ -434,6 +434,9 @@ export function readLeasesResponse(r: WireReader, end: number): LeasesResponse {
 
 export function writeLeaseInfo(w: WireWriter, m: Written<LeaseInfo>): void {
   if (m.$unknown !== undefined) w.unknown(m.$unknown);
+  if (m.shared !== false) {
+    w.bool(m.shared, 72);
+  }
   if (m.remainingMs != 0) {
     w.int64(m.remainingMs, 56);
   }
@@ -467,6 +470,7 @@ export function readLeaseInfo(r: WireReader, end: number): LeaseInfo {
     user: "",
     address: "",
     remainingMs: 0n,
+    shared: false,
   };
   while (r.at < end) {
     switch (r.tag()) {
@@ -490,6 +494,9 @@ export function readLeaseInfo(r: WireReader, end: number): LeaseInfo {
         break;
       case 56:
         m.remainingMs = r.int64();
+        break;
+      case 72:
+        m.shared = r.bool();
         break;
       default:
         r.leave();
