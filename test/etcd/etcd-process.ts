@@ -24,7 +24,7 @@ export class EtcdProcess implements AsyncDisposable {
     this.#dir = dir;
   }
 
-  static async start(): Promise<EtcdProcess> {
+  static async start(extraFlags: Readonly<Record<string, string>> = {}): Promise<EtcdProcess> {
     const [client = 0, peer = 0] = await freePorts(2);
     const dir = mkdtempSync(join(tmpdir(), "quorate-etcd-"));
     const url = (port: number): string => `http://127.0.0.1:${port}`;
@@ -39,6 +39,7 @@ export class EtcdProcess implements AsyncDisposable {
       "listen-peer-urls": url(peer),
       "initial-advertise-peer-urls": url(peer),
       "initial-cluster": `e1=${url(peer)}`,
+      ...extraFlags,
     };
     const child = spawn(
       "etcd",

@@ -1,6 +1,7 @@
+import { randomBytes } from "node:crypto";
 import { Permission_Type } from "@quorate/proto/etcd";
 import { connect } from "@quorate/sdk";
-import { afterEach, beforeEach, expect, it } from "vitest";
+import { afterEach, beforeEach, expect, it, onTestFinished } from "vitest";
 import { CliProcess, cliProcess } from "../cli/cli-run.js";
 import { eventually } from "../cluster/eventually.js";
 import { LocalCluster } from "../cluster/local-cluster.js";
@@ -196,4 +197,43 @@ it("names the key that cannot be copied, and the keys that a prefix leaves out",
     false,
     expect.stringContaining("cannot copy /app/large (200 bytes)"),
   ]);
+});
+
+it("shares imported leases between the users who may write their keys", async () => {
+  const lease = await grant(600n);
+  await put("/app/lock", lease);
+  await there.call("roleAdd", { name: "app" });
+  const perm = { permType: Permission_Type.READWRITE, key: bytes("/app/"), rangeEnd: bytes("/app0") };
+  await there.call("roleGrantPermission", { name: "app", perm });
+  const users = ["root", "ann", "bob"];
+  for (const name of users) await there.call("userAdd", { name, password: "password1" });
+  await there.call("userGrantRole", { user: "root", role: "root" });
+  await there.call("userGrantRole", { user: "ann", role: "app" });
+  expect((await cliProcess(command("--until-caught-up"), cluster)).code).toBe(0);
+  for (const name of users) await here.call("userChangePassword", { name, password: "password1" });
+  await here.call("authEnable", {});
+  const login = async (name: string): Promise<EtcdClient> =>
+    here.withToken((await here.call("authenticate", { name, password: "password1" })).token);
+  const [ann, bob] = [await login("ann"), await login("bob")];
+  await expect(bob.keepAlive(lease)).rejects.toThrow("permission denied");
+  await expect(bob.call("leaseRevoke", { ID: lease })).rejects.toThrow("permission denied");
+  expect(await ann.keepAlive(lease)).toBe(600);
+  await ann.call("put", { key: bytes("/app/other"), lease });
+  await ann.call("leaseRevoke", { ID: lease });
+});
+
+it("imports values above the default limit once the cluster's limit is raised", async () => {
+  const LIMIT = 10_485_760;
+  await using raised = await startSource(LIMIT);
+  const large = new EtcdClient(raised.endpoint);
+  onTestFinished(() => large.close());
+  await large.call("put", { key: bytes("/large"), value: randomBytes(LIMIT - 1_024) });
+  await large.call("put", { key: bytes("/small") });
+  const args = ["import", "etcd", "--from", raised.endpoint, "--until-caught-up", "--timeout", "120s"];
+  expect((await cliProcess(args, cluster)).stderr).toMatch(/cannot copy \/large .*--value-bytes-max/);
+  await using target = await LocalCluster.start({ nodes: 1, flags: [`--value-bytes-max=${LIMIT}`] });
+  expect(await cliProcess(args, target)).toMatchObject({
+    code: 0,
+    stdout: expect.stringMatching(/^2 keys.*\nrevisions, versions/),
+  });
 });

@@ -6,8 +6,9 @@ export interface Source extends AsyncDisposable {
   readonly endpoint: string;
 }
 
-export async function startSource(): Promise<Source> {
-  if (etcdVersion() !== undefined) return await EtcdProcess.start();
-  const old = await LocalCluster.start({ nodes: 1, etcd: true });
+/** `bytesMax` raises the limit of a request. */
+export async function startSource(bytesMax = 1_572_864): Promise<Source> {
+  if (etcdVersion() !== undefined) return await EtcdProcess.start({ "max-request-bytes": `${bytesMax}` });
+  const old = await LocalCluster.start({ nodes: 1, etcd: true, flags: [`--value-bytes-max=${bytesMax}`] });
   return { endpoint: old.etcdEndpoint(0), [Symbol.asyncDispose]: () => old[Symbol.asyncDispose]() };
 }

@@ -43,5 +43,6 @@ async function failureOf({ key, value }: EtcdChange, cause: unknown): Promise<Co
   const name = nameOfBytes(Buffer.from(key));
   const change = value === undefined ? `delete ${name}` : `copy ${name} (${value.length} bytes)`;
   const reason = cause instanceof Error ? cause.message : String(cause);
-  return new CommandFailure(exitCodeOf(cause), `cannot ${change}: ${reason}`, { cause });
+  const advice = hasCode(cause, "TOO_LARGE") ? "; raise --value-bytes-max on this cluster's nodes" : "";
+  return new CommandFailure(exitCodeOf(cause), `cannot ${change}: ${reason}${advice}`, { cause });
 }
