@@ -30,7 +30,7 @@ const trials: Readonly<Record<string, Trial>> = {
     run: onStore((store, checks) => tryKubernetes(store, checks, given.minutes)),
   },
   "kubernetes-speed": { needed: neededByKubernetes, run: () => compareKubernetes(given.rounds) },
-  move: { needed: move.needed, run: (checks) => move.rehearseMove(checks, given.megabytes) },
+  move: { needed: move.needed, run: (checks) => move.rehearseMove(checks, given) },
   clients: { needed: clients.needed, run: onStore(clients.tryClients) },
   traefik: { needed: traefik.needed, run: onStore(traefik.tryTraefik) },
   coredns: { needed: coredns.needed, run: onStore(coredns.tryCoreDns) },
@@ -63,6 +63,10 @@ const given = await yargs(hideBin(process.argv))
   .option("rounds", { type: "number", default: 3, describe: "kubernetes-speed: how many on each store" })
   .option("minutes", { type: "number", default: 5, describe: "kubernetes: how long to kill leaders" })
   .option("megabytes", { type: "number", default: 300, describe: "move: the size of the objects in etcd" })
+  .option("check", {
+    type: "string",
+    describe: "move: a shell command that tests the cluster in $KUBECONFIG, instead of the built-in checks",
+  })
   .example("$0 patroni", "ten failovers")
   .epilogue("Exit code: 0 all is well, 1 something is not, 3 unusable arguments, or a program is missing.")
   .strict()

@@ -26,13 +26,16 @@ const START_MS_MAX = 180_000;
  */
 export class ControlPlane implements AsyncDisposable {
   readonly api: Api;
+  /** The path of an administrator's kubeconfig file. */
+  readonly kubeconfig: string;
   /** The last words of each program that ended by itself. */
   readonly ends: string[] = [];
   readonly #running = new Map<string, Running>();
   #isEnding = false;
 
-  private constructor(api: Api) {
+  private constructor(api: Api, kubeconfig: string) {
     this.api = api;
+    this.kubeconfig = kubeconfig;
   }
 
   static async start(store: Pick<Store, "urls">): Promise<ControlPlane> {
@@ -72,7 +75,7 @@ export class ControlPlane implements AsyncDisposable {
         return (await api.call("GET", "/readyz").catch(() => "")) === "ok";
       };
       await eventually(isReady, "the API server", START_MS_MAX);
-      const plane = new ControlPlane(api);
+      const plane = new ControlPlane(api, file("config"));
       plane.#running.set("kube-apiserver", server);
       const cluster = { server: `https://127.0.0.1:${port}`, "certificate-authority": made };
       // JSON is valid YAML.

@@ -5,10 +5,10 @@ import { CliProcess, cliProcess } from "../../../cli/cli-run.js";
 import { eventually } from "../../../cluster/eventually.js";
 import { type Checks, must } from "../checks.js";
 import { needed as neededByClients } from "../clients/clients.js";
-import { checkBehaviours } from "../kubernetes/behaviours.js";
 import { ControlPlane, needed as neededByKubernetes } from "../kubernetes/control-plane.js";
 import { condaForge, type Needed } from "../programs.js";
 import { Store } from "../store.js";
+import { type ClusterCheck, clusterCheck } from "./cluster-check.js";
 import { fill, keepWriting, keys, mustKeep, objects } from "./contents.js";
 import { LockHolder } from "./lock-holder.js";
 import { returnToEtcd } from "./way-back.js";
@@ -31,27 +31,35 @@ interface Before {
   readonly uids: ReadonlyMap<string, string>;
 }
 
+/** The options of a rehearsal. */
+interface Rehearsal {
+  readonly megabytes: number;
+  /** A shell command that replaces the built-in checks of Kubernetes. */
+  readonly check: string | undefined;
+}
+
 const stage = (text: string): void => console.log(`\n       ${text}`);
 
 /**
  * Moves a Kubernetes control plane and a lock holder from etcd to Quorate and back, as docs/replacing-etcd.md
  * says.
  */
-export async function rehearseMove(checks: Checks, megabytes: number): Promise<void> {
+export async function rehearseMove(checks: Checks, { megabytes, check }: Rehearsal): Promise<void> {
+  const checkCluster = clusterCheck(checks, check);
   const dir = mkdtempSync(join(tmpdir(), "quorate-move-"));
   using _dir = { [Symbol.dispose]: () => rmSync(dir, { recursive: true, force: true }) };
   const backup = join(dir, "moved.quorate");
   let before: Before;
   {
     await using store = await Store.start("quorate");
-    before = await moveAndRun(store, checks, dir, megabytes);
+    before = await moveAndRun(store, checks, checkCluster, dir, megabytes);
     await quorate(store, "backup", "create", backup);
   }
 
   stage("After a backup and a restore into a new cluster:");
   await using restored = await Store.start("quorate");
   await quorate(restored, "backup", "restore", backup);
-  await checkRestarted(restored, checks, before, "restored");
+  await checkRestarted(restored, checks, checkCluster, before, "restored");
 
   stage("After the way back to etcd:");
   const { revision } = await restored.system.status();
@@ -64,10 +72,16 @@ export async function rehearseMove(checks: Checks, megabytes: number): Promise<v
     );
     return `${created.length} keys above ${revision}`;
   });
-  await checkRestarted({ urls: [`http://${etcd.endpoint}`] }, checks, before, "back");
+  await checkRestarted({ urls: [`http://${etcd.endpoint}`] }, checks, checkCluster, before, "back");
 }
 
-async function moveAndRun(store: Store, checks: Checks, dir: string, megabytes: number): Promise<Before> {
+async function moveAndRun(
+  store: Store,
+  checks: Checks,
+  checkCluster: ClusterCheck,
+  dir: string,
+  megabytes: number,
+): Promise<Before> {
   stage(`From etcd, with ${megabytes} MB of Secrets:`);
   await using etcd = await Store.start("etcd");
   using holder = await LockHolder.start(dir, etcd.endpoints);
@@ -86,7 +100,7 @@ async function moveAndRun(store: Store, checks: Checks, dir: string, megabytes: 
     await checks.that("every object keeps its resourceVersion", async () =>
       mustKeep(before.versions, await objects(plane.api, "resourceVersion")),
     );
-    await checkBehaviours(plane.api, checks, namespace);
+    await checkCluster(plane, namespace);
   };
   await checkAll("imported");
   stage("After the leader was killed:");
@@ -134,12 +148,13 @@ async function importLive(etcd: Store, store: Store, checks: Checks, megabytes: 
 async function checkRestarted(
   store: Pick<Store, "urls">,
   checks: Checks,
+  checkCluster: ClusterCheck,
   { uids }: Before,
   namespace: string,
 ): Promise<void> {
   await using plane = await ControlPlane.start(store);
   await checks.that("every object is there", async () => mustKeep(uids, await objects(plane.api, "uid")));
-  await checkBehaviours(plane.api, checks, namespace);
+  await checkCluster(plane, namespace);
 }
 
 async function quorate({ system }: Store, ...args: string[]): Promise<void> {

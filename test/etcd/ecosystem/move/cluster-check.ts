@@ -1,0 +1,21 @@
+import { once } from "node:events";
+import { spawnFollower } from "../../../bench/systems/follower.js";
+import { type Checks, must } from "../checks.js";
+import { checkBehaviours } from "../kubernetes/behaviours.js";
+import type { ControlPlane } from "../kubernetes/control-plane.js";
+
+/** Checks that a control plane works. `namespace` is a name that it has not used yet. */
+export type ClusterCheck = (plane: ControlPlane, namespace: string) => Promise<void>;
+
+/** The built-in checks, or a shell command that finds the cluster through `KUBECONFIG` and exits with 0. */
+export function clusterCheck(checks: Checks, command: string | undefined): ClusterCheck {
+  if (command === undefined) return ({ api }, namespace) => checkBehaviours(api, checks, namespace);
+  return ({ kubeconfig }) =>
+    checks.that(command, async () => {
+      const env = { ...process.env, KUBECONFIG: kubeconfig };
+      const child = spawnFollower(["sh", "-c", command], { env, stdio: ["ignore", "inherit", "inherit"] });
+      await once(child, "exit");
+      must(child.exitCode === 0, `it exited with ${child.exitCode ?? child.signalCode}`);
+      return undefined;
+    });
+}
