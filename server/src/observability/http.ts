@@ -3,6 +3,7 @@ import {
   type IncomingMessage,
   type RequestListener,
   type Server,
+  type ServerOptions,
   type ServerResponse,
 } from "node:http";
 
@@ -12,6 +13,8 @@ import {
  */
 const HEAD_MAX_MS = 5_000;
 const REQUEST_MAX_MS = 300_000;
+/** Node.js checks these timeouts only every 30 s by default, and would keep a silent client that long. */
+const options: ServerOptions = { connectionsCheckingInterval: 2_000 };
 
 /** What the HTTP port reports. */
 export interface HttpSources {
@@ -26,12 +29,12 @@ const own: ReadonlySet<string> = new Set(["/livez", "/readyz", "/metrics"]);
 
 /** How the port is secured. */
 export interface HttpSecurity {
-  createServer(listener: RequestListener): Server;
+  createServer(options: ServerOptions, listener: RequestListener): Server;
   /** Whether the client of a connection showed the certificate that the port asks for, if it asks for one. */
   trusts(socket: unknown): boolean;
 }
 
-const plain: HttpSecurity = { createServer: (listener) => createServer(listener), trusts: () => true };
+const plain: HttpSecurity = { createServer, trusts: () => true };
 
 const certificate = "a client certificate that is valid and not revoked: see --http-tls-ca";
 
@@ -42,7 +45,7 @@ const certificate = "a client certificate that is valid and not revoked: see --h
  * and ready.
  */
 export function createHttpServer({ readiness, metrics, console }: HttpSources, security = plain): Server {
-  const server = security.createServer((request, response) => {
+  const server = security.createServer(options, (request, response) => {
     const answer = (status: number, body: object): void => {
       response.writeHead(status, { "content-type": "application/json" });
       response.end(`${JSON.stringify(body)}\n`);
@@ -74,7 +77,7 @@ export function createHttpServer({ readiness, metrics, console }: HttpSources, s
       );
     } else if (path === "/" && console !== undefined) {
       answer(503, { error: "this node is starting: try again" });
-    } else answer(404, { error: "not found: there are /livez, /readyz and /metrics" });
+    } else answer(404, { error: "not found: this port serves /livez, /readyz and /metrics" });
   });
   server.requestTimeout = REQUEST_MAX_MS;
   server.headersTimeout = HEAD_MAX_MS;

@@ -26,7 +26,7 @@ it("does not trust who was signed by a revoked authority, however often it asks 
   };
   const files = await CertificateFiles.open(paths, "--http-tls", "TLSv1.2", pino({ enabled: false }));
   const secure = new SecureHttp(files);
-  const server = secure.createServer(({ socket }, response) => {
+  const server = secure.createServer({}, ({ socket }, response) => {
     if (!(socket instanceof TLSSocket)) throw new Error("not secured");
     response.end(`${socket.authorized} ${secure.trusts(socket)} ${socket.isSessionReused()}`);
   });

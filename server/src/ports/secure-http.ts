@@ -1,5 +1,5 @@
 import type { X509Certificate } from "node:crypto";
-import type { RequestListener, Server } from "node:http";
+import type { RequestListener, Server, ServerOptions } from "node:http";
 import { createServer } from "node:https";
 import { TLSSocket } from "node:tls";
 import { bounds } from "../bounds.js";
@@ -18,10 +18,11 @@ export class SecureHttp {
     this.#files = files;
   }
 
-  createServer(listener: RequestListener): Server {
+  createServer(options: ServerOptions, listener: RequestListener): Server {
     const files = this.#files;
     const server = createServer(
       {
+        ...options,
         ...files.current.context,
         requestCert: files.asksCallers,
         rejectUnauthorized: false,
