@@ -180,7 +180,7 @@ export const optionDefinitions = {
   }),
   jwtIssuer: text({
     help: "Issuer (`iss`) of the users' JWTs, such as an OpenID Connect provider",
-    advice: "See [Security](security.md#tokens-of-an-issuer). Needs `--jwt-keys` and `--jwt-audience`",
+    advice: "See [Security](security.md#jwt-authentication). Needs `--jwt-keys` and `--jwt-audience`",
     default: "",
   }),
   jwtKeys: path({
