@@ -51,7 +51,7 @@ function pathOf(door: "main" | "memory" | "repair"): string {
   } catch (error) {
     throw new CommandFailure(
       exitCode.usage,
-      "the server is not installed here: install the package quorate, or @quorate/server beside @quorate/cli, from where this command came from",
+      "the server is not installed: install the package quorate, or install @quorate/server next to @quorate/cli",
       { cause: error },
     );
   }

@@ -33,14 +33,14 @@ export function pemOf(bytes: Buffer, kind: PemKind): string {
   if (count(begin) === 0) {
     const [other] = Object.entries(labels).find(([, label]) => count(`-----BEGIN ${label}-----`) > 0) ?? [];
     throw new Error(
-      other === undefined ? `it holds no ${kind} in PEM` : `it holds a ${other}, and no ${kind}`,
+      other === undefined ? `it contains no ${kind} in PEM format` : `it contains a ${other}, but no ${kind}`,
     );
   }
   if (kind === "private key" && /BEGIN ENCRYPTED PRIVATE KEY|^Proc-Type: 4,ENCRYPTED/m.test(text)) {
-    throw new Error("the key has a passphrase: `openssl pkey -in FILE -out NEW` writes it without");
+    throw new Error("the key is protected by a passphrase: remove it with `openssl pkey -in FILE -out NEW`");
   }
   if (count(`-----BEGIN (${labels[kind]})-----[^-]+-----END \\1-----`) < count(begin)) {
-    throw new Error(`a ${kind} in it is cut off`);
+    throw new Error(`a ${kind} in it is truncated`);
   }
   if (count(begin, bytes.toString("latin1").replaceAll("\0", "")) > count(begin)) {
     throw new Error("it mixes UTF-16 with another encoding: save all its parts in UTF-8");

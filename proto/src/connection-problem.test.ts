@@ -9,11 +9,11 @@ it.each([
   ["Name resolution failed for target dns:nohost.invalid:7400", "unknown host"],
   [
     "No connection established. Last error: Protocol error (2026-01-02T03:04:05.678Z). Resolution note: ",
-    "it speaks another protocol than gRPC: is it the port of something else?",
+    "the server does not speak gRPC: check that this is the right port",
   ],
   [
     "No connection established. Last error: Error: 802CE8E87C7F0000:error:0A00010B:SSL routines:ssl3_get_record:wrong version number:../deps/openssl/openssl/ssl/record/ssl3_record.c:350:\n. Resolution note: ",
-    "it speaks no TLS there, and the client does",
+    "the client uses TLS, but the server does not",
   ],
   [
     "No connection established. Last error: something new (2026-01-02T03:04:05.678Z). Resolution note: ",
@@ -21,19 +21,19 @@ it.each([
   ],
   [
     "No connection established. Last error: self-signed certificate in certificate chain. Resolution note: ",
-    "its certificate is not accepted here: self-signed certificate in certificate chain",
+    "the server's certificate was rejected: self-signed certificate in certificate chain",
   ],
   [
     "No connection established. Last error: 80AC:error:0A00045C:SSL routines:ssl3_read_bytes:tlsv13 alert certificate required:../rec_layer_s3.c:1601:SSL alert number 116\n. Resolution note: ",
-    "it asks for a certificate, and was shown none",
+    "the server requires a client certificate, but none was presented",
   ],
   ...["Failed to connect", "Error: read ECONNRESET", "Error: write EPIPE"].map((error) => [
     `No connection established. Last error: ${error} (2026-01-02T03:04:05.678Z). Resolution note: `,
-    "the connection was closed at once: it does not accept the certificate that it was shown, which may be revoked, or it is stopping",
+    "the connection was closed immediately: the server rejected the client certificate, which may be revoked, or it is stopping",
   ]),
   [
     "No connection established. Last error: closed unanswered without TLS (2026-01-02T03:04:05.678Z). Resolution note: ",
-    "it hung up without an answer: it is stopping, is down behind a proxy, or wants TLS. For TLS give --tls-ca and the like (in programs `tls`, between nodes --peer-tls-ca)",
+    "the server closed the connection without responding: it is stopping, is down behind a proxy, or requires TLS. To use TLS, pass --tls-ca (`tls` in the SDK, --peer-tls-ca between nodes)",
   ],
   ["Connection dropped", "Connection dropped"],
   ["a node said ECONNREFUSED", "a node said ECONNREFUSED"],

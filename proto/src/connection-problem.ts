@@ -6,22 +6,22 @@ const meanings: readonly (readonly [found: RegExp, meaning: string])[] = [
   [/ECONNREFUSED/, "connection refused: nothing listens on that port"],
   [/Name resolution failed|ENOTFOUND|EAI_AGAIN/, "unknown host"],
   [/EHOSTUNREACH|ENETUNREACH|ENETDOWN/, "no route to that host"],
-  [/ETIMEDOUT/, "no answer from that host"],
-  [/wrong version number/, "it speaks no TLS there, and the client does"],
+  [/ETIMEDOUT/, "the connection to that host timed out"],
+  [/wrong version number/, "the client uses TLS, but the server does not"],
   [
     new RegExp(unansweredWithoutTls),
-    "it hung up without an answer: it is stopping, is down behind a proxy, or wants TLS. For TLS give --tls-ca and the like (in programs `tls`, between nodes --peer-tls-ca)",
+    "the server closed the connection without responding: it is stopping, is down behind a proxy, or requires TLS. To use TLS, pass --tls-ca (`tls` in the SDK, --peer-tls-ca between nodes)",
   ],
-  [/EMFILE|ENFILE/, "too many files are open here"],
-  [/Protocol error/, "it speaks another protocol than gRPC: is it the port of something else?"],
-  [/alert certificate required/, "it asks for a certificate, and was shown none"],
+  [/EMFILE|ENFILE/, "this process has too many open files"],
+  [/Protocol error/, "the server does not speak gRPC: check that this is the right port"],
+  [/alert certificate required/, "the server requires a client certificate, but none was presented"],
   [
     // A reset is what is left of the same when the server had not read all yet, as the first bytes after a
     // handshake.
     /Failed to connect|ECONNRESET|EPIPE/,
-    "the connection was closed at once: it does not accept the certificate that it was shown, which may be revoked, or it is stopping",
+    "the connection was closed immediately: the server rejected the client certificate, which may be revoked, or it is stopping",
   ],
-  [/alert (?:unknown ca|.*certificate)/, "it does not accept the certificate that it was shown"],
+  [/alert (?:unknown ca|.*certificate)/, "the server rejected the client certificate"],
 ];
 
 /**
@@ -37,5 +37,5 @@ export function connectionProblem(details: string): string {
     .replace(/\.? ?Resolution note: .*$/, "")
     .replace(/ \(\d{4}-\d\d-\d\dT[\d:.]+Z\)$/, "");
   const isOfCertificate = reason !== details && /certificate/.test(reason);
-  return isOfCertificate ? `its certificate is not accepted here: ${reason}` : reason;
+  return isOfCertificate ? `the server's certificate was rejected: ${reason}` : reason;
 }

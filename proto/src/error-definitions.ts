@@ -142,7 +142,7 @@ export const errorDefinitions = {
     retry: "automatic",
     grpcStatus: "UNKNOWN",
     exitCode: 4,
-    meaning: "no response says whether the change was applied",
+    meaning: "no response arrived, so it is unknown whether the change was applied",
     remedy:
       "the change may or may not have been made: check the key (`quorate history KEY`) or `quorate member list` before you retry",
   },
@@ -235,7 +235,7 @@ export const errorDefinitions = {
     retry: "never",
     grpcStatus: "NOT_FOUND",
     exitCode: 1,
-    meaning: "the put was to keep the value or lease of a key that does not exist",
+    meaning: "the put asked to keep the value or lease of a key, but the key does not exist",
     remedy: undefined,
   },
   HISTORY_CHANGED: {

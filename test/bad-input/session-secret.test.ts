@@ -17,7 +17,7 @@ import { RawClient } from "./raw-client.js";
 import { startQuietCluster } from "./unchanged.js";
 
 const SECRET = "0123456789abcdef0123456789abcdef";
-const refused = { code: "PERMISSION_DENIED", message: expect.stringContaining("has a secret") };
+const refused = { code: "PERMISSION_DENIED", message: expect.stringContaining("requires its secret") };
 const kv = grpcServiceDefinition(KVService);
 const { keepAlive } = grpcServiceDefinition(LeaseService);
 const { outcome } = grpcServiceDefinition(SessionService);

@@ -75,12 +75,12 @@ describe("a client that does not use the SDK", () => {
       [
         "an exactly-once mutation of sequence 0",
         () => put({ path: "/x", exactlyOnce: { sessionId: 1n, sequence: 0n } }),
-        /sequence from 1/,
+        /sequence number of at least 1/,
       ],
       [
         "an exactly-once mutation of no session",
         () => put({ path: "/x", exactlyOnce: { sessionId: 0n, sequence: 1n } }),
-        /needs a session/,
+        /requires a session/,
       ],
       ["a transaction with an empty operation", () => txn({ then: [create(TxnOperationSchema)] }), /empty/],
       [
@@ -100,7 +100,7 @@ describe("a client that does not use the SDK", () => {
       [
         "a compare with nothing",
         () => txn({ compares: [create(CompareSchema, { path: "/x" })] }),
-        /what to compare/,
+        /has no target/,
       ],
       ["a fence inside a nested transaction", () => txn({ then: [inner] }), /outermost/],
       ["a fence on a put in a transaction", () => txn({ then: [fencedPut] }), /outermost/],
@@ -136,7 +136,7 @@ describe("a client that does not use the SDK", () => {
       [
         "a token of negative time",
         () => client.unary(auth.createToken, create(CreateTokenRequestSchema, { user: "ann", ttlMs: -1n })),
-        /a TTL is not negative/,
+        /a TTL must be at least 0/,
       ],
       [
         "a lease of more than a day",

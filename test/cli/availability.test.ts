@@ -61,7 +61,7 @@ it("goes on without a majority where it can, and says so where it cannot", async
   expect(write).toMatchObject({ code: 3, stdout: "" });
   const status = await cli(["status"], { endpoints });
   expect(status.code).toBe(3);
-  expect(status.stderr).toMatch(/no node leads, so there is no quorum: 1 of 3 nodes/);
+  expect(status.stderr).toMatch(/there is no leader and no quorum: 1 of 3 nodes/);
 
   cluster.launch(1);
   await cluster.waitForLeader();

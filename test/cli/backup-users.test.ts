@@ -132,7 +132,10 @@ it("has none of them when somebody else makes it, or without them, and then goes
   const { secret } = await root.auth.createToken("auditor");
   const plain = join(dir, "plain.quorate");
   const made = await asRoot(["backup", "create", plain], secured, secret);
-  expect(made).toMatchObject({ code: 0, stderr: expect.stringContaining("only an administrator") });
+  expect(made).toMatchObject({
+    code: 0,
+    stderr: expect.stringContaining("requires an administrator's token"),
+  });
   expect((await cli(["backup", "verify", plain])).stdout).toContain("2 keys, without users, as of");
   expect(linesOf(plain)).toHaveLength(5);
 

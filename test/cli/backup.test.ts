@@ -33,11 +33,11 @@ it("brings everything back into a new cluster, whatever its bytes are", async ()
   const made = await cli(["backup", "create", file], from);
   expect(made).toMatchObject({ code: 0, stderr: "" });
   expect(made.stdout).toMatch(/302 keys as of revision \d+\n$/);
-  expect((await cli(["backup", "verify", file])).stdout).toMatch(/is whole: 302 keys/);
+  expect((await cli(["backup", "verify", file])).stdout).toMatch(/is valid: 302 keys/);
 
   const restored = await cli(["backup", "restore", file], to);
   expect(restored).toMatchObject({ code: 0, stderr: "" });
-  expect(restored.stdout).toMatch(/^restored 301 keys .*, without 1 key that lived on a lease\n$/);
+  expect(restored.stdout).toMatch(/^restored 301 keys .*, without 1 key attached to a lease\n$/);
   await using other = await to.connect();
   expect(bytes.equals((await other.get("/bytes"))?.value ?? Buffer.alloc(0))).toBe(true);
   expect((await other.stat("/a")).keys).toBe(300);

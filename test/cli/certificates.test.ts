@@ -127,7 +127,7 @@ it("says which certificate it cannot revoke, and why", async () => {
   const both = await cert("revoke", "n1");
   expect(both).toMatchObject({
     code: 2,
-    stderr: expect.stringContaining("a node and of a client called n1"),
+    stderr: expect.stringContaining("a node and a client are named n1"),
   });
   const stranger = mkdtempSync(join(dir, "other-"));
   await cli(["cert", "init", "--dir", stranger]);

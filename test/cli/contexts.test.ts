@@ -101,7 +101,7 @@ it("sends a context's token to its own endpoints, to its cluster's members, and 
   const { tokens, stderr } = await sent(other, ...elsewhere);
   expect(tokens).toEqual([undefined]);
   expect(stderr).toContain(
-    `--token of the context production was not used, since ${other.endpoint} is not known as its cluster: --context production`,
+    `--token of the context production was not used, because ${other.endpoint} is not a known endpoint of its cluster: pass --context production`,
   );
   // What a foreign server says of itself counts for nothing.
   other.members = [own.endpoint, other.endpoint];

@@ -137,10 +137,10 @@ describe("edit", () => {
     await output(["edit", "/edited"], { env: editor('printf " two" >> "$1"') });
     expect(await textOf("/edited")).toBe("one two");
     const same = await quorate(["edit", "/edited"], { env: editor("true") });
-    expect(same).toEqual({ code: 0, stdout: "", stderr: "quorate: /edited is as it was\n" });
+    expect(same).toEqual({ code: 0, stdout: "", stderr: "quorate: /edited is unchanged\n" });
     // Editors end the last line of a file.
     const saved = await quorate(["edit", "/edited"], { env: editor('echo >> "$1"') });
-    expect(saved.stderr).toBe("quorate: /edited is as it was\n");
+    expect(saved.stderr).toBe("quorate: /edited is unchanged\n");
     await output(["edit", "/edited/new"], { env: editor('echo one > "$1"') });
     await output(["edit", "/edited/lines"], { env: editor('printf "a\\nb\\n" > "$1"') });
     expect([await textOf("/edited/new"), await textOf("/edited/lines")]).toEqual(["one", "a\nb\n"]);
@@ -166,7 +166,7 @@ describe("a subtree", () => {
     await client.delete("/from", { recursive: true });
     const imported = await quorate(["import"], { input: exported });
     expect(imported).toMatchObject({ code: 0, stdout: "imported 2 keys\n" });
-    expect(imported.stderr).toContain("left out 1 key that lived on a lease");
+    expect(imported.stderr).toContain("left out 1 key attached to a lease");
     expect((await client.list("/from")).nodes.map(({ entry }) => [...(entry?.value ?? [])])).toEqual([
       [0xff, 0, 1],
       [...Buffer.from("ü\n")],
@@ -184,7 +184,7 @@ describe("a subtree", () => {
     const input = JSON.stringify({ header: {}, kvs });
     const imported = await quorate(["import"], { input });
     expect(imported).toMatchObject({ code: 0, stdout: "imported 4 keys\n" });
-    expect(imported.stderr).toContain('1 key without a "/" in front');
+    expect(imported.stderr).toContain('1 key without a leading "/"');
     const names = ["/twin", "etcd:registry/", "etcd:twin", "etcd:%ff"];
     expect(await Promise.all(names.map(textOf))).toEqual(["/twin", "registry/", "twin", "\ufffd"]);
     const clash = await quorate(["import", "--slash"], { input });
@@ -271,7 +271,7 @@ describe("a subtree", () => {
     const refused = await quorate(["cp", "/many", "/more"]);
     expect(refused).toMatchObject({
       code: 1,
-      stderr: expect.stringMatching(/70 keys .* more than one transaction/),
+      stderr: expect.stringMatching(/70 keys .* exceeds the limits of one transaction/),
     });
   });
 

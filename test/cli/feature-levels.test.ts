@@ -13,7 +13,7 @@ it("tells the level that the servers have, and knows what each brought", async (
     ...[...described.matchAll(/\{\s+level: (\d+),\s+feature/g)].map(([, level]) => Number(level)),
   );
   expect((await cli(["cluster", "level"], cluster)).stdout).toBe(
-    `level ${newest}, which all of 1 member understand\n`,
+    `level ${newest}, supported by all members (1)\n`,
   );
   await using client = await cluster.connect();
   await client.addMember("n2", "127.0.0.1:1");

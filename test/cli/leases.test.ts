@@ -32,7 +32,7 @@ describe("lease", () => {
     expect(await output("lease", "get", id, "--keys")).toMatch(
       new RegExp(`^lease ${id}: [\\dms ]+ left of 1m, 2 keys\\n/leased/a\\n/leased/b\\n$`),
     );
-    expect(await output("lease", "keep-alive", id, "--once")).toBe(`lease ${id} has 1m again\n`);
+    expect(await output("lease", "keep-alive", id, "--once")).toBe(`renewed lease ${id} for 1m\n`);
     await using keeping = new CliProcess(["lease", "keep-alive", id], { endpoints: cluster.endpoints });
     await keeping.prints(/again/);
     keeping.signal("SIGINT");

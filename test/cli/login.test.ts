@@ -97,7 +97,7 @@ describe.runIf(hasTmux)("on a terminal", () => {
     screen.type("quorate user passwd anna; echo ended $?");
     await screen.shows(/New password of anna:/);
     screen.type(secret);
-    await screen.shows(/Once more:/);
+    await screen.shows(/Repeat the password:/);
     screen.type("another");
     await screen.shows(/the password was not changed[\s\S]*ended 2/);
     screen.type("clear; quorate login anna | cut -c 1-13; echo ended");

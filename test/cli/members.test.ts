@@ -64,7 +64,7 @@ it("warns a script, which cannot be asked, that no other member may fail after a
   expect(await cli(["member", "remove", name], { endpoints: three.endpoints })).toMatchObject({
     code: 0,
     stdout: expect.stringContaining(`removed ${name}`),
-    stderr: expect.stringMatching(/none may fail/),
+    stderr: expect.stringMatching(/a failure would stop the cluster/),
   });
   expect(await ended).toBe(0);
 });

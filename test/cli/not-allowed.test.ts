@@ -2,7 +2,7 @@ import { expect, it } from "vitest";
 import { LocalCluster } from "../cluster/local-cluster.js";
 import { cli } from "./cli-run.js";
 
-it("exits 8 where the cluster does not know who calls, or the user has no right to it", async () => {
+it("exits 8 where the cluster does not know who calls, or the user has no permission to it", async () => {
   await using cluster = await LocalCluster.start({ nodes: 1 });
   await using anybody = await cluster.connect();
   const { token } = await anybody.auth.enable();
@@ -33,6 +33,6 @@ it("says which right is missing to somebody who may enter the queue of a lock, a
   const lost = await cli(["lock", "/locks/a", "--", "sleep", "60"], { endpoints: cluster.endpoints, env });
   expect(lost).toMatchObject({
     code: 5,
-    stderr: expect.stringMatching(/\(ann has no right to watch \/locks\/a/),
+    stderr: expect.stringMatching(/\(ann has no permission to watch \/locks\/a/),
   });
 });

@@ -74,10 +74,10 @@ describe("top", () => {
 describe("doctor", () => {
   const http = (index: number): string => `http://127.0.0.1:${cluster.node(index).httpPort}`;
 
-  it("says that all is well, in words and by its exit code", async () => {
+  it("says that no problems found, in words and by its exit code", async () => {
     const { code, stdout } = await cli(["doctor"], cluster);
-    expect([code, stdout]).toEqual([0, expect.stringMatching(/looked at 3 nodes: all is well\n$/)]);
-    expect((await cli(["doctor", http(0)], cluster)).stdout).toBe("looked at 1 node: all is well\n");
+    expect([code, stdout]).toEqual([0, expect.stringMatching(/checked 3 nodes: no problems found\n$/)]);
+    expect((await cli(["doctor", http(0)], cluster)).stdout).toBe("checked 1 node: no problems found\n");
   });
 
   it("names shared work that nobody does, but not work that changes hands", async () => {
@@ -128,12 +128,14 @@ describe("doctor", () => {
     const down = await cli(["doctor"], cluster);
     expect(down).toMatchObject({ code: 1, stderr: "" });
     expect(down.stdout).toMatch(/^wrong {2}n3: it does not respond/m);
-    expect(down.stdout).toMatch(/^risky {2}the cluster stops if one more voter fails: 2 of 3 work/m);
+    expect(down.stdout).toMatch(/^risky {2}the cluster stops if one more voter fails: 2 of 3 are healthy/m);
     expect(await cli(["doctor", http(2)])).toMatchObject({
       code: 1,
       stdout: expect.stringMatching(/^wrong /),
     });
-    expect((await cli(["doctor", cluster.node(2).dataDir])).stdout).toBe("looked at 1 node: all is well\n");
+    expect((await cli(["doctor", cluster.node(2).dataDir])).stdout).toBe(
+      "checked 1 node: no problems found\n",
+    );
     const running = await cli(["doctor", cluster.node(0).dataDir]);
     expect(running).toMatchObject({
       code: 0,

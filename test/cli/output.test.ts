@@ -181,7 +181,7 @@ describe("a watch that counts", () => {
     stopped.signal("SIGINT");
     const { code, stderr } = await stopped.end();
     expect(code).toBe(130);
-    expect(stderr).toMatch(/^quorate: SIGINT came before event \d+ of 1000\n$/);
+    expect(stderr).toMatch(/^quorate: interrupted by SIGINT before event \d+ of 1000\n$/);
     await using endless = new CliProcess(["watch", "/out", "-r", "--initial"], cluster);
     await endless.prints(/\/out\/b/);
     endless.signal("SIGTERM");

@@ -225,7 +225,9 @@ describe("lock KEY -- command", () => {
     for (const [signal, each] of queued) {
       const { code, stderr } = await each.end();
       expect(code).toBe(128 + constants.signals[signal]);
-      expect(stderr).toMatch(new RegExp(`^quorate: ${signal} came before the (lock|leadership) was held\n$`));
+      expect(stderr).toMatch(
+        new RegExp(`^quorate: interrupted by ${signal} before the (lock|leadership) was held\n$`),
+      );
     }
     expect(existsSync(join(dir, "ran"))).toBe(false);
   });
@@ -325,7 +327,7 @@ describe("barrier KEY --parties N", () => {
 describe("elect KEY NAME -- command", () => {
   it("runs the command while leading, tells others who leads, and lets the next one lead", async () => {
     const nobody = await quorate("elect", "/leader/x");
-    expect(nobody).toMatchObject({ code: 1, stderr: "quorate: /leader/x: nobody leads\n" });
+    expect(nobody).toMatchObject({ code: 1, stderr: "quorate: /leader/x: there is no leader\n" });
     await using observer = start("elect", "/leader/x", "--observe", "--output", "json");
     await observer.prints(/null/);
 

@@ -52,11 +52,11 @@ it("a backup goes through a pipe and a link, and takes neither's place", async (
   const piped = await inShell(
     "mkfifo p; cat p > copy & q backup create p; wait; test -p p && q backup verify copy",
   );
-  expect(piped).toMatchObject({ code: 0, stdout: expect.stringMatching(/copy is whole: 1 key/) });
+  expect(piped).toMatchObject({ code: 0, stdout: expect.stringMatching(/copy is valid: 1 key/) });
   const linked = await inShell(
     "touch real; ln -s real link; q backup create link; test -L link && q backup verify real",
   );
-  expect(linked).toMatchObject({ code: 0, stdout: expect.stringMatching(/real is whole/) });
+  expect(linked).toMatchObject({ code: 0, stdout: expect.stringMatching(/real is valid/) });
   const nowhere = await quorate("backup", "create", "/nowhere/b");
   expect(nowhere.stderr).toMatch(/there is no directory \/nowhere$/m);
   expect(nowhere.stderr).not.toMatch(/defect/);
@@ -188,7 +188,7 @@ it("an input without an end is refused, and does not fill the memory", async () 
   ]) {
     expect(await inShell(line)).toMatchObject({
       code: 2,
-      stderr: expect.stringMatching(/has more than 16777216 bytes/),
+      stderr: expect.stringMatching(/exceeds 16777216 bytes/),
     });
   }
   expect(await client.get("/endless")).toBeUndefined();
@@ -214,7 +214,7 @@ it("a context is in use when it says so", async () => {
 it("says what it does not understand, and does nothing", async () => {
   await client.put("/owner", "me");
   const txn = await quorate("txn", "--if", "/owner == me", "--then", "put /r then", "--else", "put /r else");
-  expect(txn).toMatchObject({ code: 2, stderr: expect.stringMatching(/is not understood/) });
+  expect(txn).toMatchObject({ code: 2, stderr: expect.stringMatching(/cannot parse/) });
   expect(await client.get("/r")).toBeUndefined();
   for (const kind of ["user", "role"]) {
     expect(await quorate(kind, "rm", "an")).toMatchObject({

@@ -41,12 +41,12 @@ it("says why a node's certificate, or that of the command, is not accepted", asy
   const ann = (folder: CertificateFolder): string[] => [
     ...["--tls-cert", folder.file("client-ann.crt"), "--tls-key", folder.file("client-ann.key")],
   ];
-  await expectReason(secured, own, /^it asks for a certificate, and was shown none$/);
-  await expectReason(secured, [...own, ...ann(others)], /does not accept the certificate/);
+  await expectReason(secured, own, /^the server requires a client certificate, but none was presented$/);
+  await expectReason(secured, [...own, ...ann(others)], /rejected the client certificate/);
   const strange = ["--tls-ca", others.file("ca.crt"), ...ann(certificates)];
-  await expectReason(secured, strange, /^its certificate is not accepted here: self-signed/);
-  await expectReason(secured, [], /^it hung up .* wants TLS.*--tls-ca/);
-  await expectReason(plain, own, /^it speaks no TLS there/);
+  await expectReason(secured, strange, /^the server's certificate was rejected: self-signed/);
+  await expectReason(secured, [], /^the server closed the connection .* requires TLS.*--tls-ca/);
+  await expectReason(plain, own, /^the client uses TLS, but the server does not/);
   const { code, stderr } = await cli([
     "get",
     "/a",
@@ -55,7 +55,7 @@ it("says why a node's certificate, or that of the command, is not accepted", asy
     "--endpoints",
     `127.0.0.1:${plain.node(0).httpPort}`,
   ]);
-  expect([code, stderr]).toEqual([3, expect.stringContaining("is it the port of something else?")]);
+  expect([code, stderr]).toEqual([3, expect.stringContaining("does not speak gRPC")]);
   expect(await cli(["status", ...own, ...ann(certificates)], secured)).toMatchObject({ code: 0, stderr: "" });
 });
 

@@ -30,7 +30,7 @@ it("rights hold on every node, through locks and watches, until they are taken b
   expect((await shop.get("/shop/orders"))?.text()).toBe("1");
   await expect(bank.get("/shop/orders")).rejects.toThrow(PermissionDenied);
   await expect(bank.list("/", { recursive: true })).rejects.toThrow(
-    "bank has no right to read / and all below it",
+    "bank has no permission to read / and everything below it",
   );
   const lock = await shop.lock("/shop/lock");
   await shop.put("/shop/orders", "2", { fence: lock });
@@ -48,7 +48,7 @@ it("rights hold on every node, through locks and watches, until they are taken b
   // Nobody else goes on with a session, whoever knows its id.
   const lease = await shop.lease(60_000);
   await expect(bank.put("/bank/x", "", { lease })).rejects.toThrow(PermissionDenied);
-  await expect(bank.keepLeaseAlive(lease.id)).rejects.toThrow("is not one of bank");
+  await expect(bank.keepLeaseAlive(lease.id)).rejects.toThrow("does not belong to bank");
 
   const { revision } = await root.put("/shop/orders", "3");
   const watch = shop.watch("/shop", { recursive: true, fromRevision: revision });

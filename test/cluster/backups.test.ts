@@ -71,7 +71,7 @@ it("are made by whoever leads, and are what the command line verifies and restor
   await cluster.shutDown(next);
 
   const [file = ""] = backupsIn(other);
-  expect((await cli(["backup", "verify", file])).stdout).toMatch(/is whole: 201 keys/);
+  expect((await cli(["backup", "verify", file])).stdout).toMatch(/is valid: 201 keys/);
   await using fresh = await LocalCluster.start({ nodes: 1 });
   expect(await cli(["backup", "restore", file], fresh)).toMatchObject({ code: 0, stderr: "" });
   await using restored = await fresh.connect();

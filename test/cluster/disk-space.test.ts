@@ -47,7 +47,9 @@ it("nodes that are low on disk space do not lead, and puts are refused while too
   await eventually(async () => !(await isTaken()), "puts to be refused");
   for (let index = 0; index < cluster.size; index++) {
     await using other = await cluster.connectTo(index, { requestTimeoutMs: 15_000 });
-    await expect(other.put("/other", "value")).rejects.toThrow("too many nodes have almost no room left");
+    await expect(other.put("/other", "value")).rejects.toThrow(
+      "too many nodes are low on disk space or memory",
+    );
     expect((await other.get("/kept"))?.text()).toBe("value");
   }
   // Not at every moment: the leadership may still be on its way to the node that has room.

@@ -39,7 +39,9 @@ it("one who floods a node is told to wait, and others are served", async () => {
   }
   const errors = (await Promise.all(ends.map((end) => end()))).flat();
   const told = errors.find((error) => error instanceof Overloaded);
-  expect(told).toMatchObject({ message: expect.stringMatching(/greedy may have (1000|500) requests/) });
+  expect(told).toMatchObject({
+    message: expect.stringMatching(/greedy has reached the limit of (1000|500) requests/),
+  });
   expect(errors.every((error) => !/modest/.test(String(error)))).toBe(true);
 
   // Whoever asks for more than its share at once gets all of it in the end.

@@ -103,7 +103,10 @@ it("tells who has seen more than there is that all data directories were set bac
   cpSync(copy, dataDir, { recursive: true });
   cluster.launch(0);
   await expect(session.put("/a", "goes on")).rejects.toBeInstanceOf(HistoryChanged);
-  await eventually(() => cluster.log(0).includes("the cluster was set back"), "the node to say so");
+  await eventually(
+    () => cluster.log(0).includes("the cluster has lost acknowledged writes"),
+    "the node to say so",
+  );
   await using anew = await cluster.connect({ requestTimeoutMs: 20_000 });
   expect((await anew.get("/a"))?.text()).toBe("copied");
 });

@@ -78,7 +78,7 @@ it("can be changed while a node runs, by a command or a signal", async () => {
   expect(await levelOf("debug", "--node", "n2")).toBe("NODE LEVEL\nn2 debug\n");
   expect(await levelOf()).toBe("NODE LEVEL\nn1 info\nn2 debug\nn3 info\n");
   cluster.signal(0, "SIGHUP");
-  await eventually(() => cluster.log(0).includes("SIGHUP changes nothing"), "n1 to go on after SIGHUP");
+  await eventually(() => cluster.log(0).includes("SIGHUP is ignored"), "n1 to go on after SIGHUP");
   cluster.signal(0, "SIGUSR2");
   await eventually(async () => /n1 debug/.test(await levelOf()), "the signal to be heard");
   expect(await levelOf("info")).toBe("NODE LEVEL\nn1 info\nn2 info\nn3 info\n");

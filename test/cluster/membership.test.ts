@@ -149,7 +149,7 @@ describe("a node that lost its disk", () => {
     rmSync(dataDir, { recursive: true });
     cluster.launch(index);
     expect(await cluster.waitForEnd(index)).toBe(2);
-    await said(cluster, index, /has joined already, with another data directory/);
+    await said(cluster, index, /has already joined with another data directory/);
   });
 });
 

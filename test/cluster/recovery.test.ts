@@ -98,7 +98,7 @@ it("a survivor's data become a new cluster: nothing acknowledged is lost, old cl
     ...["recover", "--from", dataDir, "--to", to, "--name", name],
     ...["--peer-address", cluster.peerAddress(survivor), "--yes"],
   ]);
-  expect(recovered).toMatchObject({ code: 0, stderr: expect.stringMatching(/is LOST/) });
+  expect(recovered).toMatchObject({ code: 0, stderr: expect.stringMatching(/will be LOST/) });
   expect(contentOf(dataDir)).toEqual(before);
 
   cluster.launch(survivor, ["--data-dir", to]);

@@ -76,7 +76,7 @@ it("cuts off a node whose certificate is revoked, and has it back with another o
   const flags = Object.entries(tls).flatMap(([flag, file]) => [`--tls-${flag}`, certificates.file(file)]);
   await eventually(async () => {
     const { code, stdout } = await cli(["doctor", ...flags], { endpoints: cluster.endpoints });
-    return code === 1 && /^wrong {2}n3: it runs, but does not hear the leader/m.test(stdout);
+    return code === 1 && /^wrong {2}n3: it is running, but receives nothing from the leader/m.test(stdout);
   }, "the doctor to name n3");
   // Nor does the leader go on by a connection that it made before.
   const n3 = { tls: certificates.clientTls("bob"), session: false, followLeader: false } as const;
@@ -96,7 +96,7 @@ it("has the doctor tell of a revocation list of another CA, and of a damaged one
     (await cli(["doctor", ...flags], { endpoints: cluster.endpoints })).stdout.includes(words);
   const own = certificates.read("ca.crl");
   for (const [list, words] of [
-    [certificates.read("peer-ca.crl"), "its client port has no revocation list of a CA that it trusts"],
+    [certificates.read("peer-ca.crl"), "its client port has no revocation list from a CA that it trusts"],
     ["garbage", "the TLS files of its client port cannot be used"],
   ] as const) {
     writeFileSync(certificates.file("ca.crl"), list);

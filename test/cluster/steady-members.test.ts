@@ -67,7 +67,7 @@ it.concurrent("has the node lead that is to, and tells which zone must not be lo
   expect(list.stdout).toMatch(
     /FORMAT +ZONE +PRIORITY\nn1 .* east +0\nn2 .* east +50\nn3 .* leader .* west +100\n$/,
   );
-  expect(list.stderr).toMatch(/without zone east there are 1 of 3 voters, and 2 are needed/);
+  expect(list.stderr).toMatch(/losing zone east would leave 1 of 3 voters, but 2 are needed/);
 
   const doctor = await cli(["doctor", "--output", "json"], { endpoints: cluster.endpoints });
   expect(doctor.stdout).toMatch(/"check": ?"zones"/);

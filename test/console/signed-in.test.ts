@@ -42,7 +42,7 @@ describe.runIf(program !== undefined)("its page", () => {
     expect((await site.root.get("/shop/orders"))?.user).toBe("owner");
     expect(await page.getByRole("treeitem", { name: "bank" }).count()).toBe(0);
     await page.goto(`${address()}#/keys/bank/vault`);
-    await page.getByText("no right").first().waitFor();
+    await page.getByText("no permission").first().waitFor();
     await page.getByRole("button", { name: "Sign out" }).click();
     await page.getByRole("heading", { name: "Sign in to Quorate" }).waitFor();
     await page.reload();
@@ -76,7 +76,7 @@ describe.runIf(program !== undefined)("its page", () => {
     expect(readFileSync(site.auditLog, "utf8")).not.toContain('"user":"guard"');
     await link.click();
     await page.getByText("gold").waitFor();
-    expect(await page.getByText("no right").count()).toBe(0);
+    expect(await page.getByText("no permission").count()).toBe(0);
   });
 
   it("lets a reader look, offers no change of what may only be read, and refuses others with the reason", async () => {
@@ -87,7 +87,7 @@ describe.runIf(program !== undefined)("its page", () => {
     await page.getByRole("button", { name: "New key" }).click();
     await page.getByLabel("Path").fill("/bank/new");
     await page.getByRole("button", { name: "Create" }).click();
-    await page.getByText("reader has no right to write").waitFor();
+    await page.getByText("reader has no permission to write").waitFor();
     await page.getByRole("button", { name: "Cancel" }).click();
     await page.getByRole("searchbox").fill("ult");
     await page.keyboard.press("Enter");
@@ -131,7 +131,7 @@ describe.runIf(program !== undefined)("its page", () => {
     const taken = await mail.receive();
     await (await mail.receive()).retry({ delayMs: 0 });
     const page = await signInByToken((await site.root.auth.createToken("owner")).secret);
-    await page.getByText("gave only public information").waitFor();
+    await page.getByText("returned only public information").waitFor();
     expect(await page.getByText("Nothing is wrong").count()).toBe(0);
     await page.goto(`${address()}#/coordination/queues`);
     await page.getByRole("link", { name: "/shop/mail" }).waitFor();

@@ -1,11 +1,23 @@
 import { bounds as sdk } from "../../sdk/src/bounds.js";
 import { bounds as server } from "../../server/src/bounds.js";
-import { LARGE_VALUE_FORMAT, LEASE_IDS_FORMAT, PAST_READS_FORMAT, SMALL_VALUE_BYTES_MAX } from "../../server/src/codec/command-format.js";
+import {
+  LARGE_VALUE_FORMAT,
+  LEASE_IDS_FORMAT,
+  PAST_READS_FORMAT,
+  SMALL_VALUE_BYTES_MAX,
+} from "../../server/src/codec/command-format.js";
 import type { Option } from "../../server/src/options/option.js";
 import { optionDefinitions as options } from "../../server/src/options/server-options.js";
 import {
-  LEASE_ID_MAX, leaseBounds, QUOTA_COUNTED_KEYS_MAX, QUOTAS_MAX, RESULT_BYTES_MAX, SESSION_RESULTS_MAX,
-  TXN_DEPTH_MAX, TXN_PAST_BYTES_MAX, VERSION_OVERHEAD_BYTES,
+  LEASE_ID_MAX,
+  leaseBounds,
+  QUOTA_COUNTED_KEYS_MAX,
+  QUOTAS_MAX,
+  RESULT_BYTES_MAX,
+  SESSION_RESULTS_MAX,
+  TXN_DEPTH_MAX,
+  TXN_PAST_BYTES_MAX,
+  VERSION_OVERHEAD_BYTES,
 } from "../../server/src/state-machine/limits.js";
 
 type Unit = readonly [name: string, size: number];
@@ -19,8 +31,24 @@ function scaled(value: number, units: readonly Unit[], smallest: string): string
 }
 
 const bytes = (value: number): string =>
-  scaled(value, [["GiB", 2 ** 30], ["MiB", 2 ** 20], ["KiB", 2 ** 10]], "bytes");
-const time = (ms: number): string => scaled(ms, [["h", 3_600_000], ["s", 1_000]], "ms");
+  scaled(
+    value,
+    [
+      ["GiB", 2 ** 30],
+      ["MiB", 2 ** 20],
+      ["KiB", 2 ** 10],
+    ],
+    "bytes",
+  );
+const time = (ms: number): string =>
+  scaled(
+    ms,
+    [
+      ["h", 3_600_000],
+      ["s", 1_000],
+    ],
+    "ms",
+  );
 const years = (ms: number): string => `${Math.floor(ms / (365 * 86_400_000))} years`;
 const percent = (ratio: number): string => `${Math.round(ratio * 100)}%`;
 
@@ -39,80 +67,244 @@ const PAGED = "a partial page with `more`";
 /** The rows of each table in docs/limits.md, by heading: the limit, its value, and what exceeding it does. */
 export const limitTables: Readonly<Record<string, readonly (readonly [string, string, string])[]>> = {
   "Keys and requests": [
-    ["Path", `${count(server.pathBytesMax)} bytes of UTF-8, ${server.pathDepthMax} segments, no control characters (C0, DEL, C1)`, INVALID],
-    ["Value", `${bytes(server.valueBytesMax)}, or up to ${bytes(server.raisedValueBytesMax)} with the leader's \`--value-bytes-max\``, TOO_LARGE],
-    [`Value, below [feature level](compatibility.md#feature-levels) ${LARGE_VALUE_FORMAT}`, bytes(SMALL_VALUE_BYTES_MAX), "`MEMBERSHIP_REFUSED`"],
-    ["Keys, range ends and values in one request or transaction", `${bytes(server.requestBytesMax)}, or ${bytes(server.requestBytesMax - server.valueBytesMax)} more than a raised value limit`, TOO_LARGE],
+    [
+      "Path",
+      `${count(server.pathBytesMax)} bytes of UTF-8, ${server.pathDepthMax} segments, no control characters (C0, DEL, C1)`,
+      INVALID,
+    ],
+    [
+      "Value",
+      `${bytes(server.valueBytesMax)}, or up to ${bytes(server.raisedValueBytesMax)} with the leader's \`--value-bytes-max\``,
+      TOO_LARGE,
+    ],
+    [
+      `Value, below [feature level](compatibility.md#feature-levels) ${LARGE_VALUE_FORMAT}`,
+      bytes(SMALL_VALUE_BYTES_MAX),
+      "`MEMBERSHIP_REFUSED`",
+    ],
+    [
+      "Keys, range ends and values in one request or transaction",
+      `${bytes(server.requestBytesMax)}, or ${bytes(server.requestBytesMax - server.valueBytesMax)} more than a raised value limit`,
+      TOO_LARGE,
+    ],
     ["Encoded log entry", bytes(server.entryBytesMax), TOO_LARGE],
-    ["gRPC message", `${bytes(server.grpcMessageBytesMax)} for a request, ${bytes(server.grpcReplyBytesMax)} for a response`, "gRPC's `RESOURCE_EXHAUSTED`"],
-    ["Fields and list items in one gRPC request, including nested ones", count(server.requestFieldsMax), TOO_LARGE],
-    ["Keys deleted at once, by a delete or a lease expiry", "unlimited", "reads wait about 3 ms per 1,000 keys, so delete large subtrees in parts"],
+    [
+      "gRPC message",
+      `${bytes(server.grpcMessageBytesMax)} for a request, ${bytes(server.grpcReplyBytesMax)} for a response`,
+      "gRPC's `RESOURCE_EXHAUSTED`",
+    ],
+    [
+      "Fields and list items in one gRPC request, including nested ones",
+      count(server.requestFieldsMax),
+      TOO_LARGE,
+    ],
+    [
+      "Keys deleted at once, by a delete or a lease expiry",
+      "unlimited",
+      "reads wait about 3 ms per 1,000 keys, so delete large subtrees in parts",
+    ],
   ],
   Transactions: [
-    ["Operations, including nested ones; also comparisons", `${server.txnOperationsMax}, or up to ${count(server.raisedTxnOperationsMax)} with the leader's \`--txn-operations-max\``, TOO_LARGE],
+    [
+      "Operations, including nested ones; also comparisons",
+      `${server.txnOperationsMax}, or up to ${count(server.raisedTxnOperationsMax)} with the leader's \`--txn-operations-max\``,
+      TOO_LARGE,
+    ],
     ["Nesting depth", count(TXN_DEPTH_MAX), INVALID],
     ["Keys that one transaction compares and lists", count(server.txnKeysMax), TOO_LARGE],
-    [`Keys scanned by all of a node's in-flight write transactions, except those of up to ${server.txnKeysFree} keys`, count(server.txnKeysMax), `${OVERLOADED}; the SDK retries`],
-    [`Data that a write transaction reads at past revisions, from feature level ${PAST_READS_FORMAT}`, bytes(TXN_PAST_BYTES_MAX), `${TOO_LARGE}; nothing is written`],
+    [
+      `Keys scanned by all of a node's in-flight write transactions, except those of up to ${server.txnKeysFree} keys`,
+      count(server.txnKeysMax),
+      `${OVERLOADED}; the SDK retries`,
+    ],
+    [
+      `Data that a write transaction reads at past revisions, from feature level ${PAST_READS_FORMAT}`,
+      bytes(TXN_PAST_BYTES_MAX),
+      `${TOO_LARGE}; nothing is written`,
+    ],
   ],
   Responses: [
     ["Keys and directories in one `list` response", count(server.listNodesMax), PAGED],
     ["Leases in one response", count(server.listLeasesMax), PAGED],
     ["Versions in one `history` response", count(server.historyVersionsMax), PAGED],
-    ["Entries, versions or a lease's paths in one response", bytes(server.answerBytesMax), `${PAGED}; a transaction sets \`value_omitted\``],
-    ["Data that a read-only etcd Txn returns", bytes(server.wholeAnswerBytesMax), "an error that advises reading fewer keys"],
-    ["Response to an etcd Range", `${bytes(server.grpcResponseBytesMax)}, and [${bytes(server.largeResponsesBytesMax)} of memory](etcd.md#sizes)`, "an error that advises reading fewer keys"],
-    ["Large etcd responses that a node is building or sending", bytes(server.largeResponsesBytesMax), "further large reads wait; `OUTCOME_UNKNOWN` for a write whose response alone is larger"],
-    ["Unread responses on one stream", bytes(server.streamUnsentBytesMax), "the node stops reading the stream's requests"],
-    ["Unread responses to unary requests, per node", bytes(server.untakenBytesMax), "reads wait; `OUTCOME_UNKNOWN` for writes"],
+    [
+      "Entries, versions or a lease's paths in one response",
+      bytes(server.answerBytesMax),
+      `${PAGED}; a transaction sets \`value_omitted\``,
+    ],
+    [
+      "Data that a read-only etcd Txn returns",
+      bytes(server.wholeAnswerBytesMax),
+      "an error that advises reading fewer keys",
+    ],
+    [
+      "Response to an etcd Range",
+      `${bytes(server.grpcResponseBytesMax)}, and [${bytes(server.largeResponsesBytesMax)} of memory](etcd.md#sizes)`,
+      "an error that advises reading fewer keys",
+    ],
+    [
+      "Large etcd responses that a node is building or sending",
+      bytes(server.largeResponsesBytesMax),
+      "further large reads wait; `OUTCOME_UNKNOWN` for a write whose response alone is larger",
+    ],
+    [
+      "Unread responses on one stream",
+      bytes(server.streamUnsentBytesMax),
+      "the node stops reading the stream's requests",
+    ],
+    [
+      "Unread responses to unary requests, per node",
+      bytes(server.untakenBytesMax),
+      "reads wait; `OUTCOME_UNKNOWN` for writes",
+    ],
     ["Time that a read waits for its `minRevision`", time(server.minRevisionWaitMs), "`FUTURE_REVISION`"],
   ],
   "Leases and sessions": [
-    ["TTL", `${time(server.leaseTtlMinMs)} to ${time(server.leaseTtlMaxMs)}; ${time(server.sessionTtlDefaultMs)} by default for a session`, `a shorter TTL is raised; ${INVALID} for a longer one`],
-    ["TTL through the etcd API", `1.5 election timeouts (2 s) to ${years(server.etcdLeaseTtlMaxMs)}`, "a shorter TTL is raised; a longer one is rejected"],
+    [
+      "TTL",
+      `${time(server.leaseTtlMinMs)} to ${time(server.leaseTtlMaxMs)}; ${time(server.sessionTtlDefaultMs)} by default for a session`,
+      `a shorter TTL is raised; ${INVALID} for a longer one`,
+    ],
+    [
+      "TTL through the etcd API",
+      `1.5 election timeouts (2 s) to ${years(server.etcdLeaseTtlMaxMs)}`,
+      "a shorter TTL is raised; a longer one is rejected",
+    ],
     ["Leases and sessions together", count(leaseBounds.countMax), "`LEASES_EXCEEDED` until some expire"],
-    ["Lease ID chosen by the caller", `any 64-bit integer; 1 to 2^${Math.log2(LEASE_ID_MAX)} below feature level ${LEASE_IDS_FORMAT}`, "`MEMBERSHIP_REFUSED`"],
+    [
+      "Lease ID chosen by the caller",
+      `any 64-bit integer; 1 to 2^${Math.log2(LEASE_ID_MAX)} below feature level ${LEASE_IDS_FORMAT}`,
+      "`MEMBERSHIP_REFUSED`",
+    ],
     ["Leases in one keepalive call", count(server.keepAliveLeasesMax), TOO_LARGE],
     ["In-flight operations per session", count(server.sessionInFlightMax), OVERLOADED],
-    ["Operations in one session message", `${count(server.sessionBatchOperationsMax)}; the SDK sends at most ${sdk.batchOperationsMax}`, `${TOO_LARGE}, and the stream is closed`],
-    ["Results that one session retains for retries", `${count(SESSION_RESULTS_MAX)} and ${bytes(server.sessionResultBytesMax)}, plus a last result of up to ${bytes(RESULT_BYTES_MAX)}; each is truncated like a response`, "`SESSION_FULL`; the SDK acknowledges results in time"],
-    ["Results that all sessions retain", `${bytes(leaseBounds.resultBytesMax)}, plus a last result`, "`SESSION_FULL` until some are acknowledged or their sessions expire"],
-    ["Later operations during which an unknown outcome can be queried", `${count(sdk.doubtSpanMax)}, or fewer if the retained results reach their limit`, "the outcome is `forgotten`"],
+    [
+      "Operations in one session message",
+      `${count(server.sessionBatchOperationsMax)}; the SDK sends at most ${sdk.batchOperationsMax}`,
+      `${TOO_LARGE}, and the stream is closed`,
+    ],
+    [
+      "Results that one session retains for retries",
+      `${count(SESSION_RESULTS_MAX)} and ${bytes(server.sessionResultBytesMax)}, plus a last result of up to ${bytes(RESULT_BYTES_MAX)}; each is truncated like a response`,
+      "`SESSION_FULL`; the SDK acknowledges results in time",
+    ],
+    [
+      "Results that all sessions retain",
+      `${bytes(leaseBounds.resultBytesMax)}, plus a last result`,
+      "`SESSION_FULL` until some are acknowledged or their sessions expire",
+    ],
+    [
+      "Later operations during which an unknown outcome can be queried",
+      `${count(sdk.doubtSpanMax)}, or fewer if the retained results reach their limit`,
+      "the outcome is `forgotten`",
+    ],
   ],
   "History and space": [
-    ["History for reads and watches", `${count(defaultOf(options.historyRevisionsKept))} revisions (\`--history-revisions-kept\`) or ${time(defaultOf(options.historyKeptMs))} (\`--history-kept-ms\`), whichever comes first; longer after a leader change`, "`COMPACTED`, with the oldest remaining revision"],
-    ["History when space is low", `half from ${percent(server.spaceTightRatio)} of the store's limit; none from ${percent(server.spaceFullRatio)}, or when it blocks a put`, "`COMPACTED`"],
-    ["Extra history for a paged read at a fixed revision", `${time(server.historyHeldMs)} after each page and ${time(server.historyHeldTotalMs)} in total, for ${server.historyHeldMax} revisions per node`, "`COMPACTED`"],
-    [`Store: keys, values and ${VERSION_OVERHEAD_BYTES} bytes per version, including history and deletes`, `${bytes(defaultOf(options.spaceBytesMax))} (the leader's \`--space-bytes-max\`)`, "`SPACE_EXCEEDED` for puts"],
-    ["Free disk space on a node", `at least ${bytes(defaultOf(options.diskSpaceMinBytes))} (\`--disk-space-min-bytes\`)`, "`SPACE_EXCEEDED` for puts and new leases, while too few voters have enough"],
-    ["Memory for a node's state", "four fifths of the Node.js heap (`--max-old-space-size`) and of the container's memory limit", "as for disk space"],
-    ["Quota of a subtree", "as configured: keys, bytes of keys and values, or both", "`QUOTA_EXCEEDED`, with the path and the limit"],
+    [
+      "History for reads and watches",
+      `${count(defaultOf(options.historyRevisionsKept))} revisions (\`--history-revisions-kept\`) or ${time(defaultOf(options.historyKeptMs))} (\`--history-kept-ms\`), whichever comes first; longer after a leader change`,
+      "`COMPACTED`, with the oldest remaining revision",
+    ],
+    [
+      "History when space is low",
+      `half from ${percent(server.spaceTightRatio)} of the store's limit; none from ${percent(server.spaceFullRatio)}, or when it blocks a put`,
+      "`COMPACTED`",
+    ],
+    [
+      "Extra history for a paged read at a fixed revision",
+      `${time(server.historyHeldMs)} after each page and ${time(server.historyHeldTotalMs)} in total, for ${server.historyHeldMax} revisions per node`,
+      "`COMPACTED`",
+    ],
+    [
+      `Store: keys, values and ${VERSION_OVERHEAD_BYTES} bytes per version, including history and deletes`,
+      `${bytes(defaultOf(options.spaceBytesMax))} (the leader's \`--space-bytes-max\`)`,
+      "`SPACE_EXCEEDED` for puts",
+    ],
+    [
+      "Free disk space on a node",
+      `at least ${bytes(defaultOf(options.diskSpaceMinBytes))} (\`--disk-space-min-bytes\`)`,
+      "`SPACE_EXCEEDED` for puts and new leases, while too few voters have enough",
+    ],
+    [
+      "Memory for a node's state",
+      "four fifths of the Node.js heap (`--max-old-space-size`) and of the container's memory limit",
+      "as for disk space",
+    ],
+    [
+      "Quota of a subtree",
+      "as configured: keys, bytes of keys and values, or both",
+      "`QUOTA_EXCEEDED`, with the path and the limit",
+    ],
     ["Quotas", count(QUOTAS_MAX), INVALID],
     ["Keys in a subtree that gets its first quota", count(QUOTA_COUNTED_KEYS_MAX), INVALID],
-    ["Log retained for lagging nodes", `${count(defaultOf(options.logEntriesKept))} entries (\`--log-entries-kept\`) or ${bytes(defaultOf(options.logBytesKept))} (\`--log-bytes-kept\`)`, "the node receives a snapshot"],
+    [
+      "Log retained for lagging nodes",
+      `${count(defaultOf(options.logEntriesKept))} entries (\`--log-entries-kept\`) or ${bytes(defaultOf(options.logBytesKept))} (\`--log-bytes-kept\`)`,
+      "the node receives a snapshot",
+    ],
   ],
   Watches: [
-    ["Watches on one stream", `${count(server.watchesPerStreamMax)}; ${count(server.etcdWatchesPerStreamMax)} through the etcd API`, OVERLOADED],
-    ["Events in one watch response", bytes(server.watchReplyBytesMax), "several responses; a split revision is marked `more`"],
-    ["Time that a client may leave events unread", time(server.watchStalledMs), "`CANCELLED`; the SDK resumes after its last event"],
-    ["Events that an SDK watch buffers", `${count(sdk.watchBufferEventsMax)} or ${bytes(sdk.watchBufferBytesMax)}`, "the watch pauses, and resumes without a gap"],
+    [
+      "Watches on one stream",
+      `${count(server.watchesPerStreamMax)}; ${count(server.etcdWatchesPerStreamMax)} through the etcd API`,
+      OVERLOADED,
+    ],
+    [
+      "Events in one watch response",
+      bytes(server.watchReplyBytesMax),
+      "several responses; a split revision is marked `more`",
+    ],
+    [
+      "Time that a client may leave events unread",
+      time(server.watchStalledMs),
+      "`CANCELLED`; the SDK resumes after its last event",
+    ],
+    [
+      "Events that an SDK watch buffers",
+      `${count(sdk.watchBufferEventsMax)} or ${bytes(sdk.watchBufferBytesMax)}`,
+      "the watch pauses, and resumes without a gap",
+    ],
     ["One revision in an SDK watch", bytes(sdk.watchRevisionBytesMax), TOO_LARGE],
     ["Initial entries of an SDK watch", bytes(sdk.watchInitialBytesMax), TOO_LARGE],
-    ["Paths that a relisting watch remembers", `${bytes(sdk.watchKnownBytesMax)}, about half a million keys`, TOO_LARGE],
-    ["Attempts that compaction interrupts", `${sdk.watchRelistAttemptsMax} to read the initial entries; ${server.statAttemptsMax} for \`stat\``, "`COMPACTED`"],
-    ["Time without a node that serves the watch", `${time(sdk.watchUnservedMs)}, or \`unservedTimeoutMs\`, which may be \`Infinity\``, "`NO_QUORUM` or `UNAVAILABLE`"],
+    [
+      "Paths that a relisting watch remembers",
+      `${bytes(sdk.watchKnownBytesMax)}, about half a million keys`,
+      TOO_LARGE,
+    ],
+    [
+      "Attempts that compaction interrupts",
+      `${sdk.watchRelistAttemptsMax} to read the initial entries; ${server.statAttemptsMax} for \`stat\``,
+      "`COMPACTED`",
+    ],
+    [
+      "Time without a node that serves the watch",
+      `${time(sdk.watchUnservedMs)}, or \`unservedTimeoutMs\`, which may be \`Infinity\``,
+      "`NO_QUORUM` or `UNAVAILABLE`",
+    ],
   ],
   "SDK and recipes": [
     ["One operation", bytes(sdk.operationBytesMax), TOO_LARGE],
-    ["Cache", `${count(sdk.cacheEntriesMax)} keys and ${bytes(sdk.cacheBytesMax)} by default`, `${TOO_LARGE}, and the cache stops`],
-    ["Configuration", `${sdk.configDocumentsMax} documents and ${count(sdk.configUnitsMax)} characters of JSON`, TOO_LARGE],
+    [
+      "Cache",
+      `${count(sdk.cacheEntriesMax)} keys and ${bytes(sdk.cacheBytesMax)} by default`,
+      `${TOO_LARGE}, and the cache stops`,
+    ],
+    [
+      "Configuration",
+      `${sdk.configDocumentsMax} documents and ${count(sdk.configUnitsMax)} characters of JSON`,
+      TOO_LARGE,
+    ],
     ["Messages in a queue", `about ${count(sdk.queueLengthMax)} by default`, "`QUOTA_EXCEEDED`"],
     ["Keys in `lockAll`", count(sdk.lockedKeysMax), TOO_LARGE],
     ["Participants in a `barrier`", count(sdk.barrierPartiesMax), INVALID],
     ["Partitions", count(sdk.partitionsMax), INVALID],
   ],
   Cluster: [
-    ["Members, including learners", `${server.membersMax}; three or five voters are usual`, "`MEMBERSHIP_REFUSED`"],
+    [
+      "Members, including learners",
+      `${server.membersMax}; three or five voters are usual`,
+      "`MEMBERSHIP_REFUSED`",
+    ],
     ["Pending mutations per node", count(server.pendingCommandsMax), OVERLOADED],
     ["Pending reads per node", count(server.pendingReadsMax), OVERLOADED],
     ["Proposed but uncommitted data", bytes(server.uncommittedBytesMax), OVERLOADED],

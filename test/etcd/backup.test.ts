@@ -61,7 +61,7 @@ async function expectWhole(): Promise<void> {
 it("a backup has what clients of etcd stored, and brings it back", async () => {
   const file = join(dir, "all.quorate");
   expect(await cli(["backup", "create", file], from().cluster)).toMatchObject({ code: 0, stderr: "" });
-  expect((await cli(["backup", "verify", file])).stdout).toContain("is whole: 4 keys");
+  expect((await cli(["backup", "verify", file])).stdout).toContain("is valid: 4 keys");
   const restored = await cli(["backup", "restore", file, "--leased"], to().cluster);
   expect(restored).toMatchObject({ code: 0, stderr: "", stdout: expect.stringMatching(/^restored 4 keys/) });
   await expectWhole();

@@ -261,7 +261,7 @@ it("the right to list shows the names of a subtree by both APIs", async () => {
   const quorate = (...args: string[]) => cli([...args, "--token", secret], { endpoints: cluster.endpoints });
   expect(await quorate("ls", "-r", "/names")).toMatchObject({ code: 0, stdout: "/names\n/names/a\n" });
   expect(await quorate("tree", "/names")).toMatchObject({ code: 0, stdout: "/names\n└── a\n" });
-  expect((await quorate("tree", "/names", "--values")).stderr).toContain("no right to read");
+  expect((await quorate("tree", "/names", "--values")).stderr).toContain("no permission to read");
   await using lister = await cluster.connect({ token: secret, session: false });
   expect((await lister.get("/names", { keysOnly: true }))?.text()).toBe("");
 });

@@ -61,7 +61,7 @@ it("README's commands work, from top to bottom", async () => {
   expect(stdout).toMatch(/postgres:\/\/db1\d+\tPUT\t\/app\/db\tpostgres:\/\/db1$/m);
   expect(stdout).toMatch(/^illegal: key "x" is not linearizable$/m);
   expect(stdout).toMatch(/^exit code 1$/m);
-  expect(stdout).toMatch(/^looked at 3 nodes/m);
+  expect(stdout).toMatch(/^checked 3 nodes/m);
 });
 
 it("the programs of README and of the SDK's tour compile and work, from top to bottom", async () => {

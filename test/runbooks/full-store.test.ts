@@ -11,7 +11,7 @@ it("a full store: puts are refused until keys are deleted", async () => {
   const page = new Page("full-store");
   await machines.expectSymptoms(page, `${fill} /app/new -`);
   await machines.follow(page, "Check");
-  await machines.type("n1", `(${fill} /app/new - 2>&1 || true) | grep 'the store takes .* and may take'`);
+  await machines.type("n1", `(${fill} /app/new - 2>&1 || true) | grep 'the store is full: it uses'`);
   await machines.expectStop(page, "Fix", { "quorate export": "false" });
   await machines.follow(page, "Fix");
   await machines.type("n1", "test $(cat logs-*.jsonl | wc --lines) = 2");

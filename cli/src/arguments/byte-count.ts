@@ -14,6 +14,6 @@ export function byteCount(name: string, text: string | undefined): number | unde
   if (Number.isSafeInteger(bytes) && bytes >= 1) return bytes;
   throw new CommandFailure(
     exitCode.usage,
-    `${argumentName(name)}: "${text}" is not a whole number from 1 up, or an amount as in 8MiB or 2GB`,
+    `${argumentName(name)}: "${text}" is not a positive whole number, or a size such as 8MiB or 2GB`,
   );
 }

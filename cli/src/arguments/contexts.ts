@@ -73,7 +73,7 @@ export async function writeContexts(env: Terminal["env"], contexts: Contexts): P
 }
 
 function settingsOf(settings: unknown): Settings {
-  if (typeof settings !== "object" || settings === null) throw new Error("a context is an object");
+  if (typeof settings !== "object" || settings === null) throw new Error("a context must be an object");
   return Object.fromEntries(Object.entries(settings).map(([name, value]) => [name, String(value)]));
 }
 

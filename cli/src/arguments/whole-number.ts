@@ -16,7 +16,7 @@ export function wholeNumber(name: string, text: string | undefined, minimum: num
   if (!/^\d+$/.test(text) || !Number.isSafeInteger(value) || value < minimum) {
     throw new CommandFailure(
       exitCode.usage,
-      `${argumentName(name)}: "${text}" is not a whole number from ${minimum} up`,
+      `${argumentName(name)}: "${text}" is not a whole number of at least ${minimum}`,
     );
   }
   return value;

@@ -45,5 +45,5 @@ export function explain(error: unknown, { endpoints, reserved }: GlobalOptions):
   if (reserved === undefined || !(error instanceof Error && "code" in error && suspicious.has(error.code)))
     return;
   const { context, flags } = reserved;
-  error.message += `; ${flags.join(", ")} of the context ${context} ${flags.length === 1 ? "was" : "were"} not used, since ${endpoints.join(", ")} is not known as its cluster: --context ${context} says that it is`;
+  error.message += `; ${flags.join(", ")} of the context ${context} ${flags.length === 1 ? "was" : "were"} not used, because ${endpoints.join(", ")} is not a known endpoint of its cluster: pass --context ${context} to use the context anyway`;
 }

@@ -16,5 +16,5 @@ it("sends users of other services to commands that there are", () => {
 
 it.each(habits)("answers `%s %s`, whatever options follow", (_, typed) => {
   const words = [...typed.split(" "), "-recurse", "x", "--peer-urls=http://n4:2380"];
-  expect(() => parseCommandLine(words, catalogue)).toThrow(`there is no command "${typed}"`);
+  expect(() => parseCommandLine(words, catalogue)).toThrow(`"${typed}" is a command of`);
 });

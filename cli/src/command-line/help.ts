@@ -22,21 +22,21 @@ export type Row = readonly [term: string, description: string];
 /** The exit codes of `quorate`. */
 export const exitCodes: readonly Row[] = [
   ["0", "done"],
-  ["1", "not found, compare failed, nothing deleted, lock not free in time, or another failure"],
-  ["2", "wrong usage: command line, path or value; port in use (`dev`)"],
-  ["3", "unavailable: no quorum, nothing reachable, no answer in time; it did not happen"],
+  ["1", "not found, compare failed, nothing deleted, lock not acquired in time, or another failure"],
+  ["2", "usage error: invalid command line, path or value; port in use (`dev`)"],
+  ["3", "unavailable: no quorum, no reachable node, or a timeout; the change was not applied"],
   ["4", "outcome unknown: the change may or may not have been made"],
   ["5", "fenced, or the lock, leadership or session was lost"],
   ["6", "done, but stdout could not be written (a full disk, for example)"],
-  ["7", "the cluster has another history than --history, or than when the command began"],
-  ["8", "not allowed: the cluster does not know who calls, or the user has no right to it"],
+  ["7", "the cluster's history ID differs from --history, or changed while the command ran"],
+  ["8", "not authenticated, or permission denied"],
   [
     "128 and more",
-    "ended by that signal before the work was done: 130 Ctrl-C, 143 SIGTERM; 141 stdout was closed, whatever was done before",
+    "interrupted by a signal: 130 Ctrl-C, 143 SIGTERM; 141 means that stdout was closed, possibly after a change was applied",
   ],
   [
     "others",
-    "`lock`, `elect` and others that run a command exit with its code; 127 if it does not exist, 126 if it cannot run. `server` has its own: 1 a fatal error, 2 a wrong configuration, 3 something is missing that may be there later",
+    "`lock`, `elect` and others that run a command exit with its code; 127 if it does not exist, 126 if it cannot run. `server` has its own codes: 1 a fatal error, 2 invalid configuration, 3 a resource is unavailable",
   ],
 ];
 
@@ -44,13 +44,16 @@ export const exitCodes: readonly Row[] = [
 export const environment: readonly Row[] = [
   [
     "QUORATE_…",
-    `global options that are not given: ${Object.keys(globalOptions).map(environmentVariable).join(", ")}`,
+    `defaults for the global options: ${Object.keys(globalOptions).map(environmentVariable).join(", ")}`,
   ],
-  ["QUORATE_PAGER", "what shows long lists on a terminal, instead of PAGER, or less; cat for none"],
+  [
+    "QUORATE_PAGER",
+    "the pager for long lists on a terminal; overrides PAGER and less, and cat disables paging",
+  ],
   ["QUORATE_DEBUG=1", "print stack traces"],
   [
     "XDG_CACHE_HOME",
-    "Node.js 22 and later cache compiled code in its subfolder quorate [default ~/.cache], which you may delete at any time",
+    "Node.js 22 and later cache compiled code in its subdirectory quorate [default ~/.cache], which you may delete at any time",
   ],
   ["NODE_DISABLE_COMPILE_CACHE=1", "do not cache compiled code"],
 ];

@@ -60,7 +60,7 @@ describe("a command line", () => {
       tlsCert: "ann",
       tlsKey: "k",
     });
-    expect(() => read(...theirs, "endpoint", "health")).toThrow("here it is `quorate doctor`");
+    expect(() => read(...theirs, "endpoint", "health")).toThrow("equivalent is `quorate doctor`");
     expect(read("service", "pick", "/s", "--key", "k")).toMatchObject({ key: "k", tlsKey: undefined });
   });
 
@@ -82,7 +82,7 @@ describe("a command line", () => {
     [["endpoint", "health"], "`quorate doctor`"],
     [["user", "add", "ann"], "`quorate user set NAME --role ROLE`"],
     [["kv", "get", "a"], "`quorate get KEY`"],
-    [["defrag"], "there is no defragmentation"],
+    [["defrag"], "has no defragmentation"],
   ])("%j is answered with the command that does it", (argv, answer) => {
     expect(() => read(...argv)).toThrow(answer);
   });

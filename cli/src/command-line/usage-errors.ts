@@ -34,10 +34,7 @@ export function rejectHabit(words: readonly string[], group: CommandGroup | unde
   const habit = words.length > (group === undefined ? 0 : 1) ? habitOf(words) : undefined;
   if (habit === undefined) return;
   const [tool, typed] = habit;
-  throw failure(
-    undefined,
-    `there is no command "${typed}", as ${tool} has it; here it is ${answerOf(habit)}`,
-  );
+  throw failure(undefined, `"${typed}" is a command of ${tool}; Quorate's equivalent is ${answerOf(habit)}`);
 }
 
 /** The error for words that name no command, or only a group. */

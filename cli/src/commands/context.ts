@@ -58,7 +58,8 @@ const set = defineCommand({
   name: "context set",
   keepsContexts: true,
   summary: "Save the given global options under a name",
-  details: "In ~/.config/quorate/contexts.json, or the file that QUORATE_CONTEXTS names.",
+  details:
+    "Contexts are stored in ~/.config/quorate/contexts.json, or in the file that QUORATE_CONTEXTS names.",
   positionals: { name },
   examples: [
     ["quorate context set production --endpoints q1,q2,q3 --timeout 10s", "Save a cluster under a name"],
@@ -87,7 +88,7 @@ const set = defineCommand({
     output.document(
       { name: argv.name, ...withoutSecret(settings) },
       () =>
-        `${argv.name} is in ${contextsPath(terminal.env)}; \`quorate context use ${argv.name}\` makes it the default\n`,
+        `${argv.name} is saved in ${contextsPath(terminal.env)}; \`quorate context use ${argv.name}\` makes it the default\n`,
     );
   },
 });
@@ -101,10 +102,10 @@ const use = defineCommand({
   async run(argv, { terminal, output }) {
     const contexts = known(argv.name, readContexts(terminal.env));
     await writeContexts(terminal.env, { ...contexts, current: argv.name });
-    const alone = `for one shell alone: export ${environmentVariable("context")}=${argv.name}`;
+    const alone = `to select it for one shell only: export ${environmentVariable("context")}=${argv.name}`;
     output.document(
       { current: argv.name },
-      () => `${argv.name} is in use, in every shell of yours; ${alone}\n`,
+      () => `${argv.name} is now the default context in all your shells; ${alone}\n`,
     );
     const settings = contexts.contexts[argv.name] ?? {};
     const before = [
@@ -132,7 +133,7 @@ const remove = defineCommand({
       current: current === argv.name ? undefined : current,
       contexts: Object.fromEntries(rest),
     });
-    output.document({ removed: argv.name }, () => `${argv.name} is forgotten\n`);
+    output.document({ removed: argv.name }, () => `deleted the context ${argv.name}\n`);
   },
 });
 
@@ -163,6 +164,6 @@ export const context: CommandGroup = {
   examples: [
     ["quorate context set production --endpoints q1,q2,q3", "Save a cluster's endpoints"],
     ["quorate context use production", "Make it the default"],
-    ["quorate status --context staging", "Another one, for once"],
+    ["quorate status --context staging", "Use another context for one command"],
   ],
 };

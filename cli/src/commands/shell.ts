@@ -17,7 +17,12 @@ export const shell = defineCommand({
   details:
     "Lines are commands, with or without `quorate`, quoted as in a shell; # starts a comment. At the prompt Tab completes, Ctrl-C cancels a command, and exit or Ctrl-D leaves the shell. A batch ends at the first command that fails, with its exit code, except with --keep-going. In a batch, `get --output json` keeps the values of several keys apart.",
   options: { keepGoing: { type: "boolean", short: "k", describe: "Continue after a command fails" } },
-  examples: [["quorate shell < changes.txt", "A batch: much quicker than a command for each line"]],
+  examples: [
+    [
+      "quorate shell < changes.txt",
+      "Run a batch, which is much faster than starting `quorate` for each line",
+    ],
+  ],
   async run({ keepGoing }, context) {
     await using clients = new ClientPool();
     const session = { ...context, clients };

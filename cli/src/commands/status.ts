@@ -51,7 +51,7 @@ export const status = defineCommand({
     if (leadership.state === "led") {
       if (leadership.isReachable) return;
       terminal.error(
-        `quorate: ${leadership.leader} leads according to the others, but cannot be reached from here`,
+        `quorate: the other nodes report ${leadership.leader} as the leader, but it cannot be reached from here`,
       );
       return;
     }
@@ -66,7 +66,7 @@ export const status = defineCommand({
       exitCode.unavailable,
       reachable === 0
         ? "no node can be reached; check --endpoints and that the nodes run (`quorate dev` starts a local cluster)"
-        : `no node leads, so there is no quorum: ${reachable} of ${count(nodes.length, "node")} can be reached`,
+        : `there is no leader and no quorum: ${reachable} of ${count(nodes.length, "node")} can be reached`,
     );
   },
 });

@@ -41,6 +41,6 @@ export async function wholeFile(path: string, what: string): Promise<Uint8Array>
 export function tooLong(what: string): CommandFailure {
   return new CommandFailure(
     exitCode.usage,
-    `${what} has more than ${INPUT_BYTES_MAX} bytes, and a value may have ${VALUE_BYTES_MAX} at most`,
+    `${what} exceeds ${INPUT_BYTES_MAX} bytes; values are limited to ${VALUE_BYTES_MAX} bytes`,
   );
 }

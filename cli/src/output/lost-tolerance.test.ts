@@ -16,9 +16,9 @@ const member = (number: number, learner = false): Member => ({
 const voters = (count: number): Member[] => Array.from({ length: count }, (_, i) => member(i + 1));
 
 it("warns when no voter may fail any more, by name or by id", () => {
-  expect(lostTolerance(voters(3), "n3")).toMatch(/without n3 there are two voters, of which none may fail/);
+  expect(lostTolerance(voters(3), "n3")).toMatch(/without n3 there are only two voters/);
   expect(lostTolerance(voters(3), "0000000000000003")).toMatch(/without n3/);
-  expect(lostTolerance(voters(2), "n2")).toMatch(/without n2 there is one voter, which must not fail/);
+  expect(lostTolerance(voters(2), "n2")).toMatch(/without n2 there is only one voter/);
   expect(lostTolerance([...voters(3), member(4, true)], "n3")).toMatch(/two voters/);
 });
 

@@ -11,6 +11,6 @@ export function lostTolerance(members: readonly Member[], named: string): string
     voters.find(({ name }) => name === named);
   const rest = voters.length - 1;
   if (removed === undefined || rest === 0 || rest > 2) return undefined;
-  const left = rest === 1 ? "is one voter, which must not fail" : "are two voters, of which none may fail";
+  const left = rest === 1 ? "is only one voter" : "are only two voters";
   return `without ${removed.name} there ${left}: a failure would stop the cluster, so consider promoting another member first`;
 }

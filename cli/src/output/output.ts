@@ -20,7 +20,7 @@ export const formatRules: readonly (readonly [format: OutputFormat, rule: string
   ["json", "one document, even for an empty list; streaming commands print one line per event"],
   ["jsonl", "one JSON document per line: one per list element, or one for a single result"],
   ["yaml", "the same as json; each event begins with ---"],
-  ["table", "a row for each line of jsonl; of a single result, a row for each field"],
+  ["table", "one row per list element, or one row per field of a single result"],
   ["raw", "the bytes of a value and nothing else, for `get`"],
 ];
 

@@ -76,7 +76,7 @@ class Pager {
         quit();
         if (code === 127) {
           const next = "set QUORATE_PAGER to an installed pager, or to cat for none";
-          reject(new CommandFailure(exitCode.output, `the pager "${command}" does not start: ${next}`));
+          reject(new CommandFailure(exitCode.output, `the pager "${command}" failed to start: ${next}`));
         } else resolve();
       });
     });

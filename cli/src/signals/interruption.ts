@@ -44,7 +44,7 @@ export function listenForInterruption(onSignal: (count: number) => void = () => 
  */
 export function interruptedBefore(work: string, by: EndingSignal): CommandFailure {
   const code: ExitCode = signalExitCode(by);
-  return new CommandFailure(code, `${by} came before ${work}`);
+  return new CommandFailure(code, `interrupted by ${by} before ${work}`);
 }
 
 /**

@@ -35,7 +35,7 @@ export function clusterFindings(survey: ClusterSurvey): Finding[] {
         node: null,
         problem: "no node responds",
         advice:
-          "Check that the nodes are running and that --endpoints names them. With TLS, --tls-ca and the others must be given.",
+          "Check that the nodes are running and that --endpoints is correct. If they use TLS, also pass --tls-ca and any client certificate.",
       },
       ...nodes.map((node) => unreachable(node, false)),
     ];
@@ -66,7 +66,7 @@ export function clusterFindings(survey: ClusterSurvey): Finding[] {
         node: null,
         problem: `the cluster has not formed${missing === "" ? "" : `: ${missing} cannot be reached`}`,
         advice:
-          "All members that --initial-cluster names must run and reach each other first. `/readyz` of each says which ones it waits for.",
+          "All members in --initial-cluster must be running and able to reach each other. Each node's `/readyz` shows which members it is waiting for.",
       },
     ];
   }
@@ -104,7 +104,7 @@ function leaderless({ leadership, members }: ClusterSurvey): Finding[] {
         severity: "risky",
         check: "leader",
         node: leadership.leader,
-        problem: "the others say that it leads, but it cannot be reached from here",
+        problem: "the other nodes report it as the leader, but it cannot be reached from here",
         advice:
           "The cluster works: the other nodes forward requests to it. Check its --client-advertise, its certificate, and the network in between.",
       },
@@ -117,7 +117,7 @@ function leaderless({ leadership, members }: ClusterSurvey): Finding[] {
       severity: "wrong",
       check: "leader",
       node: null,
-      problem: "no node leads, so writes fail, and so do reads that must be up to date",
+      problem: "there is no leader, so writes and linearizable reads fail",
       advice: `Start nodes until ${needed} run and reach each other. If too many are permanently lost: \`quorate runbook quorum-lost\`.`,
     },
   ];
@@ -133,7 +133,7 @@ function notJoined(node: NodeSurvey): Finding {
     severity: "wrong",
     check: "joined",
     node: nameOf(node),
-    problem: "it runs, but has not joined the cluster",
+    problem: "it is running, but has not joined the cluster",
     advice:
       "Its log says which nodes it waits for, and why. Usually its --initial-cluster or --cluster-token differs from theirs, or it cannot reach them.",
   };
@@ -144,9 +144,9 @@ function disconnected(node: NodeSurvey): Finding {
     severity: "wrong",
     check: "network",
     node: nameOf(node),
-    problem: "it runs, but does not hear the leader",
+    problem: "it is running, but receives nothing from the leader",
     advice:
-      "Its log and the leader's say why the link is down. Look at firewalls, at its peer address in `quorate member list`, and at its peer certificate.",
+      "Its log and the leader's say why the link is down. Check firewalls, its peer address in `quorate member list`, and its peer certificate.",
   };
 }
 
@@ -168,7 +168,7 @@ function unreachable(node: NodeSurvey, isLed: boolean): Finding {
   }
   const replacement = isLed
     ? "If it is permanently lost, replace it: `quorate runbook damaged-data-directory`."
-    : "It can be replaced only once a node leads.";
+    : "It can be replaced only after a leader has been elected.";
   return {
     ...about,
     problem,
@@ -195,13 +195,18 @@ function margin(working: readonly NodeSurvey[], members: readonly MemberInfo[], 
   const about = { check: "margin", node: null } as const;
   if (voters.length === 1) {
     const problem =
-      "there is a single voter: while it is down nothing is served, and its disk is the only copy";
+      "there is a single voter: the cluster is unavailable while it is down, and its disk holds the only copy of the data";
     return [
-      { ...about, severity: "note", problem, advice: "For more than a trial add two: `quorate member add`." },
+      {
+        ...about,
+        severity: "note",
+        problem,
+        advice: "For production, add two more voters with `quorate member add`.",
+      },
     ];
   }
   if (spare === 0) {
-    const problem = `the cluster stops if one more voter fails: ${running} of ${voters.length} work, and all of those are needed`;
+    const problem = `the cluster stops if one more voter fails: ${running} of ${voters.length} are healthy, which is the minimum`;
     const advice =
       running < voters.length ? "Restore the other voters first." : "Add a member, and promote it.";
     return [{ ...about, severity: "risky", problem, advice }];
@@ -227,8 +232,8 @@ function historyMismatch(reachable: readonly NodeSurvey[]): Finding[] {
       severity: "wrong",
       check: "history",
       node: null,
-      problem: `these nodes belong to ${histories.size} different clusters: their histories differ`,
-      advice: "Give the endpoints of only one cluster; `quorate status` shows the history of each node.",
+      problem: `these nodes belong to ${histories.size} different clusters: their history IDs differ`,
+      advice: "Give the endpoints of only one cluster; `quorate status` shows the history ID of each node.",
     },
   ];
 }
@@ -273,7 +278,8 @@ function versions(reachable: readonly NodeSurvey[], members: readonly MemberInfo
       check: "versions",
       node: null,
       problem,
-      advice: "Upgrade the others, one at a time. `quorate cluster level` shows what has to wait for that.",
+      advice:
+        "Upgrade the others, one at a time. `quorate cluster level` shows which features require the upgrade.",
     },
   ];
 }
@@ -288,9 +294,9 @@ function lagging(reachable: readonly NodeSurvey[]): Finding[] {
           severity: "wrong",
           check: "network",
           node: nameOf(node),
-          problem: "it hears from the leader, but its own messages do not reach the leader",
+          problem: "it receives the leader's messages, but its own messages do not reach the leader",
           advice:
-            "Look at firewalls, and at the leader's peer address as `quorate member list` has it: this node must reach it.",
+            "Check firewalls, and that this node can reach the leader's peer address as shown by `quorate member list`.",
         },
       ];
     }
@@ -314,7 +320,7 @@ function lagging(reachable: readonly NodeSurvey[]): Finding[] {
         node: nameOf(node),
         problem: `it is ${behind} log entries behind`,
         advice:
-          "It catches up automatically if its disk and CPU keep up: `quorate runbook slow-disk`. Until then do not stop another.",
+          "It catches up automatically if its disk and CPU keep up: `quorate runbook slow-disk`. Do not stop another node until it has caught up.",
       },
     ];
   });
@@ -354,7 +360,7 @@ function timings(reachable: readonly NodeSurvey[]): Finding[] {
       node: null,
       problem: `nodes have different heartbeats and election timeouts: ${each}`,
       advice:
-        "Start all of them with the same --heartbeat-ms and --election-timeout-ms, one at a time. Otherwise some elect a new leader while the old one works.",
+        "Start all of them with the same --heartbeat-ms and --election-timeout-ms, one at a time. Otherwise some nodes start elections while the leader is healthy.",
     },
   ];
 }
@@ -392,8 +398,8 @@ function learnerNote({ name }: MemberInfo): Finding {
     severity: "note",
     check: "learner",
     node: name,
-    problem: "it has no vote",
-    advice: `Give it one once it has caught up, \`quorate member promote ${name}\`, or remove it.`,
+    problem: "it is a learner, and does not vote",
+    advice: `Promote it with \`quorate member promote ${name}\` once it has caught up, or remove it.`,
   };
 }
 

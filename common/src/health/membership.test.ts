@@ -14,10 +14,10 @@ const members = (voters: readonly string[], learners: readonly string[] = []): M
   }));
 
 it.each<[string, string[], RegExp]>([
-  ["two of three", ["a", "a", "b"], /^without zone a there are 1 of 3 voters, and 2 are needed$/],
-  ["all", ["a", "a", "a"], /^without zone a there are 0 of 3 voters/],
-  ["half", ["a", "a", "b", "b"], /^without zone a there are 2 of 4 voters, and 3 are needed$/],
-  ["three of five", ["a", "b", "b", "b", "c"], /^without zone b/],
+  ["two of three", ["a", "a", "b"], /^losing zone a would leave 1 of 3 voters, but 2 are needed$/],
+  ["all", ["a", "a", "a"], /^losing zone a would leave 0 of 3 voters/],
+  ["half", ["a", "a", "b", "b"], /^losing zone a would leave 2 of 4 voters, but 3 are needed$/],
+  ["three of five", ["a", "b", "b", "b", "c"], /^losing zone b/],
 ])("names the zone that has %s of the voters", (_, zones, sentence) => {
   expect(decisiveZone(members(zones))).toMatch(sentence);
 });

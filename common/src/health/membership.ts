@@ -33,5 +33,5 @@ export function decisiveZone(members: readonly MemberInfo[]): string | undefined
     .sort((a, b) => a.count - b.count);
   const [worst] = left;
   if (worst === undefined || worst.count >= needed) return undefined;
-  return `without zone ${worst.zone} there are ${worst.count} of ${voters.length} voters, and ${needed} are needed`;
+  return `losing zone ${worst.zone} would leave ${worst.count} of ${voters.length} voters, but ${needed} are needed`;
 }

@@ -93,7 +93,7 @@ export function diskAndMemory(
       check: "disk",
       problem: `its disk is ${diskLow ? "low" : "getting low"} on space${free}`,
       advice:
-        "Free space on the disk of its data directory: a node that is low on space does not lead, and puts are rejected when too few nodes have enough. `quorate runbook full-disk`.",
+        "Free space on the disk of its data directory: a node that is low on space gives up leadership, and puts are rejected when too few nodes have enough. See `quorate runbook full-disk`.",
     });
   }
   const used = heapShare === undefined ? "" : `: ${percent(heapShare)} of its limit is in use`;
@@ -112,7 +112,8 @@ export function diskAndMemory(
 function auditLog({ auditRecordsLost: lost }: ReportInfo): NodeFinding[] {
   if (lost === undefined) return [];
   const problem = `its audit log cannot be written, and has lost ${count(lost, "record")}`;
-  const advice = "Its log says why, `audit records are lost`. It resumes writing once the cause is fixed.";
+  const advice =
+    "Its log has the cause, under `audit records are lost`. It resumes writing once the cause is fixed.";
   return [{ severity: "wrong", check: "disk", problem, advice }];
 }
 
@@ -127,8 +128,8 @@ function slowDisk({ logWrites }: ReportInfo): NodeFinding[] {
     {
       severity: "risky",
       check: "log writes",
-      problem: `since it started, one write to its log in a hundred took ${span(ms)} or longer`,
-      advice: "Every put waits for that on a majority of the nodes: `quorate runbook slow-disk`.",
+      problem: `the 99th percentile latency of its log writes since startup is at least ${span(ms)}`,
+      advice: "Every put waits for a log write on a majority of the nodes. See `quorate runbook slow-disk`.",
     },
   ];
 }
@@ -144,7 +145,7 @@ function space({ spaceBytes, spaceBytesMax }: ReportInfo): NodeFinding[] {
     {
       severity: used < FULL ? "risky" : "wrong",
       check: "space",
-      problem: `${percent(used)} of the space for keys and history is taken, of ${bytes(spaceBytesMax)}`,
+      problem: `${percent(used)} of the ${bytes(spaceBytesMax)} storage limit is in use`,
       advice:
         "At the limit, puts are rejected. Delete keys, or raise --space-bytes-max on every node; `quorate top` shows where most changes are.",
     },
@@ -188,9 +189,9 @@ function backups(nodes: readonly NodeSurvey[]): Finding[] {
     const problem =
       others.length === 0
         ? "the nodes make no scheduled backups"
-        : "it leads and makes no backups, though other nodes would";
+        : "it is the leader and has no backups configured, although other nodes do";
     const severity = others.length === 0 ? "note" : "risky";
-    return [{ ...about, severity, problem, advice: "Give --backup-dir to every node." }];
+    return [{ ...about, severity, problem, advice: "Set --backup-dir on every node." }];
   }
   const { ageMs = 0, everyMs, failing } = schedule;
   const isOld = ageMs > 2 * everyMs;
@@ -199,7 +200,7 @@ function backups(nodes: readonly NodeSurvey[]): Finding[] {
     ? `there has been no backup for ${span(ageMs)}, though one is due every ${span(everyMs)}`
     : "the last backup failed";
   const advice =
-    "Its log says why, `the backup failed`. `quorate backup create FILE` makes one in the meantime.";
+    "Its log has the cause, under `the backup failed`. `quorate backup create FILE` makes one in the meantime.";
   return [{ ...about, severity: isOld ? "wrong" : "risky", problem, advice }];
 }
 
@@ -217,7 +218,7 @@ function missingReports(nodes: readonly NodeSurvey[]): Finding[] {
         node: null,
         problem: `your token is rejected: ${refusal}`,
         advice:
-          "Give one that is valid (--token, QUORATE_TOKEN), with no client certificate of another user. If no administrator has any: `quorate runbook lost-administrator`.",
+          "Pass a valid token (--token, QUORATE_TOKEN), and no client certificate of another user. If no administrator has a token, see `quorate runbook lost-administrator`.",
       },
     ];
   }
@@ -226,7 +227,7 @@ function missingReports(nodes: readonly NodeSurvey[]): Finding[] {
       severity: "note",
       check: "rights",
       node: null,
-      problem: `${names.join(", ")} gave only public information: nothing about disks, memory, certificates, clocks and backups`,
+      problem: `${names.join(", ")} returned only public information, so disks, memory, certificates, clocks and backups were not checked`,
       advice:
         "Use an administrator's token (QUORATE_TOKEN, or sign in to the console with it), or upgrade a node that is too old.",
     },

@@ -30,7 +30,8 @@ import { InputError } from "./input-error.js";
 
 /** The models for histories, with their descriptions for people. */
 export const MODELS = {
-  register: "read, write, and cas of [from, to], ok with result false where it compared false; starts null",
+  register:
+    "read, write, and cas of [from, to]; a cas whose comparison failed is ok with result false; starts null",
   "cas-register":
     "the same as register, under its Knossos name; with another --initial, reads of null are ignored, as in Knossos",
   "multi-register":
@@ -38,11 +39,11 @@ export const MODELS = {
   append: 'get, put and append of strings; starts ""',
   set: "add, remove, and read of a list of all elements; starts empty",
   counter: "add and read of whole numbers; starts 0",
-  queue: "enqueue, and dequeue of what went in first, null when empty; starts empty",
-  mutex: "acquire and release, by the holder in value where there is one; starts free",
+  queue: "enqueue, and dequeue of the oldest element, or null when empty; starts empty",
+  mutex: "acquire and release, with the holder in value if known; starts free",
   lock: "acquire of a fencing token, and write and release under it; a rejected write is ok with result false; confirm asserts that the lease of a token is alive, so it must hold the lock",
   permits: "the same for a semaphore with --initial permits; each holder has its own token",
-  semaphore: "acquire and release of permits, 1 without a value; --initial says how many there are",
+  semaphore: "acquire and release of permits, 1 by default; --initial sets the number of permits",
   "list-append":
     'txn of [["append", key, element], ["r", key, list]], checked for cycles as by Elle; elements are unique for each key',
   bank: "transfer of {from, to, amount} and read of {account: balance}; --initial has the first balances",

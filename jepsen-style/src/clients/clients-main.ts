@@ -23,7 +23,7 @@ async function obey(order: Order): Promise<Answer> {
       }
     }
     case "perform": {
-      if (present === undefined) throw new Error("told to perform before it was opened");
+      if (present === undefined) throw new Error("received an operation before the client was opened");
       const completion = await present.perform(order.invoke);
       return { client, kind: "performed", completion, isOver: present.isOver };
     }

@@ -94,7 +94,7 @@ export class ServerProcess {
       // Nobody stopped this process: `kill` and `stop` clear `#child` first.
       this.#child = undefined;
       if (code !== null && this.#excused.includes(code)) return;
-      this.#crashes.push(`${name} exited by itself with ${signal === null ? `code ${code}` : signal}`);
+      this.#crashes.push(`${name} exited unexpectedly with ${signal === null ? `code ${code}` : signal}`);
     });
   }
 

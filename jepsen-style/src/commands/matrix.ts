@@ -44,7 +44,7 @@ export const matrixCommand: CommandModule<object, MatrixArguments> = {
         return true;
       })
       .example("$0 matrix --once", "each workload and each nemesis alone for a minute")
-      .example("$0 matrix --workload lock,counter --time-limit 30", "two workloads, half a minute a fault")
+      .example("$0 matrix --workload lock,counter --time-limit 30", "two workloads, 30 seconds per fault")
       .epilogue(
         "Exit codes: the worst of `run`'s: 0 ok, 1 illegal, 2 unknown, 3 input error, 4 an experiment failed.",
       ),

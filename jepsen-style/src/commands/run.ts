@@ -119,7 +119,7 @@ export const runCommand: CommandModule<object, RunArguments> = {
       )
       .example("$0 run --with containers --nemesis kill,partition", "containers of the image quorate")
       .example("$0 run --endpoints 10.0.0.1:7400 --nemesis-command ./cut-a-cable.sh", "custom faults")
-      .example("$0 run --seed 7 --unsafe-test skip-read-index", "must end illegal: stale reads")
+      .example("$0 run --seed 7 --unsafe-test skip-read-index", "must report illegal, because of stale reads")
       .epilogue(
         "Everything that clients write is below /jepsen; `quorate del /jepsen --recursive` removes it from an existing cluster.\nExit codes: 0 ok, 1 illegal, 2 unknown (undecided, or the run proves nothing), 3 input error, 4 the experiment failed.",
       ),

@@ -25,13 +25,13 @@ export const soundnessCommand: CommandModule<object, SoundnessArguments> = {
       .option("model", { choices: Object.keys(COMPARISONS), describe: "Check only this model" })
       .check(({ histories, seed }) => {
         if (!Number.isSafeInteger(histories) || histories < 1) {
-          throw new InputError(`--histories: expected a whole number from 1, found ${histories}`);
+          throw new InputError(`--histories: expected a positive whole number, found ${histories}`);
         }
         if (!Number.isSafeInteger(seed))
           throw new InputError(`--seed: expected a whole number, found ${seed}`);
         return true;
       })
-      .example("$0 soundness --model bank --histories 1000000", "a million banks")
+      .example("$0 soundness --model bank --histories 1000000", "check a million bank histories")
       .epilogue("Exit codes: 0 all verdicts agree, 1 one does not."),
   handler: ({ histories, seed, model }) => {
     for (const [name, compare] of Object.entries(COMPARISONS)) {

@@ -149,5 +149,5 @@ describe("a log as porcupine has them", () => {
 
 test("an array of JSON is called that, though it begins like EDN", () => {
   const text = JSON.stringify([{ process: 0, type: "invoke", f: "read" }], undefined, 2);
-  expect(() => read(text)).toThrow("found an array of JSON");
+  expect(() => read(text)).toThrow("found a JSON array");
 });

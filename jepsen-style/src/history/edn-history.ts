@@ -35,7 +35,7 @@ export class EdnHistory {
       if (/^\{\s*"\w+"\s*:\s/.test(form)) {
         throw new HistoryError(
           line,
-          "expected one event a line, found an array of JSON; jq -c '.[]' makes lines",
+          "expected one event per line, found a JSON array; convert it with jq -c '.[]'",
         );
       }
       const map = parseEdnAt(form, line);

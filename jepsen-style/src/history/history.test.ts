@@ -89,7 +89,7 @@ describe("a malformed history is refused with its line and what was expected", (
       [invokeWrite, { ...ok, value: 2 }],
       /^line 2: expected the value of line 1/,
     ],
-    ["a time that falls", [invokeWrite, { ...ok, time: 9 }], /^line 2: expected "time" not below 10/],
+    ["a time that falls", [invokeWrite, { ...ok, time: 9 }], /^line 2: expected "time" of at least 10/],
     ["a cas without a pair", [{ ...invokeWrite, f: "cas" }], /^line 1: expected "value" as \[from, to\]/],
     [
       "an ok read without a value",

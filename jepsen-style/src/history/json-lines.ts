@@ -26,7 +26,7 @@ export class JsonLines {
       if (event.time < this.#latest) {
         throw new HistoryError(
           line,
-          `expected "time" not below ${this.#latest} of an earlier line, found ${event.time}`,
+          `expected "time" of at least ${this.#latest}, as on an earlier line, found ${event.time}`,
         );
       }
       this.#latest = event.time;

@@ -30,7 +30,7 @@ export function returnedBy({ invoke, line, completion }: Invocation, outcome: Ou
   if (outcome === "unknown") return undefined;
   const value = completion?.event.value;
   if (value !== undefined) return value;
-  throw new HistoryError(completion?.line ?? line, `expected what ${invoke.f} returned in "value"`);
+  throw new HistoryError(completion?.line ?? line, `expected the result of ${invoke.f} in "value"`);
 }
 
 /** The value as a whole number of at least `min`; throws a HistoryError otherwise. */

@@ -57,7 +57,7 @@ export function bankModel(initial: Balances): Model<BankCall> {
     describe: (call) => {
       if (call.f === "read") return `read -> ${show(call.balances)}`;
       const outcome =
-        call.succeeded === undefined ? "unknown" : call.succeeded ? "moved" : "too little money";
+        call.succeeded === undefined ? "unknown" : call.succeeded ? "moved" : "insufficient funds";
       return `transfer ${call.amount} from ${call.from} to ${call.to} -> ${outcome}`;
     },
     describeStateAfter: (calls) => {

@@ -67,7 +67,9 @@ export function multiRegisterModelFrom(first: ReadonlyMap<string, string>): Mode
         if (f === "write") values.set(register, value);
         else if (!values.has(register)) values.set(register, initialOf(register));
       }
-      return [...values].map(([register, value]) => `${register}: ${value}`).join(", ") || "as at first";
+      return (
+        [...values].map(([register, value]) => `${register}: ${value}`).join(", ") || "the initial state"
+      );
     },
     parts: {
       of: ({ accesses }) => accesses.map(({ register }) => register),

@@ -21,7 +21,7 @@ function clientNemesis(
       if (victims.length === 0) return undefined;
       for (const victim of victims) hurt(victim);
       return {
-        description: `${verb} ${victims.length} of ${alive.length} processes of clients`,
+        description: `${verb} ${victims.length} of ${alive.length} client processes`,
         heal: async () => {
           for (const victim of victims) heal(victim);
         },

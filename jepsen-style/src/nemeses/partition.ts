@@ -39,8 +39,8 @@ const majorityCut: ChooseCut = async (names) => isolate(names.slice(0, minorityS
 const oneWayCut: ChooseCut = async (names, cluster, random) => {
   const name = await leaderOf(names, cluster);
   return random.chance(0.5)
-    ? { description: `${name} hears nobody`, loses: ({ to }) => to === name }
-    : { description: `nobody hears ${name}`, loses: ({ from }) => from === name };
+    ? { description: `${name} receives no messages`, loses: ({ to }) => to === name }
+    : { description: `messages from ${name} are dropped`, loses: ({ from }) => from === name };
 };
 
 /** Two sides see each other only through one node in the middle. */
@@ -57,7 +57,7 @@ const bridgeCut: ChooseCut = async ([middle = "", ...others]) => {
  * majority.
  */
 const ringCut: ChooseCut = async (ring) => ({
-  description: `each hears only the one before it: ${ring.join(", ")}, ${ring[0]}`,
+  description: `each node receives only from the one before it: ${ring.join(", ")}, ${ring[0]}`,
   loses: ({ from, to }) => ring[(ring.indexOf(from) + 1) % ring.length] !== to,
 });
 

@@ -9,7 +9,7 @@ export const transfer: Nemesis<StartedCluster> = {
     const heir = random.pick(cluster.names.filter((name) => name !== leader));
     if (!(await cluster.transferLeadership(heir))) return undefined;
     return {
-      description: `handed the leadership of ${leader ?? "an unknown leader"} to ${heir}`,
+      description: `transferred leadership from ${leader ?? "an unknown leader"} to ${heir}`,
       heal: async () => undefined,
     };
   },

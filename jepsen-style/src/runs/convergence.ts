@@ -17,7 +17,7 @@ export type Convergence =
 /** Waits until every node has applied the same index, and compares the states' hashes there. */
 export async function awaitConvergence(cluster: Subject, signal: AbortSignal): Promise<Convergence> {
   const deadline = performance.now() + FINAL_TIMEOUT_MS;
-  let latest = "no node answered";
+  let latest = "no node responded";
   while (performance.now() < deadline && !signal.aborted) {
     const statuses = await cluster.statuses();
     const [first] = statuses;

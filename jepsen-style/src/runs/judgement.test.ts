@@ -83,7 +83,7 @@ describe("a run", () => {
       /no write of register succeeded/,
     ],
     ["a nemesis never struck", { nemeses: ["kill", "pause"] }, /no pause happened/],
-    ["a server crashed", { problems: ["n1 exited by itself with code 1"] }, /n1 exited/],
+    ["a server crashed", { problems: ["n1 exited unexpectedly with code 1"] }, /n1 exited/],
     ["the nodes did not settle", { convergence: { kind: "unsettled", reason: "n1" } }, /did not settle/],
     [
       "the check gave up",

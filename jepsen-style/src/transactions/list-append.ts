@@ -36,7 +36,7 @@ function* dirtyReads(operations: readonly Operation<Transaction>[]): Iterable<An
         const append = log.appends.get(element);
         const read = `it read ${log.name} with ${element}, which`;
         if (append === undefined) {
-          yield { kind: "read", name: "phantom", transaction, why: `${read} nobody appended` };
+          yield { kind: "read", name: "phantom", transaction, why: `${read} no transaction appended` };
         } else if (append.transaction.outcome === "failed") {
           const why = `${read} the transaction of line ${append.transaction.line} appended, which did not happen`;
           yield { kind: "read", name: "G1a", transaction, why };

@@ -70,7 +70,7 @@ async function transfer(
     },
     { timeoutMs },
   );
-  return succeeded ? { type: "ok", value } : { type: "fail", error: "somebody else changed an account" };
+  return succeeded ? { type: "ok", value } : { type: "fail", error: "another client changed an account" };
 }
 
 /**

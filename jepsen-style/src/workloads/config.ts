@@ -16,7 +16,7 @@ const text = {
     validate: (value: unknown) =>
       typeof value === "string" || value === undefined
         ? { value: value ?? null }
-        : { issues: [{ message: "expected a text" }] },
+        : { issues: [{ message: "expected a string" }] },
   },
 } as const;
 
@@ -43,7 +43,7 @@ async function publish(quorate: Quorate, key: string, value: string, timeoutMs: 
     return { type: "ok", value };
   } catch (error) {
     if (!(error instanceof CompareFailed)) throw error;
-    return { type: "fail", error: "somebody else was quicker" };
+    return { type: "fail", error: "another client published first" };
   }
 }
 

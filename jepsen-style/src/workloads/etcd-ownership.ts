@@ -78,7 +78,7 @@ export function etcdOwnership(name: string, protocols: readonly QueueProtocol[])
       });
     }
     const held = holdings.get(session);
-    if (held === undefined) throw new EtcdError(status.NOT_FOUND, "it went with its session");
+    if (held === undefined) throw new EtcdError(status.NOT_FOUND, "it was lost with its session");
     switch (f) {
       case "write": {
         const fence = { kind: "createRevision", path: held.path, revision: held.token } as const;

@@ -43,7 +43,7 @@ async function transact(store: Store, steps: readonly Step[], limits: Limits): P
     [...changed].map((name) => ({ kind: "put", path: PREFIX + name, text: JSON.stringify(lists.get(name)) })),
     limits,
   );
-  return succeeded ? { type: "ok", value } : { type: "fail", error: "somebody else changed a list" };
+  return succeeded ? { type: "ok", value } : { type: "fail", error: "another client changed a list" };
 }
 
 /**

@@ -105,7 +105,7 @@ export function ownershipWorkload({
           await quorate.put(paths.confirmed, "", { lease: "session", timeoutMs });
           // The SDK gives an ownership up when it cannot tell whether its session is alive.
           const lost = mine.get(key)?.lost;
-          if (lost === undefined) return { type: "fail", error: "it went with its session" };
+          if (lost === undefined) return { type: "fail", error: "it was lost with its session" };
           return lost.aborted
             ? { type: "fail", error: `reported as lost: ${lost.reason}` }
             : { type: "ok", value };
@@ -113,7 +113,7 @@ export function ownershipWorkload({
         case "release": {
           const present = mine.get(key);
           // The session that acquired it is over, and another client has replaced the worker's.
-          if (present === undefined) return { type: "fail", error: "it went with its session" };
+          if (present === undefined) return { type: "fail", error: "it was lost with its session" };
           mine.delete(key);
           await present.release();
           return { type: "ok", value };

@@ -169,7 +169,7 @@ function staleness({ problem, silentMs }: Config<typeof flagSchemas>): string | 
 
 function client(value: unknown): Pick<Quorate, "config"> {
   if (isClient(value)) return value;
-  throw unexpected("a client, as `connect` resolves with", value);
+  throw unexpected("a client returned by `connect`", value);
 }
 
 function isClient(value: unknown): value is Pick<Quorate, "config"> {

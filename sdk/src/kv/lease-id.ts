@@ -20,5 +20,5 @@ export function isLeaseIdText(value: unknown): value is `${bigint}` {
 /** An id in its wire form. Throws InvalidArgument if it is not valid. */
 export function wireLeaseId(id: LeaseId): bigint {
   if (typeof id === "number" ? Number.isSafeInteger(id) && id >= 0 : isLeaseIdText(id)) return BigInt(id);
-  throw new InvalidArgument(`lease: ${id} is not a whole number from 0`);
+  throw new InvalidArgument(`lease: ${id} is not a non-negative whole number`);
 }

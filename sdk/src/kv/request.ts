@@ -36,7 +36,7 @@ function bytesOf(value: string | Uint8Array): Uint8Array {
 export function int64(name: string, value: number | undefined): bigint {
   if (value === undefined || value === 0) return 0n;
   if (!Number.isSafeInteger(value) || value < 0) {
-    throw new InvalidArgument(`${name}: ${value} is not a whole number from 0`);
+    throw new InvalidArgument(`${name}: ${value} is not a non-negative whole number`);
   }
   return BigInt(value);
 }

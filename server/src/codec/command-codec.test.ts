@@ -230,7 +230,9 @@ describe("command codec", () => {
     expect(() => decodeBatch(new Uint8Array(0))).toThrow(UnknownFormat);
     const present = toBinary(CommandBatchSchema, create(CommandBatchSchema, { format: 2 }));
     expect(decodeBatch(present).commands).toEqual([]);
-    expect(() => decodeBatch(present, 1)).toThrow("command format 2, but this node knows command format 1");
+    expect(() => decodeBatch(present, 1)).toThrow(
+      "command format 2, but this node supports only up to command format 1",
+    );
   });
 
   it("refuses a command of a kind it does not know", () => {

@@ -219,6 +219,6 @@ export class UnknownFormat extends Error {
   override readonly name = "UnknownFormat";
 
   constructor(found: string, known = COMMAND_FORMAT) {
-    super(`the log holds ${found}, but this node knows command format ${known}: upgrade it`);
+    super(`the log contains ${found}, but this node supports only up to command format ${known}: upgrade it`);
   }
 }

@@ -45,7 +45,7 @@ export const expiryUndecided: Failure = {
 export const leaderOverloaded: Failure = {
   kind: "failure",
   code: "OVERLOADED",
-  message: "the leader has too many uncommitted log entries: retry after a pause",
+  message: "the leader has too many uncommitted log entries: retry after a delay",
 };
 
 export const stopping: Failure = {
@@ -64,7 +64,7 @@ export function overloaded(what: string, limit: number): Failure {
   return {
     kind: "failure",
     code: "OVERLOADED",
-    message: `${what} are at their limit of ${limit}: retry after a pause`,
+    message: `${what} are at their limit of ${limit}: retry after a delay`,
   };
 }
 

@@ -53,7 +53,7 @@ export class ClusterOperations {
   /** Raises the store's revision to at least `revision`. Resolves to the store's revision. */
   async raiseRevision(user: string, revision: number): Promise<number> {
     const command = { kind: "raise", revision } as const;
-    await requireClusterVersion(this.#node, formatOf(command), "revisions that are raised");
+    await requireClusterVersion(this.#node, formatOf(command), "raising the revision");
     return await this.#submit(user, command);
   }
 
@@ -113,11 +113,11 @@ function checkChange(change: AdministeredChange): void {
   if (change.case === "add" && !isMemberName(change.value.name)) {
     throw new RequestError(
       "INVALID_ARGUMENT",
-      'a member\'s name is 1 to 64 letters, digits, "_", "." or "-"',
+      'a member\'s name must be 1 to 64 letters, digits, "_", "." or "-"',
     );
   }
   if (change.case === "add" || change.case === "update") checkPeerAddress(change.value.peerAddress);
   if (change.case !== "add" && change.case !== "transfer" && change.value.member === "") {
-    throw new RequestError("INVALID_ARGUMENT", "name a member");
+    throw new RequestError("INVALID_ARGUMENT", "a member name or ID is required");
   }
 }

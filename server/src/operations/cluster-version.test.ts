@@ -28,7 +28,7 @@ describe("a change that not every version knows", () => {
 
   it("is refused at once where a member is too old, by its name", async () => {
     const asked = requireClusterVersion(clusterOf({ n1: FORMAT, n2: 0, n3: 4 }), FORMAT, "users");
-    await expect(asked).rejects.toThrow("n3 runs a version that does not know users: upgrade it");
+    await expect(asked).rejects.toThrow("n3 runs a version that does not support users: upgrade it");
   });
 
   it("is refused in the end where one never comes", async () => {
@@ -36,7 +36,7 @@ describe("a change that not every version knows", () => {
     try {
       const asked = expect(
         requireClusterVersion(clusterOf({ n1: FORMAT, n2: 0 }), FORMAT, "quotas"),
-      ).rejects.toThrow("n2 has not joined yet, and may not know quotas: start it, or remove it");
+      ).rejects.toThrow("n2 has not joined yet, and may not support quotas: start it, or remove it");
       await vi.advanceTimersByTimeAsync(bounds.formatsWaitMs + bounds.formatsLookMs);
       await asked;
     } finally {

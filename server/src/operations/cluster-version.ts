@@ -19,11 +19,11 @@ export async function requireClusterVersion(
       .filter(({ id, role }) => role === "voter" && memberList.formatOf(id) < format);
     const old = lacking.find(({ id }) => memberList.formatOf(id) > 0) ?? lacking[0];
     if (old === undefined || memberList.formatOf(old.id) > 0) {
-      throw refusal(`${old?.name ?? "a member"} runs a version that does not know ${what}: upgrade it`);
+      throw refusal(`${old?.name ?? "a member"} runs a version that does not support ${what}: upgrade it`);
     }
     if (performance.now() >= deadline) {
       throw refusal(
-        `${old.name} has not joined yet, and may not know ${what}: start it, or remove it from the cluster`,
+        `${old.name} has not joined yet, and may not support ${what}: start it, or remove it from the cluster`,
       );
     }
     await new Promise((resolve) => setTimeout(resolve, bounds.formatsLookMs));

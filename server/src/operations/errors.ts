@@ -34,7 +34,7 @@ export function problemOf(thrown: unknown): RequestError {
     ? thrown
     : new RequestError(
         "INTERNAL",
-        `a defect of the server: ${thrown instanceof Error ? thrown.message : String(thrown)}`,
+        `internal server error: ${thrown instanceof Error ? thrown.message : String(thrown)}`,
       );
 }
 

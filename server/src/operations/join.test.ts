@@ -30,5 +30,5 @@ it("an unauthenticated join publishes no client endpoint", async () => {
 it("what is kept of a member for ever is no longer than its directory's number", async () => {
   const { commands, error } = await joinWith("f".repeat(1_000_000));
   expect(commands).toEqual([]);
-  expect(error).toMatch(/up to 64 hexadecimal digits/);
+  expect(error).toMatch(/at most 64 hexadecimal digits/);
 });

@@ -59,7 +59,7 @@ async function claim(
 
 const noIncarnation = new RequestError(
   "INVALID_ARGUMENT",
-  "the number of a data directory has up to 64 hexadecimal digits",
+  "a data directory's incarnation must be at most 64 hexadecimal digits",
 );
 
 function notAdded(name: string): RequestError {
@@ -82,6 +82,6 @@ function claimedBefore(
   if (node.memberList.otherIncarnationOf(id, incarnation) === undefined) return undefined;
   return new RequestError(
     "MEMBERSHIP_REFUSED",
-    `member "${name}" has joined already, with another data directory. If that is lost, ${replaceWords(name)}`,
+    `member "${name}" has already joined with another data directory. If that directory is lost, ${replaceWords(name)}`,
   );
 }

@@ -40,7 +40,7 @@ const resultKinds: { readonly [Kind in Mutation["kind"]]: MutationResults[Kind][
  */
 const withdrawn = new RequestError(
   "CANCELLED",
-  "not applied, since its client had already asked for the outcome: make the change again, under a new sequence number",
+  "the mutation was not applied, because its client had already queried the outcome: send it again with a new sequence number",
 );
 
 /** Submits clients' mutations to the cluster, and serves read-only transactions itself. */

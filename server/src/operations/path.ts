@@ -19,7 +19,7 @@ export function keyOf(path: string): Key {
   }
   if (path.length > bounds.pathBytesMax) {
     throw invalid(
-      `a path may have ${bounds.pathBytesMax} bytes; this one has ${Buffer.byteLength(path)}`,
+      `the path is too long: ${Buffer.byteLength(path)} bytes (limit ${bounds.pathBytesMax})`,
       path,
     );
   }
@@ -29,7 +29,7 @@ export function keyOf(path: string): Key {
   if (ascii) return path;
   const bytes = Buffer.from(path, "utf8");
   if (bytes.length > bounds.pathBytesMax) {
-    throw invalid(`a path may have ${bounds.pathBytesMax} bytes; this one has ${bytes.length}`, path);
+    throw invalid(`the path is too long: ${bytes.length} bytes (limit ${bounds.pathBytesMax})`, path);
   }
   return bytes.toString("latin1");
 }
@@ -43,24 +43,26 @@ function checkSegments(path: string): void {
   if (path === "") throw invalid("a path is missing", path);
   if (!path.startsWith("/")) throw invalid('a path must begin with "/"', path);
   if (path === "/") throw invalid('"/" is the root directory: it has no value of its own', path);
-  if (path.endsWith("/")) throw invalid("a path does not end with a slash", path);
+  if (path.endsWith("/")) throw invalid("a path must not end with a slash", path);
   for (const segment of path.slice(1).split("/")) {
-    if (segment === "") throw invalid("a path has no empty segment", path);
-    if (segment === "." || segment === "..") throw invalid('a path has no "." or ".." segment', path);
+    if (segment === "") throw invalid("a path must not have an empty segment", path);
+    if (segment === "." || segment === "..")
+      throw invalid('a path must not have a "." or ".." segment', path);
   }
   for (let i = 0; i < path.length; i++) {
     const unit = path.charCodeAt(i);
     // C0, DEL and C1.
     if (unit < 0x20 || (unit >= 0x7f && unit <= 0x9f))
-      throw invalid("a path has no control characters", path);
+      throw invalid("a path must not contain control characters", path);
   }
-  if (/\p{Surrogate}/u.test(path)) throw invalid("a path is well-formed UTF-8", path);
+  if (/\p{Surrogate}/u.test(path)) throw invalid("a path must be well-formed UTF-8", path);
 }
 
 function checkDepth(path: string): void {
   let depth = 0;
   for (let i = path.indexOf("/"); i !== -1; i = path.indexOf("/", i + 1)) depth++;
-  if (depth > bounds.pathDepthMax) throw invalid(`a path may be ${bounds.pathDepthMax} segments deep`, path);
+  if (depth > bounds.pathDepthMax)
+    throw invalid(`a path is limited to ${bounds.pathDepthMax} segments`, path);
 }
 
 function invalid(rule: string, path: string): RequestError {

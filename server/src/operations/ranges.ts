@@ -45,7 +45,7 @@ export function listRange({
   if (after !== "" && !after.startsWith(start)) {
     throw new RequestError(
       "INVALID_ARGUMENT",
-      `"after" must lie below the listed directory: ${pathOf(after)}`,
+      `"after" must be below the listed directory: ${pathOf(after)}`,
     );
   }
   return {

@@ -65,5 +65,5 @@ it("keeps a session alive for who shows its secret, or asks on its stream", () =
 });
 
 it("refuses a secret that is longer than any that clients make", () => {
-  expect(() => shown("x".repeat(129))).toThrow("up to 128 characters");
+  expect(() => shown("x".repeat(129))).toThrow("limited to 128 characters");
 });

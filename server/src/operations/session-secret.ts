@@ -34,7 +34,7 @@ export function shownSecret(value: string): ShownSecret {
   if (value.length > SECRET_LENGTH_MAX) {
     throw new RequestError(
       "INVALID_ARGUMENT",
-      `the secret of a session has up to ${SECRET_LENGTH_MAX} characters`,
+      `a session's secret is limited to ${SECRET_LENGTH_MAX} characters`,
     );
   }
   const asking = hashOf(value);
@@ -54,7 +54,7 @@ export function refusalOfQuestion(lease: KeylessLease, shown: ShownSecret): Prob
 function kept({ id }: KeylessLease): RequestError {
   return new RequestError(
     "PERMISSION_DENIED",
-    `session ${id} has a secret, which this call does not show: only its own client can go on with it`,
+    `session ${id} requires its secret, which this call did not present: only the session's own client can use it`,
   );
 }
 

@@ -34,7 +34,7 @@ export function readConfigurationFile(path: string, known: readonly string[]): R
   if (given === null || given === "") return new Map();
   if (typeof given !== "object" || Array.isArray(given)) {
     const slip = typeof given === "string" ? slips(given, known) : "";
-    throw new ConfigurationError(`${path} must name options and their values, for example "name: n1"${slip}`);
+    throw new ConfigurationError(`${path} must map option names to values, for example "name: n1"${slip}`);
   }
   return new Map(
     Object.entries(given).map(([name, value]) => {

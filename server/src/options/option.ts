@@ -123,7 +123,7 @@ export function wholeNumber(
     help: description.help,
     advice: description.advice,
     default: String(description.default),
-    allowed: `${range}${unit === "" ? "" : ` ${unit}`}${zeroIsUnbounded ? ", or 0 for no bound" : ""}`,
+    allowed: `${range}${unit === "" ? "" : ` ${unit}`}${zeroIsUnbounded ? ", or 0 for no limit" : ""}`,
     read: (given, flag) => {
       const value = parseQuantity(given, unit);
       if (zeroIsUnbounded && value === 0) return value;

@@ -152,7 +152,7 @@ describe("the options of a server", () => {
     ["something-else-altogether: 1", /there is no option "something-else-altogether"$/],
     ["name: n1\nname: n2", /cannot read .*unique/],
     ["name: {a: b}", /name must be a string, a number or a list of them/],
-    ["- name", /must name options and their values/],
+    ["- name", /must map option names to values/],
     ["name: [", /--config: cannot read/],
     ["name: n1\nlog-level:\u00a0info\nzone: a\n", /no-break spaces, .*: replace them with ordinary spaces/],
     ["name: n1\njoin:\n\t- a:7400\n\t- b:7400\n", /begin with a tab: indent with spaces/],

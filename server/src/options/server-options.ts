@@ -114,7 +114,7 @@ export const optionDefinitions = {
   etcdListen: structured({
     help: "Address on which to listen for etcd v3 clients (gRPC and the JSON gateway)",
     advice:
-      "Off unless given. The same keys, leases, users and certificates as at `--client-listen`. See [etcd's API](etcd.md)",
+      "Off by default. It shares keys, leases, users and certificates with `--client-listen`. See [etcd's API](etcd.md)",
     default: "",
     allowed: "host:port",
     read: (given, flag) => (given === "" ? undefined : parseListenAddress(given, flag)),
@@ -136,7 +136,7 @@ export const optionDefinitions = {
   peerFrames: choice(["on", "off"], {
     help: "Whether this node exchanges messages with other nodes in plain frames, which cost less than gRPC",
     advice:
-      "With `off`, all links to and from this node use gRPC, as for a proxy that passes only HTTP/2. Nodes may differ",
+      "With `off`, all links to and from this node use gRPC, which a proxy that passes only HTTP/2 requires. Nodes may have different settings",
     default: "on",
   }),
   clientTlsCert: path({
@@ -254,7 +254,7 @@ export const optionDefinitions = {
   }),
   httpTlsCert: path({
     help: "Certificate (PEM) of the HTTP port",
-    advice: "If set, the port speaks HTTPS only",
+    advice: "If set, the port serves only HTTPS",
     default: "",
   }),
   httpTlsKey: path({ help: "Private key (PEM) of the HTTP port", default: "" }),
@@ -319,18 +319,18 @@ export const optionDefinitions = {
     zeroIsUnbounded: true,
   }),
   valueBytesMax: wholeNumber({
-    help: "Bytes of a value; a request may carry 512 KiB more of keys and values",
+    help: "Maximum size of a value in bytes; a request's keys and values may total 512 KiB more",
     advice:
-      "Takes the place of etcd's `--max-request-bytes`. Large values delay all other requests. The leader's value applies, from cluster version 13: give every node the same, also to restore a backup with such values",
+      "Replaces etcd's `--max-request-bytes`. Large values delay all other requests. From feature level 13, the leader's value applies, so use the same one on every node. Restoring a backup with larger values also requires it",
     unit: "bytes",
     default: 1_572_864,
     min: 1_572_864,
     max: 10_485_760,
   }),
   txnOperationsMax: wholeNumber({
-    help: "Operations of a transaction, and as many compares",
+    help: "Maximum number of operations in a transaction, and of compares",
     advice:
-      "Takes the place of etcd's `--max-txn-ops`. The leader's value applies, from cluster version 13: give every node the same",
+      "Replaces etcd's `--max-txn-ops`. From feature level 13, the leader's value applies, so use the same one on every node",
     unit: "",
     default: 128,
     min: 128,
@@ -381,7 +381,7 @@ export const optionDefinitions = {
     min: 1,
   }),
   metricNames: choice(metricNames, {
-    help: "Names of the metrics at /metrics; with etcd, also under the names that etcd's dashboards and alerts expect",
+    help: "Metric names at /metrics; `etcd` also exports them under the names that etcd's dashboards and alerts expect",
     advice: "See [Metrics](monitoring.md#metrics)",
     default: "quorate",
   }),
@@ -400,7 +400,7 @@ export const optionDefinitions = {
   }),
   logFormat: choice(logFormats, {
     help: "Log format: text for people, or json for a log collector",
-    advice: "Times in ISO 8601, members as `name (id)` with the id of `member list`",
+    advice: "Times are in ISO 8601, and members appear as `name (id)`, with the ID from `member list`",
     default: {
       description: "text on a terminal, json elsewhere",
       derive: () => (process.stderr.isTTY === true ? "text" : "json"),

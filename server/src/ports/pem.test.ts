@@ -38,18 +38,18 @@ it("a file without what it is for is refused, rather than taken for no restricti
   const refused = [
     ["", "certificate", "the file is empty"],
     ["", "revocation list", "the file is empty"],
-    ["\n", "certificate", "it holds no certificate in PEM"],
-    [privateKey, "certificate", "it holds a private key, and no certificate"],
-    [one.ann, "private key", "it holds a certificate, and no private key"],
-    [one.ann, "revocation list", "it holds a certificate, and no revocation list"],
-    [cut, "certificate", "a certificate in it is cut off"],
-    [`${two.ann}${cut}`, "certificate", "a certificate in it is cut off"],
+    ["\n", "certificate", "it contains no certificate in PEM format"],
+    [privateKey, "certificate", "it contains a private key, but no certificate"],
+    [one.ann, "private key", "it contains a certificate, but no private key"],
+    [one.ann, "revocation list", "it contains a certificate, but no revocation list"],
+    [cut, "certificate", "a certificate in it is truncated"],
+    [`${two.ann}${cut}`, "certificate", "a certificate in it is truncated"],
   ] as const;
   for (const [text, kind, reason] of refused) {
     expect(() => pemOf(Buffer.from(text), kind), `${kind} ${text}`).toThrow(reason);
   }
   expect(() => pemOf(Buffer.of(0x30, 0x03, 1, 2, 3), "certificate")).toThrow(
-    "it holds no certificate in PEM",
+    "it contains no certificate in PEM format",
   );
 });
 
@@ -68,7 +68,7 @@ it("every certificate of a file counts, however they were put together", () => {
 it.each(["pkcs8", "sec1"] as const)("a key with a passphrase is called that, in %s", (type) => {
   const key = generateKeyPairSync("ec", { namedCurve: "P-256" }).privateKey;
   const locked = key.export({ type, format: "pem", cipher: "aes-128-cbc", passphrase: "secret" });
-  expect(() => pemOf(Buffer.from(locked), "private key")).toThrow("the key has a passphrase");
+  expect(() => pemOf(Buffer.from(locked), "private key")).toThrow("the key is protected by a passphrase");
 });
 
 it("a certificate that is commented out stays so", () => {

@@ -91,7 +91,7 @@ async function serve(
       return;
     }
     if (exitCodeOf(error) !== EXIT_FATAL) refuse(error, options, logger);
-    logger.fatal({ err: error }, "stopping at once: the node cannot go on safely");
+    logger.fatal({ err: error }, "stopping immediately: the node cannot continue safely");
     process.exit(EXIT_FATAL);
   };
   process.on("uncaughtException", onFatal);
@@ -105,7 +105,7 @@ async function serve(
     if (hasTerminal) stop(signal);
     else
       logger.info(
-        "SIGHUP changes nothing: certificates are read anew as soon as they change, options at the next start",
+        "SIGHUP is ignored: certificates are reloaded when they change, and options are read at the next start",
       );
   });
   const turns = new TurnMeter(logger);
@@ -151,7 +151,7 @@ async function tracingOf(node: string, logger: Logger): Promise<Tracing | undefi
   const wanted = tracesWanted(process.env);
   if (wanted === "no") return undefined;
   if (wanted !== "yes") {
-    logger.warn(`no traces are sent: ${wanted.problem}`);
+    logger.warn(`tracing is disabled: ${wanted.problem}`);
     return undefined;
   }
   const { startTracing } = await import("../observability/tracing.js");

@@ -185,6 +185,6 @@ it("leaves nothing of what it could not finish", async () => {
   log.close();
   const to = join(survivor.folder, "new");
   mkdirSync(join(to, "lost+found"), { recursive: true });
-  await expect(recovered(survivor)).rejects.toThrow("the log holds command format 99");
+  await expect(recovered(survivor)).rejects.toThrow("the log contains command format 99");
   expect(readdirSync(to)).toEqual(["lost+found"]);
 });

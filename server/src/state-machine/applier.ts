@@ -119,7 +119,10 @@ export class Applier {
     // Checked before kept results are returned: they are only for the session's owner. To others the session
     // does not exist.
     if (this.#auth.refusalOfLease(command.user ?? "", sessionId) !== undefined) {
-      return refuse("SESSION_EXPIRED", `session ${sessionId} is not one of ${command.user || "nobody's"}`);
+      return refuse(
+        "SESSION_EXPIRED",
+        `session ${sessionId} does not belong to ${command.user || "an unauthenticated client"}`,
+      );
     }
     if (sequence < 1)
       return refuse("INVALID_ARGUMENT", "the sequence of a session's mutation must be at least 1");
@@ -137,13 +140,13 @@ export class Applier {
     if (full !== undefined) {
       return refuse(
         "SESSION_FULL",
-        `the session keeps ${full} for retries, as many as it may: raise its lowest pending sequence`,
+        `the session has reached its limit of ${full} retained for retries: acknowledge results by raising its lowest pending sequence`,
       );
     }
     if (this.#leases.isFull && !endsItsSession(command)) {
       return refuse(
         "SESSION_FULL",
-        `all sessions together keep ${this.#leaseBounds.resultBytesMax} bytes of results for retries, as many as they may: acknowledge results, or end sessions that keep many`,
+        `the cluster has reached its limit of ${this.#leaseBounds.resultBytesMax} bytes of results retained for retries: acknowledge results, or close sessions that retain many`,
       );
     }
     const outcome = this.#applyAllowed(command);
@@ -233,7 +236,7 @@ export class Applier {
     if (keys > QUOTA_COUNTED_KEYS_MAX) {
       return refuse(
         "INVALID_ARGUMENT",
-        `a quota can be set while its subtree holds at most ${QUOTA_COUNTED_KEYS_MAX} keys; this one holds ${keys}`,
+        `cannot set a quota on a subtree with more than ${QUOTA_COUNTED_KEYS_MAX} keys; this one has ${keys}`,
       );
     }
     const measure = () => measuringSubtree(mvcc, quota.key, this.#budget);

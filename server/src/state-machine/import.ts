@@ -44,7 +44,7 @@ export function* importing(
     return refuse("INVALID_ARGUMENT", `the revision must be below ${RAISED_REVISION_MAX}`);
   }
   if (revision <= mvcc.revision) {
-    return refuse("COMPACTED", `the store has passed revision ${revision}`, mvcc.revision);
+    return refuse("COMPACTED", `the store is already past revision ${revision}`, mvcc.revision);
   }
   const keys = new Set<string>();
   const granted = new Set(leases.map(({ id }) => id));
@@ -89,7 +89,7 @@ function defectOf(
   const isOlder =
     modRevision < current.modRevision ||
     (entry !== undefined && entry.createRevision < current.createRevision);
-  return isOlder ? `the store has a newer version of it, of revision ${current.modRevision}` : undefined;
+  return isOlder ? `the store has a newer version of it, from revision ${current.modRevision}` : undefined;
 }
 
 /** The ordinary write that takes the same space. */

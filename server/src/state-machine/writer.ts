@@ -35,7 +35,11 @@ export class Writer {
   /** Why a put cannot be applied; undefined if it can. */
   checkPut(put: Put): ErrorResult | undefined {
     if (put.ignoreValue || put.ignoreLease) {
-      if (put.sequential) return refuse("INVALID_ARGUMENT", "a sequential put has nothing to keep");
+      if (put.sequential)
+        return refuse(
+          "INVALID_ARGUMENT",
+          "a sequential put creates a new key, so it cannot keep a value or lease",
+        );
       if (this.#mvcc.get(put.key) === undefined) {
         return refuse(
           "KEY_NOT_FOUND",
@@ -48,7 +52,7 @@ export class Writer {
     }
     if (put.sequential && this.#mvcc.get(sequentialKey(put.key, this.#mvcc.writeRevision)) !== undefined) {
       // Somebody wrote that key by hand. Its create revision, the fencing token, would not match its name.
-      return refuse("INVALID_ARGUMENT", "the key that the sequential put would create exists already");
+      return refuse("INVALID_ARGUMENT", "the key that the sequential put would create already exists");
     }
     return put.unlessEtcdQueued === true ? checkNoEtcdContender(this.#mvcc, put.key) : undefined;
   }

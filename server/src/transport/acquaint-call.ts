@@ -55,7 +55,7 @@ export function askAcquaintance(client: Client, handshake: Handshake): Promise<s
       { deadline: Date.now() + ACQUAINT_MAX_MS },
       (error: ServiceError | null, response?: AcquaintResponse) => {
         if (response !== undefined) resolve(response.incarnation);
-        else reject(error ?? new Error("no answer"));
+        else reject(error ?? new Error("no response"));
       },
     );
   });

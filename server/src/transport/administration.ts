@@ -62,7 +62,7 @@ export function passOn(
       { deadline: Date.now() + timeoutMs },
       (error: ServiceError | null, response?: AdministerResponse) => {
         if (response !== undefined) resolve(response);
-        else reject(error ?? new Error("no answer"));
+        else reject(error ?? new Error("no response"));
       },
     );
   });

@@ -56,7 +56,7 @@ function answerOf(error: ServiceError | null): JoinAnswer {
   const reason =
     error?.code === status.UNIMPLEMENTED
       ? "that address is not a client port: --join takes client endpoints, not the peer addresses of --initial-cluster"
-      : connectionProblem(error?.details ?? "no answer");
+      : connectionProblem(error?.details ?? "no response");
   const code = error?.metadata?.get(metadataNames.error)[0]?.toString();
   const final = code === "MEMBERSHIP_REFUSED" || code === "INVALID_ARGUMENT";
   return { kind: final ? "refused" : "failed", reason };

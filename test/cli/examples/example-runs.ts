@@ -168,10 +168,10 @@ export const exampleRuns = ({
     instead: [["http://10.0.0.1:7402", httpUrl]],
     prints: /^http:\S+$/m,
   },
-  "quorate doctor": { prints: /looked at 3 nodes: all is well/ },
+  "quorate doctor": { prints: /checked 3 nodes: no problems found/ },
   "quorate doctor /var/lib/quorate": {
     instead: [["/var/lib/quorate", stoppedDir]],
-    prints: /looked at 1 node: all is well/,
+    prints: /checked 1 node: no problems found/,
   },
   "quorate inspect /var/lib/quorate": {
     instead: [["/var/lib/quorate", stoppedDir]],

@@ -101,7 +101,7 @@ export const accessMutations: readonly Mutation[] = [
   }),
   shown("session-outlives-its-token", "what a token has opened goes on after the token was taken back", {
     file: callers,
-    find: 'return new RequestError("UNAUTHENTICATED", "the token or user of this call is not good any more");',
+    find: 'return new RequestError("UNAUTHENTICATED", "the token or user of this call is no longer valid");',
     replace: "return undefined;",
   }),
   shown("change-told-to-be-of-the-last-user", "what nobody was asked for is said to be the last user's", {

@@ -128,7 +128,7 @@ export const auth: CommandGroup = {
   summary: "Turn authentication on and off, and check permissions",
   commands: [enable, disable, whoAmI, can, regain],
   examples: [
-    ["quorate auth enable", "Makes the first administrator, and prints its token"],
+    ["quorate auth enable", "Create the first administrator, and print its token"],
     ["quorate auth whoami", "Show the authenticated user"],
   ],
 };

@@ -61,7 +61,11 @@ export async function readNewPassword(
   user: string,
 ): Promise<string> {
   const password = await readPassword(terminal, file, `New password of ${user}`);
-  if (file !== undefined || !terminal.asks || (await terminal.askSecret("Once more")) === password) {
+  if (
+    file !== undefined ||
+    !terminal.asks ||
+    (await terminal.askSecret("Repeat the password")) === password
+  ) {
     return password;
   }
   throw new CommandFailure(exitCode.usage, "the passwords do not match; the password was not changed");

@@ -12,7 +12,7 @@ const name = { describe: "Any text without control characters", required: true }
 const set = defineCommand({
   name: "role set",
   summary: "Add a role, or replace its rules",
-  details: `A rule is ${ruleSyntax}. Access is denied unless a rule allows it, and --deny overrides --allow. In a path, \${user} is the name of the user.`,
+  details: `A rule has the form ${ruleSyntax}. Access is denied unless a rule allows it, and --deny overrides --allow. In a path, \${user} stands for the user's name.`,
   positionals: { name },
   options: {
     allow: { type: "string", value: "RULE", multiple: true, describe: "Permissions that the role grants" },
@@ -48,7 +48,7 @@ async function noteOnReach(client: Quorate, rule: Required<RoleRule>): Promise<s
   const below = await client.list(rule.path, { limit: 1 }).catch(() => undefined);
   return below === undefined || below.nodes.length === 0
     ? undefined
-    : `note: "${ruleText(rule)}" is about that key alone; "${ruleText({ ...rule, recursive: true })}" is about everything below it, too`;
+    : `note: "${ruleText(rule)}" covers only that key; "${ruleText({ ...rule, recursive: true })}" also covers everything below it`;
 }
 
 const remove = defineCommand({

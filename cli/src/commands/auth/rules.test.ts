@@ -17,7 +17,7 @@ it("patterns of other services get a warning, because they match only the litera
         .map(patternWarning)
         .join(),
       path,
-    ).toContain("a star stands for itself");
+    ).toContain("* is not a wildcard");
   }
   for (const path of [
     `/home/\${USER}/`,
@@ -30,7 +30,7 @@ it("patterns of other services get a warning, because they match only the litera
         .map(patternWarning)
         .join(),
       path,
-    ).toContain("the name of the user");
+    ).toContain("the user's name");
   }
   for (const path of ["/a/,/b/", "/a/ /b/", "/a;/b", "/a/,"]) {
     expect(
@@ -38,6 +38,6 @@ it("patterns of other services get a warning, because they match only the litera
         .map(patternWarning)
         .join(),
       path,
-    ).toContain("a rule has one path");
+    ).toContain("a rule takes one path");
   }
 });

@@ -13,7 +13,7 @@ export const rightNames = [
 
 /** The syntax of a rule, in options and tables. */
 export const ruleSyntax =
-  'RIGHTS:PATH: some of list, read, watch, write, delete and quota, or "all"; a path that ends with a slash is it and all below it; in place of a path, prefix:BYTES or range:FROM,TO covers a range of keys';
+  'RIGHTS:PATH, where RIGHTS is "all" or a comma-separated list of list, read, watch, write, delete and quota. A path that ends with a slash also covers everything below it. Instead of a path, prefix:BYTES or range:FROM,TO selects a range of keys';
 
 /**
  * What other services understand in a path, and what would mean a key of that very name here: the rule would
@@ -22,10 +22,10 @@ export const ruleSyntax =
 const slips: readonly (readonly [pattern: RegExp, why: string])[] = [
   [
     /\*+\/?$|\/\*+\//,
-    "a star stands for itself. A path that ends with a slash is that key and everything below it",
+    "* is not a wildcard. To cover a key and everything below it, end the path with a slash",
   ],
-  [/\$(?!\{user\})|%\{|\{\{/, `only \${user} stands for something: the name of the user`],
-  [/[,;\s]\/|[,;]$/, "a rule has one path: give each path an option of its own"],
+  [/\$(?!\{user\})|%\{|\{\{/, `only \${user} is substituted, with the user's name`],
+  [/[,;\s]\/|[,;]$/, "a rule takes one path: repeat the option for each path"],
 ];
 
 /** Parses the rules given as options, such as `read,write:/orders/`. */
@@ -63,7 +63,10 @@ export function patternWarning(rule: Required<RoleRule>): string | undefined {
 function rightOf(option: string, text: string, name: string): Right {
   const right = rightNames.find((each) => each === name);
   if (right !== undefined) return right;
-  throw new CommandFailure(exitCode.usage, `--${option}: "${text}" is not ${ruleSyntax}`);
+  throw new CommandFailure(
+    exitCode.usage,
+    `--${option}: "${text}" is not a valid rule: expected ${ruleSyntax}`,
+  );
 }
 
 /** A rule in the syntax that `parseRules` reads. */

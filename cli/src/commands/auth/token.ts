@@ -35,7 +35,7 @@ const remove = defineCommand({
   name: "token rm",
   summary: "Revoke a token, and close the sessions and watches that use it",
   positionals: { id: { describe: "Its id, as `token ls` shows it", required: true } },
-  examples: [["quorate token rm 5a3f0c9b21d4", "It is invalid within a second"]],
+  examples: [["quorate token rm 5a3f0c9b21d4", "The token becomes invalid within a second"]],
   async run(argv, context) {
     if (!(await withClient(context, single, (client) => client.auth.deleteToken(argv.id)))) {
       throw new CommandFailure(

@@ -90,7 +90,7 @@ const remove = defineCommand({
   name: "user rm",
   summary: "Delete a user and the user's tokens, and close the user's sessions and watches",
   positionals: { name },
-  examples: [["quorate user rm anna", "Its tokens are invalid now"]],
+  examples: [["quorate user rm anna", "The user's tokens become invalid"]],
   async run(argv, context) {
     await withClient(context, single, async (client) => {
       const users = await client.auth.listUsers();

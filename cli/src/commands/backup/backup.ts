@@ -12,6 +12,6 @@ export const backup: CommandGroup = {
   examples: [
     ["quorate backup create nightly.quorate", "Back up a running cluster"],
     ["quorate backup verify nightly.quorate", "Check the file's integrity"],
-    ["quorate backup restore nightly.quorate --endpoints new:7400", "Into a new cluster"],
+    ["quorate backup restore nightly.quorate --endpoints new:7400", "Restore into a new cluster"],
   ],
 };

@@ -36,8 +36,8 @@ export const backupCreate = defineCommand({
     },
   },
   examples: [
-    ["quorate backup create nightly.quorate", "Into a file"],
-    ["quorate backup create - | ssh safe 'cat > nightly.quorate'", "To another machine"],
+    ["quorate backup create nightly.quorate", "Back up to a file"],
+    ["quorate backup create - | ssh safe 'cat > nightly.quorate'", "Back up to another machine"],
   ],
   async run({ file, withoutUsers, revision: wanted }, context) {
     const as = { withoutUsers, revision: wholeNumber("revision", wanted, 1) };
@@ -130,12 +130,12 @@ async function savedAuth(
     if (!withoutUsers) return await client.auth.save({ revision });
   } catch (error) {
     if (hasCode(error, "UNAVAILABLE")) {
-      const message = `${error.message}; --without-users saves the keys alone`;
+      const message = `${error.message}; --without-users saves only the keys`;
       throw new CommandFailure(exitCode.unavailable, message, { cause: error });
     }
     if (!hasCode(error, "PERMISSION_DENIED")) throw error;
     terminal.error(
-      "quorate: users, roles and tokens are left out: only an administrator's token saves them, also while authentication is off",
+      "quorate: users, roles and tokens are left out: backing them up requires an administrator's token, even while authentication is off",
     );
   }
   const { enabled } = await client.auth.whoAmI();

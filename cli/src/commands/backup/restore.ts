@@ -23,19 +23,18 @@ export const backupRestore = defineCommand({
   name: "backup restore",
   summary: "Restore a backup into a new cluster",
   details:
-    "The cluster must have no keys. With --force, the backup's keys overwrite those of the same name, and other keys are kept. The file is checked before anything is written. Users, roles, passwords and tokens are restored first and replace those of the cluster, and authentication is enabled if it was in the backup: credentials that were revoked or changed since are valid again, and every user must run `quorate login` again. If authentication is on, only an administrator can restore. Leases are restored with their IDs, keys and remaining TTL; sessions and their keys are not. Keep clients away until the restore has finished. The cluster gets a new history ID, and fencing tokens higher than all earlier ones. If the restore fails partway, run it again with --force, as an administrator from the backup.",
+    "The cluster must have no keys. With --force, the backup's keys overwrite those of the same name, and other keys are kept. The file is checked before anything is written. Users, roles, passwords and tokens are restored first and replace those of the cluster, and authentication is enabled if it was enabled at the time of the backup: credentials that were revoked or changed since are valid again, and every user must run `quorate login` again. If authentication is on, only an administrator can restore. Leases are restored with their IDs, keys and remaining TTL; sessions and their keys are not. Keep clients away until the restore has finished. The cluster gets a new history ID, and fencing tokens higher than all earlier ones. If the restore fails partway, run it again with --force, as an administrator from the backup.",
   positionals: { file: { describe: "The backup", required: true, completes: "file" } },
   options: {
     force: { type: "boolean", describe: "Restore even if the cluster has keys or other users" },
     withoutUsers: {
       type: "boolean",
       describe:
-        "Keep the cluster's own users, roles and tokens; the backup of a secured cluster then needs authentication on",
+        "Keep the cluster's own users, roles and tokens; if the backup had authentication enabled, the cluster must have it too",
     },
     leased: {
       type: "boolean",
-      describe:
-        "Restore no leases, and write all keys of leases and sessions without one, so that they never expire",
+      describe: "Restore no leases; write the keys of leases and sessions as permanent keys",
     },
     raiseBy: {
       type: "string",
@@ -79,7 +78,7 @@ export const backupRestore = defineCommand({
     const { keys, leftOut, revision } = restored;
     const restoredUsers = users === undefined ? null : usersIn(backup.authRecords ?? []);
     context.output.document({ file, ...restored, users: restoredUsers }, () => {
-      const others = leftOut === 0 ? "" : `, without ${count(leftOut, "key")} that lived on a lease`;
+      const others = leftOut === 0 ? "" : `, without ${count(leftOut, "key")} attached to a lease`;
       const on =
         users?.token === undefined
           ? ""

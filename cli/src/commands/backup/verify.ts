@@ -29,7 +29,7 @@ export const backupVerify = defineCommand({
         authentication,
       },
       () =>
-        `${file} is whole: ${count(number, "key")}${withUsers(users)} as of revision ${revision}, made ${created}, ${ago(created)}\n`,
+        `${file} is valid: ${count(number, "key")}${withUsers(users)} as of revision ${revision}, made ${created}, ${ago(created)}\n`,
     );
   },
 });

@@ -12,8 +12,11 @@ export const cert: CommandGroup = {
   commands: [certInit, certNode, certClient, certRevoke, certShow],
   examples: [
     ["quorate cert init", "Create the CAs, once for each cluster"],
-    ["quorate cert node n1 --host n1.example.com", "For each node, with the flags to start it with"],
-    ["quorate cert client ann", "For each person or application"],
+    [
+      "quorate cert node n1 --host n1.example.com",
+      "Create a node's certificates, and print the flags to start it with",
+    ],
+    ["quorate cert client ann", "Create a certificate for a person or application"],
     ["quorate cert revoke ann", "Revoke a client's certificate"],
     ["quorate cert show certs/n1.crt", "Show a certificate's subject and expiry"],
   ],

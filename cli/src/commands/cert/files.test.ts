@@ -70,9 +70,9 @@ it("a wrong file for a connection is refused with what is wrong, rather than tak
   writeFileSync(file("locked"), createPrivateKey(read("client-ann.key")).export(locked));
   for (const [ca, key, reason] of [
     ["empty", "client-ann.key", /^--tls-ca: .*empty: the file is empty$/],
-    ["cut", "client-ann.key", /^--tls-ca: .*cut: a certificate in it is cut off$/],
-    ["ca.key", "client-ann.key", /^--tls-ca: .*: it holds a private key, and no certificate$/],
-    ["ca.crt", "locked", /^--tls-key: .*locked: the key has a passphrase/],
+    ["cut", "client-ann.key", /^--tls-ca: .*cut: a certificate in it is truncated$/],
+    ["ca.key", "client-ann.key", /^--tls-ca: .*: it contains a private key, but no certificate$/],
+    ["ca.crt", "locked", /^--tls-key: .*locked: the key is protected by a passphrase/],
     ["ca.crt", "ca.key", /^--tls-key is not the key of the certificate in --tls-cert$/],
   ] as const) {
     expect(() => tlsOf(ca, "client-ann.crt", key)).toThrow(reason);
@@ -82,7 +82,7 @@ it("a wrong file for a connection is refused with what is wrong, rather than tak
 it("a wrong file of an authority is named, and nothing is signed", async () => {
   const refused = (reason: string): unknown => ({ code: 2, stderr: `quorate: ${reason}\n` });
   expect(await cert("show", file("ca.crl"))).toEqual(
-    refused("ca.crl: it holds a revocation list, and no certificate"),
+    refused("ca.crl: it contains a revocation list, but no certificate"),
   );
   writeFileSync(file("ca.crl"), "");
   expect(await cert("revoke", "ann")).toEqual(refused("ca.crl: the file is empty"));
@@ -95,7 +95,7 @@ it("a wrong file of an authority is named, and nothing is signed", async () => {
 });
 
 it("a certificate that would outlive its authority is made, with a warning", async () => {
-  const stderr = expect.stringMatching(/^quorate: ca.crt is valid until /);
+  const stderr = expect.stringMatching(/^quorate: ca.crt expires at /);
   expect(await cert("client", "bob", "--days", "5000")).toEqual({ code: 0, stderr });
   expect(await cert("node", "n1", "--days", "5000")).toEqual({ code: 0, stderr });
   expect(await cert("node", "n2", "--days", "3650")).toEqual(done);

@@ -22,7 +22,7 @@ export const certificateOptions = {
     completes: "file",
     describe: "Directory for certificates and keys",
   },
-  force: { type: "boolean", describe: "Replace an existing one" },
+  force: { type: "boolean", describe: "Overwrite an existing certificate" },
 } as const satisfies Options;
 
 /** The longest validity, in days: beyond it other programs may misread the dates. */
@@ -85,7 +85,7 @@ function ownerOf(file: string): string | undefined {
 export function readAuthority(dir: string, name: string): Issued {
   const paths = { cert: join(dir, `${name}.crt`), key: join(dir, `${name}.key`) };
   if (!existsSync(paths.cert)) {
-    const message = `there is no ${paths.cert}; \`quorate cert init --dir ${dir}\` makes it`;
+    const message = `there is no ${paths.cert}; \`quorate cert init --dir ${dir}\` creates it`;
     throw new CommandFailure(exitCode.usage, message);
   }
   // No word of `cert init` here: a new authority would shut out everybody that this one has signed for.
@@ -114,7 +114,7 @@ export function warnIfOutlived(authorityFile: string, days: number, terminal: Te
   const until = new Date(readCertificate(authorityFile).validTo);
   if (until.getTime() >= Date.now() + (days - 1) * DAY_MS) return;
   terminal.error(
-    `quorate: ${authorityFile} is valid until ${until.toISOString()}, and so is what it signs, whatever --days says. To replace an authority, see docs/security.md`,
+    `quorate: ${authorityFile} expires at ${until.toISOString()}, so the certificates that it signs are valid only until then, regardless of --days. To replace a CA, see docs/security.md`,
   );
 }
 

@@ -15,7 +15,7 @@ export const certInit = defineCommand({
     ...certificateOptions,
     days: { type: "string", value: "N", default: "3650", describe: "Days until they expire" },
   },
-  examples: [["quorate cert init", "Into the directory certs"]],
+  examples: [["quorate cert init", "Write the CAs to the directory certs"]],
   async run({ dir, force, days }, context) {
     const validDays = readDays(days);
     const made: string[] = [];

@@ -31,7 +31,7 @@ export const certNode = defineCommand({
       multiple: true,
       value: "HOST",
       describe:
-        "A name or address by which it is reached, besides its own name and localhost; repeatable. Without it, a new certificate keeps the names of the old one",
+        "A host name or address of the node, besides its own name and localhost; repeatable. By default, a new certificate keeps the names of the old one",
     },
     days: { type: "string", value: "N", default: "365", describe: "Days until they expire" },
     machine: {
@@ -42,10 +42,13 @@ export const certNode = defineCommand({
     },
   },
   examples: [
-    ["quorate cert node n1 --host n1.example.com --host 10.0.0.7", "By its name and its address"],
+    [
+      "quorate cert node n1 --host n1.example.com --host 10.0.0.7",
+      "For a node that is reached by its name and its address",
+    ],
     [
       "quorate cert node n2 --machine machines/n2",
-      "With a directory to copy to its machine or mount in its container",
+      "Also fill a directory to copy to the node's machine or mount in its container",
     ],
   ],
   async run({ name, dir, force, days, host = hostsOf(join(dir, `${name}.crt`)), machine }, context) {

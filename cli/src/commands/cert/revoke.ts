@@ -22,7 +22,7 @@ export const certRevoke = defineCommand({
     },
   },
   options: { dir: certificateOptions.dir },
-  examples: [["quorate cert revoke ann", "What certs/client-ann.crt holds"]],
+  examples: [["quorate cert revoke ann", "Revoke the certificate in certs/client-ann.crt"]],
   async run({ name, dir }, context) {
     const revoked: { file: string; serial: string; list: string }[] = [];
     const found = filesOf(dir, name).map((file) => ({ file, certificate: readCertificate(file) }));
@@ -66,7 +66,7 @@ function filesOf(dir: string, name: string): readonly string[] {
   if (ofNode.length > 0 && existsSync(ofClient)) {
     throw new CommandFailure(
       exitCode.usage,
-      `there are certificates of a node and of a client called ${name}: name the file, as ${ofClient}`,
+      `both a node and a client are named ${name}: pass the certificate's file instead, such as ${ofClient}`,
     );
   }
   if (ofNode.length > 0) return ofNode;

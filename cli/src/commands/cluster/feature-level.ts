@@ -13,7 +13,7 @@ export const features: readonly { readonly level: number; readonly feature: stri
   { level: 4, feature: "history IDs, by which clients detect a cluster that lost its data" },
   { level: 5, feature: "shared locks, and puts that are rejected before disks are full" },
   { level: 6, feature: "users, roles and tokens" },
-  { level: 7, feature: "`backup restore` from revisions above those of the backup" },
+  { level: 7, feature: "`backup restore` that continues above the backup's revision" },
   { level: 8, feature: "the author of each version of a key, and `auth regain`" },
   { level: 9, feature: "`--zone`, `--leader-priority` and `--promotion` of the server" },
   { level: 10, feature: "session secrets, which protect a session from other clients" },

@@ -1,7 +1,7 @@
 import type { Member } from "@quorate/sdk";
 import { withClient } from "../../client/client.js";
 import { defineCommand } from "../../command.js";
-import { count } from "../../output/quantity.js";
+
 import { type FeatureLevel, featureLevelOf } from "./feature-level.js";
 
 /** `quorate cluster level`: which features all members support, and who holds back the others. */
@@ -25,18 +25,17 @@ export const clusterLevel = defineCommand({
 });
 
 function levelText({ level, newest, heldBackBy, waiting }: FeatureLevel, members: readonly Member[]): string {
-  if (heldBackBy.length === 0)
-    return `level ${level}, which all of ${count(members.length, "member")} understand\n`;
+  if (heldBackBy.length === 0) return `level ${level}, supported by all members (${members.length})\n`;
   const older = members.filter(({ name }) => heldBackBy.includes(name));
   const lines = older.map(({ name, format }) =>
     format === 0
       ? `${name} has not joined yet: start it, or remove it`
-      : `${name} knows level ${format}: upgrade it`,
+      : `${name} supports only level ${format}: upgrade it`,
   );
   return [
-    level === 0 ? "no level is known to be understood by all members" : `level ${level}, of ${newest}`,
+    level === 0 ? "the feature level is not known yet" : `level ${level}, of ${newest}`,
     ...lines,
-    "Until then the cluster does without:",
+    "These features are unavailable until then:",
     ...waiting.map(({ feature }) => `  ${feature}`),
   ]
     .map((line) => `${line}\n`)

@@ -24,7 +24,7 @@ export const configDiff = defineCommand({
       const config = await openConfig(client, path);
       const before = from ?? config.versions()[1]?.revision;
       if (before === undefined) {
-        throw new CommandFailure(exitCode.failed, `${path}: no earlier state is kept`);
+        throw new CommandFailure(exitCode.failed, `${path}: no earlier version is retained`);
       }
       return to === undefined ? config.diff(before) : config.diff(before, to);
     });

@@ -22,7 +22,7 @@ export const configGet = defineCommand({
     const shown = name === undefined ? documents : documents[name];
     if (shown === undefined) {
       const names = Object.keys(documents).join(", ");
-      throw new CommandFailure(exitCode.failed, `${path}: no document "${name}"; there are ${names}`);
+      throw new CommandFailure(exitCode.failed, `${path}: no document "${name}"; the documents are ${names}`);
     }
     const text = (): string => `${JSON.stringify(shown, undefined, 2)}\n`;
     if (typeof shown === "object" && shown !== null) context.output.document(shown, text);

@@ -10,7 +10,7 @@ export const configWatch = defineCommand({
   name: "config watch",
   summary: "Follow a configuration, until Ctrl-C",
   details:
-    "Prints a line with all documents for each state, the current one first. The command after -- runs instead, as with `service watch`, with the documents on stdin and QUORATE_CONFIG_REVISION in its environment. A state with invalid JSON is reported on stderr, and left out.",
+    "Prints the current documents as one line, and another line after each change. With a command after --, runs that instead, as `service watch` does, with the documents on stdin and QUORATE_CONFIG_REVISION in its environment. A version with invalid JSON is reported on stderr and skipped.",
   positionals: {
     path: { describe: "The configuration, an absolute path", required: true, completes: "key" },
   },
@@ -40,7 +40,7 @@ export const configWatch = defineCommand({
           if (state.problems.length === 0) return show(state, signal);
           const { revision, problems } = state;
           terminal.error(
-            `quorate: ${path}: its state at revision ${revision} is left out: ${problems.join("; ")}`,
+            `quorate: ${path}: skipped the invalid version at revision ${revision}: ${problems.join("; ")}`,
           );
         };
         await forEachState(cache, next, signal);

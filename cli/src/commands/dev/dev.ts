@@ -45,7 +45,7 @@ export const dev = defineCommand({
       value: "PORT",
       default: "7400",
       describe:
-        "First client port; node k uses port + 10·k, and the next two for peers and HTTP; 0 for free ones",
+        "First client port; node k uses port + 10·k, and the next two for peers and HTTP; 0 chooses free ports",
     },
     memory: {
       type: "boolean",
@@ -92,8 +92,8 @@ function checkMemory(nodes: string | undefined, dataDir: string | undefined): vo
     throw new CommandFailure(exitCode.usage, why);
   };
   if (nodes !== undefined && nodes !== "1")
-    refuse(`--memory is for one node: leave out --nodes ${nodes}, or --memory`);
-  if (dataDir !== undefined) refuse("--memory keeps nothing: leave out --data-dir, or --memory");
+    refuse(`--memory supports only one node: omit --nodes ${nodes} or --memory`);
+  if (dataDir !== undefined) refuse("--memory does not store data on disk: omit --data-dir or --memory");
 }
 
 async function runCluster(plan: ClusterPlan, terminal: Terminal, colors: Colors): Promise<void> {

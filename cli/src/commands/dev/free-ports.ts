@@ -51,7 +51,7 @@ export async function checkPortsFree(plan: ClusterPlan, portOption = "--port"): 
       const reason = problem === "EADDRINUSE" ? "is in use" : `cannot be listened on (${problem})`;
       throw new CommandFailure(
         exitCode.usage,
-        `port ${port} (${name}, ${purpose}) ${reason}: stop what listens there, for example another \`quorate dev\`, or choose others with ${portOption}`,
+        `port ${port} (${name}, ${purpose}) ${reason}: stop the process that uses it, for example another \`quorate dev\`, or choose other ports with ${portOption}`,
       );
     }
   }

@@ -80,7 +80,7 @@ export class LocalCluster {
   restartEnded(): void {
     for (const node of [...this.#nodes.values()]) {
       if (node.exit === undefined || this.#stopping.signal.aborted) continue;
-      this.#display.say(`${node.plan.name}: starting again`);
+      this.#display.say(`${node.plan.name}: restarting`);
       this.#startNode(node.plan);
     }
   }
@@ -107,7 +107,7 @@ export class LocalCluster {
       if (this.#plan.inMemory) {
         this.#refused = new CommandFailure(
           exitCode.failed,
-          `${plan.name} ended (${how}), and its data with it${words}`,
+          `${plan.name} exited (${how}), and its data is lost${words}`,
         );
         return;
       }
@@ -115,14 +115,14 @@ export class LocalCluster {
       if (!this.#ready && exit.code === exitCode.usage) {
         this.#refused = new CommandFailure(
           exitCode.usage,
-          `${plan.name} does not start${words} (log: ${plan.logPath})`,
+          `${plan.name} failed to start${words} (log: ${plan.logPath})`,
         );
         return;
       }
-      this.#display.say(`${plan.name} ended (${how})${words}`);
+      this.#display.say(`${plan.name} exited (${how})${words}`);
       this.#display.say(`  log: ${plan.logPath}`);
       this.#display.say(
-        `  bring it back: press r, or run  ${this.#call} server ${plan.flags.map(shellWord).join(" ")}`,
+        `  to restart it: press r, or run  ${this.#call} server ${plan.flags.map(shellWord).join(" ")}`,
       );
     });
   }

@@ -97,8 +97,8 @@ function diagnosisLines(
     ];
   });
   const number = (severity: Severity): number => findings.filter((each) => each.severity === severity).length;
-  const looked = `looked at ${count(nodes.length, "node")}`;
+  const looked = `checked ${count(nodes.length, "node")}`;
   const [wrong, risky] = [number("wrong"), number("risky")];
-  const verdict = wrong + risky === 0 ? colors.green("all is well") : `${wrong} wrong, ${risky} risky`;
+  const verdict = wrong + risky === 0 ? colors.green("no problems found") : `${wrong} wrong, ${risky} risky`;
   return [...lines, `${looked}: ${verdict}`];
 }

@@ -74,5 +74,5 @@ async function largestSince(
 
 function wayBack(path: string, { revision, keys }: Deletion): string {
   const before = `quorate export ${shellWord(path)} --revision ${revision - 1}`;
-  return `${count(keys, "key")} below it ${keys === 1 ? "was" : "were"} deleted at revision ${revision}: \`${before} | quorate import\` brings them back, see \`quorate runbook deleted-keys\``;
+  return `${count(keys, "key")} below it ${keys === 1 ? "was" : "were"} deleted at revision ${revision}: \`${before} | quorate import\` restores them, see \`quorate runbook deleted-keys\``;
 }

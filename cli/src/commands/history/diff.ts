@@ -8,7 +8,7 @@ import { valueOnScreen } from "../../output/entry.js";
 /** `quorate diff KEY`: how the last change altered a key, or how it differs between two revisions. */
 export const diff = defineCommand({
   name: "diff",
-  summary: "Show what changed in the value of a key; exits 1 if it changed, 2 if that is unknown",
+  summary: "Show the changes to a key's value; exits 1 if it changed, 2 if that cannot be determined",
   positionals: { key: { describe: "An absolute path", required: true, completes: "key" } },
   options: {
     from: {

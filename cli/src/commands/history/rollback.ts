@@ -61,7 +61,8 @@ export const rollback = defineCommand({
           ? `deleted ${key} at revision ${done.revision}: it did not exist then\n`
           : `${key} at revision ${done.revision}, as it was at ${done.from}\n`,
     );
-    if (done.left !== undefined) context.terminal.error(`quorate: only ${key} itself: ${done.left}`);
+    if (done.left !== undefined)
+      context.terminal.error(`quorate: only ${key} itself was rolled back: ${done.left}`);
   },
 });
 

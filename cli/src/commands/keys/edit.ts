@@ -48,7 +48,7 @@ export const edit = defineCommand({
       await openEditor(chosen || "vi", file);
       const after = withoutAddedNewline(before, await readFile(file));
       if (Buffer.compare(before, after) === 0) {
-        context.terminal.error(`quorate: ${key} ${entry === undefined ? "was not created" : "is as it was"}`);
+        context.terminal.error(`quorate: ${key} ${entry === undefined ? "was not created" : "is unchanged"}`);
         return;
       }
       kept = true;

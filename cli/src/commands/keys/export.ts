@@ -11,7 +11,7 @@ export const exportCommand = defineCommand({
   name: "export",
   summary: "Print a key and everything below it, with values, as of one revision",
   details:
-    "For `quorate import`: a line of JSON for each key, also with -o json, or a document with -o yaml. Without keys it prints nothing but a note on stderr; with -o yaml it exits with 1.",
+    "The output is for `quorate import`: one line of JSON per key (also with -o json), or one document with -o yaml. If there are no keys, it prints only a note on stderr; with -o yaml it also exits with 1.",
   formats: ["jsonl", "json", "yaml"],
   positionals: {
     path: {
@@ -28,7 +28,7 @@ export const exportCommand = defineCommand({
   },
   examples: [
     ["quorate export /app > app.jsonl", "Every key on its own line, with value and revisions"],
-    ["quorate export /app --bare -o yaml > app.yaml", "To be edited, or kept in a repository"],
+    ["quorate export /app --bare -o yaml > app.yaml", "Export for editing or version control"],
   ],
   async run(argv, context) {
     const exported = await withClient(context, { session: "none" }, async (client) => {

@@ -20,7 +20,7 @@ export function parsedLine(line: string, number: number): unknown {
   try {
     return JSON.parse(line);
   } catch {
-    throw refused(number, `is no JSON${slipsIn(line)}`);
+    throw refused(number, `is not valid JSON${slipsIn(line)}`);
   }
 }
 

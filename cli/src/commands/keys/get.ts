@@ -14,7 +14,7 @@ export const get = defineCommand({
   name: "get",
   summary: "Print the value of a key; exits 1 when there is none",
   details:
-    "Into a pipe or file it writes the exact bytes. A binary value is not printed on a terminal, except with --output raw.",
+    "Writes the exact bytes to a pipe or file. A binary value is not printed on a terminal, except with --output raw.",
   formats: outputFormats,
   positionals: {
     key: { describe: "An absolute path", required: true, completes: "key" },
@@ -34,7 +34,7 @@ export const get = defineCommand({
     ...readOptions,
   },
   examples: [
-    ["quorate get /app/db", "Print the value alone"],
+    ["quorate get /app/db", "Print only the value"],
     ["quorate get /app/logo > logo.png", "Into a file, byte for byte"],
     ["quorate get /app/db --consistency serializable", "Read without a quorum"],
   ],
@@ -103,7 +103,7 @@ async function noSuchKey(client: Quorate, key: string): Promise<CommandFailure> 
   return new CommandFailure(
     exitCode.failed,
     directory
-      ? `${key} has no value, but keys below it: \`quorate ls ${key}\` lists them`
+      ? `${key} has no value, but has keys below it: \`quorate ls ${key}\` lists them`
       : `${key}: no such key`,
   );
 }

@@ -59,7 +59,7 @@ export const importCommand = defineCommand({
     else different = await importKeys(keys, { changed, dryRun, fenced }, context);
     if (read.leftOut > 0) {
       context.terminal.error(
-        `quorate: left out ${count(read.leftOut, "key")} that lived on a lease; --leased imports them`,
+        `quorate: left out ${count(read.leftOut, "key")} attached to a lease; --leased imports them`,
       );
     }
     if (read.flagged > 0) {
@@ -69,7 +69,7 @@ export const importCommand = defineCommand({
     }
     if (read.slashless > 0) {
       context.terminal.error(
-        `quorate: ${count(read.slashless, "key")} without a "/" in front: \`foo\` is named \`etcd:foo\` here; --slash makes it \`/foo\``,
+        `quorate: ${count(read.slashless, "key")} without a leading "/": \`foo\` is named \`etcd:foo\` here; --slash makes it \`/foo\``,
       );
     }
     if (read.keys + read.leftOut === 0) {

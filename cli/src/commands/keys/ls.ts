@@ -26,11 +26,11 @@ const columns: readonly Column[] = [
  */
 export const ls = defineCommand({
   name: "ls",
-  summary: "List what is directly below a path; exits 1 when there is nothing",
+  summary: "List the children of a path; exits 1 if there are none",
   positionals: { path: { describe: "The directory", default: "/", completes: "key" } },
   options: {
     long: { type: "boolean", short: "l", describe: "With versions and revisions" },
-    values: { type: "boolean", describe: "The values, too" },
+    values: { type: "boolean", describe: "Also print the values" },
     recursive: { type: "boolean", short: "r", describe: "List the whole subtree" },
     limit: { type: "string", short: "n", value: "COUNT", describe: "Maximum number of keys" },
     ...readOptions,
@@ -73,7 +73,7 @@ export const ls = defineCommand({
     if (nodes.length === 0 && argv.path !== "/") {
       throw new CommandFailure(exitCode.failed, `${argv.path}: nothing below it`);
     }
-    if (more) terminal.error(`quorate: there is more than ${nodes.length}; raise --limit`);
+    if (more) terminal.error(`quorate: only the first ${nodes.length} are shown; raise --limit to see more`);
   },
 });
 
@@ -99,7 +99,7 @@ export async function listBelow(
     let listed = 0;
     for await (const entry of client.walk(path, read)) {
       if (listed >= limit) {
-        context.terminal.error(`quorate: there is more than ${listed}; raise --limit`);
+        context.terminal.error(`quorate: only the first ${listed} are shown; raise --limit to see more`);
         break;
       }
       listed += 1;

@@ -16,7 +16,7 @@ export const put = defineCommand({
   details: "Values from a file or stdin are stored byte for byte, final newline included.",
   positionals: {
     key: { describe: "An absolute path", required: true, completes: "key" },
-    value: { describe: "The value; - for stdin, to its end" },
+    value: { describe: "The value; - reads it from stdin" },
   },
   options: {
     file: {

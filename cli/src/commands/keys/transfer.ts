@@ -78,7 +78,7 @@ async function entriesAt(client: Quorate, from: string): Promise<Entry[]> {
     const { keys, bytes: held } = await client.stat(from);
     throw new CommandFailure(
       exitCode.failed,
-      `${from} holds ${count(keys, "key")} with ${count(held, "byte")}, more than one transaction takes (${count(entriesMax, "key")}, ${TXN_BYTES_MAX} bytes): go subtree by subtree, or use \`quorate export\` and \`quorate import\``,
+      `${from} holds ${count(keys, "key")} with ${count(held, "byte")}, which exceeds the limits of one transaction (${count(entriesMax, "key")}, ${TXN_BYTES_MAX} bytes): transfer smaller subtrees one at a time, or use \`quorate export\` and \`quorate import\``,
     );
   }
   if (entries.length === 0) throw new CommandFailure(exitCode.failed, `${from}: no such key`);

@@ -10,7 +10,7 @@ import { type PathTree, pathTree, treeLines } from "../../output/path-tree.js";
 /** `quorate tree [PATH]`: draws a subtree. */
 export const tree = defineCommand({
   name: "tree",
-  summary: "Draw everything at and below a path; exits 1 when there is nothing",
+  summary: "Print a subtree as a tree; exits 1 if it is empty",
   positionals: { path: { describe: "The root of the tree", default: "/", completes: "key" } },
   options: { values: { type: "boolean", describe: "With the values" }, ...readOptions },
   paged: true,

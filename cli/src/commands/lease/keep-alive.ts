@@ -14,7 +14,7 @@ const PAUSE_MS_MAX = 86_400_000;
 /** `quorate lease keep-alive ID`: renews a lease again and again, until Ctrl-C or its end. */
 export const leaseKeepAlive = defineCommand({
   name: "lease keep-alive",
-  summary: "Keep a lease alive until Ctrl-C; exits 1 once it does not exist",
+  summary: "Keep a lease alive until Ctrl-C; exits 1 if it expires or is revoked",
   positionals: {
     id: { describe: "The lease's id", required: true, completes: "lease" },
   },
@@ -32,7 +32,7 @@ export const leaseKeepAlive = defineCommand({
           keptAlive = true;
           context.output.event(
             () => ({ id, ttlMs }),
-            () => `lease ${id} has ${span(ttlMs)} again\n`,
+            () => `renewed lease ${id} for ${span(ttlMs)}\n`,
           );
           if (argv.once) return;
           await pause(Math.min(ttlMs / KEEP_ALIVES_PER_TTL, PAUSE_MS_MAX), signal);

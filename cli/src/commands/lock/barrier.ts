@@ -40,7 +40,7 @@ export const barrier = defineCommand({
       });
       context.output.document({ key: argv.key, round }, () => `${round}\n`);
     } catch (error) {
-      if (interruption.by !== undefined) throw interruptedBefore("all were there", interruption.by);
+      if (interruption.by !== undefined) throw interruptedBefore("all parties had arrived", interruption.by);
       if (!isLate(error)) throw error;
       throw new CommandFailure(exitCode.failed, `${argv.key}: not all parties arrived within --wait`, {
         cause: error,

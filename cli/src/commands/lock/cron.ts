@@ -14,7 +14,7 @@ export const cron = defineCommand({
   name: "cron",
   summary: "Run a command on a cron schedule, on one machine at a time, until Ctrl-C",
   details:
-    "Start it on every machine: one runs the command, and another takes over if it fails. The command starts at most once for each time, with QUORATE_LOCK_KEY, QUORATE_FENCING_TOKEN and QUORATE_DUE (when it was due) in its environment.",
+    "Start it on every machine: one runs the command, and another takes over if it fails. The command starts at most once per scheduled time, with QUORATE_LOCK_KEY, QUORATE_FENCING_TOKEN and QUORATE_DUE (when it was due) in its environment.",
   positionals: {
     key: { describe: "The job, an absolute path", required: true, completes: "key" },
     pattern: { describe: 'Minute, hour, day, month and day of the week: "0 3 * * *"', required: true },
@@ -53,6 +53,6 @@ export const cron = defineCommand({
     );
     // It ends by itself only if the pattern has no further times.
     if (interruptedBy === undefined)
-      throw new CommandFailure(exitCode.usage, `cron: "${argv.pattern}" matches no further time`);
+      throw new CommandFailure(exitCode.usage, `cron: "${argv.pattern}" matches no future time`);
   },
 });

@@ -56,7 +56,7 @@ function lead(key: string, name: string, times: HoldTimes, context: CommandConte
 
 async function printLeader(key: string, context: CommandContext): Promise<void> {
   const leader = await withClient(context, { session: "none" }, (client) => client.leader(key));
-  if (leader === undefined) throw new CommandFailure(exitCode.failed, `${key}: nobody leads`);
+  if (leader === undefined) throw new CommandFailure(exitCode.failed, `${key}: there is no leader`);
   const { name, token } = leader;
   context.output.document({ key, name, token }, () => `${name}\n`);
 }
@@ -68,7 +68,7 @@ async function observeLeaders(key: string, context: CommandContext): Promise<voi
         const { name, token } = leader ?? { name: null, token: null };
         context.output.event(
           () => ({ key, name, token }),
-          () => (name === null ? "(nobody leads)\n" : `${name}\t${token}\n`),
+          () => (name === null ? "(no leader)\n" : `${name}\t${token}\n`),
         );
       }
     }),

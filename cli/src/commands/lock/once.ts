@@ -8,7 +8,7 @@ export const once = defineCommand({
   name: "once",
   summary: "Run a command on one machine only, until it has succeeded once",
   details:
-    "The first caller runs it, under a lock; the others wait. When it has exited with 0, that is written to the key, and all callers exit with 0 without running it, then and later: delete the key to run it again. When it fails, this exits with its code, and the next caller tries. If the machine dies just after the command has ended, the command may run again.",
+    "The first caller runs the command under a lock, and the others wait. If it exits with 0, the success is recorded in the key, and all current and future callers exit with 0 without running it; delete the key to run it again. If it fails, this exits with its code, and the next caller tries. If the machine fails just after the command has finished, the command may run again.",
   positionals: {
     key: { describe: "The key that records success, an absolute path", required: true, completes: "key" },
   },

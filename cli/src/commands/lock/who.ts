@@ -59,7 +59,7 @@ export const who = defineCommand({
         listings.flatMap(({ nodes }) => nodes.flatMap(({ entry }) => entry ?? [])),
       );
     });
-    if (contenders.length === 0) throw new CommandFailure(exitCode.failed, `${key}: nobody holds it`);
+    if (contenders.length === 0) throw new CommandFailure(exitCode.failed, `${key}: there is no holder`);
     const columns = ["", "WHO", "TOKEN"].map((heading) => ({ heading, align: "left" }) as const);
     const rows = contenders.map(({ state, name, token, etcdLease }) => [
       state,

@@ -79,7 +79,7 @@ const memberUpdate = defineCommand({
       { member: memberJson(member) },
       () =>
         `${member.name} (${member.memberId}) has the peer address ${member.peerAddress}. Now restart its node there, ` +
-        "with its data directory and the same flags, but for --peer-listen\n",
+        "with its data directory and the same flags, except for --peer-listen\n",
     );
   },
 });

@@ -9,7 +9,7 @@ const queueSend = defineCommand({
   summary: "Put a message into a queue, and print its key",
   positionals: {
     key: { describe: "The queue, an absolute path", required: true, completes: "key" },
-    message: { describe: "The message; - for stdin, to its end", required: true },
+    message: { describe: "The message; - reads it from stdin", required: true },
   },
   options: {
     priority: {
@@ -54,7 +54,7 @@ const queueRedrive = defineCommand({
   summary: "Return dead-lettered messages to the queue",
   details: "They are stored below KEY/dead, each with the reason for its last failure.",
   positionals: { key: { describe: "The queue, an absolute path", required: true, completes: "key" } },
-  examples: [["quorate queue redrive /queues/mail", "After a fix"]],
+  examples: [["quorate queue redrive /queues/mail", "Retry the messages after fixing the cause"]],
   async run(argv, context) {
     const messages = await withClient(context, { session: "brief" }, (client) =>
       client.queue(argv.key).redrive(),

@@ -22,7 +22,7 @@ const conditions: Readonly<Record<SegmentReport["condition"], string>> = {
   sound: "match",
   damaged: "DAMAGED",
   missing: "MISSING",
-  unread: "not read, behind the damage",
+  unread: "not read, because it follows the corruption",
   unused: "not in use",
 };
 

@@ -58,16 +58,15 @@ export const recover = defineCommand({
     const made = await telling(() =>
       repair.recover({ from, to, name, peerAddress, force }, (survivor) => consent(survivor, yes, terminal)),
     );
-    if (made === undefined) throw new CommandFailure(exitCode.failed, "nothing was made");
+    if (made === undefined) throw new CommandFailure(exitCode.failed, "nothing was created");
     const { keys, leases, revision, history } = made;
     output.document(
       made,
-      () => `made ${to}: a new cluster of ${name}, with ${count(keys, "key")} and ${count(leases, "lease")} at revision ${revision}, in history ${history}
-
+      () => `created ${to}: a new cluster of ${name}, with ${count(keys, "key")} and ${count(leases, "lease")} at revision ${revision}, in history ${history}
 Start its node, without --initial-cluster and --join:
-  quorate server --name ${name} --data-dir ${shellWord(to)} …
-Add the others, one after the other, each with an empty --data-dir:
-  quorate member add NAME HOST:PORT
+quorate server --name ${name} --data-dir ${shellWord(to)} …
+Add the other members one at a time, each with an empty --data-dir:
+quorate member add NAME HOST:PORT
 `,
     );
   },
@@ -78,7 +77,7 @@ async function consent(survivor: Inspection, yes: boolean, terminal: Terminal): 
   const warning = warningOf(survivor);
   terminal.error(warning);
   if (yes) return true;
-  const agreed = await terminal.confirm("Give up the old cluster?");
+  const agreed = await terminal.confirm("Abandon the old cluster?");
   if (agreed !== undefined) return agreed;
   throw new CommandFailure(
     exitCode.usage,
@@ -89,10 +88,12 @@ async function consent(survivor: Inspection, yes: boolean, terminal: Terminal): 
 function warningOf({ directory, identity, last, members, problems }: Inspection): string {
   const name = identity?.name ?? directory;
   const others = members.map((member) => member.name).filter((each) => each !== name);
-  const damage = problems.map((problem) => `${problem}\nWhat cannot be read of it is LOST.\n`).join("");
+  const damage = problems
+    .map((problem) => `${problem}\nAny data that cannot be read will be LOST.\n`)
+    .join("");
   return `${damage}The last entry of ${name} has term ${last.term} and index ${last.index}.
-What was acknowledged after that, by ${others.join(" and ") || "others"}, is LOST. Before you go on:
-- \`quorate inspect\` every survivor. Take the one with the highest term; of equal terms, with the highest index.
-- A majority that can be started again needs no recovery: start it.
-- Never start ${others.join(" or ") || "an old member"} on an old directory again: delete those once the new cluster works.`;
+Any later write acknowledged by ${others.join(" and ") || "others"} will be LOST. Before you continue:
+- Run \`quorate inspect\` on every survivor. Choose the one with the highest term, and among those the highest index.
+- If a majority of the members can still be started, start them instead.
+- Never start ${others.join(" or ") || "an old member"} on an old directory again: delete the old directories once the new cluster works.`;
 }

@@ -13,7 +13,7 @@ export const serviceRegister = defineCommand({
   name: "service register",
   summary: "Register an instance of a service, until Ctrl-C",
   details:
-    "Prints its key. Ctrl-C or SIGTERM ends the registration, a second one at once; if this process dies, it ends after --ttl. Exits with 5 if the same --id is registered elsewhere.",
+    "Prints the instance's key. Ctrl-C or SIGTERM deregisters it, and a second signal does so without waiting. If this process dies, the registration expires after --ttl. Exits with 5 if the same --id is registered elsewhere.",
   positionals: {
     service: { describe: "The service, an absolute path", required: true, completes: "key" },
     address: {

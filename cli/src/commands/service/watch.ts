@@ -10,7 +10,7 @@ export const serviceWatch = defineCommand({
   name: "service watch",
   summary: "Follow the instances of a service, until Ctrl-C",
   details:
-    'Prints STATUS, ID and ADDRESS of each instance, then of each that changes, "gone" at its end. The command after -- runs instead, at first and after every change, with all instances on stdin as JSON. Changes while it runs count as one; after a failure it runs again at the next change.',
+    'Prints the STATUS, ID and ADDRESS of each instance, and then a line for each change; a removed instance has the status "gone". With a command after --, runs that instead, once at the start and after every change, with all instances on stdin as JSON. Changes that arrive while it runs are combined. If it fails, it runs again at the next change.',
   positionals: { service: { describe: "The service, an absolute path", required: true, completes: "key" } },
   afterDashes: "command…",
   examples: [

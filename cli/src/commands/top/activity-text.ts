@@ -86,7 +86,7 @@ function summaryLines(activity: Activity): string[] {
   const { nodes, leader, term, revision, revisionsPerSecond } = activity;
   const answering = nodes.filter(({ role }) => role !== "unreachable").length;
   const led = leader === null ? "no leader" : `${leader} leads in term ${term}`;
-  const changes = `revision ${revision ?? "-"}, ${rate(revisionsPerSecond)} more a second`;
+  const changes = `revision ${revision ?? "-"}, ${rate(revisionsPerSecond)} per second`;
   const { keys, leases, spaceBytes, spaceBytesMax } = activity;
   const bound = spaceBytesMax === null || spaceBytesMax <= 1 ? "" : ` of ${bytes(spaceBytesMax)}`;
   const space = spaceBytes === null ? "" : `, space ${bytes(spaceBytes)}${bound}`;

@@ -51,10 +51,10 @@ describe("a transaction in writing", () => {
 
   it("says what would be right", () => {
     for (const wrong of ["a = b", "/a", "/a is b", "/a version = x", '/a = "open']) {
-      expect(() => compareOf(wrong, sdk), wrong).toThrow(/is not understood; write/);
+      expect(() => compareOf(wrong, sdk), wrong).toThrow(/cannot parse .*; write/);
     }
     for (const wrong of ["put /a", "get /a /b", "drop /a", "delete /a all"]) {
-      expect(() => operationOf(wrong, sdk), wrong).toThrow(/is not understood; write/);
+      expect(() => operationOf(wrong, sdk), wrong).toThrow(/cannot parse .*; write/);
     }
   });
 });

@@ -95,7 +95,7 @@ function textOf(text: string, clause: string): string {
 }
 
 function badClause(clause: string, right: string): CommandFailure {
-  return new CommandFailure(exitCode.usage, `txn: "${clause.trim()}" is not understood; write ${right}`);
+  return new CommandFailure(exitCode.usage, `txn: cannot parse "${clause.trim()}"; write ${right}`);
 }
 
 function isKeyOf<T extends object>(map: T, key: string | undefined): key is Extract<keyof T, string> {

@@ -16,7 +16,7 @@ export const txn = defineCommand({
   name: "txn",
   summary: "Run a conditional transaction at one revision; exits 1 if a condition is false",
   details:
-    "Each line of the file is a clause that starts with if, then or else; so is each option. Conditions: `/key = text`, `/key exists`, `/key missing`, `/key mod-revision = 42`; also version, create-revision and lease, and !=, < and >. Operations: `put /key text`, `get /key`, `list /path`, `delete /key`, `delete /path recursive`. A text is the rest of its line, or a JSON string.",
+    "Each line of the file is a clause that starts with if, then or else. The options --if, --then and --else take the same clauses. Conditions: `/key = text`, `/key exists`, `/key missing`, `/key mod-revision = 42`; also version, create-revision and lease, and !=, < and >. Operations: `put /key text`, `get /key`, `list /path`, `delete /key`, `delete /path recursive`. The text is the rest of the line, or a JSON string.",
   positionals: { file: { describe: "The transaction; - for stdin", completes: "file" } },
   options: {
     if: {
@@ -44,7 +44,7 @@ export const txn = defineCommand({
       'quorate txn --if "/owner = me" --then "put /owner you" --else "get /owner"',
       "Transfer ownership if it is mine, or show the owner",
     ],
-    ["quorate txn move.txn", "From a file with lines as `if /owner = me` and `then put /owner you`"],
+    ["quorate txn move.txn", "Read a file with lines such as `if /owner = me` and `then put /owner you`"],
   ],
   async run(argv, context) {
     const clauses = await readClauses(argv, context);

@@ -159,7 +159,7 @@ export class Message extends Handle implements Ownership, AsyncDisposable {
    */
   async [Symbol.asyncDispose](): Promise<void> {
     if (this.#retried !== undefined) await this.#retried;
-    this.#end(new Closed(`${this.path}: given back`));
+    this.#end(new Closed(`${this.path}: returned to the queue`));
     const late = (): QuorateError =>
       new OutcomeUnknown(`${this.path}: the message is being returned to the queue in the background`);
     await this.#client.departures.wait(this.#givenBack, late).catch(() => undefined);

@@ -10,7 +10,7 @@ export class CronSchedule {
       new Cron(pattern, { paused: true });
     } catch (cause) {
       const fields = "minute 0-59, hour 0-23, day 1-31, month 1-12, day of the week 0-7";
-      throw new Error(`"${pattern}" is none: ${fields}`, { cause });
+      throw new Error(`"${pattern}" is not a cron pattern: ${fields}`, { cause });
     }
     this.#cron = new Cron(pattern, { timezone });
     if (this.#cron.nextRun(new Date(0)) === null) throw new Error(`"${pattern}" never matches`);

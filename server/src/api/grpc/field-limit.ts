@@ -10,7 +10,7 @@ const DEPTH_MAX = 100;
 /** What a request is decoded to if it exceeds the limit. */
 export const tooManyFields = new RequestError(
   "TOO_LARGE",
-  `a request may have ${bounds.requestFieldsMax} fields and list items, nested ones counted: split it`,
+  `the request has more than ${bounds.requestFieldsMax} fields and list items, including nested ones: split it`,
 );
 
 /** A method that knows the descriptor of its requests. */

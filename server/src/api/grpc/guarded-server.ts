@@ -85,8 +85,7 @@ export function guardedServer(server: ServiceServer, guard: Guard, protocol: Gua
       const guarded = Object.entries(implementation).map(([name, handler]) => {
         const method = service[name];
         const call = calls.get(method?.path ?? "");
-        if (method === undefined || call === undefined)
-          throw new Error(`nothing is known of the call ${name}`);
+        if (method === undefined || call === undefined) throw new Error(`the call ${name} has no definition`);
         const limited = withFieldLimit(method);
         methods[name] = limited;
         if (method.responseStream) return [name, guarding.stream(handler, call)];
@@ -116,7 +115,8 @@ function handOver({ bytes, held }: WrittenAnswer): Buffer {
 const answerUntold: Failure = {
   kind: "failure",
   code: "OUTCOME_UNKNOWN",
-  message: "the answer was dropped, since too many wait unread at this node: the change may have been made",
+  message:
+    "the response was dropped because this node holds too many unread responses: the change may have been applied",
 };
 
 class GuardedCalls {

@@ -48,12 +48,12 @@ export function addHealthService(server: ServiceServer, { services, isReady }: H
   ) => {
     const said = statusOf(service);
     if (said !== Serving.SERVICE_UNKNOWN) callback(null, answer(said));
-    else callback({ code: status.NOT_FOUND, details: statusDetails(`there is no service ${service}`) });
+    else callback({ code: status.NOT_FOUND, details: statusDetails(`unknown service ${service}`) });
   };
 
   const watch: handleServerStreamingCall<HealthCheckRequest, HealthCheckResponse> = (call) => {
     if (followers.size >= bounds.healthWatchesMax) {
-      const details = `${bounds.healthWatchesMax} clients follow the health of this node already: ask with Check`;
+      const details = `this node has reached its limit of ${bounds.healthWatchesMax} health watches: use Check instead`;
       call.emit("error", { code: status.RESOURCE_EXHAUSTED, details });
       return;
     }

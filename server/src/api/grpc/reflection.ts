@@ -74,13 +74,13 @@ class Description {
           value,
         );
       case undefined:
-        return failure(status.UNIMPLEMENTED, "there is no answer to such a request");
+        return failure(status.UNIMPLEMENTED, "this kind of reflection request is not supported");
     }
   }
 }
 
 function answerWith(file: DescFile | undefined, name: string): Answer {
-  if (file === undefined) return failure(status.NOT_FOUND, `there is no ${name}`);
+  if (file === undefined) return failure(status.NOT_FOUND, `${name} was not found`);
   const files = new Set<DescFile>();
   addWithImports(file, files);
   const fileDescriptorProto = [...files].map(({ proto }) => toBinary(FileDescriptorProtoSchema, proto));

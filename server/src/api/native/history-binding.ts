@@ -25,12 +25,12 @@ export function problemOfHistory({ historyId }: History, expected: string): Requ
   if (historyId === "") {
     return new RequestError(
       "UNAVAILABLE",
-      `this node does not know yet which history its data has, so it cannot serve a request for history ${expected}: use another node, or retry`,
+      `this node does not know its history ID yet, so it cannot serve a request for history ${expected}: use another node, or retry`,
     );
   }
   return new RequestError(
     "HISTORY_CHANGED",
-    `the data here has history ${historyId}, but the request is for history ${expected}: the cluster lost its data or was restored from a backup, or another cluster answers at this endpoint; revisions, sessions, locks and leases of ${expected} are not valid here: check the endpoints, then reconnect and read again`,
+    `the data here has history ${historyId}, but the request is for history ${expected}: the cluster lost its data or was restored from a backup, or another cluster is at this endpoint; revisions, sessions, locks and leases of ${expected} are not valid here: check the endpoints, then reconnect and read again`,
   );
 }
 

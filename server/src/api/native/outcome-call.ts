@@ -40,7 +40,10 @@ export function findOutcome(
     const sessionId = toSessionId(request.sessionId);
     const sequence = wholeNumber(request.sequence, "a sequence");
     if (sessionId === 0 || sequence === 0) {
-      throw new RequestError("INVALID_ARGUMENT", "an outcome is that of a session and a sequence from 1");
+      throw new RequestError(
+        "INVALID_ARGUMENT",
+        "an outcome query requires a session and a sequence number of at least 1",
+      );
     }
     operations.queryOutcome(
       { user, secret, sessionId, sequence },

@@ -80,7 +80,7 @@ it("a stream whose client goes while the node finds out who he is is not begun: 
 it("who was refused as nobody, though he shows who he is, is told to make the call again", async () => {
   const refusal = {
     code: status.PERMISSION_DENIED,
-    details: "a call without credentials may do nothing here",
+    details: "this call requires credentials",
   };
   const identity = {
     identify: (_: unknown, done: (caller: Caller) => void) => done(nobody),

@@ -81,7 +81,7 @@ describe("a path", () => {
     "has no control character %j",
     (character) => {
       expect(() => toGet(create(GetRequestSchema, { path: `/a${character}b` }))).toThrow(
-        "no control characters",
+        "must not contain control characters",
       );
     },
   );

@@ -152,14 +152,14 @@ function toTarget({ target }: CompareRequest): Compare["target"] {
     case "value":
       return { kind: "value", value: target.value };
     case undefined:
-      throw new RequestError("INVALID_ARGUMENT", "a compare does not say what to compare");
+      throw new RequestError("INVALID_ARGUMENT", "a compare has no target");
   }
 }
 
 export function toFence(request: FenceRequest | undefined): Fence | undefined {
   if (request === undefined) return undefined;
   if (request.token <= 0n) {
-    throw new RequestError("INVALID_ARGUMENT", `a fencing token is positive; got ${request.token}`);
+    throw new RequestError("INVALID_ARGUMENT", `a fencing token must be positive; got ${request.token}`);
   }
   return {
     key: keyOf(request.key),
@@ -206,7 +206,7 @@ export function revision(value: bigint): number {
 export function wholeNumber(value: bigint, what: string): number {
   const number = Number(value);
   if (!(number >= 0 && Number.isSafeInteger(number))) {
-    throw new RequestError("INVALID_ARGUMENT", `${what} is not negative and below 2^53; got ${value}`);
+    throw new RequestError("INVALID_ARGUMENT", `${what} must be at least 0 and below 2^53; got ${value}`);
   }
   return number;
 }

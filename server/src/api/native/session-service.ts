@@ -137,7 +137,10 @@ class SessionCall implements Client {
     }
     if (request.operations.length > bounds.sessionBatchOperationsMax) {
       this.#fail(
-        new RequestError("TOO_LARGE", `one message may carry ${bounds.sessionBatchOperationsMax} operations`),
+        new RequestError(
+          "TOO_LARGE",
+          `a session message is limited to ${bounds.sessionBatchOperationsMax} operations`,
+        ),
       );
       return;
     }
@@ -175,7 +178,12 @@ class SessionCall implements Client {
 
   #greet(hello: SessionHello): void {
     if (this.#state !== "new") {
-      this.#fail(new RequestError("INVALID_ARGUMENT", "hello comes once, in the first message of a stream"));
+      this.#fail(
+        new RequestError(
+          "INVALID_ARGUMENT",
+          "hello must be sent only once, in the first message of a stream",
+        ),
+      );
       return;
     }
     this.#state = "opening";
@@ -268,9 +276,12 @@ class SessionCall implements Client {
 
 const streamFull = overloaded("operations in flight on this stream", bounds.sessionInFlightMax);
 const badLowestPending = new RequestError("INVALID_ARGUMENT", "lowest_pending must be below 2^53");
-const badSequence = new RequestError("INVALID_ARGUMENT", "a sequence is a whole number from 1, below 2^53");
+const badSequence = new RequestError(
+  "INVALID_ARGUMENT",
+  "a sequence number must be at least 1 and below 2^53",
+);
 
 const tooEarly = new RequestError(
   "INVALID_ARGUMENT",
-  "operations came before the welcome: send hello and wait for it",
+  "operations arrived before the session was established: send hello and wait for the welcome",
 );

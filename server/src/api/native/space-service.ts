@@ -79,8 +79,8 @@ function toSetQuota(request: SetQuotaRequest): SetQuota {
   return {
     kind: "quota",
     key: directoryKeyOf(request.path),
-    keysMax: wholeNumber(request.keysMax, "the number of keys of a quota"),
-    bytesMax: wholeNumber(request.bytesMax, "the number of bytes of a quota"),
+    keysMax: wholeNumber(request.keysMax, "a quota's key limit"),
+    bytesMax: wholeNumber(request.bytesMax, "a quota's byte limit"),
   };
 }
 

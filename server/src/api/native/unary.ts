@@ -66,7 +66,10 @@ function originOf(
   const sequence = wholeNumber(once.sequence, "a sequence");
   const lowestPending = wholeNumber(once.lowestPending, "a lowest pending sequence");
   if (sessionId === 0 || sequence === 0) {
-    throw new RequestError("INVALID_ARGUMENT", "exactly_once needs a session and a sequence from 1");
+    throw new RequestError(
+      "INVALID_ARGUMENT",
+      "exactly_once requires a session and a sequence number of at least 1",
+    );
   }
   return { client, sessionId, sequence, lowestPending, secret, parent };
 }

@@ -124,14 +124,14 @@ class WatchConnection implements WatchStream {
     const { watchId, historyId, initial } = request;
     const before = this.#byId.get(watchId);
     if (before?.watch !== undefined) {
-      const message = `watch ${watchId} exists already on this stream`;
+      const message = `watch ${watchId} already exists on this stream`;
       this.#watches.end(before.watch, new RequestError("INVALID_ARGUMENT", message));
       return;
     }
     const replies = new WatchReplies(this.outflow, request, () => this.#byId.delete(watchId));
     try {
       if (initial && request.startRevision !== 0n) {
-        throw new RequestError("INVALID_ARGUMENT", "initial and start_revision exclude each other");
+        throw new RequestError("INVALID_ARGUMENT", "initial and start_revision cannot be combined");
       }
       const problem = (): Problem | undefined => problemOfHistory(this.#state, historyId);
       // This check needs no quorum: if the node has another history, nothing can be resumed here.
@@ -219,6 +219,9 @@ class WatchReplies implements ClientWatchSink {
 }
 
 function stalledFor(ms: number): RequestError {
-  const limit = `${bounds.streamUnsentBytesMax} bytes wait for this client`;
-  return new RequestError("CANCELLED", `${limit}, but it has read nothing for ${ms} ms: watch again`);
+  const limit = `${bounds.streamUnsentBytesMax} bytes are queued for this client`;
+  return new RequestError(
+    "CANCELLED",
+    `${limit}, but it has read nothing for ${ms} ms: start the watch again`,
+  );
 }

@@ -16,7 +16,7 @@ const RETRY_MAX_MS = 500;
 /** Milliseconds between two log lines about the members that the node waits for. */
 const PROGRESS_INTERVAL_MS = 5_000;
 /** The problem of a member that has not been asked yet. */
-const NOT_ASKED = "not asked yet";
+const NOT_ASKED = "not contacted yet";
 
 /** What forming a cluster needs. */
 export interface ClusterBootstrapParts {

@@ -79,7 +79,7 @@ function add(raft: DecidingRaft, name: string, address: string): Decision | Miss
   const neighbour = members.find((member) => member.address === address);
   if (neighbour !== undefined) return addressTaken(neighbour);
   if (members.length >= bounds.membersMax) {
-    return membershipRefused(`a cluster has at most ${bounds.membersMax} members`);
+    return membershipRefused(`a cluster is limited to ${bounds.membersMax} members`);
   }
   const id = freshMemberId(name);
   return decided(raft.changeMembership({ kind: "addLearner", id, name, address }), id, name);
@@ -162,7 +162,9 @@ function transfer(
 ): Decision | Missing | Failure {
   const id = named === "" ? heirOf(raft, priorityOf) : findMember(raft.configuration, named)?.id;
   if (id === undefined) {
-    return named === "" ? membershipRefused("there is no other voter that could lead") : missing(named);
+    return named === ""
+      ? membershipRefused("there is no other voter to transfer leadership to")
+      : missing(named);
   }
   if (id === self) return { kind: "decided", memberId: id, index: 0 };
   const name = raft.configuration.members.find((member) => member.id === id)?.name ?? named;
@@ -274,6 +276,6 @@ function transferRefusal(
     case "unknownMember":
       return missing(name);
     case "alreadyLeader":
-      return membershipRefused(`"${name}" leads already`);
+      return membershipRefused(`"${name}" is already the leader`);
   }
 }

@@ -26,7 +26,7 @@ export interface ClaimSurroundings {
   readonly forget: () => void;
 }
 
-const NOTE = "regained on the machine of a node";
+const NOTE = "created by `quorate auth regain`";
 
 /**
  * Makes the user of a claim an administrator as soon as the cluster serves requests. Resolves when that is
@@ -52,7 +52,7 @@ export async function carryOut(claim: Claim, surroundings: ClaimSurroundings): P
         logger.warn("`quorate auth regain` is not needed: authentication is off");
         break;
       }
-      await store.understoodByAll("administrators who regain their rights");
+      await store.understoodByAll("`quorate auth regain`");
       forget();
       if (await makeAdministrator(store, claim)) {
         audit?.regained(user);

@@ -54,7 +54,7 @@ export class AuthAdministration {
   ): Promise<{ readonly user: string; readonly token: string }> {
     const name = checkedName(user, "a user");
     if (tokenHash && !/^[0-9a-f]{64}$/.test(tokenHash)) {
-      throw new RequestError("INVALID_ARGUMENT", "the hash of a token has 64 hexadecimal digits");
+      throw new RequestError("INVALID_ARGUMENT", "a token's hash must be 64 hexadecimal digits");
     }
     let token = "";
     await this.#changing(async () => {
@@ -67,7 +67,7 @@ export class AuthAdministration {
       const { id, compares, writes } = this.#store.administratorNamed(name, role);
       const puts = [turnedOn.put, ...writes];
       if (tokenHash !== undefined) {
-        const { secret, hash, record } = freshToken(name, id, "made when authentication was enabled", 0);
+        const { secret, hash, record } = freshToken(name, id, "created when authentication was enabled", 0);
         if (tokenHash === "") token = secret;
         puts.push(putOf(authKey("token", tokenHash || hash), authValue<"token">(record)));
       }
@@ -133,7 +133,7 @@ export class AuthAdministration {
    */
   async setRole(caller: Caller, role: string, record: RoleRecord, ifModRevision?: number): Promise<boolean> {
     const name = checkedName(role, "a role");
-    checkRoom(record.rules.length, bounds.authRulesMax, "rules of a role");
+    checkRoom(record.rules.length, bounds.authRulesMax, "rules in a role");
     return await this.#replacing("role", name, ifModRevision, async (before) => {
       checkRoom(this.#store.count("role") + (before === undefined ? 1 : 0), bounds.authNamesMax, "roles");
       if (!record.administrator) await checkAdministratorIsLeft(this.#store, caller, { role: name });
@@ -177,7 +177,7 @@ export class AuthAdministration {
   ): Promise<{ readonly secret: string; readonly record: TokenRecord }> {
     const name = checkedName(user, "a user");
     if (note.length > NOTE_CHARACTERS_MAX) {
-      throw new RequestError("TOO_LARGE", `a token's note may have ${NOTE_CHARACTERS_MAX} characters`);
+      throw new RequestError("TOO_LARGE", `a token's note is limited to ${NOTE_CHARACTERS_MAX} characters`);
     }
     await this.#store.fresh();
     checkRoom(this.#store.count("token") + 1, bounds.authTokensMax, "tokens");
@@ -227,15 +227,18 @@ export class AuthAdministration {
       await this.#store.fresh();
       if (await change()) return;
     }
-    throw new RequestError("OVERLOADED", "others are changing the same records: try again after a pause");
+    throw new RequestError(
+      "OVERLOADED",
+      "the same records are being changed concurrently: retry after a delay",
+    );
   }
 }
 
 const alreadyOn = new RequestError(
   "PERMISSION_DENIED",
-  "authentication is on already: ask an administrator for a user and a token",
+  "authentication is already enabled: ask an administrator for a user and a token",
 );
 
 function checkRoom(count: number, max: number, what: string): void {
-  if (count > max) throw new RequestError("TOO_LARGE", `there may be ${max} ${what}`);
+  if (count > max) throw new RequestError("TOO_LARGE", `the limit of ${max} ${what} would be exceeded`);
 }

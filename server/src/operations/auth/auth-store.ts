@@ -207,7 +207,7 @@ export class AuthStore {
       await requireClusterVersion(
         this.#node,
         ETCD_AUTH_FORMAT,
-        "range rules, such names or a built-in role root",
+        "range rules, arbitrary user and role names, or the built-in role root",
       );
     }
     const txn = { kind: "txn", compares, then: writes, otherwise: [] } as const;

@@ -65,7 +65,7 @@ describe("users that are restored", () => {
     const helpless = { records: records.slice(3), enabled: true };
     await expect(restored(helpless)).rejects.toMatchObject({ code: "INVALID_ARGUMENT" });
     await restored({ enabled: true });
-    await expect(restored({}, root)).rejects.toThrow("authentication is on here");
+    await expect(restored({}, root)).rejects.toThrow("authentication is enabled here");
     expect(state.text(authOnKey)).toBe("1");
   });
 
@@ -80,7 +80,7 @@ describe("users that are restored", () => {
     expect(await asWhom(root)).toBe("root");
     expect(await asWhom(nobody, "root")).toBe("root");
     // With his certificate the token of another would be refused.
-    await expect(restored({ enabled: true }, root, "bert")).rejects.toThrow("restore it with another");
+    await expect(restored({ enabled: true }, root, "bert")).rejects.toThrow("use another certificate");
     expect(await asWhom(nobody, "somebody-else")).toBe("anna");
   });
 });

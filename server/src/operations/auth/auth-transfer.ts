@@ -58,7 +58,7 @@ export class AuthTransfer {
     // This holds while authentication is off, too: whoever has password hashes can guess the passwords
     // offline.
     if (entries.length > 0 && this.#node.machine.auth.person(user)?.isAdministrator !== true) {
-      throw new RequestError("PERMISSION_DENIED", "users are saved for who is known as an administrator");
+      throw new RequestError("PERMISSION_DENIED", "only an authenticated administrator can back up users");
     }
     const enabled = this.#read({ key: authOnKey, end: undefined }, asOf).entries.length > 0;
     const records: string[] = [];
@@ -94,12 +94,18 @@ export class AuthTransfer {
     { records, enabled, add }: Restoration,
   ): Promise<{ readonly token?: string; readonly tokenId?: string }> {
     if (records.length > bounds.authRestoredMax) {
-      throw new RequestError("TOO_LARGE", `${bounds.authRestoredMax} records are restored at a time`);
+      throw new RequestError(
+        "TOO_LARGE",
+        `at most ${bounds.authRestoredMax} records can be restored in one request`,
+      );
     }
     const saved = records.map((line) => {
       const record = savedAuthRecord(line);
       if (record !== undefined) return record;
-      throw new RequestError("INVALID_ARGUMENT", "what was saved is damaged, or of a newer version");
+      throw new RequestError(
+        "INVALID_ARGUMENT",
+        "the saved users are corrupt, or were written by a newer version",
+      );
     });
     const puts = saved.map(restored);
     if (add) {
@@ -110,11 +116,16 @@ export class AuthTransfer {
       if (await this.#store.write(caller, [turnedOn.compare], replacing(puts))) return {};
       throw new RequestError(
         "INVALID_ARGUMENT",
-        "authentication is on here, but was off in the cluster that these users are from: leave them out, or turn it off here",
+        "authentication is enabled here, but was disabled in the cluster that was backed up: restore without users, or disable authentication first",
       );
     }
     const { user, id } = administratorFor([certified, caller.user], saved);
-    const { secret, hash, record } = freshToken(user, id, "restores a backup", bounds.restoringTokenTtlMs);
+    const { secret, hash, record } = freshToken(
+      user,
+      id,
+      "created to restore a backup",
+      bounds.restoringTokenTtlMs,
+    );
     const token = putOf(authKey("token", hash), authValue<"token">(record));
     await this.#store.write(caller, [], replacing([...puts, token, turnedOn.put]));
     return { token: secret, tokenId: record.id };
@@ -140,14 +151,17 @@ function administratorFor(
     // A call with a token and a certificate of different users would be refused.
     throw new RequestError(
       "PERMISSION_DENIED",
-      `your certificate is that of ${certified}, who is no administrator in the backup: restore it with another`,
+      `your certificate identifies ${certified}, who is not an administrator in the backup: use another certificate`,
     );
   }
   const able = users.filter(({ name }) => administrators.has(name));
   const found =
     able.find(({ name }) => name === certified) ?? able.find(({ name }) => name === caller) ?? able[0];
   if (found !== undefined) return { user: found.name, id: found.record.id };
-  throw new RequestError("INVALID_ARGUMENT", "no administrator is among the first of these users");
+  throw new RequestError(
+    "INVALID_ARGUMENT",
+    "the first batch of restored users must include an administrator",
+  );
 }
 
 function restored(saved: SavedRecord): Put {

@@ -88,7 +88,7 @@ describe("a call", () => {
     // A certificate that all servers of a shop share says nothing of who calls.
     expect(identified(`Bearer ${secret}`, "shop")).toBe("anna");
     expect(identified(`Bearer ${secret}`, "bert")).toMatch(
-      /^UNAUTHENTICATED: .*different users.* certificate of anna \(`quorate cert client anna`\)/,
+      /^UNAUTHENTICATED: .*different users.* certificate for anna \(`quorate cert client anna`\)/,
     );
   });
 

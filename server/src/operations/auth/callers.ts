@@ -35,13 +35,13 @@ export function isCaller(found: Caller | Problem): found is Caller {
 /** For a caller that was treated as anonymous because this node did not know the user yet. */
 const knownByNow = new RequestError(
   "UNAVAILABLE",
-  "this node has only now learned which user made this call: retry it",
+  "this node could not identify the caller when the call arrived: retry it",
 );
 
 /** For a call that does not say who makes it, while authentication is on. */
 export const unidentified = new RequestError(
   "UNAUTHENTICATED",
-  "this cluster requires authentication: give a token, or a certificate in the name of a user",
+  "this cluster requires authentication: pass a token, or a client certificate that names a user",
 );
 
 /** Ends a stream that was opened without credentials while authentication was off. */
@@ -55,7 +55,7 @@ export class DifferentUsers extends RequestError {
   constructor(ofToken: string, ofCertificate: string) {
     super(
       "UNAUTHENTICATED",
-      `the token and the certificate are of different users: the token is that of ${ofToken}, the certificate that of ${ofCertificate}. Connect with a certificate of ${ofToken} (\`quorate cert client ${ofToken}\`) or of no user, or without the token`,
+      `the token and the certificate identify different users: the token belongs to ${ofToken}, and the certificate to ${ofCertificate}. Connect with a certificate for ${ofToken} (\`quorate cert client ${ofToken}\`), with one that names no user, or without the token`,
     );
   }
 }
@@ -187,7 +187,7 @@ export class Callers {
     if (caller === undefined) {
       return new RequestError(
         "UNAUTHENTICATED",
-        "invalid token: unknown, taken back or expired, or its user does not exist",
+        "invalid token: unknown, revoked or expired, or its user does not exist",
       );
     }
     if (certified !== undefined && certified !== caller.user) {
@@ -236,7 +236,7 @@ export class Callers {
     if (tokenHash !== undefined ? this.#ownerOf(tokenHash) !== undefined : auth.person(user) !== undefined) {
       if (isGood === undefined || isGood()) return undefined;
     }
-    return new RequestError("UNAUTHENTICATED", "the token or user of this call is not good any more");
+    return new RequestError("UNAUTHENTICATED", "the token or user of this call is no longer valid");
   }
 
   /**

@@ -64,11 +64,11 @@ export class IssuedTokens implements Issuer {
         requiredClaims: ["exp", claim],
       });
       const user = payload[claim];
-      if (typeof user !== "string") throw new errors.JWTInvalid(`"${claim}" is no text`);
+      if (typeof user !== "string") throw new errors.JWTInvalid(`its "${claim}" claim is not a string`);
       this.#note(token, user, (payload.exp ?? 0) * 1_000 + jwtClockSkewMs);
     } catch (error) {
       if (error instanceof errors.JOSEError) throw refusalOf(error);
-      throw new RequestError("UNAVAILABLE", `a token cannot be checked: ${String(error)}`);
+      throw new RequestError("UNAVAILABLE", `cannot verify a token: ${String(error)}`);
     }
   }
 

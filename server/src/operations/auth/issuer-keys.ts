@@ -75,7 +75,7 @@ export class IssuerKeys {
   }
 
   #known(...given: Parameters<JWTVerifyGetKey>): ReturnType<JWTVerifyGetKey> {
-    if (this.#keys === undefined) throw new Error("the keys of its issuer could not be read yet");
+    if (this.#keys === undefined) throw new Error("its issuer's keys have not been loaded yet");
     return this.#keys(...given);
   }
 
@@ -84,7 +84,7 @@ export class IssuerKeys {
       .catch((error: unknown) => {
         const reason = error instanceof Error ? error.message : String(error);
         const until =
-          this.#keys === undefined ? "no token of its issuer is accepted" : "the keys read last are used";
+          this.#keys === undefined ? "all JWTs are rejected" : "the previously loaded keys stay in use";
         this.#logger.warn({ reason }, `--jwt-keys cannot be read: until it can, ${until}`);
       })
       .finally(() => {
@@ -123,7 +123,7 @@ function urlSource(given: string): KeySource {
   const isLocal = /^(localhost|127\..*|\[::1\])$/.test(url?.hostname ?? "");
   if (url === undefined || !(url.protocol === "https:" || (url.protocol === "http:" && isLocal))) {
     throw new ConfigurationError(
-      `--jwt-keys must be a file or an https URL, since whoever changes the keys on their way can be anybody; got "${given}"`,
+      `--jwt-keys must be a file or an https URL, because anyone who can alter the keys in transit can impersonate any user; got "${given}"`,
     );
   }
   return {
@@ -132,7 +132,7 @@ function urlSource(given: string): KeySource {
     read: async () => {
       const signal = AbortSignal.timeout(bounds.issuerKeysTimeoutMs);
       const answer = await fetch(url, { signal, redirect: "error", headers: { accept: "application/json" } });
-      if (!answer.ok) throw new Error(`${given} answers ${answer.status}`);
+      if (!answer.ok) throw new Error(`${given} responded with status ${answer.status}`);
       return await textWithin(answer, bounds.issuerKeysBytesMax);
     },
   };
@@ -143,7 +143,7 @@ async function textWithin(answer: Response, bytesMax: number): Promise<string> {
   let bytes = 0;
   for await (const chunk of answer.body ?? []) {
     bytes += chunk.byteLength;
-    if (bytes > bytesMax) throw new Error(`${answer.url} answers with more than ${bytesMax} bytes`);
+    if (bytes > bytesMax) throw new Error(`the response from ${answer.url} exceeds ${bytesMax} bytes`);
     chunks.push(chunk);
   }
   return Buffer.concat(chunks).toString("utf8");

@@ -22,7 +22,7 @@ export async function checkAdministratorIsLeft(store: AuthStore, caller: Caller,
   if (!store.isOn) return;
   const administrators = await administratorsAfter(store, loss);
   if (administrators.size === 0) {
-    throw new RequestError("INVALID_ARGUMENT", "no administrator would be left: make another one first");
+    throw new RequestError("INVALID_ARGUMENT", "no administrator would be left: create another one first");
   }
   if (caller.tokenHash === undefined && administrators.has(caller.user)) return;
   const nowMs = Date.now();
@@ -42,7 +42,7 @@ export async function checkAdministratorIsLeft(store: AuthStore, caller: Caller,
   if (hasPassword) return;
   throw new RequestError(
     "INVALID_ARGUMENT",
-    "no administrator would be left who has a token or a password: create another token first",
+    "no administrator with a token or password would be left: create another token first",
   );
 }
 

@@ -71,7 +71,7 @@ async function change(
 
 describe("who is no administrator", () => {
   it("changes his own password, by the one before, and no other", async () => {
-    const refused = /is no administrator/;
+    const refused = /is not an administrator/;
     expect(await change("anna", "anna", "wrong horse")).toBe(wrong);
     expect(await change("anna", "anna", "")).toMatch(refused);
     expect(await change("anna", "anna", "correct horse", "")).toMatch(refused);
@@ -162,7 +162,7 @@ describe("a login", () => {
     const request = { user: "anna", password: "correct horse", ttlMs: 0 };
     await expect(
       logins.login(request, { peer: "10.0.0.1:1", user: "", isGivenUp: () => true }),
-    ).rejects.toThrow("nobody waits");
+    ).rejects.toThrow("cancelled the login");
     expect(scrypt).not.toHaveBeenCalled();
   });
 
@@ -200,7 +200,7 @@ describe("a login", () => {
     const max = bounds.passwordChecksMax + bounds.passwordChecksWaitingMax;
     const many = Array.from({ length: max + 1 }, () => login("anna", "correct horse"));
     const answers = await Promise.all(many);
-    expect(answers.filter((answer) => /too many passwords are being checked/.test(answer))).toHaveLength(1);
+    expect(answers.filter((answer) => /too many logins are waiting/.test(answer))).toHaveLength(1);
   });
 });
 

@@ -65,7 +65,10 @@ export class Logins {
     const name = checkedName(user, "a user");
     const ttlMs = asked || bounds.loginTtlMs;
     if (ttlMs > bounds.loginTtlMaxMs) {
-      throw new RequestError("INVALID_ARGUMENT", `a login lasts ${bounds.loginTtlMaxMs} ms at most`);
+      throw new RequestError(
+        "INVALID_ARGUMENT",
+        `a login token's lifetime is limited to ${bounds.loginTtlMaxMs} ms`,
+      );
     }
     // A partitioned node uses the state that it has, as it does for tokens.
     await this.#store.fresh().catch(() => undefined);
@@ -97,7 +100,7 @@ export class Logins {
     const { user, address, password } = attempt;
     const isRight = await this.#checks.isRight(password, kept, () => {
       // The check may have waited for long, and its client may have retried.
-      if (isGivenUp()) throw new RequestError("CANCELLED", "nobody waits for this login any more");
+      if (isGivenUp()) throw new RequestError("CANCELLED", "the client cancelled the login");
       if (this.#wrong.has(attempt)) throw wrongPassword();
       this.#failures.begin(user, address);
     });
@@ -138,7 +141,7 @@ export class Logins {
         kept,
         isGivenUp,
       );
-      await this.#store.understoodByAll("that users change their own passwords");
+      await this.#store.understoodByAll("users changing their own passwords");
       const record = await this.#checks.recordOf(found.record.id, password);
       // The state machine has no permission to check for this write, so the write is made conditional on what
       // was checked here.
@@ -147,7 +150,10 @@ export class Logins {
         isOfRevision(authKey("user", name), found.modRevision),
       ];
       if (await this.#store.writeByOperator(isSame, [putOf(key, authValue<"password">(record))])) return;
-      throw new RequestError("OVERLOADED", "others are changing the same records: try again after a pause");
+      throw new RequestError(
+        "OVERLOADED",
+        "the same records are being changed concurrently: retry after a delay",
+      );
     }
     await this.storePassword(caller, name, password === "" ? undefined : password);
   }

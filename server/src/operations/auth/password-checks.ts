@@ -22,7 +22,7 @@ export function checkNewPassword(password: string, bytesMin: number): void {
   if (bytes >= bytesMin && bytes <= bounds.passwordBytesMax) return;
   throw new RequestError(
     "INVALID_ARGUMENT",
-    `a password has ${bytesMin} to ${bounds.passwordBytesMax} bytes`,
+    `a password must be ${bytesMin} to ${bounds.passwordBytesMax} bytes long`,
   );
 }
 
@@ -88,7 +88,10 @@ export class PasswordChecks {
       return;
     }
     if (this.#waiting.length >= bounds.passwordChecksWaitingMax) {
-      throw new RequestError("OVERLOADED", "too many passwords are being checked: try again after a pause");
+      throw new RequestError(
+        "OVERLOADED",
+        "too many logins are waiting for a password check: retry after a delay",
+      );
     }
     await new Promise<void>((resolve) => this.#waiting.push(resolve));
   }

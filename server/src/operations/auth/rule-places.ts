@@ -27,7 +27,7 @@ export function placeOfPath(path: string, recursive: boolean): Place {
   if (!path.startsWith(RANGE)) return { key: recursive ? directoryKeyOf(path) : keyOf(path), recursive };
   const [from = "", to, ...others] = path.slice(RANGE.length).split(",");
   if (to === undefined || others.length > 0) {
-    throw invalid("a range is written range:FROM,TO, with %2c for a comma in a key", path);
+    throw invalid("a range must have the form range:FROM,TO, with %2c for a comma in a key", path);
   }
   const [key, end] = [boundOf(from, path) || smallestKey, boundOf(to, path)];
   if (end !== "" && end <= key) throw invalid("the end of a range must sort after its start", path);

@@ -41,7 +41,7 @@ export function keepAlive(
   if (ids.length > bounds.keepAliveLeasesMax) {
     throw new RequestError(
       "TOO_LARGE",
-      `one call may keep ${bounds.keepAliveLeasesMax} leases alive; this one names ${ids.length}`,
+      `too many leases in one keepalive call: ${ids.length} (limit ${bounds.keepAliveLeasesMax})`,
     );
   }
   const renewFrom = (begin: number, before: Renewal): void => {

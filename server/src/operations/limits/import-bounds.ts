@@ -11,7 +11,10 @@ import type { RequestLimits } from "./mutation-limits.js";
 export function checkedImport(batch: Import, agreed: RequestLimits): Import {
   const { importItemsMax } = bounds;
   if (Math.max(batch.changes.length, batch.leases.length) > importItemsMax) {
-    throw new RequestError("TOO_LARGE", `a batch may have ${importItemsMax} changes, and as many leases`);
+    throw new RequestError(
+      "TOO_LARGE",
+      `an import batch is limited to ${importItemsMax} changes and ${importItemsMax} leases`,
+    );
   }
   const writes = { kind: "txn", compares: [], then: batch.changes.map(asWrite), otherwise: [] } as const;
   checked(writes, { ...bounds, txnOperationsMax: importItemsMax }, agreed);

@@ -36,7 +36,7 @@ describe("the limiter of a user", () => {
       kind: "failure",
       code: "OVERLOADED",
       retryAfterMs: 10,
-      message: "anna may have 100 requests a second at this node: try again in 10 ms",
+      message: "anna has reached the limit of 100 requests per second at this node: try again in 10 ms",
     });
     expect(taken(all.of("bert", ""), 150)).toBe(100);
     vi.advanceTimersByTime(10);

@@ -132,7 +132,7 @@ export class Limiter {
         const retryAfterMs = Math.ceil(((1 - room) * 1_000) / rate);
         return this.#refusal(
           "rate",
-          `${rate} ${rate === 1 ? "request" : "requests"} a second at this node`,
+          `${rate} ${rate === 1 ? "request" : "requests"} per second at this node`,
           retryAfterMs,
         );
       }
@@ -155,7 +155,7 @@ export class Limiter {
   refusalOfAnswer(bytes: number): Failure | undefined {
     const leftBytes = bounds.untakenBytesMax - this.#untaken.bytes;
     if (bytes <= bounds.untakenSmallBytes || this.#untakenBytes + bytes <= leftBytes) return undefined;
-    return this.#refusal("answers", "no more answers from this node until it reads those that wait for it");
+    return this.#refusal("answers", "unread responses at this node");
   }
 
   /** Reserves memory for a large response: see {@link ResponseMemory.reserve}. */
@@ -215,8 +215,8 @@ export class Limiter {
 
   #refusal(bound: LimitedBy, limit: string, retryAfterMs?: number): Failure {
     this.#refused.set(bound, (this.#refused.get(bound) ?? 0) + 1);
-    const when = retryAfterMs === undefined ? "after a pause" : `in ${retryAfterMs} ms`;
-    const message = `${this.#name} may have ${limit}: try again ${when}`;
+    const when = retryAfterMs === undefined ? "after a delay" : `in ${retryAfterMs} ms`;
+    const message = `${this.#name} has reached the limit of ${limit}: try again ${when}`;
     return {
       kind: "failure",
       code: "OVERLOADED",

@@ -42,7 +42,7 @@ function checkPut({ key, value, sequential }: Put, valueBytesMax: number): void 
   if (value.length > valueBytesMax) {
     throw new RequestError(
       "TOO_LARGE",
-      `a value may have ${valueBytesMax} bytes; this one has ${value.length}`,
+      `the value is too large: ${value.length} bytes (limit ${valueBytesMax})`,
     );
   }
   // The key that the server generates must be a valid path, too.
@@ -53,8 +53,11 @@ function checkPut({ key, value, sequential }: Put, valueBytesMax: number): void 
 function checkSequential(path: string): void {
   const { pathBytesMax } = bounds;
   if (Buffer.byteLength(path) + 1 + SEQUENTIAL_DIGITS > pathBytesMax) {
-    const taken = `${SEQUENTIAL_DIGITS + 1} are for the number of a sequential key, as a lock or a queue has some`;
-    throw new RequestError("INVALID_ARGUMENT", `a path may have ${pathBytesMax} bytes, of which ${taken}`);
+    const taken = `${SEQUENTIAL_DIGITS + 1} are reserved for the suffix of a sequential key, which locks and queues also use`;
+    throw new RequestError(
+      "INVALID_ARGUMENT",
+      `the path is too long: paths are limited to ${pathBytesMax} bytes, of which ${taken}`,
+    );
   }
   keyOf(`${path}/${"0".repeat(SEQUENTIAL_DIGITS)}`);
 }
@@ -65,7 +68,10 @@ export function checkedGrant(grant: Grant, limits: MutationLimits = bounds): Gra
   const leaseTtlMaxMs = restored === undefined ? limits.leaseTtlMaxMs : bounds.etcdLeaseTtlMaxMs;
   if (restored !== undefined && restored.owner !== "") checkedName(restored.owner, "a user");
   if (!(ttlMs > 0 && ttlMs <= leaseTtlMaxMs)) {
-    throw new RequestError("INVALID_ARGUMENT", `a TTL is between 1 and ${leaseTtlMaxMs} ms; got ${ttlMs}`);
+    throw new RequestError(
+      "INVALID_ARGUMENT",
+      `a TTL must be between 1 and ${leaseTtlMaxMs} ms; got ${ttlMs}`,
+    );
   }
   return ttlMs < bounds.leaseTtlMinMs ? { ...grant, ttlMs: bounds.leaseTtlMinMs } : grant;
 }
@@ -79,17 +85,17 @@ function checkWhole(txn: Txn, operationsMax: number, agreed: RequestLimits): voi
     case "tooManyOperations":
       throw new RequestError(
         "TOO_LARGE",
-        `a transaction may have ${defect.operationsMax} operations, nested ones counted`,
+        `a transaction is limited to ${defect.operationsMax} operations, including nested ones`,
       );
     case "duplicateKey":
       throw new RequestError(
         "INVALID_ARGUMENT",
-        `a transaction may change a key once; this one may change ${pathOf(defect.key)} twice`,
+        `a transaction must not change a key more than once, but this one can change ${pathOf(defect.key)} twice`,
       );
     case "tooDeep":
       throw new RequestError(
         "INVALID_ARGUMENT",
-        `transactions may nest ${defect.depthMax} levels deep, the outermost counted`,
+        `transactions are limited to ${defect.depthMax} levels of nesting, including the outermost`,
       );
   }
 }
@@ -102,7 +108,7 @@ function checkBytes(operation: TxnOperation, { valueBytesMax, requestBytesMax }:
   if (bytes > requestBytesMax) {
     throw new RequestError(
       "TOO_LARGE",
-      `a request may carry ${requestBytesMax} bytes of keys and values; this one carries ${bytes}`,
+      `the request is too large: ${bytes} bytes of keys and values (limit ${requestBytesMax})`,
     );
   }
 }

@@ -18,11 +18,11 @@ export class TxnRoom {
     if (keys > bounds.txnKeysMax) {
       return new RequestError(
         "TOO_LARGE",
-        `the compares and lists of a transaction may go over ${bounds.txnKeysMax} keys together; these go over more`,
+        `the transaction's compares and lists scan more than ${bounds.txnKeysMax} keys: use smaller ranges`,
       );
     }
     if (keys > bounds.txnKeysFree && this.#keys + keys > bounds.txnKeysMax) {
-      return overloaded("keys that transactions at this node go over", bounds.txnKeysMax);
+      return overloaded("keys scanned by this node's in-flight transactions", bounds.txnKeysMax);
     }
     this.#keys += keys;
     return undefined;

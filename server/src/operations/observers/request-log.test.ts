@@ -81,7 +81,7 @@ it("tells of a defect with its stack, and whose request met it", () => {
       request: 9,
       user: "anna",
       err: expect.objectContaining({ stack: expect.stringContaining("request-log.test.ts") }),
-      msg: "a request met a defect of the server",
+      msg: "a request failed with an internal server error",
     },
   ]);
 });
@@ -96,6 +96,10 @@ it("logs a few of each second, and how many more there were", () => {
   expect(lines).toHaveLength(bounds.requestsLoggedMax);
   vi.advanceTimersByTime(1_000);
   slow.ended(put, refused, beganMs, performance.now());
-  expect(lines.at(-2)).toEqual({ level: "warn", count: 5, msg: "more requests were slow, or met a defect" });
+  expect(lines.at(-2)).toEqual({
+    level: "warn",
+    count: 5,
+    msg: "more requests were slow or failed with an internal error",
+  });
   expect(lines).toHaveLength(bounds.requestsLoggedMax + 2);
 });

@@ -58,7 +58,7 @@ export class RequestLog {
     this.#log(
       "error",
       { operation: call.name, ...askerOf(origin), err },
-      "a request met a defect of the server",
+      "a request failed with an internal server error",
     );
   }
 
@@ -66,7 +66,8 @@ export class RequestLog {
     const nowMs = performance.now();
     if (nowMs - this.#secondBeganMs >= 1_000) {
       const left = this.#inSecond - bounds.requestsLoggedMax;
-      if (left > 0) this.#logger.warn({ count: left }, "more requests were slow, or met a defect");
+      if (left > 0)
+        this.#logger.warn({ count: left }, "more requests were slow or failed with an internal error");
       this.#secondBeganMs = nowMs;
       this.#inSecond = 0;
     }

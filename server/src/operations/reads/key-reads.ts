@@ -124,6 +124,6 @@ function advised(outcome: RangeResult | Problem, freshness: Freshness): RangeRes
     return outcome;
   return {
     ...outcome,
-    message: `${outcome.message} at this node: give it as the minimum revision too, to wait for it`,
+    message: `${outcome.message} at this node: to wait for it, also pass it as the minimum revision`,
   };
 }

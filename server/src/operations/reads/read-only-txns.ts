@@ -12,7 +12,7 @@ type ReadingNode = Pick<Node, "machine" | "read">;
 
 const overtaken = new RequestError(
   "OVERLOADED",
-  "the history was compacted during every attempt to read the transaction: retry after a pause",
+  "the history was compacted during every attempt to read the transaction: retry after a delay",
 );
 
 /**

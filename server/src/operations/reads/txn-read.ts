@@ -76,7 +76,7 @@ class TxnRead {
     const results: Result[] = [];
     for (const operation of succeeded ? txn.then : txn.otherwise) {
       if (operation.kind === "put" || operation.kind === "delete") {
-        return new RequestError("INTERNAL", "a transaction that writes was taken for a read");
+        return new RequestError("INTERNAL", "a write transaction was evaluated as a read");
       }
       const outcome = yield* operation.kind === "txn" ? this.evaluating(operation) : this.#reading(operation);
       if (isProblem(outcome)) return outcome;

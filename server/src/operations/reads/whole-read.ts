@@ -146,6 +146,9 @@ function* counting(machine: () => Read, range: Range): Reading<number> {
 /** A read needs more memory than a response without pages may take. */
 export class ResponseTooLarge extends RequestError {
   constructor(bytesMax: number) {
-    super("TOO_LARGE", `this response may take ${bytesMax} bytes of memory: read fewer keys at a time`);
+    super(
+      "TOO_LARGE",
+      `the response would exceed the memory limit of ${bytesMax} bytes: read fewer keys at a time`,
+    );
   }
 }

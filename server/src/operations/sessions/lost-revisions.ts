@@ -28,18 +28,18 @@ export class LostRevisions {
     seen: number,
   ): RequestError | undefined {
     if (seen <= revision) return undefined;
-    const what = `the cluster was set back: its data end at revision ${revision} of history ${historyId}, and a client has seen revision ${seen}`;
+    const what = `the cluster has lost acknowledged writes: its data ends at revision ${revision} of history ${historyId}, but a client has seen revision ${seen}`;
     const nowMs = performance.now();
     if (nowMs - this.#toldMs >= TOLD_MS) {
       this.#toldMs = nowMs;
       this.#logger.error(
         { revision, seen },
-        `${what}: older copies of the data directories were put in their place, or disks lost what they had synced. Restart every program that uses the cluster`,
+        `${what}: the data directories were replaced with older copies, or disks lost synced writes. Restart every application that uses the cluster`,
       );
     }
     return new RequestError(
       "HISTORY_CHANGED",
-      `${what}: sessions, locks and what was read since are not valid any more; reconnect and read again`,
+      `${what}: sessions, locks and data read since then are no longer valid; reconnect and read again`,
     );
   }
 }

@@ -54,6 +54,6 @@ function problemOfDistance(
   if (sequence <= lowest + bounds.outcomeAheadMax) return undefined;
   return new RequestError(
     "INVALID_ARGUMENT",
-    `session ${sessionId} is far from sequence ${sequence}: it waits for results from ${lowest} on`,
+    `sequence ${sequence} is too far ahead of session ${sessionId}, whose lowest pending sequence is ${lowest}`,
   );
 }

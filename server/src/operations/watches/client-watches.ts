@@ -152,7 +152,7 @@ export class ClientWatches {
   #refusalOf({ initial }: WatchRequest): Problem | undefined {
     const { watchesMax = bounds.watchesPerStreamMax } = this.#parts.stream;
     if (this.#watches.size >= watchesMax) {
-      return new RequestError("OVERLOADED", `a stream may have ${watchesMax} watches`);
+      return new RequestError("OVERLOADED", `a stream is limited to ${watchesMax} watches`);
     }
     return initial ? this.#parts.access.refusalOfRead() : undefined;
   }

@@ -138,7 +138,7 @@ export class Auth {
       case "revoke":
         return this.refusalOfLease(user, body.lease);
       default:
-        return refuse("PERMISSION_DENIED", `${user} is no administrator`);
+        return refuse("PERMISSION_DENIED", `${user} is not an administrator`);
     }
   }
 
@@ -153,11 +153,14 @@ export class Auth {
       const { attached } = lease;
       if (right === "none" || attached === undefined || this.person(user)?.mayAll(right, attached))
         return undefined;
-      return refuse("PERMISSION_DENIED", `${user} has no right to ${right} all keys of lease ${id}`);
+      return refuse("PERMISSION_DENIED", `${user} has no permission to ${right} all keys of lease ${id}`);
     }
     const owner = lease?.owner ?? "";
     if (owner === "" || owner === user || this.person(user)?.isAdministrator === true) return undefined;
-    return refuse("PERMISSION_DENIED", `lease ${id} is not one of ${user || "a call without credentials"}`);
+    return refuse(
+      "PERMISSION_DENIED",
+      `lease ${id} does not belong to ${user || "an unauthenticated client"}`,
+    );
   }
 
   /**
@@ -170,7 +173,7 @@ export class Auth {
     if (secretHash === "" || this.person(user)?.isAdministrator === true) return undefined;
     return refuse(
       "PERMISSION_DENIED",
-      `session ${body.lease} is for its own client or an administrator to end`,
+      `session ${body.lease} can be revoked only by its own client or an administrator`,
     );
   }
 
@@ -186,13 +189,13 @@ export class Auth {
     if (half === "leases" && kind === "grant") {
       return refuse(
         "LEASES_EXCEEDED",
-        `${user} has half of the leases and sessions that there may be: end those that are not needed, or wait until some expire`,
+        `${user} has reached the per-user limit of leases and sessions, half of the cluster's: revoke unused ones, or wait until some expire`,
       );
     }
     if (half === "leases" || !isKept) return undefined;
     return refuse(
       "SESSION_FULL",
-      `the sessions of ${user} keep half of the results that there is room for: acknowledge results, or end sessions that keep many`,
+      `the sessions of ${user} have reached the per-user limit of retained results, half of the cluster's: acknowledge results, or close sessions that retain many`,
     );
   }
 
@@ -207,7 +210,7 @@ export class Auth {
   /** Why a user may not do what only an administrator may. */
   refusalOfAdministration(user: string): ErrorResult | undefined {
     if (!this.isOn || this.person(user)?.isAdministrator === true) return undefined;
-    return refuse("PERMISSION_DENIED", user === "" ? unknown(user) : `${user} is no administrator`);
+    return refuse("PERMISSION_DENIED", user === "" ? unknown(user) : `${user} is not an administrator`);
   }
 
   #refusalOfLeases(user: string, operation: TxnOperation): ErrorResult | undefined {
@@ -234,13 +237,13 @@ const ofClients: ReadonlySet<(CommandBody | Range)["kind"]> = new Set([
 ]);
 
 function unknown(user: string): string {
-  return user === "" ? "a call without credentials may do nothing here" : `there is no user ${user}`;
+  return user === "" ? "this call requires credentials" : `there is no user ${user}`;
 }
 
 function denied({ name }: UserPermissions, right: Right, { key, recursive }: Scope): ErrorResult {
   const path = isAuthKey(key)
-    ? "what is no path"
-    : `${shownKey(key) || "/"}${recursive ? " and all below it" : ""}`;
+    ? "reserved keys"
+    : `${shownKey(key) || "/"}${recursive ? " and everything below it" : ""}`;
   const what = right === "quota" ? "set the quota of" : right;
-  return refuse("PERMISSION_DENIED", `${name} has no right to ${what} ${path}`);
+  return refuse("PERMISSION_DENIED", `${name} has no permission to ${what} ${path}`);
 }

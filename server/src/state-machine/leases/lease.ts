@@ -185,12 +185,12 @@ export class LeaseTable {
       return refuse("INVALID_ARGUMENT", "the id of a session cannot be chosen");
     }
     const id = wished === 0 ? this.#generatedId(command) : wished;
-    if (this.#leases.get(id) !== undefined) return refuse("LEASE_EXISTS", `lease ${id} exists already`);
+    if (this.#leases.get(id) !== undefined) return refuse("LEASE_EXISTS", `lease ${id} already exists`);
     const { countMax } = this.#bounds;
     if (this.#leases.size >= countMax) {
       return refuse(
         "LEASES_EXCEEDED",
-        `there are ${countMax} leases and sessions, as many as there may be: end those that are not needed, or wait until some expire`,
+        `the cluster has reached its limit of ${countMax} leases and sessions: revoke unused ones, or wait until some expire`,
       );
     }
     const { secretHash = "" } = command;
@@ -213,7 +213,8 @@ export class LeaseTable {
     for (const { id, ttlMs } of leases) {
       if (id === 0 || ttlMs < 1) return refuse("INVALID_ARGUMENT", "an imported lease needs an id and a TTL");
       const existing = this.#leases.get(id);
-      if (existing?.isSession === true) return refuse("LEASE_EXISTS", `a session has the id of lease ${id}`);
+      if (existing?.isSession === true)
+        return refuse("LEASE_EXISTS", `lease ID ${id} is in use by a session`);
       if (existing === undefined) added += 1;
     }
     const { countMax } = this.#bounds;

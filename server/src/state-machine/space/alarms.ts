@@ -13,7 +13,7 @@ export function withAlarm(
   const others = alarms.filter((other) => other !== member);
   const all = isRaised ? [...others, member].sort() : others;
   if (all.length > ALARMS_MAX)
-    return refuse("INVALID_ARGUMENT", `there may be ${ALARMS_MAX} alarms: disarm some`);
+    return refuse("INVALID_ARGUMENT", `the limit of ${ALARMS_MAX} alarms has been reached: disarm some`);
   return all.length === 0 ? limits : { ...limits, alarms: all };
 }
 

@@ -96,7 +96,7 @@ export class QuotaTable {
   *setting(quota: Quota, measure: () => Steps<Usage>): Steps<ErrorResult | undefined> {
     const { key, keysMax, bytesMax } = quota;
     if (!isMaximum(keysMax) || !isMaximum(bytesMax)) {
-      return refuse("INVALID_ARGUMENT", "the maxima of a quota are whole numbers from 0");
+      return refuse("INVALID_ARGUMENT", "a quota's limits must be non-negative whole numbers");
     }
     const before = this.#quotas.get(key);
     if (keysMax === 0 && bytesMax === 0) {
@@ -104,7 +104,10 @@ export class QuotaTable {
       return undefined;
     }
     if (before === undefined && this.#quotas.size >= QUOTAS_MAX) {
-      return refuse("INVALID_ARGUMENT", `there are ${QUOTAS_MAX} quotas already, as many as there may be`);
+      return refuse(
+        "INVALID_ARGUMENT",
+        `the limit of ${QUOTAS_MAX} quotas has been reached: remove one first`,
+      );
     }
     const usage = before ?? (yield* measure());
     if (before !== undefined) this.#remove(before);

@@ -126,7 +126,7 @@ export class SpaceGuard {
     if (spaceBytes - historyBytes + bytes <= spaceBytesMax) this.#curableRefusalRevision = revision;
     return refuse(
       "SPACE_EXCEEDED",
-      `the store takes ${spaceBytes} bytes, history included, and may take ${spaceBytesMax}; this would add ${bytes}: delete keys, or raise --space-bytes-max on every node`,
+      `the store is full: it uses ${spaceBytes} of ${spaceBytesMax} bytes, including history, and this would add ${bytes}: delete keys, or raise --space-bytes-max on every node`,
     );
   }
 

@@ -37,7 +37,7 @@ describe("the space of the store", () => {
     expect(t.run(put("/c", "1"))).toMatchObject(exceeded);
     expect(t.run(txn([], [put("/c"), put("/d"), del("/a")]))).toMatchObject(exceeded);
     expect(t.run(put("/a", "x"))).toMatchObject({
-      message: expect.stringContaining(`may take ${3 * bytesOf(0)}`),
+      message: expect.stringContaining(`of ${3 * bytesOf(0)} bytes`),
     });
     expect(t.machine.hash).toBe(hash);
     expect(t.run(put("/c"))).toMatchObject({ kind: "put" });

@@ -8,7 +8,7 @@ import type { Limits } from "./agreed-limits.js";
 export function growthStopped(): ErrorResult {
   return refuse(
     "SPACE_EXCEEDED",
-    "too many nodes have almost no room left, on disk or in memory: `quorate status` shows which. Make room there; reads, deletes and existing leases go on",
+    "too many nodes are low on disk space or memory: `quorate status` shows which. Free some space there; reads, deletes and existing leases still work",
   );
 }
 

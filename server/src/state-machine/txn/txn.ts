@@ -100,7 +100,7 @@ class TxnRun {
         if (this.#pastBytesLeft < 0) {
           return refuse(
             "TOO_LARGE",
-            `a transaction that writes may read ${TXN_PAST_BYTES_MAX} bytes at past revisions: read them outside it`,
+            `a transaction that writes can read at most ${TXN_PAST_BYTES_MAX} bytes at past revisions: read that data outside the transaction`,
           );
         }
       }

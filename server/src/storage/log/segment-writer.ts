@@ -116,7 +116,7 @@ export class SegmentWriter {
     const { start, last } = this.image;
     let before = entries[0] === undefined ? last : entries[0].index - 1;
     if (before < start.index || before > last) {
-      throw new RangeError(`entry ${before + 1} does not belong into a log from ${start.index} to ${last}`);
+      throw new RangeError(`entry ${before + 1} does not belong in a log from ${start.index} to ${last}`);
     }
     for (const { index } of entries) {
       if (index !== before + 1) throw new RangeError(`entry ${index} does not follow ${before}`);
@@ -142,7 +142,7 @@ export class SegmentWriter {
 
   #follow(remark: Remark): void {
     this.image.follow(remark, () => {
-      throw new Error("a remark is no entry");
+      throw new Error("a remark is not an entry");
     });
   }
 

@@ -534,7 +534,7 @@ describe("state store", () => {
       write();
       store.close();
       alter("UPDATE meta SET applied_index = applied_index - 1");
-      expect(() => reopen()).toThrow(`${file}: the numbers of the state do not match their checksum`);
+      expect(() => reopen()).toThrow(`${file}: the state's metadata does not match its checksum`);
       alter("UPDATE meta SET applied_index = applied_index + 1");
       expect(reopen().revision).toBe(4);
       alter("UPDATE lease SET record = x''");

@@ -143,7 +143,7 @@ export class StateFile implements StateStorage {
     // A plain array of its own: SQLite returns a view.
     const { checksum, ...meta } = { ...row, configuration: Uint8Array.from(row.configuration) };
     if (metaChecksum(meta) !== checksum) {
-      throw new CorruptData(`${this.#file}: the numbers of the state do not match their checksum`);
+      throw new CorruptData(`${this.#file}: the state's metadata does not match its checksum`);
     }
     return meta;
   }

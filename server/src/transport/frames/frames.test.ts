@@ -24,5 +24,5 @@ it("finds the same frames however the bytes are cut", () => {
 it("refuses a frame that is too long before its bytes have come", () => {
   const reader = new FrameReader();
   reader.add(frameOf(new Uint8Array(41)).subarray(0, 4));
-  expect(() => reader.next(40)).toThrow("a frame has 41 bytes, more than 40");
+  expect(() => reader.next(40)).toThrow("a frame of 41 bytes exceeds the limit of 40");
 });

@@ -45,7 +45,8 @@ export class FrameReader {
     this.#length ??= this.take(LENGTH_BYTES)?.readUInt32BE();
     const length = this.#length;
     if (length === undefined) return undefined;
-    if (length > bytesMax) throw new RangeError(`a frame has ${length} bytes, more than ${bytesMax}`);
+    if (length > bytesMax)
+      throw new RangeError(`a frame of ${length} bytes exceeds the limit of ${bytesMax}`);
     const payload = this.take(length);
     if (payload !== undefined) this.#length = undefined;
     return payload;

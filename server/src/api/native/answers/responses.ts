@@ -93,7 +93,7 @@ export function toAnswer(result: Exclude<Result, ErrorResult>, mutation?: Mutati
     case "done":
       return { case: "revoke", value: toRevokeResponse(result) };
     case "range":
-      throw new RequestError("INTERNAL", "a range is no mutation");
+      throw new RequestError("INTERNAL", "a range is not a mutation");
   }
 }
 

@@ -53,7 +53,7 @@ export function addAuthService(
     enable: answering(calls.enable, ({ user, tokenHash }) => auth.enable(user || "root", tokenHash)),
     disable: answering(calls.disable, (_, call) => done(auth.disable(call.caller))),
     setUser: answering(calls.setUser, ({ user, ifModRevision }, call) => {
-      const rate = wholeNumber(user?.requestsPerSecondMax ?? 0n, "a number of requests");
+      const rate = wholeNumber(user?.requestsPerSecondMax ?? 0n, "the request rate limit");
       return unlessOutdated(
         auth.setUser(call.caller, user?.name ?? "", user?.roles ?? [], rate, expected(ifModRevision)),
       );

@@ -24,7 +24,7 @@ const toWire: Readonly<Record<Right, WireRight>> = {
 
 export function rightOf(wire: WireRight): Right {
   const right = (Object.keys(toWire) as Right[]).find((each) => toWire[each] === wire);
-  if (right === undefined) throw new RequestError("INVALID_ARGUMENT", `unknown right ${wire}`);
+  if (right === undefined) throw new RequestError("INVALID_ARGUMENT", `unknown permission ${wire}`);
   return right;
 }
 
@@ -33,7 +33,8 @@ export function fromRole(role: AuthRole | undefined): RoleRecord {
 }
 
 function fromRule({ deny, rights, path, recursive }: RuleMessage): Rule {
-  if (rights.length === 0) throw new RequestError("INVALID_ARGUMENT", "a rule is about one right at least");
+  if (rights.length === 0)
+    throw new RequestError("INVALID_ARGUMENT", "a rule must name at least one permission");
   return {
     deny,
     rights: rights.map(rightOf),

@@ -15,7 +15,11 @@ export function logLevelCall(
   setting: LogLevelSetting | undefined,
 ): Method<typeof ClusterService.method.logLevel> {
   return async ({ request }) => {
-    if (setting === undefined) throw new RequestError("INVALID_ARGUMENT", "this node has no log of its own");
+    if (setting === undefined)
+      throw new RequestError(
+        "INVALID_ARGUMENT",
+        "this node's log level cannot be changed, because it does not have its own logger",
+      );
     if (request.level !== "") setting.change(levelOf(request.level));
     return create(LogLevelResponseSchema, { level: setting.current });
   };
@@ -24,5 +28,5 @@ export function logLevelCall(
 function levelOf(text: string): LogLevel {
   const level = logLevels.find((each) => each === text);
   if (level !== undefined) return level;
-  throw new RequestError("INVALID_ARGUMENT", `a log level is one of ${logLevels.join(", ")}`);
+  throw new RequestError("INVALID_ARGUMENT", `the log level must be one of ${logLevels.join(", ")}`);
 }
