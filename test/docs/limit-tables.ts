@@ -59,6 +59,13 @@ function defaultOf(option: Option<number>): number {
   return value;
 }
 
+/** The largest value that a numeric server option accepts. */
+function maximumOf({ allowed = "", help }: Option<number>): number {
+  const maximum = /^\d+ to (\d+)/.exec(allowed)?.[1];
+  if (maximum === undefined) throw new Error(`"${help}" has no maximum`);
+  return Number(maximum);
+}
+
 const TOO_LARGE = "`TOO_LARGE`";
 const INVALID = "`INVALID_ARGUMENT`";
 const OVERLOADED = "`OVERLOADED`";
@@ -74,7 +81,7 @@ export const limitTables: Readonly<Record<string, readonly (readonly [string, st
     ],
     [
       "Value",
-      `${bytes(server.valueBytesMax)}, or up to ${bytes(server.raisedValueBytesMax)} with the leader's \`--value-bytes-max\``,
+      `${bytes(server.valueBytesMax)}, or up to ${bytes(maximumOf(options.valueBytesMax))} with the leader's \`--value-bytes-max\``,
       TOO_LARGE,
     ],
     [
@@ -106,8 +113,8 @@ export const limitTables: Readonly<Record<string, readonly (readonly [string, st
   ],
   Transactions: [
     [
-      "Operations, including nested ones; also comparisons",
-      `${server.txnOperationsMax}, or up to ${count(server.raisedTxnOperationsMax)} with the leader's \`--txn-operations-max\``,
+      "Operations, including nested ones; the same for compares",
+      `${server.txnOperationsMax}, or up to ${count(maximumOf(options.txnOperationsMax))} with the leader's \`--txn-operations-max\``,
       TOO_LARGE,
     ],
     ["Nesting depth", count(TXN_DEPTH_MAX), INVALID],

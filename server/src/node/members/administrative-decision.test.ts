@@ -107,7 +107,7 @@ describe("adding", () => {
 
   it("stops at the bound", () => {
     const many = Array.from({ length: 16 }, (_, i) => member(i + 1, i === 0 ? "voter" : "learner"));
-    expect(add(new Leader(many, []), "n99", "h:99")).toEqual(refused(/at most 16 members/));
+    expect(add(new Leader(many, []), "n99", "h:99")).toEqual(refused(/limited to 16 members/));
   });
 });
 
