@@ -40,7 +40,7 @@ describe("the command line", () => {
     [["get", "/a", "--revision", "x"], /--revision/],
     [["get", "/a", "--output", "xml"], /"xml" is not one of text, json/],
     [["status", "--output", "raw"], /status does not support raw; it supports text, json/],
-    [["completion", "tcsh"], /none of bash, zsh, fish/],
+    [["completion", "tcsh"], /not one of bash, zsh, fish/],
     [["member", "update", "n2"], /--peer-address is missing/],
     [["get", "/a", "--endpoints"], /endpoints/],
     [["get", "/a", "--endpoints", "a:b"], /host:port/],

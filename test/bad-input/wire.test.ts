@@ -136,7 +136,7 @@ describe("a client that does not use the SDK", () => {
       [
         "a token of negative time",
         () => client.unary(auth.createToken, create(CreateTokenRequestSchema, { user: "ann", ttlMs: -1n })),
-        /a TTL must be at least 0/,
+        /a TTL must be non-negative/,
       ],
       [
         "a lease of more than a day",

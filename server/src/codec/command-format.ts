@@ -89,7 +89,7 @@ export const PAST_READS_FORMAT = 13;
 export const LARGE_VALUE_FORMAT = 12;
 
 /** The largest value that members before {@link LARGE_VALUE_FORMAT} accept. */
-const SMALL_VALUE_BYTES_MAX = 1_048_576;
+export const SMALL_VALUE_BYTES_MAX = 1_048_576;
 
 /** Whether members before {@link LEASE_IDS_FORMAT} refuse to grant a lease with this id. */
 function isLargeId(id: LeaseId): boolean {

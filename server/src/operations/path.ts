@@ -19,7 +19,7 @@ export function keyOf(path: string): Key {
   }
   if (path.length > bounds.pathBytesMax) {
     throw invalid(
-      `the path is too long: ${Buffer.byteLength(path)} bytes (limit ${bounds.pathBytesMax})`,
+      `the path is too long: ${Buffer.byteLength(path)} bytes (limit ${bounds.pathBytesMax} bytes)`,
       path,
     );
   }
@@ -29,7 +29,7 @@ export function keyOf(path: string): Key {
   if (ascii) return path;
   const bytes = Buffer.from(path, "utf8");
   if (bytes.length > bounds.pathBytesMax) {
-    throw invalid(`the path is too long: ${bytes.length} bytes (limit ${bounds.pathBytesMax})`, path);
+    throw invalid(`the path is too long: ${bytes.length} bytes (limit ${bounds.pathBytesMax} bytes)`, path);
   }
   return bytes.toString("latin1");
 }

@@ -185,7 +185,7 @@ export const exampleRuns = ({
         ["/var/lib/quorate-new", "new"],
       ],
       code: 2,
-      prints: /is LOST[\s\S]*add --yes/,
+      prints: /will be LOST[\s\S]*add --yes/,
     },
   'eval "$(quorate completion zsh)"': {
     shell: "zsh",

@@ -11,6 +11,6 @@ it("etcd's clients are asked to log in again only where a new token can help", (
   });
   expect(etcdErrorOf(new DifferentUsers("ann", "bob"))).toMatchObject({
     code: status.PERMISSION_DENIED,
-    message: expect.stringContaining("the token is that of ann, the certificate that of bob"),
+    message: expect.stringContaining("the token belongs to ann, and the certificate to bob"),
   });
 });

@@ -106,7 +106,10 @@ describe("the outcome of a mutation", () => {
     const { hash } = machine.machine;
     expect(ask(machine, session, 11 + bounds.outcomeAheadMax)).toMatchObject({
       kind: "failed",
-      problem: { code: "INVALID_ARGUMENT", message: expect.stringContaining("from 10 on") },
+      problem: {
+        code: "INVALID_ARGUMENT",
+        message: expect.stringContaining("lowest pending sequence is 10"),
+      },
     });
     expect(machine.machine.hash).toBe(hash);
   });

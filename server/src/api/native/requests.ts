@@ -206,7 +206,7 @@ export function revision(value: bigint): number {
 export function wholeNumber(value: bigint, what: string): number {
   const number = Number(value);
   if (!(number >= 0 && Number.isSafeInteger(number))) {
-    throw new RequestError("INVALID_ARGUMENT", `${what} must be at least 0 and below 2^53; got ${value}`);
+    throw new RequestError("INVALID_ARGUMENT", `${what} must be non-negative and below 2^53; got ${value}`);
   }
   return number;
 }

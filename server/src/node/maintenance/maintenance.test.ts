@@ -175,7 +175,7 @@ it("stops all growth while disks are short of room, keeps the history, and takes
   submitted[0]?.ended();
   expect(t.run(put("/b"))).toMatchObject({
     code: "SPACE_EXCEEDED",
-    message: expect.stringContaining("room"),
+    message: expect.stringContaining("low on disk space"),
   });
   expect(t.run(del("/a"))).toMatchObject({ kind: "delete" });
   maintenance.tick(bounds.flushIntervalMs);

@@ -42,7 +42,7 @@ export async function checkAdministratorIsLeft(store: AuthStore, caller: Caller,
   if (hasPassword) return;
   throw new RequestError(
     "INVALID_ARGUMENT",
-    "no administrator with a token or password would be left: create another token first",
+    "no administrator would be left with a token or password: create another token first",
   );
 }
 

@@ -42,7 +42,7 @@ function checkPut({ key, value, sequential }: Put, valueBytesMax: number): void 
   if (value.length > valueBytesMax) {
     throw new RequestError(
       "TOO_LARGE",
-      `the value is too large: ${value.length} bytes (limit ${valueBytesMax})`,
+      `the value is too large: ${value.length} bytes (limit ${valueBytesMax} bytes)`,
     );
   }
   // The key that the server generates must be a valid path, too.
@@ -108,7 +108,7 @@ function checkBytes(operation: TxnOperation, { valueBytesMax, requestBytesMax }:
   if (bytes > requestBytesMax) {
     throw new RequestError(
       "TOO_LARGE",
-      `the request is too large: ${bytes} bytes of keys and values (limit ${requestBytesMax})`,
+      `the request is too large: ${bytes} bytes of keys and values (limit ${requestBytesMax} bytes)`,
     );
   }
 }

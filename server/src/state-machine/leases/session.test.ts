@@ -59,7 +59,7 @@ describe("exactly-once", () => {
     t.on(first, 1, large);
     t.on(first, 2, large);
     t.on(second, 1, large);
-    const full = { code: "SESSION_FULL", message: expect.stringContaining("together") };
+    const full = { code: "SESSION_FULL", message: expect.stringContaining("the cluster has reached") };
     for (const session of [first, second]) {
       const { revision } = t.machine;
       expect(t.on(session, 5, large)).toMatchObject(full);
