@@ -21,7 +21,7 @@ function row([code, definition]: [string, ErrorDefinition]): string[] {
 
 // `npx vitest run test/docs -u` writes the table anew.
 it("tells what each error code means as the code does", async () => {
-  const head = ["Code", "It means, and what to do", "Retry", "Exit code", "gRPC status"];
+  const head = ["Code", "Meaning and remedy", "Retry", "Exit code", "gRPC status"];
   const table = markdownTable([head, ...Object.entries(errorDefinitions).map(row)]);
   await expect(withTable(readFileSync(path, "utf8"), "# Errors", table)).toMatchFileSnapshot(path);
 });
