@@ -440,6 +440,8 @@ const values = {
    * a tenth of a second to close.
    */
   etcdWatchesPerStreamMax: 250_000,
+  /** Milliseconds between attempts to begin an etcd watch that waits for a leader. */
+  watchStartRetryMs: 100,
   /**
    * Election timeouts without a leader during which etcd requests wait for one, and after which streams that
    * require a leader end: as many as in etcd.

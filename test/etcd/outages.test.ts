@@ -10,9 +10,9 @@ it("without a leader, only the streams that require one end: other watches and l
   await cluster.waitForLeader();
   const etcd = new EtcdClient(cluster.etcdEndpoint(0));
   onTestFinished(() => etcd.close());
-  const watching = async (client: EtcdClient) => {
+  const watching = async (client: EtcdClient, startRevision = 0n) => {
     const watch = client.watch();
-    watch.send({ case: "createRequest", value: { key } as never });
+    watch.send({ case: "createRequest", value: { key, startRevision } as never });
     await watch.until(([first]) => first?.created === true && !first.canceled);
     return watch;
   };
@@ -25,12 +25,15 @@ it("without a leader, only the streams that require one end: other watches and l
 
   for (const other of [1, 2]) await cluster.kill(other);
   await expect(requiring.until(() => false)).rejects.toThrow("etcdserver: no leader");
-  const late = await watching(etcd);
+  const late = await watching(etcd, 1n);
+  // Only a leader knows the current revision, at which this one begins.
+  const waiting = watching(etcd);
   for (const other of [1, 2]) cluster.launch(other);
   await cluster.waitForAgreement();
 
+  const watches = [plain, late, await waiting];
   await etcd.call("put", { key });
-  for (const watch of [plain, late]) {
+  for (const watch of watches) {
     await watch.until((answers) => answers.some(({ events }) => events.length > 0));
     watch.end();
   }

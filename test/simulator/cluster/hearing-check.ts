@@ -83,7 +83,7 @@ export class HearingCheck {
     }
     if (!this.#counted.has(id)) this.unheard++;
     this.#counted.add(id);
-    const watches = node?.watches.count ?? 0;
+    const watches = node?.watches.leaderBoundCount ?? 0;
     if (watches === 0) return;
     violated("WATCH", `${name} keeps ${watches} watches, and no leader has heard it for ${silentMs} ms`, {
       node: name,

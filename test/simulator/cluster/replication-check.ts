@@ -61,10 +61,10 @@ export class ReplicationCheck {
 
   #checkFollower({ name, process }: SimulatedNode): void {
     const node = process && nodeOf(process);
-    if (node === undefined || (!node.readiness.ready && node.watches.count === 0)) return;
+    if (node === undefined || (!node.readiness.ready && node.watches.leaderBoundCount === 0)) return;
     violated("HEALTH", `${name} still serves, and has received no entries for ${this.#stuckMsMax} ms`, {
       ready: node.readiness.ready,
-      watches: node.watches.count,
+      watches: node.watches.leaderBoundCount,
     });
   }
 

@@ -13,7 +13,7 @@ export function captureWatches(): void {
   };
 }
 
-/** How many watches a server's process is serving. */
+/** How many watches that require a leader a server's process is serving. */
 export function watchesAt(process: Process): number {
-  return hubs.get(process)?.count ?? 0;
+  return hubs.get(process)?.leaderBoundCount ?? 0;
 }

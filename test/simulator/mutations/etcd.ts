@@ -31,6 +31,16 @@ export const etcdMutations: readonly Mutation[] = [
     find: "return toPart(request.value, operationsMax);",
     replace: "return toPart(request.value, OPERATIONS_MAX);",
   }),
+  wrongAnswer(
+    "watch-begins-on-stale-state",
+    "a watch that is opened during an outage delivers earlier changes",
+    ["server/src/operations/watches/client-watches.test.ts"],
+    {
+      file: "server/src/operations/watches/client-watches.ts",
+      find: "if (request.startRevision !== 0) this.#beginLocally",
+      replace: "if (request.startRevision >= 0) this.#beginLocally",
+    },
+  ),
   wrongAnswer("lease-left-behind", "a key that is put with a lease outlives it", semantics, {
     file: "server/src/api/etcd/kv/writes.ts",
     find: "lease: leaseIdOf(request.lease),",

@@ -56,6 +56,11 @@ export class WatchHub implements Part {
     return this.#watchCount;
   }
 
+  /** The number of watches that end when the node loses its leader. */
+  get leaderBoundCount(): number {
+    return this.#watchCount - this.#outlivingCount;
+  }
+
   /** Adds a watch that has seen everything before `nextRevision`. */
   add(spec: WatchSpec, nextRevision: number, sink: WatchSink): Watch {
     const watch = new Watch(spec, nextRevision, sink, this.#previousOf);
@@ -231,7 +236,7 @@ export class WatchHub implements Part {
 
   /** Ends every watch because the node stops, or, with NO_QUORUM, those that need a leader. */
   endAll(code: "UNAVAILABLE" | "NO_QUORUM", message: string): void {
-    if (code === "NO_QUORUM" && this.#outlivingCount === this.#watchCount) return;
+    if (code === "NO_QUORUM" && this.leaderBoundCount === 0) return;
     for (const watch of [...this.#lagging, ...this.#live.all()]) {
       if (code === "NO_QUORUM" && watch.outlivesLeader) continue;
       watch.end(code, message, 0);

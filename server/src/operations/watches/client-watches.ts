@@ -45,7 +45,7 @@ export interface WatchStream {
    * to be called.
    */
   readonly blocked: boolean;
-  /** Whether its watches begin, and stay open, while the node has no leader. */
+  /** Whether its watches wait for a leader, instead of ending, while the node has none. */
   readonly outlivesLeader?: boolean;
   /** The most watches that it may have; `bounds.watchesPerStreamMax` if absent. */
   readonly watchesMax?: number;
@@ -117,27 +117,35 @@ export class ClientWatches {
       return watch;
     }
     this.#watches.add(watch);
-    if (this.#isServedFrom(request.startRevision)) {
-      this.#begin(watch, request);
-      return watch;
-    }
-    // Confirm a fresh state first: a partitioned node must return an error rather than stay silent, and only
-    // a fresh state shows whether the start revision lies in the future.
+    if (this.#isServedFrom(request.startRevision)) this.#begin(watch, request);
+    else this.#beginWhenFresh(watch, request);
+    return watch;
+  }
+
+  /**
+   * Confirms a fresh state first: a partitioned node must return an error rather than stay silent, and only a
+   * fresh state shows the current revision.
+   *
+   * Invariant: a watch without a start revision delivers no change that was acknowledged before its request.
+   * If it outlives the leader, it therefore waits for one.
+   */
+  #beginWhenFresh(watch: ClientWatch, request: WatchRequest): void {
+    if (!this.#watches.has(watch)) return;
     this.#hasUnheld = true;
     this.#parts.node.read((failure) => {
       if (!this.#watches.has(watch)) return;
       if (failure !== undefined && failure.code !== "UNAVAILABLE" && this.outlivesLeader) {
-        this.#beginLocally(watch, request);
+        if (request.startRevision !== 0) this.#beginLocally(watch, request);
+        else setTimeout(() => this.#beginWhenFresh(watch, request), bounds.watchStartRetryMs).unref();
         return;
       }
       const strange = failure ?? request.problem?.();
       if (strange === undefined) this.#begin(watch, request);
       else this.end(watch, strange);
     });
-    return watch;
   }
 
-  /** Begins a watch on this node's state, which may be stale. The watch misses no later change. */
+  /** Begins a watch that has a start revision on this node's state, which may be stale. */
   #beginLocally(watch: ClientWatch, request: WatchRequest): void {
     const begin = (): void => {
       if (this.#watches.has(watch)) this.#begin(watch, request);

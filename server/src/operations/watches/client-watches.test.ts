@@ -1,0 +1,46 @@
+import { afterEach, expect, it, vi } from "vitest";
+import { bounds } from "../../bounds.js";
+import type { Failure } from "../../node/failure.js";
+import { ClientWatches, type ClientWatchesParts, type WatchRequest } from "./client-watches.js";
+
+afterEach(() => {
+  vi.useRealTimers();
+});
+
+/** Opens a watch that outlives the leader, on a node that has none and is at revision 5. */
+function watchWithoutLeader(startRevision: number) {
+  vi.useFakeTimers();
+  const machine = { isWhole: true, revision: 5, compactedRevision: 0, historyId: "1" };
+  const cluster: { failure?: Failure } = { failure: { kind: "failure", code: "NO_QUORUM", message: "" } };
+  const add = vi.fn((_spec: unknown, nextRevision: number) => ({ nextRevision }));
+  const watches = new ClientWatches({
+    node: {
+      machine,
+      isHeard: false,
+      onStop: () => () => undefined,
+      read: (fresh: (failure?: Failure) => void) => fresh(cluster.failure),
+      watches: { add },
+    },
+    access: { whileOpen: () => () => undefined, refusalOf: () => undefined },
+    pace: { make: (read: () => void) => read() },
+    stream: { outlivesLeader: true },
+  } as unknown as ClientWatchesParts);
+  const sink = { created: vi.fn(), initial: vi.fn(), events: vi.fn(), progress: vi.fn(), ended: vi.fn() };
+  watches.add({ spec: {}, startRevision, initial: false } as WatchRequest, sink);
+  return { machine, cluster, sink, begunAt: () => add.mock.calls.map(([, revision]) => revision) };
+}
+
+it("a watch from a revision begins without a leader", () => {
+  expect(watchWithoutLeader(3).begunAt()).toEqual([3]);
+});
+
+it("a watch without a start revision waits for a leader, and begins after what that has acknowledged", () => {
+  const { machine, cluster, sink, begunAt } = watchWithoutLeader(0);
+  vi.advanceTimersByTime(10 * bounds.watchStartRetryMs);
+  expect(begunAt()).toEqual([]);
+  machine.revision = 9;
+  delete cluster.failure;
+  vi.advanceTimersByTime(10 * bounds.watchStartRetryMs);
+  expect(begunAt()).toEqual([10]);
+  expect(sink.ended).not.toHaveBeenCalled();
+});
