@@ -18,7 +18,7 @@ import {
   txnOutcome,
 } from "./outcome.js";
 import { deleteRequest, getRequest, listRequest, putRequest, txnRequest } from "./request.js";
-import type { RecipeTxn, TxnOp } from "./txn.js";
+import { putOperation, type RecipeTxn, type TxnOp } from "./txn.js";
 
 /**
  * Reads and changes keys: passes one operation per call to its runner. The arguments are already validated.
@@ -60,7 +60,7 @@ export class KvClient {
       throw new InvalidArgument("put: `sequential` creates a new key, which has no mod revision to compare");
     }
     const { lease, returnPrevious } = options;
-    const change: TxnOp = { kind: "put", path, value, options: { lease, returnPrevious } };
+    const change = putOperation(path, value, { lease, returnPrevious });
     const outcome = await this.#txnIf(path, ifModRevision, options, change);
     const result = outcome.results[0];
     if (outcome.succeeded && result?.kind === "put") {

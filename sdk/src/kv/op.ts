@@ -1,6 +1,6 @@
 import { opCalls } from "./arguments.js";
 import type { DeleteFields, PutFields } from "./options.js";
-import type { TxnListOptions, TxnOp, TxnSpec } from "./txn.js";
+import { putOperation, type TxnListOptions, type TxnOp, type TxnSpec } from "./txn.js";
 
 /**
  * Makes the operations of a transaction, for example `op.put("/a", "1")`. Each one sees the effects of those
@@ -20,7 +20,7 @@ export const op = {
   /** Writes a key. */
   put: (...given: [path: string, value: string | Uint8Array, options?: PutFields]): TxnOp => {
     const [key, content, fields] = opCalls.put(...given);
-    return { kind: "put", path: key, value: content, options: fields };
+    return putOperation(key, content, fields);
   },
   /** Deletes a key or, with `recursive`, it and everything below it. */
   delete: (...given: [path: string, options?: DeleteFields]): TxnOp => {

@@ -42,9 +42,10 @@ export const leaseIdReader: Reader<LeaseId> = (value) =>
   isLeaseIdText(value) ? value : positiveNumber(value);
 
 /** A lease's id, a `Lease`, which is reduced to its id, or "session". */
-export const leaseChoice: Reader<LeaseChoice> = (value) => {
+export const leaseChoice: Reader<LeaseChoice | LeaseId> = (value) => {
   if (value === "session" || isLeaseIdText(value)) return value;
   if (typeof value === "object" && value !== null && "id" in value) {
+    if ("exactId" in value && isLeaseIdText(value.exactId)) return value.exactId;
     return readAt(positiveNumber, value.id, ".id");
   }
   if (typeof value !== "number") throw unexpected('a lease\'s id, a Lease, or "session"', value);

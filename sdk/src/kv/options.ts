@@ -14,8 +14,11 @@ export interface Ownership {
   readonly shared?: boolean | undefined;
 }
 
-/** The lease a key lives on: an id, a `Lease`, or the client's own session. */
-export type LeaseChoice = LeaseId | { readonly id: number } | "session";
+/** The lease of a key: an id, a `Lease` or `LeaseStatus`, or the client's own session. */
+export type LeaseChoice =
+  | number
+  | { readonly id: number; readonly exactId?: `${bigint}` | undefined }
+  | "session";
 
 /** How fresh a read must be, and of which revision. */
 export interface ReadOptions extends CallOptions {
@@ -61,7 +64,7 @@ export interface ListOptions extends ReadOptions {
 /** Options of a put, inside or outside a transaction. */
 export interface PutFields {
   /** Lease to attach the key to. Default none: a put without one detaches the key. */
-  readonly lease?: LeaseChoice | undefined;
+  readonly lease?: LeaseChoice | LeaseId | undefined;
   /** Create `path`/NNNNNNNNNNNNNNNN, where the number is the revision of the change. Default false. */
   readonly sequential?: boolean | undefined;
   /** Return the entry as it was before. Default false. */

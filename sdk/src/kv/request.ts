@@ -12,15 +12,7 @@ import {
 } from "@quorate/proto";
 import { InvalidArgument } from "../errors/quorate-error.js";
 import { wireLeaseId } from "./lease-id.js";
-import type {
-  DeleteFields,
-  GetOptions,
-  LeaseChoice,
-  ListOptions,
-  Ownership,
-  PutFields,
-  ReadOptions,
-} from "./options.js";
+import type { DeleteFields, GetOptions, ListOptions, Ownership, PutFields, ReadOptions } from "./options.js";
 import type { RecipeTxn, Relation as RelationName, TxnCompare, TxnOp } from "./txn.js";
 
 // Messages are written as literals rather than with create(): several times cheaper, and as complete, since
@@ -74,13 +66,13 @@ export function fenceOf(fence: Ownership | undefined): Fence | undefined {
   };
 }
 
-function leaseOf(lease: LeaseChoice | undefined, sessionId: number): bigint {
+function leaseOf(lease: PutFields["lease"], sessionId: number): bigint {
   if (lease === undefined || lease === 0) return 0n;
   if (lease === "session") {
     if (sessionId === 0) throw new InvalidArgument('lease "session": this client has no session');
     return BigInt(sessionId);
   }
-  return wireLeaseId(typeof lease === "object" ? lease.id : lease);
+  return wireLeaseId(typeof lease === "object" ? (lease.exactId ?? lease.id) : lease);
 }
 
 export function getRequest(path: string, options: GetOptions): GetRequest {

@@ -16,7 +16,14 @@ import { warnOfStray } from "../arguments/stray-options.js";
 import { bounds } from "../bounds.js";
 import { deleteFields, mutationOptions, putFields, txnListOptions } from "./option-readers.js";
 import type { MutationOptions } from "./options.js";
-import type { CompareTarget, TxnBranches, TxnCompare, TxnOp, TxnSpec } from "./txn.js";
+import {
+  type CompareTarget,
+  putOperation,
+  type TxnBranches,
+  type TxnCompare,
+  type TxnOp,
+  type TxnSpec,
+} from "./txn.js";
 
 const relation = oneOf("equal", "not-equal", "less", "greater");
 const attribute = oneOf("value", "version", "createRevision", "modRevision", "lease");
@@ -65,12 +72,7 @@ class TxnReading {
       case "list":
         return { kind: chosen, path: read("path", text), options: read("options", txnListOptions) };
       case "put":
-        return {
-          kind: chosen,
-          path: read("path", text),
-          value: read("value", bytesOrText),
-          options: read("options", putFields),
-        };
+        return putOperation(read("path", text), read("value", bytesOrText), read("options", putFields));
       case "delete":
         return { kind: chosen, path: read("path", text), options: read("options", deleteFields) };
       case "txn":

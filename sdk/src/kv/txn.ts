@@ -1,4 +1,4 @@
-import type { DeleteFields, ListOptions, MutationOptions, PutFields } from "./options.js";
+import type { DeleteFields, LeaseChoice, ListOptions, MutationOptions, PutFields } from "./options.js";
 
 /** The relation a key's attribute must have to the given value. */
 export type Relation = "equal" | "not-equal" | "less" | "greater";
@@ -24,10 +24,19 @@ export type TxnOp =
       readonly kind: "put";
       readonly path: string;
       readonly value: string | Uint8Array;
-      readonly options: PutFields;
+      readonly options: PutFields & { readonly lease?: LeaseChoice | undefined };
     }
   | { readonly kind: "delete"; readonly path: string; readonly options: DeleteFields }
   | { readonly kind: "txn"; readonly spec: TxnBranches };
+
+/** A put in a transaction. An id in text form becomes an object, the only form that a `TxnOp` has for it. */
+export function putOperation(path: string, value: string | Uint8Array, fields: PutFields): TxnOp {
+  const { lease, ...others } = fields;
+  if (lease === undefined) return { kind: "put", path, value, options: others };
+  const chosen =
+    typeof lease === "string" && lease !== "session" ? { id: Number(lease), exactId: lease } : lease;
+  return { kind: "put", path, value, options: { ...others, lease: chosen } };
+}
 
 /** Options of a list inside a transaction. */
 export type TxnListOptions = Pick<ListOptions, "recursive" | "limit" | "after" | "keysOnly" | "revision">;

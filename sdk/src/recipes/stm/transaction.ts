@@ -5,7 +5,7 @@ import { Entry } from "../../kv/entry.js";
 import { op } from "../../kv/op.js";
 import type { MutationOptions, ReadOptions } from "../../kv/options.js";
 import type { GetOutcome, TxnOutcome } from "../../kv/outcome.js";
-import type { TxnOp, TxnSpec } from "../../kv/txn.js";
+import { putOperation, type TxnOp, type TxnSpec } from "../../kv/txn.js";
 import { Handle } from "../../process/handle.js";
 import { transactionCalls } from "./arguments.js";
 import type { TransactionPutOptions } from "./options.js";
@@ -88,7 +88,7 @@ export class Transaction extends Handle {
     const [path, value, options] = transactionCalls.put(...given);
     this.#checkOpen("put", path);
     this.#writes.set(path, {
-      operation: { kind: "put", path, value, options },
+      operation: putOperation(path, value, options),
       entry: unwritten(path, value),
     });
   }
