@@ -8,6 +8,11 @@ export const nonFinite = /^[-+]?(?:NaN|Infinity)$/;
 /** A comment after a JSON literal: YAML reads both as one string. */
 const commentedLiteral = /^(?:true|false|null|-?\d[\d.eE+-]*)\s*\/(?:\/|\*.*\*\/$)/;
 
+/** Whether a pair is written as in JSON: in braces, with its key in double quotes. */
+export function isJsonPair(yaml: Yaml, map: unknown, key: unknown): boolean {
+  return yaml.isCollection(map) && map.flow === true && yaml.isScalar(key) && key.type === "QUOTE_DOUBLE";
+}
+
 /**
  * YAML accepts most mistakes in JSON, and reads something that the author did not mean. Describes the first
  * such place, or returns undefined. Forms that YAML reads as intended, such as `{requests: 100,}`, pass.
@@ -22,7 +27,7 @@ export function misreadJson(yaml: Yaml, document: Document, isJson: boolean): st
     Pair(_, { key, value }, path) {
       const map = path.at(-1);
       const isEmpty = yaml.isScalar(value) && value.value === null && value.source === "";
-      if (isEmpty && isFlow(map) && (isJson || (yaml.isScalar(key) && key.type === "QUOTE_DOUBLE"))) {
+      if (isEmpty && (isJson ? isFlow(map) : isJsonPair(yaml, map, key))) {
         problem ??= `${JSON.stringify(String(key))} has no value after its colon: write null if that is intended`;
       }
       // A tag such as `!!set` says that the author meant YAML.

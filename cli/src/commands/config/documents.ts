@@ -1,7 +1,7 @@
 import type { Config, ConfigVersion, Quorate, Schemas } from "@quorate/sdk";
 import { CommandFailure } from "../../errors/command-failure.js";
 import { exitCode } from "../../errors/exit-code.js";
-import { misreadJson, nonFinite } from "../../files/near-json.js";
+import { isJsonPair, misreadJson, nonFinite } from "../../files/near-json.js";
 import { slipsIn } from "../../files/text.js";
 import { listAll } from "../keys/listing.js";
 
@@ -80,11 +80,8 @@ export async function parseDocument(
     const byProgram = /^\s*[[{]/.test(text) && isJson(text);
     yaml.visit(document, {
       Pair(_, { key, value }, path) {
-        const map = path.at(-1);
-        const looksLikeJson =
-          yaml.isMap(map) && map.flow && yaml.isScalar(key) && key.type === "QUOTE_DOUBLE";
         if (
-          looksLikeJson &&
+          isJsonPair(yaml, path.at(-1), key) &&
           yaml.isScalar(value) &&
           value.type === "PLAIN" &&
           typeof value.value === "string"
