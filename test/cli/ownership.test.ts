@@ -94,7 +94,7 @@ describe("lock KEY -- command", () => {
     expect(await holder.end()).toMatchObject({
       code: 0,
       stderr:
-        "quorate: /locks/asked: another client requests its release: the disk\\nis needed (it is released when the command ends)\n",
+        "quorate: /locks/asked: somebody asks for it: the disk\\nis needed (it is released when the command ends)\n",
     });
   });
 

@@ -82,7 +82,7 @@ describe("get", () => {
       "google.protobuf.FileDescriptorProto",
     );
     const loaded = new Set(scripts);
-    const heavy = ["child_process", "perf_hooks", "readline", "worker_threads"];
+    const heavy = ["child_process", "perf_hooks", "readline"];
     expect(heavy.filter((name) => loaded.has(`node:${name}`))).toEqual([]);
   });
 

@@ -96,7 +96,7 @@ describe("a request to let go", () => {
     await until(() => lock.releaseRequested.aborted);
     expect(lock.releaseRequested.reason).toMatchObject({
       name: "AbortError",
-      message: "/l/a: another client requests its release: a release is due",
+      message: "/l/a: somebody asks for it: a release is due",
     });
     expect(lock.signal.aborted).toBe(false);
     await lock.release();

@@ -104,7 +104,8 @@ export class OwnEntry {
     const { key, path } = this.#entry;
     if (entry?.path !== releaseRequestPath(path)) return;
     const note = entry.text();
-    const message = `${key}: ${entry.user || "another client"} requests its release${note === "" ? "" : `: ${note}`}`;
+    // The recipes of released versions print this text.
+    const message = `${key}: ${entry.user || "somebody"} asks for it${note === "" ? "" : `: ${note}`}`;
     this.#releaseRequest.abort(new DOMException(message, "AbortError"));
   }
 
