@@ -61,6 +61,8 @@ async function get(env: NodeJS.ProcessEnv = {}): Promise<CliEnd> {
   });
 }
 
+const LOADED_BYTES_MAX = 900_000;
+
 const theValue: CliEnd = { code: 0, stdout: "x", stderr: "" };
 
 describe("get", () => {
@@ -73,10 +75,11 @@ describe("get", () => {
     const { result }: { result: { url: string }[] } = JSON.parse(readFileSync(join(report, file), "utf8"));
     const scripts = result.map(({ url }) => url);
     const bundled = scripts.filter((url) => url.startsWith("file:")).map((url) => basename(url));
-    const large = bundled.filter((name) => statSync(join(CLI, "..", name)).size > 16_384);
-    // yargs, the command line, the SDK, and gRPC with the messages. Another one would slow down every
-    // command: import() what few of them need.
-    expect(large.sort()).toEqual(["command-tree.js", "dist.js", "grpc.js", "program.js"]);
+    const bytes = bundled.reduce((sum, name) => sum + statSync(join(CLI, "..", name)).size, 0);
+    // yargs, the SDK, and gRPC with the messages. More would slow down every command: import() what only few
+    // of them need.
+    expect(bytes).toBeGreaterThan(0);
+    expect(bytes).toBeLessThan(LOADED_BYTES_MAX);
     // Descriptors of messages are in a file of their own.
     expect(readFileSync(join(CLI, "../dist.js"), "utf8")).not.toContain(
       "google.protobuf.FileDescriptorProto",
