@@ -29,7 +29,7 @@ export const etcdMutations: readonly Mutation[] = [
   wrongAnswer("inner-room-for-itself", "a transaction has room for any number of others", semantics, {
     file: "server/src/api/etcd/kv/transactions.ts",
     find: "return toPart(request.value, operationsMax);",
-    replace: "return toPart(request.value, OPERATIONS_MAX);",
+    replace: "return toPart(request.value, bounds.txnOperationsMax);",
   }),
   wrongAnswer(
     "watch-begins-on-stale-state",
