@@ -14,13 +14,13 @@ export type Right = "list" | "read" | "watch" | "write" | "delete" | "quota";
 export interface RoleRule {
   readonly rights: readonly Right[];
   /**
-   * The key or, with `recursive`, the root of the subtree. `${user}` in it stands for the user's name. Or a
-   * range of keys, whether they are paths or not: `prefix:BYTES`, `prefix:` for all keys, or `range:FROM,TO`,
-   * which excludes `TO` and has no upper bound without it. Ranges are literal; write `%`, a comma in a bound,
-   * and bytes other than printable ASCII as `%XX`.
+   * The key or, with `recursive`, the root of the subtree. `${user}` in it stands for the user's name. It can
+   * also be a range of keys, which need not be paths: `prefix:BYTES`, `prefix:` for all keys, or
+   * `range:FROM,TO`, which excludes `TO` and has no upper bound without it. Ranges are literal; write `%`, a
+   * comma in a bound, and bytes other than printable ASCII as `%XX`.
    */
   readonly path: string;
-  /** The key and everything below it. Default false. */
+  /** Apply the rule to the key and everything below it. Default false. */
   readonly recursive?: boolean | undefined;
   /** Deny the permissions instead of allowing them. Default false. */
   readonly deny?: boolean | undefined;
@@ -51,9 +51,7 @@ export interface User {
 }
 
 export interface UserOptions extends CallOptions {
-  /**
-   * Requests per second that each node accepts from the user, at least 1. Default the nodes' general limit.
-   */
+  /** Requests per second that each node accepts from the user, at least 1. Default: each node's own limit. */
   readonly requestsPerSecondMax?: number | undefined;
 }
 
@@ -89,17 +87,17 @@ export interface EnableOptions extends CallOptions {
 export interface TokenOptions extends CallOptions {
   /** A description of the token's purpose, of up to 256 characters. */
   readonly note?: string | undefined;
-  /** Milliseconds for which it is valid. Default forever. */
+  /** The token's lifetime in milliseconds. Default: it never expires. */
   readonly ttlMs?: number | undefined;
 }
 
 export interface LoginOptions extends CallOptions {
-  /** Milliseconds for which the token is valid, up to a day. Default half an hour. */
+  /** The token's lifetime in milliseconds, up to a day. Default: 30 minutes. */
   readonly ttlMs?: number | undefined;
 }
 
 export interface SetPasswordOptions extends CallOptions {
-  /** The user's present password. Users need it to change their own; an administrator does not. */
+  /** The user's current password. Users need it to change their own; an administrator does not. */
   readonly currentPassword?: string | undefined;
 }
 
@@ -117,7 +115,7 @@ export interface SavedAuth {
 }
 
 export interface SaveAuthOptions extends CallOptions {
-  /** As of this revision. Default the current one. */
+  /** The revision to read at. Default: the current one. */
   readonly revision?: number | undefined;
 }
 
@@ -200,10 +198,10 @@ export interface Auth {
    */
   save(options?: SaveAuthOptions): Promise<SavedAuth>;
   /**
-   * Replaces all users, roles, passwords and tokens with records of a backup: up to 256 of them,
-   * administrators and their roles first, the others in their order. With `enabled`, authentication is on
-   * from then on, and this resolves with a token of a restored administrator, valid for a day: use it to add
-   * the other records, then delete it.
+   * Replaces all users, roles, passwords and tokens with up to 256 records from a backup. Pass the
+   * administrators and their roles first, and the other records in their saved order. With `enabled`, this
+   * also enables authentication, and resolves with a token of a restored administrator that is valid for a
+   * day. Use that token to add the remaining records, and then delete it.
    */
   restore(
     records: readonly string[],

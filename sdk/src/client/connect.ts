@@ -12,7 +12,7 @@ import { QuorateClient } from "./client.js";
 import type { Quorate } from "./quorate.js";
 
 /**
- * Connects to a cluster and resolves when a session is up; with `session: false` at once.
+ * Connects to a cluster. Resolves when the session is established, or immediately with `session: false`.
  * Rejects with InvalidArgument, NoQuorum, Unavailable, DeadlineExceeded, HistoryChanged or Cancelled.
  *
  * @param endpoints "host:port,host:port…" or a list: some or all nodes of the cluster.

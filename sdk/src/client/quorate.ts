@@ -63,13 +63,12 @@ import type {
 } from "../watch/watch-event.js";
 
 /**
- * A client of a cluster. With a session (the default), every mutation is applied exactly once, however often
- * the network forces the client to send it again, and keys, locks and leaderships can live as long as the
- * session. Every call that fails rejects with a `QuorateError`; only `OutcomeUnknown` leaves open whether a
- * mutation was applied.
+ * A client of a cluster. With a session (the default), every mutation is applied exactly once, even if it has
+ * to be resent, and keys, locks and leaderships can be tied to the session's lifetime. Failed calls reject
+ * with a `QuorateError`. Only `OutcomeUnknown` means that a mutation may have been applied.
  */
 export interface Quorate extends Cluster, Leases, AsyncDisposable {
-  /** Id of the session, and of its lease; 0 without one. */
+  /** The ID of the session, which is also its lease ID; 0 without a session. */
   readonly sessionId: number;
   /**
    * The cluster's history ID, as 16 hexadecimal digits. Store it with any revision from which another client
@@ -84,9 +83,9 @@ export interface Quorate extends Cluster, Leases, AsyncDisposable {
    */
   readonly state: ConnectionState;
   /**
-   * Aborted when the session has expired or was closed, or as soon as it may have expired by the client's own
-   * conservative clock. In the latter case the client still tries to resume the session, and works on if that
-   * succeeds, but this signal stays aborted. A new session has a new signal.
+   * Aborted when the session has expired or was closed, or as soon as it may have expired according to the
+   * client's conservative clock. In the last case, the client still tries to resume the session and continues
+   * if that succeeds, but this signal stays aborted. A new session has a new signal.
    */
   readonly sessionSignal: AbortSignal;
   /** Reads one key; undefined when it does not exist. */
@@ -103,7 +102,9 @@ export interface Quorate extends Cluster, Leases, AsyncDisposable {
    * you iterate. Throws Compacted when some versions from `fromRevision` on have been compacted.
    */
   history(path: string, options?: HistoryOptions): AsyncGenerator<Version, void, undefined>;
-  /** Counts, linearizably, the keys and bytes of a subtree: a key and everything below it. */
+  /**
+   * Counts the keys and bytes of a subtree, which is a key and everything below it. The read is linearizable.
+   */
   stat(path: string, options?: CallOptions): Promise<SubtreeStat>;
   /** Quotas, which limit the size of subtrees. */
   readonly quota: Quotas;
@@ -145,7 +146,7 @@ export interface Quorate extends Cluster, Leases, AsyncDisposable {
    * survives reconnects: it delivers each revision once, in order.
    */
   watch(path: string, options: ProgressWatchOptions): Watch<WatchEvent | WatchProgress>;
-  /** The same without progress events. */
+  /** Watches a key or subtree, without progress notifications. */
   watch(path: string, options?: WatchOptions): Watch;
   /**
    * Creates a local copy of a subtree and keeps it up to date, for data that the application reads often.
@@ -201,8 +202,8 @@ export interface Quorate extends Cluster, Leases, AsyncDisposable {
   barrier(key: string, parties: number, options?: AcquireOptions): Promise<Barrier>;
   /**
    * Waits until a key satisfies `condition`, and resolves with its entry. `condition` is called with the
-   * key's present entry and then, in order, with each later one; with undefined while the key does not exist.
-   * `timeoutMs` bounds the wait; by default it is unbounded.
+   * key's current entry, and then with each later one in order. It receives undefined while the key does not
+   * exist. `timeoutMs` limits the wait; by default there is no limit.
    */
   until(path: string, condition: Condition, options?: AcquireOptions): Promise<Entry | undefined>;
   /**

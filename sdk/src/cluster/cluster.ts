@@ -8,9 +8,9 @@ import type { NodeStatus } from "./node-status.js";
 export type LogLevel = "trace" | "debug" | "info" | "warn" | "error" | "fatal" | "silent";
 
 /**
- * Calls about the cluster itself. Those that change it work at any node, and resolve when the change is
- * committed and applied there. They reject with MembershipRefused when it cannot be made now: the message
- * says why.
+ * Cluster administration. Changes can be sent to any node, and resolve once they are committed and applied on
+ * that node. They reject with MembershipRefused if the change is not currently possible; the message says
+ * why.
  *
  * ```ts
  * await quorate.addMember("n4", "10.0.0.4:7401");
@@ -69,11 +69,11 @@ export interface Cluster {
    */
   raiseRevision(revision: number, options?: CallOptions): Promise<number>;
   /**
-   * Writes keys and leases of another store under their own revisions, versions and ids, all or none.
-   * Resolves with the store's revision, `batch.revision + 1`. Compacts all history and ends all watches with
-   * Compacted, so it is for a cluster that no client uses yet. Rejects with Compacted if the store has
-   * reached `batch.revision`: repeat the batch with a higher one. Requires an administrator and feature level
-   * 13.
+   * Atomically writes keys and leases from another store, preserving their revisions, versions and IDs.
+   * Resolves with the store's new revision, `batch.revision + 1`. This compacts all history and ends all
+   * watches with Compacted, so use it only before clients connect. Rejects with Compacted if the store has
+   * already reached `batch.revision`; retry the batch with a higher one. Requires an administrator and
+   * feature level 13.
    */
   importBatch(batch: ImportBatch, options?: CallOptions): Promise<number>;
 }

@@ -7,11 +7,14 @@ import { leaseIdReader } from "../kv/option-readers.js";
 
 /** Keys and leases of another store, for `importBatch`. */
 export interface ImportBatch {
-  /** The revision at which the batch takes place: above the store's, and at least each `modRevision`. */
+  /**
+   * The revision at which the batch is applied. It must be above the store's revision, and at least as high
+   * as every `modRevision`.
+   */
   readonly revision: number;
-  /** Up to 1,024, each of another key. */
+  /** Up to 1,024 changes, each to a different key. */
   readonly changes: readonly ImportedChange[];
-  /** Up to 1,024. A lease that exists keeps its keys, and gets this TTL and remaining time. */
+  /** Up to 1,024 leases. An existing lease keeps its keys, and gets the given TTL and remaining time. */
   readonly leases: readonly ImportedLease[];
 }
 
@@ -24,7 +27,7 @@ export interface ImportedChange {
   readonly put?: ImportedPut | undefined;
 }
 
-/** What a put in another store left. */
+/** The state of a key after a put in another store. */
 export interface ImportedPut {
   readonly value: string | Uint8Array;
   readonly createRevision: number;

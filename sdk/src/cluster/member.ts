@@ -4,17 +4,17 @@ import { Internal } from "../errors/quorate-error.js";
 /** One member of the cluster. */
 export interface Member {
   readonly name: string;
-  /** Id, never reused, 16 hexadecimal digits. */
+  /** The member's ID, as 16 hexadecimal digits. IDs are never reused. */
   readonly memberId: string;
-  /** Address that its peers dial. */
+  /** The address at which the other members connect to it. */
   readonly peerAddress: string;
-  /** Endpoint it advertises to clients; empty until it first joined. */
+  /** The endpoint that it advertises to clients; empty until it has joined. */
   readonly clientEndpoint: string;
-  /** Whether it has no vote: it receives everything, but does not count for a quorum. */
+  /** Whether it is a learner, which replicates the log but does not vote or count towards a quorum. */
   readonly learner: boolean;
   /** Whether the responding node considers it the leader. */
   readonly leader: boolean;
-  /** The newest command format it understands; 0 until it first joined. */
+  /** The highest feature level that it supports; 0 until it has joined. */
   readonly format: number;
   /** Its failure zone, as named by the operator; empty for none. */
   readonly zone: string;

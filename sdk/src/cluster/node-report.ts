@@ -13,8 +13,8 @@ export interface BackupStatus {
   /** Interval in milliseconds. */
   readonly everyMs: number;
   /**
-   * Milliseconds since the newest one began or, without one, since the node became leader; undefined while it
-   * does not lead.
+   * Milliseconds since the latest backup started or, if there is none, since the node became the leader.
+   * Undefined while the node is not the leader.
    */
   readonly ageMs: number | undefined;
   /** How many have failed since the node started. */
@@ -25,15 +25,15 @@ export interface BackupStatus {
 
 /** A change of leader, as the node learned of it. */
 export interface LeadershipChange {
-  /** When, by the node's clock. */
+  /** When the node observed the change, by its own clock. */
   readonly time: Date;
   readonly term: number;
   /** Name of the leader; undefined when there was none. */
   readonly leader: string | undefined;
-  /** Why the previous leadership ended, as far as the node knows, in words. */
+  /** A human-readable reason for the change, as far as the node knows it. */
   readonly reason: string;
   /**
-   * The same for programs: `start`, `silence`, `disconnection`, `transfer`, `isolation`, `stall` or `rival`.
+   * The reason as a code: `start`, `silence`, `disconnection`, `transfer`, `isolation`, `stall` or `rival`.
    * Absent if the server is too old to send it.
    */
   readonly cause?: string;
@@ -101,7 +101,7 @@ export interface NodeReport {
   readonly electionTimeoutMs: number | undefined;
   /** Undefined if it makes no backups. */
   readonly backups: BackupStatus | undefined;
-  /** Operations that clients requested, by kind; some are timed. */
+  /** Client requests by operation, with the latency of a sample of them. */
   readonly operations: readonly {
     readonly name: string;
     readonly count: number;
@@ -111,7 +111,7 @@ export interface NodeReport {
   readonly failures: readonly { readonly code: string; readonly count: number }[];
   /** Its writes to the log, fdatasync included. */
   readonly logWrites: DurationCounts;
-  /** The subtrees with most of the latest `recentChanges` changes of keys, the busiest first. */
+  /** The subtrees that had the most of the last `recentChanges` key changes, busiest first. */
   readonly subtrees: readonly { readonly path: string; readonly changes: number }[];
   readonly recentChanges: number;
   /** The latest changes of leader, newest first. */

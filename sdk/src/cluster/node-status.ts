@@ -11,14 +11,14 @@ export interface NodeStatus {
   readonly memberId: string;
   /** Id of the cluster, 16 hexadecimal digits. */
   readonly clusterId: string;
-  /** Id of the history that its state belongs to, 16 hexadecimal digits; undefined while it knows none. */
+  /** The node's history ID, as 16 hexadecimal digits; undefined if it has none yet. */
   readonly historyId: string | undefined;
   /** The endpoint it advertises to clients. */
   readonly endpoint: string;
   readonly role: NodeRole;
   /** Its current Raft term. */
   readonly term: number;
-  /** Id of the leader it follows; undefined when it knows none. */
+  /** The ID of the leader that it follows; undefined if it has none. */
   readonly leaderId: string | undefined;
   /** The store's revision at the node. */
   readonly revision: number;

@@ -7,7 +7,7 @@ import { bearing, type TokenSource } from "./bearer.js";
 /** How the connections of a client are secured. */
 export interface TlsOptions {
   /**
-   * CA certificates, in PEM, by which the servers' certificates are checked. Default those that Node.js
+   * CA certificates (PEM) against which the servers' certificates are verified. Default: the CAs that Node.js
    * trusts.
    */
   readonly ca?: string | Uint8Array | undefined;
@@ -26,8 +26,8 @@ export type ChannelSecurity = (endpoint: string) => {
 };
 
 /**
- * Creates the channel security from options of `connect`. Throws InvalidArgument for certificates that do not
- * fit together.
+ * Creates the channel security from the options of `connect`. Throws InvalidArgument if the certificate and
+ * key do not match.
  */
 export function channelSecurity(
   tls: boolean | TlsOptions | undefined,

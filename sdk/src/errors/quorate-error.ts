@@ -59,9 +59,12 @@ export class NoQuorum extends errorClass("NO_QUORUM") {}
 export interface MutationId {
   readonly sessionId: number;
   readonly sequence: number;
-  /** The history of the session, if known: in another one, the same numbers identify another mutation. */
+  /**
+   * The session's history ID, if known. Under another history ID, the same numbers identify a different
+   * mutation.
+   */
   readonly history?: string | undefined;
-  /** Permits asking about mutations of the session, and nothing else; absent if the session has no secret. */
+  /** Authorizes outcome queries for the session, and nothing else. Absent if the session has no secret. */
   readonly proof?: string | undefined;
 }
 
@@ -126,7 +129,7 @@ export class SessionFull extends errorClass("SESSION_FULL") {}
  */
 export class LeasesExceeded extends errorClass("LEASES_EXCEEDED") {}
 
-/** A put was to keep the value or lease of a key that does not exist. */
+/** A put asked to keep the value or lease of a key, but the key does not exist. */
 export class KeyNotFound extends errorClass("KEY_NOT_FOUND") {}
 
 /**
@@ -151,7 +154,10 @@ export interface DocumentIssue {
   readonly message: string;
 }
 
-/** Documents of a configuration do not match their schemas: some to be published, or some that were read. */
+/**
+ * The documents of a configuration, either being published or read from the cluster, do not match their
+ * schemas.
+ */
 export class InvalidDocument extends errorClass("INVALID_DOCUMENT") {
   /** At least one. */
   readonly issues: readonly DocumentIssue[];

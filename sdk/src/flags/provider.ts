@@ -29,9 +29,10 @@ const LOOK_INTERVAL_MS = 1_000;
 const providerCall = call("QuorateProvider", argument("quorate", client), argument("path", text));
 
 /**
- * Feature flags for OpenFeature, from the configuration at a path. They are evaluated in the process, so that
- * a flag costs no call and works without the cluster, too. An invalid set of flags is ignored. The provider
- * is stale then, and while it hears nothing from the cluster; the last flags remain.
+ * An OpenFeature provider that reads feature flags from the configuration at a path. Flags are evaluated
+ * in-process, so an evaluation needs no request and works while the cluster is unavailable. If the stored
+ * flags become invalid or the cluster is unreachable, the provider reports that it is stale and keeps the
+ * last valid flags.
  *
  * @example
  * await OpenFeature.setProviderAndWait(new QuorateProvider(quorate, "/flags/shop"));
@@ -55,8 +56,8 @@ export class QuorateProvider implements Provider {
   }
 
   /**
-   * Called by OpenFeature. Rejects like `Quorate.config`; unless that is final, it goes on trying, and the
-   * provider is ready once there are flags.
+   * Called by OpenFeature. Rejects like `Quorate.config`. After a transient error it keeps trying, and the
+   * provider becomes ready once it has loaded the flags.
    */
   async initialize(): Promise<void> {
     this.#following = new AbortController();

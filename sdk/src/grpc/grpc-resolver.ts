@@ -43,8 +43,8 @@ interface Resolver {
 /** Options of `registerResolver`. */
 export interface ResolverOptions {
   /**
-   * Path below which the services are: with the default, "/services", `quorate:///orders` is
-   * `/services/orders`.
+   * The path below which services are registered. With the default, "/services", `quorate:///orders` resolves
+   * to `/services/orders`.
    */
   readonly root?: string | undefined;
 }
@@ -88,11 +88,11 @@ const registerCall = call(
 );
 
 /**
- * Lets gRPC find the instances of a service by its name, for example `quorate:///orders`, and follow them: a
- * channel connects to every instance that is up and uses them in turn, except for those that almost always
- * fail. If its own `grpc.service_config` has a `loadBalancingConfig`, that counts instead. Call this once,
- * before the first channel is created, and keep the client open. An instance's address must be "host:port".
- * Throws InvalidArgument.
+ * Registers a gRPC resolver that finds and follows the instances of a service by name, for example
+ * `quorate:///orders`. A channel connects to every instance that is up and uses them round-robin, except
+ * those that almost always fail. A `loadBalancingConfig` in the channel's own `grpc.service_config` overrides
+ * this. Call this once, before the first channel is created, and keep the client open. An instance's address
+ * must be "host:port". Throws InvalidArgument.
  *
  * @example
  * import { Client, credentials, experimental } from "@grpc/grpc-js";

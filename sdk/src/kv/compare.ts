@@ -57,8 +57,8 @@ function numberComparer(attribute: NumberAttribute) {
 }
 
 /**
- * Makes the conditions of a transaction, for example `compare.modRevision("/a").equals(7)`. Throws
- * InvalidArgument at once for an invalid argument.
+ * Builds the conditions of a transaction, for example `compare.modRevision("/a").equals(7)`. Throws
+ * InvalidArgument immediately for an invalid argument.
  */
 export const compare = {
   /** The value of a key. */
@@ -66,20 +66,20 @@ export const compare = {
     const [key, { recursive = false }] = compareCalls.value(...given);
     return valueCompare(key, recursive);
   },
-  /** The version of a key: 1 when created, one more at each change; 0 if it does not exist. */
+  /** The version of a key: 1 when it is created, incremented by each change; 0 if it does not exist. */
   version: numberComparer("version"),
   /** The revision at which a key was created; 0 if it does not exist. */
   createRevision: numberComparer("createRevision"),
   /** The revision of the last change of a key; 0 if it does not exist. */
   modRevision: numberComparer("modRevision"),
-  /** The lease that a key lives on; 0 for none. */
+  /** The lease that a key is attached to; 0 for none. */
   lease: numberComparer("lease"),
-  /** The key exists; with `recursive` it or some key below it. */
+  /** True if the key exists or, with `recursive`, if it or any key below it does. */
   exists: (...given: [path: string, options?: CompareOptions]): TxnCompare => {
     const [key, { recursive = false }] = compareCalls.exists(...given);
     return numberCompare("version", key, recursive).notEquals(0);
   },
-  /** The key does not exist; with `recursive` neither does any key below it. */
+  /** True if the key does not exist and, with `recursive`, no key below it does either. */
   missing: (...given: [path: string, options?: CompareOptions]): TxnCompare => {
     const [key, { recursive = false }] = compareCalls.missing(...given);
     return numberCompare("version", key, recursive).equals(0);

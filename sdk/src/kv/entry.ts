@@ -16,9 +16,12 @@ export class Entry {
   readonly createRevision: number;
   /** Revision of the last change. */
   readonly modRevision: number;
-  /** 1 for a key just created, one more at each change since. */
+  /** 1 for a new key, incremented by each change. */
   readonly version: number;
-  /** Id of the lease the key lives on, 0 for none. It is rounded if the entry has an `exactLease`. */
+  /**
+   * The ID of the lease that the key is attached to; 0 for none. It is rounded if the entry has an
+   * `exactLease`.
+   */
   readonly lease: number;
   /** The id of the lease as decimal text, if it is negative or above 2^53 - 1, as those from etcd are. */
   declare readonly exactLease?: `${bigint}`;

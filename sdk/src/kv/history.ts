@@ -11,15 +11,18 @@ const service = grpcServiceDefinition(KVService);
 
 /** Options of `history`. */
 export interface HistoryOptions extends CallOptions {
-  /** Only changes from this revision on. Default the oldest that is kept. */
+  /** The first revision to return. Default: the oldest that has not been compacted. */
   readonly fromRevision?: number | undefined;
   /** The last revision to return. Default: the current revision when the iteration starts. */
   readonly toRevision?: number | undefined;
-  /** The history that these revisions belong to: throws HistoryChanged when the nodes have another one. */
+  /**
+   * The history ID that these revisions belong to. The call throws HistoryChanged if the cluster has a
+   * different one.
+   */
   readonly history?: string | undefined;
 }
 
-/** One change of a key. `user` is the name of who made it, empty when unknown: see Entry. */
+/** One change of a key. `user` is the name of the user who made it, or empty if unknown; see Entry. */
 export type Version =
   | { readonly kind: "put"; readonly revision: number; readonly user: string; readonly entry: Entry }
   | { readonly kind: "delete"; readonly revision: number; readonly user: string };

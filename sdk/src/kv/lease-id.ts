@@ -1,8 +1,8 @@
 import { InvalidArgument } from "../errors/quorate-error.js";
 
 /**
- * The id of a lease. The ids that Quorate generates are numbers. An etcd client may choose any 64-bit
- * integer: an id that is negative or above `Number.MAX_SAFE_INTEGER` is its decimal text.
+ * The ID of a lease. The IDs that Quorate generates are numbers. An etcd client may choose any 64-bit
+ * integer, so an ID that is negative or above `Number.MAX_SAFE_INTEGER` is represented as a decimal string.
  */
 export type LeaseId = number | `${bigint}`;
 

@@ -3,8 +3,8 @@ import type { DeleteFields, PutFields } from "./options.js";
 import { putOperation, type TxnListOptions, type TxnOp, type TxnSpec } from "./txn.js";
 
 /**
- * Makes the operations of a transaction, for example `op.put("/a", "1")`. Each one sees the effects of those
- * before it. Throws InvalidArgument at once for an invalid argument.
+ * Builds the operations of a transaction, for example `op.put("/a", "1")`. Each operation sees the effects of
+ * the earlier ones. Throws InvalidArgument immediately for an invalid argument.
  */
 export const op = {
   /** Reads a key. */

@@ -2,11 +2,11 @@ import type { CallOptions } from "../process/call-options.js";
 import type { LeaseId } from "./lease-id.js";
 
 /**
- * Ownership of a lock or a leadership, as a fence names it. You can pass a `Lock`, a `Permit` of a semaphore
- * or a `Leadership`.
+ * Ownership of a lock or leadership, for use as a fence. You can pass a `Lock`, a semaphore's `Permit` or a
+ * `Leadership`.
  */
 export interface Ownership {
-  /** Path of the queue in which it was acquired: that of the lock or election. */
+  /** The path of the lock or election. */
   readonly key: string;
   /** Fencing token: strictly increasing with every new owner of the key. */
   readonly token: number;
@@ -14,13 +14,13 @@ export interface Ownership {
   readonly shared?: boolean | undefined;
 }
 
-/** The lease of a key: an id, a `Lease` or `LeaseStatus`, or the client's own session. */
+/** The lease to attach a key to: an ID, a `Lease` or `LeaseStatus`, or the client's own session. */
 export type LeaseChoice =
   | number
   | { readonly id: number; readonly exactId?: `${bigint}` | undefined }
   | "session";
 
-/** How fresh a read must be, and of which revision. */
+/** The consistency level and revision of a read. */
 export interface ReadOptions extends CallOptions {
   /**
    * `linearizable` (default) reflects every write that was acknowledged before the read began. `serializable`
@@ -33,12 +33,12 @@ export interface ReadOptions extends CallOptions {
    */
   readonly revision?: number | undefined;
   /**
-   * With `serializable`: wait until the node has applied this revision. Other reads have every change anyway.
+   * With `serializable`: wait until the node has applied this revision. Linearizable reads do not need this.
    */
   readonly minRevision?: number | undefined;
   /**
-   * The history that `revision`, `minRevision` or `after` belong to: throws HistoryChanged when the nodes
-   * have another one.
+   * The history ID that `revision`, `minRevision` or `after` belong to. The call throws HistoryChanged if the
+   * cluster has a different one.
    */
   readonly history?: string | undefined;
 }
@@ -53,7 +53,7 @@ export interface GetOptions extends ReadOptions {
 export interface ListOptions extends ReadOptions {
   /** Everything below the path instead of its direct children. Default false. */
   readonly recursive?: boolean | undefined;
-  /** Most nodes to return; default, and with 0, the server's maximum. */
+  /** The maximum number of nodes to return. Default, or if 0: the server's limit. */
   readonly limit?: number | undefined;
   /** List only paths that sort after this one, which is the last path of the previous page. */
   readonly after?: string | undefined;
@@ -63,7 +63,7 @@ export interface ListOptions extends ReadOptions {
 
 /** Options of a put, inside or outside a transaction. */
 export interface PutFields {
-  /** Lease to attach the key to. Default none: a put without one detaches the key. */
+  /** The lease to attach the key to. A put without a lease detaches the key from any lease that it had. */
   readonly lease?: LeaseChoice | LeaseId | undefined;
   /** Create `path`/NNNNNNNNNNNNNNNN, where the number is the revision of the change. Default false. */
   readonly sequential?: boolean | undefined;

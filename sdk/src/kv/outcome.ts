@@ -17,11 +17,11 @@ export interface GetOutcome {
   readonly entry: Entry | undefined;
 }
 
-/** A place in the hierarchy: a key, a directory, or both. */
+/** A position in the hierarchy: a key, a directory, or both. */
 export interface ListedNode {
   /** Absolute path. */
   readonly path: string;
-  /** The entry at the path; undefined for a pure directory. */
+  /** The entry at the path; undefined if the path is only a directory. */
   readonly entry: Entry | undefined;
   /** How many direct children it has; always 0 in a recursive list. */
   readonly childCount: number;
@@ -47,7 +47,7 @@ export interface Listing {
 export interface PutOutcome {
   /** The revision of the change. */
   readonly revision: number;
-  /** The key written: of interest when it was sequential. */
+  /** The key that was written. With `sequential`, this includes the generated number. */
   readonly path: string;
   /** The previous entry, if it was requested and existed. */
   readonly previous: Entry | undefined;
@@ -73,7 +73,7 @@ export type TxnResult =
 
 /** The result of a transaction. */
 export interface TxnOutcome {
-  /** Whether every compare held, so that `then` was applied; otherwise `otherwise` was. */
+  /** True if every compare was true and `then` was applied; false if `otherwise` was applied. */
   readonly succeeded: boolean;
   /** The store's revision after the transaction. */
   readonly revision: number;

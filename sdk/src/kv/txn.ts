@@ -3,7 +3,7 @@ import type { DeleteFields, LeaseChoice, ListOptions, MutationOptions, PutFields
 /** The relation a key's attribute must have to the given value. */
 export type Relation = "equal" | "not-equal" | "less" | "greater";
 
-/** The attribute compared. All numbers are 0 on a missing key; a value compare on one is false. */
+/** The attribute to compare. For a missing key, all numbers are 0 and a value compare is false. */
 export type CompareTarget =
   | { readonly attribute: "version" | "createRevision" | "modRevision" | "lease"; readonly number: number }
   | { readonly attribute: "value"; readonly bytes: string | Uint8Array };
@@ -43,17 +43,17 @@ export type TxnListOptions = Pick<ListOptions, "recursive" | "limit" | "after" |
 
 /** The conditions and the two branches of a transaction. */
 export interface TxnBranches {
-  /** All must hold for `then` to be applied. Default none, which holds. */
+  /** `then` is applied if all compares are true, or if there are none. */
   readonly compares?: readonly TxnCompare[] | undefined;
-  /** Applied when every compare holds. */
+  /** Applied if every compare is true. */
   readonly then?: readonly TxnOp[] | undefined;
-  /** Applied when some compare does not. */
+  /** Applied if any compare is false. */
   readonly otherwise?: readonly TxnOp[] | undefined;
 }
 
 /**
- * A transaction, one atomic change at one revision. The options of the call may stand here, or behind it as
- * with every other call.
+ * A transaction: one atomic change at one revision. The call's options can be given here or, as with other
+ * calls, in a second argument.
  */
 export interface TxnSpec extends TxnBranches, MutationOptions {}
 

@@ -12,7 +12,7 @@ export type WalkOptions = Omit<ListOptions, "recursive" | "limit" | "after">;
 
 /** The entries of a subtree in path order, all as of one revision. Iterate it once. */
 export interface Walk extends AsyncIterableIterator<Entry> {
-  /** The revision that the whole walk shows; undefined before the first page is read. */
+  /** The revision at which all entries are read; undefined until the first page has been read. */
   readonly revision: number | undefined;
 }
 

@@ -12,7 +12,7 @@ export interface LeaseInfo {
   readonly ttlMs: number;
   /** Whether it is a session. */
   readonly session: boolean;
-  /** How many keys live on it. */
+  /** The number of keys attached to it. */
   readonly keyCount: number;
 }
 
@@ -29,7 +29,7 @@ export interface SavedLease {
   readonly ttlMs: number;
   /** Milliseconds until it expires without a keepalive. */
   readonly remainingMs: number;
-  /** The user to whom it is private; "" for a lease that users share, as those of etcd clients. */
+  /** The user who owns the lease; "" for a shared lease, such as one granted through the etcd API. */
   readonly user: string;
 }
 
@@ -41,14 +41,23 @@ export interface Leases {
   leases(options?: CallOptions): AsyncIterableIterator<LeaseInfo>;
   /** A lease and its remaining time; undefined if it does not exist. */
   leaseStatus(id: LeaseId, options?: CallOptions): Promise<LeaseStatus | undefined>;
-  /** The paths of the keys that live on a lease, in order, read page by page; none when it does not exist. */
+  /**
+   * Iterates over the paths of the keys attached to a lease, in order, one page at a time. Yields nothing if
+   * the lease does not exist.
+   */
   leaseKeys(id: LeaseId, options?: CallOptions): AsyncIterableIterator<string>;
-  /** Grants a lease that nothing keeps alive. A `ttlMs` below the servers' minimum is raised to it. */
+  /**
+   * Grants a lease without renewing it automatically. A `ttlMs` below the servers' minimum is raised to that
+   * minimum.
+   */
   grantLease(
     ttlMs: number,
     options?: MutationOptions,
   ): Promise<{ readonly id: number; readonly ttlMs: number }>;
-  /** Renews a lease for its full TTL, and resolves with that. Throws LeaseNotFound when it does not exist. */
+  /**
+   * Renews a lease for its full TTL, and resolves with that TTL. Throws LeaseNotFound if the lease does not
+   * exist.
+   */
   keepLeaseAlive(id: LeaseId, options?: CallOptions): Promise<number>;
   /** Revokes a lease and deletes its keys. Throws LeaseNotFound if it does not exist. */
   revokeLease(id: LeaseId, options?: MutationOptions): Promise<void>;

@@ -3,9 +3,9 @@ import type { TlsOptions } from "../endpoints/channel-security.js";
 import type { BackoffOptions } from "../process/backoff.js";
 
 /**
- * The state of a client. `connected`: operations flow. `suspended`: the connection was lost and is being
- * replaced; operations wait. `expired`: the session is gone; calls wait if a new session is being opened, and
- * fail otherwise. `closed`: the application closed the client.
+ * The state of a client. `connected`: operations are being sent. `suspended`: the client is reconnecting, and
+ * operations wait. `expired`: the session is gone; calls wait if a new session is being opened, and fail
+ * otherwise. `closed`: the application closed the client.
  */
 export type ConnectionState = "connected" | "suspended" | "expired" | "closed";
 
@@ -19,9 +19,9 @@ export type StateChange = ConnectionState | "resumed";
 /** Options of `connect`. */
 export interface ConnectOptions {
   /**
-   * false for a client without a session: plain unary calls, no exactly-once, no locks or elections, and no
-   * session that keys could live on. It connects lazily, and can still do serializable reads where no session
-   * can be opened. Default true.
+   * Set to false for a client without a session. Such a client uses plain unary calls, and has no
+   * exactly-once writes, locks, elections or session-bound keys. It connects lazily, and can make
+   * serializable reads even when no session could be opened. Default true.
    */
   readonly session?: boolean | undefined;
   /**
@@ -56,8 +56,8 @@ export interface ConnectOptions {
    */
   readonly reopenSession?: boolean | undefined;
   /**
-   * Whether connections are encrypted, and how servers and client prove their identity. `true` for servers
-   * whose certificates Node.js trusts. Default false.
+   * Enables TLS, and configures how the servers and the client authenticate each other. Pass `true` if
+   * Node.js already trusts the servers' certificates. Default false.
    */
   readonly tls?: boolean | TlsOptions | undefined;
   /**
@@ -75,7 +75,7 @@ export interface ConnectOptions {
   readonly password?: string | (() => string) | undefined;
   /** Aborts `connect` while it waits. */
   readonly signal?: AbortSignal | undefined;
-  /** Pauses between attempts, of operations and of connections. Default 20 ms to 1,000 ms. */
+  /** The backoff between retries of operations and connections. Default: 20 ms to 1,000 ms. */
   readonly backoff?: Partial<BackoffOptions> | undefined;
   /**
    * Whether the client connects to the endpoints that the servers advertise. If true, the session moves to
@@ -85,9 +85,8 @@ export interface ConnectOptions {
    */
   readonly followLeader?: boolean | undefined;
   /**
-   * Called with every change of the session's state, in order. If it throws, that is an uncaught exception of
-   * the process, but does not disturb the client. Never called without a session (`session: false`), as there
-   * is no state to change.
+   * Called with every change of the session's state, in order. An error from it becomes an uncaught exception
+   * and does not affect the client. It is never called with `session: false`.
    */
   readonly onStateChange?: ((change: StateChange) => void) | undefined;
 }

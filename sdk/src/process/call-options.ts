@@ -1,10 +1,13 @@
 /** Options of every call that waits. */
 export interface CallOptions {
   /**
-   * Deadline in milliseconds, above 0, in place of the client's `requestTimeoutMs`. There is no upper limit;
-   * Infinity means no deadline.
+   * The timeout in milliseconds, above 0, which overrides the client's `requestTimeoutMs`. There is no upper
+   * limit, and Infinity disables the timeout.
    */
   readonly timeoutMs?: number | undefined;
-  /** Gives the call up when aborted. A mutation that may have been sent then fails with OUTCOME_UNKNOWN. */
+  /**
+   * Aborting this signal cancels the call. A mutation that may already have been sent then fails with
+   * OUTCOME_UNKNOWN.
+   */
   readonly signal?: AbortSignal | undefined;
 }

@@ -21,12 +21,12 @@ const { outcome: method } = grpcServiceDefinition(SessionService);
 export type MutationResult =
   | ({ readonly kind: "put" } & PutOutcome)
   | ({ readonly kind: "delete" } & DeleteOutcome)
-  /** A `get` of a transaction comes as a list of at most one node. */
+  /** The result of a `get` in a transaction is returned as a list of at most one node. */
   | ({ readonly kind: "txn" } & TxnOutcome)
   | { readonly kind: "grant"; readonly lease: number; readonly ttlMs: number }
   | { readonly kind: "revoke"; readonly revision: number };
 
-/** The outcome of a mutation that was given up. */
+/** The outcome of a mutation whose call failed with OutcomeUnknown. */
 export type MutationOutcome =
   | { readonly kind: "applied"; readonly result: MutationResult }
   /** The mutation was not applied and never will be. `refusal` is the error, if the servers rejected it. */

@@ -3,9 +3,9 @@ import type { CallOptions } from "../process/call-options.js";
 
 /** How much a subtree may hold. */
 export interface QuotaLimits {
-  /** Most keys that it may hold; 0 or absent for no limit. */
+  /** The maximum number of keys; 0 or absent for no limit. */
   readonly keysMax?: number | undefined;
-  /** Most bytes of keys and values; 0 or absent for no limit. */
+  /** The maximum bytes of keys and values; 0 or absent for no limit. */
   readonly bytesMax?: number | undefined;
 }
 
@@ -31,7 +31,7 @@ export interface SubtreeStat {
   readonly bytes: number;
   /** The subtree's own quota; undefined when it has none. */
   readonly quota: Quota | undefined;
-  /** Bytes that everything retained takes in the whole store, history included. */
+  /** Bytes used by the whole store, including history. */
   readonly spaceBytes: number;
   /**
    * The limit for `spaceBytes`; 0 for none. It is 1 while puts are rejected because too many nodes are almost
@@ -51,13 +51,15 @@ export interface SubtreeStat {
  */
 export interface Quotas {
   /**
-   * Sets or replaces the quota of a subtree. If the subtree already holds more, it can only shrink. With both
-   * limits 0 or absent, removes the quota. May be repeated when the outcome is unknown.
+   * Sets or replaces the quota of a subtree. If the subtree already exceeds it, the subtree can only shrink.
+   * If both limits are 0 or absent, this removes the quota. Idempotent.
    */
   set(path: string, limits: QuotaLimits, options?: MutationOptions): Promise<Quota | undefined>;
-  /** The quota of this very subtree, linearizably; undefined when it has none of its own. */
+  /**
+   * Returns the quota set on this subtree itself, or undefined if there is none. The read is linearizable.
+   */
   get(path: string, options?: CallOptions): Promise<Quota | undefined>;
-  /** All quotas, in path order, linearizably. */
+  /** Returns all quotas in path order. The read is linearizable. */
   list(options?: CallOptions): Promise<Quota[]>;
   /** Removes the quota of a subtree. Removing a quota that does not exist is not an error. */
   delete(path: string, options?: MutationOptions): Promise<void>;

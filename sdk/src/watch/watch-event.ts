@@ -25,10 +25,10 @@ interface Change {
   readonly synthesized: boolean;
 }
 
-/** A key was put, or is one of a watch's initial snapshot. */
+/** A put of a key, or an entry of a watch's initial snapshot. */
 export interface PutEvent extends Change {
   readonly kind: "put";
-  /** The entry as the put left it. */
+  /** The entry after the put. */
   readonly entry: Entry;
 }
 
@@ -41,7 +41,7 @@ export interface DeleteEvent extends Change {
 /** One change of one key, or one key of a watch's initial snapshot. */
 export type WatchEvent = PutEvent | DeleteEvent;
 
-/** A mark: everything that is watched was delivered up to `revision`. */
+/** A progress notification: all events up to `revision` have been delivered. */
 export interface WatchProgress {
   readonly kind: "progress";
   readonly revision: number;
@@ -57,8 +57,9 @@ export interface WatchOptions {
   /** Watch the key and everything below it. Default false. */
   readonly recursive?: boolean | undefined;
   /**
-   * First deliver the current entries, as put events, then every change after them. With `progress` a mark
-   * follows the last of them at once. Excludes `fromRevision`. Default false.
+   * Deliver the current entries first, as put events, and then every later change. With `progress`, a
+   * progress notification immediately follows the last entry. Cannot be combined with `fromRevision`. Default
+   * false.
    */
   readonly initial?: boolean | undefined;
   /**
@@ -67,8 +68,8 @@ export interface WatchOptions {
    */
   readonly fromRevision?: number | undefined;
   /**
-   * The history that `fromRevision` belongs to: the iteration throws HistoryChanged if the nodes have
-   * another.
+   * The history ID that `fromRevision` belongs to. The iteration throws HistoryChanged if the cluster has a
+   * different one.
    */
   readonly history?: string | undefined;
   /** Include the entry before the change in each event. Default false. */
@@ -101,7 +102,7 @@ export interface WatchOptions {
   readonly signal?: AbortSignal | undefined;
 }
 
-/** Options of a `watch` that delivers progress marks too. */
+/** Options of a `watch` that also delivers progress notifications. */
 export interface ProgressWatchOptions extends WatchOptions {
   /**
    * Deliver a progress notification with the current revision after some seconds without events. With
@@ -120,12 +121,12 @@ export interface WatcherOptions extends WatchOptions {
  * server.
  */
 export interface Watch<Event = WatchEvent> extends AsyncIterableIterator<Event>, AsyncDisposable {
-  /** The history that `revision` belongs to: keep both together. Undefined while that is not known. */
+  /** The history ID that `revision` belongs to; store the two together. Undefined until it is known. */
   readonly history: string | undefined;
   /**
-   * The revision up to which every event has been taken from the iteration: `fromRevision: revision + 1`
-   * continues there, for example in another process. Undefined until the start is known and any initial
-   * entries have been taken.
+   * The revision up to which all events have been consumed from the iterator. Pass `fromRevision: revision +
+   * 1` to resume from there, for example in another process. Undefined until the start revision is known and
+   * any initial entries have been consumed.
    */
   readonly revision: number | undefined;
   /** Ends the iteration. */

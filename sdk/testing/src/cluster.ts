@@ -12,7 +12,7 @@ import { loadServer, type ServerBundle } from "./server-bundle.js";
 
 /** Options of `startCluster`. */
 export interface TestClusterOptions {
-  /** How many servers: 1, 3 or 5. Only with several can the leader change. Default 1. */
+  /** The number of servers: 1, 3 or 5. Leader changes require more than one. Default 1. */
   readonly nodes?: 1 | 3 | 5 | undefined;
 }
 
@@ -235,8 +235,8 @@ export class TestCluster implements AsyncDisposable {
 }
 
 /**
- * Starts a cluster inside this process, and resolves when it serves: a single server in some tenths of a
- * second.
+ * Starts an in-process cluster, and resolves when it is ready. A single server takes a few hundred
+ * milliseconds.
  *
  * @example
  * await using cluster = await startCluster({ nodes: 3 });

@@ -25,8 +25,8 @@ import { arrive, withdraw } from "./arrival.js";
  * Each party puts a sequential entry below the barrier's key, on its session. Once enough are waiting, the
  * first one writes the number of the round into the entries of all parties of the round, in one transaction.
  *
- * Invariant: a round has exactly the given number of parties, and all enter at one revision. Parties that
- * come later, or give up or die before, are not in it.
+ * Invariant: a round has exactly the given number of parties, and all enter at one revision. It excludes
+ * parties that arrive later, or that give up or fail before it starts.
  *
  * @example
  * await using round = await quorate.barrier("/barriers/import", 3);

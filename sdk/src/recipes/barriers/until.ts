@@ -18,7 +18,7 @@ export interface ConditionClient {
 }
 
 /**
- * Returns, synchronously, whether a key is as awaited. Called with each state of the key in turn, undefined
+ * A synchronous predicate on a key. It is called with each state of the key in order, and with undefined
  * while the key does not exist.
  */
 export type Condition = (entry: Entry | undefined) => boolean;

@@ -1,12 +1,12 @@
 /** Options of `cache`. */
 export interface CacheOptions {
-  /** Most keys that it may hold. Default 100,000. */
+  /** The maximum number of keys. Default 100,000. */
   readonly entriesMax?: number | undefined;
   /** Approximate limit on the bytes of its paths and values. Default 64 MiB. */
   readonly bytesMax?: number | undefined;
   /**
-   * How long no node may serve the cache while it is being opened before that fails, in milliseconds. Default
-   * 30,000. Once open, it waits for as long as it takes; see `silentMs`.
+   * Milliseconds after which opening the cache fails if no node serves it. Default 30,000. An open cache
+   * waits indefinitely; see `silentMs`.
    */
   readonly unservedTimeoutMs?: number | undefined;
   /** Aborting this signal cancels opening the cache or, once it is open, closes it with Cancelled. */

@@ -9,7 +9,7 @@ export interface CacheChange {
   readonly previous: Entry | undefined;
 }
 
-/** A step of a cache from one state of its subtree to a later one. */
+/** An update that takes a cache from one state of its subtree to a later one. */
 export interface CacheUpdate {
   /** At least one, and at most one per key. */
   readonly changes: readonly CacheChange[];

@@ -25,9 +25,9 @@ interface Waiter {
 /**
  * A local copy of a subtree that is kept up to date. Reads are synchronous and do not contact the cluster.
  *
- * Invariant: whenever you look, the copy equals the whole subtree as it was at `revision` of `history`. It
- * never goes back to an older revision of the same history. While no node serves it, the copy stays as it is;
- * later it catches up without a gap.
+ * Invariant: the copy always equals the whole subtree at `revision` of `history`, and its revision never
+ * decreases within one history. While no node is reachable, the copy is unchanged; it then catches up without
+ * a gap.
  *
  * @example
  * await using services = await quorate.cache("/services");
@@ -81,8 +81,8 @@ export class Cache extends Handle implements AsyncDisposable {
   }
 
   /**
-   * Aborted when the cache is no longer kept up to date, with the reason: Closed, Cancelled, or TooLarge
-   * beyond its limits.
+   * Aborted when the cache stops updating. The reason is Closed, Cancelled, or TooLarge if it exceeded its
+   * limits.
    */
   get signal(): AbortSignal {
     return this.#ended.signal;
@@ -98,8 +98,9 @@ export class Cache extends Handle implements AsyncDisposable {
   }
 
   /**
-   * The entry of a key; undefined when it does not exist. Its value is the cache's own: do not change the
-   * bytes. Like all that reads the cache, throws the reason of `signal` once that is aborted.
+   * Returns the entry of a key, or undefined if it does not exist. The value is shared with the cache, so do
+   * not modify its bytes. Like every read of the cache, this throws the reason of `signal` once that is
+   * aborted.
    */
   get(...given: [path: string]): Entry | undefined {
     const [key] = cacheCalls.get(...given);
@@ -139,9 +140,9 @@ export class Cache extends Handle implements AsyncDisposable {
   }
 
   /**
-   * Resolves once the cache has all changes up to a revision, for example that of your own put. If that
-   * revision changed nothing here, it may take some seconds. Rejects with HistoryChanged when another history
-   * begins first.
+   * Resolves once the cache has all changes up to a revision, for example that of your own put. This can take
+   * a few seconds if that revision did not change the cached subtree. Rejects with HistoryChanged if the
+   * history ID changes first.
    */
   async reach(...given: [revision: number, options?: CallOptions]): Promise<void> {
     const [revision, { timeoutMs = this.#client.requestTimeoutMs, signal }] = cacheCalls.reach(...given);

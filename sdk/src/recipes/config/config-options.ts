@@ -12,6 +12,6 @@ export interface PublishOptions extends MutationOptions {
    * `revision` of `problem`.
    */
   readonly ifRevision?: number | undefined;
-  /** A note on the new state, for example who wanted it and why. */
+  /** A note to store with the new version, for example who requested it and why. */
   readonly note?: string | undefined;
 }

@@ -54,8 +54,8 @@ export interface ConfigDifference {
  * Typed documents below one directory that belong together, kept up to date.
  *
  * Invariant: `documents` all come from one revision, are all valid, and never go back to an older revision
- * within the same history. A state with an invalid document is not shown: the last valid one stays, and
- * `problem` says why.
+ * within the same history. If a newer version has an invalid document, the last valid version stays in place,
+ * and `problem` gives the reason.
  *
  * @example
  * await using config = await quorate.config("/config/shop", { limits: z.object({ requests: z.number() }) });
@@ -119,7 +119,7 @@ export class Config<Of extends Schemas> extends Handle implements AsyncDisposabl
     return this.#current.history;
   }
 
-  /** Why the newest state is not shown; undefined when it is. */
+  /** The validation error of the newest version; undefined if that version is valid. */
   get problem(): InvalidDocument | undefined {
     return this.#problem;
   }
@@ -211,7 +211,7 @@ export class Config<Of extends Schemas> extends Handle implements AsyncDisposabl
     return { revision };
   }
 
-  /** The states that are kept, newest first: the present one, and earlier published ones, up to twenty. */
+  /** The retained versions, newest first: the current one, and up to twenty earlier published ones. */
   versions(...given: []): ConfigVersion[] {
     configCalls.versions(...given);
     const stored = this.#stored;
@@ -225,8 +225,8 @@ export class Config<Of extends Schemas> extends Handle implements AsyncDisposabl
   }
 
   /**
-   * The differences between an earlier state and a later one, by default the present one, given by their
-   * revisions. Like `rollback`, throws Compacted for a state that is not kept.
+   * Returns the differences between two versions, given by their revisions. The later one defaults to the
+   * current version. Like `rollback`, throws Compacted for a version that is no longer retained.
    */
   diff(...given: [from: number, to?: number]): ConfigDifference[] {
     const [from, to] = configCalls.diff(...given);

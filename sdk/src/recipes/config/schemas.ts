@@ -5,7 +5,7 @@ import type { DocumentIssue } from "../../errors/quorate-error.js";
 /** The schema of each document of a configuration, by name: from zod, valibot, arktype and others. */
 export type Schemas = Readonly<Record<string, StandardSchemaV1>>;
 
-/** A JSON Schema, of draft 7 or 2020-12, of an object of the documents by name. */
+/** A JSON Schema (draft 7 or 2020-12) for an object that maps names to documents. */
 export type JsonSchema = Readonly<Record<string, unknown>>;
 
 /** The documents as their schemas return them. */

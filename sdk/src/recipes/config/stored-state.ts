@@ -2,7 +2,7 @@ import type { ConfigPaths } from "#common/recipes/configurations";
 import type { DocumentIssue } from "../../errors/quorate-error.js";
 import type { Entry } from "../../kv/entry.js";
 
-/** A state of a configuration that is kept: every document as it was published. */
+/** A retained version of a configuration, with every document as it was published. */
 export interface ConfigVersion {
   readonly revision: number;
   /** The note given when it was published. */

@@ -18,8 +18,8 @@ interface SortedInstances {
 }
 
 /**
- * The instances of a service, kept up to date: choosing one takes no request. While no node of the cluster
- * can be reached, the last known instances remain.
+ * The instances of a service, kept up to date locally so that picking one needs no request. While the cluster
+ * is unreachable, the last known instances stay available.
  *
  * @example
  * await using orders = await quorate.discover("/services/orders");
@@ -60,21 +60,24 @@ export class DiscoveredService extends Handle implements AsyncDisposable {
   }
 
   /**
-   * All registered instances, by id, whether they take work or not. Throws the reason of `signal` once that
-   * is aborted.
+   * All registered instances in ID order, whatever their status. Throws the reason of `signal` once that is
+   * aborted.
    */
   get instances(): readonly ServiceInstance[] {
     return this.#current.all;
   }
 
-  /** Milliseconds since a node last confirmed the instances; five seconds at most while all is well. */
+  /**
+   * Milliseconds since a node last confirmed the instances. This is at most five seconds while the cluster is
+   * reachable.
+   */
   get silentMs(): number {
     return this.#cache.silentMs;
   }
 
   /**
-   * Aborted when the instances are no longer followed: this or its client was closed, or the signal of the
-   * options aborted.
+   * Aborted when the instances stop updating: this object or its client was closed, or the signal in the
+   * options was aborted.
    */
   get signal(): AbortSignal {
     return this.#cache.signal;
@@ -86,8 +89,8 @@ export class DiscoveredService extends Handle implements AsyncDisposable {
   }
 
   /**
-   * Chooses an instance that is up, by default each in turn; undefined when none is. Throws the reason of
-   * `signal` once that is aborted.
+   * Picks an instance that is up, round-robin by default, or returns undefined if there is none. Throws the
+   * reason of `signal` once that is aborted.
    */
   pick(...given: [options?: PickOptions]): ServiceInstance | undefined {
     const [options] = discoveredServiceCalls.pick(...given);

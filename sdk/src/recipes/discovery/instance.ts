@@ -1,15 +1,15 @@
 import type { Entry } from "../../kv/entry.js";
 
-/** Whether an instance takes work. Only one that is `up` is picked. */
+/** The status of an instance. Only instances that are `up` are picked. */
 export type InstanceStatus = "up" | "unhealthy" | "draining";
 
 /** The details that an instance publishes. */
 export interface InstanceDetails {
-  /** Where it is reached: "host:port", or whatever its callers understand. */
+  /** Its address: "host:port", or any other string that its clients understand. */
   readonly address: string;
-  /** Anything that its callers want to know: a version, a zone. */
+  /** Metadata for its clients, such as a version or a zone. */
   readonly metadata: Readonly<Record<string, string>>;
-  /** Its share of the work, compared with that of the others. */
+  /** Its weight relative to the other instances. */
   readonly weight: number;
   /** How busy it is, in a unit that all instances of the service share. */
   readonly load: number;

@@ -3,9 +3,9 @@ import type { Check } from "./health-check.js";
 
 /** The details that an instance can change while it is registered. */
 export interface InstanceUpdate {
-  /** Anything that its callers want to know, as text: a version, a zone. Default nothing. */
+  /** Metadata for its clients, as strings, such as a version or a zone. Default: none. */
   readonly metadata?: Readonly<Record<string, string>> | undefined;
-  /** Its share of the work, compared with that of the others. Default 1. */
+  /** Its weight relative to the other instances. Default 1. */
   readonly weight?: number | undefined;
   /** How busy it is, in a unit that all instances share, for the strategy `least-loaded`. Default 0. */
   readonly load?: number | undefined;
@@ -14,18 +14,15 @@ export interface InstanceUpdate {
 /** Options of `register`. `timeoutMs` and `signal` bound the call, not the registration. */
 export interface RegisterOptions extends CallOptions, InstanceUpdate {
   /**
-   * Unique among the instances of the service, without "/". If an id is registered twice, the later
-   * registration takes it over. Default a random one: give one only if it means something to people.
+   * An ID that is unique among the service's instances, without "/". If an ID is registered twice, the later
+   * registration replaces the earlier one. Default: a random ID.
    */
   readonly id?: string | undefined;
-  /**
-   * Checks the service's health; while it fails or returns false, the instance is not picked. Default always
-   * healthy.
-   */
+  /** A health check. While it fails or returns false, the instance is not picked. Default: always healthy. */
   readonly check?: Check | undefined;
-  /** From the end of one check to the next, in milliseconds. Default 5,000. */
+  /** Milliseconds from the end of one check to the start of the next. Default 5,000. */
   readonly checkIntervalMs?: number | undefined;
-  /** How long a check may take before it has failed, in milliseconds. Default 2,000. */
+  /** Milliseconds after which a check counts as failed. Default 2,000. */
   readonly checkTimeoutMs?: number | undefined;
   /**
    * How long `leave` keeps serving callers that have already picked the instance, in milliseconds. Default 0.
@@ -35,6 +32,6 @@ export interface RegisterOptions extends CallOptions, InstanceUpdate {
 
 /** Options of `leave`. */
 export interface LeaveOptions {
-  /** Overrides that of `register`. */
+  /** Overrides the `drainMs` that was passed to `register`. */
   readonly drainMs?: number | undefined;
 }

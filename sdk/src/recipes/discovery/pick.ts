@@ -4,15 +4,15 @@ import type { ServiceInstance } from "./instance.js";
 export interface PickOptions {
   /**
    * - `round-robin` (default): each in turn.
-   * - `random`: any, in proportion to their weights.
-   * - `least-loaded`: draws two in proportion to their weights, and takes the one with less load for its
-   *   weight. So load figures that are a moment old do not send every caller to the same instance.
+   * - `random`: a random instance, in proportion to the weights.
+   * - `least-loaded`: draws two instances in proportion to their weights, and picks the one with the lower
+   *   load per weight. This keeps slightly stale load figures from sending every caller to the same instance.
    * - `rendezvous`: always the same instance for a given `key`, for every caller that sees the same
    *   instances; keys are spread in proportion to the weights. When an instance comes or goes, only the keys
    *   that belong to it move.
    */
   readonly strategy?: "round-robin" | "random" | "least-loaded" | "rendezvous" | undefined;
-  /** For `rendezvous`: a user, a file, whatever should stay at one instance. */
+  /** The routing key for `rendezvous`, such as a user ID or a file name. */
   readonly key?: string | undefined;
 }
 

@@ -91,8 +91,8 @@ export class Registration extends Handle implements AsyncDisposable {
   }
 
   /**
-   * Aborted once the registration is no longer kept: the instance left, its client was closed or its history
-   * changed, or its id was registered again (Fenced). An expired session does not abort it.
+   * Aborted once the registration has ended: the instance left, its client was closed, the history ID
+   * changed, or its ID was registered again (Fenced). An expired session does not abort it.
    */
   get signal(): AbortSignal {
     return this.#key.signal;

@@ -8,7 +8,7 @@ import { leadershipCalls } from "./arguments.js";
 export interface CampaignOptions extends AcquireOptions, WaitListener {}
 
 /**
- * A won election. Pass it as `fence` with every write that only the leader may make.
+ * The leadership of an election. Pass it as `fence` with every write that only the leader may make.
  *
  * @example
  * await using leadership = await quorate.campaign("/elections/scheduler", "node-a");

@@ -11,7 +11,7 @@ import type { QueueClient } from "../ownership/queue-client.js";
 /** What following a leader needs from a client, across any number of sessions. */
 type QueueReader = Pick<QueueClient, "list" | "watch">;
 
-/** Who leads, and under which fencing token. */
+/** The current leader and its fencing token. */
 export interface Leader {
   /** The value the leader campaigned with, or last proclaimed. */
   readonly name: string;
@@ -22,7 +22,7 @@ export interface Leader {
 export interface ObserveOptions {
   /** Ends the iteration with Cancelled when aborted. */
   readonly signal?: AbortSignal | undefined;
-  /** How long no node may serve the observation before it fails, as for a watch. Default 30,000. */
+  /** Milliseconds without a working node after which the iteration fails, as for a watch. Default 30,000. */
   readonly unservedTimeoutMs?: number | undefined;
 }
 

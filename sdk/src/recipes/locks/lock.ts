@@ -6,9 +6,9 @@ import type { QueueClient } from "../ownership/queue-client.js";
 import { exclusiveTurn, Taken } from "../ownership/turn.js";
 
 /**
- * A held mutex, read lock or write lock. Fair: owners follow in the order of their requests. A client that
- * may be paused cannot ensure mutual exclusion itself: pass the lock as `fence` with every write it protects,
- * and the cluster does.
+ * A held mutex, read lock or write lock. Locks are granted in FIFO order. A client cannot guarantee mutual
+ * exclusion on its own, because it may be paused. Pass the lock as `fence` with every write that it protects,
+ * so that the cluster enforces it.
  *
  * @example
  * await using lock = await quorate.lock("/locks/orders");
@@ -38,7 +38,7 @@ export class Lock extends Held {
     }
   }
 
-  /** Gives the lock up. Resolves when the next in the queue can have it. */
+  /** Releases the lock. Resolves when the next waiter can acquire it. */
   release(): Promise<void> {
     return this.giveUp();
   }

@@ -11,7 +11,7 @@ import { Lock } from "./lock.js";
  * Several mutexes held together. They are acquired in the order of their keys, whatever order they were given
  * in, so that clients that want some of the same keys cannot deadlock.
  *
- * Invariant: it is held as long as all of them are. When one may have been lost, the others are given up.
+ * Invariant: it is held only while all of its locks are. If one may have been lost, the others are released.
  *
  * @example
  * await using locks = await quorate.lockAll(["/accounts/ann", "/accounts/ben"]);
@@ -58,7 +58,7 @@ export class MultiLock extends Handle implements AsyncDisposable {
     });
   }
 
-  /** Aborted once any of them was given up or may have been lost. */
+  /** Aborted once any of the locks has been released or may have been lost. */
   get signal(): AbortSignal {
     return this.#lost.signal;
   }
@@ -72,7 +72,8 @@ export class MultiLock extends Handle implements AsyncDisposable {
   }
 
   /**
-   * Releases all of them. Resolves when the next in the queues can have them; rejects like `Lock.release`.
+   * Releases all of the locks. Resolves when the next waiters can acquire them, and rejects like
+   * `Lock.release`.
    */
   async release(): Promise<void> {
     await Promise.all(this.locks.map((lock) => lock.release()));

@@ -14,9 +14,9 @@ import { atFirst, whileWaiting } from "../ownership/waiting.js";
  * A semaphore permit that this client holds. Permits are granted in FIFO order. Pass it as `fence` with every
  * write that only a holder may make.
  *
- * Clients that want a permit queue for the turn to take the next one. The client whose turn it is waits until
- * a permit is free, and takes it under the fence of its turn. So a free permit wakes only one client, and
- * there are never more permits out than allowed, however long a client was paused in between.
+ * Clients queue for permits. The first client in the queue waits until a permit is free, and takes it with a
+ * write that is fenced by its queue entry. A free permit therefore wakes only one client, and the number of
+ * holders never exceeds the limit, however long a client is paused.
  *
  * @example
  * await using permit = await quorate.semaphore("/semaphores/db", 5);
@@ -44,7 +44,7 @@ export class Permit extends Held {
     });
   }
 
-  /** Gives the permit back. Resolves when the next in line can have it. */
+  /** Releases the permit. Resolves when the next waiter can acquire it. */
   release(): Promise<void> {
     return this.giveUp();
   }

@@ -13,8 +13,8 @@ interface Writer {
 }
 
 /**
- * A client's writes under one ownership: each carries the fence, so that it cannot be forgotten. They throw
- * Fenced, and change nothing, once the key has another owner.
+ * Write methods that automatically attach the fence of a lock or leadership. They throw Fenced and change
+ * nothing once the key has another owner.
  */
 export class FencedWrites extends Handle {
   readonly #client: Writer;

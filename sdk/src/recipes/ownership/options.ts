@@ -3,7 +3,7 @@ import type { CallOptions } from "../../process/call-options.js";
 
 /** Options of calls that wait for others: `lock`, `campaign`, `until`, `barrier` and the like. */
 export interface AcquireOptions extends CallOptions {
-  /** How long to wait for the ownership, in milliseconds. Default forever. */
+  /** Milliseconds to wait. Default: no limit. */
   readonly timeoutMs?: number | undefined;
 }
 
@@ -18,32 +18,32 @@ export interface WaitListener {
 
 /** Options of `lock` and similar calls. */
 export interface LockOptions extends AcquireOptions, WaitListener {
-  /** Value of the entry in the queue, for people who look at it. Default empty. */
+  /** A value to store in the queue entry, such as a description of the holder. Default: empty. */
   readonly value?: string | Uint8Array | undefined;
 }
 
 /** Options of `requestRelease`. */
 export interface ReleaseRequestOptions extends CallOptions {
-  /** Reason, for the owner to read. Default empty. */
+  /** A reason to show to the holder. Default: empty. */
   readonly note?: string | undefined;
 }
 
-/** A run of owned work that failed for a reason that passes. The work begins again. */
+/** A run of the work that failed with a transient error. The work is restarted. */
 export interface RunFailure {
   /** The error that the work threw. */
   readonly error: QuorateError;
   /** Key of the lock, leadership or partition that it owned. */
   readonly key: string;
-  /** How many runs have failed in a row, from 1 on. */
+  /** The number of consecutive failed runs, starting at 1. */
   readonly attempt: number;
 }
 
 /** Callbacks of a call that restarts its work. */
 export interface RunListeners {
   /**
-   * Called when the work failed for a reason that passes, before it begins again. If it throws itself, that
-   * is an uncaught exception of the process. Default: a warning of the process (`process.emitWarning`) when
-   * that happens for the third time in a row.
+   * Called when the work fails with a transient error, before it is restarted. An error from this callback
+   * becomes an uncaught exception. Default: emit a process warning (`process.emitWarning`) on the third
+   * consecutive failure.
    */
   readonly onFailure?: ((failure: RunFailure) => void) | undefined;
 }

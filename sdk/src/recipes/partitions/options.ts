@@ -2,7 +2,7 @@ import type { QuorateError } from "../../errors/quorate-error.js";
 import type { CallOptions } from "../../process/call-options.js";
 import type { RunListeners } from "../ownership/options.js";
 
-/** Options of `partitions`. `timeoutMs` and `signal` bound the joining, not the work. */
+/** Options of `partitions`. `timeoutMs` and `signal` apply to joining the group, not to the work. */
 export interface PartitionsOptions extends CallOptions, RunListeners {
   /**
    * Unique among the workers of the group, without "/". A worker that returns under the same id before the

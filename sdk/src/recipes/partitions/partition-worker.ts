@@ -35,8 +35,7 @@ interface WorkerParts {
 }
 
 /**
- * A member of a group of workers that share partitions. It outlives its session: once that has expired, it
- * joins again.
+ * A member of a group of workers that share partitions. If its session expires, it rejoins on a new one.
  *
  * @example
  * await using worker = await quorate.partitions("/work/orders", 64, async (signal, partition) => {

@@ -40,7 +40,8 @@ export interface MessageClient {
 }
 
 /**
- * A queue of messages, each delivered at least once, and again until a receiver says that it is done.
+ * A message queue with at-least-once delivery. A message is redelivered until a receiver acknowledges it with
+ * `done`.
  *
  * Invariant: a sent message stays in the queue or among the dead letters until its receiver calls `done`. No
  * other receiver gets it while that receiver's session is alive.
@@ -88,8 +89,9 @@ export class MessageQueue extends Handle {
   }
 
   /**
-   * Puts a message into the queue, and resolves with its path. Rejects with QuotaExceeded when the queue is
-   * full, and with OutcomeUnknown when it may or may not be there: sending it again may duplicate it.
+   * Adds a message to the queue, and resolves with its path. Rejects with QuotaExceeded if the queue is full.
+   * Rejects with OutcomeUnknown if the message may have been added, in which case sending it again may
+   * duplicate it.
    */
   async send(
     ...given: [value: string | Uint8Array, options?: SendOptions]
@@ -105,9 +107,9 @@ export class MessageQueue extends Handle {
   }
 
   /**
-   * Sends a message as part of a transaction: for `then` of `txn`, or `tx.add` in `transact`. The message is
-   * there if the transaction is, so a compare with a key of your own makes it come only once, however often
-   * you try. It is not held up by `lengthMax`.
+   * Returns an operation that sends a message as part of a transaction: pass it in `then` of `txn`, or to
+   * `tx.add` in `transact`. The message is sent if and only if the transaction commits, so a compare on a key
+   * of your own makes the send idempotent. `lengthMax` does not apply to it.
    *
    * @example
    * await quorate.txn({
@@ -171,7 +173,8 @@ export class MessageQueue extends Handle {
   }
 
   /**
-   * How many messages there are, at one moment. Reads the names of all of them: some 10 ms for a thousand.
+   * Counts the messages at one revision. This reads the key of every message, which takes about 10 ms per
+   * thousand.
    */
   async count(...given: [options?: CallOptions]): Promise<QueueCount> {
     const [options] = queueCalls.count(...given);
@@ -204,8 +207,8 @@ export class MessageQueue extends Handle {
   }
 
   /**
-   * Puts all dead letters back into the queue, as new messages of the same priorities. Resolves with how many
-   * there were.
+   * Returns all dead letters to the queue, as new messages with the same priorities. Resolves with their
+   * number.
    */
   async redrive(...given: [options?: CallOptions]): Promise<number> {
     const [options] = queueCalls.redrive(...given);

@@ -135,8 +135,8 @@ export class Message extends Handle implements Ownership, AsyncDisposable {
   }
 
   /**
-   * Gives it back to be delivered again; after the last delivery that the queue allows, makes it a dead
-   * letter.
+   * Returns the message to the queue for redelivery. After the last permitted delivery, it becomes a dead
+   * letter instead.
    */
   retry(...given: [options?: RetryOptions]): Promise<void> {
     const [{ delayMs = 0, reason = "", ...call }] = messageCalls.retry(...given);

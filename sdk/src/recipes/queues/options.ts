@@ -3,17 +3,17 @@ import type { CallOptions } from "../../process/call-options.js";
 
 /** Options of `queue`. */
 export interface QueueOptions {
-  /** How often a message is delivered before it becomes a dead letter. Default 10. */
+  /** The maximum number of deliveries before a message becomes a dead letter. Default 10. */
   readonly attemptsMax?: number | undefined;
-  /** About how many messages the queue takes in before `send` rejects with QuotaExceeded. Default 100,000. */
+  /** The approximate number of messages above which `send` rejects with QuotaExceeded. Default 100,000. */
   readonly lengthMax?: number | undefined;
 }
 
 /** Options of `sendOp`. */
 export interface MessageOptions {
   /**
-   * From 0 to 9: greater ones are delivered first; of delayed and repeated messages, only the 32 or so that
-   * were due first take part in that. Default 0.
+   * From 0 to 9; higher priorities are delivered first. Among delayed and redelivered messages, priority
+   * applies only to the 32 or so that became due first. Default 0.
    */
   readonly priority?: number | undefined;
 }
@@ -21,8 +21,8 @@ export interface MessageOptions {
 /** Options of `send`. */
 export interface SendOptions extends MutationOptions, MessageOptions {
   /**
-   * How long to wait before the message is delivered, in milliseconds, as exactly as the clocks of the
-   * servers agree. Default 0.
+   * Milliseconds to wait before delivering the message. Its accuracy depends on the clock skew between the
+   * servers. Default 0.
    */
   readonly delayMs?: number | undefined;
 }
@@ -31,11 +31,11 @@ export interface SendOptions extends MutationOptions, MessageOptions {
 export interface RetryOptions extends CallOptions {
   /** How long to wait before it is delivered again, in milliseconds. Default 0. */
   readonly delayMs?: number | undefined;
-  /** Reason, for people who look at the message if it becomes a dead letter. */
+  /** A reason to store with the message if it becomes a dead letter. */
   readonly reason?: string | undefined;
 }
 
-/** How many messages a queue has, each counted once. */
+/** The number of messages in a queue, by state. */
 export interface QueueCount {
   /** Messages waiting for a receiver. */
   readonly ready: number;
@@ -55,7 +55,7 @@ export interface ConsumeFailure {
   readonly path: string;
   /** Value of the message. */
   readonly value: Uint8Array;
-  /** Which delivery it was, from 1 on. */
+  /** The delivery count, starting at 1. */
   readonly attempt: number;
 }
 
@@ -63,7 +63,7 @@ export interface ConsumeFailure {
 export interface ConsumeOptions {
   /** Aborting this signal aborts the work's own signal, waits for the work, and resolves the call. */
   readonly signal?: AbortSignal | undefined;
-  /** How many messages are worked on at a time, from 1 to 1,000. Default 1. */
+  /** The number of messages to process concurrently, from 1 to 1,000. Default 1. */
   readonly concurrency?: number | undefined;
   /** Resolve after this many messages have been processed successfully. Default: no limit. */
   readonly countMax?: number | undefined;
@@ -73,8 +73,8 @@ export interface ConsumeOptions {
    */
   readonly retryDelayMs?: number | undefined;
   /**
-   * Called for each message whose work threw, before it is put back. If it throws itself, that is an uncaught
-   * exception of the process. Default none.
+   * Called for each message whose work threw, before the message is returned to the queue. An error from this
+   * callback becomes an uncaught exception. Default: none.
    */
   readonly onFailure?: ((failure: ConsumeFailure) => void) | undefined;
 }

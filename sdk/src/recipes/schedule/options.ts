@@ -3,7 +3,7 @@ import type { RunOptions } from "../ownership/options.js";
 /** Options of `everyCron`. */
 export interface CronOptions extends RunOptions {
   /**
-   * IANA name of the time zone of the pattern: "Europe/Berlin". Default "UTC", the same for every machine.
+   * The IANA time zone of the pattern, such as "Europe/Berlin". Default "UTC", so that all machines agree.
    */
   readonly timezone?: string | undefined;
 }

@@ -8,10 +8,10 @@ import { transact } from "./transact.js";
 import type { Transaction, TransactionClient } from "./transaction.js";
 
 /**
- * Gives out numbers that are unique among all clients of a key, and rise for each client. The key holds the
- * next free one.
+ * Allocates numbers that are unique among all clients of a key, and increase for each client. The key holds
+ * the next free number.
  *
- * Invariant: no number is given out twice. A block that may or may not have been taken is left unused.
+ * Invariant: no number is allocated twice. If a reservation has an unknown outcome, its block is skipped.
  *
  * @example
  * const orderIds = quorate.ids("/ids/orders");
@@ -37,8 +37,8 @@ export class IdAllocator extends Handle {
   }
 
   /**
-   * The next number, from 1 on. Throws InvalidArgument when the key holds something other than a number,
-   * TooLarge when there are no more, and otherwise like a read: it can always be called again.
+   * Returns the next number, starting at 1. Throws InvalidArgument if the key does not hold a number,
+   * TooLarge if the numbers are exhausted, and otherwise the errors of a read. It is always safe to retry.
    */
   async next(...given: [options?: CallOptions]): Promise<number> {
     const [options] = idAllocatorCalls.next(...given);

@@ -17,8 +17,8 @@ import { changedKey, Transaction, type TransactionClient } from "./transaction.j
 import { Turns } from "./turns.js";
 
 /**
- * The function of a transaction. It may be called several times, and only the writes of the last call count,
- * so anything else that it does must tolerate being repeated.
+ * The function of a transaction. It may be called several times, and only the writes of the last call are
+ * applied, so any other side effects must be safe to repeat.
  */
 export type TransactionWork<Result> = (tx: Transaction) => Result | Promise<Result>;
 

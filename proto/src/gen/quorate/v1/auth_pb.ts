@@ -42,7 +42,7 @@ export type Rule = Message<"quorate.v1.Rule"> & {
   path: string;
 
   /**
-   * Check the key and all keys below it.
+   * Apply the rule to the key and all keys below it.
    *
    * @generated from field: bool recursive = 4;
    */

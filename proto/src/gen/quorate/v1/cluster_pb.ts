@@ -893,7 +893,7 @@ export type OperationReport = Message<"quorate.v1.OperationReport"> & {
   name: string;
 
   /**
-   * Number of failures.
+   * Number of requests.
    *
    * @generated from field: int64 count = 2;
    */
@@ -1027,7 +1027,7 @@ export type LeadershipReport = Message<"quorate.v1.LeadershipReport"> & {
   reason: string;
 
   /**
-   * The same for programs: start, silence, disconnection, transfer, isolation, stall or rival. Empty from older servers.
+   * The reason as a code: start, silence, disconnection, transfer, isolation, stall or rival. Empty from older servers.
    *
    * @generated from field: string cause = 5;
    */
@@ -1278,8 +1278,8 @@ export const ClusterService: GenService<{
     output: typeof RaiseRevisionResponseSchema;
   },
   /**
-   * Writes keys and leases of another store under their own revisions, versions and ids. Compacts all history and ends all
-   * watches, so it is for a cluster that no client uses yet. Requires an administrator, and feature level 13.
+   * Writes keys and leases from another store, preserving their revisions, versions and IDs. This compacts all history
+   * and cancels all watches, so use it only before clients connect. Requires an administrator and feature level 13.
    *
    * @generated from rpc quorate.v1.ClusterService.Import
    */

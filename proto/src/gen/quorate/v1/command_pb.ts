@@ -2,7 +2,7 @@
 // @generated from file quorate/v1/command.proto (package quorate.v1, syntax proto3)
 /* eslint-disable */
 
-// What the log and the state database hold. These records outlive releases: fields are added, never changed.
+// The records stored in the log and the state database. They outlive releases: add fields, but never change them.
 
 import type { GenFile, GenMessage } from "@bufbuild/protobuf/codegenv2";
 import { fileDesc, messageDesc } from "@bufbuild/protobuf/codegenv2";
@@ -17,20 +17,20 @@ export const file_quorate_v1_command: GenFile = /*@__PURE__*/
   fileDesc("ChhxdW9yYXRlL3YxL2NvbW1hbmQucHJvdG8SCnF1b3JhdGUudjEiZwoMQ29tbWFuZEJhdGNoEg4KBmZvcm1hdBgBIAEoDRIOCgZvcmlnaW4YAiABKAYSEAoIYmF0Y2hfaWQYAyABKAQSJQoIY29tbWFuZHMYBCADKAsyEy5xdW9yYXRlLnYxLkNvbW1hbmQi3QYKB0NvbW1hbmQSEgoKc2Vzc2lvbl9pZBgBIAEoAxIQCghzZXF1ZW5jZRgCIAEoBBIWCg5sb3dlc3RfcGVuZGluZxgDIAEoBBInCgVmZW5jZRgEIAEoCzIYLnF1b3JhdGUudjEuRmVuY2VDb21tYW5kEiUKA3B1dBgFIAEoCzIWLnF1b3JhdGUudjEuUHV0Q29tbWFuZEgAEjYKDGRlbGV0ZV9yYW5nZRgGIAEoCzIeLnF1b3JhdGUudjEuRGVsZXRlUmFuZ2VDb21tYW5kSAASJQoDdHhuGAcgASgLMhYucXVvcmF0ZS52MS5UeG5Db21tYW5kSAASKQoFZ3JhbnQYCCABKAsyGC5xdW9yYXRlLnYxLkdyYW50Q29tbWFuZEgAEisKBnJldm9rZRgJIAEoCzIZLnF1b3JhdGUudjEuUmV2b2tlQ29tbWFuZEgAEisKBmV4cGlyZRgKIAEoCzIZLnF1b3JhdGUudjEuRXhwaXJlQ29tbWFuZEgAEi0KB2NvbXBhY3QYCyABKAsyGi5xdW9yYXRlLnYxLkNvbXBhY3RDb21tYW5kSAASKwoGbWVtYmVyGAwgASgLMhkucXVvcmF0ZS52MS5NZW1iZXJDb21tYW5kSAASKQoFcXVvdGEYDSABKAsyGC5xdW9yYXRlLnYxLlF1b3RhQ29tbWFuZEgAEisKBmxpbWl0cxgOIAEoCzIZLnF1b3JhdGUudjEuTGltaXRzQ29tbWFuZEgAEjMKCmNoZWNrcG9pbnQYDyABKAsyHS5xdW9yYXRlLnYxLkNoZWNrcG9pbnRDb21tYW5kSAASMgoKaGlzdG9yeV9pZBgQIAEoCzIcLnF1b3JhdGUudjEuSGlzdG9yeUlkQ29tbWFuZEgAEikKBXJhaXNlGBIgASgLMhgucXVvcmF0ZS52MS5SYWlzZUNvbW1hbmRIABIpCgVhbGFybRgXIAEoCzIYLnF1b3JhdGUudjEuQWxhcm1Db21tYW5kSAASKwoGaW1wb3J0GBggASgLMhkucXVvcmF0ZS52MS5JbXBvcnRDb21tYW5kSAASDAoEdXNlchgRIAEoCRISCgphdHRyaWJ1dGVkGBMgASgIEhMKC2J5X29wZXJhdG9yGBQgASgIQgkKB2NvbW1hbmQiXwoMRmVuY2VDb21tYW5kEgsKA2tleRgBIAEoDBINCgV0b2tlbhgCIAEoAxIOCgZxdWV1ZWQYAyABKAgSDgoGc2hhcmVkGAQgASgIEhMKC2NvdW50c19ldGNkGAUgASgIIq8BCgpQdXRDb21tYW5kEgsKA2tleRgBIAEoDBINCgV2YWx1ZRgCIAEoDBIQCghsZWFzZV9pZBgDIAEoAxISCgpzZXF1ZW50aWFsGAQgASgIEhcKD3JldHVybl9wcmV2aW91cxgFIAEoCBIUCgxpZ25vcmVfdmFsdWUYBiABKAgSFAoMaWdub3JlX2xlYXNlGAcgASgIEhoKEnVubGVzc19ldGNkX3F1ZXVlZBgIIAEoCCJeChJEZWxldGVSYW5nZUNvbW1hbmQSCwoDa2V5GAEgASgMEhEKCXJhbmdlX2VuZBgCIAEoDBIXCg9yZXR1cm5fcHJldmlvdXMYAyABKAgSDwoHc3VidHJlZRgEIAEoCCKIAQoMUmFuZ2VDb21tYW5kEgsKA2tleRgBIAEoDBIRCglyYW5nZV9lbmQYAiABKAwSDQoFbGltaXQYAyABKAMSEAoIcmV2aXNpb24YBCABKAMSEQoJa2V5c19vbmx5GAUgASgIEhIKCmNvdW50X29ubHkYBiABKAgSEAoIY2hpbGRyZW4YByABKAgizgEKClR4bkNvbW1hbmQSLAoIY29tcGFyZXMYASADKAsyGi5xdW9yYXRlLnYxLkNvbXBhcmVDb21tYW5kEi0KBHRoZW4YAiADKAsyHy5xdW9yYXRlLnYxLlR4bk9wZXJhdGlvbkNvbW1hbmQSMgoJb3RoZXJ3aXNlGAMgAygLMh8ucXVvcmF0ZS52MS5UeG5PcGVyYXRpb25Db21tYW5kEhQKDHVzZXNfcmVzZXJ2ZRgEIAEoCBIZChFsaW1pdHNfcGFzdF9yZWFkcxgFIAEoCCLIAQoOQ29tcGFyZUNvbW1hbmQSCwoDa2V5GAEgASgMEhEKCXJhbmdlX2VuZBgCIAEoDBIQCghyZWxhdGlvbhgDIAEoDRIRCgd2ZXJzaW9uGAQgASgDSAASGQoPY3JlYXRlX3JldmlzaW9uGAUgASgDSAASFgoMbW9kX3JldmlzaW9uGAYgASgDSAASDwoFdmFsdWUYByABKAxIABISCghsZWFzZV9pZBgIIAEoA0gAEg8KB3N1YnRyZWUYCSABKAhCCAoGdGFyZ2V0ItMBChNUeG5PcGVyYXRpb25Db21tYW5kEikKBXJhbmdlGAEgASgLMhgucXVvcmF0ZS52MS5SYW5nZUNvbW1hbmRIABIlCgNwdXQYAiABKAsyFi5xdW9yYXRlLnYxLlB1dENvbW1hbmRIABI2CgxkZWxldGVfcmFuZ2UYAyABKAsyHi5xdW9yYXRlLnYxLkRlbGV0ZVJhbmdlQ29tbWFuZEgAEiUKA3R4bhgEIAEoCzIWLnF1b3JhdGUudjEuVHhuQ29tbWFuZEgAQgsKCW9wZXJhdGlvbiK8AQoMR3JhbnRDb21tYW5kEg4KBnR0bF9tcxgBIAEoAxIQCghsZWFzZV9pZBgCIAEoAxIPCgdzZXNzaW9uGAMgASgIEhMKC3NlY3JldF9oYXNoGAQgASgJEhAKCGZpcnN0X2lkGAUgASgDEisKCHJlc3RvcmVkGAYgASgLMhkucXVvcmF0ZS52MS5SZXN0b3JlZFN0YXRlEhUKDWFsbG93c19hbnlfaWQYByABKAgSDgoGc2hhcmVkGAogASgIIjMKDVJlc3RvcmVkU3RhdGUSFAoMcmVtYWluaW5nX21zGAEgASgDEgwKBHVzZXIYAiABKAkiIQoNUmV2b2tlQ29tbWFuZBIQCghsZWFzZV9pZBgBIAEoAyJFCg1FeHBpcmVDb21tYW5kEgwKBHRlcm0YASABKAQSEQoJbGVhc2VfaWRzGAIgAygDEhMKC2FzX29mX2luZGV4GAMgASgEIl8KEUNoZWNrcG9pbnRDb21tYW5kEgwKBHRlcm0YASABKAQSEQoJbGVhc2VfaWRzGAIgAygDEhQKDHJlbWFpbmluZ19tcxgDIAMoAxITCgthc19vZl9pbmRleBgEIAEoBCIiCg5Db21wYWN0Q29tbWFuZBIQCghyZXZpc2lvbhgBIAEoAyKuAQoNTWVtYmVyQ29tbWFuZBIRCgltZW1iZXJfaWQYASABKAQSDAoEbmFtZRgCIAEoCRIUCgxwZWVyX2FkZHJlc3MYAyABKAkSFwoPY2xpZW50X2VuZHBvaW50GAQgASgJEg4KBmZvcm1hdBgFIAEoDRITCgtpbmNhcm5hdGlvbhgGIAEoCRIoCglwbGFjZW1lbnQYByABKAsyFS5xdW9yYXRlLnYxLlBsYWNlbWVudCJGCglQbGFjZW1lbnQSDAoEem9uZRgBIAEoCRIXCg9sZWFkZXJfcHJpb3JpdHkYAiABKA0SEgoKc2Vla3Nfdm90ZRgDIAEoCCJACgxRdW90YUNvbW1hbmQSCwoDa2V5GAEgASgMEhAKCGtleXNfbWF4GAIgASgDEhEKCWJ5dGVzX21heBgDIAEoAyJ/Cg1MaW1pdHNDb21tYW5kEhcKD3NwYWNlX2J5dGVzX21heBgBIAEoAxIgChhzZXNzaW9uX3Jlc3VsdF9ieXRlc19tYXgYAiABKAMSGgoSdHhuX29wZXJhdGlvbnNfbWF4GAMgASgDEhcKD3ZhbHVlX2J5dGVzX21heBgEIAEoAyIxCgxBbGFybUNvbW1hbmQSEQoJbWVtYmVyX2lkGAEgASgEEg4KBnJhaXNlZBgCIAEoCCIeChBIaXN0b3J5SWRDb21tYW5kEgoKAmlkGAEgASgJIiAKDFJhaXNlQ29tbWFuZBIQCghyZXZpc2lvbhgBIAEoAyJ+Cg1JbXBvcnRDb21tYW5kEhAKCHJldmlzaW9uGAEgASgDEjAKB2NoYW5nZXMYAiADKAsyHy5xdW9yYXRlLnYxLkltcG9ydENvbW1hbmRDaGFuZ2USKQoGbGVhc2VzGAMgAygLMhkucXVvcmF0ZS52MS5JbXBvcnRlZExlYXNlIl4KE0ltcG9ydENvbW1hbmRDaGFuZ2USCwoDa2V5GAEgASgMEhQKDG1vZF9yZXZpc2lvbhgCIAEoAxIkCgNwdXQYAyABKAsyFy5xdW9yYXRlLnYxLkltcG9ydGVkUHV0ItkBCgtMZWFzZVJlY29yZBIOCgZ0dGxfbXMYASABKAMSDwoHc2Vzc2lvbhgCIAEoCBIWCg5sb3dlc3RfcGVuZGluZxgDIAEoBBIwCgdyZXN1bHRzGAQgAygLMh8ucXVvcmF0ZS52MS5TZXNzaW9uUmVzdWx0UmVjb3JkEhUKDWdyYW50ZWRfaW5kZXgYBSABKAQSFAoMcmVtYWluaW5nX21zGAYgASgDEg0KBW93bmVyGAcgASgJEhMKC3NlY3JldF9oYXNoGAggASgJEg4KBnNoYXJlZBgJIAEoCCJSChNTZXNzaW9uUmVzdWx0UmVjb3JkEhAKCHNlcXVlbmNlGAEgASgEEikKBnJlc3VsdBgCIAEoCzIZLnF1b3JhdGUudjEuQ29tbWFuZFJlc3VsdCLDAgoNQ29tbWFuZFJlc3VsdBIpCgVlcnJvchgBIAEoCzIYLnF1b3JhdGUudjEuQ29tbWFuZEVycm9ySAASJAoDcHV0GAIgASgLMhUucXVvcmF0ZS52MS5QdXRSZXN1bHRIABI1CgxkZWxldGVfcmFuZ2UYAyABKAsyHS5xdW9yYXRlLnYxLkRlbGV0ZVJhbmdlUmVzdWx0SAASJAoDdHhuGAQgASgLMhUucXVvcmF0ZS52MS5UeG5SZXN1bHRIABIoCgVncmFudBgFIAEoCzIXLnF1b3JhdGUudjEuR3JhbnRSZXN1bHRIABImCgRkb25lGAYgASgLMhYucXVvcmF0ZS52MS5Eb25lUmVzdWx0SAASKAoFcmFuZ2UYByABKAsyFy5xdW9yYXRlLnYxLlJhbmdlUmVzdWx0SABCCAoGcmVzdWx0Ij8KDENvbW1hbmRFcnJvchIMCgRjb2RlGAEgASgNEg8KB21lc3NhZ2UYAiABKAkSEAoIcmV2aXNpb24YAyABKAMitQEKC1N0b3JlZEVudHJ5EgsKA2tleRgBIAEoDBINCgV2YWx1ZRgCIAEoDBIXCg9jcmVhdGVfcmV2aXNpb24YAyABKAMSFAoMbW9kX3JldmlzaW9uGAQgASgDEg8KB3ZlcnNpb24YBSABKAMSEAoIbGVhc2VfaWQYBiABKAMSEwoLY2hpbGRfY291bnQYByABKAMSFQoNdmFsdWVfb21pdHRlZBgIIAEoCBIMCgR1c2VyGAkgASgJIlUKCVB1dFJlc3VsdBIQCghyZXZpc2lvbhgBIAEoAxILCgNrZXkYAiABKAwSKQoIcHJldmlvdXMYAyABKAsyFy5xdW9yYXRlLnYxLlN0b3JlZEVudHJ5ImEKEURlbGV0ZVJhbmdlUmVzdWx0EhAKCHJldmlzaW9uGAEgASgDEg8KB2RlbGV0ZWQYAiABKAMSKQoIcHJldmlvdXMYAyADKAsyFy5xdW9yYXRlLnYxLlN0b3JlZEVudHJ5IlwKCVR4blJlc3VsdBIRCglzdWNjZWVkZWQYASABKAgSEAoIcmV2aXNpb24YAiABKAMSKgoHcmVzdWx0cxgDIAMoCzIZLnF1b3JhdGUudjEuQ29tbWFuZFJlc3VsdCJmCgtSYW5nZVJlc3VsdBIQCghyZXZpc2lvbhgBIAEoAxIoCgdlbnRyaWVzGAIgAygLMhcucXVvcmF0ZS52MS5TdG9yZWRFbnRyeRIMCgRtb3JlGAMgASgIEg0KBWNvdW50GAQgASgDIi8KC0dyYW50UmVzdWx0EhAKCGxlYXNlX2lkGAEgASgDEg4KBnR0bF9tcxgCIAEoAyIeCgpEb25lUmVzdWx0EhAKCHJldmlzaW9uGAEgASgDYgZwcm90bzM", [file_quorate_v1_import]);
 
 /**
- * The data of one log entry: mutations that one node collected, in the order in which they are applied.
+ * The data of one log entry: a batch of mutations from one node, in the order in which they are applied.
  *
  * @generated from message quorate.v1.CommandBatch
  */
 export type CommandBatch = Message<"quorate.v1.CommandBatch"> & {
   /**
-   * Format of the commands, the oldest that has them all; a node that meets a newer one than it knows stops.
+   * The lowest format that supports all of the commands. A node stops at a format that it does not support.
    *
    * @generated from field: uint32 format = 1;
    */
   format: number;
 
   /**
-   * Random number of the run of the node that collected them: it alone answers their callers.
+   * A random ID of the process that created the batch. Only that process responds to the callers.
    *
    * @generated from field: fixed64 origin = 2;
    */
@@ -79,7 +79,7 @@ export type Command = Message<"quorate.v1.Command"> & {
   sequence: bigint;
 
   /**
-   * The session no longer waits for results below this.
+   * The session's lowest pending sequence number. Results below it can be discarded.
    *
    * @generated from field: uint64 lowest_pending = 3;
    */
@@ -131,7 +131,7 @@ export type Command = Message<"quorate.v1.Command"> & {
     case: "grant";
   } | {
     /**
-     * Ends a lease or a session.
+     * Revokes a lease or a session.
      *
      * @generated from field: quorate.v1.RevokeCommand revoke = 9;
      */
@@ -139,7 +139,7 @@ export type Command = Message<"quorate.v1.Command"> & {
     case: "revoke";
   } | {
     /**
-     * Ends leases whose time is up.
+     * Revokes expired leases.
      *
      * @generated from field: quorate.v1.ExpireCommand expire = 10;
      */
@@ -147,7 +147,7 @@ export type Command = Message<"quorate.v1.Command"> & {
     case: "expire";
   } | {
     /**
-     * Forgets history.
+     * Compacts history.
      *
      * @generated from field: quorate.v1.CompactCommand compact = 11;
      */
@@ -155,7 +155,7 @@ export type Command = Message<"quorate.v1.Command"> & {
     case: "compact";
   } | {
     /**
-     * Tells the cluster how to reach a member.
+     * Records a member's addresses and settings.
      *
      * @generated from field: quorate.v1.MemberCommand member = 12;
      */
@@ -179,7 +179,7 @@ export type Command = Message<"quorate.v1.Command"> & {
     case: "limits";
   } | {
     /**
-     * Tells how much of their time leases have left. Format 2.
+     * Records the remaining time of leases. Format 2.
      *
      * @generated from field: quorate.v1.CheckpointCommand checkpoint = 15;
      */
@@ -187,7 +187,7 @@ export type Command = Message<"quorate.v1.Command"> & {
     case: "checkpoint";
   } | {
     /**
-     * Names the history that the log is. Format 4.
+     * Assigns the history ID. Format 4.
      *
      * @generated from field: quorate.v1.HistoryIdCommand history_id = 16;
      */
@@ -195,7 +195,7 @@ export type Command = Message<"quorate.v1.Command"> & {
     case: "historyId";
   } | {
     /**
-     * Goes on from a higher revision. Format 7.
+     * Raises the revision. Format 7.
      *
      * @generated from field: quorate.v1.RaiseCommand raise = 18;
      */
@@ -220,21 +220,21 @@ export type Command = Message<"quorate.v1.Command"> & {
   } | { case: undefined; value?: undefined };
 
   /**
-   * The user whose call it came by; empty for one without credentials, and for what the cluster itself does. Format 6.
+   * The calling user; empty for unauthenticated calls and for the cluster's own commands. Format 6.
    *
    * @generated from field: string user = 17;
    */
   user: string;
 
   /**
-   * What it writes and deletes is kept with the name of that user, where authentication is on. Format 8.
+   * Record the user's name with each write and delete, if authentication is enabled. Format 8.
    *
    * @generated from field: bool attributed = 19;
    */
   attributed: boolean;
 
   /**
-   * Somebody asks for it who has the machine of a node, and so needs no right. Format 8.
+   * The command comes from an operator with access to a node's machine, and bypasses permission checks. Format 8.
    *
    * @generated from field: bool by_operator = 20;
    */
@@ -269,14 +269,15 @@ export type FenceCommand = Message<"quorate.v1.FenceCommand"> & {
   token: bigint;
 
   /**
-   * Only the sequential entries directly below the key count. Without it any key below does, as in formats below 5.
+   * Consider only the sequential entries directly below the key. Otherwise any key below it counts, as in formats below
+   * 5.
    *
    * @generated from field: bool queued = 3;
    */
   queued: boolean;
 
   /**
-   * With `queued`: any of those entries counts that the token names, not the first alone.
+   * With `queued`: accept any of those entries that has the token, not only the first.
    *
    * @generated from field: bool shared = 4;
    */
@@ -330,7 +331,7 @@ export type PutCommand = Message<"quorate.v1.PutCommand"> & {
   sequential: boolean;
 
   /**
-   * Return the entry before.
+   * Return the previous entry.
    *
    * @generated from field: bool return_previous = 5;
    */
@@ -377,7 +378,7 @@ export type DeleteRangeCommand = Message<"quorate.v1.DeleteRangeCommand"> & {
   key: Uint8Array;
 
   /**
-   * First key past the range; empty for the one key; a single zero byte for no end.
+   * The exclusive end of the range; empty for a single key; a single zero byte for no upper bound.
    *
    * @generated from field: bytes range_end = 2;
    */
@@ -424,7 +425,7 @@ export type RangeCommand = Message<"quorate.v1.RangeCommand"> & {
   rangeEnd: Uint8Array;
 
   /**
-   * At most so many entries, 0 for no limit.
+   * Maximum number of entries; 0 for no limit.
    *
    * @generated from field: int64 limit = 3;
    */
@@ -452,7 +453,7 @@ export type RangeCommand = Message<"quorate.v1.RangeCommand"> & {
   countOnly: boolean;
 
   /**
-   * How the entries are folded into directory children; not set for a flat range.
+   * Group the entries into the directory's direct children; not set for a flat range.
    *
    * @generated from field: bool children = 7;
    */
@@ -478,14 +479,14 @@ export type TxnCommand = Message<"quorate.v1.TxnCommand"> & {
   compares: CompareCommand[];
 
   /**
-   * Applied when all hold.
+   * Applied if every compare is true.
    *
    * @generated from field: repeated quorate.v1.TxnOperationCommand then = 2;
    */
   then: TxnOperationCommand[];
 
   /**
-   * Applied when some do not.
+   * Applied if any compare is false.
    *
    * @generated from field: repeated quorate.v1.TxnOperationCommand otherwise = 3;
    */
@@ -635,7 +636,7 @@ export type TxnOperationCommand = Message<"quorate.v1.TxnOperationCommand"> & {
     case: "deleteRange";
   } | {
     /**
-     * Nests.
+     * A nested transaction.
      *
      * @generated from field: quorate.v1.TxnCommand txn = 4;
      */
@@ -677,14 +678,14 @@ export type GrantCommand = Message<"quorate.v1.GrantCommand"> & {
   session: boolean;
 
   /**
-   * Of a session: what its secret is checked against, in hexadecimal digits; empty for one without. Format 10.
+   * The hash of a session's secret, in hexadecimal; empty if it has none. Format 10.
    *
    * @generated from field: string secret_hash = 4;
    */
   secretHash: string;
 
   /**
-   * A random id at which generated ids start, unless the history has such a start already; 0 for none. Format 13.
+   * A random starting point for generated IDs, ignored if the history already has one; 0 for none. Format 13.
    *
    * @generated from field: int64 first_id = 5;
    */
@@ -769,7 +770,7 @@ export const RevokeCommandSchema: GenMessage<RevokeCommand> = /*@__PURE__*/
  */
 export type ExpireCommand = Message<"quorate.v1.ExpireCommand"> & {
   /**
-   * The term of the leader that saw them expire: void under any other.
+   * The term of the leader that proposed the expiry. The command has no effect in any other term.
    *
    * @generated from field: uint64 term = 1;
    */
@@ -783,7 +784,8 @@ export type ExpireCommand = Message<"quorate.v1.ExpireCommand"> & {
   leaseIds: bigint[];
 
   /**
-   * The index that the leader had applied when it saw them: a lease granted later under the same id is another one.
+   * The leader's applied index when the leases expired. A lease that was granted later with the same ID is not
+   * affected.
    *
    * @generated from field: uint64 as_of_index = 3;
    */
@@ -802,7 +804,7 @@ export const ExpireCommandSchema: GenMessage<ExpireCommand> = /*@__PURE__*/
  */
 export type CheckpointCommand = Message<"quorate.v1.CheckpointCommand"> & {
   /**
-   * The term of the leader that keeps their time: void under any other.
+   * The term of the leader that proposed the checkpoint. The command has no effect in any other term.
    *
    * @generated from field: uint64 term = 1;
    */
@@ -816,7 +818,7 @@ export type CheckpointCommand = Message<"quorate.v1.CheckpointCommand"> & {
   leaseIds: bigint[];
 
   /**
-   * What each has left, in milliseconds; 0 for its full time.
+   * The remaining time of each lease in milliseconds; 0 for its full TTL.
    *
    * @generated from field: repeated int64 remaining_ms = 3;
    */
@@ -875,14 +877,14 @@ export type MemberCommand = Message<"quorate.v1.MemberCommand"> & {
   name: string;
 
   /**
-   * Where its peers dial it.
+   * Its peer address.
    *
    * @generated from field: string peer_address = 3;
    */
   peerAddress: string;
 
   /**
-   * Where clients do.
+   * Its client endpoint.
    *
    * @generated from field: string client_endpoint = 4;
    */
@@ -896,14 +898,15 @@ export type MemberCommand = Message<"quorate.v1.MemberCommand"> & {
   format: number;
 
   /**
-   * Random number of its data directory, in hexadecimal digits. Set once: a member is one data directory for ever.
+   * The random ID of its data directory, in hexadecimal. It is set once, and binds the member to that directory
+   * permanently.
    *
    * @generated from field: string incarnation = 6;
    */
   incarnation: string;
 
   /**
-   * Where it is and what it is to be, if its operator said so. From format 9 on.
+   * Its zone, leader priority and promotion mode, if they are configured. Format 9.
    *
    * @generated from field: quorate.v1.Placement placement = 7;
    */
@@ -922,21 +925,21 @@ export const MemberCommandSchema: GenMessage<MemberCommand> = /*@__PURE__*/
  */
 export type Placement = Message<"quorate.v1.Placement"> & {
   /**
-   * What fails together is in the same zone; empty for none.
+   * The member's failure domain; empty for none.
    *
    * @generated from field: string zone = 1;
    */
   zone: string;
 
   /**
-   * How much it is to lead, 0 to 100.
+   * Its leader priority, from 0 to 100.
    *
    * @generated from field: uint32 leader_priority = 2;
    */
   leaderPriority: number;
 
   /**
-   * Whether it is to get a vote as soon as it can.
+   * Whether to promote it automatically once it has caught up.
    *
    * @generated from field: bool seeks_vote = 3;
    */
@@ -955,21 +958,21 @@ export const PlacementSchema: GenMessage<Placement> = /*@__PURE__*/
  */
 export type QuotaCommand = Message<"quorate.v1.QuotaCommand"> & {
   /**
-   * The key whose subtree it is about, itself included; empty for everything below "/".
+   * The root of the subtree, which is included; empty for everything below "/".
    *
    * @generated from field: bytes key = 1;
    */
   key: Uint8Array;
 
   /**
-   * At most so many keys, 0 for any number.
+   * Maximum number of keys; 0 for no limit.
    *
    * @generated from field: int64 keys_max = 2;
    */
   keysMax: bigint;
 
   /**
-   * At most so many bytes of keys and values, 0 for any number. Both 0 remove the quota.
+   * Maximum bytes of keys and values; 0 for no limit. Setting both limits to 0 removes the quota.
    *
    * @generated from field: int64 bytes_max = 3;
    */
@@ -988,28 +991,28 @@ export const QuotaCommandSchema: GenMessage<QuotaCommand> = /*@__PURE__*/
  */
 export type LimitsCommand = Message<"quorate.v1.LimitsCommand"> & {
   /**
-   * Bytes that everything retained may take, history included; 0 for any number.
+   * The storage limit in bytes, including history; 0 for no limit.
    *
    * @generated from field: int64 space_bytes_max = 1;
    */
   spaceBytesMax: bigint;
 
   /**
-   * Bytes of results that a session may keep; 0 for any number.
+   * Maximum bytes of results that a session retains; 0 for no limit.
    *
    * @generated from field: int64 session_result_bytes_max = 2;
    */
   sessionResultBytesMax: bigint;
 
   /**
-   * Operations that a transaction may have; 0 for the default. Format 13.
+   * Maximum number of operations in a transaction; 0 for the default. Format 13.
    *
    * @generated from field: int64 txn_operations_max = 3;
    */
   txnOperationsMax: bigint;
 
   /**
-   * Bytes that a value may have; 0 for the default. Format 13.
+   * Maximum size of a value in bytes; 0 for the default. Format 13.
    *
    * @generated from field: int64 value_bytes_max = 4;
    */
@@ -1037,7 +1040,7 @@ export type AlarmCommand = Message<"quorate.v1.AlarmCommand"> & {
   memberId: bigint;
 
   /**
-   * Whether it is raised, or else cleared.
+   * True to raise the alarm, false to clear it.
    *
    * @generated from field: bool raised = 2;
    */
@@ -1056,7 +1059,7 @@ export const AlarmCommandSchema: GenMessage<AlarmCommand> = /*@__PURE__*/
  */
 export type HistoryIdCommand = Message<"quorate.v1.HistoryIdCommand"> & {
   /**
-   * Random number, in 16 hexadecimal digits. The first one holds for ever; a later one changes nothing.
+   * 16 random hexadecimal digits. Only the first such command has an effect.
    *
    * @generated from field: string id = 1;
    */
@@ -1075,7 +1078,7 @@ export const HistoryIdCommandSchema: GenMessage<HistoryIdCommand> = /*@__PURE__*
  */
 export type RaiseCommand = Message<"quorate.v1.RaiseCommand"> & {
   /**
-   * The store's revision from here on, unless it has a higher one. Those before become unreadable.
+   * The store's new revision, unless it is already higher. Earlier revisions are compacted.
    *
    * @generated from field: int64 revision = 1;
    */
@@ -1096,21 +1099,21 @@ export const RaiseCommandSchema: GenMessage<RaiseCommand> = /*@__PURE__*/
  */
 export type ImportCommand = Message<"quorate.v1.ImportCommand"> & {
   /**
-   * The revision at which the batch takes place.
+   * The revision at which the batch is applied.
    *
    * @generated from field: int64 revision = 1;
    */
   revision: bigint;
 
   /**
-   * Each of another key.
+   * Each change is to a different key.
    *
    * @generated from field: repeated quorate.v1.ImportCommandChange changes = 2;
    */
   changes: ImportCommandChange[];
 
   /**
-   * Granted, or given new times, before the changes.
+   * Leases to grant or update before the changes are applied.
    *
    * @generated from field: repeated quorate.v1.ImportedLease leases = 3;
    */
@@ -1201,7 +1204,7 @@ export type LeaseRecord = Message<"quorate.v1.LeaseRecord"> & {
   grantedIndex: bigint;
 
   /**
-   * What the next leader gives it, in milliseconds; 0 for its full TTL.
+   * The remaining time that the next leader starts from, in milliseconds; 0 for the full TTL.
    *
    * @generated from field: int64 remaining_ms = 6;
    */
@@ -1277,7 +1280,7 @@ export type CommandResult = Message<"quorate.v1.CommandResult"> & {
    */
   result: {
     /**
-     * It was refused.
+     * The command was rejected.
      *
      * @generated from field: quorate.v1.CommandError error = 1;
      */
@@ -1285,7 +1288,7 @@ export type CommandResult = Message<"quorate.v1.CommandResult"> & {
     case: "error";
   } | {
     /**
-     * Of a put.
+     * The result of a put.
      *
      * @generated from field: quorate.v1.PutResult put = 2;
      */
@@ -1293,7 +1296,7 @@ export type CommandResult = Message<"quorate.v1.CommandResult"> & {
     case: "put";
   } | {
     /**
-     * Of a delete.
+     * The result of a delete.
      *
      * @generated from field: quorate.v1.DeleteRangeResult delete_range = 3;
      */
@@ -1301,7 +1304,7 @@ export type CommandResult = Message<"quorate.v1.CommandResult"> & {
     case: "deleteRange";
   } | {
     /**
-     * Of a txn.
+     * The result of a transaction.
      *
      * @generated from field: quorate.v1.TxnResult txn = 4;
      */
@@ -1309,7 +1312,7 @@ export type CommandResult = Message<"quorate.v1.CommandResult"> & {
     case: "txn";
   } | {
     /**
-     * Of a grant.
+     * The result of a grant.
      *
      * @generated from field: quorate.v1.GrantResult grant = 5;
      */
@@ -1317,7 +1320,7 @@ export type CommandResult = Message<"quorate.v1.CommandResult"> & {
     case: "grant";
   } | {
     /**
-     * Of anything else.
+     * The result of any other command.
      *
      * @generated from field: quorate.v1.DoneResult done = 6;
      */
@@ -1325,7 +1328,7 @@ export type CommandResult = Message<"quorate.v1.CommandResult"> & {
     case: "done";
   } | {
     /**
-     * Of a range in a txn.
+     * The result of a range in a transaction.
      *
      * @generated from field: quorate.v1.RangeResult range = 7;
      */
@@ -1353,7 +1356,7 @@ export type CommandError = Message<"quorate.v1.CommandError"> & {
   code: number;
 
   /**
-   * For people.
+   * A human-readable description.
    *
    * @generated from field: string message = 2;
    */
@@ -1430,7 +1433,7 @@ export type StoredEntry = Message<"quorate.v1.StoredEntry"> & {
   childCount: bigint;
 
   /**
-   * The value was left out: the result had no room for it.
+   * The value was omitted because the result reached its size limit.
    *
    * @generated from field: bool value_omitted = 8;
    */
@@ -1470,7 +1473,7 @@ export type PutResult = Message<"quorate.v1.PutResult"> & {
   key: Uint8Array;
 
   /**
-   * The entry before, if asked for.
+   * The previous entry, if it was requested.
    *
    * @generated from field: quorate.v1.StoredEntry previous = 3;
    */
@@ -1489,14 +1492,14 @@ export const PutResultSchema: GenMessage<PutResult> = /*@__PURE__*/
  */
 export type DeleteRangeResult = Message<"quorate.v1.DeleteRangeResult"> & {
   /**
-   * Revision after.
+   * The revision after the command.
    *
    * @generated from field: int64 revision = 1;
    */
   revision: bigint;
 
   /**
-   * How many.
+   * The number of deleted keys.
    *
    * @generated from field: int64 deleted = 2;
    */
@@ -1529,7 +1532,7 @@ export type TxnResult = Message<"quorate.v1.TxnResult"> & {
   succeeded: boolean;
 
   /**
-   * Revision after.
+   * The revision after the command.
    *
    * @generated from field: int64 revision = 2;
    */
@@ -1569,14 +1572,14 @@ export type RangeResult = Message<"quorate.v1.RangeResult"> & {
   entries: StoredEntry[];
 
   /**
-   * Whether the limit cut it.
+   * Whether the limit truncated the result.
    *
    * @generated from field: bool more = 3;
    */
   more: boolean;
 
   /**
-   * How many there are in all.
+   * The total number of keys in the range.
    *
    * @generated from field: int64 count = 4;
    */
@@ -1621,7 +1624,7 @@ export const GrantResultSchema: GenMessage<GrantResult> = /*@__PURE__*/
  */
 export type DoneResult = Message<"quorate.v1.DoneResult"> & {
   /**
-   * Revision after.
+   * The revision after the command.
    *
    * @generated from field: int64 revision = 1;
    */

@@ -2,7 +2,7 @@
 // @generated from file quorate/v1/command.proto (package quorate.v1, syntax proto3)
 /* eslint-disable */
 
-// What the log and the state database hold. These records outlive releases: fields are added, never changed.
+// The records stored in the log and the state database. They outlive releases: add fields, but never change them.
 
 import type { WireWriter } from "../../../wire/writer.js";
 import type { Written } from "../../../wire/written.js";

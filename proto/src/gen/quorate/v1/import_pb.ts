@@ -19,15 +19,15 @@ export const file_quorate_v1_import: GenFile = /*@__PURE__*/
  */
 export type ImportRequest = Message<"quorate.v1.ImportRequest"> & {
   /**
-   * The revision at which the batch takes place: at least each mod revision in it. The call fails with
-   * ERROR_CODE_COMPACTED, and changes nothing, unless it is above the store's revision.
+   * The revision at which the batch is applied, at least as high as every mod revision in it. It must be above the
+   * store's revision; otherwise the call fails with ERROR_CODE_COMPACTED and changes nothing.
    *
    * @generated from field: int64 revision = 1;
    */
   revision: bigint;
 
   /**
-   * Up to 1,024, each of another key.
+   * Up to 1,024 changes, each to a different key.
    *
    * @generated from field: repeated quorate.v1.ImportedChange changes = 2;
    */
@@ -103,7 +103,7 @@ export const ImportedChangeSchema: GenMessage<ImportedChange> = /*@__PURE__*/
   messageDesc(file_quorate_v1_import, 2);
 
 /**
- * What a put in the other store left.
+ * The state of a key after a put in the other store.
  *
  * @generated from message quorate.v1.ImportedPut
  */
@@ -145,13 +145,13 @@ export const ImportedPutSchema: GenMessage<ImportedPut> = /*@__PURE__*/
   messageDesc(file_quorate_v1_import, 3);
 
 /**
- * A lease of the other store. One that exists keeps its keys, and gets these times.
+ * A lease from the other store. If it already exists, it keeps its keys and gets the given TTL and remaining time.
  *
  * @generated from message quorate.v1.ImportedLease
  */
 export type ImportedLease = Message<"quorate.v1.ImportedLease"> & {
   /**
-   * Any id but 0 and those of sessions.
+   * Any ID except 0 and the IDs of sessions.
    *
    * @generated from field: int64 lease_id = 1;
    */

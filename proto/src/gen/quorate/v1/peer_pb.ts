@@ -2,7 +2,7 @@
 // @generated from file quorate/v1/peer.proto (package quorate.v1, syntax proto3)
 /* eslint-disable */
 
-// What the nodes of a cluster say to each other. Not for clients.
+// The protocol between the nodes of a cluster. Clients do not use it.
 
 import type { GenEnum, GenFile, GenMessage, GenService } from "@bufbuild/protobuf/codegenv2";
 import { enumDesc, fileDesc, messageDesc, serviceDesc } from "@bufbuild/protobuf/codegenv2";
@@ -36,7 +36,8 @@ export const AcquaintRequestSchema: GenMessage<AcquaintRequest> = /*@__PURE__*/
  */
 export type AcquaintResponse = Message<"quorate.v1.AcquaintResponse"> & {
   /**
-   * The incarnation that the asked node knows of the caller: the caller's own, unless it was another data directory's.
+   * The incarnation that the receiver has recorded for the caller. It differs from the caller's if the member had
+   * another data directory.
    *
    * @generated from field: string incarnation = 1;
    */
@@ -69,7 +70,7 @@ export type AdministerRequest = Message<"quorate.v1.AdministerRequest"> & {
     case: "add";
   } | {
     /**
-     * Gives a learner a vote.
+     * Promotes a learner to a voter.
      *
      * @generated from field: quorate.v1.PromoteMemberRequest promote = 2;
      */
@@ -114,7 +115,7 @@ export const AdministerRequestSchema: GenMessage<AdministerRequest> = /*@__PURE_
  */
 export type AdministerResponse = Message<"quorate.v1.AdministerResponse"> & {
   /**
-   * The member that was named, or is to lead.
+   * The affected member, or the new leader.
    *
    * @generated from field: uint64 member_id = 1;
    */
@@ -128,22 +129,22 @@ export type AdministerResponse = Message<"quorate.v1.AdministerResponse"> & {
   index: bigint;
 
   /**
-   * Set when it was refused.
+   * Set if the request was rejected.
    *
    * @generated from field: quorate.v1.Error error = 3;
    */
   error?: Error | undefined;
 
   /**
-   * With an error: the leader's newest configuration does not contain the named member. That configuration may never be committed,
-   * so the asked node decides by the committed one whether the member exists.
+   * With an error: the leader's newest configuration does not contain the named member. That configuration may never be
+   * committed, so the forwarding node uses the committed one to decide whether the member exists.
    *
    * @generated from field: bool missing = 4;
    */
   missing: boolean;
 
   /**
-   * The term in which the leader decided; 0 of versions that do not say.
+   * The term in which the leader decided; 0 from versions that do not send it.
    *
    * @generated from field: uint64 term = 5;
    */
@@ -210,7 +211,7 @@ export type PeerMessage = Message<"quorate.v1.PeerMessage"> & {
     case: "appendEntries";
   } | {
     /**
-     * Its answer.
+     * The response.
      *
      * @generated from field: quorate.v1.AppendEntriesResult append_entries_result = 2;
      */
@@ -226,7 +227,7 @@ export type PeerMessage = Message<"quorate.v1.PeerMessage"> & {
     case: "heartbeat";
   } | {
     /**
-     * Its answer.
+     * The response.
      *
      * @generated from field: quorate.v1.HeartbeatResult heartbeat_result = 4;
      */
@@ -242,7 +243,7 @@ export type PeerMessage = Message<"quorate.v1.PeerMessage"> & {
     case: "requestVote";
   } | {
     /**
-     * Its answer.
+     * The response.
      *
      * @generated from field: quorate.v1.RequestVoteResult request_vote_result = 6;
      */
@@ -258,7 +259,7 @@ export type PeerMessage = Message<"quorate.v1.PeerMessage"> & {
     case: "readIndex";
   } | {
     /**
-     * Its answer.
+     * The response.
      *
      * @generated from field: quorate.v1.ReadIndexResult read_index_result = 8;
      */
@@ -266,7 +267,7 @@ export type PeerMessage = Message<"quorate.v1.PeerMessage"> & {
     case: "readIndexResult";
   } | {
     /**
-     * A follower hands mutations to the leader.
+     * A follower forwards mutations to the leader.
      *
      * @generated from field: quorate.v1.Propose propose = 9;
      */
@@ -274,7 +275,7 @@ export type PeerMessage = Message<"quorate.v1.PeerMessage"> & {
     case: "propose";
   } | {
     /**
-     * The asked node is not the leader: nothing was proposed.
+     * The proposal was rejected, and nothing was appended.
      *
      * @generated from field: quorate.v1.ProposeRejected propose_rejected = 10;
      */
@@ -290,7 +291,7 @@ export type PeerMessage = Message<"quorate.v1.PeerMessage"> & {
     case: "renewLeases";
   } | {
     /**
-     * Its answer.
+     * The response.
      *
      * @generated from field: quorate.v1.RenewLeasesResult renew_leases_result = 12;
      */
@@ -298,7 +299,7 @@ export type PeerMessage = Message<"quorate.v1.PeerMessage"> & {
     case: "renewLeasesResult";
   } | {
     /**
-     * The leader asks the receiver to stand for election at once, thesis section 3.10.
+     * The leader tells the receiver to start an election immediately, thesis section 3.10.
      *
      * @generated from field: quorate.v1.TimeoutNow timeout_now = 13;
      */
@@ -314,7 +315,7 @@ export type PeerMessage = Message<"quorate.v1.PeerMessage"> & {
     case: "stateSample";
   } | {
     /**
-     * Its answer.
+     * The response.
      *
      * @generated from field: quorate.v1.StateAnswer state_answer = 15;
      */
@@ -322,7 +323,7 @@ export type PeerMessage = Message<"quorate.v1.PeerMessage"> & {
     case: "stateAnswer";
   } | {
     /**
-     * The receiver's state is not the one that the cluster goes on with.
+     * The receiver's state has diverged from the cluster's.
      *
      * @generated from field: quorate.v1.StateVerdict state_verdict = 16;
      */
@@ -376,7 +377,7 @@ export type StateAnswer = Message<"quorate.v1.StateAnswer"> & {
   index: bigint;
 
   /**
-   * Hash of the answering node's state at that index.
+   * Hash of the responding node's state at that index.
    *
    * @generated from field: string hash = 2;
    */
@@ -402,14 +403,15 @@ export type StateVerdict = Message<"quorate.v1.StateVerdict"> & {
   index: bigint;
 
   /**
-   * Hash of the state at that index that the cluster goes on with.
+   * The authoritative hash of the state at that index.
    *
    * @generated from field: string hash = 2;
    */
   hash: string;
 
   /**
-   * Whether a majority of the voters has that hash. Otherwise nobody knows who is right, and the leader's counts.
+   * Whether a majority of the voters has that hash. Otherwise the correct state is unknown, and the hash is the
+   * leader's.
    *
    * @generated from field: bool majority = 3;
    */
@@ -444,7 +446,7 @@ export type LogEntry = Message<"quorate.v1.LogEntry"> & {
   term: bigint;
 
   /**
-   * What its data is.
+   * The type of its data.
    *
    * @generated from field: quorate.v1.LogEntryKind kind = 3;
    */
@@ -458,7 +460,7 @@ export type LogEntry = Message<"quorate.v1.LogEntry"> & {
   data: Uint8Array;
 
   /**
-   * Those of its commands that are traced; absent for none. Not part of the log.
+   * The traces of its commands; absent for none. Not stored in the log.
    *
    * @generated from field: quorate.v1.EntryTraces traces = 5;
    */
@@ -479,7 +481,7 @@ export const LogEntrySchema: GenMessage<LogEntry> = /*@__PURE__*/
  */
 export type EntryTraces = Message<"quorate.v1.EntryTraces"> & {
   /**
-   * A span of each.
+   * One span per trace.
    *
    * @generated from field: repeated quorate.v1.TraceContext spans = 1;
    */
@@ -566,7 +568,7 @@ export type AppendEntriesResult = Message<"quorate.v1.AppendEntriesResult"> & {
   index: bigint;
 
   /**
-   * Rejected: where the follower's log may match at best.
+   * Rejected: the highest index at which the follower's log may match.
    *
    * @generated from field: uint64 hint_index = 4;
    */
@@ -613,15 +615,15 @@ export type Heartbeat = Message<"quorate.v1.Heartbeat"> & {
   readRound: bigint;
 
   /**
-   * The tick of the last HeartbeatResult that the leader took from the receiver, 0 for none in this term; absent of
-   * versions that do not say. By it a follower knows whether it is heard.
+   * The tick of the last HeartbeatResult that the leader received from this follower; 0 for none in this term, and
+   * absent from versions that do not send it. It shows the follower whether its messages reach the leader.
    *
    * @generated from field: optional uint64 heard_tick = 4;
    */
   heardTick?: bigint | undefined;
 
   /**
-   * The oldest revision that the leader keeps because somebody is reading it. The next leader keeps it for a while, too. 0 for
+   * The oldest revision that the leader retains for a paged read. The next leader also retains it for a while. 0 for
    * none, and from versions that do not send it.
    *
    * @generated from field: uint64 held_revision = 5;
@@ -663,28 +665,29 @@ export type HeartbeatResult = Message<"quorate.v1.HeartbeatResult"> & {
   readRound: bigint;
 
   /**
-   * When it was sent, in numbers of the follower's own, for the leader to give back; 0 of versions that do not say.
+   * The follower's own clock when it sent this, which the leader echoes; 0 from versions that do not send it.
    *
    * @generated from field: uint64 tick = 3;
    */
   tick: bigint;
 
   /**
-   * Whether the follower has less room than it is to have, on disk or in memory; false of versions that do not say.
+   * Whether the follower is low on disk space or memory; false from versions that do not send it.
    *
    * @generated from field: bool disk_low = 4;
    */
   diskLow: boolean;
 
   /**
-   * The oldest revision that is being read at the follower; 0 for none, and of versions that do not say.
+   * The oldest revision that is being read on the follower; 0 for none, and from versions that do not send it.
    *
    * @generated from field: uint64 held_revision = 5;
    */
   heldRevision: bigint;
 
   /**
-   * Whether the follower has no watches, so that it may learn of commits a little later; false of versions that do not say.
+   * Whether the follower has no watches, so that commit notifications may be delayed slightly; false from versions that
+   * do not send it.
    *
    * @generated from field: bool unwatched = 6;
    */
@@ -703,7 +706,7 @@ export const HeartbeatResultSchema: GenMessage<HeartbeatResult> = /*@__PURE__*/
  */
 export type RequestVote = Message<"quorate.v1.RequestVote"> & {
   /**
-   * The term the candidate stands in, or would with a pre-vote.
+   * The term in which the candidate campaigns, or would campaign after a pre-vote.
    *
    * @generated from field: uint64 term = 1;
    */
@@ -731,7 +734,7 @@ export type RequestVote = Message<"quorate.v1.RequestVote"> & {
   lastTerm: bigint;
 
   /**
-   * The leader itself wants this election, so that who follows it may vote.
+   * The leader requested this election, so its followers may vote despite having a leader.
    *
    * @generated from field: bool transfer = 5;
    */
@@ -769,14 +772,14 @@ export const TimeoutNowSchema: GenMessage<TimeoutNow> = /*@__PURE__*/
  */
 export type RequestVoteResult = Message<"quorate.v1.RequestVoteResult"> & {
   /**
-   * Of a granted pre-vote: the term asked for. Otherwise the voter's term.
+   * For a granted pre-vote, the requested term. Otherwise the voter's term.
    *
    * @generated from field: uint64 term = 1;
    */
   term: bigint;
 
   /**
-   * Whether this answers a pre-vote.
+   * Whether this is the response to a pre-vote.
    *
    * @generated from field: bool pre_vote = 2;
    */
@@ -802,7 +805,7 @@ export const RequestVoteResultSchema: GenMessage<RequestVoteResult> = /*@__PURE_
  */
 export type ReadIndex = Message<"quorate.v1.ReadIndex"> & {
   /**
-   * Fresh number of the request at the asking node, never reused.
+   * A request number that the sender never reuses.
    *
    * @generated from field: uint64 context = 1;
    */
@@ -835,7 +838,7 @@ export type ReadIndexResult = Message<"quorate.v1.ReadIndexResult"> & {
   index: bigint;
 
   /**
-   * True when the asked node could not confirm that it leads.
+   * True if the receiver could not confirm its leadership.
    *
    * @generated from field: bool rejected = 3;
    */
@@ -861,7 +864,7 @@ export type Propose = Message<"quorate.v1.Propose"> & {
   batches: Uint8Array[];
 
   /**
-   * Those commands of the first batch that are traced; absent for none.
+   * The traces of the commands in the first batch; absent for none.
    *
    * @generated from field: quorate.v1.EntryTraces traces = 2;
    */
@@ -887,14 +890,14 @@ export type ProposeRejected = Message<"quorate.v1.ProposeRejected"> & {
   batchIds: bigint[];
 
   /**
-   * It leads, but waits for too many commits already.
+   * The node is the leader, but has too many uncommitted entries.
    *
    * @generated from field: bool overloaded = 2;
    */
   overloaded: boolean;
 
   /**
-   * It leads, and is about to hand leadership over.
+   * The node is the leader, but is transferring leadership.
    *
    * @generated from field: bool transferring = 3;
    */
@@ -913,7 +916,7 @@ export const ProposeRejectedSchema: GenMessage<ProposeRejected> = /*@__PURE__*/
  */
 export type RenewLeases = Message<"quorate.v1.RenewLeases"> & {
   /**
-   * Fresh number of the request at the asking node.
+   * A request number that the sender never reuses.
    *
    * @generated from field: uint64 context = 1;
    */
@@ -927,7 +930,7 @@ export type RenewLeases = Message<"quorate.v1.RenewLeases"> & {
   leaseIds: bigint[];
 
   /**
-   * Do not renew them: only tell what is left of each.
+   * Return the remaining time of each lease without renewing it.
    *
    * @generated from field: bool peek = 3;
    */
@@ -953,15 +956,14 @@ export type RenewLeasesResult = Message<"quorate.v1.RenewLeasesResult"> & {
   context: bigint;
 
   /**
-   * For each lease, in order: its time to live in milliseconds, or with peek what is left of it; 0 when it does not
-   * exist.
+   * For each lease, in order: its TTL in milliseconds or, with peek, its remaining time; 0 if it does not exist.
    *
    * @generated from field: repeated int64 ttls_ms = 2;
    */
   ttlsMs: bigint[];
 
   /**
-   * True when the asked node could not confirm that it leads: nothing was renewed.
+   * True if the receiver could not confirm its leadership. Nothing was renewed.
    *
    * @generated from field: bool rejected = 3;
    */
@@ -976,7 +978,7 @@ export const RenewLeasesResultSchema: GenMessage<RenewLeasesResult> = /*@__PURE_
   messageDesc(file_quorate_v1_peer, 24);
 
 /**
- * Which snapshot a piece belongs to: the same for every attempt to send it, in whatever term.
+ * Identifies the snapshot that a chunk belongs to. It is the same for every attempt to send the snapshot, in any term.
  *
  * @generated from message quorate.v1.Snapshot
  */
@@ -1043,7 +1045,7 @@ export type SendSnapshotRequest = Message<"quorate.v1.SendSnapshotRequest"> & {
   offset: bigint;
 
   /**
-   * At most 1 MiB of it. Empty in the first call of every attempt: it asks where to go on.
+   * Up to 1 MiB of the file. Empty in the first call of each attempt, which requests the offset to resume from.
    *
    * @generated from field: bytes data = 4;
    */
@@ -1069,7 +1071,7 @@ export const SendSnapshotRequestSchema: GenMessage<SendSnapshotRequest> = /*@__P
  */
 export type SendSnapshotResponse = Message<"quorate.v1.SendSnapshotResponse"> & {
   /**
-   * Where the next piece is to begin: the receiver holds everything before.
+   * The offset of the next chunk. The receiver has everything before it.
    *
    * @generated from field: uint64 next_offset = 1;
    */
@@ -1118,7 +1120,7 @@ export enum LogEntryKind {
   COMMANDS = 2,
 
   /**
-   * The members from here on.
+   * A new membership configuration.
    *
    * @generated from enum value: LOG_ENTRY_KIND_CONFIGURATION = 3;
    */
@@ -1132,17 +1134,17 @@ export const LogEntryKindSchema: GenEnum<LogEntryKind> = /*@__PURE__*/
   enumDesc(file_quorate_v1_peer, 0);
 
 /**
- * One node calls another; each direction of a pair is a connection of its own. Every call carries the metadata
- * quorate-cluster-id, quorate-from, quorate-to and quorate-protocol, and is refused when they do not match. Further
- * quorate-incarnation, the random number of the caller's data directory: a member with another one than is known of it
- * has lost its disk, and with it what it promised. And quorate-address, where the caller can be dialled.
+ * Each direction between two nodes uses its own connection. Every call carries the metadata quorate-cluster-id,
+ * quorate-from, quorate-to and quorate-protocol, and is rejected if they do not match. quorate-incarnation is the
+ * random ID of the caller's data directory: a member with an unexpected incarnation has lost its disk, including its
+ * votes and acknowledged entries. quorate-address is the caller's peer address.
  *
  * @generated from service quorate.v1.PeerService
  */
 export const PeerService: GenService<{
   /**
-   * A one-way flow of messages; answers travel on the other node's own flow. A node that accepts it with the metadata
-   * quorate-frames also takes it in plain frames: see server/src/transport/frames/frames.ts.
+   * A one-way stream of messages; responses use the other node's own stream. A node that accepts the stream with the
+   * metadata quorate-frames also accepts plain frames: see server/src/transport/frames/frames.ts.
    *
    * @generated from rpc quorate.v1.PeerService.Exchange
    */
@@ -1152,8 +1154,8 @@ export const PeerService: GenService<{
     output: typeof ExchangeResponseSchema;
   },
   /**
-   * Asked by a node with a fresh data directory before it takes part in a new cluster. The asked node notes the caller's
-   * incarnation durably, unless it knows another one.
+   * Called by a node with a new data directory before it participates in a new cluster. The receiver durably records
+   * the caller's incarnation, unless it already has a different one.
    *
    * @generated from rpc quorate.v1.PeerService.Acquaint
    */
@@ -1163,7 +1165,7 @@ export const PeerService: GenService<{
     output: typeof AcquaintResponseSchema;
   },
   /**
-   * Passes a change of the membership or the leader on to the leader.
+   * Forwards a membership change or leadership transfer to the leader.
    *
    * @generated from rpc quorate.v1.PeerService.Administer
    */
@@ -1173,7 +1175,7 @@ export const PeerService: GenService<{
     output: typeof AdministerResponseSchema;
   },
   /**
-   * Transfers a snapshot, one piece a call, so that a transfer that broke can go on where it stood.
+   * Transfers a snapshot, one chunk per call, so that an interrupted transfer can resume.
    *
    * @generated from rpc quorate.v1.PeerService.SendSnapshot
    */

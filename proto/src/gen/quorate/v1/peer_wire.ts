@@ -2,7 +2,7 @@
 // @generated from file quorate/v1/peer.proto (package quorate.v1, syntax proto3)
 /* eslint-disable */
 
-// What the nodes of a cluster say to each other. Not for clients.
+// The protocol between the nodes of a cluster. Clients do not use it.
 
 import type { WireWriter } from "../../../wire/writer.js";
 import type { Written } from "../../../wire/written.js";

@@ -504,7 +504,7 @@ export enum ErrorCode {
   LEASES_EXCEEDED = 21,
 
   /**
-   * The put was to keep the value or lease of a key that does not exist.
+   * The put asked to keep the value or lease of a key, but the key does not exist.
    *
    * @generated from enum value: ERROR_CODE_KEY_NOT_FOUND = 22;
    */
