@@ -1,8 +1,8 @@
-# One image for the server and the command line: `docker run quorate` serves, `docker run quorate status` asks.
+# One image for the server and the command line: `docker run quorate` starts a node, and `docker run quorate status` runs a command.
 ARG NODE_VERSION=24
 FROM docker.io/library/node:${NODE_VERSION}-bookworm AS build
 WORKDIR /quorate
-# The manifests first, so that the dependencies are a layer of their own.
+# Copy the manifests first, so that the dependencies are cached in their own layer.
 COPY package.json package-lock.json ./
 COPY proto/package.json proto/
 COPY common/package.json common/
@@ -17,7 +17,7 @@ RUN npm ci --ignore-scripts --no-audit --no-fund \
   && npm_config_nodedir="$([ -d /usr/local/include/node ] && echo /usr/local || echo /usr)" npm rebuild better-sqlite3
 COPY . .
 RUN npx tsc -b proto common server/src/raft server/src/state-machine server sdk cli && node scripts/bundle.mjs
-# What runs: the bundles of the command line and the server, and SQLite, which is native code. It is tried, as it lies there.
+# Collect the runtime files, and test them in place: the bundles of the command line and the server, and SQLite's native module.
 RUN cd node_modules && mkdir -p /out/node_modules/@quorate \
   && cp --parents -r bindings file-uri-to-path better-sqlite3/package.json better-sqlite3/LICENSE better-sqlite3/lib \
     better-sqlite3/build/Release/better_sqlite3.node /out/node_modules/ \
@@ -30,8 +30,8 @@ LABEL org.opencontainers.image.title="Quorate" \
       org.opencontainers.image.description="A coordination service: the server, and the quorate command" \
       org.opencontainers.image.licenses="Apache-2.0" \
       org.opencontainers.image.version="0.1.0"
-# Name look-ups run in this pool: those of a stopped container may hang, and must not hold up the others. Temporary files, such as the copy
-# that `quorate inspect` reads, go where a container with a read-only root can write.
+# DNS lookups use this pool: a lookup of a stopped container may hang, and must not block the others. Temporary files, such as the copy
+# that `quorate inspect` reads, go to a directory that is writable even with a read-only root file system.
 ENV UV_THREADPOOL_SIZE=16 \
     NODE_ENV=production \
     QUORATE_CLIENT_LISTEN=0.0.0.0:7400 \
@@ -42,12 +42,12 @@ ENV UV_THREADPOOL_SIZE=16 \
 COPY --from=build /out /quorate
 COPY deploy/container/healthcheck /usr/local/bin/
 RUN ln -s /quorate/node_modules/@quorate/cli/bundle/main.js /usr/local/bin/quorate && mkdir /data && chown 1000:1000 /data
-# The user `node`, as a number: Kubernetes must see that it is not root.
+# The user `node`, as a number, so that Kubernetes can verify that it is not root.
 USER 1000:1000
 VOLUME /data
 # 7403 is for the etcd API, which is off unless QUORATE_ETCD_LISTEN=0.0.0.0:7403 is set.
 EXPOSE 7400 7401 7402 7403
-# Alive, not ready: a node that waits for its peers must not be restarted for it.
+# Check liveness rather than readiness, because a node that is waiting for its peers must not be restarted.
 HEALTHCHECK --interval=5s --timeout=2s --start-period=10s --retries=3 CMD ["healthcheck"]
 ENTRYPOINT ["quorate"]
 CMD ["server"]

@@ -12,9 +12,9 @@ export interface ErrorDefinition {
    * What this code says about the mutation that failed with it.
    *
    * - `refused`: this attempt changed nothing. An earlier attempt may have.
-   * - `decided`: the state machine refused it. The session stores the refusal under the mutation's sequence
-   *   number, so no attempt changed anything.
-   * - `unknown`: it may have been applied. The SDK turns the answer into `OutcomeUnknown`.
+   * - `decided`: the state machine rejected it. The session stores the rejection under the mutation's
+   *   sequence number, so no attempt changed anything.
+   * - `unknown`: it may have been applied. The SDK reports this as `OutcomeUnknown`.
    */
   readonly mutation: "refused" | "decided" | "unknown";
   /**
@@ -22,7 +22,7 @@ export interface ErrorDefinition {
    *
    * - `automatic`: yes, and the SDK retries until the call's timeout.
    * - `later`: perhaps, and the caller decides whether to retry.
-   * - `never`: the same call fails again until somebody changes something.
+   * - `never`: the same call keeps failing until its cause is fixed.
    */
   readonly retry: "automatic" | "later" | "never";
   /** The gRPC status of a call that fails with this code; undefined for codes that only clients create. */
@@ -117,8 +117,7 @@ export const errorDefinitions = {
     exitCode: 1,
     meaning:
       "a read or watch requested a revision that was compacted: start from the current state, or keep more history",
-    remedy:
-      "the history before that revision was compacted: read without --revision, or watch with --initial or --relist",
+    remedy: "on the command line, read without --revision, or watch with --initial or --relist",
   },
   FUTURE_REVISION: {
     mutation: "refused",
@@ -135,7 +134,7 @@ export const errorDefinitions = {
     exitCode: 3,
     meaning: "the node cannot reach a leader that has a quorum",
     remedy:
-      "a majority of the nodes must be running and able to reach each other; see `quorate status`. Until then only reads with --consistency serializable are served",
+      "a majority of the nodes must be running and able to reach each other; see `quorate status`. Until then only serializable reads are served",
   },
   OUTCOME_UNKNOWN: {
     mutation: "unknown",

@@ -1,4 +1,4 @@
-# Three nodes. Say where the image is, and apply it to a namespace of its own:
+# Three nodes. Set the image, and apply this to a dedicated namespace:
 #   kubectl kustomize deploy/kubernetes/base | kubectl apply --namespace quorate --filename -
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization

@@ -1,4 +1,4 @@
-# Nobody but the nodes needs the port on which they talk to each other.
+# Only the nodes may reach the peer port.
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
 metadata:

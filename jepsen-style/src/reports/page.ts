@@ -54,8 +54,8 @@ export function renderReport({ title, verdict, reasons, facts, check, record }: 
 <header class="${verdict}"><h1>${VERDICTS[verdict]}</h1><p>${title}</p></header>
 <main>
 ${reasons.length > 0 ? html`<section><h2>Why</h2>${reasons.map((reason) => html`<pre>${reason}</pre>`)}</section>` : html``}
-${illegal === undefined ? html`` : html`<section><h2>The ${illegal.counterexample.operations.length} operations that show it</h2><p>On ${illegal.partition}, of ${illegal.operations}. Each bar is an operation from its call to its answer; a dot is the moment at which it takes effect. Every order gets stuck:</p>${drawCounterexample(illegal.counterexample)}</section>`}
-${anomalies === undefined ? html`` : html`<section><h2>What no serial order explains</h2>${anomalies.map(drawAnomaly)}</section>`}
+${illegal === undefined ? html`` : html`<section><h2>The ${illegal.counterexample.operations.length} operations that show it</h2><p>On ${illegal.partition}, of ${illegal.operations}. Each bar is an operation from its call to its response; a dot is the moment at which it takes effect. Every order gets stuck:</p>${drawCounterexample(illegal.counterexample)}</section>`}
+${anomalies === undefined ? html`` : html`<section><h2>Serializability anomalies</h2>${anomalies.map(drawAnomaly)}</section>`}
 <section><h2>Over time</h2>${drawCharts(record)}</section>
 <section><h2>Operations</h2>
 <div class="controls" role="toolbar" aria-label="Timeline">
@@ -65,7 +65,7 @@ ${anomalies === undefined ? html`` : html`<section><h2>What no serial order expl
 <span>Keys: + and - zoom, left and right move, up and down step through operations; Shift and the wheel zoom too. <span class="key ok">ok</span> <span class="key fail">fail</span> <span class="key info">info</span></span>
 </div>
 <canvas id="timeline" tabindex="0" role="img" aria-label="Operations by process over time" aria-describedby="told"></canvas>
-<p id="told" role="status">Point at an operation to read it.</p>
+<p id="told" role="status">Point at an operation to see its details.</p>
 ${record.omitted > 0 ? html`<p>${record.omitted} later operations are not drawn.</p>` : html``}
 ${tabulate(record.counts)}
 </section>

@@ -12,8 +12,8 @@ export type ErrorName<Code extends string> = Code extends `${infer Word}_${infer
   : Capitalize<Lowercase<Code>>;
 
 /**
- * What every failing call of the SDK throws. Only `OutcomeUnknown` leaves open whether a mutation was
- * applied; every other error means that it was not.
+ * The base class of every error that the SDK throws. Only `OutcomeUnknown` means that a mutation may have
+ * been applied; after any other error, it was not.
  */
 export class QuorateError extends Error {
   override readonly name: string = "QuorateError";
@@ -46,9 +46,8 @@ export function leftOpen(cause: unknown): unknown {
 }
 
 /**
- * What the program held is no longer its own: a lock, a leadership, a registration, or the session with all
- * that lives on it. What it does under that may be done by somebody else as well. `Fenced` and
- * `SessionExpired` extend it.
+ * The application has lost a lock, a leadership, a registration, or its session with everything attached to
+ * it. Another client may now be doing the same work. `Fenced` and `SessionExpired` extend this class.
  */
 export class OwnershipLost extends QuorateError {}
 

@@ -12,11 +12,11 @@ export type Json =
 
 /** A flag, as flagd defines it: https://flagd.dev/reference/flag-definitions/ */
 export interface FlagDefinition {
-  /** A disabled flag has the default value that its caller gives. */
+  /** A disabled flag evaluates to the caller's default value. */
   readonly state: "ENABLED" | "DISABLED";
   /** The flag's possible values by name, all of one type. */
   readonly variants: Readonly<Record<string, Json>>;
-  /** The variant where `targeting` chooses none. */
+  /** The variant to use if `targeting` selects none. */
   readonly defaultVariant?: string | null;
   /** A JsonLogic rule that chooses a variant; its operation `fractional` spreads subjects over variants. */
   readonly targeting?: Readonly<Record<string, Json>>;

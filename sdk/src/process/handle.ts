@@ -5,8 +5,8 @@
 const inspectCustom: unique symbol = Symbol.for("nodejs.util.inspect.custom");
 
 /**
- * An object with private state that the application holds. Logged or written as JSON, it shows what people
- * want to know about it instead of nothing.
+ * An object with private state that the application holds. When it is logged or serialized as JSON, it shows
+ * a summary of that state.
  */
 export abstract class Handle {
   /** What to show. Never credentials, nor values of keys. */

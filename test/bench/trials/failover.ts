@@ -31,8 +31,8 @@ const BACK_MS_MAX = 60_000;
 const figures = {
   gapMs: "longest gap ms",
   usualMs: "longest before the fault ms",
-  missedMs: "leader missed after ms",
-  electedMs: "another led after ms",
+  missedMs: "failure detected after ms",
+  electedMs: "new leader after ms",
 };
 
 /** The longest time without an acknowledged write when the leader ends or hangs. */

@@ -26,10 +26,10 @@ export const sessions = alone(
     figures: {
       count: "sessions",
       bytesEach: "bytes each, all servers",
-      idleShare: "idle servers, share of a processor",
+      idleShare: "CPU cores used by idle servers",
       servedMs: "all served after a SIGKILL of the leader ms",
-      lost: "lost by that, of those still there",
-      endedEarly: "ended before it",
+      lost: "sessions lost in the failover",
+      endedEarly: "sessions lost before the failover",
     },
     seconds: (quick) => (quick ? 70 : 150),
   },

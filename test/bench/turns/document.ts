@@ -2,7 +2,7 @@ import { markdownTable, withTable } from "../../docs/markdown-table.js";
 import { stores } from "./stores.js";
 
 const HEADING = "## Longest turns";
-const HEAD = ["Stored", "Asked", "Leader", "Follower", "Follower", "Collector"];
+const HEAD = ["Data", "Request", "Leader", "Follower", "Follower", "Collector"];
 
 /** How a row shows a node that had no turn worth telling. */
 export const SHORT = "under 10";

@@ -2,7 +2,7 @@ import type { Ownership } from "../../kv/options.js";
 import { Handle } from "../../process/handle.js";
 import type { Contender } from "./contender.js";
 
-/** What a lock and a leadership have in common: an ownership that was acquired and is given up. */
+/** The base class of locks and leaderships: an ownership that has been acquired and can be released. */
 export abstract class Held extends Handle implements Ownership, AsyncDisposable {
   readonly #contender: Contender;
 
@@ -30,13 +30,13 @@ export abstract class Held extends Handle implements Ownership, AsyncDisposable 
     return this.#contender.path;
   }
 
-  /** Aborted once the ownership was given up or may have been lost. */
+  /** Aborted once the ownership has been released or may have been lost. */
   get signal(): AbortSignal {
     return this.#contender.signal;
   }
 
   /**
-   * Aborted when somebody asks for its release with `Quorate.requestRelease`; the reason is an AbortError
+   * Aborted when a client requests its release with `Quorate.requestRelease`; the reason is an AbortError
    * with the note of the request. The ownership is held until the owner releases it.
    */
   get releaseRequested(): AbortSignal {
@@ -48,18 +48,21 @@ export abstract class Held extends Handle implements Ownership, AsyncDisposable 
     return this.#contender.isReleased;
   }
 
-  /** The ownership as `fence` takes it, and whether it is still held, as far as this client knows. */
+  /**
+   * Returns the ownership in the form that `fence` accepts, and whether this client believes that it is still
+   * held.
+   */
   toJSON(): Readonly<Record<string, unknown>> {
     const { key, token, shared } = this;
     return { key, token, ...(shared ? { shared } : {}), held: !this.signal.aborted };
   }
 
-  /** Gives the ownership up. Resolves when the next in the queue can have it. */
+  /** Releases the ownership. Resolves when the next waiter can acquire it. */
   protected giveUp(): Promise<void> {
     return this.#contender.release();
   }
 
-  /** Gives it up at the end of an `await using` block. */
+  /** Releases the ownership at the end of an `await using` block. */
   [Symbol.asyncDispose](): Promise<void> {
     return this.giveUp();
   }
