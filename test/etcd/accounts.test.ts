@@ -102,6 +102,14 @@ it("shows and sets ranges on the command line", async () => {
   expect(perm).toMatchObject([{ permType: READ, ...range("\0", "\0") }]);
 });
 
+it("rejects a hashed password, and keeps the one that the user has", async () => {
+  const change = { name: anna.name, hashedPassword: "JDJhJDEwJA==" };
+  await expect(anybody.withToken(tokens.root).call("userChangePassword", change)).rejects.toMatchObject({
+    code: status.UNIMPLEMENTED,
+  });
+  expect((await anybody.call("authenticate", anna)).token).not.toBe("");
+});
+
 it("serves 1,000 simultaneous logins", async () => {
   const logins = await Promise.all(Array.from({ length: 1_000 }, () => anybody.call("authenticate", anna)));
   expect(logins.filter(({ token }) => token !== "")).toHaveLength(1_000);

@@ -99,7 +99,7 @@ export function userMethods(
       changes("administrator"),
       async ({ name, password, options, hashedPassword }, client): Promise<Written<AuthUserAddResponse>> => {
         if (name === "") throw etcdError("userEmpty");
-        if (hashedPassword !== "") throw unimplemented("a password is given as it is, not as a hash");
+        rejectHash(hashedPassword);
         await store.fresh();
         if (store.find("user", name) !== undefined) throw etcdError("userExists");
         const caller = callerOf(client);
@@ -143,7 +143,11 @@ export function userMethods(
     unary(
       method.userChangePassword,
       changes("administrator"),
-      async ({ name, password }, client): Promise<Written<AuthUserChangePasswordResponse>> => {
+      async (
+        { name, password, hashedPassword },
+        client,
+      ): Promise<Written<AuthUserChangePasswordResponse>> => {
+        rejectHash(hashedPassword);
         await found(name);
         // As in etcd, a change to the empty password leaves the user without one.
         await logins.storePassword(callerOf(client), name, password === "" ? undefined : password);
@@ -184,4 +188,9 @@ export function userMethods(
       },
     ),
   ];
+}
+
+/** etcd's hashes are bcrypt, which no node can verify. */
+function rejectHash(hashedPassword: string): void {
+  if (hashedPassword !== "") throw unimplemented("hashed passwords are not supported: send the password");
 }
