@@ -2,11 +2,11 @@ import { status } from "@grpc/grpc-js";
 import type { WireErrorCode } from "@quorate/proto";
 import { DifferentUsers, enabledMeanwhile, unidentified } from "../../operations/auth/callers.js";
 
-/** The end of a call that failed, with the status and text that etcd gives it: its clients compare both. */
+/** A failed call, with etcd's status and text for the failure: clients compare both. */
 export class EtcdError extends Error {
   override readonly name = "EtcdError";
   readonly code: status;
-  /** The same failure in Quorate's own API: audit log and metrics have it under this name. */
+  /** The code of the same failure in the native API, which the audit log and the metrics use. */
   readonly outcome: WireErrorCode;
 
   constructor(code: status, text: string, outcome: WireErrorCode = "INVALID_ARGUMENT") {
@@ -66,10 +66,10 @@ export const etcdErrors = {
   permissionNotGranted: [FAILED_PRECONDITION, "etcdserver: permission is not granted to the role"],
   rootUserMissing: [FAILED_PRECONDITION, "etcdserver: root user does not exist"],
   rootRoleMissing: [FAILED_PRECONDITION, "etcdserver: root user does not have root role"],
-  // etcd lets everybody lock themselves out.
+  // etcd allows this, and the operator is then locked out.
   rootPasswordMissing: [
     FAILED_PRECONDITION,
-    "etcdserver: root user has no password, and nobody could log in as root: set one first, as by `etcdctl user passwd root`",
+    "etcdserver: root user has no password and could not log in: set one first with `etcdctl user passwd root`",
   ],
   invalidAuthManagement: [INVALID_ARGUMENT, "etcdserver: invalid auth management"],
   authFailed: [
@@ -102,12 +102,12 @@ export function etcdError(name: keyof typeof etcdErrors): EtcdError {
   return new EtcdError(code, text, outcome);
 }
 
-/** For what this server does not offer. `what` says so in a clause. */
+/** The error for an unsupported call or field. `what` is the reason. */
 export function unimplemented(what: string): EtcdError {
   return new EtcdError(UNIMPLEMENTED, `quorate: ${what}`);
 }
 
-/** For an answer that has more than one can have here. */
+/** The error for a response that exceeds a size limit. */
 export function answerTooLarge({ message }: { readonly message: string }): EtcdError {
   return new EtcdError(RESOURCE_EXHAUSTED, `etcdserver: ${message}`, "TOO_LARGE");
 }
@@ -117,7 +117,7 @@ export function tooManyPasswords({ message }: { readonly message: string }): Etc
   return new EtcdError(INVALID_ARGUMENT, `etcdserver: authentication failed, ${message}`, "UNAUTHENTICATED");
 }
 
-/** What etcd says where Quorate's own API fails with a code; undefined if the message says more. */
+/** etcd's error for a native error code. Other codes keep their more specific message. */
 const counterparts: Readonly<Partial<Record<WireErrorCode, keyof typeof etcdErrors>>> = {
   TOO_LARGE: "requestTooLarge",
   LEASE_NOT_FOUND: "leaseNotFound",
@@ -125,7 +125,7 @@ const counterparts: Readonly<Partial<Record<WireErrorCode, keyof typeof etcdErro
   COMPACTED: "compacted",
   FUTURE_REVISION: "futureRevision",
   NO_QUORUM: "noLeader",
-  // Clients ask again after it only what cannot do harm twice.
+  // After this error, clients retry only idempotent requests.
   OUTCOME_UNKNOWN: "timeout",
   OVERLOADED: "tooManyRequests",
   SPACE_EXCEEDED: "noSpace",
@@ -143,13 +143,13 @@ const statuses: Readonly<Partial<Record<WireErrorCode, status>>> = {
   MEMBERSHIP_REFUSED: FAILED_PRECONDITION,
 };
 
-/** What etcd's clients are told of a failure. */
+/** Translates a failure for etcd's clients. */
 export function etcdErrorOf(problem: { readonly code: WireErrorCode; readonly message: string }): EtcdError {
   const { code, message } = problem;
   if (problem === unidentified) return new EtcdError(...etcdErrors.userEmpty, code);
-  // After UNAVAILABLE, clientv3 logs in and resumes its watches. UNAUTHENTICATED would end them for good.
+  // After UNAVAILABLE, clientv3 logs in and resumes its watches. UNAUTHENTICATED would end them permanently.
   if (problem === enabledMeanwhile) return new EtcdError(UNAVAILABLE, `etcdserver: ${message}`, code);
-  // Told that their token is invalid, clients would log in again and again.
+  // After "invalid auth token", clients would log in repeatedly.
   if (problem instanceof DifferentUsers)
     return new EtcdError(PERMISSION_DENIED, `etcdserver: ${message}`, code);
   const counterpart = counterparts[code];

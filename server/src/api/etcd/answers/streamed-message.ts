@@ -16,7 +16,7 @@ export function beginMessage(
   length: number,
 ): Writable {
   if (length > bounds.grpcResponseBytesMax) {
-    const message = `a gRPC message may have ${bounds.grpcResponseBytesMax} bytes: use a limit, or RangeStream`;
+    const message = `the response exceeds gRPC's limit of ${bounds.grpcResponseBytesMax} bytes: use a limit, or RangeStream`;
     throw answerTooLarge({ message });
   }
   const stream: unknown = Reflect.get(Object(Reflect.get(call, "call")), "stream");

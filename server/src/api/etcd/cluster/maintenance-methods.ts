@@ -84,7 +84,7 @@ export function maintenanceMethods(
         const hash = stateHash(view);
         const { compactedRevision: compactRevision, revision: now } = view;
         if (revision !== 0n && revision !== BigInt(now)) {
-          throw unimplemented("only the hash of the current state is known");
+          throw unimplemented("hashes of past revisions are not supported: omit the revision");
         }
         return {
           $typeName: "etcdserverpb.HashKVResponse",
@@ -109,8 +109,7 @@ export function maintenanceMethods(
     unary(
       method.downgrade,
       changes("administrator"),
-      (): Promise<Written<DowngradeResponse>> =>
-        Promise.reject(unimplemented("there is no downgrade of a running cluster")),
+      (): Promise<Written<DowngradeResponse>> => Promise.reject(unimplemented("Downgrade is not supported")),
     ),
     streaming(
       method.snapshot,

@@ -77,7 +77,7 @@ export function memberMethods(
       Cluster.method.memberAdd,
       changes("administrator"),
       (): Promise<Written<MemberAddResponse>> =>
-        Promise.reject(unimplemented("a member is added with its name, by `quorate member add`")),
+        Promise.reject(unimplemented("MemberAdd is not supported: use `quorate member add`")),
     ),
     unary(
       Cluster.method.memberRemove,
@@ -93,7 +93,8 @@ export function memberMethods(
       changes("administrator"),
       async ({ ID, peerURLs }): Promise<Written<MemberUpdateResponse>> => {
         const [address, ...others] = peerURLs.map((url) => url.replace(/^https?:\/\//, ""));
-        if (address === undefined || others.length > 0) throw unimplemented("a member has one peer address");
+        if (address === undefined || others.length > 0)
+          throw unimplemented("a member must have exactly one peer URL");
         const value = {
           $typeName: "quorate.v1.UpdateMemberRequest",
           member: nameOf(node, ID),

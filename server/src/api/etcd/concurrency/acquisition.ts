@@ -181,7 +181,7 @@ function writtenAt(key: Key, revision: number): Compare {
 
 function rethrowAsExpired(thrown: unknown): never {
   const isExpired = thrown instanceof RequestError && thrown.code === "LEASE_NOT_FOUND";
-  throw isExpired ? new RequestError("SESSION_EXPIRED", "the lease has ended") : thrown;
+  throw isExpired ? new RequestError("SESSION_EXPIRED", "the lease has expired or was revoked") : thrown;
 }
 
 const transient = new Set(["UNAVAILABLE", "NO_QUORUM", "OUTCOME_UNKNOWN", "OVERLOADED"]);

@@ -208,7 +208,7 @@ const unread: Problem = {
   kind: "failure",
   // clientv3 resumes its watches after this status, and would close them after CANCELLED.
   code: "UNAVAILABLE",
-  message: "the client of this watch has read nothing for too long: watch again",
+  message: "the client did not read its watch events in time: start the watch again",
 };
 
 /** One watch. */
