@@ -105,7 +105,7 @@ describe("quorate import etcd", () => {
     const below = ["import", "etcd", "/a", "--endpoints", `http://${source.endpoint}`, "--until-caught-up"];
     expect(await cliProcess(below, cluster)).toMatchObject({
       code: 0,
-      stdout: expect.stringContaining("1 key here"),
+      stdout: expect.stringContaining("1 key verified"),
     });
     expect(await keysHere()).toEqual({ "/a/x": "1", "/mine": "1" });
   });
@@ -192,7 +192,9 @@ describe("quorate mirror", () => {
     await quorate.put("etcd:app/mine", "1");
     await quorate.put("etcd:app/quorate-mirror", "{}");
     await using running = new CliProcess(["mirror", "app/", "--from", source.endpoint, "--force"], cluster);
-    await running.complains(/only here, and not in etcd: 1 key \(etcd:app\/mine\)[\s\S]*mirroring both ways/);
+    await running.complains(
+      /in this cluster but not in etcd: 1 key \(etcd:app\/mine\)[\s\S]*mirroring both ways/,
+    );
     expect((await quorate.get("etcd:app/both"))?.text()).toBe("there");
     await quorate.put("etcd:app/mine", "2");
     await eventually(async () => (await keysInEtcd())["app/mine"] === "2", "the key in etcd");
@@ -239,7 +241,7 @@ describe("quorate mirror", () => {
     await del("/there/released");
     await quorate.put("/here/settled", "without a lease");
     await using again = start();
-    await again.complains(/going on where the mirror was/);
+    await again.complains(/resuming where the mirror stopped/);
     await bothHave("/here/kept /here/settled /plain /there/kept");
     again.signal("SIGINT");
     expect(await again.end()).toMatchObject({ code: 0 });
@@ -289,7 +291,7 @@ describe("quorate mirror", () => {
     await quorate.put("/away/here", "1");
     await quorate.delete("/app/b");
     await using again = start();
-    await again.complains(/going on where the mirror was/);
+    await again.complains(/resuming where the mirror stopped/);
     await eventually(
       async () => (await keysInEtcd())["/away/here"] === "1" && (await same()),
       "what was missed",

@@ -134,11 +134,11 @@ export const exampleRuns = ({
       ["10.0.0.4:7400", movedEndpoints],
     ],
     until: /then press Ctrl-C/,
-    prints: /here as in etcd/,
+    prints: /verified against etcd/,
   },
   "quorate import etcd /app --until-caught-up": {
     instead: [["/app", `/app --force --from ${etcdUrl} --endpoints ${movedEndpoints}`]],
-    prints: /here as in etcd/,
+    prints: /verified against etcd/,
   },
   "quorate mirror --from http://10.0.0.1:2379 --endpoints 10.0.0.4:7400": {
     instead: [

@@ -14,7 +14,7 @@ const copy = {
 
 it.each([
   [{}, undefined],
-  [{ value: Buffer.from("w") }, "another value"],
+  [{ value: Buffer.from("w") }, "different value"],
   [{ createRevision: 4 }, "create revision 4 instead of 3"],
   [{ modRevision: 8 }, "mod revision 8 instead of 7"],
   [{ version: 1 }, "version 1 instead of 5"],

@@ -79,8 +79,9 @@ export function differenceOf(
   original: Omit<KeyValue, "$typeName" | "key">,
   isPreserved: boolean,
 ): string | undefined {
-  if (Buffer.compare(copy.value, original.value) !== 0) return "another value";
-  if ((copy.lease === 0) !== (original.lease === 0n)) return copy.lease === 0 ? "no lease" : "on a lease";
+  if (Buffer.compare(copy.value, original.value) !== 0) return "different value";
+  if ((copy.lease === 0) !== (original.lease === 0n))
+    return copy.lease === 0 ? "no lease" : "unexpected lease";
   if (!isPreserved) return undefined;
   const fields = [
     ["create revision", copy.createRevision, original.createRevision],

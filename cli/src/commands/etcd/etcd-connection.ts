@@ -184,16 +184,18 @@ export class EtcdConnection implements Disposable {
     const where = this.#access.endpoints.join(",");
     const message = error.details || error.message;
     if (isTransient(error)) {
-      return new CommandFailure(exitCode.unavailable, `no etcd answers at ${where}: ${reasonIn(message)}`, {
+      return new CommandFailure(exitCode.unavailable, `cannot reach etcd at ${where}: ${reasonIn(message)}`, {
         cause: error,
       });
     }
     const isDenied =
       [status.PERMISSION_DENIED, status.UNAUTHENTICATED].includes(error.code) ||
       /user name is empty|authentication failed/.test(message);
-    const advice = isDenied ? "; ETCDCTL_USER names a user of etcd who may read these keys" : "";
+    const advice = isDenied ? "; set ETCDCTL_USER to an etcd user with permission for these keys" : "";
     const code = isDenied ? exitCode.notAllowed : exitCode.failed;
-    return new CommandFailure(code, `etcd at ${where} refused: ${message}${advice}`, { cause: error });
+    return new CommandFailure(code, `etcd at ${where} rejected the request: ${message}${advice}`, {
+      cause: error,
+    });
   }
 }
 

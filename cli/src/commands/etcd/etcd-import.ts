@@ -74,7 +74,7 @@ export async function runImport(plan: ImportPlan): Promise<ImportReport> {
   await raise(first);
   if (obstacle !== undefined) {
     terminal.error(
-      `quorate: ${obstacle}, so keys get new revisions and versions, leases start anew, and roles and users are not copied`,
+      `quorate: ${obstacle}, so keys get new revisions and versions, leases restart with their full TTL, and roles and users are not copied`,
     );
   }
   const preserving = isWanted && obstacle === undefined ? new PreservingTarget(client, etcd) : undefined;
@@ -104,7 +104,7 @@ export async function runImport(plan: ImportPlan): Promise<ImportReport> {
     check(await preserving.leases.differences(), "lease");
   }
 
-  if (surplus.count > 0) terminal.error(`quorate: only here, and not in etcd: ${someOf(surplus)}`);
+  if (surplus.count > 0) terminal.error(`quorate: in this cluster but not in etcd: ${someOf(surplus)}`);
   if (copy.pending !== undefined) {
     const key = nameOfBytes(Buffer.from(copy.pending.key));
     terminal.error(
@@ -152,8 +152,11 @@ async function beginAccounts({
   const accounts = await AccountCopy.begin(client, login);
   await accounts.update(source);
   const { kept, needPassword } = accounts;
-  if (kept.length > 0)
-    terminal.error(`quorate: not copied, since this cluster has its own: ${kept.join(", ")}`);
+  if (kept.length > 0) {
+    terminal.error(
+      `quorate: not copied, because they already exist in this cluster: ${kept.join(", ")}. If etcd clients log in as such a user, set its password with \`quorate user passwd NAME\``,
+    );
+  }
   if (needPassword.length > 0) terminal.error(`quorate: ${passwordAdvice(needPassword)}`);
   return accounts;
 }
@@ -167,7 +170,7 @@ async function warnIfOpen({ client, etcd, terminal }: ImportPlan): Promise<void>
   if (!(await requiresAuthentication(etcd.connection))) return;
   if ((await hasFeature(client, "users")) && (await client.auth.whoAmI()).enabled) return;
   terminal.error(
-    "quorate: etcd requires authentication and this cluster does not, so everybody can read the copy: run `quorate auth enable`",
+    "quorate: etcd requires authentication and this cluster does not, so any client can read the copy: run `quorate auth enable`",
   );
 }
 
@@ -186,6 +189,6 @@ async function warnOfPrefix(path: string, { etcd, terminal }: ImportPlan): Promi
 function notEqual(revision: number, what: string): CommandFailure {
   return new CommandFailure(
     exitCode.failed,
-    `import etcd: not as in etcd at revision ${revision}: ${what}. Does anything else write here? Start again, in an empty cluster or with --force`,
+    `import etcd: the copy differs from etcd at revision ${revision}: ${what}. Check that no other client writes to this cluster, then import again into an empty cluster or with --force`,
   );
 }

@@ -24,7 +24,7 @@ export const etcdOptions = {
     type: "string",
     value: "HOST:PORT,…",
     describe:
-      "Nodes of etcd; else, and for certificates and its user, ETCDCTL_ENDPOINTS and so on, as for etcdctl",
+      "etcd's endpoints, instead of ETCDCTL_ENDPOINTS. Certificates and the user come from etcdctl's variables",
   },
 } as const satisfies Options;
 
@@ -101,5 +101,6 @@ export const raiseByOption = {
   type: "string",
   value: "REVISIONS",
   default: "1000000000",
-  describe: "How far above etcd's revision to continue: more than are made until you cut over",
+  describe:
+    "Continue this far above etcd's revision; must exceed the number of writes to etcd until the cut-over",
 } as const;

@@ -136,8 +136,8 @@ export class EtcdWatch implements AsyncIterable<EtcdChanges> {
     }
     const message =
       compacted > 0
-        ? `etcd has compacted its changes since revision ${this.#next} (now from ${compacted} on): start again, in an empty cluster or with --force`
-        : `etcd ended the watch: ${reason}`;
+        ? `etcd has compacted its changes since revision ${this.#next} (its history starts at ${compacted}): start again with an empty cluster, or with --force`
+        : `etcd cancelled the watch: ${reason}`;
     throw new CommandFailure(exitCode.failed, message);
   }
 

@@ -10,25 +10,25 @@ export const importEtcd = defineCommand({
   name: "import etcd",
   summary: "Copy a live etcd, follow its changes until you cut over, and compare",
   details:
-    "To cut over, stop the programs that write to etcd, press Ctrl-C, wait for the comparison, and start them on this cluster. Into an empty cluster, an administrator's import without a path preserves revisions, versions, lease ids and remaining TTLs, copies roles and users, and lists the users that need a new password. Keep clients away from this cluster until the import has ended. Otherwise it writes keys as new, on leases of the same TTL. Without --from, --endpoints names etcd's nodes, and this cluster is your usual one.",
+    "To cut over, stop the programs that write to etcd, press Ctrl-C, wait for the comparison, and start them on this cluster. When an administrator imports all keys into an empty cluster, the import preserves revisions, versions, lease IDs and remaining TTLs, copies roles and users, and lists the users that need a new password; no client may use this cluster until that import has finished. Any other import gives the keys new revisions, and new leases with the same TTL. Without --from, --endpoints refers to etcd, and the target is the cluster of your context or environment.",
   positionals: {
-    path: { describe: "Only the keys below it", completes: "key" },
+    path: { describe: "Import only the keys below this directory", completes: "key" },
   },
   options: {
     ...etcdOptions,
-    untilCaughtUp: { type: "boolean", describe: "End as soon as everything is here" },
+    untilCaughtUp: { type: "boolean", describe: "Compare and exit as soon as the copy has caught up" },
     force: {
       type: "boolean",
-      describe: "Also write over keys that are here",
+      describe: "Import into a cluster that has keys, and overwrite them",
     },
     preserve: {
       type: "boolean",
-      describe: "Preserve revisions and lease ids also below a path, and fail if that is not possible",
+      describe: "Preserve revisions and lease IDs even with a path, and fail if that is not possible",
     },
     raiseBy: raiseByOption,
   },
   examples: [
-    ["quorate import etcd --from http://10.0.0.1:2379 --endpoints 10.0.0.4:7400", "Move a cluster of etcd"],
+    ["quorate import etcd --from http://10.0.0.1:2379 --endpoints 10.0.0.4:7400", "Migrate an etcd cluster"],
     ["quorate import etcd /app --until-caught-up", "Copy a subtree of the etcd on this machine, once"],
   ],
   async run({ path: below, untilCaughtUp, force, preserve, raiseBy, ...given }, context) {
@@ -58,9 +58,9 @@ export const importEtcd = defineCommand({
       const { keys, revision, changes, preserved, leases, roles, users, needPassword } = report;
       const followed = changes === 0 ? "" : `, after following ${count(changes, "change")}`;
       return [
-        `${count(keys, "key")} here as in etcd at revision ${revision}${followed}\n`,
+        `${count(keys, "key")} verified against etcd at revision ${revision}${followed}\n`,
         preserved
-          ? `revisions, versions and ${count(leases, "lease")} with their ids and remaining TTLs are equal\n`
+          ? `revisions, versions and ${count(leases, "lease")} with their IDs and remaining TTLs are equal\n`
           : "the keys have new revisions and versions\n",
         roles + users > 0 ? `${count(roles, "role")} and ${count(users, "user")} are equal\n` : "",
         needPassword.length > 0 ? `${passwordAdvice(needPassword)}\n` : "",

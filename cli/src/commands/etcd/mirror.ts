@@ -23,23 +23,22 @@ import { checkEmpty, checkOther } from "./target-checks.js";
 /** `quorate mirror`: keeps etcd and this cluster the same, whichever of them programs use. */
 export const mirror = defineCommand({
   name: "mirror",
-  summary: "Keep etcd and this cluster the same, for a trial",
+  summary: "Synchronize etcd and this cluster in both directions, for a trial",
   details:
-    "Copies everything from etcd, then each change from either side to the other, until you press Ctrl-C. Started again, it goes on where it was; run one at a time. Of two changes of a key that cross each other, the one that the mirror reads first wins on both sides. The copy of a key on a lease is deleted with its original, and whenever the mirror is not running. Locks are safe only among programs on the same side. Delete the key `quorate-mirror` on both sides after the trial.",
+    "Copies all keys from etcd, then copies each change on either side to the other, until you press Ctrl-C. After a restart, the mirror resumes where it stopped. Run only one mirror at a time. If both sides change a key concurrently, the change that the mirror reads first wins on both sides. The copy of a leased key is deleted with its original, and whenever the mirror is not running. Locks exclude only clients of the same side. Delete the key `quorate-mirror` on both sides after the trial.",
   positionals: {
-    path: { describe: "Only the keys below it", completes: "key" },
+    path: { describe: "Mirror only the keys below this directory", completes: "key" },
   },
   options: {
     ...etcdOptions,
     force: {
       type: "boolean",
-      describe: "Begin anew, and write over keys that are here; those that are only here stay only here",
+      describe:
+        "Start over and overwrite existing keys; keys that only this cluster has are not copied to etcd",
     },
     raiseBy: raiseByOption,
   },
-  examples: [
-    ["quorate mirror --from http://10.0.0.1:2379 --endpoints 10.0.0.4:7400", "Everything, both ways"],
-  ],
+  examples: [["quorate mirror --from http://10.0.0.1:2379 --endpoints 10.0.0.4:7400", "Mirror all keys"]],
   async run({ path: below, force, raiseBy, ...given }, context) {
     const path = directoryOf(below);
     const raisedBy = wholeNumber("raise-by", raiseBy, 0) ?? 0;
@@ -57,7 +56,7 @@ export const mirror = defineCommand({
       const [toStore, toEtcd] = await run({ ...mirrored, ...start }, to);
       context.output.document(
         { toEtcd, toCluster: toStore },
-        () => `${count(toStore, "change")} came from etcd, and ${toEtcd} went there\n`,
+        () => `${count(toStore, "change")} copied from etcd, and ${toEtcd} to etcd\n`,
       );
     });
   },
@@ -91,7 +90,7 @@ async function startOf(
     const ofEtcd = placeOf((await client.get(nameOfBytes(keys.place)))?.value);
     const ofStore = placeOf((await etcd.entryOf(single(keys.place)))?.value);
     if (ofEtcd?.of === etcd.clusterId && ofStore !== undefined && ofStore.of === client.historyId) {
-      terminal.error("quorate: going on where the mirror was");
+      terminal.error("quorate: resuming where the mirror stopped");
       return { etcdFrom: ofEtcd.revision + 1, storeFrom: ofStore.revision + 1 };
     }
     await checkEmpty(client, path);
@@ -100,7 +99,7 @@ async function startOf(
     await client.raiseRevision(first + raisedBy).catch((error: unknown) => {
       if (!hasCode(error, "PERMISSION_DENIED")) throw error;
       terminal.error(
-        "quorate: only an administrator can raise the revision: fencing tokens here may be lower than those of etcd",
+        "quorate: only an administrator can raise the revision: fencing tokens in this cluster may be lower than those of etcd",
       );
     });
   }
@@ -125,7 +124,7 @@ async function startOf(
     const { surplus } = await compareWithEtcd(client, etcd, scope, keyProgress(terminal, "compared"));
     if (surplus.count > 0) {
       terminal.error(
-        `quorate: only here, and not in etcd: ${someOf(surplus)}. Put them again to have them mirrored, or delete them`,
+        `quorate: in this cluster but not in etcd: ${someOf(surplus)}. Write them again to mirror them, or delete them`,
       );
     }
   }
@@ -189,7 +188,7 @@ async function run(
   } catch (error) {
     if (!hasCode(error, "COMPACTED")) throw error;
     const message =
-      "the mirror was away for longer than history is kept; --force begins anew, with the keys of etcd";
+      "cannot resume the mirror: the revision at which it stopped has been compacted; --force starts over from etcd's keys";
     throw new CommandFailure(exitCode.failed, message, { cause: error });
   }
 }

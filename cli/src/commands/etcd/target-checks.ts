@@ -22,7 +22,7 @@ export async function checkOther(
   if ((await etcd.lease(BigInt(lease.id)).catch(() => undefined))?.ttlMs !== ttlMs) return;
   throw new CommandFailure(
     exitCode.usage,
-    "both sides are the same cluster: --from names the nodes of etcd, and --endpoints those of Quorate",
+    "both sides are the same cluster: give etcd's endpoints with --from, and Quorate's with --endpoints",
   );
 }
 
@@ -32,7 +32,7 @@ export async function checkEmpty(client: Quorate, path: string | undefined): Pro
   if (key === undefined) return;
   throw new CommandFailure(
     exitCode.failed,
-    `there are keys here already, such as ${key}; --force writes those of etcd over them`,
+    `this cluster already has keys, such as ${key}; --force overwrites those that etcd also has`,
   );
 }
 
