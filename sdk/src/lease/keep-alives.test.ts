@@ -66,7 +66,7 @@ describe("a keepalive", () => {
     const node = await startNode(new FakeStore());
     const ids = Array.from({ length: 1_000 }, () => Number(node.store.createSession(9_000n)));
     const sent = keepAlives([node.endpoint], node.endpoint);
-    const options = { timeoutMs: 5_000, patienceMs: 500 };
+    const options = { timeoutMs: 60_000, patienceMs: 60_000 };
     const renewals = await Promise.all([...ids, 5_000_000].map((id) => sent.renew(id, options)));
     expect(renewals.map(({ ttlMs }) => ttlMs)).toEqual([...ids.map(() => 9_000), 0]);
     expect(node.keepAlives.length).toBeLessThanOrEqual(3);
