@@ -46,7 +46,7 @@ export class Api {
   }
 
   /**
-   * Makes a call once.
+   * Makes a call once. `type` is the media type of the body or, without one, that of the response.
    * @throws ApiError
    */
   async call<Answer>(
@@ -55,7 +55,7 @@ export class Api {
     body?: object,
     type = "application/json",
   ): Promise<Answer> {
-    const headers = { ...this.#options.headers, "content-type": type };
+    const headers = { ...this.#options.headers, [body === undefined ? "accept" : "content-type"]: type };
     return await new Promise((resolve, reject) => {
       const call = request({ ...this.#options, method, path, headers, timeout: 60_000 }, (response) => {
         const parts: Buffer[] = [];
@@ -91,6 +91,12 @@ export class Api {
         await sleep(200);
       }
     }
+  }
+
+  /** Lists only the metadata of all objects at a path. */
+  async listMetadata(path: string): Promise<List> {
+    const type = "application/json;as=PartialObjectMetadataList;g=meta.k8s.io;v=v1";
+    return await this.insist("GET", path, undefined, type);
   }
 
   /** Changes the fields that `change` has, and no others. */

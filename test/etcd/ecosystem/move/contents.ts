@@ -1,7 +1,7 @@
 import { randomBytes } from "node:crypto";
 import { EtcdClient } from "../../etcd-client.js";
 import { must } from "../checks.js";
-import type { Api, List } from "../kubernetes/api.js";
+import type { Api } from "../kubernetes/api.js";
 import { configMap, configMaps } from "../kubernetes/objects.js";
 
 const NAMESPACE = "moved";
@@ -37,12 +37,9 @@ export async function keepWriting(api: Api, isDone: () => boolean): Promise<void
 export async function objects(api: Api, field: "resourceVersion" | "uid"): Promise<Map<string, string>> {
   const found = new Map<string, string>();
   for (const path of [secrets, configMaps(NAMESPACE)]) {
-    let next = "";
-    do {
-      const page = await api.insist<List>("GET", `${path}?limit=100&continue=${next}`);
-      for (const { metadata } of page.items) found.set(`${path}/${metadata.name}`, metadata[field] ?? "");
-      next = page.metadata.continue ?? "";
-    } while (next !== "");
+    // Not in pages: the API server compacts every 20 seconds, which expires their continue tokens.
+    const { items } = await api.listMetadata(path);
+    for (const { metadata } of items) found.set(`${path}/${metadata.name}`, metadata[field] ?? "");
   }
   return found;
 }
