@@ -1,6 +1,6 @@
 import { gaveUp } from "../errors/give-up.js";
+import { mostInformativeError } from "../errors/most-informative-error.js";
 import { DeadlineExceeded, type QuorateError } from "../errors/quorate-error.js";
-import { tellingTrouble } from "../errors/telling-trouble.js";
 
 /**
  * The last known reason why each endpoint that was tried failed. A real answer is not hidden by a later
@@ -14,8 +14,8 @@ export class EndpointTroubles {
   add(endpoint: string, error: QuorateError, wasCutShort = false): void {
     // The attempt found out nothing: the earlier reason says more.
     if (wasCutShort && error.code === "UNAVAILABLE" && this.#troubles.has(endpoint)) return;
-    this.#troubles.set(endpoint, tellingTrouble(this.#troubles.get(endpoint), error));
-    this.#telling = tellingTrouble(this.#telling, error);
+    this.#troubles.set(endpoint, mostInformativeError(this.#troubles.get(endpoint), error));
+    this.#telling = mostInformativeError(this.#telling, error);
   }
 
   /** The most informative error; undefined when there is none. */

@@ -73,7 +73,7 @@ export class NodeSearch {
           seeker.ended() ?? (await seeker.ask(endpoint, { round, left: endpoints.length - index }));
         if (found !== undefined) return found;
       }
-      await seeker.pause(this.inVain(order.every));
+      await seeker.pause(this.nextBackoffMs(order.every));
     }
   }
 
@@ -92,7 +92,7 @@ export class NodeSearch {
    * Counts a round, or a node that was found and did not serve. Returns how long to pause, in milliseconds;
    * if it is urgent, without waiting for endpoints that are left alone.
    */
-  inVain(isUrgent = false): number {
+  nextBackoffMs(isUrgent = false): number {
     const pauseMs = backoffMs(this.#round, this.#backoff, Math.random);
     this.#round += 1;
     if (isUrgent || this.#only !== undefined) return pauseMs;

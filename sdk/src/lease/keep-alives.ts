@@ -3,8 +3,8 @@ import { InterruptiblePause } from "../endpoints/interruptible-pause.js";
 import { NodeSearch, type Order } from "../endpoints/node-search.js";
 import { duration } from "../errors/duration.js";
 import { gaveUp } from "../errors/give-up.js";
+import { mostInformativeError } from "../errors/most-informative-error.js";
 import { Cancelled, Closed, HistoryChanged, type QuorateError } from "../errors/quorate-error.js";
-import { tellingTrouble } from "../errors/telling-trouble.js";
 import type { LeaseId } from "../kv/lease-id.js";
 import { onAbort } from "../process/abort-listeners.js";
 import type { BackoffOptions } from "../process/backoff.js";
@@ -228,7 +228,7 @@ class Renewing {
       this.fail(answer);
       return;
     }
-    this.#trouble = tellingTrouble(this.#trouble, answer);
+    this.#trouble = mostInformativeError(this.#trouble, answer);
     this.#limits.onTrouble?.(answer);
     if (lasting.has(answer.code) && this.#options.search.isRefusedEverywhere(endpoint, answer)) {
       if (answer instanceof HistoryChanged) {

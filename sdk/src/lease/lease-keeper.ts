@@ -1,6 +1,6 @@
 import { bounds } from "../bounds.js";
+import { mostInformativeError } from "../errors/most-informative-error.js";
 import type { HistoryChanged, QuorateError } from "../errors/quorate-error.js";
-import { tellingTrouble } from "../errors/telling-trouble.js";
 import { LeaseClock, type SharedValidity } from "./lease-clock.js";
 import type { Renewer } from "./renewer.js";
 
@@ -95,7 +95,7 @@ export class LeaseKeeper {
     const { renewer, leaseId, ttlMs } = this.#options;
     const patienceMs = patienceMsOf(ttlMs);
     const onTrouble = (error: QuorateError): void => {
-      this.#trouble = tellingTrouble(this.#trouble, error);
+      this.#trouble = mostInformativeError(this.#trouble, error);
     };
     renewer.renew(leaseId, { timeoutMs: ttlMs, patienceMs, signal: this.#letGo.signal, onTrouble }).then(
       (renewal) => {

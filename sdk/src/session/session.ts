@@ -4,6 +4,7 @@ import type { OperationRequest, OperationResponse, OperationRunner } from "../ca
 import type { EndpointPool } from "../endpoints/endpoint-pool.js";
 import { InterruptiblePause } from "../endpoints/interruptible-pause.js";
 import { isTransient, lacksRight } from "../errors/classification.js";
+import { mostInformativeError } from "../errors/most-informative-error.js";
 import {
   Closed,
   HistoryChanged,
@@ -12,7 +13,6 @@ import {
   SessionExpired,
   Unavailable,
 } from "../errors/quorate-error.js";
-import { tellingTrouble } from "../errors/telling-trouble.js";
 import type { CallFailure } from "../errors/wire-error.js";
 import type { LeaseId } from "../kv/lease-id.js";
 import { LeaseKeeper } from "../lease/lease-keeper.js";
@@ -373,7 +373,7 @@ export class Session implements OperationRunner, Renewer {
       stopped: () => this.#current !== undefined || this.#states.over,
       onTrouble: (error) => {
         this.#trouble =
-          this.#trouble?.code === "HISTORY_CHANGED" ? tellingTrouble(this.#trouble, error) : error;
+          this.#trouble?.code === "HISTORY_CHANGED" ? mostInformativeError(this.#trouble, error) : error;
         // The TTL has passed, and the nodes that answer have another history or no longer admit the client:
         // waiting cannot help.
         if ((error.code === "HISTORY_CHANGED" || lacksRight(error)) && this.lapsed) this.#expire(error);

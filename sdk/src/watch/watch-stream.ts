@@ -213,7 +213,7 @@ export class WatchStream {
     this.#avoided.add(this.#present.endpoint);
     this.end();
     this.#user.lost(reason);
-    if (!this.#connecting && this.#user.wantsStream) void this.#connect(this.#search.inVain());
+    if (!this.#connecting && this.#user.wantsStream) void this.#connect(this.#search.nextBackoffMs());
   }
 
   /** Ends the stream. Whatever still arrives on it is ignored. */

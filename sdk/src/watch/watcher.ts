@@ -2,8 +2,8 @@ import { type Event, EventKind, type WatchCreate, type WatchEvents, type WatchIn
 import { bounds } from "../bounds.js";
 import { duration } from "../errors/duration.js";
 import { gaveUp } from "../errors/give-up.js";
+import { mostInformativeError } from "../errors/most-informative-error.js";
 import { Cancelled, type QuorateError, TooLarge } from "../errors/quorate-error.js";
-import { tellingTrouble } from "../errors/telling-trouble.js";
 import { Entry, entryOf } from "../kv/entry.js";
 import { int64, wirePath } from "../kv/request.js";
 import { onAbort } from "../process/abort-listeners.js";
@@ -182,7 +182,7 @@ export class Watcher extends Handle implements Watch<Delivered> {
    * known.
    */
   unserved(trouble?: QuorateError): void {
-    if (trouble !== undefined) this.#trouble = tellingTrouble(this.#trouble, trouble);
+    if (trouble !== undefined) this.#trouble = mostInformativeError(this.#trouble, trouble);
     const asked = this.#options.unservedTimeoutMs ?? bounds.watchUnservedMs;
     const waits = !Number.isFinite(asked);
     if (this.#over !== undefined || this.#unserved !== undefined) return;

@@ -13,7 +13,7 @@ import { CacheIndex, type KeysOf } from "./cache-index.js";
 import type { CacheOptions } from "./cache-options.js";
 import type { CacheChange, CacheUpdate } from "./cache-update.js";
 import type { CachedEntries } from "./cached-entries.js";
-import { type CachedClient, type Fed, feedSubtree, type Position } from "./subtree-feed.js";
+import { type CachedClient, type FeedEvent, feedSubtree, type Position } from "./subtree-feed.js";
 
 /** A caller that waits until the cache has reached a revision. */
 interface Waiter {
@@ -211,7 +211,7 @@ export class Cache extends Handle implements AsyncDisposable {
     this.#listeners.clear();
   }
 
-  #take(step: Fed): void {
+  #take(step: FeedEvent): void {
     const { revision, history } = step;
     const before = this.history;
     const isOther = this.#isOther(history);
@@ -225,7 +225,7 @@ export class Cache extends Handle implements AsyncDisposable {
   }
 
   /** Applies the step to the entries, and returns the difference. */
-  #changes(step: Fed): CacheChange[] {
+  #changes(step: FeedEvent): CacheChange[] {
     const entries = this.#entries;
     if (step.kind === "state") {
       this.#entries = step.entries;

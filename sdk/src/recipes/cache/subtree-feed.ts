@@ -25,7 +25,7 @@ export interface Position {
 }
 
 /** One step in following a subtree. */
-export type Fed =
+export type FeedEvent =
   /** The whole subtree at this position. */
   | ({ readonly kind: "state"; readonly entries: CachedEntries } & Position)
   /** All changes of one revision. */
@@ -50,7 +50,7 @@ export async function* feedSubtree(
   client: CachedClient,
   path: string,
   { unservedTimeoutMs, limits, signal }: FeedOptions,
-): AsyncGenerator<Fed, void, undefined> {
+): AsyncGenerator<FeedEvent, void, undefined> {
   let source = client;
   let opened = false;
   let position: Position | undefined;
@@ -86,7 +86,7 @@ async function* grouped(
   watch: Watch<WatchEvent | WatchProgress>,
   path: string,
   limits: CacheLimits,
-): AsyncGenerator<Fed, void, undefined> {
+): AsyncGenerator<FeedEvent, void, undefined> {
   const entries = new CachedEntries(path, limits);
   let events: WatchEvent[] = [];
   for await (const event of watch) {

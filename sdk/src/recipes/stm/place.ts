@@ -4,7 +4,7 @@ import type { TxnSpec } from "../../kv/txn.js";
 import { untilDeadline } from "../../process/timeout.js";
 import type { Patience } from "./patience.js";
 import type { Snapshot } from "./snapshot.js";
-import type { Bequest, Turn, Turns } from "./turns.js";
+import type { PreviousTxnState, Turn, Turns } from "./turns.js";
 
 /**
  * Operations of a transaction from which on it reads nothing for the next one: the cluster takes 128, those
@@ -71,8 +71,8 @@ export class Place {
   }
 
   /** Lets the next one begin, with what this one has left for it. */
-  leave(bequest?: Bequest): void {
-    this.#turn?.end(bequest);
+  leave(previous?: PreviousTxnState): void {
+    this.#turn?.end(previous);
   }
 
   /**

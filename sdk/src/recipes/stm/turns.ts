@@ -7,7 +7,7 @@ import type { Snapshot } from "./snapshot.js";
 const TURN_MAX_MS = 1_000;
 
 /** What a transaction has left behind, for the next one in line. */
-export interface Bequest {
+export interface PreviousTxnState {
   readonly snapshot: Snapshot;
   /** When it was sent to be committed: whoever was in line by then may go on from it. */
   readonly sentAtMs: number;
@@ -26,7 +26,7 @@ export interface Turn {
   /** Whether it has ended, perhaps because it took too long. */
   readonly isOver: () => boolean;
   /** Leaves the line; the next one may begin. */
-  readonly end: (bequest?: Bequest) => void;
+  readonly end: (previous?: PreviousTxnState) => void;
 }
 
 /**
@@ -39,7 +39,7 @@ export interface Turn {
  */
 export class Turns {
   /** By key, what lets each one in its line begin. The first has its turn. */
-  readonly #lines = new Map<string, Set<(bequest?: Bequest) => void>>();
+  readonly #lines = new Map<string, Set<(previous?: PreviousTxnState) => void>>();
   #answeredAtMs = Number.NEGATIVE_INFINITY;
 
   /** Whether the key has a line. */
@@ -65,22 +65,22 @@ export class Turns {
     const line = this.#lines.get(key) ?? new Set();
     this.#lines.set(key, line);
     let timer: NodeJS.Timeout | undefined;
-    let begin = (_bequest?: Bequest): void => undefined;
-    const end = (bequest?: Bequest): void => {
+    let begin = (_previous?: PreviousTxnState): void => undefined;
+    const end = (previous?: PreviousTxnState): void => {
       clearTimeout(timer);
       const [first] = line;
       if (!line.delete(begin) || first !== begin) return;
       const [next] = line;
       if (next === undefined) this.#lines.delete(key);
-      else next(bequest);
+      else next(previous);
     };
     const joinedAtMs = performance.now();
     const begun = new Promise<Snapshot | undefined>((resolve) => {
-      begin = (bequest) => {
+      begin = (previous) => {
         timer = setTimeout(end, TURN_MAX_MS);
         // A state from before this transaction began could lack what its caller has seen.
-        const isOfItsTime = bequest !== undefined && joinedAtMs <= bequest.sentAtMs;
-        resolve(isOfItsTime ? bequest.snapshot : undefined);
+        const isOfItsTime = previous !== undefined && joinedAtMs <= previous.sentAtMs;
+        resolve(isOfItsTime ? previous.snapshot : undefined);
       };
     });
     line.add(begin);
