@@ -22,6 +22,7 @@ const thorough = [
   "server/src/storage/log/{log-conversion,log-scan}.test.ts",
   "test/checkers/check-file.test.ts",
   "test/docs/outages.test.ts",
+  "test/simulator/mutations/compile.test.ts",
 ];
 const seeds = ["test/simulator/simulation.test.ts"];
 /**

@@ -21,20 +21,4 @@ describe("the registry of mutations", () => {
       }
     },
   );
-
-  // Mutated sources are not type-checked: with a member that does not exist, a mutation may do nothing.
-  it("names no member that the mutated file lacks, or has only as a private one", () => {
-    const unknown = mutations.flatMap((mutation) =>
-      mutation.edits.flatMap(({ file, replace }) => {
-        const source = readFileSync(join(root, file), "utf8");
-        const added = mutation.edits.map((edit) => edit.replace).join("\n");
-        const isKnown = (name: string): boolean =>
-          new RegExp(`this\\.${name}\\b|^  (?:get |readonly |\\*)?${name}\\b`, "m").test(source) ||
-          new RegExp(`this\\.${name} (?:\\?\\?)?= |^ *${name}\\b`, "m").test(added);
-        const names = [...replace.matchAll(/\bthis\.(#?\w+)/g)].map(([, name = ""]) => name);
-        return names.filter((name) => !isKnown(name)).map((name) => `${mutation.name}: ${name}`);
-      }),
-    );
-    expect(unknown).toEqual([]);
-  });
 });

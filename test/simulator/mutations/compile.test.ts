@@ -1,0 +1,91 @@
+import { spawnSync } from "node:child_process";
+import { cpSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { expect, it, onTestFinished } from "vitest";
+import { root } from "../build/bundle.js";
+import type { Mutation } from "./mutation.js";
+import { mutations } from "./registry.js";
+
+/** The compiler's errors about a name, a member or an export that does not exist. */
+const UNKNOWN_NAME = /^(\S+)\(\d+,\d+\): error TS(?:2304|2305|2339|2551|2552|2663|2724): .*/gm;
+
+/** Mutations that can be applied together, and the files that result. */
+interface Batch {
+  readonly members: Mutation[];
+  readonly files: Map<string, string>;
+}
+
+/** Adds a mutation to a batch, unless an earlier member changed text that it quotes. */
+function tryToAdd({ members, files }: Batch, mutation: Mutation): boolean {
+  const edited = new Map<string, string>();
+  for (const { file, find, replace } of mutation.edits) {
+    const parts = (edited.get(file) ?? files.get(file) ?? readFileSync(join(root, file), "utf8")).split(find);
+    if (parts.length !== 2) return false;
+    edited.set(file, parts.join(replace));
+  }
+  for (const [file, text] of edited) files.set(file, text);
+  members.push(mutation);
+  return true;
+}
+
+function batchesOf(all: readonly Mutation[]): Batch[] {
+  const batches: Batch[] = [];
+  for (const mutation of all) {
+    if (batches.some((batch) => tryToAdd(batch, mutation))) continue;
+    const batch: Batch = { members: [], files: new Map() };
+    if (!tryToAdd(batch, mutation)) throw new Error(`${mutation.name} does not fit the source`);
+    batches.push(batch);
+  }
+  return batches;
+}
+
+/** Whether a mutation adds this member by assigning to it. */
+function isAssigned(member: string | undefined, members: readonly Mutation[]): boolean {
+  const assignment = new RegExp(`\\.${member} (?:\\?\\?)?= `);
+  return members.some(({ edits }) => edits.some(({ replace }) => assignment.test(replace)));
+}
+
+/** Compiles the mutated sources in a copy, and returns the errors about unknown names. */
+function unknownNames(all: readonly Mutation[]): string[] {
+  const copy = mkdtempSync(join(tmpdir(), "quorate-mutated-"));
+  onTestFinished(() => rmSync(copy, { recursive: true, force: true }));
+  const copied = ["tsconfig.base.json", "package.json"];
+  for (const workspace of ["server", "sdk"]) copied.push(`${workspace}/src`, `${workspace}/package.json`);
+  for (const path of copied) cpSync(join(root, path), join(copy, path), { recursive: true });
+  symlinkSync(join(root, "node_modules"), join(copy, "node_modules"));
+  return batchesOf(all).flatMap(({ members, files }) => {
+    for (const [file, text] of files) writeFileSync(join(copy, file), text);
+    const compilerOptions = { noEmit: true, composite: false, declaration: false, declarationMap: false };
+    const project = { extends: "./tsconfig.base.json", compilerOptions, files: [...files.keys()] };
+    writeFileSync(join(copy, "tsconfig.json"), JSON.stringify(project));
+    const tsc = join(root, "node_modules/typescript/bin/tsc");
+    const { stdout } = spawnSync(process.execPath, [tsc, "--pretty", "false"], {
+      cwd: copy,
+      encoding: "utf8",
+    });
+    for (const file of files.keys()) cpSync(join(root, file), join(copy, file));
+    return (
+      [...stdout.matchAll(UNKNOWN_NAME)]
+        // A condition that a mutation makes constant narrows types to `never`, which is harmless.
+        .filter(([error]) => !error.endsWith("on type 'never'."))
+        .filter(([error]) => !isAssigned(/Property '(\w+)'/.exec(error)?.[1], members))
+        .map(([error, file]) => {
+          const suspects = members.filter(({ edits }) => edits.some((edit) => edit.file === file));
+          return `${error} (${suspects.map(({ name }) => name).join(", ")})`;
+        })
+    );
+  });
+}
+
+// Bundling does not check types. A mutation with an unknown name tests a crash instead of its bug.
+it("no mutation uses a name that does not exist", () => {
+  const [sample] = mutations;
+  const edit = {
+    file: "server/src/bounds.ts",
+    find: "export const bounds",
+    replace: "typo();\nexport const bounds",
+  };
+  const planted = sample === undefined ? [] : [{ ...sample, name: "planted", edits: [edit] }];
+  expect(unknownNames([...mutations, ...planted])).toEqual([expect.stringMatching(/'typo'.*planted/)]);
+});
