@@ -11,7 +11,7 @@ import { EtcdProcess, etcdVersion } from "./etcd-process.js";
 const given = await yargs(hideBin(process.argv))
   .scriptName("npm run compare-etcd --")
   .usage(
-    "$0\n\nAsks the same of three nodes of Quorate and of the etcd on PATH, and compares the answers field by field.",
+    "$0\n\nSends the same requests to Quorate and to the etcd on PATH, and compares the responses field by field.",
   )
   .option("seeds", { type: "number", default: 200, describe: "how many" })
   .option("seed", { type: "number", default: 1, describe: "the first of them" })
@@ -22,11 +22,12 @@ const given = await yargs(hideBin(process.argv))
     default: 4,
     describe: "pairs of servers that are asked at the same time",
   })
+  .option("nodes", { type: "number", default: 3, describe: "nodes of each Quorate cluster" })
   .option("record", { type: "boolean", describe: "only record the answers that npm test compares with" })
   .example("$0 --seed 17 --seeds 1", "one seed again; what fails is shortened")
   .epilogue("Exit code: 0 all the same, 1 a difference, 3 unusable arguments, or no etcd.")
   .strict()
-  .check(wholeNumbers({ seeds: 1, seed: 0, runs: 1, "auth-runs": 0, pairs: 1 }))
+  .check(wholeNumbers({ seeds: 1, seed: 0, runs: 1, "auth-runs": 0, pairs: 1, nodes: 1 }))
   .fail(fail)
   .version(false)
   .parse();
@@ -42,7 +43,7 @@ async function run(): Promise<number> {
     console.log(`wrote ${await record(etcd, version).finally(() => etcd.close())}`);
     return EXIT_CODES.ok;
   }
-  const { seed: first, seeds, runs, authRuns, pairs } = given;
+  const { seed: first, seeds, runs, authRuns, pairs, nodes } = given;
   let next = first;
   let operations = 0;
   let found = false;
@@ -54,18 +55,18 @@ async function run(): Promise<number> {
    * of the seeds.
    */
   const compareSome = async (_: unknown, pair: number): Promise<void> => {
-    await using cluster = await LocalCluster.start({ etcd: true });
+    await using cluster = await LocalCluster.start({ nodes, etcd: true });
     await using process = await EtcdProcess.start();
     // Pairs take turns at asking the leader and a follower.
-    const quorate = new EtcdClient(cluster.etcdEndpoint(((await cluster.waitForLeader()) + (pair % 2)) % 3));
+    const leader = await cluster.waitForLeader();
+    const quorate = new EtcdClient(cluster.etcdEndpoint((leader + (pair % 2)) % nodes));
     const etcd = new EtcdClient(process.endpoint);
     while (next < first + seeds && !found) {
       const seed = next++;
       const difference = await compare(quorate, etcd, { seed, runs, authRuns, told });
       if (difference !== undefined) console.log(difference);
       found ||= difference !== undefined;
-      if (seed % 10 === 0)
-        console.log(`seed ${seed}: ${operations} operations answered as by etcd ${version}`);
+      console.log(`seed ${seed}: ${operations} operations answered as by etcd ${version}`);
     }
     quorate.close();
     etcd.close();
