@@ -127,13 +127,16 @@ class Watches {
     ask();
     const timer = setInterval(ask, ASK_MS);
     const late = setTimeout(() => this.#call.end(), SYNCED_WITHIN_MS);
-    await this.#call.until((answers) =>
-      answers
-        .slice(from)
-        .some(({ watchId, header }) => watchId === -1n && (header?.revision ?? 0n) >= revision),
-    );
-    clearInterval(timer);
-    clearTimeout(late);
+    try {
+      await this.#call.until((answers) =>
+        answers
+          .slice(from)
+          .some(({ watchId, header }) => watchId === -1n && (header?.revision ?? 0n) >= revision),
+      );
+    } finally {
+      clearInterval(timer);
+      clearTimeout(late);
+    }
   }
 
   end(): void {

@@ -138,6 +138,32 @@ const { txn } = fc.letrec<{ txn: Txn; operation: NonNullable<Txn["success"]>[num
   ),
 }));
 
+type Operations = NonNullable<Txn["success"]>;
+
+/** The operations of a branch in their order, with those of both branches of nested transactions. */
+function flattened(branch: Operations = []): Operations {
+  return branch.flatMap((operation) =>
+    operation.request?.case === "requestTxn"
+      ? [...flattened(operation.request.value.success), ...flattened(operation.request.value.failure)]
+      : [operation],
+  );
+}
+
+/** etcd 3.5.30 panics if a put is to keep the value or lease of a key that its transaction has deleted. */
+function mayCrashEtcd(branch: Operations | undefined): boolean {
+  const requests = flattened(branch).map(({ request }) => request);
+  const firstDelete = requests.findIndex((request) => request?.case === "requestDeleteRange");
+  return requests.some(
+    (request, at) =>
+      firstDelete !== -1 &&
+      at > firstDelete &&
+      request?.case === "requestPut" &&
+      (request.value.ignoreValue === true || request.value.ignoreLease === true),
+  );
+}
+
+const survivableTxn = txn.filter(({ success, failure }) => !mayCrashEtcd(success) && !mayCrashEtcd(failure));
+
 const ID = fc.constantFrom(1n, 2n, 3n);
 const step = <Kind extends Step["kind"]>(kind: Kind, request: fc.Arbitrary<unknown>): fc.Arbitrary<Step> =>
   request.map((given) => ({ kind, request: given }) as unknown as Step);
@@ -159,7 +185,7 @@ export const steps: fc.Arbitrary<readonly Step[]> = fc.array(
     { weight: 32, arbitrary: step("put", put) },
     { weight: 20, arbitrary: step("range", range) },
     { weight: 8, arbitrary: step("deleteRange", deleteRange) },
-    { weight: 24, arbitrary: step("txn", txn) },
+    { weight: 24, arbitrary: step("txn", survivableTxn) },
     { weight: 3, arbitrary: step("compact", fc.record({ revision: fc.bigInt({ min: 1n, max: 12n }) })) },
     { weight: 8, arbitrary: step("leaseGrant", fc.record({ ID, TTL: fc.constantFrom(100n, 1_000n) })) },
     { weight: 4, arbitrary: step("leaseRevoke", fc.record({ ID })) },
