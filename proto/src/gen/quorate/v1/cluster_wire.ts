@@ -4,8 +4,92 @@
 
 import type { WireWriter } from "../../../wire/writer.js";
 import type { Written } from "../../../wire/written.js";
-import type { AddMemberRequest, AddMemberResponse, BackupsReport, CertificateReport, DurationsReport, FailureReport, JoinRequest, JoinResponse, LeadershipReport, LogLevelRequest, LogLevelResponse, Member, MembersRequest, MembersResponse, OperationReport, PromoteMemberRequest, PromoteMemberResponse, RaiseRevisionRequest, RaiseRevisionResponse, RemoveMemberRequest, RemoveMemberResponse, ReportRequest, ReportResponse, StatusRequest, StatusResponse, SubtreeReport, TransferLeadershipRequest, TransferLeadershipResponse, TurnReport, UpdateMemberRequest, UpdateMemberResponse } from "./cluster_pb.js";
+import type { AddMemberRequest, AddMemberResponse, BackupsReport, CertificateReport, DurationsReport, FailureReport, JoinRequest, JoinResponse, LeadershipReport, LogLevelRequest, LogLevelResponse, Member, MembersRequest, MembersResponse, OperationReport, PromoteMemberRequest, PromoteMemberResponse, RaiseRevisionRequest, RaiseRevisionResponse, RemoveMemberRequest, RemoveMemberResponse, ReportRequest, ReportResponse, StatusRequest, StatusResponse, SubtreeReport, TimelineMark, TimelineRequest, TimelineResponse, TransferLeadershipRequest, TransferLeadershipResponse, TurnReport, UpdateMemberRequest, UpdateMemberResponse } from "./cluster_pb.js";
 import type { WireReader } from "../../../wire/reader.js";
+
+export function writeTimelineRequest(w: WireWriter, m: Written<TimelineRequest>): void {
+  if (m.$unknown !== undefined) w.unknown(m.$unknown);
+}
+
+export function readTimelineRequest(r: WireReader, end: number): TimelineRequest {
+  const m: TimelineRequest = {
+    $typeName: "quorate.v1.TimelineRequest",
+  };
+  while (r.at < end) {
+    switch (r.tag()) {
+      default:
+        r.leave();
+    }
+  }
+  r.expect(end);
+  return m;
+}
+
+export function writeTimelineResponse(w: WireWriter, m: Written<TimelineResponse>): void {
+  if (m.$unknown !== undefined) w.unknown(m.$unknown);
+  for (let i = m.marks.length - 1; i >= 0; i--) {
+    const end = w.length;
+    writeTimelineMark(w, m.marks[i]!);
+    w.lengthFrom(end, 10);
+  }
+}
+
+export function readTimelineResponse(r: WireReader, end: number): TimelineResponse {
+  const m: TimelineResponse = {
+    $typeName: "quorate.v1.TimelineResponse",
+    marks: [],
+  };
+  while (r.at < end) {
+    switch (r.tag()) {
+      case 10:
+        m.marks.push(readTimelineMark(r, r.end(end)));
+        break;
+      default:
+        r.leave();
+    }
+  }
+  r.expect(end);
+  return m;
+}
+
+export function writeTimelineMark(w: WireWriter, m: Written<TimelineMark>): void {
+  if (m.$unknown !== undefined) w.unknown(m.$unknown);
+  if (m.afterGap !== false) {
+    w.bool(m.afterGap, 24);
+  }
+  if (m.timeMs != 0) {
+    w.int64(m.timeMs, 16);
+  }
+  if (m.revision != 0) {
+    w.int64(m.revision, 8);
+  }
+}
+
+export function readTimelineMark(r: WireReader, end: number): TimelineMark {
+  const m: TimelineMark = {
+    $typeName: "quorate.v1.TimelineMark",
+    revision: 0n,
+    timeMs: 0n,
+    afterGap: false,
+  };
+  while (r.at < end) {
+    switch (r.tag()) {
+      case 8:
+        m.revision = r.int64();
+        break;
+      case 16:
+        m.timeMs = r.int64();
+        break;
+      case 24:
+        m.afterGap = r.bool();
+        break;
+      default:
+        r.leave();
+    }
+  }
+  r.expect(end);
+  return m;
+}
 
 export function writeStatusRequest(w: WireWriter, m: Written<StatusRequest>): void {
   if (m.$unknown !== undefined) w.unknown(m.$unknown);

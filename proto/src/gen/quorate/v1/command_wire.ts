@@ -8,6 +8,7 @@ import type { WireWriter } from "../../../wire/writer.js";
 import type { Written } from "../../../wire/written.js";
 import type { AlarmCommand, CheckpointCommand, Command, CommandBatch, CommandError, CommandResult, CompactCommand, CompareCommand, DeleteRangeCommand, DeleteRangeResult, DoneResult, ExpireCommand, FenceCommand, GrantCommand, GrantResult, HistoryIdCommand, ImportCommand, ImportCommandChange, LeaseRecord, LimitsCommand, MemberCommand, Placement, PutCommand, PutResult, QuotaCommand, RaiseCommand, RangeCommand, RangeResult, RestoredState, RevokeCommand, SessionResultRecord, StoredEntry, TxnCommand, TxnOperationCommand, TxnResult } from "./command_pb.js";
 import type { WireReader } from "../../../wire/reader.js";
+import { readClientInfo, writeClientInfo } from "./types_wire.js";
 import { readImportedLease, readImportedPut, writeImportedLease, writeImportedPut } from "./import_wire.js";
 
 export function writeCommandBatch(w: WireWriter, m: Written<CommandBatch>): void {
@@ -701,6 +702,11 @@ export function readTxnOperationCommand(r: WireReader, end: number): TxnOperatio
 
 export function writeGrantCommand(w: WireWriter, m: Written<GrantCommand>): void {
   if (m.$unknown !== undefined) w.unknown(m.$unknown);
+  if (m.client !== undefined) {
+    const end = w.length;
+    writeClientInfo(w, m.client);
+    w.lengthFrom(end, 90);
+  }
   if (m.shared !== false) {
     w.bool(m.shared, 80);
   }
@@ -766,6 +772,10 @@ export function readGrantCommand(r: WireReader, end: number): GrantCommand {
         break;
       case 80:
         m.shared = r.bool();
+        break;
+      case 90:
+        if (m.client !== undefined) r.leave();
+        m.client = readClientInfo(r, r.end(end));
         break;
       default:
         r.leave();
@@ -1309,6 +1319,11 @@ export function readImportCommandChange(r: WireReader, end: number): ImportComma
 
 export function writeLeaseRecord(w: WireWriter, m: Written<LeaseRecord>): void {
   if (m.$unknown !== undefined) w.unknown(m.$unknown);
+  if (m.client !== undefined) {
+    const end = w.length;
+    writeClientInfo(w, m.client);
+    w.lengthFrom(end, 82);
+  }
   if (m.shared !== false) {
     w.bool(m.shared, 72);
   }
@@ -1381,6 +1396,10 @@ export function readLeaseRecord(r: WireReader, end: number): LeaseRecord {
         break;
       case 72:
         m.shared = r.bool();
+        break;
+      case 82:
+        if (m.client !== undefined) r.leave();
+        m.client = readClientInfo(r, r.end(end));
         break;
       default:
         r.leave();

@@ -5,7 +5,7 @@
 import type { WireWriter } from "../../../wire/writer.js";
 import type { Written } from "../../../wire/written.js";
 import type { GrantRequest, GrantResponse, KeepAliveRequest, KeepAliveResponse, LeaseInfo, LeasesRequest, LeasesResponse, RestoredLease, RevokeRequest, RevokeResponse, TimeToLiveRequest, TimeToLiveResponse } from "./lease_pb.js";
-import { readExactlyOnce, readFence, writeExactlyOnce, writeFence } from "./types_wire.js";
+import { readClientInfo, readExactlyOnce, readFence, writeClientInfo, writeExactlyOnce, writeFence } from "./types_wire.js";
 import type { WireReader } from "../../../wire/reader.js";
 
 export function writeGrantRequest(w: WireWriter, m: Written<GrantRequest>): void {
@@ -301,6 +301,11 @@ export function readTimeToLiveRequest(r: WireReader, end: number): TimeToLiveReq
 
 export function writeTimeToLiveResponse(w: WireWriter, m: Written<TimeToLiveResponse>): void {
   if (m.$unknown !== undefined) w.unknown(m.$unknown);
+  if (m.client !== undefined) {
+    const end = w.length;
+    writeClientInfo(w, m.client);
+    w.lengthFrom(end, 58);
+  }
   if (m.keyCount != 0) {
     w.int64(m.keyCount, 48);
   }
@@ -350,6 +355,10 @@ export function readTimeToLiveResponse(r: WireReader, end: number): TimeToLiveRe
         break;
       case 48:
         m.keyCount = r.int64();
+        break;
+      case 58:
+        if (m.client !== undefined) r.leave();
+        m.client = readClientInfo(r, r.end(end));
         break;
       default:
         r.leave();
@@ -437,6 +446,11 @@ export function writeLeaseInfo(w: WireWriter, m: Written<LeaseInfo>): void {
   if (m.shared !== false) {
     w.bool(m.shared, 72);
   }
+  if (m.client !== undefined) {
+    const end = w.length;
+    writeClientInfo(w, m.client);
+    w.lengthFrom(end, 66);
+  }
   if (m.remainingMs != 0) {
     w.int64(m.remainingMs, 56);
   }
@@ -494,6 +508,10 @@ export function readLeaseInfo(r: WireReader, end: number): LeaseInfo {
         break;
       case 56:
         m.remainingMs = r.int64();
+        break;
+      case 66:
+        if (m.client !== undefined) r.leave();
+        m.client = readClientInfo(r, r.end(end));
         break;
       case 72:
         m.shared = r.bool();

@@ -6,10 +6,87 @@
 
 import type { WireWriter } from "../../../wire/writer.js";
 import type { Written } from "../../../wire/written.js";
-import type { AcquaintRequest, AcquaintResponse, AdministerRequest, AdministerResponse, AppendEntries, AppendEntriesResult, EntryTraces, ExchangeRequest, ExchangeResponse, Heartbeat, HeartbeatResult, LogEntry, PeerMessage, Propose, ProposeRejected, ReadIndex, ReadIndexResult, RenewLeases, RenewLeasesResult, RequestVote, RequestVoteResult, SendSnapshotRequest, SendSnapshotResponse, Snapshot, StateAnswer, StateSample, StateVerdict, TimeoutNow } from "./peer_pb.js";
+import type { AcquaintRequest, AcquaintResponse, AdministerRequest, AdministerResponse, AppendEntries, AppendEntriesResult, EntryTraces, ExchangeRequest, ExchangeResponse, Heartbeat, HeartbeatResult, InspectRequest, InspectResponse, LogEntry, PeerMessage, Propose, ProposeRejected, ReadIndex, ReadIndexResult, RenewLeases, RenewLeasesResult, RequestVote, RequestVoteResult, SendSnapshotRequest, SendSnapshotResponse, Snapshot, StateAnswer, StateSample, StateVerdict, TimeoutNow } from "./peer_pb.js";
 import type { WireReader } from "../../../wire/reader.js";
-import { readAddMemberRequest, readPromoteMemberRequest, readRemoveMemberRequest, readTransferLeadershipRequest, readUpdateMemberRequest, writeAddMemberRequest, writePromoteMemberRequest, writeRemoveMemberRequest, writeTransferLeadershipRequest, writeUpdateMemberRequest } from "./cluster_wire.js";
+import { readAddMemberRequest, readPromoteMemberRequest, readRemoveMemberRequest, readReportResponse, readStatusResponse, readTransferLeadershipRequest, readUpdateMemberRequest, writeAddMemberRequest, writePromoteMemberRequest, writeRemoveMemberRequest, writeReportResponse, writeStatusResponse, writeTransferLeadershipRequest, writeUpdateMemberRequest } from "./cluster_wire.js";
 import { readError, readTraceContext, writeError, writeTraceContext } from "./types_wire.js";
+
+export function writeInspectRequest(w: WireWriter, m: Written<InspectRequest>): void {
+  if (m.$unknown !== undefined) w.unknown(m.$unknown);
+  if (m.sessionIds.length !== 0) {
+    const end = w.length;
+    for (let i = m.sessionIds.length - 1; i >= 0; i--) w.int64(m.sessionIds[i]!, 0);
+    w.lengthFrom(end, 18);
+  }
+  if (m.detailed !== false) {
+    w.bool(m.detailed, 8);
+  }
+}
+
+export function readInspectRequest(r: WireReader, end: number): InspectRequest {
+  const m: InspectRequest = {
+    $typeName: "quorate.v1.InspectRequest",
+    detailed: false,
+    sessionIds: [],
+  };
+  while (r.at < end) {
+    switch (r.tag()) {
+      case 8:
+        m.detailed = r.bool();
+        break;
+      case 18:
+        for (const last = r.end(end); r.at < last; ) m.sessionIds.push(r.int64());
+        break;
+      default:
+        r.leave();
+    }
+  }
+  r.expect(end);
+  return m;
+}
+
+export function writeInspectResponse(w: WireWriter, m: Written<InspectResponse>): void {
+  if (m.$unknown !== undefined) w.unknown(m.$unknown);
+  for (let i = m.sessionAddresses.length - 1; i >= 0; i--) {
+    w.string(m.sessionAddresses[i]!, 26);
+  }
+  if (m.report !== undefined) {
+    const end = w.length;
+    writeReportResponse(w, m.report);
+    w.lengthFrom(end, 18);
+  }
+  if (m.status !== undefined) {
+    const end = w.length;
+    writeStatusResponse(w, m.status);
+    w.lengthFrom(end, 10);
+  }
+}
+
+export function readInspectResponse(r: WireReader, end: number): InspectResponse {
+  const m: InspectResponse = {
+    $typeName: "quorate.v1.InspectResponse",
+    sessionAddresses: [],
+  };
+  while (r.at < end) {
+    switch (r.tag()) {
+      case 10:
+        if (m.status !== undefined) r.leave();
+        m.status = readStatusResponse(r, r.end(end));
+        break;
+      case 18:
+        if (m.report !== undefined) r.leave();
+        m.report = readReportResponse(r, r.end(end));
+        break;
+      case 26:
+        m.sessionAddresses.push(r.string(end));
+        break;
+      default:
+        r.leave();
+    }
+  }
+  r.expect(end);
+  return m;
+}
 
 export function writeAcquaintRequest(w: WireWriter, m: Written<AcquaintRequest>): void {
   if (m.$unknown !== undefined) w.unknown(m.$unknown);

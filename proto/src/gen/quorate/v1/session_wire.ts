@@ -6,7 +6,7 @@ import type { WireWriter } from "../../../wire/writer.js";
 import type { Written } from "../../../wire/written.js";
 import type { Operation, OperationResult, OutcomeRequest, OutcomeResponse, SessionHello, SessionReply, SessionRequest, SessionWelcome } from "./session_pb.js";
 import type { WireReader } from "../../../wire/reader.js";
-import { readError, readTraceContext, writeError, writeTraceContext } from "./types_wire.js";
+import { readClientInfo, readError, readTraceContext, writeClientInfo, writeError, writeTraceContext } from "./types_wire.js";
 import { readGrantRequest, readGrantResponse, readKeepAliveRequest, readKeepAliveResponse, readRevokeRequest, readRevokeResponse, readTimeToLiveRequest, readTimeToLiveResponse, writeGrantRequest, writeGrantResponse, writeKeepAliveRequest, writeKeepAliveResponse, writeRevokeRequest, writeRevokeResponse, writeTimeToLiveRequest, writeTimeToLiveResponse } from "./lease_wire.js";
 import { readDeleteRequest, readDeleteResponse, readGetRequest, readGetResponse, readListRequest, readListResponse, readPutRequest, readPutResponse, readTxnRequest, readTxnResponse, writeDeleteRequest, writeDeleteResponse, writeGetRequest, writeGetResponse, writeListRequest, writeListResponse, writePutRequest, writePutResponse, writeTxnRequest, writeTxnResponse } from "./kv_wire.js";
 
@@ -137,6 +137,11 @@ export function readSessionRequest(r: WireReader, end: number): SessionRequest {
 
 export function writeSessionHello(w: WireWriter, m: Written<SessionHello>): void {
   if (m.$unknown !== undefined) w.unknown(m.$unknown);
+  if (m.client !== undefined) {
+    const end = w.length;
+    writeClientInfo(w, m.client);
+    w.lengthFrom(end, 42);
+  }
   if (m.seenRevision != 0) {
     w.int64(m.seenRevision, 32);
   }
@@ -172,6 +177,10 @@ export function readSessionHello(r: WireReader, end: number): SessionHello {
         break;
       case 32:
         m.seenRevision = r.int64();
+        break;
+      case 42:
+        if (m.client !== undefined) r.leave();
+        m.client = readClientInfo(r, r.end(end));
         break;
       default:
         r.leave();

@@ -13,7 +13,7 @@
 
 import type { WireWriter } from "../../../wire/writer.js";
 import type { Written } from "../../../wire/written.js";
-import type { Entry, Error, Event, ExactlyOnce, Fence, TraceContext } from "./types_pb.js";
+import type { ClientInfo, Entry, Error, Event, ExactlyOnce, Fence, TraceContext } from "./types_pb.js";
 import type { WireReader } from "../../../wire/reader.js";
 
 export function writeEntry(w: WireWriter, m: Written<Entry>): void {
@@ -280,6 +280,45 @@ export function readError(r: WireReader, end: number): Error {
         break;
       case 32:
         m.retryAfterMs = r.int64();
+        break;
+      default:
+        r.leave();
+    }
+  }
+  r.expect(end);
+  return m;
+}
+
+export function writeClientInfo(w: WireWriter, m: Written<ClientInfo>): void {
+  if (m.$unknown !== undefined) w.unknown(m.$unknown);
+  if (m.application !== "") {
+    w.string(m.application, 26);
+  }
+  if (m.pid !== 0) {
+    w.uint32(m.pid, 16);
+  }
+  if (m.host !== "") {
+    w.string(m.host, 10);
+  }
+}
+
+export function readClientInfo(r: WireReader, end: number): ClientInfo {
+  const m: ClientInfo = {
+    $typeName: "quorate.v1.ClientInfo",
+    host: "",
+    pid: 0,
+    application: "",
+  };
+  while (r.at < end) {
+    switch (r.tag()) {
+      case 10:
+        m.host = r.string(end);
+        break;
+      case 16:
+        m.pid = r.uint32();
+        break;
+      case 26:
+        m.application = r.string(end);
         break;
       default:
         r.leave();
