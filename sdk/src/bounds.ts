@@ -126,18 +126,8 @@ const values = {
   cacheBytesMax: 64 * 1024 * 1024,
   /** Metadata texts of a service instance: they are sent to all of its callers. */
   instanceMetadataMax: 64,
-  /** Documents of a configuration: all of them, and the kept copy of them, change in one transaction. */
-  configDocumentsMax: 32,
-  /**
-   * Earlier states of a configuration that are kept: some weeks of changes, and no more than fits easily in a
-   * cache.
-   */
-  configVersionsMax: 20,
-  /**
-   * UTF-16 units of all documents of a configuration as JSON: with the kept copy of them, they fit into a
-   * request.
-   */
-  configUnitsMax: 512 * 1024,
+  /** UTF-16 units of the reason for which an instance is unhealthy: it is sent to all of its callers. */
+  instanceReasonUnitsMax: 256,
   /** Partitions of a group of workers: their assignment is one value, and each is a lock. */
   partitionsMax: 10_000,
   /** Greatest weight of a worker relative to another. */

@@ -1,5 +1,6 @@
 // The public API. Everything else is internal.
 export { type ErrorDefinition, errorDefinitions } from "@quorate/proto";
+export type { ConfigVersion } from "#common/recipes/config-state";
 export { wholeStore } from "./arguments/whole-store.js";
 export type {
   Auth,
@@ -23,7 +24,7 @@ export type {
 } from "./auth/auth.js";
 export { connect } from "./client/connect.js";
 export type { Quorate } from "./client/quorate.js";
-export type { Cluster, LogLevel } from "./cluster/cluster.js";
+export type { Cluster, LogLevel, TimelineMark } from "./cluster/cluster.js";
 export type { ImportBatch, ImportedChange, ImportedLease, ImportedPut } from "./cluster/import-batch.js";
 export type { Member } from "./cluster/member.js";
 export type {
@@ -64,6 +65,7 @@ export type { TxnBranches, TxnCompare, TxnOp, TxnSpec } from "./kv/txn.js";
 export type { Walk, WalkOptions } from "./kv/walk.js";
 export type { Lease } from "./lease/lease.js";
 export type { LeaseInfo, LeaseStatus, Leases, SavedLease } from "./lease/leases.js";
+export type { ClientInfo } from "./options/client-info.js";
 export type { ConnectionState, ConnectOptions, StateChange } from "./options/options.js";
 export type { BackoffOptions } from "./process/backoff.js";
 export type { CallOptions } from "./process/call-options.js";
@@ -76,7 +78,6 @@ export type { CacheChange, CacheUpdate } from "./recipes/cache/cache-update.js";
 export type { Config, ConfigDifference, ConfigState } from "./recipes/config/config.js";
 export type { ConfigOptions, PublishOptions } from "./recipes/config/config-options.js";
 export type { Documents, JsonSchema, PublishedDocuments, Schemas } from "./recipes/config/schemas.js";
-export type { ConfigVersion } from "./recipes/config/stored-state.js";
 export type { DiscoveredService, DiscoverOptions } from "./recipes/discovery/discovered-service.js";
 export type { Check } from "./recipes/discovery/health-check.js";
 export type { InstanceStatus, ServiceInstance } from "./recipes/discovery/instance.js";

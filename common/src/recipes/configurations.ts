@@ -3,6 +3,25 @@
 /** The subdirectories of a configuration: its published versions, and its JSON Schema. */
 export const configDirectories = { versions: ".versions", schema: ".schema" } as const;
 
+/** The limits of a configuration. */
+export const configBounds = {
+  /** Documents of a configuration: all of them, and the kept copy of them, change in one transaction. */
+  documentsMax: 32,
+  /**
+   * Earlier states of a configuration that are kept: some weeks of changes, and no more than fits easily in a
+   * cache.
+   */
+  versionsMax: 20,
+  /**
+   * UTF-16 units of all documents of a configuration as JSON: with the kept copy of them, they fit into a
+   * request.
+   */
+  unitsMax: 512 * 1024,
+} as const;
+
+/** A document's name: valid as a part of a path, and never `__proto__`. */
+export const documentName = /^[a-zA-Z0-9][\w-]{0,63}$/;
+
 const successorPrefix = "after-";
 
 /** The paths of a configuration's keys. */
@@ -52,4 +71,11 @@ export class ConfigPaths {
     const revision = name.startsWith(successorPrefix) ? modRevision : Number(name);
     return Number.isSafeInteger(revision) ? revision : undefined;
   }
+}
+
+/** The configuration that a key would belong to, as a document or as its schema; undefined for a non-path. */
+export function configDirectoryOf(path: string): string | undefined {
+  if (!path.startsWith("/")) return undefined;
+  const schemaSuffix = new ConfigPaths("/").schema;
+  return path.slice(0, path.endsWith(schemaSuffix) ? -schemaSuffix.length : path.lastIndexOf("/")) || "/";
 }

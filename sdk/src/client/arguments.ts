@@ -132,6 +132,7 @@ export const clientCalls = {
     argument("endpoint", optional(oneEndpoint)),
     options(callOptions),
   ),
+  timeline: call("timeline", argument("endpoint", optional(oneEndpoint)), options(callOptions)),
   members: call("members", options(callOptions)),
   addMember: call("addMember", argument("name", nonEmptyText), peerAddress, options(callOptions)),
   promoteMember: call("promoteMember", member, options(callOptions)),

@@ -361,6 +361,10 @@ export class QuorateClient extends SessionRecipes implements Quorate, ConfigClie
     return attempt(() => this.#cluster.logLevel(...clientCalls.logLevel(...given)));
   }
 
+  timeline(...given: Parameters<Quorate["timeline"]>): ReturnType<Quorate["timeline"]> {
+    return attempt(() => this.#cluster.timeline(...clientCalls.timeline(...given)));
+  }
+
   members(...given: Parameters<Quorate["members"]>): Promise<Member[]> {
     return attempt(() => this.#cluster.members(...clientCalls.members(...given)));
   }

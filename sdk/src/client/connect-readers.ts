@@ -85,6 +85,8 @@ const anyConnectOptions = optionsOf<ConnectOptions>({
   signal: abortSignal,
   backoff: optionsOf<NonNullable<ConnectOptions["backoff"]>>({ baseMs: duration, maxMs: duration }),
   followLeader: flag,
+  applicationName: nonEmptyText,
+  sendClientInfo: flag,
   history: historyId,
   reopenSession: flag,
   tls: tlsOptions,

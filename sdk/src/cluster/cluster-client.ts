@@ -3,7 +3,7 @@ import { bounds } from "../bounds.js";
 import type { UnaryRunner } from "../calls/unary-runner.js";
 import type { EndpointPool } from "../endpoints/endpoint-pool.js";
 import type { CallOptions } from "../process/call-options.js";
-import type { Cluster, LogLevel } from "./cluster.js";
+import type { Cluster, LogLevel, TimelineMark } from "./cluster.js";
 import { ClusterClock } from "./cluster-clock.js";
 import { type ImportBatch, importRequest } from "./import-batch.js";
 import { type Member, memberOf } from "./member.js";
@@ -77,6 +77,18 @@ export class ClusterClient implements Cluster {
       unbound: true,
     };
     return (await this.#unary.call(call, options, endpoint)).level as LogLevel;
+  }
+
+  async timeline(endpoint: string | undefined, options: CallOptions): Promise<TimelineMark[]> {
+    const request = { $typeName: "quorate.v1.TimelineRequest" as const };
+    const { marks } = await this.#unary.call(
+      { method: service.timeline, request, mutation: false },
+      options,
+      endpoint,
+    );
+    return marks.map(({ revision, timeMs, afterGap }) => {
+      return { revision: Number(revision), timeMs: Number(timeMs), afterGap };
+    });
   }
 
   members(options: CallOptions): Promise<Member[]> {

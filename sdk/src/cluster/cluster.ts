@@ -32,6 +32,12 @@ export interface Cluster {
    */
   logLevel(level?: LogLevel, endpoint?: string, options?: CallOptions): Promise<LogLevel>;
   /**
+   * Returns when the node at `endpoint`, or any reachable node, applied its revisions since it started, in
+   * ascending order. A revision was applied by the time of the first mark that includes it. Works without a
+   * quorum.
+   */
+  timeline(endpoint?: string, options?: CallOptions): Promise<TimelineMark[]>;
+  /**
    * Lists the members that any reachable node knows, and adds their endpoints to those that the client uses.
    * Works without a quorum.
    */
@@ -76,4 +82,14 @@ export interface Cluster {
    * feature level 13.
    */
   importBatch(batch: ImportBatch, options?: CallOptions): Promise<number>;
+}
+
+/** A revision that a node had reached at a time. */
+export interface TimelineMark {
+  /** The revision. */
+  readonly revision: number;
+  /** Milliseconds since 1970, by the node's clock. */
+  readonly timeMs: number;
+  /** Whether the node was down or behind before this mark, so that it has no times for those revisions. */
+  readonly afterGap: boolean;
 }

@@ -25,9 +25,25 @@ export function allLeases(
 }
 
 async function* leases(unary: UnaryRunner, options: CallOptions): AsyncGenerator<LeaseInfo, void, undefined> {
-  for await (const { leaseId: id, grantedTtlMs, session, keyCount } of listed(unary, false, options)) {
-    yield { ...idFields(id), ttlMs: Number(grantedTtlMs), session, keyCount: Number(keyCount) };
+  for await (const { leaseId: id, grantedTtlMs, session, keyCount, client } of listed(
+    unary,
+    false,
+    options,
+  )) {
+    yield {
+      ...idFields(id),
+      ttlMs: Number(grantedTtlMs),
+      session,
+      keyCount: Number(keyCount),
+      ...clientField(client),
+    };
   }
+}
+
+function clientField(client: LeaseMessage["client"]): Pick<LeaseInfo, "client"> {
+  if (client === undefined) return {};
+  const { host, pid, application } = client;
+  return { client: { host, pid, application } };
 }
 
 function idFields(id: bigint): Pick<LeaseInfo, "id" | "exactId"> {
@@ -76,7 +92,12 @@ export async function leaseStatus(
   id: LeaseId,
   options: CallOptions,
 ): Promise<LeaseStatus | undefined> {
-  const { remainingMs, grantedTtlMs, session, keyCount } = await timeToLive(runner, id, undefined, options);
+  const { remainingMs, grantedTtlMs, session, keyCount, client } = await timeToLive(
+    runner,
+    id,
+    undefined,
+    options,
+  );
   if (remainingMs < 0n) return undefined;
   return {
     ...idFields(BigInt(id)),
@@ -84,6 +105,7 @@ export async function leaseStatus(
     session,
     keyCount: Number(keyCount),
     remainingMs: Number(remainingMs),
+    ...clientField(client),
   };
 }
 

@@ -1,5 +1,6 @@
 import type { LeaseId } from "../kv/lease-id.js";
 import type { MutationOptions } from "../kv/options.js";
+import type { ClientInfo } from "../options/client-info.js";
 import type { CallOptions } from "../process/call-options.js";
 
 /** A lease or session in a list. */
@@ -14,6 +15,8 @@ export interface LeaseInfo {
   readonly session: boolean;
   /** The number of keys attached to it. */
   readonly keyCount: number;
+  /** The process that opened the session; absent for a plain lease, and if the client sent none. */
+  readonly client?: ClientInfo;
 }
 
 /** A lease and its remaining time. */

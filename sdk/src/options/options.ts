@@ -1,6 +1,7 @@
 import type { TokenSource } from "../endpoints/bearer.js";
 import type { TlsOptions } from "../endpoints/channel-security.js";
 import type { BackoffOptions } from "../process/backoff.js";
+import { type ClientInfo, ownClientInfo } from "./client-info.js";
 
 /**
  * The state of a client. `connected`: operations are being sent. `suspended`: the client is reconnecting, and
@@ -85,6 +86,16 @@ export interface ConnectOptions {
    */
   readonly followLeader?: boolean | undefined;
   /**
+   * The name under which the console and `quorate who` show this client's sessions. Default: the name of the
+   * npm package that started the process, or else the file name of its script.
+   */
+  readonly applicationName?: string | undefined;
+  /**
+   * Whether sessions carry this process's host name, PID and `applicationName`. Administrators and the
+   * session's own user can read them. Default true, unless the environment has `QUORATE_CLIENT_INFO=off`.
+   */
+  readonly sendClientInfo?: boolean | undefined;
+  /**
    * Called with every change of the session's state, in order. An error from it becomes an uncaught exception
    * and does not affect the client. It is never called with `session: false`.
    */
@@ -104,6 +115,8 @@ export interface ClientOptions {
   readonly connectTimeoutMs: number;
   readonly backoff: BackoffOptions;
   readonly followLeader: boolean;
+  /** Undefined if sessions carry none. */
+  readonly clientInfo?: ClientInfo | undefined;
   readonly onStateChange: (change: StateChange) => void;
   readonly reopenSession: boolean;
   /** Undefined if no separate thread renews the session. */
@@ -124,7 +137,9 @@ function warnOfLoss(change: StateChange): void {
 
 /** Fills in the defaults. */
 export function resolveOptions(options: ConnectOptions): ClientOptions {
+  const { sendClientInfo = process.env.QUORATE_CLIENT_INFO !== "off" } = options;
   return {
+    clientInfo: sendClientInfo ? ownClientInfo(options.applicationName) : undefined,
     sessionTtlMs: Math.ceil(options.sessionTtlMs ?? 10_000),
     requestTimeoutMs: options.requestTimeoutMs ?? 5_000,
     connectTimeoutMs: options.connectTimeoutMs ?? 5_000,

@@ -1,5 +1,6 @@
 import type { HistoryBinding } from "../endpoints/history-binding.js";
 import type { MutationId } from "../errors/quorate-error.js";
+import type { ClientInfo } from "../options/client-info.js";
 import { freshSecret } from "./session-secret.js";
 import type { Hello } from "./session-stream.js";
 
@@ -9,10 +10,12 @@ export class SessionIdentity {
   id = 0;
   readonly #history: HistoryBinding;
   readonly #ttlMs: number;
+  readonly #client: ClientInfo | undefined;
   readonly #secret = freshSecret();
 
   /** `history` is the one that the client continues in. */
-  constructor(history: HistoryBinding, ttlMs: number) {
+  constructor(history: HistoryBinding, ttlMs: number, client: ClientInfo | undefined) {
+    this.#client = client;
     this.#history = history;
     this.#ttlMs = ttlMs;
   }
@@ -26,7 +29,8 @@ export class SessionIdentity {
   get hello(): Hello {
     const { id, secret } = this;
     const { seenRevision } = this.#history;
-    return { sessionId: id, ttlMs: this.#ttlMs, historyId: this.#history.id, seenRevision, secret };
+    const client = id === 0 ? this.#client : undefined;
+    return { sessionId: id, ttlMs: this.#ttlMs, historyId: this.#history.id, seenRevision, secret, client };
   }
 
   mutationId(sequence: number): MutationId {

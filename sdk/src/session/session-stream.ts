@@ -14,6 +14,7 @@ import { duration } from "../errors/duration.js";
 import { DeadlineExceeded, type QuorateError, Unavailable } from "../errors/quorate-error.js";
 import { type CallFailure, failureOfStatus } from "../errors/wire-error.js";
 import type { StreamAnswer } from "../lease/keep-alive-connections.js";
+import type { ClientInfo } from "../options/client-info.js";
 import { Deadline } from "../process/deadline.js";
 import { immediately } from "../process/immediate.js";
 import { encodeRequest } from "./request-encoder.js";
@@ -32,6 +33,8 @@ export interface Hello {
   readonly historyId: string;
   /** The newest revision of that history that the client has seen; 0 for none. */
   readonly seenRevision: bigint;
+  /** For a new session: the description of this process. */
+  readonly client?: ClientInfo | undefined;
 }
 
 /** What a stream reports to its session. */
@@ -147,6 +150,7 @@ export class SessionStream {
           ttlMs: BigInt(hello.ttlMs),
           historyId: hello.historyId,
           seenRevision: hello.seenRevision,
+          ...(hello.client && { client: { $typeName: "quorate.v1.ClientInfo", ...hello.client } }),
         },
         lowestPending: 0n,
         operations: [],

@@ -73,7 +73,7 @@ export class Session implements OperationRunner, Renewer {
   private constructor(pool: EndpointPool, options: ClientOptions) {
     this.#pool = pool;
     this.#options = options;
-    this.#identity = new SessionIdentity(pool.history, options.sessionTtlMs);
+    this.#identity = new SessionIdentity(pool.history, options.sessionTtlMs, options.clientInfo);
     this.#states = new SessionStates(options.onStateChange);
     if (options.busy !== undefined) this.#thread = new LeaseThread(pool, options.sessionTtlMs, options.busy);
     this.#sender = new OperationSender({

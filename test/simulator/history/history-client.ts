@@ -80,6 +80,8 @@ export class HistoryClient implements BoundClient {
       let quorate: Quorate | undefined;
       try {
         quorate = await connect([...endpoints], {
+          // The host name and PID would make a seed differ between machines.
+          sendClientInfo: false,
           session,
           requestTimeoutMs: REQUEST_TIMEOUT_MS,
           connectTimeoutMs: 4_000,

@@ -91,10 +91,10 @@ export const copyMutations: readonly Mutation[] = [
     wrong: "a state with a document that is no JSON is kept without it, as one to go back to",
     trips: ["COPY"],
     court: "unit tests",
-    tests: ["sdk/src/recipes/config/config.test.ts"],
+    tests: ["common/src/recipes/config-publication.test.ts"],
     edits: [
       {
-        file: "sdk/src/recipes/config/publication.ts",
+        file: "common/src/recipes/config-publication.ts",
         find: "stored.documents.size > 0 && stored.issues.length === 0;",
         replace: "stored.documents.size > 0;",
       },

@@ -2,7 +2,7 @@ import { ErrorCode } from "@quorate/proto";
 import * as v from "valibot";
 import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
 import { FakeNode } from "../../../test-support/fake-node.js";
-import { bounds } from "../../bounds.js";
+import { configBounds } from "#common/recipes/configurations";
 import { connect } from "../../client/connect.js";
 import type { Quorate } from "../../client/quorate.js";
 import { InvalidDocument, TooLarge } from "../../errors/quorate-error.js";
@@ -146,7 +146,7 @@ describe("a configuration", () => {
     await expect(wrong).rejects.toMatchObject({ code: "INVALID_DOCUMENT", revision: undefined });
     await expect(config.publish({ database: undefined })).rejects.toThrow(/database/);
     await expect(config.publish(JSON.parse('{"databse":{}}'))).rejects.toThrow(/unknown document/);
-    const large = { url: "x".repeat(bounds.configUnitsMax) };
+    const large = { url: "x".repeat(configBounds.unitsMax) };
     await expect(config.publish({ database: large })).rejects.toBeInstanceOf(TooLarge);
     expect([config.documents.limits.requests, node.store.revision]).toEqual([6, 3]);
   });
@@ -288,9 +288,9 @@ describe("a configuration", () => {
 
   it("keeps a bounded number of states", async () => {
     const { config } = await published();
-    for (let i = 0; i < bounds.configVersionsMax + 5; i += 1)
+    for (let i = 0; i < configBounds.versionsMax + 5; i += 1)
       await config.publish({ limits: { requests: i } });
-    expect(config.versions()).toHaveLength(bounds.configVersionsMax);
+    expect(config.versions()).toHaveLength(configBounds.versionsMax);
     expect(config.diff(config.revision - 5)).toEqual([{ path: ["limits", "requests"], from: 19, to: 24 }]);
   });
 

@@ -1,5 +1,13 @@
 import diff from "microdiff";
+import {
+  type Change,
+  changed,
+  publication,
+  rollbackChange,
+  schemaChange,
+} from "#common/recipes/config-publication";
 import { compileSchema } from "#common/recipes/config-schema";
+import { type ConfigVersion, readStoredState, type StoredState } from "#common/recipes/config-state";
 import { ConfigPaths } from "#common/recipes/configurations";
 import {
   Compacted,
@@ -7,6 +15,7 @@ import {
   Internal,
   InvalidArgument,
   InvalidDocument,
+  TooLarge,
 } from "../../errors/quorate-error.js";
 import { CompareFailed } from "../../kv/compare-failed.js";
 import type { MutationOptions } from "../../kv/options.js";
@@ -22,10 +31,9 @@ import { Cache } from "../cache/cache.js";
 import type { CachedClient } from "../cache/subtree-feed.js";
 import { configCalls } from "./arguments.js";
 import type { ConfigOptions, PublishOptions } from "./config-options.js";
-import { type Change, changed, publication, schemaChange } from "./publication.js";
 import type { JsonSchema } from "./schemas.js";
 import { type Documents, issuesShown, type PublishedDocuments, type Schemas, validated } from "./schemas.js";
-import { type ConfigVersion, readStoredState, type StoredState } from "./stored-state.js";
+import { txnSpecOf } from "./transaction.js";
 
 /** The client methods that a configuration uses. */
 export interface ConfigClient extends CachedClient {
@@ -203,7 +211,7 @@ export class Config<Of extends Schemas> extends Handle implements AsyncDisposabl
       this.#mustPass("keepSchema", check(Object.fromEntries(changed(stored))));
     }
     const { revision, succeeded } = await this.#client.txn(
-      schemaChange(this.#paths, stored, schema),
+      txnSpecOf(schemaChange(this.#paths, stored, schema)),
       options,
     );
     if (!succeeded) this.#refuse("keepSchema", stored.revision, "another client published first");
@@ -247,8 +255,7 @@ export class Config<Of extends Schemas> extends Handle implements AsyncDisposabl
   ): Promise<{ readonly revision: number }> {
     const [revision, options] = configCalls.rollback(...given);
     const { documents } = this.#version(revision);
-    const gone = [...this.#stored.documents.keys()].map((name) => [name, undefined] as const);
-    const change = new Map<string, unknown>([...gone, ...Object.entries(documents)]);
+    const change = rollbackChange(this.#stored, documents);
     const ifRevision = this.problem?.revision ?? this.revision;
     return this.#publish(change, { ifRevision, note: `rolled back to revision ${revision}`, ...options });
   }
@@ -308,7 +315,8 @@ export class Config<Of extends Schemas> extends Handle implements AsyncDisposabl
       this.#mustPass("publish", check(Object.fromEntries(changed(stored, change))));
     }
     const published = publication(this.#paths, stored, change, note);
-    const outcome = await this.#client.txn(published, { ...mutation, ...left() });
+    if ("tooLarge" in published) throw new TooLarge(`publish: ${published.tooLarge}`);
+    const outcome = await this.#client.txn(txnSpecOf(published), { ...mutation, ...left() });
     const { revision } = outcome;
     if (!outcome.succeeded) this.#refuse("publish", ifRevision, "another client published first");
     await this.#shownAt(revision, { signal: mutation.signal, ...left() });

@@ -1,11 +1,8 @@
 import type { StandardSchemaV1 } from "@standard-schema/spec";
+import { configBounds, documentName } from "#common/recipes/configurations";
 import { optional, readAt } from "../../arguments/readers.js";
 import { Refusal, unexpected } from "../../arguments/refusal.js";
-import { bounds } from "../../bounds.js";
 import type { JsonSchema } from "./schemas.js";
-
-/** A document's name: valid as a part of a path, and never `__proto__`. */
-const documentName = /^[a-zA-Z0-9][\w-]{0,63}$/;
 
 /** A snapshot of the caller's object. */
 function namedValues(value: unknown): Readonly<Record<string, unknown>> {
@@ -47,8 +44,8 @@ function asWritten(value: unknown): unknown {
 export function schemas(value: unknown): Readonly<Record<string, StandardSchemaV1>> {
   const named = Object.entries(namedValues(value));
   if (named.length === 0) throw new Refusal("expected at least one document");
-  if (named.length > bounds.configDocumentsMax) {
-    throw new Refusal(`too many documents: ${named.length} (at most ${bounds.configDocumentsMax})`);
+  if (named.length > configBounds.documentsMax) {
+    throw new Refusal(`too many documents: ${named.length} (at most ${configBounds.documentsMax})`);
   }
   return Object.fromEntries(
     named.map(([name, each]) => {

@@ -1,10 +1,16 @@
+import { bounds } from "../../bounds.js";
+import { duration } from "../../errors/duration.js";
 import { Deadline } from "../../process/deadline.js";
 
 /**
  * Checks the health of a service instance. If it returns false or fails, the instance is not picked; any
- * other result, undefined included, means healthy. Stop checking when `signal` is aborted.
+ * other result, undefined included, means healthy. The message of an error is published as the instance's
+ * `reason`. Stop checking when `signal` is aborted.
  */
 export type Check = (signal: AbortSignal) => unknown;
+
+/** The result of a check. */
+export type Health = { readonly status: "up" } | { readonly status: "unhealthy"; readonly reason: string };
 
 /** Options of a {@link HealthCheck}, with times in milliseconds. */
 export interface HealthCheckOptions {
@@ -30,11 +36,11 @@ export class HealthCheck {
    * Checks at every interval until stopped, and passes each result to `onResult`. The first check is an
    * interval from now.
    */
-  repeat(onResult: (healthy: boolean) => void): void {
+  repeat(onResult: (health: Health) => void): void {
     if (this.#stopped) return;
     this.#timer = setTimeout(async () => {
-      const healthy = await this.check();
-      if (!this.#stopped) onResult(healthy);
+      const health = await this.check();
+      if (!this.#stopped) onResult(health);
       this.repeat(onResult);
     }, this.#options.intervalMs);
   }
@@ -46,26 +52,35 @@ export class HealthCheck {
     this.#giveUp();
   }
 
-  /** Checks once. Resolves with false when that takes too long, though the check may go on. */
-  check(): Promise<boolean> {
+  /** Checks once. A check that takes too long has failed, though it may still be running. */
+  check(): Promise<Health> {
     const { check, timeoutMs } = this.#options;
     const giveUp = new AbortController();
-    return new Promise<boolean>((resolve) => {
-      const end = (healthy: boolean): void => {
+    return new Promise<Health>((resolve) => {
+      const end = (reason: string | undefined): void => {
         deadline.cancel();
-        resolve(healthy);
+        resolve(
+          reason === undefined
+            ? { status: "up" }
+            : { status: "unhealthy", reason: reason.slice(0, bounds.instanceReasonUnitsMax) },
+        );
       };
       this.#giveUp = () => {
-        end(false);
+        end(`the check did not finish within ${duration(timeoutMs)}`);
         giveUp.abort();
       };
       const deadline = new Deadline(timeoutMs, this.#giveUp);
       Promise.resolve(giveUp.signal)
         .then(check)
         .then(
-          (healthy) => end(healthy !== false),
-          () => end(false),
+          (healthy) => end(healthy === false ? "the check returned false" : undefined),
+          (error: unknown) => end(reasonOf(error)),
         );
     });
   }
+}
+
+function reasonOf(error: unknown): string {
+  const message = error instanceof Error ? error.message : error;
+  return typeof message === "string" && message !== "" ? message : "the check failed";
 }

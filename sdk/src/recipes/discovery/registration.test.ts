@@ -292,13 +292,14 @@ describe("a registration", () => {
       checkTimeoutMs: 20,
     });
     expect(registration.status).toBe("unhealthy");
-    expect(details(node)?.status).toBe("unhealthy");
+    expect(details(node)).toMatchObject({ status: "unhealthy", reason: "the check returned false" });
     for (const [kind, well] of [
       ["fails", "yes"],
       ["hangs", "nothing"],
     ] as const) {
       answer = answers[well];
       await until(() => details(node)?.status === "up");
+      expect(details(node)?.reason).toBeUndefined();
       answer = answers[kind];
       await until(() => details(node)?.status === "unhealthy");
     }

@@ -5,7 +5,7 @@ import { Handle } from "../../process/handle.js";
 import { refuseAborted, within } from "../../process/timeout.js";
 import type { SessionSource } from "../ownership/queue-client.js";
 import { registrationCalls } from "./arguments.js";
-import { HealthCheck } from "./health-check.js";
+import { type Health, HealthCheck } from "./health-check.js";
 import { type InstanceDetails, type InstanceStatus, instanceValue } from "./instance.js";
 import type { InstanceUpdate, LeaveOptions, RegisterOptions } from "./options.js";
 import { PersistentKey } from "./persistent-key.js";
@@ -42,7 +42,7 @@ export class Registration extends Handle implements AsyncDisposable {
     this.#accepted = details;
     this.#health = health;
     this.#drainMs = drainMs;
-    health?.repeat((healthy) => this.#tell({ status: healthy ? "up" : "unhealthy" }));
+    health?.repeat((result) => this.#tell(result));
     onceAborted(key.signal, () => health?.stop());
   }
 
@@ -62,14 +62,14 @@ export class Registration extends Handle implements AsyncDisposable {
       signal: options.signal,
       timeoutMs: Math.max(1, timeoutMs - (performance.now() - beganMs)),
     });
-    const checked = health?.check() ?? Promise.resolve(true);
-    const healthy = await within(checked, `register ${service}: not checked`, left(), timeoutMs).catch(
+    const checked = health?.check() ?? Promise.resolve<Health>({ status: "up" });
+    const result = await within(checked, `register ${service}: not checked`, left(), timeoutMs).catch(
       (error: unknown) => {
         health?.stop();
         throw error;
       },
     );
-    const details = { address, metadata, weight, load, status: healthy ? "up" : "unhealthy" } as const;
+    const details = { address, metadata, weight, load, ...result };
     const key = new PersistentKey(sessions, "register", `${service}/${id}`, instanceValue(details));
     try {
       await within(key.written(), `register ${key.path}: not written`, left(), timeoutMs, () => key.trouble);
@@ -117,7 +117,8 @@ export class Registration extends Handle implements AsyncDisposable {
     } catch (error) {
       // Revert a refused update, so that later ones do not include it. One made meanwhile does, and is
       // refused as well.
-      if (isAlike(told, this.#details)) this.#tell({ ...this.#accepted, status: this.status });
+      const { metadata, weight, load } = this.#accepted;
+      if (isAlike(told, this.#details)) this.#tell({ metadata, weight, load });
       throw error;
     }
   }
@@ -150,11 +151,12 @@ export class Registration extends Handle implements AsyncDisposable {
   }
 
   /** Applies a change, and writes it if anything differs. */
-  #tell(change: InstanceUpdate & { readonly status?: InstanceStatus }): void {
+  #tell(change: InstanceUpdate & Partial<Pick<InstanceDetails, "status" | "reason">>): void {
     const { address, ...before } = this.#details;
     const { metadata = before.metadata, weight = before.weight } = change;
     const { load = before.load, status = before.status } = change;
-    this.#details = { address, metadata, weight, load, status };
+    const { reason } = change.status === undefined ? before : change;
+    this.#details = { address, metadata, weight, load, status, ...(reason !== undefined && { reason }) };
     const value = instanceValue(this.#details);
     if (value !== this.#key.value) this.#key.set(value);
   }

@@ -1,6 +1,14 @@
-import type { ConfigPaths } from "#common/recipes/configurations";
-import type { DocumentIssue } from "../../errors/quorate-error.js";
-import type { Entry } from "../../kv/entry.js";
+import type { SchemaIssue } from "./config-schema.js";
+import type { ConfigPaths } from "./configurations.js";
+
+/** A key of a configuration's subtree. */
+export interface ConfigEntry {
+  readonly path: string;
+  readonly modRevision: number;
+  text(): string;
+  /** Throws if the value is not JSON. */
+  json(): unknown;
+}
 
 /** A retained version of a configuration, with every document as it was published. */
 export interface ConfigVersion {
@@ -23,7 +31,7 @@ export interface StoredState {
   readonly revision: number;
   readonly documents: ReadonlyMap<string, StoredDocument>;
   /** The issues of documents that are not valid JSON. */
-  readonly issues: readonly DocumentIssue[];
+  readonly issues: readonly SchemaIssue[];
   /** The states that are kept, newest first. */
   readonly versions: readonly ConfigVersion[];
   /** The path of each of them, by revision. */
@@ -39,9 +47,9 @@ export interface StoredSchema {
 }
 
 /** Reads the entries of the subtree, and ignores those that are neither documents nor versions. */
-export function readStoredState(paths: ConfigPaths, entries: readonly Entry[]): StoredState {
+export function readStoredState(paths: ConfigPaths, entries: readonly ConfigEntry[]): StoredState {
   const documents = new Map<string, StoredDocument>();
-  const issues: DocumentIssue[] = [];
+  const issues: SchemaIssue[] = [];
   const versions: ConfigVersion[] = [];
   const versionPaths = new Map<number, string>();
   let revision = 0;
@@ -64,7 +72,7 @@ export function readStoredState(paths: ConfigPaths, entries: readonly Entry[]): 
   return { revision, documents, issues, versions, versionPaths, schema };
 }
 
-function jsonOf(document: string, entry: Entry, issues: DocumentIssue[]): unknown {
+function jsonOf(document: string, entry: ConfigEntry, issues: SchemaIssue[]): unknown {
   try {
     return entry.json();
   } catch (error) {
@@ -74,7 +82,7 @@ function jsonOf(document: string, entry: Entry, issues: DocumentIssue[]): unknow
 }
 
 /** A version as it is stored; undefined for any other entry. */
-function versionOf(entry: Entry, paths: ConfigPaths): ConfigVersion | undefined {
+function versionOf(entry: ConfigEntry, paths: ConfigPaths): ConfigVersion | undefined {
   const revision = paths.versionAt(entry.path, entry.modRevision);
   if (revision === undefined) return undefined;
   try {

@@ -1,0 +1,106 @@
+import type { StoredState } from "./config-state.js";
+import { type ConfigPaths, configBounds } from "./configurations.js";
+
+/** A transaction on the keys of a configuration. */
+export interface ConfigTransaction {
+  /** The mod revision that each of these keys must have; 0 if it must not exist. */
+  readonly expected: readonly (readonly [path: string, modRevision: number])[];
+  /** The keys to write; a key without a text is deleted. */
+  readonly writes: readonly (readonly [path: string, text: string | undefined])[];
+}
+
+/** Documents by name, as JSON values; undefined for those to delete. */
+export type Change = ReadonlyMap<string, unknown>;
+
+/** The documents after a change, without those that are not valid JSON. */
+export function changed(stored: StoredState, change: Change = new Map()): Map<string, unknown> {
+  const values = new Map([...stored.documents].map(([name, { value }]) => [name, value]));
+  for (const [name, value] of change) values.set(name, value);
+  return new Map([...values].filter(([, value]) => value !== undefined));
+}
+
+/**
+ * The transaction that applies a change, if the stored state is still the same, and keeps the resulting
+ * state. It also keeps the state before, if that was not published but made by other means. Returns
+ * the reason instead if the configuration would be too large.
+ */
+export function publication(
+  paths: ConfigPaths,
+  stored: StoredState,
+  change: Change,
+  note: string | undefined,
+): ConfigTransaction | { readonly tooLarge: string } {
+  const { documentsMax, unitsMax, versionsMax } = configBounds;
+  const after = changed(stored, change);
+  const names = new Set([...stored.documents.keys(), ...change.keys()]);
+  const kept = stateText(after, note);
+  if (names.size > documentsMax) return tooLarge(`${names.size} documents`, documentsMax);
+  if (kept.length > unitsMax) return tooLarge(`${kept.length} characters`, unitsMax);
+  const writes = [...change].map(([name, value]): [string, string | undefined] => [
+    paths.document(name),
+    documentText(value),
+  ]);
+  writes.push([paths.successor(stored.revision), kept]);
+  const [last] = stored.versions;
+  const isWhole = stored.documents.size > 0 && stored.issues.length === 0;
+  const keepsPresent = isWhole && last?.revision !== stored.revision;
+  if (keepsPresent) {
+    writes.push([paths.version(stored.revision), stateText(changed(stored), undefined)]);
+  }
+  // Delete the oldest versions to make room.
+  const added = keepsPresent ? 2 : 1;
+  for (const { revision } of stored.versions.slice(versionsMax - added)) {
+    const path = stored.versionPaths.get(revision);
+    if (path !== undefined) writes.push([path, undefined]);
+  }
+  return { expected: unchanged(paths, stored, names), writes };
+}
+
+/** The transaction that keeps a schema, or none, if the documents are still those that were checked by it. */
+export function schemaChange(
+  paths: ConfigPaths,
+  stored: StoredState,
+  schema: object | undefined,
+): ConfigTransaction {
+  return {
+    expected: unchanged(paths, stored, stored.documents.keys()),
+    writes: [[paths.schema, documentText(schema)]],
+  };
+}
+
+/**
+ * That the named documents and the schema are as stored, and that nobody has published a document that is
+ * unknown here.
+ */
+function unchanged(
+  paths: ConfigPaths,
+  { documents, revision, schema }: StoredState,
+  names: Iterable<string>,
+): ConfigTransaction["expected"] {
+  return [
+    ...Array.from(names, (name) => [paths.document(name), documents.get(name)?.modRevision ?? 0] as const),
+    [paths.successor(revision), 0],
+    [paths.schema, schema?.modRevision ?? 0],
+  ];
+}
+
+/** Indented, for people who read, edit and compare it. */
+function documentText(value: unknown): string | undefined {
+  return value === undefined ? undefined : `${JSON.stringify(value, undefined, 2)}\n`;
+}
+
+function stateText(documents: ReadonlyMap<string, unknown>, note: string | undefined): string {
+  return JSON.stringify({ note, documents: Object.fromEntries(documents) });
+}
+
+function tooLarge(what: string, max: number): { readonly tooLarge: string } {
+  return {
+    tooLarge: `the configuration would have ${what} (at most ${max}); split it into two configurations`,
+  };
+}
+
+/** The change that restores the documents of an earlier version, and deletes all others. */
+export function rollbackChange(stored: StoredState, documents: Readonly<Record<string, unknown>>): Change {
+  const deleted = [...stored.documents.keys()].map((name) => [name, undefined] as const);
+  return new Map<string, unknown>([...deleted, ...Object.entries(documents)]);
+}

@@ -1,0 +1,79 @@
+// The layout of a service: every key directly below its directory is an instance.
+import { parseObject } from "../json.js";
+import { parseSequentialPath } from "./lock-queues.js";
+
+/** The status of an instance. Only instances that are `up` are picked. */
+export type InstanceStatus = "up" | "unhealthy" | "draining";
+
+/** The details that an instance publishes. */
+export interface InstanceDetails {
+  /** Its address: "host:port", or any other string that its clients understand. */
+  readonly address: string;
+  /** Metadata for its clients, such as a version or a zone. */
+  readonly metadata: Readonly<Record<string, string>>;
+  /** Its weight relative to the other instances. */
+  readonly weight: number;
+  /** How busy it is, in a unit that all instances of the service share. */
+  readonly load: number;
+  readonly status: InstanceStatus;
+  /** Why its health check failed; present only while it is `unhealthy`. */
+  readonly reason?: string;
+}
+
+/** The value of an instance's key. */
+export function instanceValue({ address, metadata, weight, load, status, reason }: InstanceDetails): string {
+  return JSON.stringify({ address, metadata, weight, load, status, reason });
+}
+
+/**
+ * Parses the value of a key directly below a service. A value that is not a JSON object is taken as the
+ * address, since a script may have put it there. Undefined if there is no address.
+ */
+export function parseInstance(text: string): InstanceDetails | undefined {
+  const { address, metadata, weight, load, status, reason } = fieldsOf(text);
+  if (typeof address !== "string" || address === "") return undefined;
+  return {
+    address,
+    metadata: textsOf(metadata),
+    weight: numberFrom(weight, 1),
+    load: numberFrom(load, 0),
+    status: status === "unhealthy" || status === "draining" ? status : "up",
+    ...(status === "unhealthy" && typeof reason === "string" && { reason }),
+  };
+}
+
+/** The directory below which services are kept by convention. */
+export const servicesRoot = "/services";
+
+/**
+ * Whether a key shows that its directory is a service. Any directory can be used as one, so a list of all
+ * services must guess: from a key below `/services`, or from a leased key whose value looks like an address.
+ */
+export function indicatesService(path: string, isLeased: boolean, text: string): boolean {
+  if (path.lastIndexOf("/") < 1 || parseSequentialPath(path) !== undefined) return false;
+  const address = parseInstance(text)?.address;
+  if (address === undefined) return false;
+  if (path.startsWith(`${servicesRoot}/`)) return true;
+  return isLeased && ("address" in parseObject(text) || /^(?:\w+:\/\/\S+|\S+:\d{1,5})$/.test(address));
+}
+
+function fieldsOf(text: string): Readonly<Record<string, unknown>> {
+  try {
+    const value: unknown = JSON.parse(text);
+    if (typeof value === "object" && value !== null) return { ...value };
+  } catch {
+    // Not JSON.
+  }
+  return { address: text.trim() };
+}
+
+function textsOf(value: unknown): Readonly<Record<string, string>> {
+  if (typeof value !== "object" || value === null) return {};
+  return Object.fromEntries(
+    Object.entries(value).filter((field): field is [string, string] => typeof field[1] === "string"),
+  );
+}
+
+function numberFrom(value: unknown, otherwise: number): number {
+  return typeof value === "number" && value >= 0 ? value : otherwise;
+}

@@ -1,0 +1,40 @@
+/** A revision that a node had reached at a time. */
+export interface TimelineMark {
+  readonly revision: number;
+  /** Milliseconds since 1970, by the node's clock. */
+  readonly timeMs: number;
+  /** Whether the node was down or behind before this mark. Always true of the first mark. */
+  readonly afterGap: boolean;
+}
+
+/** The time by which a revision was applied, in milliseconds since 1970; undefined if it is unknown. */
+export function timeOfRevision(marks: readonly TimelineMark[], revision: number): number | undefined {
+  const mark = marks[firstIndex(marks, (each) => each.revision >= revision)];
+  return mark === undefined || mark.afterGap ? undefined : mark.timeMs;
+}
+
+/**
+ * The last revision that is known to have been applied by a time. `isExact` is false if the node was down or
+ * behind at that time, so that later revisions may also be older than it.
+ */
+export function revisionAtTime(
+  marks: readonly TimelineMark[],
+  timeMs: number,
+): { readonly revision: number; readonly isExact: boolean } {
+  const next = firstIndex(marks, (mark) => mark.timeMs > timeMs);
+  const revision = marks[next - 1]?.revision ?? 0;
+  const following = marks[next];
+  if (following === undefined) return { revision, isExact: marks.length > 0 };
+  return { revision, isExact: !following.afterGap || following.revision === revision };
+}
+
+function firstIndex(marks: readonly TimelineMark[], isReached: (mark: TimelineMark) => boolean): number {
+  let [from, to] = [0, marks.length];
+  while (from < to) {
+    const middle = (from + to) >> 1;
+    const mark = marks[middle];
+    if (mark !== undefined && isReached(mark)) to = middle;
+    else from = middle + 1;
+  }
+  return from;
+}
