@@ -45,7 +45,14 @@ const server = {
   dir: join(root, "server/bundle"),
   compiled: join(root, "server/dist"),
   of: ["proto", "common", "server"],
-  input: { main: "main.js", repair: "repair/index.js" },
+  input: {
+    main: "main.js",
+    repair: "repair/index.js",
+    // Started as a thread, from the folder of the file that starts it.
+    "config-check-worker": "api/console/config-check-worker.js",
+  },
+  /** Entry points that are one file: their chunks would replace those of `main` with the same names. */
+  unsplit: ["config-check-worker"],
   // Native code, installed as a dependency.
   external: ["better-sqlite3"],
   plugins: [],
@@ -82,7 +89,10 @@ const testing = {
 /** The page of the server's console, for browsers. After the server, whose folder it is in. */
 const page = {
   dir: join(root, "server/bundle/console"),
-  copied: ["index.html", "icon.svg"].map((name) => ({ from: join(root, "server/console", name), to: name })),
+  copied: ["index.html", "icon.svg", "add-slash.js"].map((name) => ({
+    from: join(root, "server/console", name),
+    to: name,
+  })),
   /** One file, in this order: later rules prevail. */
   joined: {
     from: "base controls texts frame lists cluster keys coordination dialogs phones"
@@ -124,7 +134,8 @@ async function write(program, main) {
       },
       logLevel: "warn",
     });
-    const written = await bundle.write({ dir, chunkFileNames: "[name].js", ...output });
+    const splitting = program.unsplit?.includes(name) ? { codeSplitting: false } : {};
+    const written = await bundle.write({ dir, chunkFileNames: "[name].js", ...output, ...splitting });
     moduleIds.push(...written.output.flatMap((chunk) => chunk.moduleIds ?? []));
     await bundle.close();
   }

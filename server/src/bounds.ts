@@ -114,6 +114,10 @@ const values = {
   leaseCheckpointFirstMs: 2_000,
   /** TTL of a session that asks for none, in milliseconds. */
   sessionTtlDefaultMs: 10_000,
+  /** Characters of the host name and of the application name of a session: every node keeps them in memory. */
+  clientInfoCharactersMax: 128,
+  /** Samples of a node's timeline of revisions: 80 kB in a response. */
+  timelineMarksMax: 4_096,
   /**
    * How far beyond its lowest pending sequence a session may ask for an outcome: more operations, reads
    * included, than a client issues between two mutations. So a mistaken query leaves no record at a sequence

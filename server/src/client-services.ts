@@ -12,6 +12,7 @@ import { addReflectionService } from "./api/grpc/reflection.js";
 import { addAuthService } from "./api/native/auth/auth-service.js";
 import { services } from "./api/native/calls.js";
 import { addClusterService, type ClusterIdentity } from "./api/native/cluster/cluster-service.js";
+import { inspection } from "./api/native/cluster/inspection.js";
 import { addKvService } from "./api/native/kv-service.js";
 import { addLeaseService } from "./api/native/lease-service.js";
 import type { OpenSessions } from "./api/native/open-sessions.js";
@@ -32,6 +33,7 @@ import { LostRevisions } from "./operations/sessions/lost-revisions.js";
 import type { ServerOptions } from "./options/server-options.js";
 import type { Ports } from "./ports/ports.js";
 import { listenGrpc, shutdown } from "./ports/serving.js";
+import type { Inspect } from "./transport/inspect-call.js";
 
 /** What the services for clients are built from. */
 export interface ClientServicesParts {
@@ -61,6 +63,8 @@ export class ClientServices {
   /** The number of watches of the stream that has the most. */
   readonly streamWatches: () => number;
   readonly console: ConsoleOpening;
+  /** Describes this node to the consoles of the members. */
+  readonly inspect: Inspect;
   /** Ends the streams that follow the node's health. */
   readonly endHealth: () => void;
   readonly #parts: ClientServicesParts;
@@ -69,7 +73,7 @@ export class ClientServices {
   #etcd: EtcdApi | undefined;
 
   constructor(parts: ClientServicesParts) {
-    const { node, options, logger, port, identity, auditSink, issuer, tracer } = parts;
+    const { node, options, logger, identity, auditSink, issuer, tracer } = parts;
     const audit = auditSink === undefined ? undefined : new Audit(auditSink, () => node.name);
     const thresholdMs = options.slowRequestMs || Number.POSITIVE_INFINITY;
     const requestLog = new RequestLog({ thresholdMs, logger, settling: () => node.settling });
@@ -96,6 +100,9 @@ export class ClientServices {
       services: services.map(({ typeName }) => typeName),
       isReady: () => node.readiness.ready,
     });
+    // A node that is starting or behind applies old entries, whose time is not the present.
+    operations.times.start(() => (node.readiness.ready ? operations.state.revision : undefined));
+    this.inspect = inspection(node, operations.state, identity, this.sessions);
     this.console = new ConsoleOpening({
       node,
       methods,
@@ -103,7 +110,8 @@ export class ClientServices {
       guard,
       clusterId: identity.clusterId,
       auditLog: options.auditLog,
-      dialling: port.dialling,
+      inspect: this.inspect,
+      link: (peer) => node.peerCalls.link(peer),
       mode: options.console,
       ...clientRestrictions(options),
       hosts: new Set([hostOf(options.clientAdvertise), options.httpListen.host, ...options.consoleHosts]),
@@ -143,7 +151,7 @@ export class ClientServices {
   async close(): Promise<void> {
     const etcd = this.#etcd;
     etcd?.gateway.closeAllConnections();
-    await this.console.close();
+    this.operations.times.stop();
     await Promise.all([shutdown(this.#grpc), etcd && shutdown(etcd.grpc)]);
   }
 }

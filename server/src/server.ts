@@ -36,6 +36,7 @@ import { addAcquaintanceService } from "./transport/acquaint-call.js";
 import { addAdministrationService } from "./transport/administration.js";
 import { withoutFrames } from "./transport/dialling.js";
 import type { FramedService } from "./transport/frames/framed-service.js";
+import { addInspectionService } from "./transport/inspect-call.js";
 import { peerChannelOptions } from "./transport/peer-link.js";
 import { addPeerService } from "./transport/peer-service.js";
 import { VERSION } from "./version.js";
@@ -151,6 +152,7 @@ class Server implements RunningServer {
       noteStart(directory, stored, identity);
       if (this.#known === undefined) this.#created = identity;
       const clients = this.#buildServices(node, identity);
+      addInspectionService(this.#peerServer, node.peerCalls.admission, clients.inspect);
       await this.#listenForPeers(node);
       await clients.listen();
       warnOfOpenPorts(options, logger, clients.operations.state.auth.isOn);

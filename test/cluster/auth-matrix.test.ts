@@ -105,6 +105,7 @@ const cluster: Rows<typeof ClusterService> = {
   raiseRevision: { request: {}, letIn: administrators },
   report: { request: {}, letIn: administrators },
   logLevel: { request: {}, letIn: administrators },
+  timeline: { request: {}, letIn: users },
   join: { request: {}, letIn: everybody, refusal: "MEMBERSHIP_REFUSED" },
 };
 

@@ -1,3 +1,4 @@
+import { configBounds } from "@quorate/common/recipes/configurations";
 import { bounds as sdk } from "../../sdk/src/bounds.js";
 import { bounds as server } from "../../server/src/bounds.js";
 import {
@@ -184,6 +185,11 @@ export const limitTables: Readonly<Record<string, readonly (readonly [string, st
       "`MEMBERSHIP_REFUSED`",
     ],
     ["Leases in one keepalive call", count(server.keepAliveLeasesMax), TOO_LARGE],
+    [
+      "Host name and application name of a session",
+      `${count(server.clientInfoCharactersMax)} characters each`,
+      "truncated",
+    ],
     ["In-flight operations per session", count(server.sessionInFlightMax), OVERLOADED],
     [
       "Operations in one session message",
@@ -298,7 +304,7 @@ export const limitTables: Readonly<Record<string, readonly (readonly [string, st
     ],
     [
       "Configuration",
-      `${sdk.configDocumentsMax} documents and ${count(sdk.configUnitsMax)} characters of JSON`,
+      `${configBounds.documentsMax} documents and ${count(configBounds.unitsMax)} characters of JSON`,
       TOO_LARGE,
     ],
     ["Messages in a queue", `about ${count(sdk.queueLengthMax)} by default`, "`QUOTA_EXCEEDED`"],

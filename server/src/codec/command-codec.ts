@@ -7,6 +7,7 @@ import {
 import type { Command, CommandBody } from "../state-machine/command.js";
 import { leaseIdOf } from "../state-machine/leases/lease-id.js";
 import { asBuffer, keyFromBytes, keyToBytes } from "./bytes.js";
+import { clientFromMessage, clientToMessage } from "./client-codec.js";
 import { COMMAND_FORMAT, formatOfCommand, UnknownFormat } from "./command-format.js";
 import { importFromMessage, importToMessage } from "./import-codec.js";
 import { memberFromMessage, memberToMessage } from "./member-codec.js";
@@ -99,6 +100,7 @@ function bodyToCase(body: CommandBody): CommandMessage["command"] {
           session: body.session,
           secretHash: body.secretHash ?? "",
           shared: body.isShared === true,
+          ...clientToMessage(body.client),
           firstId: BigInt(body.firstId ?? 0),
           allowsAnyId: body.allowsAnyId === true,
           restored: body.restored && {
@@ -196,6 +198,7 @@ function bodyFromCase(command: CommandMessage["command"]): CommandBody {
         session,
         ...(secretHash !== "" && { secretHash }),
         ...(command.value.shared && { isShared: true }),
+        ...clientFromMessage(command.value.client),
         ...(allowsAnyId && { allowsAnyId }),
         ...(firstId !== 0n && { firstId: Number(firstId) }),
         ...(restored && { restored: { remainingMs: Number(restored.remainingMs), owner: restored.user } }),

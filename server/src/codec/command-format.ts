@@ -67,6 +67,9 @@ export const LEASE_IDS_FORMAT = 13;
 /** From this format on, the agreed limits include the size of values and of transactions. */
 export const REQUEST_LIMITS_FORMAT = 13;
 
+/** From this format on, a session records the host, PID and application name of its client. */
+export const CLIENT_INFO_FORMAT = 13;
+
 /** From this format on, an administrator can raise an alarm. */
 const ALARM_FORMAT = 13;
 
@@ -128,6 +131,7 @@ export function formatOf(body: CommandBody): number {
     case "member":
       return body.placement === undefined ? 1 : PLACEMENT_FORMAT;
     case "grant":
+      if (body.client !== undefined) return CLIENT_INFO_FORMAT;
       if (body.isShared === true) return ETCD_AUTH_FORMAT;
       if (body.firstId !== undefined || body.restored !== undefined || body.allowsAnyId)
         return LEASE_IDS_FORMAT;
@@ -166,6 +170,11 @@ export function asUnderstood(
   understands: (format: number) => boolean,
 ): Command | undefined {
   const { user, fence, body } = command;
+  // Older members would not store it, and their state would differ.
+  if (body.kind === "grant" && body.client !== undefined && !understands(CLIENT_INFO_FORMAT)) {
+    const { client: _, ...grant } = body;
+    return asUnderstood({ ...command, body: grant }, understands);
+  }
   // Older members keep every lease private to its user.
   if (body.kind === "grant" && body.isShared === true && !understands(ETCD_AUTH_FORMAT)) {
     const { isShared: _, ...grant } = body;

@@ -1,5 +1,6 @@
 import type { AdministerResponse, PeerMessage, SendSnapshotRequest } from "@quorate/proto";
 import type { Admission } from "../transport/handshake.js";
+import type { PeerLink } from "../transport/peer-link.js";
 import type { PeerReceiver } from "../transport/peer-service.js";
 import type { SnapshotProgress } from "../transport/snapshot-service.js";
 import type { NodeAssembly } from "./assembly.js";
@@ -29,6 +30,11 @@ export class PeerCalls implements PeerReceiver {
   /** A caller began to send. An entry that this node lacks may have made it a member. */
   greeted(from: number, address: string, readdressed: boolean): void {
     this.#parts.outbox.peers?.greeted(from, address, readdressed);
+  }
+
+  /** The outgoing connection to a peer; undefined while this node does not take part in the cluster. */
+  link(peer: number): PeerLink | undefined {
+    return this.#parts.outbox.peers?.link(peer);
   }
 
   left(from: number): void {

@@ -39,6 +39,7 @@ import { type Freshness, KeyReads } from "./reads/key-reads.js";
 import { ReadPace } from "./reads/read-pace.js";
 import { type SubtreeStat, statSubtree } from "./reads/subtree-walk.js";
 import type { Selection } from "./reads/whole-read.js";
+import { RevisionTimes } from "./revision-times.js";
 import { type OutcomeQuery, queryOutcome } from "./sessions/outcome-query.js";
 import { SessionOpening, type SessionOpeningParts } from "./sessions/session-opening.js";
 import { StateReader } from "./state-reader.js";
@@ -78,6 +79,7 @@ export class Operations {
   readonly pace: ReadPace;
   readonly state: StateReader;
   readonly cluster: ClusterOperations;
+  readonly times = new RevisionTimes();
   readonly #node: OperatedNode;
   readonly #mutations: Mutations;
   readonly #reads: KeyReads;

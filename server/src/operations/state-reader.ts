@@ -1,6 +1,12 @@
 import { bounds } from "../bounds.js";
 import type { Node } from "../node/node.js";
-import { type Auth, GROWTH_STOPPED_BYTES, type StateMachine } from "../state-machine/index.js";
+import {
+  type Auth,
+  type ClientInfo,
+  GROWTH_STOPPED_BYTES,
+  type LeaseId,
+  type StateMachine,
+} from "../state-machine/index.js";
 import { errorOf } from "./errors.js";
 import { type RequestLimits, requestLimitsOf } from "./limits/mutation-limits.js";
 
@@ -38,6 +44,13 @@ export class StateReader {
   /** Users and their permissions. Each changes in one step, so they can be read at any time. */
   get auth(): Auth {
     return this.#node.machine.auth;
+  }
+
+  /** The process that opened a session; undefined if it is unknown, or the user may not see the session. */
+  clientOf(user: string, id: LeaseId): ClientInfo | undefined {
+    const { machine } = this.#node;
+    const isVisible = machine.auth.refusalOfLease(user, id, "none") === undefined;
+    return isVisible ? machine.leaseWithoutKeys(id)?.client : undefined;
   }
 
   /** "" while the state has none. */

@@ -176,6 +176,8 @@ export interface Grant {
   readonly session: boolean;
   /** For a session: the hash of its secret; absent if it has none. */
   readonly secretHash?: string;
+  /** For a session: the process that opened it; absent if it sent no description. */
+  readonly client?: ClientInfo;
   /**
    * For a lease that is not a session: whether permissions on its keys decide who may use it, as in etcd,
    * instead of its owner.
@@ -315,4 +317,12 @@ export interface ImportedLease {
   readonly ttlMs: number;
   /** Milliseconds until it expires without a keepalive; 0 for its full TTL. */
   readonly remainingMs: number;
+}
+
+/** The process that opened a session, as it describes itself. */
+export interface ClientInfo {
+  readonly host: string;
+  /** 0 if unknown. */
+  readonly pid: number;
+  readonly application: string;
 }

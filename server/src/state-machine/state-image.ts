@@ -1,4 +1,4 @@
-import type { SetMember } from "./command.js";
+import type { ClientInfo, SetMember } from "./command.js";
 import type { Change } from "./keys/entry.js";
 import type { LeaseId } from "./leases/lease-id.js";
 import type { Result } from "./results/result.js";
@@ -37,6 +37,8 @@ export interface LeaseImage {
   readonly secretHash: string;
   /** See Grant. */
   readonly isShared?: true | undefined;
+  /** See Grant. */
+  readonly client?: ClientInfo | undefined;
   readonly session: SessionImage | undefined;
 }
 

@@ -1,5 +1,6 @@
 import type { JsonObject } from "@bufbuild/protobuf";
-import type { Reader } from "./console-client.js";
+import { pathlessKeys, wholeStore } from "@quorate/common/pathless-keys";
+import type { Listed, ListedPath, ListOptions, Reader } from "./console-client.js";
 import { numberIn, textIn } from "./json-request.js";
 
 /** Children in one response. */
@@ -7,16 +8,20 @@ const CHILDREN_MAX = 1_000;
 
 /**
  * Lists the children of a directory without their values, and without counting their own children: the page
- * redraws its tree every few seconds.
+ * redraws its tree every few seconds. The children of "etcd:" are the keys without a leading slash.
  */
 export async function children(request: JsonObject, reader: Reader): Promise<JsonObject> {
-  const { nodes, more, revision } = await reader.list(textIn(request.path, "path"), {
+  const directory = textIn(request.path, "path");
+  const options = {
     limit: Math.min(numberIn(request.limit, "limit") || CHILDREN_MAX, CHILDREN_MAX),
     after: textIn(request.after, "after"),
     revision: numberIn(request.revision, "revision"),
     keysOnly: true,
     uncounted: true,
-  });
+  };
+  const { nodes, more } = await (directory === wholeStore
+    ? pathless(options, reader)
+    : reader.list(directory, options));
   return {
     nodes: nodes.map(({ path, entry, childCount }) => ({
       path,
@@ -25,6 +30,15 @@ export async function children(request: JsonObject, reader: Reader): Promise<Jso
       ...(childCount === 0 ? {} : { isDirectory: true }),
     })),
     more,
-    revision,
   };
+}
+
+async function pathless(options: ListOptions, reader: Reader): Promise<Omit<Listed, "revision">> {
+  const list = (after: string) => reader.list(wholeStore, { ...options, recursive: true, after });
+  const nodes: ListedPath[] = [];
+  for await (const node of pathlessKeys(list, options.after)) {
+    if (nodes.length === options.limit) return { nodes, more: true };
+    nodes.push({ ...node, childCount: 0 });
+  }
+  return { nodes, more: false };
 }

@@ -1,10 +1,17 @@
 import type { JsonObject } from "@bufbuild/protobuf";
-import { configDirectories } from "@quorate/common/recipes/configurations";
+import { ConfigPaths, configDirectories, configDirectoryOf } from "@quorate/common/recipes/configurations";
+import { RequestError } from "../../operations/errors.js";
+import { keyOf } from "../../operations/path.js";
+import { keyRange, listRange } from "../../operations/ranges.js";
+import type { StateReader } from "../../operations/state-reader.js";
+import type { Range } from "../../state-machine/index.js";
 import { entryJson, type Reader } from "./console-client.js";
 import { findDirectories } from "./directories.js";
 import { textIn } from "./json-request.js";
 
-/** Keys of a configuration that are told of. */
+/** Paths in one request to {@link configurationsOf}: each takes two lookups. */
+const PATHS_MAX = 200;
+/** Documents that are listed for a configuration. */
 const DOCUMENTS_MAX = 200;
 
 /**
@@ -25,5 +32,36 @@ export function configurations(request: JsonObject, reader: Reader): Promise<Jso
       hasSchema: has(configDirectories.schema),
       ...(flags === undefined ? {} : { flags: entryJson(flags) }),
     };
+  });
+}
+
+/**
+ * For each path that is a document or the schema of a configuration, the directory of that configuration; ""
+ * for any other path, and for one that the user may not write.
+ */
+export function configurationsOf(
+  paths: readonly string[],
+  user: string,
+  state: StateReader,
+): Promise<string[]> {
+  if (paths.length > PATHS_MAX) throw new RequestError("TOO_LARGE", `a request may have ${PATHS_MAX} paths`);
+  return state.afterApply((view) => {
+    const exists = (range: Range): boolean => {
+      const result = view.read({ ...range, keysOnly: true });
+      return result.kind === "range" && result.entries.length > 0;
+    };
+    return paths.map((path) => {
+      const directory = configDirectoryOf(path);
+      if (directory === undefined) return "";
+      const scope = { key: keyOf(path), recursive: false };
+      if (state.auth.isOn && state.auth.person(user)?.may("write", scope) !== true) return "";
+      // Not `keyOf`: the paths of a very long directory's versions would be too long to be valid.
+      const { versions, schema } = new ConfigPaths(Buffer.from(directory).toString("latin1"));
+      const isConfiguration =
+        path.endsWith(new ConfigPaths("/").schema) ||
+        exists(keyRange(schema)) ||
+        exists(listRange({ directory: versions, limit: 1, recursive: true }));
+      return isConfiguration ? directory : "";
+    });
   });
 }

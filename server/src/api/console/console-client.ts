@@ -10,6 +10,7 @@ import {
   toJson,
 } from "@bufbuild/protobuf";
 import { codecOf, EntrySchema, ListRequestSchema } from "@quorate/proto";
+import { asBuffer, valueToBytes } from "../../codec/bytes.js";
 import { type Caller, nobody } from "../../operations/auth/callers.js";
 import type { Credentials } from "../../operations/auth/credentials.js";
 import type { Guard } from "../../operations/auth/guard.js";
@@ -82,8 +83,16 @@ export class ConsoleClient {
   readonly #backend: ConsoleBackend;
   readonly #caller: ConsoleCaller;
   readonly #retry: Retry;
+  readonly #isLocal: boolean;
 
-  constructor(backend: ConsoleBackend, caller: ConsoleCaller, retry: Retry = (attempt) => attempt()) {
+  /** With `isLocal`, `get` and `list` read this node's state without contacting the leader. */
+  constructor(
+    backend: ConsoleBackend,
+    caller: ConsoleCaller,
+    retry: Retry = (attempt) => attempt(),
+    isLocal = false,
+  ) {
+    this.#isLocal = isLocal;
     this.#backend = backend;
     this.#caller = caller;
     this.#retry = retry;
@@ -134,7 +143,12 @@ export class ConsoleClient {
     return this.#serve(operationCalls[name], {}, ({ client }) =>
       outcomeOf<RangeResult>((done) => {
         try {
-          operations.read({ client }, range(), done, options.serializable ? 0 : "linearizable");
+          operations.read(
+            { client },
+            range(),
+            done,
+            options.serializable || this.#isLocal ? 0 : "linearizable",
+          );
         } catch (thrown) {
           operations.refuse({ client }, name, [path], thrown, done);
         }
@@ -187,4 +201,9 @@ const entries = codecOf(EntrySchema);
 
 export function entryJson(entry: Entry): JsonObject {
   return messageJson(EntrySchema, entries.decode(entries.encode(toEntry(entry))));
+}
+
+/** The value of an entry as UTF-8; "" if there is no entry. */
+export function valueText(entry: Entry | undefined): string {
+  return entry === undefined ? "" : asBuffer(valueToBytes(entry.value)).toString("utf8");
 }

@@ -1,15 +1,16 @@
 import type { IncomingMessage, ServerResponse } from "node:http";
 import { TLSSocket } from "node:tls";
-import type { JsonObject, JsonValue } from "@bufbuild/protobuf";
+import type { JsonObject } from "@bufbuild/protobuf";
+import { revisionAtTime, timeOfRevision } from "@quorate/common/timeline";
 import { AuthService } from "@quorate/proto";
 import { type Caller, nobody } from "../../operations/auth/callers.js";
 import { outcomeOf, RequestError } from "../../operations/errors.js";
 import type { NodeInfo } from "../../operations/node-info.js";
-import type { Dialling } from "../../transport/dialling.js";
 import { acquisitions } from "./acquisitions.js";
 import { auditRecords } from "./audit-records.js";
 import { children } from "./children.js";
-import { configurations } from "./configurations.js";
+import { publishConfig } from "./config-publishing.js";
+import { configurations, configurationsOf } from "./configurations.js";
 import { type ConsoleBackend, type ConsoleCaller, ConsoleClient, type Reader } from "./console-client.js";
 import { TokenCookie } from "./cookie.js";
 import { deletionBelow } from "./deletions.js";
@@ -22,28 +23,28 @@ import { PageFiles } from "./page-files.js";
 import { placesOf, rightsAt } from "./places.js";
 import { callWithJson, isChange, protocolCall } from "./protocol-calls.js";
 import { queues } from "./queues.js";
-import type { RevisionTimes } from "./revision-times.js";
 import { search } from "./search.js";
+import { services } from "./services.js";
+import { sessionClients } from "./session-clients.js";
 import { signIn } from "./sign-in.js";
 import { sizes } from "./sizes.js";
-import { Survey } from "./survey.js";
+import { subtreeChanges } from "./subtree-changes.js";
+import { type SurveySources, sessionAddresses, survey } from "./survey.js";
 import { workGroups } from "./work-groups.js";
 
 /** The parts of a node that the console needs, and how it is set up. */
 export interface ConsoleSettings
   extends ConsoleBackend,
+    SurveySources,
     Pick<GuardSettings, "clientsNeedCertificates" | "clientsAreLocal" | "hosts"> {
-  readonly node: Pick<NodeInfo, "name" | "readiness">;
+  readonly node: Pick<NodeInfo, "name" | "leader" | "status">;
   readonly mode: ConsoleMode;
   readonly clusterId: number;
-  /** How other members are dialled at their client endpoints. */
-  readonly dialling: Dialling;
   /** The file of the audit log; "" for none, "-" for stdout. */
   readonly auditLog: string;
-  readonly times: RevisionTimes;
 }
 
-/** Revisions whose times are told in one answer. */
+/** Revisions whose times one response has. */
 const TIMES_MAX = 2_000;
 
 /** One request of the page. */
@@ -56,63 +57,74 @@ interface Visit {
   readonly reader: Reader;
 }
 
-type Route = (given: JsonObject, visit: Visit) => Promise<JsonValue>;
+type Route = (given: JsonObject, visit: Visit) => Promise<JsonObject>;
 
 const { whoAmI } = AuthService.method;
 
 const api = "/console/api/";
 
-/**
- * What a node answers by itself, as at its client port: it is wanted most when there is no quorum to confirm
- * who asks.
- */
+/** The requests that a node serves from its own state. Operators need them most when there is no quorum. */
 const withoutQuorum: ReadonlySet<string> = new Set(["survey", "Cluster/status", "Cluster/members"]);
 
 /**
- * The console: a page at "/", its files below "/console/", and what it asks for below "/console/api/". Each
- * request there is a POST with a JSON object. Whatever the page does is a call of the protocol, made with the
- * token of whoever looks at it.
+ * The reads that fall back to this node's state when there is no quorum, like a serializable read at the
+ * client port. Their responses then have `stale: true`.
+ */
+const staleReads: ReadonlySet<string> = new Set([
+  ...["KV/get", "KV/list", "KV/children", "search", "rights", "times", "revision-at", "clients"],
+  ...["services", "configurations", "queues", "work-groups"],
+]);
+
+/**
+ * The console: a page at "/", its files below "/console/", and its API below "/console/api/". Each API
+ * request is a POST with a JSON object, and is served with the permissions of the signed-in user.
  */
 export class Console {
   readonly #settings: ConsoleSettings;
   readonly #files = new PageFiles();
-  readonly #survey: Survey;
   readonly #cookie: TokenCookie;
   readonly #guard: GuardSettings;
 
   /** Those that need a user while authentication is on. */
   readonly #routes: Readonly<Record<string, Route>> = {
     search: (given, { reader }) => search(given, reader),
-    holdings: (given, { visitor, reader }) =>
-      holdings(given, reader, (page) =>
-        this.#survey.clients(this.#settings.node.name, visitor.token, reader, page),
-      ),
+    "KV/children": (given, { reader }) => children(given, reader),
+    holdings: (given, { reader }) =>
+      holdings(given, reader, (ids) => sessionAddresses(this.#settings, reader, ids)),
+    clients: (given, { caller }) => sessionClients(given, caller.user, this.#settings.operations.state),
+    services: (given, { reader }) => services(given, reader),
+    changes: (given, { reader }) => subtreeChanges(given, reader, this.#settings.operations),
+    "revision-at": async ({ timeMs }) =>
+      revisionAtTime(this.#settings.operations.times.marks, numberIn(timeMs, "timeMs")),
+    publish: (given, { reader }) => publishConfig(given, reader),
+    "configurations-of": async ({ paths }, { caller }) => {
+      const given = Array.isArray(paths) ? paths.map((path) => textIn(path, "a path")) : [];
+      return { directories: await configurationsOf(given, caller.user, this.#settings.operations.state) };
+    },
     acquisitions: (given, { reader }) => acquisitions(given, reader, this.#settings.operations.state),
     queues: (given, { reader }) => queues(given, reader),
     configurations: (given, { reader }) => configurations(given, reader),
     "work-groups": (given, { reader }) => workGroups(given, reader),
     sizes: (given, { reader }) => sizes(given, reader),
     deletion: (given, { reader }) => deletionBelow(given, reader, this.#settings.operations),
-    rights: async ({ path }, { reader }) => {
-      const { auth } = this.#settings.operations.state;
+    rights: async ({ path }, { caller }) => {
+      const { state } = this.#settings.operations;
+      const { auth } = state;
       if (this.#isReadOnly) return { write: false, delete: false, quota: false };
-      if (!auth.isOn) return { write: true, delete: true, quota: true };
-      return rightsAt(auth.person((await reader.call(whoAmI, {})).user), textIn(path));
+      const [configuration = ""] = await configurationsOf(
+        path === "/" ? [] : [textIn(path)],
+        caller.user,
+        state,
+      );
+      if (!auth.isOn) return { write: true, delete: true, quota: true, configuration };
+      return { ...rightsAt(auth.person(caller.user), textIn(path)), configuration };
     },
     times: async ({ revisions }) => {
       const asked = Array.isArray(revisions) ? revisions.slice(0, TIMES_MAX) : [];
-      return { times: asked.map((revision) => this.#settings.times.timeOf(numberIn(revision)) ?? 0) };
+      const { marks } = this.#settings.operations.times;
+      return { times: asked.map((revision) => timeOfRevision(marks, numberIn(revision)) ?? 0) };
     },
-    survey: async (_, { visitor: { token }, caller, reader }) => {
-      const { node, operations } = this.#settings;
-      // To ask for reports in vain would fill the audit log with refusals. A certificate cannot be passed on.
-      const reports = !this.#isAdministrator(caller)
-        ? "none"
-        : operations.state.auth.isOn && token === undefined
-          ? "own"
-          : "all";
-      return await this.#survey.take(node.name, token, reader, reports);
-    },
+    survey: (_, { caller, reader }) => survey(this.#settings, reader, this.#isAdministrator(caller)),
     audit: async (given, { reader }) => {
       const { administrator } = await reader.call(whoAmI, {});
       if (administrator) return auditRecords(this.#settings.auditLog, given);
@@ -134,9 +146,8 @@ export class Console {
   };
 
   constructor(settings: ConsoleSettings) {
-    const { operations, clusterId, dialling } = settings;
+    const { operations, clusterId } = settings;
     this.#settings = settings;
-    this.#survey = new Survey(dialling);
     this.#cookie = new TokenCookie(clusterId);
     this.#guard = { ...settings, isSecured: () => operations.state.auth.isOn };
   }
@@ -146,24 +157,21 @@ export class Console {
     const path = request.url?.split("?", 1)[0] ?? "";
     try {
       if (path.startsWith(api)) {
-        if (request.method !== "POST") answer(response, 405, { error: "only POST" });
+        if (request.method !== "POST") answer(response, 405, { error: "this path accepts only POST" });
         else await this.#answer(path.slice(api.length), request, response);
         return;
       }
       if (request.method !== "GET" && request.method !== "HEAD") {
-        answer(response, 405, { error: "only GET" });
+        answer(response, 405, { error: "this path accepts only GET" });
         return;
       }
-      const name = path === "/" ? "" : /^\/console\/([\w./-]+)$/.exec(path)?.[1];
+      const page = request.url === "/?add-slash" ? "add-slash.js" : "";
+      const name = path === "/" ? page : /^\/console\/([\w./-]+)$/.exec(path)?.[1];
       if (name !== undefined && (await this.#files.serve(name, request, response))) return;
-      answer(response, 404, { error: "not found: there are /, /livez, /readyz and /metrics" });
+      answer(response, 404, { error: "not found: this port serves /, /livez, /readyz and /metrics" });
     } catch (thrown) {
       answerProblem(response, thrown);
     }
-  }
-
-  close(): void {
-    this.#survey.close();
   }
 
   get #isReadOnly(): boolean {
@@ -192,22 +200,43 @@ export class Console {
     // Some calls are open to whoever reaches the client port. Others may reach this one: what they send is
     // not even read, and no name that they make up is recorded.
     const caller = await this.#admitted(isKnown ? name : "", visitor);
-    // The routes only read, so every change arrives as a call of the protocol.
-    if (this.#isReadOnly && method !== undefined && isChange(method)) {
+    // Of the routes, only `publish` writes.
+    if (this.#isReadOnly && (method === undefined ? name === "publish" : isChange(method))) {
       throw new RequestError(
         "PERMISSION_DENIED",
         "this node runs with --console read-only: make changes with the quorate command",
       );
     }
-    if (!withoutQuorum.has(name)) await reader.call(whoAmI, {});
+    const isStale = !withoutQuorum.has(name) && !(await this.#confirm(reader, staleReads.has(name)));
     const given = await readJson(request);
-    if (route !== undefined) answer(response, 200, await route(given, { ...visit, caller }));
-    else if (method !== undefined) answer(response, 200, await callWithJson(method, given, reader));
-    else if (name === "KV/children") answer(response, 200, await children(given, reader));
-    else throw new RequestError("INVALID_ARGUMENT", `the console has no call ${name}`);
+    let result: JsonObject;
+    if (route !== undefined) {
+      const paced = new ConsoleClient(this.#settings, visitor, withinRate(), isStale);
+      result = await route(given, { ...visit, caller, reader: paced });
+    } else if (method !== undefined) {
+      const local = isStale ? { consistency: "CONSISTENCY_SERIALIZABLE" } : {};
+      result = await callWithJson(method, { ...given, ...local }, reader);
+    } else throw new RequestError("INVALID_ARGUMENT", `the console has no call ${name}`);
+    answer(response, 200, isStale ? { ...result, stale: true } : result);
   }
 
-  /** Who asks, as far as this node knows. A refusal is recorded under the name of the request. */
+  /**
+   * Confirms with a quorum that this node's state, and so the user's permissions, are current. Without a
+   * quorum it returns false if `mayBeStale`, and otherwise throws.
+   */
+  async #confirm(reader: Reader, mayBeStale: boolean): Promise<boolean> {
+    const { leader, status } = this.#settings.node;
+    if (mayBeStale && (leader === 0 || status.unheard)) return false;
+    try {
+      await reader.call(whoAmI, {});
+      return true;
+    } catch (thrown) {
+      if (mayBeStale && thrown instanceof RequestError && thrown.code === "NO_QUORUM") return false;
+      throw thrown;
+    }
+  }
+
+  /** Identifies the caller from this node's state. A rejection is audited under the name of the request. */
   async #admitted(name: string, visitor: ConsoleCaller): Promise<Caller> {
     const policy = name === "audit" ? "administrator" : "user";
     // What it leads to is limited and recorded call by call.
@@ -221,7 +250,7 @@ export class Console {
     return new ConsoleClient(this.#settings, visitor);
   }
 
-  /** Who looks, and where that user may begin; nothing of the cluster for a stranger. */
+  /** The user and the subtrees that the user may browse. An anonymous caller learns nothing of the cluster. */
   async #me(visitor: ConsoleCaller): Promise<JsonObject> {
     const { node, operations } = this.#settings;
     const { auth } = operations.state;
@@ -246,7 +275,7 @@ export class Console {
     }
   }
 
-  /** Who asks; while there is no quorum, as far as this node knows, and without the names of the roles. */
+  /** The user. Without a quorum it comes from this node's state, without the names of its roles. */
   async #who(visitor: ConsoleCaller): Promise<{ user: string; administrator: boolean; roles?: string[] }> {
     try {
       return await this.#readerFor(visitor).call(whoAmI, {});

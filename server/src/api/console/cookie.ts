@@ -37,7 +37,7 @@ export class TokenCookie {
     if (text.length > bytesMax) {
       throw new RequestError(
         "TOO_LARGE",
-        `the console takes tokens of up to ${bytesMax} bytes: have the issuer leave out claims`,
+        `the console accepts tokens of up to ${bytesMax} bytes: configure the issuer to omit some claims`,
       );
     }
     const isSecure = "encrypted" in socket || headers["x-forwarded-proto"] === "https";

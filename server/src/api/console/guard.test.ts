@@ -22,9 +22,9 @@ function refusal(
 describe("the console's guard", () => {
   it("serves only the page itself, with authentication and without", () => {
     for (const isSecured of [true, false]) {
-      expect(refusal({ host: "127.0.0.1:7402" }, { isSecured })).toContain("own page");
+      expect(refusal({ host: "127.0.0.1:7402" }, { isSecured })).toContain("same-origin");
       const elsewhere = { ...fromPage, "sec-fetch-site": "cross-site", host: "127.0.0.1:7402" };
-      expect(refusal(elsewhere, { isSecured })).toContain("own page");
+      expect(refusal(elsewhere, { isSecured })).toContain("same-origin");
     }
   });
 

@@ -32,20 +32,20 @@ export function admit({ headers, socket }: IncomingMessage, settings: GuardSetti
   if (headers[PAGE_HEADER] === undefined || (site !== undefined && site !== "same-origin")) {
     throw new RequestError(
       "PERMISSION_DENIED",
-      `only the console's own page may ask, with ${PAGE_HEADER}: 1`,
+      `the console's API accepts only same-origin requests with the header ${PAGE_HEADER}: 1`,
     );
   }
   if (settings.isSecured()) return;
   if (settings.clientsNeedCertificates) {
     throw new RequestError(
       "PERMISSION_DENIED",
-      "this cluster takes only clients with a certificate: give the HTTP port --http-tls-ca, or run `quorate auth enable` and sign in",
+      "this cluster requires client certificates: start the node with --http-tls-ca, or run `quorate auth enable` and sign in",
     );
   }
   if (settings.clientsAreLocal && !isLoopback(socket.remoteAddress ?? "")) {
     throw new RequestError(
       "PERMISSION_DENIED",
-      "this cluster takes only clients on its node's machine: see --client-listen, or run `quorate auth enable` and sign in",
+      "this node accepts only local clients: see --client-listen, or run `quorate auth enable` and sign in",
     );
   }
   const host = hostOf(headers.host ?? "");
@@ -53,7 +53,7 @@ export function admit({ headers, socket }: IncomingMessage, settings: GuardSetti
   if ("encrypted" in socket || isOfThisNetwork(host) || settings.hosts.has(host)) return;
   throw new RequestError(
     "PERMISSION_DENIED",
-    `while authentication is off, the console answers only at names that it knows: start the node with --console-hosts ${host}, or run \`quorate auth enable\``,
+    `while authentication is off, the console accepts only known host names: start the node with --console-hosts ${host}, or run \`quorate auth enable\``,
   );
 }
 

@@ -36,13 +36,8 @@ export async function heldEntries(of: string, paths: readonly string[], reader: 
       return [];
     case "locks":
       return await inQueues(paths, reader);
-    case "services":
-      return await together(
-        paths.filter((path) => parseSequentialPath(path) === undefined),
-        reader,
-      );
     default:
-      throw new RequestError("INVALID_ARGUMENT", `of must be "locks" or "services"`);
+      throw new RequestError("INVALID_ARGUMENT", `of must be "locks" or empty`);
   }
 }
 

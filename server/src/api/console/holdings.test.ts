@@ -77,19 +77,12 @@ it("reads both queues of a read-write lock, and takes neither messages nor parti
   expect(asked.filter((call) => call === "KV/list")).toHaveLength(3);
 });
 
-it("reads instances of a service together, however many there are", async () => {
-  const instances = Array.from({ length: 90 }, (_, at) => `/services/web/i${at}`);
-  const { reader, asked } = nodeWith([...instances, "/alone", place(LOCK, 99)]);
-  expect(pathsOf(await holdings({ of: "services" }, reader, nobody))).toEqual([...instances, "/alone"]);
-  expect(asked.filter((call) => call.startsWith("KV/"))).toEqual(["KV/list", "KV/get"]);
-});
-
 it("reads no keys for a list of sessions, but says whose and where they are", async () => {
   const { reader, asked } = nodeWith(["/a", "/b"]);
   const answer = await holdings({}, reader, async () => new Map([[2n, "10.0.0.7:1"]]));
   expect(answer).toMatchObject({
     leases: [
-      { user: "ann", address: "", paths: ["/a"] },
+      { user: "ann", address: null, paths: ["/a"] },
       { user: "ann", address: "10.0.0.7:1", paths: ["/b"] },
     ],
     entries: [],
@@ -103,10 +96,6 @@ it("finds what others hold below a path, for those who may not see their leases"
     leases: [],
     entries: [{ path: place("/shop/lock", 4) }],
   });
-  expect(pathsOf(await holdings({ of: "services", path: "/" }, reader, nobody))).toEqual([
-    "/shop/web/a",
-    "/bank/web/b",
-  ]);
   expect(asked.some((call) => call.startsWith("Lease/"))).toBe(false);
 });
 

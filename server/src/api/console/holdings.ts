@@ -1,10 +1,5 @@
 import type { JsonObject } from "@bufbuild/protobuf";
-import {
-  LeaseService,
-  type LeasesRequest,
-  LeasesRequestSchema,
-  TimeToLiveResponseSchema,
-} from "@quorate/proto";
+import { LeaseService, LeasesRequestSchema, TimeToLiveResponseSchema } from "@quorate/proto";
 import { entryJson, messageJson, type Reader } from "./console-client.js";
 import { findDirectories } from "./directories.js";
 import { heldEntries } from "./held-entries.js";
@@ -16,17 +11,16 @@ const LEASES_MAX = 100;
 const LEASE_KEYS_MAX = 50;
 const KEYS_MAX = 1_000;
 
-/** The addresses of clients, by session, for one page of leases. */
-export type Clients = (page: LeasesRequest) => Promise<ReadonlyMap<bigint, string>>;
+/** The client addresses of sessions: "" for one that is disconnected, none where that is unknown. */
+export type Clients = (sessionIds: bigint[]) => Promise<ReadonlyMap<bigint, string>>;
 
 /**
- * The leases after the one with the id `after`, sessions among them, each with its remaining time and the
- * paths of its keys. `entries` are keys with their values: with `of: "locks"` all in the queues of the locks
- * that these leases are in, with `of: "services"` those of the leases that are in no queue. With neither
- * there are none, but the address of each session's client.
+ * Lists the leases and sessions after the ID `after`, each with its remaining time and the paths of its keys.
+ * With `of: "locks"`, `entries` has the queues of all locks that these leases hold or wait for. Without it,
+ * each session has its client's address.
  *
- * Users see no leases but their own. With `path` the entries are those below it, whoever has their leases,
- * and there are no leases.
+ * Users see only their own leases. With `path`, the response has the locks below that path, whatever their
+ * leases, and no leases.
  */
 export async function holdings(request: JsonObject, reader: Reader, clients: Clients): Promise<JsonObject> {
   const after = textIn(request.after, "after") || "0";
@@ -36,7 +30,7 @@ export async function holdings(request: JsonObject, reader: Reader, clients: Cli
   if (path !== "") return { leases: [], entries: await entriesAt(await leasedBelow(path, reader)) };
   const page = messageIn(LeasesRequestSchema, { after, limit: LEASES_MAX });
   const listed = await reader.call(LeaseService.method.leases, page);
-  const addresses = of === "" ? await clients(page) : undefined;
+  const addresses = of === "" ? await clients(listed.leases.map(({ leaseId }) => leaseId)) : undefined;
   const leases = await each(listed.leases, async ({ leaseId, user }) => {
     const wanted = { leaseId, keys: true, limit: BigInt(LEASE_KEYS_MAX) };
     return { leaseId, user, state: await reader.call(LeaseService.method.timeToLive, wanted) };
@@ -57,7 +51,7 @@ export async function holdings(request: JsonObject, reader: Reader, clients: Cli
         ...messageJson(TimeToLiveResponseSchema, state),
         leaseId: String(leaseId),
         user,
-        address: addresses?.get(leaseId) ?? "",
+        address: addresses?.get(leaseId) ?? null,
         paths: state.paths,
       })),
     entries: await entriesAt(paths),
@@ -65,7 +59,7 @@ export async function holdings(request: JsonObject, reader: Reader, clients: Cli
   };
 }
 
-/** The paths of leased keys below `path`, as far as some hundred directories go. */
+/** The paths of the leased keys below `path`, in up to a few hundred directories. */
 async function leasedBelow(path: string, reader: Reader): Promise<string[]> {
   const paths: string[] = [];
   await findDirectories(path, reader, async (_, children) => {

@@ -46,7 +46,7 @@ export async function readJson(request: IncomingMessage, bytesMax = BODY_BYTES_M
     if (length <= bytesMax) parts.push(part);
     else if (length > DROPPED_BYTES_MAX) break;
   }
-  if (length > bytesMax) throw new RequestError("TOO_LARGE", `a request has ${bytesMax} bytes at most`);
+  if (length > bytesMax) throw new RequestError("TOO_LARGE", `the request exceeds ${bytesMax} bytes`);
   try {
     return objectIn(JSON.parse(Buffer.concat(parts).toString("utf8") || "{}"));
   } catch (thrown) {
@@ -94,14 +94,14 @@ export function objectIn(value: JsonValue | undefined): JsonObject {
 export function textIn(value: JsonValue | undefined, name = "a field"): string {
   if (value === undefined) return "";
   if (typeof value === "string") return value;
-  throw new RequestError("INVALID_ARGUMENT", `${name} must be a text`);
+  throw new RequestError("INVALID_ARGUMENT", `${name} must be a string`);
 }
 
 /** A number, which may come as a text; 0 where the field is missing. */
 export function numberIn(value: JsonValue | undefined, name = "a field"): number {
   const number = Number(value ?? 0);
   if (Number.isSafeInteger(number) && number >= 0) return number;
-  throw new RequestError("INVALID_ARGUMENT", `${name} must be a whole number from 0`);
+  throw new RequestError("INVALID_ARGUMENT", `${name} must be a non-negative integer`);
 }
 
 /** A message of the native API, from its JSON mapping. */

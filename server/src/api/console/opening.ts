@@ -1,25 +1,13 @@
 import type { IncomingMessage, ServerResponse } from "node:http";
 import type { Console, ConsoleSettings } from "./console.js";
-import { RevisionTimes } from "./revision-times.js";
 
-/** Milliseconds between looks at the node's revision. */
-const LOOK_MS = 250;
-
-/** Opens the console when it is first looked at: most nodes start, serve and stop without. */
+/** Loads the console on its first request: most nodes never serve it. */
 export class ConsoleOpening {
-  readonly #settings: Omit<ConsoleSettings, "times">;
-  readonly #times = new RevisionTimes();
-  readonly #looking: NodeJS.Timeout;
+  readonly #settings: ConsoleSettings;
   #console: Promise<Console> | undefined;
 
-  constructor(settings: Omit<ConsoleSettings, "times">) {
+  constructor(settings: ConsoleSettings) {
     this.#settings = settings;
-    const look = (): void => {
-      const { revision } = settings.operations.state;
-      // A starting node replays old entries, whose times are not the present.
-      if (settings.node.readiness.ready && revision !== undefined) this.#times.note(revision, Date.now());
-    };
-    this.#looking = setInterval(look, LOOK_MS).unref();
   }
 
   readonly serve = (request: IncomingMessage, response: ServerResponse): void => {
@@ -28,14 +16,7 @@ export class ConsoleOpening {
       response.writeHead(404, { "content-type": "application/json" }).end(`${JSON.stringify({ error })}\n`);
       return;
     }
-    this.#console ??= import("./console.js").then(
-      ({ Console }) => new Console({ ...this.#settings, times: this.#times }),
-    );
+    this.#console ??= import("./console.js").then(({ Console }) => new Console(this.#settings));
     this.#console.then((console) => console.serve(request, response)).catch(() => response.destroy());
   };
-
-  async close(): Promise<void> {
-    clearInterval(this.#looking);
-    (await this.#console)?.close();
-  }
 }

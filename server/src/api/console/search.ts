@@ -22,7 +22,7 @@ export async function search(request: JsonObject, reader: Reader): Promise<JsonO
   const path = textIn(request.path, "path") || "/";
   const text = textIn(request.text, "text");
   if (text === "" || text.length > TEXT_CHARACTERS_MAX) {
-    throw new RequestError("INVALID_ARGUMENT", `search for 1 to ${TEXT_CHARACTERS_MAX} characters`);
+    throw new RequestError("INVALID_ARGUMENT", `a search must have 1 to ${TEXT_CHARACTERS_MAX} characters`);
   }
   if (text.startsWith("/")) return beginning(path === BYTE_KEYS ? "/" : path, text, request, reader);
   const wanted = text.toLowerCase();

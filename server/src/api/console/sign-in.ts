@@ -23,7 +23,7 @@ export async function signIn(
     if (!/^[\x21-\x7e]+$/.test(given)) {
       throw new RequestError(
         "INVALID_ARGUMENT",
-        "a token has only letters, digits and signs, without spaces",
+        "a token contains only printable ASCII characters, without spaces",
       );
     }
     await readerWith(given).call(AuthService.method.whoAmI, {});

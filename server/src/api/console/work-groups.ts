@@ -7,9 +7,7 @@ import {
   parsePartitionLock,
   parseWorker,
 } from "@quorate/common/recipes/partition-groups";
-import { asBuffer, valueToBytes } from "../../codec/bytes.js";
-import type { Entry } from "../../state-machine/index.js";
-import type { Reader } from "./console-client.js";
+import { type Reader, valueText } from "./console-client.js";
 import { findDirectories, nameOf } from "./directories.js";
 import { textIn } from "./json-request.js";
 
@@ -34,11 +32,12 @@ export function workGroups(request: JsonObject, reader: Reader): Promise<JsonObj
 async function groupAt(path: string, reader: Reader): Promise<JsonObject> {
   const paths = new GroupPaths(path);
   const entry = await reader.get(paths.workers);
-  const { partitions, workers: assigned } = parseAssignment(valueIn(entry));
+  const { partitions, workers: assigned } = parseAssignment(valueText(entry));
   const { nodes } = await reader.list(paths.workers, { limit: WORKERS_MAX });
   const present = new Map(
-    nodes.map((node) => [nameOf(node.path), parseWorker(valueIn(node.entry))?.weight ?? 0]),
+    nodes.map((node) => [nameOf(node.path), parseWorker(valueText(node.entry))?.weight ?? 0]),
   );
+  const leases = new Map(nodes.map((node) => [nameOf(node.path), String(node.entry?.lease ?? 0)]));
   const owned = await owners(paths, reader);
   const names = [...new Set([...present.keys(), ...assigned.keys()])].sort();
   return {
@@ -49,6 +48,7 @@ async function groupAt(path: string, reader: Reader): Promise<JsonObject> {
       // One that is gone keeps its partitions until the others have settled.
       weight: present.get(id) ?? 0,
       isHere: present.has(id),
+      leaseId: leases.get(id) ?? "0",
       assigned: [...(assigned.get(id) ?? [])],
       owned: owned.get(id) ?? [],
     })),
@@ -72,7 +72,7 @@ async function owners(paths: GroupPaths, reader: Reader): Promise<ReadonlyMap<st
       const partition = parsePartitionLock(lock)?.id;
       if (partition === undefined || seen.has(lock)) continue;
       seen.add(lock);
-      const worker = valueIn(entry);
+      const worker = valueText(entry);
       owned.set(worker, [...(owned.get(worker) ?? []), partition]);
     }
     read += nodes.length;
@@ -81,8 +81,4 @@ async function owners(paths: GroupPaths, reader: Reader): Promise<ReadonlyMap<st
   }
   for (const partitions of owned.values()) partitions.sort((a, b) => a - b);
   return owned;
-}
-
-function valueIn(entry: Entry | undefined): string {
-  return entry === undefined ? "" : asBuffer(valueToBytes(entry.value)).toString("utf8");
 }

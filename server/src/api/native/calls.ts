@@ -69,6 +69,7 @@ const cluster: Calls<typeof ClusterService> = {
   // It contains paths.
   report: reads("administrator"),
   logLevel: changes("administrator"),
+  timeline: reads("user"),
   // Called without a token, by a node that an administrator has added.
   join: { ...changes("open"), isRationed: true },
 };

@@ -6,6 +6,7 @@ import {
   LeasesResponseSchema,
 } from "@quorate/proto";
 import { bounds } from "../../bounds.js";
+import { clientToMessage } from "../../codec/client-codec.js";
 import { outcomeOf } from "../../operations/errors.js";
 import type { LeasesPage } from "../../operations/leases/leases-page.js";
 import type { Operations } from "../../operations/operations.js";
@@ -43,6 +44,7 @@ export function addLeaseService(
     }),
   );
   return methodList(LeaseService, {
+    grant: operationMethod(operations, "grant"),
     revoke: operationMethod(operations, "revoke"),
     timeToLive: operationMethod(operations, "timeToLive"),
     leases,
@@ -63,6 +65,7 @@ function responseOf(
       keyCount: BigInt(lease.keyCount),
       user: lease.owner,
       shared: lease.isShared === true,
+      ...clientToMessage(lease.client),
       address: sessions.addressOf(Number(lease.id)),
       remainingMs: BigInt(remainingMs[at] ?? 0),
     })),

@@ -194,6 +194,7 @@ class SessionCall implements Client {
       const opening = this.#operations.sessionOpening({
         client: this,
         secret: secretIn(this.#call.metadata),
+        clientInfo: hello.client,
         seenRevision: hello.historyId === "" ? 0 : Number(hello.seenRevision),
         lostRevisions: this.#lostRevisions,
         isWanted: () => this.#state === "opening",

@@ -2,6 +2,7 @@ import { bounds } from "../../bounds.js";
 import type { Failure } from "../../node/failure.js";
 import type { Node } from "../../node/node.js";
 import { sessionless } from "../../node/requests/proposals.js";
+import type { ClientInfo } from "../../state-machine/index.js";
 import { isProblem, type Problem, RequestError } from "../errors.js";
 import { checkedGrant } from "../limits/mutation-bounds.js";
 import type { Audit } from "../observers/audit.js";
@@ -18,6 +19,8 @@ export type OpeningNode = Pick<Node, "machine" | "read" | "renewLeases" | "submi
 export interface SessionOpeningParts {
   readonly client: Pick<Client, "user" | "address" | "limiter">;
   readonly secret: ShownSecret;
+  /** The process that opens a new session, if it sent a description. */
+  readonly clientInfo?: ClientInfo | undefined;
   /** The newest revision that the client has seen of this history; 0 if unknown. */
   readonly seenRevision: number;
   readonly lostRevisions: LostRevisions;
@@ -57,7 +60,12 @@ export class SessionOpening {
       lease: 0,
       session: true,
     });
-    const grant = secretHash === "" ? granted : { ...granted, secretHash };
+    const { clientInfo } = this.#parts;
+    const grant = {
+      ...granted,
+      ...(secretHash !== "" && { secretHash }),
+      ...(clientInfo !== undefined && { client: bounded(clientInfo) }),
+    };
     const refusal = node.machine.auth.refusalOfMore(user, grant, false) ?? limiter.begin();
     if (refusal !== undefined) {
       failed(refusal);
@@ -138,4 +146,15 @@ export class SessionOpening {
       }, bounds.sessionLeaderRetryMs);
     }
   }
+}
+
+/** Truncates the texts, and replaces control characters, since terminals display them. */
+function bounded({ host, pid, application }: ClientInfo): ClientInfo {
+  const { clientInfoCharactersMax: max } = bounds;
+  const printable = (text: string): string =>
+    Array.from(text.slice(0, 2 * max))
+      .slice(0, max)
+      .join("")
+      .replace(/\p{Cc}/gu, "?");
+  return { host: printable(host), pid, application: printable(application) };
 }

@@ -1,4 +1,4 @@
-import type { Grant, ImportedLease } from "../command.js";
+import type { ClientInfo, Grant, ImportedLease } from "../command.js";
 import { Digest, LEASE_TAG, RESULT_TAG, type StateHash } from "../hash.js";
 import { invariant } from "../invariant.js";
 import type { Key } from "../keys/key.js";
@@ -32,6 +32,8 @@ export interface LeaseInfo {
   readonly secretHash: string;
   /** Whether permissions on its keys decide who may use it, instead of its owner. */
   readonly isShared: true | undefined;
+  /** For a session: the process that opened it, if it sent a description. */
+  readonly client: ClientInfo | undefined;
   /** For a session: the lowest sequence whose result it keeps. */
   readonly session: { readonly lowestPending: number } | undefined;
   readonly keyCount: number;
@@ -53,6 +55,7 @@ export class Lease implements LeaseInfo {
   readonly owner: string;
   readonly secretHash: string;
   readonly isShared: true | undefined;
+  readonly client: ClientInfo | undefined;
   remainingMs = 0;
   /** Created with the first key: most sessions have none. */
   attached: OrderedKeys | undefined = undefined;
@@ -63,12 +66,21 @@ export class Lease implements LeaseInfo {
   hashB = 0;
 
   constructor(
-    { id, ttlMs, grantedIndex, owner, secretHash, isShared }: Omit<LeaseImage, "remainingMs" | "session">,
+    {
+      id,
+      ttlMs,
+      grantedIndex,
+      owner,
+      secretHash,
+      isShared,
+      client,
+    }: Omit<LeaseImage, "remainingMs" | "session">,
     session: Session | undefined,
   ) {
     this.owner = owner;
     this.secretHash = secretHash;
     this.isShared = isShared;
+    this.client = client;
     this.id = id;
     this.ttlMs = ttlMs;
     this.grantedIndex = grantedIndex;
@@ -193,10 +205,10 @@ export class LeaseTable {
         `the cluster has reached its limit of ${countMax} leases and sessions: revoke unused ones, or wait until some expire`,
       );
     }
-    const { secretHash = "" } = command;
+    const { secretHash = "", client } = command;
     // Backups and imports carry a shared lease as one without an owner.
     const isShared = restored?.owner === "" || command.isShared;
-    const granted = { id, ttlMs, grantedIndex: index, owner, secretHash, isShared };
+    const granted = { id, ttlMs, grantedIndex: index, owner, secretHash, isShared, client };
     const lease = new Lease(granted, session ? new Session() : undefined);
     if (restored !== undefined) lease.remainingMs = restored.remainingMs < ttlMs ? restored.remainingMs : 0;
     else if (isInRange && typeof id === "number") this.#nextId = Math.max(this.#nextId, id + 1);
@@ -381,6 +393,11 @@ export class LeaseTable {
     if (lease.owner !== "") digest.text(lease.owner);
     if (lease.secretHash !== "") digest.text(lease.secretHash);
     if (lease.isShared) digest.number(-1);
+    if (lease.client !== undefined) {
+      digest.text(lease.client.host);
+      digest.number(lease.client.pid);
+      digest.text(lease.client.application);
+    }
     digest.finish();
     lease.hashA = digest.a;
     lease.hashB = digest.b;
@@ -417,6 +434,7 @@ function imageOf(lease: Lease): LeaseImage {
     owner: lease.owner,
     secretHash: lease.secretHash,
     isShared: lease.isShared,
+    ...(lease.client && { client: lease.client }),
     session:
       session === undefined
         ? undefined

@@ -289,8 +289,9 @@ export class StateFile implements StateStorage {
     }
     // A lease that ended within this delta may still be named in the history.
     const isLarge = (id: LeaseId): boolean => typeof id !== "number";
-    if (delta.leasesRemoved.some(isLarge) || delta.leases.some(({ id, isShared }) => isLarge(id) || isShared))
-      raiseToLevel13(this.#db);
+    const needsLevel13 = ({ id, isShared, client }: LeaseImage): boolean =>
+      isLarge(id) || isShared === true || client !== undefined;
+    if (delta.leasesRemoved.some(isLarge) || delta.leases.some(needsLevel13)) raiseToLevel13(this.#db);
     for (const id of delta.leasesRemoved) {
       if (budget.ends(1)) yield;
       this.#deleteLease.run(id);

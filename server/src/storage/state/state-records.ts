@@ -1,5 +1,6 @@
 import { codecOf, LeaseRecordSchema, MemberCommandSchema } from "@quorate/proto";
 import { asBuffer } from "../../codec/bytes.js";
+import { clientFromMessage, clientToMessage } from "../../codec/client-codec.js";
 import { memberFromMessage, memberToMessage } from "../../codec/member-codec.js";
 import { resultFromRecord, resultToRecord } from "../../codec/result-codec.js";
 import type { SetMember } from "../../state-machine/command.js";
@@ -21,6 +22,7 @@ export function encodeLease(lease: LeaseImage): Uint8Array {
     owner: lease.owner,
     secretHash: lease.secretHash,
     shared: lease.isShared === true,
+    ...clientToMessage(lease.client),
     session: session !== undefined,
     lowestPending: BigInt(session === undefined ? 0 : session.lowestPending),
     results: (session?.results ?? []).map(([sequence, result]) => ({
@@ -50,6 +52,7 @@ export function decodeLease(id: LeaseId, bytes: Uint8Array): LeaseImage {
     owner: record.owner,
     secretHash: record.secretHash,
     ...(record.shared && { isShared: true }),
+    ...clientFromMessage(record.client),
     session: record.session ? { lowestPending: Number(record.lowestPending), results } : undefined,
   };
 }

@@ -19,8 +19,8 @@ export const USERS_STATE_FORMAT = 6;
  */
 export const SECRETS_STATE_FORMAT = 7;
 /**
- * Adds lease ids that are negative or above 2^53, shared leases, limits of requests, and alarms. Used from
- * the first one on, once all members read this format.
+ * Adds lease ids that are negative or above 2^53, shared leases, clients of sessions, limits of requests, and
+ * alarms. Used from the first one on, once all members read this format.
  */
 export const LEVEL_13_STATE_FORMAT = 8;
 

@@ -14,6 +14,7 @@ import type {
   Node as WireNode,
   Written,
 } from "@quorate/proto";
+import { clientToMessage } from "../../../codec/client-codec.js";
 import { RequestError } from "../../../operations/errors.js";
 import type { KeptAlive } from "../../../operations/leases/keep-alive.js";
 import type { LeaseState } from "../../../operations/leases/lease-state.js";
@@ -196,6 +197,7 @@ export function toTimeToLiveResponse({
     more,
     session: lease?.isSession ?? false,
     keyCount: BigInt(lease?.keyCount ?? 0),
+    ...clientToMessage(lease?.client),
   };
 }
 

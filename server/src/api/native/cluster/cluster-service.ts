@@ -9,6 +9,7 @@ import {
   Role,
   type StatusResponse,
   StatusResponseSchema,
+  TimelineResponseSchema,
 } from "@quorate/proto";
 import type { Callers } from "../../../operations/auth/callers.js";
 import type { NodeInfo } from "../../../operations/node-info.js";
@@ -39,7 +40,7 @@ export interface ClusterIdentity {
 export function addClusterService(
   server: ServiceServer,
   node: NodeInfo,
-  { state, cluster }: Pick<Operations, "state" | "cluster">,
+  { state, cluster, times }: Pick<Operations, "state" | "cluster" | "times">,
   identity: ClusterIdentity,
   callers: Callers,
 ): MethodList {
@@ -49,42 +50,21 @@ export function addClusterService(
     const { user } = await callers.recognize(call.credentials);
     return state.auth.refusalOfAdministration(user) === undefined;
   };
-  const statusWith = (view: StateView, stateHash: string): StatusResponse => {
-    const raft = node.status;
-    return create(StatusResponseSchema, {
-      name: node.name,
-      memberId: BigInt(raft.id),
-      clusterId: BigInt(identity.clusterId),
-      endpoint: identity.clientEndpoint,
-      role: roleOf(node),
-      term: BigInt(raft.term),
-      leaderId: BigInt(raft.leader),
-      unheard: raft.unheard,
-      stalled: raft.stalled,
-      revision: BigInt(view.revision),
-      compactedRevision: BigInt(view.compactedRevision),
-      appliedIndex: BigInt(view.appliedIndex),
-      commitIndex: BigInt(raft.commitIndex),
-      stateHash,
-      version: identity.version,
-      keyCount: BigInt(view.keyCount),
-      leaseCount: BigInt(view.leaseCount),
-      logFirstIndex: BigInt(raft.firstIndex),
-      watchCount: BigInt(node.watches.count),
-      historyId: view.historyId,
-      diskLow: node.disk.isLow,
-      memoryLow: node.memory.isLow,
-      timeMs: BigInt(Date.now()),
-    });
-  };
   const status: Method<typeof ClusterService.method.status> = async (call) => {
     const mayHave = await mayHaveHash(call);
-    return await state.afterApply((view) => statusWith(view, mayHave ? view.hash : ""));
+    return await state.afterApply((view) => statusOf(node, identity, view, mayHave ? view.hash : ""));
   };
 
   const members: Method<typeof ClusterService.method.members> = async () =>
     create(MembersResponseSchema, {
       members: node.memberList.members().map((member) => toMember(member, node.leader)),
+    });
+
+  const timeline: Method<typeof ClusterService.method.timeline> = async () =>
+    create(TimelineResponseSchema, {
+      marks: times.marks.map(({ revision, timeMs, afterGap }) => {
+        return { revision: BigInt(revision), timeMs: BigInt(timeMs), afterGap };
+      }),
     });
 
   const raiseRevision: Method<typeof ClusterService.method.raiseRevision> = async (call) => {
@@ -112,12 +92,53 @@ export function addClusterService(
     logLevel: logLevelCall(identity.logLevels),
     join,
   };
-  const bound = { members, ...administrationCalls(node, cluster), raiseRevision, import: importBatch };
+  const bound = {
+    members,
+    timeline,
+    ...administrationCalls(node, cluster),
+    raiseRevision,
+    import: importBatch,
+  };
   server.addService(
     { ...grpcServiceDefinition(ClusterService) },
     { ...grpcHandlers(unbound), ...allBound(state, grpcHandlers(bound)) },
   );
   return methodList(ClusterService, { ...unbound, ...bound });
+}
+
+/** The status of this node. `stateHash` is "" for a caller who may not see it. */
+export function statusOf(
+  node: NodeInfo,
+  identity: ClusterIdentity,
+  view: StateView,
+  stateHash: string,
+): StatusResponse {
+  const raft = node.status;
+  return create(StatusResponseSchema, {
+    name: node.name,
+    memberId: BigInt(raft.id),
+    clusterId: BigInt(identity.clusterId),
+    endpoint: identity.clientEndpoint,
+    role: roleOf(node),
+    term: BigInt(raft.term),
+    leaderId: BigInt(raft.leader),
+    unheard: raft.unheard,
+    stalled: raft.stalled,
+    revision: BigInt(view.revision),
+    compactedRevision: BigInt(view.compactedRevision),
+    appliedIndex: BigInt(view.appliedIndex),
+    commitIndex: BigInt(raft.commitIndex),
+    stateHash,
+    version: identity.version,
+    keyCount: BigInt(view.keyCount),
+    leaseCount: BigInt(view.leaseCount),
+    logFirstIndex: BigInt(raft.firstIndex),
+    watchCount: BigInt(node.watches.count),
+    historyId: view.historyId,
+    diskLow: node.disk.isLow,
+    memoryLow: node.memory.isLow,
+    timeMs: BigInt(Date.now()),
+  });
 }
 
 function roleOf(node: NodeInfo): Role {

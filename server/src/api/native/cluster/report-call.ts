@@ -56,7 +56,8 @@ export function reportCall(
     });
 }
 
-function reportOf(reported: Reported, view: StateView): MessageInitShape<typeof ReportResponseSchema> {
+/** The fields of a report. */
+export function reportOf(reported: Reported, view: StateView): MessageInitShape<typeof ReportResponseSchema> {
   const { node, timing, operations, sessions, streamWatches, certificateExpiries, turns, backups } = reported;
   const { disk, memory } = node;
   const { user, system } = process.cpuUsage();

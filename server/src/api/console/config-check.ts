@@ -1,0 +1,54 @@
+import { once } from "node:events";
+import { Worker } from "node:worker_threads";
+import { RequestError } from "../../operations/errors.js";
+
+/** Milliseconds and megabytes of heap that one validation may use. */
+const CHECK_MS_MAX = 10_000;
+const HEAP_MB_MAX = 128;
+/** Validations at a time: each has a thread. */
+const RUNNING_MAX = 2;
+
+/** What to validate. */
+export interface ConfigCheck {
+  /** The text of a JSON Schema; undefined for none. */
+  readonly schema: string | undefined;
+  readonly documents: Readonly<Record<string, unknown>>;
+  /** Whether the document `flags` must be a valid definition of feature flags. */
+  readonly hasFlags: boolean;
+}
+
+let running = 0;
+
+/**
+ * Returns the violations of a configuration. Validation runs in a thread, because a user's schema can take
+ * any time: it may contain a regular expression that backtracks. The page cannot run it, because its content
+ * security policy forbids the code that the validator generates.
+ *
+ * @throws RequestError if the validation does not finish.
+ */
+export async function checkConfig(check: ConfigCheck): Promise<readonly string[]> {
+  if (check.schema === undefined && !check.hasFlags) return [];
+  if (running >= RUNNING_MAX) {
+    throw new RequestError("OVERLOADED", "this node is validating other configurations: try again");
+  }
+  const worker = new Worker(new URL("./config-check-worker.js", import.meta.url), {
+    workerData: check,
+    execArgv: [],
+    resourceLimits: { maxOldGenerationSizeMb: HEAP_MB_MAX },
+  });
+  running += 1;
+  // An error after the timeout has no other listener, and would end the process.
+  worker.on("error", () => undefined).unref();
+  try {
+    const [problems] = await once(worker, "message", { signal: AbortSignal.timeout(CHECK_MS_MAX) });
+    return problems;
+  } catch {
+    throw new RequestError(
+      "TOO_LARGE",
+      `validation did not finish within ${CHECK_MS_MAX / 1_000} s and ${HEAP_MB_MAX} MB: simplify the schema, or publish with \`quorate config set\``,
+    );
+  } finally {
+    await worker.terminate();
+    running -= 1;
+  }
+}

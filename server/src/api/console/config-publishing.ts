@@ -1,0 +1,188 @@
+import type { JsonObject, JsonValue } from "@bufbuild/protobuf";
+import {
+  type Change,
+  type ConfigTransaction,
+  changed,
+  publication,
+  rollbackChange,
+  schemaChange,
+} from "@quorate/common/recipes/config-publication";
+import { type ConfigEntry, readStoredState, type StoredState } from "@quorate/common/recipes/config-state";
+import { ConfigPaths, configBounds, documentName } from "@quorate/common/recipes/configurations";
+import { KVService } from "@quorate/proto";
+import { RequestError } from "../../operations/errors.js";
+import { checkConfig } from "./config-check.js";
+import { type Reader, valueText } from "./console-client.js";
+import { numberIn, objectIn, textIn } from "./json-request.js";
+
+/** Keys that are read of a configuration's directory, and of its versions: twice as many as there may be. */
+const KEYS_MAX = 2 * Math.max(configBounds.documentsMax, configBounds.versionsMax);
+/** Violations in an error message. */
+const PROBLEMS_SHOWN = 5;
+
+/** A key to write. */
+interface Edit {
+  readonly path: string;
+  /** Undefined deletes the key. */
+  readonly text: string | undefined;
+  /** The revision at which the user saw it; 0 if it did not exist. */
+  readonly modRevision: number;
+}
+
+const CONFLICT = { published: false };
+
+/**
+ * Changes the configuration at `path` by the SDK's rules. The request has `edits` of documents or of the
+ * schema, or the version to `rollbackTo` and the `ifRevision` that the user saw. `published` is false if
+ * another client has changed what the user saw; nothing is written then.
+ *
+ * @throws RequestError if the result is not a valid configuration.
+ */
+export async function publishConfig(request: JsonObject, reader: Reader): Promise<JsonObject> {
+  const path = textIn(request.path, "path");
+  const paths = new ConfigPaths(path);
+  const entries = await readEntries(path, paths, reader);
+  const stored = readStoredState(paths, entries);
+  const edits = (Array.isArray(request.edits) ? request.edits : []).map(editIn);
+  const revisionOf = (key: string): number => entries.find((entry) => entry.path === key)?.modRevision ?? 0;
+  if (edits.some((edit) => revisionOf(edit.path) !== edit.modRevision)) return CONFLICT;
+  const schemaEdit = edits.find((edit) => edit.path === paths.schema);
+  let note = textIn(request.note, "note") || undefined;
+  let change: Change = new Map(
+    edits.filter((edit) => edit !== schemaEdit).map((edit) => documentIn(edit, paths)),
+  );
+  if (request.rollbackTo !== undefined) {
+    if (stored.revision > numberIn(request.ifRevision, "ifRevision")) return CONFLICT;
+    const revision = numberIn(request.rollbackTo, "rollbackTo");
+    const version = stored.versions.find((each) => each.revision === revision);
+    if (version === undefined) throw invalid(`version ${revision} of ${path} is no longer kept`);
+    change = rollbackChange(stored, version.documents);
+    note ??= `rolled back to revision ${revision}`;
+  } else if (edits.length === 0) throw invalid("the request has no edits");
+
+  const transactions: ConfigTransaction[] = [];
+  if (schemaEdit !== undefined) {
+    const schema = schemaEdit.text === undefined ? undefined : Object(parsed("the schema", schemaEdit.text));
+    transactions.push(schemaChange(paths, stored, schema));
+  }
+  if (schemaEdit === undefined || change.size > 0) {
+    const planned = publication(paths, stored, change, note);
+    if ("tooLarge" in planned) throw new RequestError("TOO_LARGE", planned.tooLarge);
+    transactions.push(planned);
+  }
+  await validate(stored, change, schemaEdit === undefined ? stored.schema?.text : schemaEdit.text);
+  return { published: await commit(transactions, edits, reader) };
+}
+
+async function validate(stored: StoredState, change: Change, schema: string | undefined): Promise<void> {
+  const documents = Object.fromEntries(changed(stored, change));
+  const definesFlags = (value: unknown): boolean => "flags" in Object(value);
+  const hasFlags =
+    change.get("flags") !== undefined &&
+    [documents.flags, stored.documents.get("flags")?.value].some(definesFlags);
+  const unreadable = change.size === 0 ? [] : stored.issues.filter(({ document }) => !change.has(document));
+  const problems = [
+    ...unreadable.map(({ document }) => `${document} is not valid JSON: correct it first, or roll back`),
+    ...(await checkConfig({ schema, documents, hasFlags })),
+  ];
+  if (problems.length === 0) return;
+  const more = problems.length > PROBLEMS_SHOWN ? `; and ${problems.length - PROBLEMS_SHOWN} more` : "";
+  throw invalid(`the configuration would be invalid: ${problems.slice(0, PROBLEMS_SHOWN).join("; ")}${more}`);
+}
+
+/** Applies the transactions as one. Edited keys get the text as the user wrote it. */
+async function commit(
+  parts: readonly ConfigTransaction[],
+  edits: readonly Edit[],
+  reader: Reader,
+): Promise<boolean> {
+  const expected = new Map(parts.flatMap((part) => part.expected));
+  const writes = new Map(parts.flatMap((part) => part.writes));
+  for (const { path, text } of edits) writes.set(path, text);
+  const { succeeded } = await reader.call(KVService.method.txn, {
+    compares: [...expected].map(([path, revision]) => ({
+      path,
+      target: { case: "modRevision" as const, value: BigInt(revision) },
+    })),
+    then: [...writes].map(([path, text]) => ({
+      operation:
+        text === undefined
+          ? { case: "delete" as const, value: { path } }
+          : { case: "put" as const, value: { path, value: Buffer.from(text) } },
+    })),
+  });
+  return succeeded;
+}
+
+/** Reads the documents, versions and schema at one revision. */
+async function readEntries(path: string, paths: ConfigPaths, reader: Reader): Promise<ConfigEntry[]> {
+  const entries: ConfigEntry[] = [];
+  const add = (key: string, text: string, modRevision: number): void =>
+    void entries.push({ path: key, modRevision, text: () => text, json: () => JSON.parse(withoutBom(text)) });
+  let revision = 0;
+  for (const directory of [path, paths.versions]) {
+    for (let after = "", listed = 0, more = true; more; ) {
+      const page = await reader.list(directory, { limit: KEYS_MAX, after, revision, uncounted: true });
+      listed += page.nodes.length;
+      if (page.more && listed >= KEYS_MAX) {
+        throw new RequestError("TOO_LARGE", `${directory} has too many keys for a configuration`);
+      }
+      for (const { path: key, entry } of page.nodes) if (entry) add(key, valueText(entry), entry.modRevision);
+      revision ||= page.revision;
+      [after, more] = [page.nodes.at(-1)?.path ?? "", page.more];
+    }
+  }
+  const schema = await reader.get(paths.schema, { revision });
+  if (schema !== undefined) add(paths.schema, valueText(schema), schema.modRevision);
+  return entries;
+}
+
+function editIn(given: JsonValue): Edit {
+  const { path, text, modRevision } = objectIn(given);
+  return {
+    path: textIn(path, "path"),
+    text: text === undefined ? undefined : textIn(text, "text"),
+    modRevision: numberIn(modRevision, "modRevision"),
+  };
+}
+
+function documentIn({ path, text }: Edit, paths: ConfigPaths): [name: string, value: unknown] {
+  const name = paths.documentAt(path);
+  if (name === undefined || paths.document(name) !== path)
+    throw invalid(`${path} is not in this configuration`);
+  if (text === undefined) return [name, undefined];
+  if (!documentName.test(name)) {
+    throw invalid(
+      `the name of a document has up to 64 letters, digits, "_" and "-": ${JSON.stringify(name)}`,
+    );
+  }
+  return [name, parsed(name, text)];
+}
+
+/** Rejects numbers that readers of the configuration would round, as `quorate config set` does. */
+function parsed(what: string, text: string): unknown {
+  if (text.length > configBounds.unitsMax) {
+    throw new RequestError("TOO_LARGE", `${what} has more than ${configBounds.unitsMax} characters`);
+  }
+  let value: unknown;
+  try {
+    value = JSON.parse(withoutBom(text));
+  } catch (error) {
+    throw invalid(`${what} is not valid JSON: ${error instanceof Error ? error.message : error}`);
+  }
+  for (const [token] of text.matchAll(/"(?:[^"\\]+|\\.)*"|-?\d[\d.eE+-]*/g)) {
+    const isExact = /^-?\d+$/.test(token) ? Number.isSafeInteger : Number.isFinite;
+    if (!token.startsWith('"') && !isExact(Number(token))) {
+      throw invalid(`${what}: ${token.slice(0, 40)} is too large to be read exactly: write it as a string`);
+    }
+  }
+  return value;
+}
+
+function withoutBom(text: string): string {
+  return text.replace(/^\ufeff/, "");
+}
+
+function invalid(message: string): RequestError {
+  return new RequestError("INVALID_ARGUMENT", message);
+}

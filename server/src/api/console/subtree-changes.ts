@@ -1,0 +1,68 @@
+import type { JsonObject } from "@bufbuild/protobuf";
+import { revisionAtTime, timeOfRevision } from "@quorate/common/timeline";
+import type { Operations } from "../../operations/operations.js";
+import { directoryKeyOf, pathOf } from "../../operations/path.js";
+import type { Reader } from "./console-client.js";
+import { numberIn, textIn } from "./json-request.js";
+
+/** Revisions that one request searches: reading the history of a large store takes minutes. */
+const SEARCHED_REVISIONS_MAX = 50_000;
+/** Revisions in one response, and keys that are listed for each. */
+const REVISIONS_MAX = 50;
+const KEYS_MAX = 20;
+
+/** The changes of one revision. */
+interface Revision {
+  readonly revision: number;
+  readonly user: string;
+  readonly keys: JsonObject[];
+  count: number;
+}
+
+/**
+ * Lists the revisions that changed keys at or below `path` after the time `sinceMs`, newest first, up to the
+ * revision `to`. `older` is the `to` of the next page. The page reads the values when it shows a diff.
+ */
+export async function subtreeChanges(
+  request: JsonObject,
+  reader: Reader,
+  operations: Pick<Operations, "state" | "replay" | "times">,
+): Promise<JsonObject> {
+  const path = textIn(request.path, "path") || "/";
+  // Checks the permission to read the whole subtree.
+  const { revision: current } = await reader.list(path, { recursive: true, limit: 1 });
+  const compacted = await operations.state.afterApply((view) => view.compactedRevision);
+  const { marks } = operations.times;
+  const sinceMs = numberIn(request.sinceMs, "sinceMs");
+  const since = sinceMs === 0 ? { revision: 0, isExact: true } : revisionAtTime(marks, sinceMs);
+  const oldest = Math.max(since.revision, compacted) + 1;
+  const to = Math.min(numberIn(request.to, "to") || current, current);
+  const from = Math.max(oldest, to - SEARCHED_REVISIONS_MAX + 1);
+  const found: Revision[] = [];
+  let older = from - 1;
+  const events = { previous: false, puts: true, deletes: true, progress: true };
+  const spec = { kind: "path", key: directoryKeyOf(path), recursive: true, ...events } as const;
+  if (from <= to) {
+    await operations.replay(spec, from, (changes) => {
+      for (const { revision, key, entry, deletedBy } of changes) {
+        if (revision > to) return;
+        let last = found.at(-1);
+        if (last?.revision !== revision) {
+          last = { revision, user: entry?.user ?? deletedBy ?? "", keys: [], count: 0 };
+          if (found.push(last) > REVISIONS_MAX) older = found.shift()?.revision ?? older;
+        }
+        last.count += 1;
+        const kind = entry === undefined ? "deleted" : entry.version === 1 ? "created" : "updated";
+        if (last.count <= KEYS_MAX) last.keys.push({ path: pathOf(key), kind });
+      }
+    });
+  }
+  return {
+    revisions: found
+      .reverse()
+      .map((each) => ({ ...each, timeMs: timeOfRevision(marks, each.revision) ?? 0 })),
+    isExact: since.isExact,
+    isCompacted: compacted > since.revision,
+    ...(older >= oldest ? { older } : {}),
+  };
+}

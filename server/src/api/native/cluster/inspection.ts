@@ -1,0 +1,28 @@
+import { create } from "@bufbuild/protobuf";
+import { type InspectRequest, type InspectResponse, InspectResponseSchema } from "@quorate/proto";
+import { bounds } from "../../../bounds.js";
+import type { NodeInfo } from "../../../operations/node-info.js";
+import type { StateReader } from "../../../operations/state-reader.js";
+import type { OpenSessions } from "../open-sessions.js";
+import { type ClusterIdentity, statusOf } from "./cluster-service.js";
+import { reportOf } from "./report-call.js";
+
+/** Describes this node to the console of any member. That console checks its user's permissions. */
+export function inspection(
+  node: NodeInfo,
+  state: StateReader,
+  identity: ClusterIdentity,
+  sessions: Pick<OpenSessions, "addressOf">,
+): (request: InspectRequest) => Promise<InspectResponse> {
+  return ({ detailed, sessionIds }) =>
+    state.afterApply((view) => {
+      const reported = detailed ? identity.reported() : undefined;
+      return create(InspectResponseSchema, {
+        status: statusOf(node, identity, view, detailed ? view.hash : ""),
+        ...(reported === undefined ? {} : { report: reportOf(reported, view) }),
+        sessionAddresses: sessionIds
+          .slice(0, bounds.listLeasesMax)
+          .map((id) => sessions.addressOf(Number(id))),
+      });
+    });
+}

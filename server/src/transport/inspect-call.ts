@@ -1,0 +1,52 @@
+import { type handleUnaryCall, type Server, type ServiceError, status } from "@grpc/grpc-js";
+import {
+  grpcServiceDefinition,
+  type InspectRequest,
+  type InspectResponse,
+  PeerService,
+} from "@quorate/proto";
+import { type Admission, handshakeMetadata, identify } from "./handshake.js";
+import type { PeerLink } from "./peer-link.js";
+
+const { inspect: method } = grpcServiceDefinition(PeerService);
+
+/** Returns the status of this node. */
+export type Inspect = (request: InspectRequest) => Promise<InspectResponse>;
+
+/** Adds the call by which the consoles of other members query this node. It changes nothing. */
+export function addInspectionService(server: Server, admission: Admission, inspect: Inspect): void {
+  const handle: handleUnaryCall<InspectRequest, InspectResponse> = (call, callback) => {
+    const caller = identify(call, admission);
+    if ("code" in caller) return callback(caller);
+    if (caller.unsettled !== undefined) {
+      return callback({ code: status.UNAVAILABLE, details: "the caller is not a known member yet" });
+    }
+    inspect(call.request).then(
+      (response) => callback(null, response),
+      () => callback({ code: status.UNAVAILABLE, details: "the node is stopping" }),
+    );
+  };
+  server.addService({ inspect: { ...method } }, { inspect: handle });
+}
+
+/** Queries the peer at the other end of a link. Any other node rejects the handshake. */
+export function inspectPeer(
+  link: PeerLink,
+  request: InspectRequest,
+  timeoutMs: number,
+): Promise<InspectResponse | ServiceError> {
+  return new Promise((resolve) => {
+    link.client.makeUnaryRequest<InspectRequest, InspectResponse>(
+      method.path,
+      method.requestSerialize,
+      method.responseDeserialize,
+      request,
+      handshakeMetadata(link.handshake),
+      { deadline: Date.now() + timeoutMs },
+      (error, response) => {
+        if (error !== null) resolve(error);
+        else if (response !== undefined) resolve(response);
+      },
+    );
+  });
+}

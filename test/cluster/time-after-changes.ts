@@ -1,0 +1,14 @@
+import type { Quorate } from "@quorate/sdk";
+import { eventually } from "./eventually.js";
+
+/** A time, in ISO 8601, that the timeline of a single node places after all changes so far. */
+export async function timeAfterAllChanges(quorate: Quorate): Promise<string> {
+  const { revision } = await quorate.status();
+  let timeMs = 0;
+  await eventually(async () => {
+    const last = (await quorate.timeline()).at(-1);
+    timeMs = last?.timeMs ?? 0;
+    return last?.revision === revision;
+  }, "the node to sample its revision");
+  return new Date(timeMs).toISOString();
+}
