@@ -35,10 +35,10 @@ it("registers an instance until it is interrupted, and others find it", async ()
   const picked = await cli(["service", "pick", "/services/orders"], { endpoints });
   expect(picked.stdout).toBe("10.0.0.7:8080\n");
   const listed = await cli(["service", "ls", "/services/orders"], { endpoints });
-  expect(listed.stdout).toBe(
+  expect(listed.stdout.replace(/on \S+ \(PID \d+\)/, "on HOST")).toBe(
     [
-      "ID  ADDRESS        STATUS  WEIGHT  LOAD  METADATA",
-      "a   10.0.0.7:8080  up           2     0  zone=eu note=a=b\n",
+      "ID  ADDRESS        STATUS  WEIGHT  LOAD  METADATA          CLIENT",
+      "a   10.0.0.7:8080  up           2     0  zone=eu note=a=b  quorate on HOST\n",
     ].join("\n"),
   );
 

@@ -17,6 +17,8 @@ export interface Positional {
   /** The values that it may have; any without. */
   readonly choices?: readonly string[];
   readonly completes?: Completes;
+  /** Whether it names a directory, and so may end with a slash: always, or only with `--recursive`. */
+  readonly directory?: true | "if recursive";
 }
 
 /**

@@ -65,6 +65,7 @@ async function open(options: GlobalOptions, needs: ClientNeeds): Promise<Quorate
   const { connect } = await import("@quorate/sdk");
   return connect(options.endpoints, {
     session: needs.session !== "none",
+    applicationName: "quorate",
     followLeader: needs.session === "lasting",
     // Commands that hold something say themselves when it is lost.
     onStateChange: () => undefined,

@@ -95,8 +95,9 @@ export function parseArguments(args: readonly string[], catalogue: Catalogue): P
     else input[key] = multiple && texts.length > 0 ? texts : texts.at(-1);
   }
   const positionals = positionalsOf(topic);
-  for (const [key, { repeated }] of positionals) {
-    const texts = valuesOf(key).map(String);
+  for (const [key, { repeated, directory }] of positionals) {
+    const isDirectory = directory === true || (directory !== undefined && input.recursive === true);
+    const texts = valuesOf(key).map((value) => (isDirectory ? withoutSlash(String(value)) : String(value)));
     input[key] = repeated ? texts : texts[0];
   }
 
@@ -143,6 +144,11 @@ function normalized(args: readonly string[], options: Options): string[] {
     }
     return word;
   });
+}
+
+/** `/app/` as `/app`. The name of a key that is not a path, such as `etcd:app/`, keeps its slash. */
+function withoutSlash(path: string): string {
+  return path.replace(/^(\/.*[^/])\/$/s, "$1");
 }
 
 /** Whether a word looks like an option. A dash alone stands for stdin, and `-5` is a value. */

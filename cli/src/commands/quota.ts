@@ -11,7 +11,7 @@ const quotaSet = defineCommand({
   name: "quota set",
   summary: "Set the quota of a subtree, or replace it",
   positionals: {
-    path: { describe: "The subtree's root; / for all", required: true, completes: "key" },
+    path: { describe: "The subtree's root; / for all", required: true, completes: "key", directory: true },
   },
   options: {
     keys: { type: "string", describe: "Maximum number of keys" },
@@ -42,7 +42,7 @@ const quotaGet = defineCommand({
   name: "quota get",
   summary: "Show the quota of a subtree; exits 1 when it has none of its own",
   positionals: {
-    path: { describe: "The subtree's root; / for all", required: true, completes: "key" },
+    path: { describe: "The subtree's root; / for all", required: true, completes: "key", directory: true },
   },
   examples: [["quorate quota get /tenants/a", "Show the limits and the usage"]],
   async run(argv, context) {
@@ -68,7 +68,7 @@ const quotaRemove = defineCommand({
   name: "quota rm",
   summary: "Remove the quota of a subtree, if it has one",
   positionals: {
-    path: { describe: "The subtree's root; / for all", required: true, completes: "key" },
+    path: { describe: "The subtree's root; / for all", required: true, completes: "key", directory: true },
   },
   options: {
     ...fenceOptions,

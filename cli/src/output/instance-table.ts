@@ -1,29 +1,46 @@
-import type { ServiceInstance } from "@quorate/sdk";
+import { formatClient } from "@quorate/common/client-info";
+import type { ClientInfo, ServiceInstance } from "@quorate/sdk";
+import { valueLine } from "./entry.js";
 import { type Column, tableLines } from "./table.js";
 
+/** An instance, with its service if a table has several, and its process if that is known. */
+export interface ListedInstance extends ServiceInstance {
+  readonly service?: string;
+  readonly client?: ClientInfo | undefined;
+}
+
 const columns: readonly Column[] = [
+  { heading: "SERVICE", align: "left" },
   { heading: "ID", align: "left" },
   { heading: "ADDRESS", align: "left" },
   { heading: "STATUS", align: "left" },
   { heading: "WEIGHT", align: "right", optional: true },
   { heading: "LOAD", align: "right", optional: true },
   { heading: "METADATA", align: "left", optional: true },
+  { heading: "CLIENT", align: "left", optional: true },
+  { heading: "REASON", align: "left" },
 ];
 
-/** The instances of a service as a table that fits the width. */
-export function instanceTable(instances: readonly ServiceInstance[], widthMax: number | undefined): string[] {
+/** The columns that are omitted when they are empty. */
+const sparse: ReadonlySet<string> = new Set(["SERVICE", "CLIENT", "REASON"]);
+
+/** The cells of an instance, for all columns. */
+export function instanceCells(instance: ListedInstance): string[] {
+  const { service = "", id, address, status, weight, load, metadata, client, reason = "" } = instance;
+  const pairs = Object.entries(metadata).map(([name, value]) => `${name}=${value}`);
+  const cells = [service, id, address, status, weight, load, pairs.join(" "), formatClient(client), reason];
+  return cells.map((cell) => valueLine(Buffer.from(String(cell))));
+}
+
+/** Instances as a table that fits the width. */
+export function instanceTable(instances: readonly ListedInstance[], widthMax: number | undefined): string[] {
+  const rows = instances.map(instanceCells);
+  const isShown = columns.map(
+    ({ heading }, at) => !sparse.has(heading) || rows.some((row) => row[at] !== ""),
+  );
   return tableLines(
-    columns,
-    instances.map(({ id, address, status, weight, load, metadata }) => [
-      id,
-      address,
-      status,
-      String(weight),
-      String(load),
-      Object.entries(metadata)
-        .map(([name, value]) => `${name}=${value}`)
-        .join(" "),
-    ]),
+    columns.filter((_, at) => isShown[at]),
+    rows.map((row) => row.filter((_, at) => isShown[at])),
     widthMax,
   );
 }

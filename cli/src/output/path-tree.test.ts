@@ -6,7 +6,7 @@ const names = (root: string, paths: readonly string[]): string[] =>
   treeLines(
     pathTree(
       root,
-      paths.map((path) => entry(path, "")),
+      paths.map((path) => ({ path, entry: entry(path, "") })),
     ),
     ({ entry: own }) => (own === undefined ? "" : " *"),
   );

@@ -1,4 +1,4 @@
-import type { Entry } from "@quorate/sdk";
+import type { Entry, ListedNode } from "@quorate/sdk";
 
 /** A place in the hierarchy with everything below it. */
 export interface PathTree {
@@ -13,26 +13,26 @@ export interface PathTree {
 }
 
 /**
- * Folds entries, all at or below `root`, into a tree. Directories are implicit, so they are created on the
+ * Folds keys and directories, all at or below `root`, into a tree. Directories are implicit, so they are created on the
  * way.
  */
-export function pathTree(root: string, entries: Iterable<Entry>): PathTree {
+export function pathTree(root: string, places: Iterable<Pick<ListedNode, "path" | "entry">>): PathTree {
   const tree: PathTree = { name: root, path: root, entry: undefined, children: new Map() };
   const prefix = root === "/" ? "/" : `${root}/`;
-  for (const entry of entries) {
-    if (entry.path === root) {
+  for (const { path: key, entry } of places) {
+    if (key === root) {
       tree.entry = entry;
       continue;
     }
     // A key of etcd's clients that is no path has no segments: it stands at the top, with its whole name.
-    if (!entry.path.startsWith(prefix)) {
-      if (entry.path.startsWith("/") && root.startsWith("/")) continue;
-      tree.children.set(entry.path, { name: entry.path, path: entry.path, entry, children: new Map() });
+    if (!key.startsWith(prefix)) {
+      if (key.startsWith("/") && root.startsWith("/")) continue;
+      tree.children.set(key, { name: key, path: key, entry, children: new Map() });
       continue;
     }
     let place = tree;
     let path = root === "/" ? "" : root;
-    for (const name of entry.path.slice(prefix.length).split("/")) {
+    for (const name of key.slice(prefix.length).split("/")) {
       path = `${path}/${name}`;
       let child = place.children.get(name);
       if (child === undefined) {

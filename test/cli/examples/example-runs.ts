@@ -91,6 +91,11 @@ export const exampleRuns = ({
     besidePrinted: /held/,
     prints: /^holds +\S+@\S+ \(process \d+\) since \d{4}-/m,
   },
+  "quorate who --filter backup": {
+    beside: ["quorate lock /locks/nightly-backup -- sh -c 'echo held; sleep 60'"],
+    besidePrinted: /held/,
+    prints: /nightly-backup +holds .* quorate on /,
+  },
   "quorate elect /leader/scheduler": {
     beside: ["quorate elect /leader/scheduler me -- sh -c 'echo leads; sleep 60'"],
     besidePrinted: /leads/,

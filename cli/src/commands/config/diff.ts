@@ -11,7 +11,12 @@ export const configDiff = defineCommand({
   summary: "Show which values of a configuration changed",
   details: "Without revisions, shows the latest change. `config versions` lists the available revisions.",
   positionals: {
-    path: { describe: "The configuration, an absolute path", required: true, completes: "key" },
+    path: {
+      describe: "The configuration, an absolute path",
+      required: true,
+      completes: "key",
+      directory: true,
+    },
     from: { describe: "The revision of the earlier state" },
     to: { describe: "The revision of the later state; the current one by default" },
   },

@@ -9,7 +9,12 @@ export const configGet = defineCommand({
   name: "config get",
   summary: "Print the documents of a configuration, or one of them",
   positionals: {
-    path: { describe: "The configuration, an absolute path", required: true, completes: "key" },
+    path: {
+      describe: "The configuration, an absolute path",
+      required: true,
+      completes: "key",
+      directory: true,
+    },
     name: { describe: "Only this document" },
   },
   examples: [

@@ -15,7 +15,12 @@ export const configPublish = defineCommand({
   details:
     "The file is an object that maps names to documents, as `config get` prints it. Other documents are kept, except with --prune. Fails if the configuration changes concurrently, or has changed since --if-revision.",
   positionals: {
-    path: { describe: "The configuration, an absolute path", required: true, completes: "key" },
+    path: {
+      describe: "The configuration, an absolute path",
+      required: true,
+      completes: "key",
+      directory: true,
+    },
     file: { describe: "The documents, in JSON or YAML; - for stdin", required: true, completes: "file" },
   },
   options: {

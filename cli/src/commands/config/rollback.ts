@@ -10,7 +10,12 @@ export const configRollback = defineCommand({
   summary: "Publish all documents again as they were at a revision",
   details: "Fails if the configuration changes concurrently.",
   positionals: {
-    path: { describe: "The configuration, an absolute path", required: true, completes: "key" },
+    path: {
+      describe: "The configuration, an absolute path",
+      required: true,
+      completes: "key",
+      directory: true,
+    },
     revision: { describe: "The revision to restore", required: true },
   },
   options: fenceOptions,

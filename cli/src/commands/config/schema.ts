@@ -12,7 +12,12 @@ export const configSchema = defineCommand({
   summary: "Store a JSON Schema that every publisher must match, or print it",
   details: "Fails if the current documents do not match it.",
   positionals: {
-    path: { describe: "The configuration, an absolute path", required: true, completes: "key" },
+    path: {
+      describe: "The configuration, an absolute path",
+      required: true,
+      completes: "key",
+      directory: true,
+    },
     file: {
       describe: "JSON Schema, in JSON or YAML, for an object that maps names to documents",
       completes: "file",

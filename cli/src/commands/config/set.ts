@@ -11,7 +11,12 @@ export const configSet = defineCommand({
   summary: "Publish one document of a configuration",
   details: "Fails if the configuration changes concurrently.",
   positionals: {
-    path: { describe: "The configuration, an absolute path", required: true, completes: "key" },
+    path: {
+      describe: "The configuration, an absolute path",
+      required: true,
+      completes: "key",
+      directory: true,
+    },
     name: { describe: "The document", required: true },
     value: { describe: "JSON or YAML; - for stdin", required: true },
   },

@@ -10,7 +10,12 @@ export const configValidate = defineCommand({
   details:
     "Exits with 1 if a document is invalid JSON, or does not match this schema or that of `config schema`, and prints where.",
   positionals: {
-    path: { describe: "The configuration, an absolute path", required: true, completes: "key" },
+    path: {
+      describe: "The configuration, an absolute path",
+      required: true,
+      completes: "key",
+      directory: true,
+    },
   },
   options: schemaOptions,
   examples: [["quorate config validate /config/shop --schema shop.schema.json", "Before a release"]],

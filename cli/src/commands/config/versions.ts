@@ -8,7 +8,12 @@ export const configVersions = defineCommand({
   name: "config versions",
   summary: "List the versions of a configuration that `config rollback` can restore",
   positionals: {
-    path: { describe: "The configuration, an absolute path", required: true, completes: "key" },
+    path: {
+      describe: "The configuration, an absolute path",
+      required: true,
+      completes: "key",
+      directory: true,
+    },
   },
   paged: true,
   examples: [["quorate config versions /config/shop", "The newest first"]],

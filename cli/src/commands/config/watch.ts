@@ -12,7 +12,12 @@ export const configWatch = defineCommand({
   details:
     "Prints the current documents as one line, and another line after each change. With a command after --, runs that instead, as `service watch` does, with the documents on stdin and QUORATE_CONFIG_REVISION in its environment. A version with invalid JSON is reported on stderr and skipped.",
   positionals: {
-    path: { describe: "The configuration, an absolute path", required: true, completes: "key" },
+    path: {
+      describe: "The configuration, an absolute path",
+      required: true,
+      completes: "key",
+      directory: true,
+    },
   },
   afterDashes: "command…",
   examples: [["quorate config watch /config/shop -- ./reload.sh", "Run a command for each version"]],

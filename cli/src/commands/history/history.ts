@@ -1,4 +1,5 @@
-import type { HistoryOptions, Version } from "@quorate/sdk";
+import { parseTime, timeExamples } from "@quorate/common/point-in-time";
+import type { Version } from "@quorate/sdk";
 import { wholeNumber } from "../../arguments/whole-number.js";
 import { withClient } from "../../client/client.js";
 import { defineCommand } from "../../command.js";
@@ -6,16 +7,23 @@ import { CommandFailure } from "../../errors/command-failure.js";
 import { exitCode } from "../../errors/exit-code.js";
 import { entryJson, userJson, valueLine } from "../../output/entry.js";
 import { historyJson } from "../../output/json.js";
+import { printChanges } from "./change-log.js";
 import { deletedBelow } from "./deleted-below.js";
+import type { RevisionRange } from "./subtree-history.js";
 
 /** `quorate history PATH`: the versions of a key, oldest first, one per line. */
 export const history = defineCommand({
   name: "history",
-  summary: "Print the retained versions of a key, oldest first; exits 1 when there are none",
+  summary: "Print the retained versions of a key or subtree, oldest first; exits 1 when there are none",
   details:
-    "Each line has the revision, put or delete, the value, and the user if known, separated by tabs. For a path that is not a key, it reports deletions below that path.",
-  positionals: { path: { describe: "An absolute path", required: true, completes: "key" } },
+    "Each line has the revision, put or delete, the value, and the user if known, separated by tabs. For a path that is not a key, it reports deletions below that path. With --recursive, --since or --diff, each line has the revision, the time, put or delete, the key, the user and the value. A node knows the times only of changes since it started.",
+  positionals: {
+    path: { describe: "An absolute path", required: true, completes: "key", directory: "if recursive" },
+  },
   options: {
+    recursive: { type: "boolean", short: "r", describe: "Also the changes below the path" },
+    since: { type: "string", value: "TIME", describe: `Only changes after this time: ${timeExamples}` },
+    diff: { type: "boolean", describe: "Show each change as a diff, instead of the new value" },
     from: { type: "string", value: "REVISION", describe: "From this revision on" },
     to: { type: "string", value: "REVISION", describe: "Up to this revision" },
     limit: {
@@ -26,14 +34,30 @@ export const history = defineCommand({
     },
   },
   paged: true,
-  examples: [["quorate history /app/db", "Every version: its revision, what happened, and the value"]],
+  examples: [
+    ["quorate history /app/db", "Every version: its revision, what happened, and the value"],
+    ["quorate history /app --recursive --since 1h --diff", "What changed below /app in the last hour"],
+  ],
   async run(argv, context) {
     const limit = wholeNumber("limit", argv.limit, 1) ?? Number.POSITIVE_INFINITY;
-    const range: HistoryOptions = {
+    const range: RevisionRange = {
       fromRevision: wholeNumber("from", argv.from, 1),
       toRevision: wholeNumber("to", argv.to, 1),
     };
+    const sinceMs = argv.since === undefined ? undefined : parseTime(argv.since, Date.now());
+    if (argv.since !== undefined && sinceMs === undefined) {
+      throw new CommandFailure(
+        exitCode.usage,
+        `--since: "${argv.since}" is not a time; write ${timeExamples}`,
+      );
+    }
+    if (sinceMs !== undefined && range.fromRevision !== undefined) {
+      throw new CommandFailure(exitCode.usage, "history: give either --since or --from, not both");
+    }
     await withClient(context, { session: "none" }, async (client) => {
+      if (argv.recursive || argv.diff || sinceMs !== undefined) {
+        return await printChanges(client, { ...argv, ...range, sinceMs, limit }, context);
+      }
       const list = context.output.list("versions");
       let versions = 0;
       for await (const version of client.history(argv.path, range)) {

@@ -1,7 +1,11 @@
-import type { ListOptions, Quorate } from "@quorate/sdk";
+import { pathlessKeys } from "@quorate/common/pathless-keys";
+import type { Entry, ListOptions, Quorate } from "@quorate/sdk";
 import { hasCode } from "../../errors/has-code.js";
 import type { Terminal } from "../../terminal.js";
 import { wholeStore } from "./foreign-names.js";
+
+/** Keys in one request. The first page usually holds only paths, which are discarded. */
+const PAGE_KEYS = 200;
 
 /** Where a command that is about all keys starts. */
 export interface AllKeys {
@@ -40,5 +44,21 @@ export async function allKeys(
       'quorate: keys without a leading "/", if there are any, are left out: only an administrator can read all keys',
     );
     return paths;
+  }
+}
+
+/** The keys without a leading slash; none for a user who is not an administrator, or on an old server. */
+export async function* keysWithoutSlash(client: Quorate, options: ListOptions): AsyncGenerator<Entry> {
+  const list = (after: string) =>
+    client.list(wholeStore, {
+      ...options,
+      recursive: true,
+      limit: PAGE_KEYS,
+      ...(after !== "" && { after }),
+    });
+  try {
+    for await (const { entry } of pathlessKeys(list)) if (entry !== undefined) yield entry;
+  } catch (error) {
+    if (!hasCode(error, "PERMISSION_DENIED") && !hasCode(error, "INVALID_ARGUMENT")) throw error;
   }
 }

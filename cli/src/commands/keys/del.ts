@@ -17,7 +17,9 @@ export const del = defineCommand({
   name: "del",
   summary: "Delete a key, or a subtree; exits 1 when there was nothing to delete",
   details: "On a terminal, --recursive shows what would be deleted, and asks for confirmation.",
-  positionals: { key: { describe: "An absolute path", required: true, completes: "key" } },
+  positionals: {
+    key: { describe: "An absolute path", required: true, completes: "key", directory: "if recursive" },
+  },
   options: {
     recursive: { type: "boolean", short: "r", describe: "Also everything below it" },
     dryRun: { type: "boolean", describe: "Print what would be deleted, and delete nothing" },

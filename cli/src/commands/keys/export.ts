@@ -17,6 +17,7 @@ export const exportCommand = defineCommand({
     path: {
       describe: "The root of the subtree; all keys by default, also those without a leading /",
       completes: "key",
+      directory: true,
     },
   },
   options: {

@@ -1,10 +1,9 @@
-import type * as sdk from "@quorate/sdk";
+import { wholeStore } from "@quorate/common/pathless-keys";
+
+export { wholeStore };
 
 /** Begins the names of keys that are no paths. */
-const byteKeys = "etcd:";
-
-/** The SDK's name for all keys, paths and others, repeated here so that help does not load the SDK. */
-export const wholeStore: typeof sdk.wholeStore = byteKeys;
+const byteKeys = wholeStore;
 
 /**
  * What every server takes as a path: up to 64 parts, none of them empty, "." or "..", without control

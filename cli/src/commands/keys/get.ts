@@ -17,7 +17,7 @@ export const get = defineCommand({
     "Writes the exact bytes to a pipe or file. A binary value is not printed on a terminal, except with --output raw.",
   formats: outputFormats,
   positionals: {
-    key: { describe: "An absolute path", required: true, completes: "key" },
+    key: { describe: "An absolute path", required: true, completes: "key", directory: "if recursive" },
     more: {
       describe: "More keys; each is then printed on a line with its value",
       repeated: true,

@@ -10,6 +10,7 @@ import { keyJson, valueJson, valueLine } from "../../output/entry.js";
 import { historyJson } from "../../output/json.js";
 import type { ListOutput } from "../../output/output.js";
 import { type Column, tableLines } from "../../output/table.js";
+import { keysWithoutSlash } from "./all-keys.js";
 import { listAll } from "./listing.js";
 
 const columns: readonly Column[] = [
@@ -27,7 +28,13 @@ const columns: readonly Column[] = [
 export const ls = defineCommand({
   name: "ls",
   summary: "List the children of a path; exits 1 if there are none",
-  positionals: { path: { describe: "The directory", default: "/", completes: "key" } },
+  positionals: {
+    path: {
+      describe: "The directory; by default / and the keys without a leading slash",
+      completes: "key",
+      directory: true,
+    },
+  },
   options: {
     long: { type: "boolean", short: "l", describe: "With versions and revisions" },
     values: { type: "boolean", describe: "Also print the values" },
@@ -41,21 +48,33 @@ export const ls = defineCommand({
     ["quorate ls /app --recursive --output jsonl", "One key per line, for a script"],
   ],
   async run(argv, context) {
+    const { path = "/" } = argv;
+    const isAll = argv.path === undefined;
     const limit = wholeNumber("limit", argv.limit, 1);
     const read = { ...readOf(argv), keysOnly: !argv.values };
     if (argv.recursive) {
-      const found = await listBelow(argv.path, read, { ...argv, limit }, context);
-      if (found === 0 && argv.path !== "/") {
-        throw new CommandFailure(exitCode.failed, `${argv.path}: nothing at or below it`);
+      const found = await listBelow(path, read, { ...argv, limit, isAll }, context);
+      if (found === 0 && path !== "/") {
+        throw new CommandFailure(exitCode.failed, `${path}: nothing at or below it`);
       }
       return;
     }
     const { terminal, output } = context;
-    const { listing, history } = await withClient(context, { session: "none" }, async (client) => ({
-      listing: await listAll(client, argv.path, read, limit),
-      history: client.historyId,
-    }));
-    const { revision, nodes, more } = listing;
+    const { revision, nodes, more, history } = await withClient(
+      context,
+      { session: "none" },
+      async (client) => {
+        const listing = await listAll(client, path, read, limit);
+        const nodes = [...listing.nodes];
+        let { more } = listing;
+        for await (const entry of isAll && !more ? keysWithoutSlash(client, read) : []) {
+          more = nodes.length === limit;
+          if (more) break;
+          nodes.push({ path: entry.path, entry, childCount: 0 });
+        }
+        return { revision: listing.revision, nodes, more, history: client.historyId };
+      },
+    );
     if (nodes.length > 0 || output.structured) {
       const listed = nodes.map((node) => nodeJson(node, argv.values));
       const lines = argv.long
@@ -65,13 +84,13 @@ export const ls = defineCommand({
             return `${nodeName(node)}${value}`;
           });
       output.document(
-        { path: argv.path, revision, ...historyJson(history), more, nodes: listed },
+        { path, revision, ...historyJson(history), more, nodes: listed },
         () => lines.map((line) => `${line}\n`).join(""),
         listed,
       );
     }
-    if (nodes.length === 0 && argv.path !== "/") {
-      throw new CommandFailure(exitCode.failed, `${argv.path}: nothing below it`);
+    if (nodes.length === 0 && path !== "/") {
+      throw new CommandFailure(exitCode.failed, `${path}: nothing below it`);
     }
     if (more) terminal.error(`quorate: only the first ${nodes.length} are shown; raise --limit to see more`);
   },
@@ -82,6 +101,8 @@ interface BelowFormat {
   readonly long: boolean;
   readonly values: boolean;
   readonly limit: number | undefined;
+  /** Whether the keys without a leading slash follow. */
+  readonly isAll?: boolean;
 }
 
 /**
@@ -91,13 +112,17 @@ interface BelowFormat {
 export async function listBelow(
   path: string,
   read: WalkOptions,
-  { long, values, limit = Number.POSITIVE_INFINITY }: BelowFormat,
+  { long, values, isAll = false, limit = Number.POSITIVE_INFINITY }: BelowFormat,
   context: CommandContext,
 ): Promise<number> {
   return withClient(context, { session: "none" }, async (client) => {
     const nodes = context.output.list("nodes");
     let listed = 0;
-    for await (const entry of client.walk(path, read)) {
+    async function* entries(): AsyncGenerator<Entry> {
+      yield* client.walk(path, read);
+      if (isAll) yield* keysWithoutSlash(client, read);
+    }
+    for await (const entry of entries()) {
       if (listed >= limit) {
         context.terminal.error(`quorate: only the first ${listed} are shown; raise --limit to see more`);
         break;
@@ -130,6 +155,7 @@ function entryLine(
 }
 
 function nodeName(node: ListedNode): string {
+  if (!node.path.startsWith("/")) return node.path;
   const name = node.path.slice(node.path.lastIndexOf("/") + 1);
   return node.childCount > 0 ? `${name}/` : name;
 }

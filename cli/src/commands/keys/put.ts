@@ -1,9 +1,11 @@
+import { parseDurationMs } from "../../arguments/duration.js";
 import { fenceOptions, readFence } from "../../arguments/fence-options.js";
 import { wholeNumber } from "../../arguments/whole-number.js";
 import { withClient } from "../../client/client.js";
 import { type CommandContext, defineCommand } from "../../command.js";
 import { CommandFailure } from "../../errors/command-failure.js";
 import { exitCode } from "../../errors/exit-code.js";
+import { hasCode } from "../../errors/has-code.js";
 import { wholeFile } from "../../files/whole-input.js";
 import { entryJson } from "../../output/entry.js";
 import { historyJson } from "../../output/json.js";
@@ -27,6 +29,11 @@ export const put = defineCommand({
       describe: "Take the value from a file; - for stdin",
     },
     lease: { type: "string", value: "ID", completes: "lease", describe: "Attach the key to this lease" },
+    ttl: {
+      type: "string",
+      value: "TIME",
+      describe: "Delete the key after this time, by attaching it to a new lease",
+    },
     ifModRevision: {
       type: "string",
       value: "REVISION",
@@ -39,6 +46,7 @@ export const put = defineCommand({
   afterDashes: "value",
   examples: [
     ["quorate put /app/db postgres://db1", "Write a key"],
+    ["quorate put /app/maintenance on --ttl 15m", "A key that expires"],
     ["quorate put /app/config --file config.json", "Write a file's content"],
     ["tar c etc | quorate put /app/etc -", "Write what a command prints"],
     ["quorate put /app/owner me --if-mod-revision 0", "Write only if the key does not exist"],
@@ -47,21 +55,35 @@ export const put = defineCommand({
   async run(argv, context) {
     const value = await readValue(argv.value, argv.file, context);
     const fenced = readFence(argv.fenceKey, argv.fenceToken);
-    const lease = argv.lease === undefined ? undefined : leaseId(argv.lease, "lease");
+    if (argv.ttl !== undefined && argv.lease !== undefined) {
+      throw new CommandFailure(exitCode.usage, "put: give either --ttl or --lease, not both");
+    }
+    const ttlMs = argv.ttl === undefined ? undefined : parseDurationMs("ttl", argv.ttl);
+    const given = argv.lease === undefined ? undefined : leaseId(argv.lease, "lease");
     const ifModRevision = wholeNumber("if-mod-revision", argv.ifModRevision, 0);
-    const { outcome, history } = await withClient(context, { session: "brief" }, async (client) => ({
-      outcome: await client.put(argv.key, value, {
-        sequential: argv.sequential,
-        returnPrevious: argv.previous,
-        ...(lease === undefined ? {} : { lease }),
-        ...(ifModRevision === undefined ? {} : { ifModRevision }),
-        ...fenced,
-      }),
-      history: client.historyId,
-    }));
+    const { outcome, history, granted } = await withClient(context, { session: "brief" }, async (client) => {
+      const granted = ttlMs === undefined ? undefined : await client.grantLease(ttlMs);
+      const lease = granted?.id ?? given;
+      try {
+        const outcome = await client.put(argv.key, value, {
+          sequential: argv.sequential,
+          returnPrevious: argv.previous,
+          ...(lease === undefined ? {} : { lease }),
+          ...(ifModRevision === undefined ? {} : { ifModRevision }),
+          ...fenced,
+        });
+        return { outcome, granted, history: client.historyId };
+      } catch (error) {
+        // If the put may have been applied, revoking its lease would delete the key.
+        if (granted !== undefined && !hasCode(error, "OUTCOME_UNKNOWN")) {
+          await client.revokeLease(granted.id).catch(() => undefined);
+        }
+        throw error;
+      }
+    });
     const { path: key, revision } = outcome;
     const previous = outcome.previous === undefined ? null : entryJson(outcome.previous);
-    const written = { key, revision, ...historyJson(history) };
+    const written = { key, revision, ...(granted && { lease: granted.id }), ...historyJson(history) };
     context.output.document(
       argv.previous ? { ...written, previous } : written,
       () => `${key} at revision ${revision}\n`,

@@ -7,7 +7,7 @@ import { fieldLines } from "../../output/table.js";
 export const stat = defineCommand({
   name: "stat",
   summary: "Count the keys at and below a path, and their bytes",
-  positionals: { path: { describe: "The subtree's root", default: "/", completes: "key" } },
+  positionals: { path: { describe: "The subtree's root", default: "/", completes: "key", directory: true } },
   examples: [
     ["quorate stat /app", "Keys, bytes of keys and values, and the quota if it has one"],
     ["quorate stat --output json", "All keys below /, and how much of the store's space is used"],

@@ -19,8 +19,18 @@ export function transferCommand({ name, verb, done, move }: TransferWords) {
     summary: `${verb} a key and everything below it, in one transaction`,
     details: "Fails if the subtree is too large for one transaction, or if the source changes concurrently.",
     positionals: {
-      from: { describe: "The key, or the root of a subtree", required: true, completes: "key" },
-      to: { describe: "The new key", required: true, completes: "key" },
+      from: {
+        describe: "The key, or the root of a subtree",
+        required: true,
+        completes: "key",
+        directory: true,
+      },
+      to: {
+        describe: "The new key, or the new root of the subtree",
+        required: true,
+        completes: "key",
+        directory: true,
+      },
     },
     options: {
       overwrite: { type: "boolean", describe: "Even if there are keys at the destination" },

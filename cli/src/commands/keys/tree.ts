@@ -1,34 +1,63 @@
-import type { Entry } from "@quorate/sdk";
+import type { Entry, ListedNode, ListOptions, Quorate } from "@quorate/sdk";
 import { readOf, readOptions } from "../../arguments/read-options.js";
+import { wholeNumber } from "../../arguments/whole-number.js";
 import { withClient } from "../../client/client.js";
 import { defineCommand } from "../../command.js";
 import { CommandFailure } from "../../errors/command-failure.js";
 import { exitCode } from "../../errors/exit-code.js";
 import { keyJson, valueLine } from "../../output/entry.js";
 import { type PathTree, pathTree, treeLines } from "../../output/path-tree.js";
+import { keysWithoutSlash } from "./all-keys.js";
+import { listAll } from "./listing.js";
 
 /** `quorate tree [PATH]`: draws a subtree. */
 export const tree = defineCommand({
   name: "tree",
   summary: "Print a subtree as a tree; exits 1 if it is empty",
-  positionals: { path: { describe: "The root of the tree", default: "/", completes: "key" } },
-  options: { values: { type: "boolean", describe: "With the values" }, ...readOptions },
+  positionals: {
+    path: {
+      describe: "The root of the tree; by default / and the keys without a leading slash",
+      completes: "key",
+      directory: true,
+    },
+  },
+  options: {
+    values: { type: "boolean", describe: "With the values" },
+    depth: {
+      type: "string",
+      short: "L",
+      value: "LEVELS",
+      describe: "Maximum number of levels; a name that ends in / has more below it",
+    },
+    ...readOptions,
+  },
   paged: true,
-  examples: [["quorate tree /app --values", "A subtree with its values"]],
+  examples: [
+    ["quorate tree /app --values", "A subtree with its values"],
+    ["quorate tree --depth 2", "An overview of a large store"],
+  ],
   async run(argv, context) {
-    const { revision, entries } = await withClient(context, { session: "none" }, async (client) => {
-      const walk = client.walk(argv.path, { ...readOf(argv), keysOnly: !argv.values });
-      const found: Entry[] = [];
-      for await (const entry of walk) found.push(entry);
-      return { revision: walk.revision, entries: found };
+    const { path = "/" } = argv;
+    const depth = wholeNumber("depth", argv.depth, 1);
+    const read = { ...readOf(argv), keysOnly: !argv.values };
+    const { revision, places } = await withClient(context, { session: "none" }, async (client) => {
+      const found = await (depth === undefined
+        ? whole(client, path, read)
+        : levels(client, path, read, depth));
+      if (argv.path !== undefined) return found;
+      for await (const entry of keysWithoutSlash(client, read)) found.places.push(placeOf(entry));
+      return found;
     });
-    const drawn = pathTree(argv.path, entries);
-    const empty = entries.length === 0 && argv.path !== "/";
-    const label = ({ entry }: PathTree) =>
-      argv.values && entry !== undefined ? ` = ${valueLine(entry.value)}` : "";
+    const entries = places.flatMap(({ entry }) => entry ?? []);
+    const truncated = new Set(places.flatMap((place) => (place.childCount > 0 ? place.path : [])));
+    const drawn = pathTree(path, places);
+    const empty = places.length === 0 && path !== "/";
+    const label = ({ path: key, entry }: PathTree) =>
+      (truncated.has(key) ? "/" : "") +
+      (argv.values && entry !== undefined ? ` = ${valueLine(entry.value)}` : "");
     if (!empty || context.output.structured) {
       context.output.document(
-        { revision, ...treeJson(drawn, argv.values) },
+        { revision, ...treeJson(drawn, argv.values, truncated) },
         () =>
           treeLines(drawn, label)
             .map((line) => `${line}\n`)
@@ -36,13 +65,53 @@ export const tree = defineCommand({
         entries.map((entry) => keyJson(entry, argv.values)),
       );
     }
-    if (empty) throw new CommandFailure(exitCode.failed, `${argv.path}: nothing at or below it`);
+    if (empty) throw new CommandFailure(exitCode.failed, `${path}: nothing at or below it`);
   },
 });
 
-function treeJson(drawn: PathTree, withValues: boolean): object {
+/** The places of a tree. `childCount` counts only the children that are omitted. */
+interface Places {
+  readonly revision: number | undefined;
+  readonly places: ListedNode[];
+}
+
+function placeOf(entry: Entry): ListedNode {
+  return { path: entry.path, entry, childCount: 0 };
+}
+
+async function whole(client: Quorate, path: string, read: ListOptions): Promise<Places> {
+  const walk = client.walk(path, read);
+  const places: ListedNode[] = [];
+  for await (const entry of walk) places.push(placeOf(entry));
+  return { revision: walk.revision, places };
+}
+
+/** Lists one directory at a time, at one revision, so that the keys below `depth` are never read. */
+async function levels(client: Quorate, path: string, read: ListOptions, depth: number): Promise<Places> {
+  const top = await listAll(client, path, read);
+  const revision = read.revision ?? top.revision;
+  const options = {
+    ...read,
+    revision,
+    ...(read.consistency === "serializable" && { minRevision: revision }),
+  };
+  const own = path === "/" ? undefined : await client.get(path, options);
+  const places = own === undefined ? [] : [placeOf(own)];
+  const add = async (nodes: readonly ListedNode[], level: number): Promise<void> => {
+    for (const node of nodes) {
+      const descends = node.childCount > 0 && level < depth;
+      places.push(descends ? { ...node, childCount: 0 } : node);
+      if (descends) await add((await listAll(client, node.path, options)).nodes, level + 1);
+    }
+  };
+  await add(top.nodes, 1);
+  return { revision, places };
+}
+
+function treeJson(drawn: PathTree, withValues: boolean, truncated: ReadonlySet<string>): object {
   return {
+    ...(truncated.has(drawn.path) && { truncated: true }),
     ...(drawn.entry === undefined ? { key: drawn.path } : keyJson(drawn.entry, withValues)),
-    children: [...drawn.children.values()].map((child) => treeJson(child, withValues)),
+    children: [...drawn.children.values()].map((child) => treeJson(child, withValues, truncated)),
   };
 }

@@ -1,6 +1,8 @@
+import { formatClient } from "@quorate/common/client-info";
 import type { LeaseInfo, LeaseStatus } from "@quorate/sdk";
 import { parseDurationMs } from "../../arguments/duration.js";
 import { fenceOptions, readFence } from "../../arguments/fence-options.js";
+import { filterOption, matches } from "../../arguments/filter-option.js";
 import { withClient } from "../../client/client.js";
 import { type CommandGroup, defineCommand } from "../../command.js";
 import { hasCode } from "../../errors/has-code.js";
@@ -14,19 +16,22 @@ const columns: readonly Column[] = [
   { heading: "TTL", align: "right" },
   { heading: "KEYS", align: "right" },
   { heading: "KIND", align: "left" },
+  { heading: "CLIENT", align: "left" },
 ];
 
 const leaseLs = defineCommand({
   name: "lease ls",
-  summary: "List leases and sessions",
+  summary: "List leases and sessions, with the application, host and PID of each session",
+  options: filterOption,
   paged: true,
   examples: [["quorate lease ls", "A table"]],
-  async run(_, context) {
+  async run({ filter }, context) {
     const { output, terminal } = context;
     const rows: string[][] = [];
     await withClient(context, { session: "none" }, async (client) => {
       const leases = output.list("leases");
       for await (const lease of client.leases()) {
+        if (!matches(filter, row(lease))) continue;
         if (!output.structured) rows.push(row(lease));
         leases.add(
           () => lease,
@@ -39,8 +44,14 @@ const leaseLs = defineCommand({
   },
 });
 
-function row({ id, exactId, ttlMs, keyCount, session }: LeaseInfo): string[] {
-  return [String(exactId ?? id), span(ttlMs), String(keyCount), session ? "session" : "lease"];
+function row({ id, exactId, ttlMs, keyCount, session, client }: LeaseInfo): string[] {
+  return [
+    String(exactId ?? id),
+    span(ttlMs),
+    String(keyCount),
+    session ? "session" : "lease",
+    formatClient(client),
+  ];
 }
 
 const leaseGet = defineCommand({
@@ -69,9 +80,10 @@ const leaseGet = defineCommand({
   },
 });
 
-function leaseLine({ id, exactId, remainingMs, ttlMs, keyCount, session }: LeaseStatus): string {
+function leaseLine({ id, exactId, remainingMs, ttlMs, keyCount, session, client }: LeaseStatus): string {
   const kind = session ? "session" : "lease";
-  return `${kind} ${exactId ?? id}: ${span(remainingMs)} left of ${span(ttlMs)}, ${count(keyCount, "key")}\n`;
+  const owner = client === undefined ? "" : `, opened by ${formatClient(client)}`;
+  return `${kind} ${exactId ?? id}: ${span(remainingMs)} left of ${span(ttlMs)}, ${count(keyCount, "key")}${owner}\n`;
 }
 
 const leaseGrant = defineCommand({

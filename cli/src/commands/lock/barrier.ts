@@ -12,7 +12,9 @@ export const barrier = defineCommand({
   summary: "Wait until a given number of parties have arrived, then continue together",
   details:
     "Prints the number of the round, which is the same for all parties. All must give the same number of parties; any beyond it wait for the next round.",
-  positionals: { key: { describe: "The barrier, an absolute path", required: true, completes: "key" } },
+  positionals: {
+    key: { describe: "The barrier, an absolute path", required: true, completes: "key", directory: true },
+  },
   options: {
     parties: { type: "string", value: "N", default: "2", describe: "Number of parties" },
     wait: {

@@ -16,7 +16,7 @@ export const cron = defineCommand({
   details:
     "Start it on every machine: one runs the command, and another takes over if it fails. The command starts at most once per scheduled time, with QUORATE_LOCK_KEY, QUORATE_FENCING_TOKEN and QUORATE_DUE (when it was due) in its environment.",
   positionals: {
-    key: { describe: "The job, an absolute path", required: true, completes: "key" },
+    key: { describe: "The job, an absolute path", required: true, completes: "key", directory: true },
     pattern: { describe: 'Minute, hour, day, month and day of the week: "0 3 * * *"', required: true },
   },
   options: {

@@ -13,7 +13,7 @@ export const elect = defineCommand({
   details:
     "With a name, campaigns for leadership and runs the command while it is the leader, like `quorate lock`, with QUORATE_ELECTION_KEY set. Without a name, prints the leader, or exits with 1 if there is none.",
   positionals: {
-    key: { describe: "The election, an absolute path", required: true, completes: "key" },
+    key: { describe: "The election, an absolute path", required: true, completes: "key", directory: true },
     name: { describe: "This candidate's name, for others to see" },
   },
   options: {

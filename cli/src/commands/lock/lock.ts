@@ -12,7 +12,9 @@ export const lock = defineCommand({
   summary: "Run a command only while holding a lock",
   details:
     "The command gets QUORATE_LOCK_KEY and QUORATE_FENCING_TOKEN in its environment, and is killed (exit 5) if the lock may be lost. Exits with its code. Without a command: prints the token, and holds the lock until Ctrl-C.",
-  positionals: { key: { describe: "The lock, an absolute path", required: true, completes: "key" } },
+  positionals: {
+    key: { describe: "The lock, an absolute path", required: true, completes: "key", directory: true },
+  },
   options: holdOptions,
   afterDashes: "command…",
   examples: [

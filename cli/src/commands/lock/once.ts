@@ -10,7 +10,12 @@ export const once = defineCommand({
   details:
     "The first caller runs the command under a lock, and the others wait. If it exits with 0, the success is recorded in the key, and all current and future callers exit with 0 without running it; delete the key to run it again. If it fails, this exits with its code, and the next caller tries. If the machine fails just after the command has finished, the command may run again.",
   positionals: {
-    key: { describe: "The key that records success, an absolute path", required: true, completes: "key" },
+    key: {
+      describe: "The key that records success, an absolute path",
+      required: true,
+      completes: "key",
+      directory: true,
+    },
   },
   options: holdOptions,
   afterDashes: "command…",

@@ -10,7 +10,9 @@ export const semaphore = defineCommand({
   summary: "Run a command only while holding a permit of a semaphore",
   details:
     "Works like `quorate lock`, with QUORATE_SEMAPHORE_KEY. All callers must give the same number of permits.",
-  positionals: { key: { describe: "The semaphore, an absolute path", required: true, completes: "key" } },
+  positionals: {
+    key: { describe: "The semaphore, an absolute path", required: true, completes: "key", directory: true },
+  },
   options: {
     permits: { type: "string", value: "N", default: "1", describe: "Number of permits" },
     ...holdOptions,

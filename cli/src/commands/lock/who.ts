@@ -1,10 +1,15 @@
+import { formatClient } from "@quorate/common/client-info";
 import { holdersAmong, innerQueues, queuePositionOf } from "@quorate/common/recipes/lock-queues";
-import type { Entry } from "@quorate/sdk";
+import { isClaim } from "@quorate/common/recipes/message-queues";
+import type { Entry, ListOptions, Quorate } from "@quorate/sdk";
+import { filterOption, matches } from "../../arguments/filter-option.js";
 import { readOptions } from "../../arguments/read-options.js";
 import { withClient } from "../../client/client.js";
+import { clientsOf } from "../../client/session-clients.js";
 import { defineCommand } from "../../command.js";
 import { CommandFailure } from "../../errors/command-failure.js";
 import { exitCode } from "../../errors/exit-code.js";
+import { valueLine } from "../../output/entry.js";
 import { tableLines } from "../../output/table.js";
 import { listAll } from "../keys/listing.js";
 
@@ -37,39 +42,87 @@ export function contendersOf(key: string, entries: Iterable<Entry>): Contender[]
   }));
 }
 
-/** `quorate who KEY`: who holds a lock, permit or leadership, and who waits for it. */
+/** `quorate who [KEY]`: the holders and waiters of one lock, or of all. */
 export const who = defineCommand({
   name: "who",
-  summary: "Show who holds a lock, permit or leadership, and who waits; exits 1 if there is no holder",
+  summary: "Show the holders and waiters of locks, semaphores and elections; exits 1 if there are none",
   details:
-    "Lists clients of both APIs. For a `quorate` command it shows the user, machine, process and time; for an application, the name that it gave.",
-  positionals: { key: { describe: "The lock, an absolute path", required: true, completes: "key" } },
-  options: { consistency: readOptions.consistency },
-  examples: [["quorate who /locks/backup", "Find out which process holds the backup lock"]],
-  async run({ key, consistency }, context) {
-    const contenders = await withClient(context, { session: "none" }, async (client) => {
-      // Not everything below the key: data may lie there, too.
-      const listings = await Promise.all(
-        [key, ...innerQueues.map((queue) => `${key}/${queue}`)].map((queue) =>
-          listAll(client, queue, { consistency }),
-        ),
-      );
-      return contendersOf(
-        key,
-        listings.flatMap(({ nodes }) => nodes.flatMap(({ entry }) => entry ?? [])),
-      );
+    "Lists clients of both APIs, each with the name that it gave and the application, host and PID of its session. Only administrators see those of other users, and a serializable read omits them. The workers of a group hold the locks of its partitions.",
+  positionals: {
+    key: { describe: "The lock; without it, all locks", completes: "key", directory: true },
+  },
+  options: {
+    recursive: { type: "boolean", short: "r", describe: "All locks at and below KEY" },
+    ...filterOption,
+    consistency: readOptions.consistency,
+  },
+  examples: [
+    ["quorate who /locks/backup", "Find out which process holds the backup lock"],
+    ["quorate who --filter backup", "All locks whose key, name, host or application contains a text"],
+  ],
+  async run(argv, context) {
+    const { key = "/", consistency, filter } = argv;
+    const isMany = argv.recursive || key === "/";
+    const all = await withClient(context, { session: "none" }, async (client) => {
+      const locks = isMany ? await locksBelow(client, key, { consistency }) : [key];
+      const found: (Contender & { key: string; session: number })[] = [];
+      for (const lock of locks) {
+        const entries = await queueOf(client, lock, { consistency });
+        const sessions = new Map(entries.map(({ createRevision, lease }) => [createRevision, lease]));
+        for (const each of contendersOf(lock, entries)) {
+          found.push({ key: lock, ...each, session: sessions.get(each.token) ?? 0 });
+        }
+      }
+      // Looking up a session needs a quorum.
+      const sessions = consistency === "serializable" ? [] : found.map(({ session }) => session);
+      const clients = await clientsOf(client, sessions);
+      return found.map(({ session, ...each }) => ({ ...each, client: clients.get(session) }));
     });
-    if (contenders.length === 0) throw new CommandFailure(exitCode.failed, `${key}: there is no holder`);
-    const columns = ["", "WHO", "TOKEN"].map((heading) => ({ heading, align: "left" }) as const);
-    const rows = contenders.map(({ state, name, token, etcdLease }) => [
+    const cellsOf = ({
+      key: lock,
       state,
-      name || (etcdLease === undefined ? "-" : `etcd lease ${etcdLease}`),
+      name,
+      token,
+      etcdLease,
+      client,
+    }: (typeof all)[number]): string[] => [
+      ...(isMany ? [lock] : []),
+      state,
+      valueLine(Buffer.from(name)) || (etcdLease === undefined ? "-" : `etcd lease ${etcdLease}`),
       String(token),
-    ]);
+      formatClient(client) || "-",
+    ];
+    const contenders = all.filter((each) => matches(filter, cellsOf(each)));
+    if (contenders.length === 0) {
+      const none = isMany ? "no lock is held at or below it" : "there is no holder";
+      throw new CommandFailure(
+        exitCode.failed,
+        `${key}: ${all.length > 0 ? "nothing matches --filter" : none}`,
+      );
+    }
+    const headings = [...(isMany ? ["LOCK"] : []), "", "WHO", "TOKEN", "CLIENT"];
+    const columns = headings.map((heading) => ({ heading, align: "left" }) as const);
     context.output.document(
       { key, contenders },
-      () => `${tableLines(columns, rows).join("\n")}\n`,
+      () => `${tableLines(columns, contenders.map(cellsOf)).join("\n")}\n`,
       contenders,
     );
   },
 });
+
+/** The entries of a lock's queues. Other keys below it may be data, and are not read. */
+async function queueOf(client: Quorate, key: string, options: ListOptions): Promise<Entry[]> {
+  const queues = [key, ...innerQueues.map((queue) => `${key}/${queue}`)];
+  const listings = await Promise.all(queues.map((queue) => listAll(client, queue, options)));
+  return listings.flatMap(({ nodes }) => nodes.flatMap(({ entry }) => entry ?? []));
+}
+
+/** The locks that have a holder or waiter, found from the names of the keys. */
+async function locksBelow(client: Quorate, root: string, options: ListOptions): Promise<string[]> {
+  const locks = new Set<string>();
+  for await (const entry of client.walk(root, { ...options, keysOnly: true })) {
+    const key = queuePositionOf(entry)?.key;
+    if (key !== undefined && !isClaim(key)) locks.add(key);
+  }
+  return [...locks].sort();
+}

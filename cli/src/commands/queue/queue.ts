@@ -8,7 +8,7 @@ const queueSend = defineCommand({
   name: "queue send",
   summary: "Put a message into a queue, and print its key",
   positionals: {
-    key: { describe: "The queue, an absolute path", required: true, completes: "key" },
+    key: { describe: "The queue, an absolute path", required: true, completes: "key", directory: true },
     message: { describe: "The message; - reads it from stdin", required: true },
   },
   options: {
@@ -38,7 +38,9 @@ const queueSend = defineCommand({
 const queueCount = defineCommand({
   name: "queue count",
   summary: "Count the waiting, claimed and dead-lettered messages",
-  positionals: { key: { describe: "The queue, an absolute path", required: true, completes: "key" } },
+  positionals: {
+    key: { describe: "The queue, an absolute path", required: true, completes: "key", directory: true },
+  },
   examples: [
     ["quorate queue count /queues/mail -o json", 'A document {"key", "ready", "delayed", "taken", "dead"}'],
   ],
@@ -53,7 +55,9 @@ const queueRedrive = defineCommand({
   name: "queue redrive",
   summary: "Return dead-lettered messages to the queue",
   details: "They are stored below KEY/dead, each with the reason for its last failure.",
-  positionals: { key: { describe: "The queue, an absolute path", required: true, completes: "key" } },
+  positionals: {
+    key: { describe: "The queue, an absolute path", required: true, completes: "key", directory: true },
+  },
   examples: [["quorate queue redrive /queues/mail", "Retry the messages after fixing the cause"]],
   async run(argv, context) {
     const messages = await withClient(context, { session: "brief" }, (client) =>

@@ -1,32 +1,74 @@
+import { parseSequentialPath } from "@quorate/common/recipes/lock-queues";
+import { indicatesService, parseInstance, servicesRoot } from "@quorate/common/recipes/service-instances";
+import type { Quorate } from "@quorate/sdk";
+import { filterOption, matches } from "../../arguments/filter-option.js";
 import { withClient } from "../../client/client.js";
+import { clientsOf } from "../../client/session-clients.js";
 import { defineCommand } from "../../command.js";
-import { instanceTable } from "../../output/instance-table.js";
+import { instanceCells, instanceTable, type ListedInstance } from "../../output/instance-table.js";
+import { listAll } from "../keys/listing.js";
 
-/** `quorate service ls SERVICE`: all registered instances. */
+/** `quorate service ls [SERVICE]`: the registered instances of one service, or of all. */
 export const serviceList = defineCommand({
   name: "service ls",
-  summary: "Show the instances of a service",
-  positionals: { service: { describe: "The service, an absolute path", required: true, completes: "key" } },
+  summary: "Show the instances of a service, or of all services",
+  details:
+    "When it lists several services, a directory counts as one if it is below /services, or has a leased key whose value is an address.",
+  positionals: {
+    service: { describe: "The service; without it, all services", completes: "key", directory: true },
+  },
+  options: {
+    recursive: { type: "boolean", short: "r", describe: "All services at and below SERVICE" },
+    ...filterOption,
+  },
   paged: true,
   examples: [
     [
       "quorate service ls /services/orders --output json",
       'A document {"service", "instances": [{id, address, status, weight, load, metadata}]}',
     ],
+    ["quorate service ls --filter unhealthy", "The unhealthy instances of all services, with the reasons"],
   ],
   async run(argv, context) {
-    const instances = await withClient(context, { session: "none" }, async (client) => {
-      const service = await client.discover(argv.service);
-      return service.instances;
+    const { service = "/", filter } = argv;
+    const isMany = argv.recursive || service === "/";
+    const all = await withClient(context, { session: "none" }, async (client) => {
+      const found: { readonly instance: ListedInstance; readonly lease: number }[] = [];
+      for (const path of isMany ? await servicesBelow(client, service) : [service]) {
+        for (const { entry } of (await listAll(client, path, {})).nodes) {
+          const details = entry && parseInstance(entry.text());
+          if (entry === undefined || details === undefined) continue;
+          const id = entry.path.slice(path.length + 1);
+          found.push({ instance: { ...(isMany && { service: path }), id, ...details }, lease: entry.lease });
+        }
+      }
+      const clients = await clientsOf(
+        client,
+        found.map(({ lease }) => lease),
+      );
+      return found.map(({ instance, lease }) => ({ ...instance, client: clients.get(lease) }));
     });
-    const { columns } = context.terminal;
+    const instances = all.filter((instance) => matches(filter, instanceCells(instance)));
+    const none =
+      all.length > 0 ? "no instance matches --filter" : `no instances ${isMany ? "below" : "of"} ${service}`;
     context.output.document(
-      { service: argv.service, instances },
+      { service, instances },
       () =>
-        instances.length === 0
-          ? `no instances of ${argv.service}\n`
-          : `${instanceTable(instances, columns).join("\n")}\n`,
+        `${instances.length === 0 ? none : instanceTable(instances, context.terminal.columns).join("\n")}\n`,
       instances,
     );
   },
 });
+
+/** Walks the names of the keys, and reads only the values that may be instances. */
+async function servicesBelow(client: Quorate, root: string): Promise<string[]> {
+  const services = new Set<string>();
+  for await (const { path, lease } of client.walk(root, { keysOnly: true })) {
+    const directory = path.slice(0, path.lastIndexOf("/"));
+    const isCandidate = lease !== 0 || path.startsWith(`${servicesRoot}/`);
+    if (!isCandidate || path === root || services.has(directory) || parseSequentialPath(path)) continue;
+    const text = (await client.get(path))?.text() ?? "";
+    if (path.startsWith("/") && indicatesService(path, lease !== 0, text)) services.add(directory);
+  }
+  return [...services].sort();
+}

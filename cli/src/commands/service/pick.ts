@@ -8,7 +8,9 @@ export const servicePick = defineCommand({
   name: "service pick",
   summary: "Print the address of an instance that is up",
   details: "Instances are chosen by weight. With --key, the same key always selects the same instance.",
-  positionals: { service: { describe: "The service, an absolute path", required: true, completes: "key" } },
+  positionals: {
+    service: { describe: "The service, an absolute path", required: true, completes: "key", directory: true },
+  },
   options: {
     key: { type: "string", value: "TEXT", describe: "A routing key, such as a customer ID" },
   },

@@ -15,7 +15,7 @@ export const serviceRegister = defineCommand({
   details:
     "Prints the instance's key. Ctrl-C or SIGTERM deregisters it, and a second signal does so without waiting. If this process dies, the registration expires after --ttl. Exits with 5 if the same --id is registered elsewhere.",
   positionals: {
-    service: { describe: "The service, an absolute path", required: true, completes: "key" },
+    service: { describe: "The service, an absolute path", required: true, completes: "key", directory: true },
     address: {
       describe: "Its address: HOST:PORT, or any string that its clients understand",
       required: true,
@@ -67,7 +67,7 @@ export const serviceRegister = defineCommand({
       weight: wholeNumber("weight", argv.weight, 0),
       metadata: Object.fromEntries((argv.metadata ?? []).map(readMetadata)),
       drainMs,
-      ...(check === undefined ? {} : { check: (signal) => succeeds(check, signal) }),
+      ...(check === undefined ? {} : { check: (signal) => runCheck(check, signal) }),
     };
     const interruption = listenForInterruption();
     try {
@@ -96,7 +96,8 @@ function readMetadata(text: string): [name: string, value: string] {
   return [text.slice(0, at), text.slice(at + 1)];
 }
 
-async function succeeds(command: string, signal: AbortSignal): Promise<boolean> {
+/** Throws the reason that the instance publishes. It omits the command, which may contain a secret. */
+async function runCheck(command: string, signal: AbortSignal): Promise<void> {
   const code = await runProgram(["sh", "-c", command], { environment: {}, input: undefined }, signal);
-  return code === exitCode.ok;
+  if (code !== exitCode.ok) throw new Error(`the check exited with code ${code}`);
 }

@@ -19,7 +19,14 @@ export const watch = defineCommand({
   summary: "Print changes as they happen, or run a command for each, until Ctrl-C",
   details:
     "The command after -- runs once for each event, in order, with QUORATE_EVENT_KIND (put or delete), QUORATE_EVENT_KEY, QUORATE_EVENT_REVISION and QUORATE_EVENT_USER (empty if unknown) in its environment, and the new value on stdin. If it fails, the watch ends with its exit code, except with --keep-going.",
-  positionals: { path: { describe: "The key, or the root of a subtree", required: true, completes: "key" } },
+  positionals: {
+    path: {
+      describe: "The key, or the root of a subtree",
+      required: true,
+      completes: "key",
+      directory: "if recursive",
+    },
+  },
   options: {
     recursive: { type: "boolean", short: "r", describe: "Everything below it too" },
     initial: { type: "boolean", describe: "Print the current entries first" },

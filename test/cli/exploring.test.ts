@@ -1,0 +1,123 @@
+import { hostname } from "node:os";
+import type { Quorate } from "@quorate/sdk";
+import { afterAll, beforeAll, expect, it } from "vitest";
+import { LocalCluster } from "../cluster/local-cluster.js";
+import { timeAfterAllChanges } from "../cluster/time-after-changes.js";
+import { cli } from "./cli-run.js";
+
+let cluster: LocalCluster;
+let quorate: Quorate;
+
+beforeAll(async () => {
+  cluster = await LocalCluster.start({ nodes: 1 });
+  quorate = await cluster.connect({ applicationName: "billing" });
+});
+
+afterAll(async () => {
+  await quorate.close();
+  await cluster[Symbol.asyncDispose]();
+});
+
+const run = (...args: string[]) => cli(args, { endpoints: cluster.endpoints });
+const output = async (...args: string[]): Promise<string> => {
+  const { code, stdout, stderr } = await run(...args);
+  expect([code, stderr]).toEqual([0, ""]);
+  return stdout;
+};
+const ownProcess = `billing on ${hostname()} (PID ${process.pid})`;
+
+it("lists keys without a leading slash, and limits the depth of a tree", async () => {
+  for (const key of ["/app/db/pool", "/app/name", "etcd:#first", "etcd:traefik/rule"])
+    await quorate.put(key, "1");
+  expect(await output("ls")).toBe("app/\netcd:#first\netcd:traefik/rule\n");
+  expect(await output("ls", "/")).toBe("app/\n");
+  expect(await output("ls", "-r")).toBe("/app/db/pool\n/app/name\netcd:#first\netcd:traefik/rule\n");
+  expect(await output("tree", "--depth", "2")).toBe(
+    "/\n├── app\n│   ├── db/\n│   └── name\n├── etcd:#first\n└── etcd:traefik/rule\n",
+  );
+});
+
+it("accepts a trailing slash for a directory, but not for a key", async () => {
+  await quorate.put("/slash/a", "1");
+  for (const command of [
+    ["ls"],
+    ["tree"],
+    ["stat"],
+    ["export"],
+    ["get", "--prefix"],
+    ["history", "-r", "--to", "1000", "-o", "json"],
+  ]) {
+    await timeAfterAllChanges(quorate);
+    expect(await output(...command, "/slash/")).toBe(await output(...command, "/slash"));
+  }
+  await output("cp", "/slash/", "/copy/");
+  expect((await run("del", "/copy/")).stderr).toContain("slash");
+  expect(await output("del", "-r", "/copy/")).toMatch(/^deleted 1 key/);
+});
+
+it("puts a key with a TTL, and leaves no lease if the put fails", async () => {
+  const { lease } = JSON.parse(await output("put", "/expiring", "x", "--ttl", "15m", "-o", "json"));
+  expect((await quorate.get("/expiring"))?.lease).toBe(lease);
+  expect(await quorate.leaseStatus(lease)).toMatchObject({ ttlMs: 900_000, session: false });
+  expect((await run("put", "/expiring", "y", "--ttl", "16m", "--if-mod-revision", "0")).code).not.toBe(0);
+  expect(await output("lease", "ls")).not.toContain("16m");
+  expect((await run("put", "/expiring", "y", "--ttl", "1m", "--lease", "1")).code).toBe(2);
+});
+
+it("lists all locks and sessions with their processes", async () => {
+  await using anonymous = await cluster.connect({ sendClientInfo: false });
+  await quorate.lock("/locks/a", { value: "first" });
+  await anonymous.readLock("/locks/deep/b");
+  expect(JSON.parse(await output("who", "-o", "json")).contenders).toEqual([
+    {
+      key: "/locks/a",
+      state: "holds",
+      name: "first",
+      token: expect.any(Number),
+      client: { application: "billing", host: hostname(), pid: process.pid },
+    },
+    { key: "/locks/deep/b", state: "holds", name: "", token: expect.any(Number) },
+  ]);
+  expect(await output("who", "/locks/a")).toContain(ownProcess);
+  expect(await output("who", "-r", "/locks/", "--filter", "BILLING")).not.toContain("/locks/deep/b");
+  expect((await output("lease", "ls", "--filter", "billing")).split("\n")).toEqual([
+    expect.stringContaining("CLIENT"),
+    expect.stringContaining(ownProcess),
+    "",
+  ]);
+});
+
+it("lists all services, with the reason why an instance is unhealthy", async () => {
+  await quorate.register("/apis/shop", "node:80", {
+    id: "a",
+    check: () => Promise.reject(new Error("no database")),
+  });
+  await quorate.put("/services/legacy/1", "python:80");
+  expect(JSON.parse(await output("service", "ls", "-o", "json")).instances).toMatchObject([
+    { service: "/apis/shop", status: "unhealthy", reason: "no database", client: { application: "billing" } },
+    { service: "/services/legacy", address: "python:80", status: "up" },
+  ]);
+  expect(await output("service", "ls", "--filter", "unhealthy")).toMatch(
+    /^SERVICE.*\n\/apis\/shop .* no database\n$/,
+  );
+});
+
+it("prints the changes of a subtree since a time", async () => {
+  await quorate.put("/apps/db", "before");
+  await quorate.put("/apps/old", "x");
+  const since = await timeAfterAllChanges(quorate);
+  const { revision } = await quorate.put("/apps/db", "after");
+  await quorate.delete("/apps/old");
+  await quorate.put("/apps-other", "x");
+  await timeAfterAllChanges(quorate);
+  const lines = (await output("history", "/apps", "-r", "--since", since)).trimEnd().split("\n");
+  const time = expect.stringMatching(/^\d{4}-.*Z$/);
+  expect(lines.map((line) => line.split("\t"))).toEqual([
+    [String(revision), time, "put", "/apps/db", "-", "after"],
+    [String(revision + 1), time, "delete", "/apps/old", "-"],
+  ]);
+  expect(await output("history", "/apps/db", "--since", since, "--diff")).toContain("\n-before\n+after\n");
+  expect(await output("history", "/", "-r", "--since", since)).toContain("/apps-other");
+  expect((await run("history", "/apps", "-r", "--since", "2001-01-01")).stdout).toContain("before");
+  expect((await run("history", "/apps", "--since", "teatime")).code).toBe(2);
+});
