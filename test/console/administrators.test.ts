@@ -26,7 +26,7 @@ describe.runIf(program !== undefined)("the page of security, beside another admi
     await page.getByRole("button", { name: "Roles…" }).click();
     await auth.deleteUser("gone");
     await page.getByRole("button", { name: "Save" }).click();
-    await page.getByRole("alert").getByText("somebody has deleted gone").waitFor();
+    await page.getByRole("alert").getByText("another user deleted gone").waitFor();
     expect(await auth.listUsers()).toEqual([]);
     await page.keyboard.press("Escape");
     await auth.setUser("newcomer", []);

@@ -10,17 +10,17 @@ describe.runIf(program !== undefined)("the page of the cluster", () => {
     const leader = await site.cluster.waitForLeader();
     const node = (leader + 1) % 3;
     const page = await site.browser.open(`${site.address(node)}#/cluster`);
-    await page.getByText(`n${leader + 1} leads`).waitFor();
+    await page.getByText(`Leader: n${leader + 1}`).waitFor();
     await site.cluster.kill(leader);
     await page
       .locator(".member", { hasText: `n${leader + 1}` })
       .getByText("unreachable")
       .waitFor();
     const next = await site.cluster.waitForLeader(leader);
-    await page.getByText(`n${next + 1} leads`).waitFor();
+    await page.getByText(`Leader: n${next + 1}`).waitFor();
     await page.locator(".member.leader").getByRole("button", { name: "Remove…" }).click();
-    await page.getByText("of which 2 must run, and 1 does.").waitFor();
-    await page.getByText("That is too few.").waitFor();
+    await page.getByText("Quorum: 2. Reachable: 1.").waitFor();
+    await page.getByText("The cluster would lose its quorum.").waitFor();
     await page.keyboard.press("Escape");
     site.cluster.launch(leader);
     await page.locator(".member.unreachable").waitFor({ state: "detached" });
@@ -30,10 +30,12 @@ describe.runIf(program !== undefined)("the page of the cluster", () => {
     const page = await site.browser.open(`${site.address()}#/cluster`);
     await page.getByText("n3").first().waitFor();
     await site.cluster.kill(0);
-    const banner = page.getByRole("status").filter({ hasText: "this node does not answer" });
+    const banner = page.getByRole("status").filter({ hasText: "this node is not responding" });
     await banner.getByRole("link", { name: "n3" }).waitFor();
     expect(await banner.getByRole("link").allTextContents()).toEqual(["n2", "n3"]);
-    expect(await page.getByText("this node does not answer").count()).toBe(1);
+    expect(await page.getByText("this node is not responding").count()).toBe(1);
+    await page.getByText("Leader unknown").waitFor();
+    expect(await page.locator(".member .badge").allTextContents()).toEqual(["unknown", "unknown", "unknown"]);
     expect(await violations(page)).toEqual([]);
     site.cluster.launch(0);
     await banner.waitFor({ state: "detached" });
@@ -45,14 +47,14 @@ describe.runIf(program !== undefined)("the page of the cluster", () => {
     const next = (leader + 1) % 3;
     const member = (name: string) => page.locator(".member", { hasText: name });
     await member(`n${next + 1}`)
-      .getByRole("button", { name: "Let it lead" })
+      .getByRole("button", { name: "Transfer leadership…" })
       .click();
-    await page.getByRole("button", { name: "Hand over" }).click();
-    await page.getByText(`n${next + 1} leads`).waitFor();
+    await page.getByRole("button", { name: "Transfer", exact: true }).click();
+    await page.getByText(`Leader: n${next + 1}`).waitFor();
     const index = await site.cluster.newNode();
-    await page.getByRole("button", { name: "Add a member…" }).click();
+    await page.getByRole("button", { name: "Add member…" }).click();
     await page.getByLabel("Name").fill("n4");
-    await page.getByLabel("Address for the other nodes").fill(site.cluster.peerAddress(index));
+    await page.getByLabel("Peer address").fill(site.cluster.peerAddress(index));
     await page.getByRole("button", { name: "Add", exact: true }).click();
     await member("n4").getByText("has never joined").waitFor();
     site.cluster.launch(index);
@@ -70,8 +72,8 @@ describe.runIf(program !== undefined)("the page of the cluster", () => {
     }, "the member to catch up");
     await member("n4").getByText("follower").waitFor();
     await member("n4").getByRole("button", { name: "Remove…" }).click();
-    await page.getByText("3 voters are left").waitFor();
-    await page.getByRole("button", { name: "Remove for good" }).click();
+    await page.getByText("Remaining voters: 3").waitFor();
+    await page.getByRole("button", { name: "Remove permanently" }).click();
     await member("n4").waitFor({ state: "detached" });
   });
 });

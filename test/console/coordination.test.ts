@@ -1,3 +1,5 @@
+import { once } from "node:events";
+import { hostname } from "node:os";
 import { describe, expect, it } from "vitest";
 import { eventually } from "../cluster/eventually.js";
 import { openConsole, program } from "./open-console.js";
@@ -13,19 +15,19 @@ describe.runIf(program !== undefined)("the page of coordination", () => {
     const page = await site.browser.open(`${site.address()}#/coordination/locks`);
     const card = page.locator(".lock", { hasText: "/locks/handover" });
     await card.getByText("1 waiting").waitFor();
-    await card.getByRole("button", { name: "Ask for it…" }).click();
-    await page.getByLabel("Why").fill("the disk is needed");
-    await page.getByRole("button", { name: "Ask", exact: true }).click();
+    await card.getByRole("button", { name: "Request release…" }).click();
+    await page.getByLabel("Reason").fill("the disk is needed");
+    await page.getByRole("button", { name: "Send request", exact: true }).click();
     await eventually(() => holder.releaseRequested.aborted, "the request");
     expect(String(holder.releaseRequested.reason)).toContain("the disk is needed");
-    await card.getByText("another client requests its release: the disk is needed").waitFor();
+    await card.getByText("release requested by another client: the disk is needed").waitFor();
     await site.quorate.requestRelease("/locks/handover", { note: "x".repeat(200) });
     await card.getByText("xxx").waitFor();
     await page.setViewportSize({ width: 390, height: 800 });
     expect(await page.evaluate<number>("document.documentElement.scrollWidth - innerWidth")).toBe(0);
     await holder.release();
-    await card.getByText("nobody waits").waitFor();
-    await card.getByText(/got it .* ago/).waitFor();
+    await card.getByText("no waiters").waitFor();
+    await card.getByText(/acquired .* ago/).waitFor();
     expect(await card.getByRole("listitem").first().textContent()).toContain("backup");
     await (await next).release();
   });
@@ -67,7 +69,7 @@ describe.runIf(program !== undefined)("the page of coordination", () => {
     expect(held).toEqual(["holds /held/a", `holds ${long}`, "holds /held/m", "and 1 more"]);
     expect(await page.evaluate<number>("document.documentElement.scrollWidth - innerWidth")).toBe(0);
     await page.goto(`${site.address()}#/coordination/sessions`);
-    const end = await page.getByRole("button", { name: "End…" }).first().boundingBox();
+    const end = await page.getByRole("button", { name: "Revoke…" }).first().boundingBox();
     expect((end?.x ?? 390) + (end?.width ?? 0)).toBeLessThan(376);
     await other.close();
     await waiting;
@@ -90,6 +92,52 @@ describe.runIf(program !== undefined)("the page of coordination", () => {
     await Promise.all(locks.map((lock) => lock.release()));
   });
 
+  it("shows the process of every holder, waiter, worker and session, and filters by it", async () => {
+    await using billing = await site.cluster.connect({ applicationName: "billing" });
+    await using hidden = await site.cluster.connect({ applicationName: "hidden", sendClientInfo: false });
+    await billing.lock("/who/lock");
+    await hidden.lock("/who/anonymous");
+    const waiting = billing.lock("/who/anonymous");
+    const work = (signal: AbortSignal) => once(signal, "abort");
+    await using _worker = await billing.partitions("/who/work", 1, work);
+    const page = await site.browser.open(site.address());
+    const client = `billing on ${hostname()} (PID ${process.pid})`;
+    for (const [tab, count] of [
+      ["locks", 2],
+      ["sessions", 1],
+      ["work", 1],
+    ] as const) {
+      await page.goto(`${site.address()}#/coordination/${tab}`);
+      await page.getByRole("searchbox").fill("hidden");
+      await page.getByText("Nothing matches the filter").waitFor();
+      await page.getByRole("searchbox").fill("BILLING");
+      await page
+        .getByText(client)
+        .nth(count - 1)
+        .waitFor();
+      expect(await violations(page)).toEqual([]);
+    }
+    await hidden.close();
+    await waiting;
+  });
+
+  it("lists every instance that discovery returns, and why one is unhealthy", async () => {
+    const check = () => Promise.reject(new Error("the database is down"));
+    await using _failing = await site.quorate.register("/apis/shop", "node:80", { check });
+    await site.quorate.put("/apis/shop/plain", "python:80", { lease: "session" });
+    await site.quorate.put("/apis/shop/static", "legacy");
+    await site.quorate.put("/unrecognized/a", "by-name");
+    await using service = await site.quorate.discover("/apis/shop");
+    const page = await site.browser.open(`${site.address()}#/coordination/services`);
+    await page.getByText("the database is down").waitFor();
+    const shown = await page.locator(".instances .name").allTextContents();
+    expect(shown).toEqual(service.instances.map(({ address }) => address));
+    expect([shown.length, await violations(page)]).toEqual([3, []]);
+    await page.getByRole("searchbox").fill("/unrecognized/");
+    await page.getByText("by-name").waitFor();
+    expect(await page.getByText("python:80").count()).toBe(0);
+  });
+
   it("takes a lock from nobody but whom it named", async () => {
     const holder = await site.quorate.lock("/locks/changing", { value: "first" });
     await using other = await site.cluster.connect();
@@ -97,11 +145,11 @@ describe.runIf(program !== undefined)("the page of coordination", () => {
     const page = await site.browser.open(`${site.address()}#/coordination/locks`);
     const card = page.locator(".lock", { hasText: "/locks/changing" });
     await card.getByText("1 waiting").waitFor();
-    await card.getByRole("button", { name: "Take away…" }).click();
+    await card.getByRole("button", { name: "Force release…" }).click();
     await holder.release();
     const lock = await next;
-    await page.getByRole("button", { name: "Take away", exact: true }).click();
-    await page.getByText("has given the lock back already").waitFor();
+    await page.getByRole("button", { name: "Force release", exact: true }).click();
+    await page.getByText("has already released the lock").waitFor();
     expect(lock.signal.aborted).toBe(false);
     await lock.release();
   });
@@ -111,9 +159,9 @@ describe.runIf(program !== undefined)("the page of coordination", () => {
     await using lock = await other.lock("/locks/ended", { value: "x" });
     const page = await site.browser.open(`${site.address()}#/coordination/sessions`);
     const row = page.getByRole("row").filter({ has: page.locator('a[href*="ended"]') });
-    await row.getByRole("button", { name: "End…" }).click();
+    await row.getByRole("button", { name: "Revoke…" }).click();
     expect(await page.getByRole("dialog").getByRole("link").allTextContents()).toEqual([lock.path]);
-    await page.getByRole("button", { name: "End it" }).click();
+    await page.getByRole("button", { name: "Revoke", exact: true }).click();
     await eventually(() => lock.signal.aborted, "the end of the lock");
     await row.waitFor({ state: "detached" });
     await other.close();

@@ -6,6 +6,12 @@ import { openConsole, program } from "./open-console.js";
 const focusIsOn = (page: Page, text: string): Promise<void> =>
   page.locator("button:focus", { hasText: text }).waitFor();
 
+async function saveByKeyboard(page: Page): Promise<void> {
+  await page.getByRole("button", { name: "Review changes…", disabled: false }).waitFor();
+  for (const key of ["Tab", "Enter"]) await page.keyboard.press(key);
+  await page.getByRole("button", { name: "Save", exact: true }).press("Enter");
+}
+
 describe.runIf(program !== undefined)("the page, by keyboard alone", () => {
   const site = openConsole(1);
 
@@ -28,15 +34,15 @@ describe.runIf(program !== undefined)("the page, by keyboard alone", () => {
     await site.quorate.put("/typed", "a\nb\nc\nd\n");
     const page = await site.browser.open(`${site.address()}#/keys/typed`);
     await page.getByRole("button", { name: "Edit" }).press("Enter");
-    await page.locator("textarea:focus").waitFor();
+    await page.locator(".cm-content:focus").waitFor();
     await page.keyboard.press("Control+End");
     await page.keyboard.type("mine");
     await site.quorate.put("/typed", "theirs\nb\nc\nd\n");
-    for (const key of ["Tab", "Enter"]) await page.keyboard.press(key);
+    await saveByKeyboard(page);
     await page.locator(".conflict:focus").waitFor();
-    await page.getByRole("button", { name: "Go on editing" }).press("Enter");
-    await page.locator("textarea:focus").waitFor();
-    for (const key of ["Tab", "Enter"]) await page.keyboard.press(key);
+    await page.getByRole("button", { name: "Continue editing" }).press("Enter");
+    await page.locator(".cm-content:focus").waitFor();
+    await saveByKeyboard(page);
     await eventually(
       async () => (await site.quorate.get("/typed"))?.text() === "theirs\nb\nc\nd\nmine",
       "both",

@@ -1,6 +1,7 @@
 import { readFileSync } from "node:fs";
 import { describe, expect, it } from "vitest";
 import { eventually } from "../cluster/eventually.js";
+import { saveEdit } from "./editing.js";
 import { openConsole, program } from "./open-console.js";
 import { violations } from "./violations.js";
 
@@ -28,8 +29,8 @@ describe.runIf(program !== undefined)("the page of keys", () => {
     for (const key of ["ArrowDown", "Enter"]) await page.keyboard.press(key);
     await page.getByRole("button", { name: "Edit" }).press("Enter");
     await page.getByRole("textbox", { name: path }).fill("second");
-    await page.getByRole("button", { name: "Save" }).press("Enter");
-    await page.getByText("second").waitFor();
+    await saveEdit(page);
+    await page.getByRole("button", { name: "Edit" }).waitFor();
     expect((await site.quorate.get(path))?.text()).toBe("second");
     await page.getByRole("button", { name: "History" }).press("Enter");
     await page.getByRole("button", { name: /version 1/ }).press("Enter");
@@ -63,13 +64,13 @@ describe.runIf(program !== undefined)("the page of keys", () => {
     await page.getByRole("treeitem", { name: "now" }).waitFor();
     await page.getByLabel("As of revision").fill(String(revision));
     await page.keyboard.press("Enter");
-    await page.getByText("There was no key here then").waitFor();
+    await page.getByText("This key did not exist at that revision").waitFor();
     await page.getByRole("treeitem", { name: "then" }).click();
     await page.getByText("as it was").waitFor();
     expect(await page.getByRole("button", { name: "Edit" }).count()).toBe(0);
     await page.getByLabel("As of revision").fill("");
     await page.keyboard.press("Enter");
-    await page.getByText("There is no key here now").waitFor();
+    await page.getByText("This key does not exist").waitFor();
     await page.getByLabel("Live").uncheck();
     await site.quorate.put("/past/later", "x");
     const other = await site.browser.open(`${site.address()}#/keys/past/now`);
@@ -87,7 +88,7 @@ describe.runIf(program !== undefined)("the page of keys", () => {
     await page.getByRole("searchbox").fill("needle");
     await page.keyboard.press("Enter");
     await page.getByText("no leader yet").waitFor();
-    await page.getByRole("button", { name: "Search on" }).click();
+    await page.getByRole("button", { name: "Continue search" }).click();
     await page.getByRole("link", { name: "/sought/needle" }).waitFor();
   });
 
@@ -99,8 +100,8 @@ describe.runIf(program !== undefined)("the page of keys", () => {
     await page.getByRole("button", { name: "Delete 30 keys" }).click();
     await eventually(async () => (await site.quorate.list("/old")).nodes.length === 0, "the delete");
     expect((await site.quorate.get("/older"))?.text()).toBe("stays");
-    await page.getByText("30 keys below it were deleted at revision").waitFor();
-    await page.getByRole("button", { name: "Restore them…" }).click();
+    await page.getByText("30 keys below this path were deleted at revision").waitFor();
+    await page.getByRole("button", { name: "Restore keys…" }).click();
     await page.getByRole("button", { name: "Restore 30 keys" }).click();
     await page.getByRole("treeitem", { name: "old", exact: true }).waitFor();
     await eventually(async () => (await site.quorate.list("/old")).nodes.length === 30, "the keys");
@@ -121,7 +122,7 @@ describe.runIf(program !== undefined)("the page of keys", () => {
     await site.quorate.put("/moved/later", "stays");
     await page.goto(`${site.address()}#/keys`);
     await page.getByRole("button", { name: "Import keys…" }).click();
-    await page.getByLabel("A file").setInputFiles(file);
+    await page.getByLabel("File exported").setInputFiles(file);
     await page.getByText("300 new, 1 changed").waitFor();
     expect((await site.quorate.get("/moved/text"))?.text()).toBe("changed");
     await page.getByRole("button", { name: "Import 301 keys" }).click();
@@ -142,8 +143,8 @@ describe.runIf(program !== undefined)("the page of keys", () => {
       ["large", "small"].map((name) => page.getByRole("link", { name, exact: false }).last().boundingBox()),
     );
     expect(large?.width ?? 0).toBeGreaterThan(small?.width ?? 0);
-    await page.getByRole("button", { name: "Quota…" }).click();
-    await page.getByLabel("Keys at most").fill("3");
+    await page.getByRole("button", { name: "Set quota…" }).click();
+    await page.getByLabel("Maximum number of keys").fill("3");
     await page.getByRole("button", { name: "Set", exact: true }).click();
     await page.getByText("2 of 3").waitFor();
     expect(await violations(page)).toEqual([]);

@@ -32,7 +32,7 @@ it("--console read-only reads, and rejects every change", async () => {
   });
   const changes = {
     KV: ["put", "delete", "txn"],
-    Lease: ["revoke"],
+    Lease: ["grant", "revoke"],
     Space: ["setQuota"],
     Cluster: ["addMember", "promoteMember", "removeMember", "transferLeadership"],
     Auth: ["setPassword", "setUser", "deleteUser", "setRole", "deleteRole", "createToken", "deleteToken"],
@@ -47,6 +47,9 @@ it("--console read-only reads, and rejects every change", async () => {
       ]);
     }
   }
+  expect((await post(cluster, "publish", { path: "/c", edits: [{ path: "/c/a", text: "1" }] })).status).toBe(
+    403,
+  );
   expect((await quorate.get("/a"))?.text()).toBe("1");
 });
 

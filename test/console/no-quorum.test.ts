@@ -1,17 +1,34 @@
 import { describe, expect, it } from "vitest";
+import { eventually } from "../cluster/eventually.js";
 import { openConsole, program } from "./open-console.js";
+import { violations } from "./violations.js";
 
 describe.runIf(program !== undefined)("the page of a node without a quorum", () => {
   const site = openConsole(3);
 
   it("opens, and says which members are missing and what to do", async () => {
     await site.cluster.waitForLeader();
+    await site.quorate.put("/app/db", "still readable");
+    const [endpoint] = site.cluster.endpoints;
+    const { revision } = await site.quorate.put("/app/other", "1");
+    await eventually(
+      async () => (await site.quorate.status(endpoint)).revision >= revision,
+      "n1 to apply it",
+    );
     await Promise.all([site.cluster.kill(1), site.cluster.kill(2)]);
     const page = await site.browser.open(`${site.address()}#/cluster`);
     await page.getByText("Start nodes until 2 of 3 voters run").waitFor();
     expect(await page.locator(".member.unreachable h2").allTextContents()).toEqual(["n2", "n3"]);
-    await page.getByRole("status").getByText("This node knows no leader").waitFor();
+    await page.getByRole("status").getByText("This node has no leader").waitFor();
+    await page.getByRole("figure").getByText("no data").nth(1).waitFor();
+    expect(await page.locator(".sparkline polyline").count()).toBe(0);
+    await page.getByRole("link", { name: "Keys" }).click();
+    for (const name of ["app", "db"]) await page.getByRole("treeitem", { name }).click();
+    await page.getByText("still readable").waitFor();
+    await page.getByText("Possibly stale").waitFor();
+    expect(await violations(page)).toEqual([]);
     site.cluster.launch(1);
+    await page.getByText("Possibly stale").waitFor({ state: "detached" });
     await page.getByRole("status").waitFor({ state: "detached" });
   });
 
@@ -27,7 +44,7 @@ describe.runIf(program !== undefined)("the page of a node without a quorum", () 
     await page.getByText("Start nodes until 2 of 3 voters run").waitFor();
     expect(await page.locator(".person p").textContent()).toBe("root");
     const answers = await Promise.all(
-      ["me", "survey", "Cluster/status", "Cluster/members"].map(async (name) => {
+      ["me", "survey", "Cluster/status", "Cluster/members", "KV/get"].map(async (name) => {
         const headers = { "content-type": "application/json", "x-quorate-console": "1" };
         const answer = await fetch(`${site.address()}console/api/${name}`, {
           method: "POST",
@@ -37,6 +54,6 @@ describe.runIf(program !== undefined)("the page of a node without a quorum", () 
         return await answer.json();
       }),
     );
-    expect(answers).toMatchObject(Array.from({ length: 4 }, () => ({ error: { code: "NO_QUORUM" } })));
+    expect(answers).toMatchObject(Array.from({ length: 5 }, () => ({ error: { code: "NO_QUORUM" } })));
   });
 });

@@ -19,15 +19,15 @@ describe.runIf(program !== undefined)("the console's page", () => {
     ["keys", "config"],
     ["keys/config/orders/database", "readOnly"],
     ["coordination/locks", "/locks/report"],
-    ["coordination/sessions", "Time left"],
+    ["coordination/sessions", "Remaining TTL"],
     ["coordination/services", "10.0.0.7:8080"],
     ["coordination/configurations", "newSearch"],
     ["coordination/work", "worker-a"],
     ["coordination/queues", "/queues/mail"],
     ["security/users", "Authentication is off"],
-    ["security/can", "Right"],
+    ["security/can", "Permission"],
     ["security/audit", "--audit-log"],
-    ["security/certificates", "No port"],
+    ["security/certificates", "No node uses TLS"],
   ] as const;
 
   beforeAll(async () => {
@@ -58,9 +58,9 @@ describe.runIf(program !== undefined)("the console's page", () => {
   it("has dialogs that everybody can use", async () => {
     const page = await site.browser.open(site.address(), { viewport: { width: 390, height: 800 } });
     const dialogs = {
-      cluster: ["Add a member…", "Let it lead", "Remove…"],
+      cluster: ["Add member…", "Transfer leadership…", "Remove…"],
       "keys/config/orders/database": ["Delete…"],
-      "coordination/sessions": ["End…"],
+      "coordination/sessions": ["Revoke…"],
       "security/users": ["New user…"],
       "security/roles": ["New role…"],
       "security/tokens": ["New token…"],
@@ -97,7 +97,7 @@ describe.runIf(program !== undefined)("the console's page", () => {
     }
     await page.goto(`${site.address()}#/coordination/configurations`);
     const card = page.locator(".card", { hasText: "/markup/config" });
-    await card.getByText("Earlier states").click();
+    await card.getByText("Versions", { exact: true }).click();
     await card.getByText("onerror").waitFor();
     expect(await page.locator('img[src="x"]').count()).toBe(0);
     await page.goto(`${site.address()}#/keys`);

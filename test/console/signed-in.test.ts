@@ -2,6 +2,7 @@ import { readFileSync } from "node:fs";
 import type { Page } from "playwright-core";
 import { describe, expect, it } from "vitest";
 import { eventually } from "../cluster/eventually.js";
+import { editedText, saveEdit } from "./editing.js";
 import { openBrowser, program } from "./open-console.js";
 import { securedCluster } from "./secured-cluster.js";
 import { violations } from "./violations.js";
@@ -37,7 +38,7 @@ describe.runIf(program !== undefined)("its page", () => {
     await page.getByRole("treeitem", { name: "orders" }).click();
     await page.getByRole("button", { name: "Edit" }).click();
     await page.getByRole("textbox", { name: "/shop/orders" }).fill("2");
-    await page.getByRole("button", { name: "Save" }).click();
+    await saveEdit(page);
     await eventually(async () => (await site.root.get("/shop/orders"))?.text() === "2", "the change");
     expect((await site.root.get("/shop/orders"))?.user).toBe("owner");
     expect(await page.getByRole("treeitem", { name: "bank" }).count()).toBe(0);
@@ -53,11 +54,11 @@ describe.runIf(program !== undefined)("its page", () => {
     await site.root.auth.setUser("slow", ["shop"], { requestsPerSecondMax: 1 });
     await site.root.put("/shop/slowly", "1");
     const page = await signInByToken((await site.root.auth.createToken("slow")).secret);
-    await page.getByText("n1 leads").waitFor();
+    await page.getByText("Leader: n1").waitFor();
     await page.goto(`${address()}#/keys/shop/slowly`);
     await page.getByRole("button", { name: "Edit" }).click();
     await page.getByRole("textbox", { name: "/shop/slowly" }).fill("2");
-    await page.getByRole("button", { name: "Save" }).click();
+    await saveEdit(page);
     await eventually(async () => (await site.root.get("/shop/slowly"))?.text() === "2", "the change");
     expect(await page.getByText("try again in").count()).toBe(0);
     await site.root.delete("/shop/slowly");
@@ -108,7 +109,7 @@ describe.runIf(program !== undefined)("its page", () => {
     await site.root.auth.deleteToken(id);
     await page.getByRole("heading", { name: "Sign in to Quorate" }).waitFor();
     await enterToken(page, (await site.root.auth.createToken("owner")).secret);
-    expect(await page.getByRole("textbox", { name: "/shop/orders" }).inputValue()).toBe("half a sentence");
+    expect(await editedText(page)).toBe("half a sentence");
   });
 
   it("shows a user the locks and services of others that the user may read, and no more", async () => {
@@ -120,7 +121,8 @@ describe.runIf(program !== undefined)("its page", () => {
     await page.goto(`${address()}#/coordination/locks`);
     await page.getByText("the nightly report").waitFor();
     expect(await page.getByText("the guard").count()).toBe(0);
-    expect(await page.locator(".lock button").allTextContents()).toEqual(["Take away…"]);
+    expect(await page.getByText("(PID").count()).toBe(0);
+    expect(await page.locator(".lock button").allTextContents()).toEqual(["Force release…"]);
     await page.goto(`${address()}#/coordination/services`);
     await page.getByText("10.0.0.7:80").waitFor();
   });
@@ -132,14 +134,16 @@ describe.runIf(program !== undefined)("its page", () => {
     await (await mail.receive()).retry({ delayMs: 0 });
     const page = await signInByToken((await site.root.auth.createToken("owner")).secret);
     await page.getByText("returned only public information").waitFor();
-    expect(await page.getByText("Nothing is wrong").count()).toBe(0);
+    expect(await page.getByText("No problems found").count()).toBe(0);
     await page.goto(`${address()}#/coordination/queues`);
     await page.getByRole("link", { name: "/shop/mail" }).waitFor();
     expect(await page.getByRole("cell").allTextContents()).toEqual(["/shop/mail", "2", "1", "0", "0"]);
     await page.goto(`${address()}#/coordination/sessions`);
-    await page.getByText("You have no session or lease. Those of other users").waitFor();
+    await page.getByText("You have no sessions or leases. Only administrators").waitFor();
     await page.goto(`${address()}#/coordination/configurations`);
-    await page.getByText("No configuration is published, as far as your roles let you see.").waitFor();
+    await page
+      .getByText("No configurations are published in the keys that you have permission to read.")
+      .waitFor();
     await taken.done();
   });
 
@@ -159,7 +163,7 @@ describe.runIf(program !== undefined)("its page", () => {
         ]) {
           await page.goto(`${address()}#/${place}`);
           await page.getByRole("heading", { level: 1 }).first().waitFor();
-          await page.getByText(/^(?:Reading|Asking)/).waitFor({ state: "detached" });
+          await page.getByText(/^(?:Loading|Connecting)/).waitFor({ state: "detached" });
           expect(await violations(page), `${place} at ${width}`).toEqual([]);
         }
       }
@@ -177,11 +181,11 @@ describe.runIf(program !== undefined)("its page", () => {
     await page.getByRole("button", { name: "New user…" }).click();
     await page.getByLabel("Name").fill("owner");
     await page.getByRole("button", { name: "Create" }).click();
-    await page.getByText("owner exists already").waitFor();
+    await page.getByText("owner already exists").waitFor();
     await page.getByRole("button", { name: "Cancel" }).click();
     await page.goto(`${address()}#/security/can`);
     await page.getByLabel("User").fill("eva");
-    await page.getByLabel("Right").selectOption("write");
+    await page.getByRole("combobox").selectOption("write");
     await page.getByLabel("Path").fill("/shop/orders");
     await page.getByRole("button", { name: "Check" }).click();
     await page.getByText("eva may write /shop/orders").waitFor();
@@ -199,7 +203,7 @@ describe.runIf(program !== undefined)("its page", () => {
     await page.goto(`${address()}#/security/roles`);
     await page.getByRole("button", { name: "New role…" }).click();
     await dialog.getByLabel("Name").fill("guests");
-    await dialog.getByRole("button", { name: "Add a rule" }).click();
+    await dialog.getByRole("button", { name: "Add rule" }).click();
     await dialog.getByLabel("Path").fill("/shop");
     await dialog.getByRole("button", { name: "Save" }).click();
     await line("guests").getByText("read on /shop and below").waitFor();
@@ -216,8 +220,8 @@ describe.runIf(program !== undefined)("its page", () => {
     await dialog.waitFor({ state: "detached" });
     await site.root.auth.login("temporary", "long enough too");
     await page.goto(`${address()}#/security/tokens`);
-    await line("of a guest").getByRole("button", { name: "Take back…" }).click();
-    await dialog.getByRole("button", { name: "Take back" }).click();
+    await line("of a guest").getByRole("button", { name: "Revoke…" }).click();
+    await dialog.getByRole("button", { name: "Revoke" }).click();
     await line("of a guest").waitFor({ state: "detached" });
     await expect(guest.get("/shop/orders")).rejects.toMatchObject({ code: "UNAUTHENTICATED" });
     await page.goto(`${address()}#/security/users`);
@@ -235,7 +239,7 @@ describe.runIf(program !== undefined)("its page", () => {
     await page.goto(`${address()}#/security/tokens`);
     await page.getByRole("button", { name: "New token…" }).click();
     await page.getByLabel("User").fill("reader");
-    await page.getByLabel("What it is for").fill("dashboard");
+    await page.getByLabel("Description").fill("dashboard");
     await page.getByRole("button", { name: "Create" }).dblclick();
     const secret = (await page.getByRole("dialog").locator("code").textContent()) ?? "";
     await using reader = await site.cluster.connect({ token: secret, session: false });

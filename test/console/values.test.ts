@@ -1,6 +1,7 @@
 import type { Page } from "playwright-core";
 import { describe, expect, it } from "vitest";
 import { eventually } from "../cluster/eventually.js";
+import { editedText, saveEdit } from "./editing.js";
 import { openConsole, program } from "./open-console.js";
 
 describe.runIf(program !== undefined)("a value on the page", () => {
@@ -17,8 +18,8 @@ describe.runIf(program !== undefined)("a value on the page", () => {
     await page.getByRole("link", { name: "Cluster" }).click();
     await page.getByRole("link", { name: "Keys" }).click();
     await page.getByRole("status").getByRole("link", { name: "/drafts/a" }).click();
-    expect(await page.getByRole("textbox", { name: "/drafts/a" }).inputValue()).toBe("half a sentence");
-    await page.getByRole("button", { name: "Save" }).click();
+    expect(await editedText(page)).toBe("half a sentence");
+    await saveEdit(page);
     await eventually(
       async () => (await site.quorate.get("/drafts/a"))?.text() === "half a sentence",
       "the save",
@@ -30,11 +31,11 @@ describe.runIf(program !== undefined)("a value on the page", () => {
     for (const value of ["one", "two", "three"]) await site.quorate.put("/deleted/key", value);
     await site.quorate.delete("/deleted/key");
     const page = await site.browser.open(`${site.address()}#/keys/deleted/key`);
-    await page.getByText("There is no key here now").waitFor();
+    await page.getByText("This key does not exist").waitFor();
     await page.getByRole("button", { name: /version 3/ }).click();
     const oldest = page.getByLabel("Compared with").locator("option").last();
     await page.getByLabel("Compared with").selectOption((await oldest.getAttribute("value")) ?? "");
-    const difference = page.getByRole("region", { name: "Difference" });
+    const difference = page.getByRole("region", { name: "Diff" });
     await difference.getByText("− one").waitFor();
     await difference.getByText("+ three").waitFor();
     await page.getByRole("button", { name: /version 2/ }).click();
@@ -67,13 +68,13 @@ describe.runIf(program !== undefined)("a value on the page", () => {
     for (const page of pages) await page.getByRole("button", { name: "Edit" }).click();
     const [ann, ben] = pages as [Page, Page];
     await ann.getByRole("textbox", { name: path }).fill("ANN\nb\nc\nd\ne");
-    await ann.getByRole("button", { name: "Save" }).click();
-    await ann.getByText("ANN").waitFor();
+    await saveEdit(ann);
+    await ann.getByRole("button", { name: "Edit" }).waitFor();
     await ben.getByRole("textbox", { name: path }).fill("a\nb\nc\nd\nBEN");
-    await ben.getByRole("button", { name: "Save" }).click();
-    await ben.getByText("Somebody else was faster").waitFor();
+    await saveEdit(ben);
+    await ben.getByText("The key changed while you were editing").waitFor();
     expect((await site.quorate.get(path))?.text()).toBe("ANN\nb\nc\nd\ne");
-    await ben.getByRole("button", { name: "Save both together" }).click();
+    await ben.getByRole("button", { name: "Save merged value" }).click();
     await eventually(
       async () => (await site.quorate.get(path))?.text() === "ANN\nb\nc\nd\nBEN",
       "both changes",
@@ -81,16 +82,16 @@ describe.runIf(program !== undefined)("a value on the page", () => {
     await ann.getByText("BEN").waitFor();
     for (const page of pages) await page.getByRole("button", { name: "Edit" }).click();
     await ann.getByRole("textbox", { name: path }).fill("ann");
-    await ann.getByRole("button", { name: "Save" }).click();
+    await saveEdit(ann);
     await ann.getByRole("button", { name: "Edit" }).waitFor();
     await ben.getByRole("textbox", { name: path }).fill("ben");
-    await ben.getByRole("button", { name: "Save" }).click();
-    await ben.getByRole("button", { name: "Merge by hand" }).click();
+    await saveEdit(ben);
+    await ben.getByRole("button", { name: "Resolve conflicts" }).click();
     const text = ben.getByRole("textbox", { name: path });
-    expect(await text.inputValue()).toMatch(/yours\nben\n=+\nann\n>+ theirs$/);
-    expect(await ben.getByRole("button", { name: "Save" }).isDisabled()).toBe(true);
+    expect(await editedText(ben)).toMatch(/yours\nben\n=+\nann\n>+ theirs$/);
+    expect(await ben.getByRole("button", { name: "Review changes…" }).isDisabled()).toBe(true);
     await text.fill("ann and ben");
-    await ben.getByRole("button", { name: "Save" }).click();
+    await saveEdit(ben);
     await eventually(async () => (await site.quorate.get(path))?.text() === "ann and ben", "the decision");
   });
 
@@ -101,8 +102,8 @@ describe.runIf(program !== undefined)("a value on the page", () => {
     await page.getByText("9007199254740993").waitFor();
     await page.getByRole("button", { name: "Edit" }).click();
     await page.getByRole("textbox", { name: path }).fill('{"id": 9007199254740993,\n"a": 2}');
-    await page.getByRole("button", { name: "Save" }).click();
-    await page.getByText('"a": 2').waitFor();
+    await saveEdit(page);
+    await page.getByRole("button", { name: "Edit" }).waitFor();
     expect((await site.quorate.get(path))?.text()).toBe('{"id": 9007199254740993,\r\n"a": 2}');
   });
 });

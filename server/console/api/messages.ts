@@ -30,7 +30,12 @@ export interface TreeNode {
   readonly isDirectory?: boolean;
 }
 
-export interface ChildrenAnswer {
+/** A response that a node without a quorum serves from its own state. */
+export interface MaybeStale {
+  readonly stale?: true;
+}
+
+export interface ChildrenResponse extends MaybeStale {
   readonly nodes: readonly TreeNode[];
   readonly more: boolean;
 }
@@ -60,6 +65,8 @@ export interface Rights {
   readonly write: boolean;
   readonly delete: boolean;
   readonly quota: boolean;
+  /** The configuration whose document or schema the key is; "" for none. */
+  readonly configuration?: string;
 }
 
 export type Status = Partial<Json<Omit<v1.StatusResponse, "role">>> & {
@@ -75,6 +82,8 @@ export interface Member extends Json<v1.Member> {
   readonly report?: Report;
   /** Why the member did not respond. */
   readonly problem?: string;
+  /** Set if the member has no status, but may be working normally. */
+  readonly isUnknown?: boolean;
 }
 
 export interface Survey {
@@ -91,8 +100,9 @@ export interface Lease {
   readonly grantedTtlMs?: string;
   readonly keyCount?: string;
   readonly user: string;
-  /** host:port of the session's client; "" if that is not known. */
-  readonly address: string;
+  /** host:port of the session's client; "" if it is disconnected, null if that is unknown. */
+  readonly address: string | null;
+  readonly client?: Json<v1.ClientInfo>;
   /** Its first keys. */
   readonly paths: readonly string[];
 }

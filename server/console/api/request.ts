@@ -27,12 +27,12 @@ export function onSignedOut(listener: SignedOut): void {
 }
 
 /** Milliseconds after which a node that says nothing counts as gone. */
-const ANSWER_MS = 15_000;
+const RESPONSE_MS = 15_000;
 /** Characters that the slowest line takes in a millisecond: a large value needs minutes. */
 const SENT_PER_MS = 8;
 
-/** What is said of a node that does not answer: the page says it once, above all else. */
-export const SILENCE = "this node does not answer";
+/** The error for a node that does not respond. The page shows it once, in a banner. */
+export const NO_RESPONSE = "this node is not responding";
 
 /** Milliseconds that a call may wait for the user's rate. */
 const RATE_WAIT_MS_MAX = 30_000;
@@ -40,16 +40,16 @@ const RATE_WAIT_MS_MAX = 30_000;
 let row: Promise<unknown> | undefined;
 
 /** Asks the node, as soon as the user's rate allows. Rejects with an ApiError. */
-export async function ask<Answer>(name: string, request: object = {}): Promise<Answer> {
+export async function call<Answer>(name: string, request: object = {}): Promise<Answer> {
   const untilMs = performance.now() + RATE_WAIT_MS_MAX;
   if (row === undefined) {
     try {
-      return await askOnce(name, request);
+      return await callOnce(name, request);
     } catch (thrown) {
       if (waitMsOf(thrown) === undefined) throw thrown;
     }
   }
-  const answer = (row ?? Promise.resolve()).then(() => askUntil<Answer>(untilMs, name, request));
+  const answer = (row ?? Promise.resolve()).then(() => callUntil<Answer>(untilMs, name, request));
   const end = answer
     .catch(() => undefined)
     .then(() => {
@@ -59,10 +59,10 @@ export async function ask<Answer>(name: string, request: object = {}): Promise<A
   return await answer;
 }
 
-async function askUntil<Answer>(untilMs: number, name: string, request: object): Promise<Answer> {
+async function callUntil<Answer>(untilMs: number, name: string, request: object): Promise<Answer> {
   for (;;) {
     try {
-      return await askOnce(name, request);
+      return await callOnce(name, request);
     } catch (thrown) {
       const waitMs = waitMsOf(thrown);
       if (waitMs === undefined || performance.now() + waitMs > untilMs) throw thrown;
@@ -75,8 +75,9 @@ function waitMsOf(thrown: unknown): number | undefined {
   return thrown instanceof ApiError ? thrown.retryAfterMs : undefined;
 }
 
-async function askOnce<Answer>(name: string, request: object): Promise<Answer> {
-  if (isOut && !/^(?:me|sign-\w+)$/.test(name)) throw new ApiError("UNAUTHENTICATED", "sign in again");
+async function callOnce<Answer>(name: string, request: object): Promise<Answer> {
+  if (isOut && !/^(?:me|sign-\w+)$/.test(name))
+    throw new ApiError("UNAUTHENTICATED", "your session has expired: sign in again");
   const body = JSON.stringify(request);
   let response: Response;
   try {
@@ -84,10 +85,10 @@ async function askOnce<Answer>(name: string, request: object): Promise<Answer> {
       method: "POST",
       headers: { "content-type": "application/json", "x-quorate-console": "1" },
       body,
-      signal: AbortSignal.timeout(ANSWER_MS + body.length / SENT_PER_MS),
+      signal: AbortSignal.timeout(RESPONSE_MS + body.length / SENT_PER_MS),
     });
   } catch {
-    throw new ApiError("UNREACHABLE", SILENCE);
+    throw new ApiError("UNREACHABLE", NO_RESPONSE);
   }
   const answer: unknown = await response.json().catch(() => ({}));
   if (name === "sign-in") isOut = !response.ok;
@@ -95,7 +96,7 @@ async function askOnce<Answer>(name: string, request: object): Promise<Answer> {
   const { error } = answer as { error?: Partial<ApiError> | string };
   const {
     code = "UNREACHABLE",
-    message = `the node answered ${response.status}`,
+    message = `the node responded with HTTP status ${response.status}`,
     revision,
     retryAfterMs,
   } = typeof error === "object" ? error : {};

@@ -1,31 +1,37 @@
-import { useEffect, useRef, useState } from "preact/hooks";
-import { type Me, numberOf, type Survey } from "../api/messages.js";
-import { ask, SILENCE } from "../api/request.js";
+import { useRef, useState } from "preact/hooks";
+import { type Me, type Member, numberOf, type Survey } from "../api/messages.js";
+import { call, NO_RESPONSE } from "../api/request.js";
 import { Advice } from "../parts/advice.js";
 import { count, counted, moment } from "../parts/quantity.js";
 import { Sparkline } from "../parts/sparkline.js";
 import { useLoaded } from "../parts/use-loaded.js";
-import { findingsOf } from "./findings.js";
+import { findingsOf, leadershipIn } from "./findings.js";
 import { type MemberAction, MemberActionDialog } from "./member-action.js";
 import { Members } from "./members.js";
 import { type Rate, rateBetween, type Totals, totalsOf } from "./rates.js";
 
-/** Milliseconds between looks at all nodes, and how many of them the page remembers: five minutes. */
-const LOOK_MS = 3_000;
+/** Milliseconds between surveys, and the number of samples in a chart: five minutes. */
+const POLL_MS = 3_000;
 const RATES_KEPT = 100;
 
-/** Who is in the cluster, who leads, how it fares, and what is wrong. */
+const severities = { wrong: "error", risky: "warning", note: "note" } as const;
+
+/** The members, the leader, the load and the health of the cluster. */
 export function ClusterPage({ me }: { readonly me: Me }) {
-  const { value: survey, problem, reload } = useLoaded(() => ask<Survey>("survey"), [], LOOK_MS);
+  const { value: survey, problem, reload, rates } = useSurvey();
   const [action, setAction] = useState<MemberAction | undefined>();
-  const rates = useRates(survey);
   const mayChange = me.administrator === true && me.readOnly !== true;
   if (survey === undefined) {
-    return <p class={problem === undefined ? "hint" : "problem"}>{problem ?? "Asking all nodes…"}</p>;
+    return <p class={problem === undefined ? "hint" : "problem"}>{problem ?? "Loading…"}</p>;
   }
-  const { nodes } = survey;
-  const findings = findingsOf(nodes);
-  const leader = nodes.find(({ status }) => status?.role === "ROLE_LEADER");
+  const isCurrent = problem === undefined;
+  // The last survey says nothing about the present.
+  const nodes = isCurrent
+    ? survey.nodes
+    : survey.nodes.map(({ status: _, report: __, ...member }): Member => ({ ...member, isUnknown: true }));
+  const leadership = leadershipIn(nodes);
+  const findings = isCurrent ? findingsOf(nodes) : [];
+  const leader = nodes.find(({ name }) => leadership.state === "led" && name === leadership.leader);
   const latest = rates.at(-1);
   const status = leader?.status ?? nodes.find((node) => node.name === survey.own)?.status;
   const leaderships = nodes.find((node) => node.name === survey.own)?.report?.leaderships ?? [];
@@ -36,17 +42,24 @@ export function ClusterPage({ me }: { readonly me: Me }) {
         <h1>Cluster</h1>
         {mayChange && (
           <button type="button" onClick={() => setAction({ kind: "add" })}>
-            Add a member…
+            Add member…
           </button>
         )}
       </header>
       <p class="summary">
-        {leader === undefined ? "No node leads" : <strong>{leader.name} leads</strong>}
+        <strong>
+          {leadership.state === "led"
+            ? `Leader: ${leadership.leader}`
+            : isCurrent
+              ? "No leader"
+              : "Leader unknown"}
+        </strong>
+        {leadership.state === "led" && !leadership.isReachable && " (as reported by the other nodes)"}
         {began !== undefined && ` since ${moment(numberOf(began.timeMs))}`}
         {status !== undefined &&
           `, term ${status.term ?? 0}, revision ${count(numberOf(status.revision))}, ${counted(numberOf(status.keyCount), "key")}, ${counted(numberOf(status.leaseCount), "lease")}`}
       </p>
-      {problem !== undefined && problem !== SILENCE && (
+      {problem !== undefined && problem !== NO_RESPONSE && (
         <p class="problem" role="alert">
           {problem}
         </p>
@@ -54,20 +67,20 @@ export function ClusterPage({ me }: { readonly me: Me }) {
       {mayChange && (
         <section class="card rates" aria-label="Load">
           <Sparkline
-            label="Operations a second"
+            label="Operations per second"
             values={rates.map(({ perSecond }) => perSecond)}
             latest={
-              latest === undefined
-                ? "…"
+              latest?.perSecond === undefined
+                ? "no data"
                 : latest.perSecond < 10
                   ? latest.perSecond.toFixed(1)
                   : count(Math.round(latest.perSecond))
             }
           />
           <Sparkline
-            label="99 of 100 take up to"
-            values={rates.map(({ slowMs = 0 }) => slowMs)}
-            latest={latest?.slowMs === undefined ? "–" : `${latest.slowMs} ms`}
+            label="p99 latency"
+            values={rates.map(({ p99Ms }) => p99Ms)}
+            latest={latest?.p99Ms === undefined ? "no data" : `${latest.p99Ms} ms`}
           />
         </section>
       )}
@@ -75,12 +88,14 @@ export function ClusterPage({ me }: { readonly me: Me }) {
       <section aria-labelledby="findings">
         <h2 id="findings">Findings</h2>
         {findings.length === 0 ? (
-          <p class="banner fine">Nothing is wrong, as far as this node can tell.</p>
+          <p class={isCurrent ? "banner fine" : "hint"}>
+            {isCurrent ? "No problems found." : "The health of the cluster is unknown."}
+          </p>
         ) : (
           <ul class="findings">
             {findings.map((finding) => (
               <li key={`${finding.node} ${finding.problem}`} class={finding.severity}>
-                <span class={`badge ${finding.severity}`}>{finding.severity}</span>
+                <span class={`badge ${finding.severity}`}>{severities[finding.severity]}</span>
                 <div>
                   <p>
                     {finding.node !== null && <strong>{finding.node}: </strong>}
@@ -97,13 +112,13 @@ export function ClusterPage({ me }: { readonly me: Me }) {
       </section>
       {leaderships.length > 0 && (
         <section aria-labelledby="leaders">
-          <h2 id="leaders">Changes of leader</h2>
+          <h2 id="leaders">Leader changes</h2>
           <ol class="timeline">
             {leaderships.map(({ timeMs, term, leader: name, reason }) => (
               <li key={`${term} ${timeMs}`}>
                 <time>{moment(numberOf(timeMs))}</time>
                 <p>
-                  <strong>{name || "nobody"}</strong> in term {term ?? 0}
+                  <strong>{name || "No leader"}</strong> in term {term ?? 0}
                   {reason !== undefined && <span class="hint">: {reason}</span>}
                 </p>
               </li>
@@ -123,16 +138,28 @@ export function ClusterPage({ me }: { readonly me: Me }) {
   );
 }
 
-/** What the cluster did between the latest looks at it. */
-function useRates(survey: Survey | undefined): readonly Rate[] {
+/** Polls the survey, and derives the load from it. An outage leaves a gap in the load. */
+function useSurvey() {
   const before = useRef<Totals | undefined>(undefined);
   const [rates, setRates] = useState<readonly Rate[]>([]);
-  useEffect(() => {
-    if (survey === undefined) return;
-    const now = totalsOf(survey.nodes, performance.now());
+  const sample = (nodes: readonly Member[]): void => {
+    const now = totalsOf(leadershipIn(nodes).state === "led" ? nodes : [], performance.now());
     const { current } = before;
     before.current = now;
     if (current !== undefined) setRates((kept) => [...kept, rateBetween(current, now)].slice(-RATES_KEPT));
-  }, [survey]);
-  return rates;
+  };
+  const loaded = useLoaded(
+    async () => {
+      let survey: Survey | undefined;
+      try {
+        survey = await call<Survey>("survey");
+        return survey;
+      } finally {
+        sample(survey?.nodes ?? []);
+      }
+    },
+    [],
+    POLL_MS,
+  );
+  return { ...loaded, rates };
 }

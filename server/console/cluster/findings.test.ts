@@ -59,6 +59,7 @@ it.each<[string, Report]>([
 
 it.each<[string[], Change]>([
   [["wrong reachable n2", "risky margin cluster"], { problem: "connection refused" }],
+  [["note reachable n2"], { problem: "it runs an older version", isUnknown: true }],
   [["wrong network n2", "risky margin cluster"], { status: { leaderId: "0" } }],
   [["wrong network n2", "risky margin cluster"], { status: { unheard: true } }],
   [["wrong network n2", "risky margin cluster"], { status: { stalled: true } }],

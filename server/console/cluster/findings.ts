@@ -1,6 +1,7 @@
 import { checkHealth } from "@quorate/common/health/checks";
 import type { Finding } from "@quorate/common/health/finding";
 import {
+  type Leadership,
   leadershipOf,
   type MemberInfo,
   type NodeSurvey,
@@ -16,8 +17,36 @@ const CLOCK_ERROR_MS = 750;
 export function findingsOf(surveyed: readonly Member[]): Finding[] {
   const members = surveyed.map(memberInfo);
   const nodes = surveyed.map(nodeSurvey);
-  const statuses = nodes.flatMap(({ status }) => status ?? []);
-  return checkHealth({ members, nodes, leadership: leadershipOf(members, statuses), strangers: [] });
+  const findings = checkHealth({ members, nodes, leadership: leadershipIn(surveyed), strangers: [] });
+  const unknown = surveyed.filter(({ isUnknown }) => isUnknown);
+  if (unknown.length === 0) return findings;
+  // The checks count a member without a status as failed.
+  const isUnfounded = ({ check, node }: Finding): boolean =>
+    check === "margin" || unknown.some(({ name }) => name === node);
+  return [
+    ...findings.filter((finding) => !isUnfounded(finding)),
+    ...unknown.map(
+      ({ name, problem }): Finding => ({
+        severity: "note",
+        check: "reachable",
+        node: name,
+        problem: `its status is unknown: ${problem}`,
+        advice: "Check it with `quorate doctor`.",
+      }),
+    ),
+  ];
+}
+
+/** The leader of the highest term: a deposed leader may not have noticed yet. */
+export function leadershipIn(surveyed: readonly Member[]): Leadership {
+  const statuses = surveyed.flatMap(({ name, status }) =>
+    status === undefined ? [] : statusInfo(name, status),
+  );
+  const term = Math.max(...statuses.map((status) => status.term));
+  return leadershipOf(
+    surveyed.map(memberInfo),
+    statuses.filter((status) => status.term === term),
+  );
 }
 
 function memberInfo(member: Member): MemberInfo {
@@ -25,10 +54,18 @@ function memberInfo(member: Member): MemberInfo {
   return { name, memberId, clientEndpoint, learner, format, zone };
 }
 
-function nodeSurvey({ name, clientEndpoint = "", problem, status, report }: Member): NodeSurvey {
+function nodeSurvey({
+  name,
+  clientEndpoint = "",
+  peerAddress = clientEndpoint,
+  problem,
+  status,
+  report,
+}: Member): NodeSurvey {
   return {
     name,
-    endpoint: clientEndpoint,
+    // The server queried the peer address. A member without a client endpoint has never joined.
+    endpoint: clientEndpoint === "" ? "" : peerAddress,
     problem: problem ?? null,
     status: status && statusInfo(name, status),
     report: report && reportInfo(report),

@@ -1,6 +1,6 @@
 import { useState } from "preact/hooks";
 import type { Member } from "../api/messages.js";
-import { ask } from "../api/request.js";
+import { call } from "../api/request.js";
 import { Confirm } from "../parts/dialog.js";
 
 /** What can be done with a member. */
@@ -17,8 +17,8 @@ interface MemberActionProps {
 
 /** Says what an action on a member will do, and does it. */
 export function MemberActionDialog({ action, members, done, close }: MemberActionProps) {
-  const call = (name: string, request: object) => async (): Promise<void> => {
-    await ask(name, request);
+  const request = (name: string, body: object) => async (): Promise<void> => {
+    await call(name, body);
     done();
   };
   if (action.kind === "add") return <AddMember done={done} close={close} />;
@@ -26,34 +26,34 @@ export function MemberActionDialog({ action, members, done, close }: MemberActio
   const voters = members.filter((each) => each.learner !== true);
   const left = voters.length - (learner ? 0 : 1);
   const running = voters.filter((each) => each.status !== undefined && each.name !== name).length;
+  const unknown = voters.filter((each) => each.isUnknown === true && each.name !== name).length;
   const needed = Math.floor(left / 2) + 1;
   switch (action.kind) {
     case "lead":
       return (
         <Confirm
-          title={`Let ${name} lead`}
-          action="Hand over"
-          run={call("Cluster/transferLeadership", { member: name })}
+          title={`Transfer leadership to ${name}`}
+          action="Transfer"
+          run={request("Cluster/transferLeadership", { member: name })}
           close={close}
         >
           <p>
-            The present leader hands over to <strong>{name}</strong>, once that has all of the log. Requests
-            wait for a moment; none is lost, and locks and sessions stay.
+            <strong>{name}</strong> becomes the leader once it has the whole log. Requests are delayed
+            briefly, but none is lost. Locks and sessions are not affected.
           </p>
         </Confirm>
       );
     case "promote":
       return (
         <Confirm
-          title={`Give ${name} a vote`}
+          title={`Promote ${name} to voter`}
           action="Promote"
-          run={call("Cluster/promoteMember", { member: name })}
+          run={request("Cluster/promoteMember", { member: name })}
           close={close}
         >
           <p>
-            <strong>{name}</strong> will count among {voters.length + 1} voters, of which{" "}
-            {Math.floor((voters.length + 1) / 2) + 1} must run. It is refused while the node has not caught
-            up.
+            <strong>{name}</strong> becomes one of {voters.length + 1} voters, with a quorum of{" "}
+            {Math.floor((voters.length + 1) / 2) + 1}. The promotion fails if the node has not caught up.
           </p>
         </Confirm>
       );
@@ -61,18 +61,20 @@ export function MemberActionDialog({ action, members, done, close }: MemberActio
       return (
         <Confirm
           title={`Remove ${name}`}
-          action="Remove for good"
+          action="Remove permanently"
           isDangerous
-          run={call("Cluster/removeMember", { member: name })}
+          run={request("Cluster/removeMember", { member: name })}
           close={close}
         >
           <p>
-            <strong>{name}</strong> leaves the cluster for good: its process ends, and its data directory
-            cannot be used again. {left === 1 ? "One voter is" : `${left} voters are`} left, of which {needed}{" "}
-            must run, and {running} {running === 1 ? "does" : "do"}.
+            <strong>{name}</strong> is removed permanently: its process exits, and its data directory cannot
+            be used again. Remaining voters: {left}. Quorum: {needed}. Reachable: {running}
+            {unknown > 0 && `. Status unknown: ${unknown}`}.
           </p>
-          {running < needed && (
-            <p class="banner wrong">That is too few. Bring back or remove those that do not run first.</p>
+          {running + unknown < needed && (
+            <p class="banner wrong">
+              The cluster would lose its quorum. Restart or remove the unreachable members first.
+            </p>
           )}
         </Confirm>
       );
@@ -83,14 +85,14 @@ function AddMember({ done, close }: Pick<MemberActionProps, "done" | "close">) {
   const [name, setName] = useState("");
   const [peerAddress, setAddress] = useState("");
   const run = async (): Promise<void> => {
-    await ask("Cluster/addMember", { name, peerAddress });
+    await call("Cluster/addMember", { name, peerAddress });
     done();
   };
   return (
-    <Confirm title="Add a member" action="Add" run={run} close={close}>
+    <Confirm title="Add member" action="Add" run={run} close={close}>
       <p>
-        It joins without a vote. Then start a node of this name with <code>--join</code> and the address of
-        any member, and promote it once it has caught up.
+        The member is added as a learner. Start a node with this name, and with <code>--join</code> set to the
+        address of any member. Promote it once it has caught up.
       </p>
       <label>
         Name
@@ -102,7 +104,7 @@ function AddMember({ done, close }: Pick<MemberActionProps, "done" | "close">) {
         />
       </label>
       <label>
-        Address for the other nodes
+        Peer address
         <input
           value={peerAddress}
           required

@@ -21,19 +21,19 @@ export function Members({ members, mayChange, act }: MembersProps) {
 
 function MemberCard({ member, members, mayChange, act }: MembersProps & { readonly member: Member }) {
   const { name, status, report, learner = false, clientEndpoint, zone } = member;
-  const role = roleOf(member);
+  const role = roleOf(member, members);
   const lag = lagOf(member, members);
   const facts = [
     ["Term", status?.term],
     ["Revision", status && count(numberOf(status.revision))],
-    ["Behind", status && (lag === 0 ? "no" : counted(lag, "entry", "entries"))],
+    ["Lag", status && (lag === 0 ? "none" : counted(lag, "entry", "entries"))],
     ["Version", status?.version],
     ["Zone", zone],
     ["Memory", report?.memoryBytes && bytes(numberOf(report.memoryBytes))],
     ["Disk free", report?.diskFreeBytes && bytes(numberOf(report.diskFreeBytes))],
     ["Sessions", report && count(numberOf(report.sessionStreams))],
     ["Watches", status && count(numberOf(status.watchCount))],
-    ["Up for", report?.uptimeMs && span(numberOf(report.uptimeMs))],
+    ["Uptime", report?.uptimeMs && span(numberOf(report.uptimeMs))],
   ].filter((fact): fact is [string, string] => fact[1] !== undefined && fact[1] !== "");
   return (
     <li class={`card member ${role}`}>
@@ -54,12 +54,12 @@ function MemberCard({ member, members, mayChange, act }: MembersProps & { readon
         <div class="actions">
           {!learner && role !== "leader" && status !== undefined && (
             <button type="button" onClick={() => act({ kind: "lead", member })}>
-              Let it lead
+              Transfer leadership…
             </button>
           )}
           {learner && (
             <button type="button" onClick={() => act({ kind: "promote", member })}>
-              Promote
+              Promote…
             </button>
           )}
           {members.length > 1 && (
@@ -73,8 +73,10 @@ function MemberCard({ member, members, mayChange, act }: MembersProps & { readon
   );
 }
 
-function roleOf({ status, learner = false }: Member): string {
-  if (status === undefined) return "unreachable";
+function roleOf({ status, learner = false, isUnknown = false }: Member, members: readonly Member[]): string {
+  if (status === undefined) return isUnknown ? "unknown" : "unreachable";
+  const hasOldTerm = members.some((other) => numberOf(other.status?.term) > numberOf(status.term));
+  if (status.role === "ROLE_LEADER" && hasOldTerm) return "deposed";
   if (learner) return "learner";
   return (status.role ?? "ROLE_FOLLOWER").replace("ROLE_", "").toLowerCase();
 }

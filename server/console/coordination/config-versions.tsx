@@ -1,17 +1,16 @@
 import { parseObject } from "@quorate/common/json";
-import { ConfigPaths } from "@quorate/common/recipes/configurations";
+import { ConfigPaths, configBounds } from "@quorate/common/recipes/configurations";
 import { useState } from "preact/hooks";
 import { type Entry, numberOf } from "../api/messages.js";
-import { ask } from "../api/request.js";
+import { call } from "../api/request.js";
 import { Difference } from "../keys/difference.js";
 import { bytesOf, textOf } from "../keys/value.js";
+import { ChangeButton } from "../parts/change-button.js";
 import { count, moment } from "../parts/quantity.js";
 import { useLoaded } from "../parts/use-loaded.js";
 import { useTimes } from "../parts/use-times.js";
 import { Waiting } from "../parts/waiting.js";
-
-/** States that the SDK keeps. */
-const KEPT = 20;
+import { documentsText, RollBack } from "./config-dialogs.js";
 
 interface Version {
   readonly revision: string;
@@ -20,27 +19,35 @@ interface Version {
   readonly text: string;
 }
 
-/** Earlier states of a configuration, the newest first, each with what it changed. */
-export function ConfigVersions({ path }: { readonly path: string }) {
+interface ConfigVersionsProps {
+  readonly path: string;
+  /** Differs whenever the documents have changed. */
+  readonly state: string;
+  readonly changed: () => void;
+}
+
+/** The published versions of a configuration, newest first, each with its diff. */
+export function ConfigVersions({ path, state, changed }: ConfigVersionsProps) {
   const versions = useLoaded(async () => {
     const paths = new ConfigPaths(path);
-    const { nodes = [] } = await ask<{ nodes?: readonly { readonly entry?: Entry }[] }>("KV/list", {
+    const { nodes = [] } = await call<{ nodes?: readonly { readonly entry?: Entry }[] }>("KV/list", {
       path: paths.versions,
-      limit: KEPT,
+      limit: configBounds.versionsMax,
     });
     return nodes
       .flatMap(({ entry }) => (entry === undefined ? [] : versionOf(entry, paths)))
       .sort((a, b) => numberOf(b.revision) - numberOf(a.revision));
-  }, [path]);
+  }, [path, state]);
   const { value } = versions;
   const times = useTimes(value?.map(({ revision }) => revision) ?? []);
   const [at, setAt] = useState(0);
+  const [target, setTarget] = useState<Version | undefined>();
   if (value === undefined) return <Waiting of={versions} />;
   const shown = value[at];
-  if (shown === undefined) return <p class="hint">No state is kept.</p>;
+  if (shown === undefined) return <p class="hint">No versions have been published.</p>;
   return (
     <div class="history">
-      <ol aria-label={`States of ${path}`}>
+      <ol aria-label={`Versions of ${path}`}>
         {value.map(({ revision, note, user }, place) => {
           const time = times(revision);
           return (
@@ -58,12 +65,20 @@ export function ConfigVersions({ path }: { readonly path: string }) {
       </ol>
       <div>
         <Difference before={value[at + 1]?.text ?? ""} after={shown.text} />
-        {at > 0 && (
-          <p class="hint">
-            To go back to this state: <code>{`quorate config rollback ${path} ${shown.revision}`}</code>
-          </p>
-        )}
+        <ChangeButton onClick={() => setTarget(shown)}>Roll back to this version…</ChangeButton>
       </div>
+      {target !== undefined && (
+        <RollBack
+          path={path}
+          revision={target.revision}
+          text={target.text}
+          done={() => {
+            setAt(0);
+            changed();
+          }}
+          close={() => setTarget(undefined)}
+        />
+      )}
     </div>
   );
 }
@@ -78,7 +93,7 @@ function versionOf({ path, value, modRevision, user }: Entry, paths: ConfigPaths
       revision: String(revision),
       note: typeof note === "string" ? note : "",
       user,
-      text: JSON.stringify(documents, undefined, 2) ?? "",
+      text: documentsText(documents),
     },
   ];
 }

@@ -1,11 +1,14 @@
 import { useState } from "preact/hooks";
 import { type Entry, type Me, numberOf } from "../api/messages.js";
 import { addressOf } from "../frame/route.js";
+import { bytesOf, textOf } from "../keys/value.js";
+import { ChangeButton } from "../parts/change-button.js";
 import { count, counted } from "../parts/quantity.js";
 import { Table } from "../parts/table.js";
 import { Waiting } from "../parts/waiting.js";
+import { type FlagSwitch, SwitchFlag } from "./config-dialogs.js";
 import { ConfigVersions } from "./config-versions.js";
-import { type Flag, flagsIn } from "./flags.js";
+import { flagsIn, parsed } from "./flags.js";
 import { NotAll } from "./not-all.js";
 import { NothingHere } from "./nothing-here.js";
 import { useFound } from "./use-found.js";
@@ -25,7 +28,7 @@ export function Configurations({ me }: { readonly me: Me }) {
   if (value === undefined) return <Waiting of={configurations} />;
   if (value.found.length === 0) {
     return (
-      <NothingHere me={me} none="No configuration is published">
+      <NothingHere me={me} none="No configurations are published">
         Try <code>npx quorate config set /config/shop limits '{'{"requests": 100}'}'</code>
       </NothingHere>
     );
@@ -34,7 +37,7 @@ export function Configurations({ me }: { readonly me: Me }) {
     <>
       <ul class="cards">
         {value.found.map((each) => (
-          <ConfigurationCard key={each.path} configuration={each} />
+          <ConfigurationCard key={each.path} configuration={each} changed={configurations.reload} />
         ))}
       </ul>
       <NotAll isAll={value.isAll} />
@@ -42,10 +45,15 @@ export function Configurations({ me }: { readonly me: Me }) {
   );
 }
 
-function ConfigurationCard({ configuration }: { readonly configuration: Configuration }) {
-  const { path, documents, hasSchema } = configuration;
+function ConfigurationCard({
+  configuration,
+  changed,
+}: {
+  readonly configuration: Configuration;
+  readonly changed: () => void;
+}) {
+  const { path, documents, hasSchema, flags } = configuration;
   const [isOpen, setOpen] = useState(false);
-  const flags = flagsIn(configuration.flags);
   return (
     <li class="card">
       <header>
@@ -54,7 +62,7 @@ function ConfigurationCard({ configuration }: { readonly configuration: Configur
         </h2>
         <span class="hint">
           {counted(documents.length, "document")}
-          {hasSchema && ", checked by a schema"}
+          {hasSchema && ", validated by a schema"}
         </span>
       </header>
       <ul class="instances">
@@ -65,31 +73,63 @@ function ConfigurationCard({ configuration }: { readonly configuration: Configur
           </li>
         ))}
       </ul>
-      {flags.length > 0 && <Flags flags={flags} of={path} />}
+      {flags !== undefined && <Flags entry={flags} of={path} changed={changed} />}
       <details onToggle={(event) => setOpen(event.currentTarget.open)}>
-        <summary>Earlier states</summary>
-        {isOpen && <ConfigVersions path={path} />}
+        <summary>Versions</summary>
+        {isOpen && (
+          <ConfigVersions
+            path={path}
+            state={documents.map(({ modRevision }) => modRevision).join()}
+            changed={changed}
+          />
+        )}
       </details>
     </li>
   );
 }
 
-function Flags({ flags, of }: { readonly flags: readonly Flag[]; readonly of: string }) {
+function Flags({
+  entry,
+  of,
+  changed,
+}: {
+  readonly entry: Entry;
+  readonly of: string;
+  readonly changed: () => void;
+}) {
+  const [switched, setSwitched] = useState<FlagSwitch | undefined>();
+  if (parsed(textOf(bytesOf(entry.value)) ?? "") === undefined) {
+    return (
+      <p class="banner wrong">The document with the flags is not valid JSON. Correct it, or roll back.</p>
+    );
+  }
+  const flags = flagsIn(entry);
+  if (flags.length === 0) return null;
   return (
-    <Table label={`Flags of ${of}`} columns={["Flag", "State", "By default", "Variants"]}>
-      {flags.map(({ name, isOn, byDefault, variants, hasRules }) => (
-        <tr key={name}>
-          <td>{name}</td>
-          <td>
-            <span class={`badge ${isOn ? "leader" : ""}`}>{isOn ? "on" : "off"}</span>
-          </td>
-          <td>{byDefault || "what the program says"}</td>
-          <td>
-            {variants.join(", ")}
-            {hasRules && <span class="hint">, chosen by rules</span>}
-          </td>
-        </tr>
-      ))}
-    </Table>
+    <>
+      <Table label={`Flags of ${of}`} columns={["Flag", "State", "Default", "Variants", ""]}>
+        {flags.map(({ name, isOn, byDefault, variants, hasRules }) => (
+          <tr key={name}>
+            <td>{name}</td>
+            <td>
+              <span class={`badge ${isOn ? "leader" : ""}`}>{isOn ? "enabled" : "disabled"}</span>
+            </td>
+            <td>{byDefault || "set by the application"}</td>
+            <td>
+              {variants.join(", ")}
+              {hasRules && <span class="hint">, with targeting rules</span>}
+            </td>
+            <td class="actions">
+              <ChangeButton onClick={() => setSwitched({ entry, name, enable: !isOn })}>
+                {isOn ? "Disable…" : "Enable…"}
+              </ChangeButton>
+            </td>
+          </tr>
+        ))}
+      </Table>
+      {switched !== undefined && (
+        <SwitchFlag {...switched} done={changed} close={() => setSwitched(undefined)} />
+      )}
+    </>
   );
 }

@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
 import type { Entry } from "../api/messages.js";
-import { contendedIn, servicesIn } from "./contenders.js";
+import { contendedIn } from "./contenders.js";
 
 const queued = (queue: string, revision: number, value = ""): Entry => ({
   path: `${queue}/${String(revision).padStart(16, "0")}`,
@@ -49,14 +49,11 @@ it("lets readers in until a writer comes, and all who have a permit", () => {
   ]);
 });
 
-it("knows received messages and instances of services from locks", () => {
+it("takes neither received messages nor service instances for locks", () => {
   const claim = queued("/q/messages/ready-9/0000000000000004/claim", 6);
   const instance = {
     path: "/services/web/a",
     value: btoa('{"address":"h:1","weight":1,"status":"draining"}'),
   };
   expect(states([claim, instance])).toEqual([]);
-  expect([...servicesIn([claim, instance])]).toMatchObject([
-    ["/services/web", [{ address: "h:1", status: "draining" }]],
-  ]);
 });

@@ -31,15 +31,6 @@ export interface Contended {
   readonly contenders: readonly Contender[];
 }
 
-/** An instance of a service. */
-export interface Instance {
-  readonly entry: Entry;
-  readonly id: string;
-  readonly address: string;
-  readonly status: string;
-  readonly metadata: string;
-}
-
 /** What `quorate lock` says about itself: who, and since when. */
 const since = /^(.*) since (\d{4}-\d\d-\d\dT[\d:.]+Z)$/s;
 
@@ -94,28 +85,6 @@ function inOrder(
       request: requests.get(entry.path),
     };
   });
-}
-
-/** The instances of services, by the path of the service. */
-export function servicesIn(entries: readonly Entry[]): ReadonlyMap<string, readonly Instance[]> {
-  const services = new Map<string, Instance[]>();
-  for (const entry of entries) {
-    const fields = parseObject(told(entry));
-    const { address, status = "up", metadata = {} } = fields;
-    if (typeof address !== "string" || address === "" || !("weight" in fields)) continue;
-    const cut = entry.path.lastIndexOf("/");
-    const service = entry.path.slice(0, cut);
-    const about = Object.entries(Object(metadata)).map(([name, text]) => `${name}=${text}`);
-    const instance = {
-      entry,
-      id: entry.path.slice(cut + 1),
-      address,
-      status: String(status),
-      metadata: about.join(", "),
-    };
-    services.set(service, [...(services.get(service) ?? []), instance]);
-  }
-  return services;
 }
 
 function told({ value }: Entry): string {

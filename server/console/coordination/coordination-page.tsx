@@ -12,7 +12,7 @@ const titles = {
   sessions: "Sessions",
   services: "Services",
   configurations: "Configurations",
-  work: "Work groups",
+  work: "Worker groups",
   queues: "Queues",
 };
 

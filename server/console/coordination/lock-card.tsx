@@ -1,12 +1,13 @@
 import { useState } from "preact/hooks";
 import type { Me } from "../api/messages.js";
-import { addressOf } from "../frame/route.js";
 import { ChangeButton } from "../parts/change-button.js";
+import { KeyLink } from "../parts/key-link.js";
 import { count, span } from "../parts/quantity.js";
 import type { TimeOf } from "../parts/use-times.js";
 import type { Contended, Contender } from "./contenders.js";
 import { ReleaseLock } from "./release-lock.js";
 import type { AcquiredAt } from "./use-acquired.js";
+import type { ClientOf } from "./use-clients.js";
 
 /** Other locks that are named beside one who waits. */
 const HELD_SHOWN = 3;
@@ -18,11 +19,12 @@ interface LockCardProps {
   readonly held: ReadonlyMap<string, readonly string[]>;
   readonly times: TimeOf;
   readonly acquired: AcquiredAt;
+  readonly clientOf: ClientOf;
   readonly changed: () => void;
 }
 
 /** Who holds a lock, and who waits for it, each behind the one before. */
-export function LockCard({ lock, me, held, times, acquired, changed }: LockCardProps) {
+export function LockCard({ lock, me, held, times, acquired, clientOf, changed }: LockCardProps) {
   const [released, setReleased] = useState<{ holder: Contender; isForced: boolean } | undefined>();
   const { key, contenders } = lock;
   const waiting = contenders.filter(({ isHolding }) => !isHolding);
@@ -33,41 +35,49 @@ export function LockCard({ lock, me, held, times, acquired, changed }: LockCardP
     <li class="card lock">
       <header>
         <h2>
-          <a href={addressOf("keys", key)}>{key}</a>
+          <KeyLink path={key} />
         </h2>
-        <span class="hint">{waiting.length === 0 ? "nobody waits" : `${count(waiting.length)} waiting`}</span>
+        <span class="hint">{waiting.length === 0 ? "no waiters" : `${count(waiting.length)} waiting`}</span>
       </header>
       <ul class="holders">
         {contenders
           .filter(({ isHolding }) => isHolding)
           .map((holder) => (
             <li key={holder.entry.path}>
-              <span class="badge leader">holds</span>
-              <Who contender={holder} times={times} acquired={acquired(holder.entry.path)} />
+              <span class="badge leader">holder</span>
+              <Who
+                clientOf={clientOf}
+                contender={holder}
+                times={times}
+                acquired={acquired(holder.entry.path)}
+              />
               {holder.request !== undefined && (
-                <span class="badge risky" title="It was told, and decides when to release it">
-                  {holder.request.entry.user ?? "another client"} requests its release
+                <span
+                  class="badge risky"
+                  title="The holder was notified, and decides when to release the lock"
+                >
+                  release requested by {holder.request.entry.user ?? "another client"}
                   {holder.request.why !== "" && `: ${holder.request.why}`}
                 </span>
               )}
               <span class="actions">
                 {mayAsk(holder) && (
                   <ChangeButton onClick={() => setReleased({ holder, isForced: false })}>
-                    Ask for it…
+                    Request release…
                   </ChangeButton>
                 )}
                 <ChangeButton onClick={() => setReleased({ holder, isForced: true })}>
-                  Take away…
+                  Force release…
                 </ChangeButton>
               </span>
             </li>
           ))}
       </ul>
       {waiting.length > 0 && (
-        <ol class="queue" aria-label={`Waiting for ${key}, in this order`}>
+        <ol class="queue" aria-label={`Waiters for ${key}`}>
           {waiting.map((contender) => (
             <li key={contender.entry.path}>
-              <Who contender={contender} times={times} />
+              <Who clientOf={clientOf} contender={contender} times={times} />
               <AlsoHeld locks={held.get(contender.entry.leaseId ?? "") ?? []} />
             </li>
           ))}
@@ -85,7 +95,7 @@ function AlsoHeld({ locks }: { readonly locks: readonly string[] }) {
     <>
       {locks.slice(0, HELD_SHOWN).map((lock) => (
         <p key={lock} class="hint">
-          holds <a href={addressOf("keys", lock)}>{lock}</a>
+          holds <KeyLink path={lock} />
         </p>
       ))}
       {locks.length > HELD_SHOWN && <p class="hint">and {count(locks.length - HELD_SHOWN)} more</p>}
@@ -94,22 +104,24 @@ function AlsoHeld({ locks }: { readonly locks: readonly string[] }) {
 }
 
 interface WhoProps {
+  readonly clientOf: ClientOf;
   readonly contender: Contender;
   readonly times: TimeOf;
   /** The revision at which it got the lock; undefined if it waits, or that is not known. */
   readonly acquired?: string | undefined;
 }
 
-function Who({ contender, times, acquired }: WhoProps) {
+function Who({ clientOf, contender, times, acquired }: WhoProps) {
   const { entry, name, cameMs, mode } = contender;
   const came = cameMs ?? times(entry.createRevision);
   // Who did not wait has it since it came.
   const got = acquired === entry.createRevision ? came : times(acquired);
   const facts = [
-    ...(mode === undefined ? [] : [`to ${mode}`]),
+    ...[clientOf(entry.leaseId) ?? []].flat(),
+    ...(mode === undefined ? [] : [`${mode} lock`]),
     `token ${entry.createRevision ?? 0}`,
     ...(got !== undefined
-      ? [`got it ${span(Date.now() - got)} ago`]
+      ? [`acquired ${span(Date.now() - got)} ago`]
       : came !== undefined
         ? [`queued ${span(Date.now() - came)} ago`]
         : []),

@@ -1,20 +1,22 @@
-import { useState } from "preact/hooks";
 import type { Me } from "../api/messages.js";
+import { NoMatch, useFilter } from "../parts/use-filter.js";
 import { useTimes } from "../parts/use-times.js";
 import { Waiting } from "../parts/waiting.js";
 import { contendedIn } from "./contenders.js";
 import { LockCard } from "./lock-card.js";
 import { NothingHere } from "./nothing-here.js";
 import { useAcquired } from "./use-acquired.js";
+import { useClients } from "./use-clients.js";
 import { useHoldings } from "./use-holdings.js";
 import { circlesIn, heldBy, type Wait } from "./waits.js";
 
-/** Locks from which on there is a field to find one. */
-const MANY = 8;
-
 /** Locks, elections and semaphores, with who holds each and who waits behind whom. */
 export function Locks({ me }: { readonly me: Me }) {
-  const [sought, setSought] = useState("");
+  const {
+    text: sought,
+    field,
+    matches,
+  } = useFilter("Filter locks", "Lock, holder, host or application; or a /directory");
   const below = sought.startsWith("/") ? sought.replace(/\/+$/, "") : "";
   const holdings = useHoldings(me, "locks", below);
   const { value, reload, pager } = holdings;
@@ -26,32 +28,21 @@ export function Locks({ me }: { readonly me: Me }) {
     ...everybody.flatMap(({ entry }) => entry.createRevision ?? []),
     ...holders.flatMap((path) => acquired(path) ?? []),
   ]);
-  const text = sought.toLowerCase();
+  const clientOf = useClients(everybody.map(({ entry }) => entry.leaseId));
   const shown = locks.filter(({ key, contenders }) =>
-    [key, ...contenders.map(({ name }) => name)].some((each) => each.toLowerCase().includes(text)),
+    matches(key, ...contenders.flatMap(({ name, entry }) => [name, entry.user, clientOf(entry.leaseId)])),
   );
   const held = heldBy(locks);
   return (
     <>
-      {(locks.length >= MANY || pager !== false || sought !== "") && (
-        <label>
-          Find a lock, or who holds it or waits
-          <input
-            type="search"
-            placeholder="A part of a name, or a /directory with locks"
-            spellcheck={false}
-            value={sought}
-            onInput={(event) => setSought(event.currentTarget.value)}
-          />
-        </label>
-      )}
+      {field}
       {circlesIn(locks).map((circle) => (
         <Circle key={circle.map(({ lock }) => lock).join(" ")} circle={circle} />
       ))}
-      {value === undefined && <Waiting of={holdings} />}
-      {value !== undefined && locks.length === 0 && sought !== "" && <p class="nothing">No such lock.</p>}
+      {(value === undefined || holdings.problem !== undefined) && <Waiting of={holdings} />}
+      {value !== undefined && shown.length === 0 && sought !== "" && <NoMatch />}
       {value !== undefined && locks.length === 0 && sought === "" && (
-        <NothingHere me={me} none="Nobody holds a lock">
+        <NothingHere me={me} none="No locks are held">
           Try <code>npx quorate lock /locks/backup -- sleep 60</code> in two terminals.
         </NothingHere>
       )}
@@ -62,6 +53,7 @@ export function Locks({ me }: { readonly me: Me }) {
             lock={lock}
             me={me}
             held={held}
+            clientOf={clientOf}
             times={times}
             acquired={acquired}
             changed={reload}
@@ -78,8 +70,7 @@ function Circle({ circle }: { readonly circle: readonly Wait[] }) {
   return (
     <div class="banner risky">
       <p>
-        <strong>These may wait for each other for ever.</strong> Unless different tasks of the programs hold
-        and wait, one must give up:
+        <strong>Possible deadlock.</strong> Each of these sessions waits for a lock that another one holds:
       </p>
       <ul>
         {circle.map(({ contender, lock }) => (

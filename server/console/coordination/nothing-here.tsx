@@ -11,7 +11,8 @@ interface NothingHereProps {
 
 /** Says that there is nothing to show; of the whole cluster only to who sees all of it. */
 export function NothingHere({ me, none, children }: NothingHereProps) {
-  if (me.administrator !== true) return <p class="nothing">{none}, as far as your roles let you see.</p>;
+  if (me.administrator !== true)
+    return <p class="nothing">{none} in the keys that you have permission to read.</p>;
   return (
     <p class="nothing">
       {none}. {children}

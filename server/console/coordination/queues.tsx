@@ -25,14 +25,14 @@ export function Queues({ me }: { readonly me: Me }) {
   if (value === undefined) return <Waiting of={queues} />;
   if (value.found.length === 0) {
     return (
-      <NothingHere me={me} none="No queue has messages">
+      <NothingHere me={me} none="No queues have messages">
         Try <code>npx quorate queue send /queues/mail ann@example.com</code>
       </NothingHere>
     );
   }
   return (
     <>
-      <Table label="Queues" columns={["Queue", "#Ready", "#Received", "#Delayed", "#Dead"]}>
+      <Table label="Queues" columns={["Queue", "#Ready", "#In flight", "#Delayed", "#Dead-lettered"]}>
         {value.found.map(({ path, waiting, received, delayed, dead, more }) => (
           <tr key={path}>
             <td>
@@ -58,7 +58,8 @@ export function Queues({ me }: { readonly me: Me }) {
       </Table>
       {value.found.some(({ dead }) => dead > 0) && (
         <p class="hint">
-          Dead messages failed too often. <code>quorate queue redrive QUEUE</code> has them received again.
+          Dead-lettered messages have exceeded their delivery attempts.{" "}
+          <code>quorate queue redrive QUEUE</code> queues them again.
         </p>
       )}
       <NotAll isAll={value.isAll} />

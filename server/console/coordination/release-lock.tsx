@@ -1,7 +1,7 @@
 import { releaseRequestPath } from "@quorate/common/recipes/lock-queues";
 import { useState } from "preact/hooks";
 import { numberOf } from "../api/messages.js";
-import { ask } from "../api/request.js";
+import { call } from "../api/request.js";
 import { fieldOf } from "../keys/value.js";
 import { Confirm } from "../parts/dialog.js";
 import type { Contender } from "./contenders.js";
@@ -24,29 +24,30 @@ export function ReleaseLock({ lock, holder, isForced, changed, close }: ReleaseL
     const change = isForced
       ? { delete: { path, recursive: true } }
       : { put: { path: releaseRequestPath(path), value: fieldOf(note), leaseId } };
-    const { succeeded } = await ask<{ succeeded?: boolean }>("KV/txn", { compares, then: [change] });
+    const { succeeded } = await call<{ succeeded?: boolean }>("KV/txn", { compares, then: [change] });
     changed();
-    if (succeeded !== true) throw new Error("it has given the lock back already: nothing was done");
+    if (succeeded !== true)
+      throw new Error("This holder has already released the lock. Nothing was changed.");
   };
   if (isForced) {
     return (
-      <Confirm title="Take the lock away" action="Take away" isDangerous run={run} close={close}>
+      <Confirm title="Force release" action="Force release" isDangerous run={run} close={close}>
         <p>
-          <strong>{holder.name}</strong> loses <code>{lock}</code> at once, and the next in the queue gets it.
-          It may still be at work: only writes that carry its token {numberOf(createRevision)} are refused
-          from then on.
+          <strong>{holder.name}</strong> loses <code>{lock}</code> immediately, and the next waiter acquires
+          it. The holder may still be running. Its writes are rejected only if they carry its fencing token,{" "}
+          {numberOf(createRevision)}.
         </p>
       </Confirm>
     );
   }
   return (
-    <Confirm title="Ask for the lock" action="Ask" run={run} close={close}>
+    <Confirm title="Request release" action="Send request" run={run} close={close}>
       <p>
-        <strong>{holder.name}</strong> is told that somebody wants <code>{lock}</code>. It gives it back when
-        it is ready to, or not at all.
+        <strong>{holder.name}</strong> is asked to release <code>{lock}</code>. The holder decides whether and
+        when to do so.
       </p>
       <label>
-        Why
+        Reason
         <input value={note} maxLength={200} onInput={(event) => setNote(event.currentTarget.value)} />
       </label>
     </Confirm>

@@ -1,48 +1,78 @@
+import { formatClient } from "@quorate/common/client-info";
 import { useState } from "preact/hooks";
 import { type Lease, type Me, numberOf } from "../api/messages.js";
-import { ask } from "../api/request.js";
-import { addressOf } from "../frame/route.js";
+import { call } from "../api/request.js";
 import { ChangeButton } from "../parts/change-button.js";
 import { Confirm } from "../parts/dialog.js";
+import { KeyLink } from "../parts/key-link.js";
 import { count, counted, span } from "../parts/quantity.js";
 import { Table } from "../parts/table.js";
+import { NoMatch, useFilter } from "../parts/use-filter.js";
 import { Waiting } from "../parts/waiting.js";
 import { useHoldings } from "./use-holdings.js";
 
-const OTHERS = "Those of other users are shown to administrators only.";
+/** Keys that the confirmation lists, as many as the list of sessions has for each. */
+const PREVIEWED_KEYS = 50;
+
+const OTHERS = "Only administrators see those of other users.";
 
 /** Sessions and leases, with whose they are, the time that each has left, and its keys. */
 export function Sessions({ me }: { readonly me: Me }) {
   const holdings = useHoldings(me);
   const { value, reload, pager } = holdings;
   const [ended, setEnded] = useState<Lease | undefined>();
+  const filter = useFilter(
+    pager === false ? "Filter sessions" : "Filter the sessions on this page",
+    "ID, user, host, application, address or key",
+  );
   if (value === undefined) return <Waiting of={holdings} />;
   const seesAll = me.administrator === true;
   if (value.leases.length === 0) {
-    const none = seesAll
-      ? "No session is open, and no lease is granted."
-      : `You have no session or lease. ${OTHERS}`;
+    const none = seesAll ? "There are no sessions or leases." : `You have no sessions or leases. ${OTHERS}`;
     return <p class="nothing">{none}</p>;
   }
   const hasUsers = value.leases.some(({ user }) => user !== "");
+  const shown = value.leases.filter(({ leaseId, user, client, address, paths }) =>
+    filter.matches(leaseId, user, formatClient(client), address, ...paths),
+  );
+  const revoke = async (lease: Lease): Promise<void> => {
+    const request = { leaseId: lease.leaseId, keys: true, limit: Math.max(1, lease.paths.length) };
+    const { paths = [], keyCount = "0" } = await call<Partial<Lease>>("Lease/timeToLive", request);
+    if (numberOf(keyCount) > numberOf(lease.keyCount) || paths.some((path) => !lease.paths.includes(path))) {
+      const now = await call<Partial<Lease>>("Lease/timeToLive", { ...request, limit: PREVIEWED_KEYS });
+      setEnded({ ...lease, paths: now.paths ?? [], keyCount: now.keyCount ?? "0" });
+      throw new Error("Its keys changed after the preview, so it was not revoked. Review the updated list.");
+    }
+    await call("Lease/revoke", { leaseId: lease.leaseId });
+    reload();
+  };
   return (
     <>
+      {filter.field}
+      {holdings.problem !== undefined && <Waiting of={holdings} />}
       <Table
         label="Sessions and leases"
-        columns={["Id", ...(hasUsers ? ["User"] : []), "Client", "Time left", "Keys", ""]}
+        columns={["ID", ...(hasUsers ? ["User"] : []), "Client", "Remaining TTL", "Keys", ""]}
       >
-        {value.leases.map((lease) => {
+        {shown.map((lease) => {
           const left = numberOf(lease.remainingMs);
           return (
             <tr key={lease.leaseId}>
               <td class="who">{lease.leaseId}</td>
               {hasUsers && <td>{lease.user}</td>}
-              <td>{lease.session === true ? lease.address || "away" : "a lease without one"}</td>
+              <td class="who">
+                {lease.client !== undefined && <p>{formatClient(lease.client)}</p>}
+                <p class="hint">
+                  {lease.session !== true
+                    ? "lease (no session)"
+                    : (lease.address ?? "connection unknown") || "disconnected"}
+                </p>
+              </td>
               <td class="left">
                 <progress
                   max={numberOf(lease.grantedTtlMs)}
                   value={left}
-                  aria-label={`Time left of ${lease.leaseId}`}
+                  aria-label={`Remaining TTL of ${lease.leaseId}`}
                 />
                 {span(left)}
               </td>
@@ -53,31 +83,29 @@ export function Sessions({ me }: { readonly me: Me }) {
                 </details>
               </td>
               <td class="actions">
-                <ChangeButton onClick={() => setEnded(lease)}>End…</ChangeButton>
+                <ChangeButton onClick={() => setEnded(lease)}>Revoke…</ChangeButton>
               </td>
             </tr>
           );
         })}
       </Table>
+      {shown.length === 0 && <NoMatch />}
       {!seesAll && <p class="hint">{OTHERS}</p>}
       {pager}
       {ended !== undefined && (
         <Confirm
-          title={`End ${ended.session === true ? "session" : "lease"} ${ended.leaseId}`}
-          action="End it"
+          title={`Revoke ${ended.session === true ? "session" : "lease"} ${ended.leaseId}`}
+          action="Revoke"
           isDangerous
-          run={async () => {
-            await ask("Lease/revoke", { leaseId: ended.leaseId });
-            reload();
-          }}
+          run={() => revoke(ended)}
           close={() => setEnded(undefined)}
         >
           <p>
-            The program that has it{ended.address !== "" && `, at ${ended.address},`} is told, and must begin
-            anew.{" "}
+            {ended.session === true &&
+              `${formatClient(ended.client) || "Its client"} loses the session, and must open a new one. `}
             {ended.paths.length === 0
               ? "It has no keys."
-              : "Its keys go at once, and with them every lock, leadership and registration that they stand for:"}
+              : "Its keys are deleted immediately, which ends their locks, leaderships and registrations:"}
           </p>
           {ended.paths.length > 0 && <Paths lease={ended} />}
         </Confirm>
@@ -91,7 +119,7 @@ function Paths({ lease: { paths, keyCount } }: { readonly lease: Lease }) {
     <ul class="paths">
       {paths.map((path) => (
         <li key={path}>
-          <a href={addressOf("keys", path)}>{path}</a>
+          <KeyLink path={path} />
         </li>
       ))}
       {numberOf(keyCount) > paths.length && <li>and {count(numberOf(keyCount) - paths.length)} more</li>}

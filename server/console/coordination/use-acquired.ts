@@ -1,5 +1,5 @@
 import { useRef } from "preact/hooks";
-import { ask } from "../api/request.js";
+import { call } from "../api/request.js";
 import { useLoaded } from "../parts/use-loaded.js";
 
 /** The revision at which a holder got its lock, by its place in the queue; undefined if that is not known. */
@@ -13,7 +13,7 @@ export function useAcquired(paths: readonly string[]): AcquiredAt {
     const { revisions } =
       asked.length === 0
         ? { revisions: [] }
-        : await ask<{ revisions: readonly number[] }>("acquisitions", { paths: asked });
+        : await call<{ revisions: readonly number[] }>("acquisitions", { paths: asked });
     const all = new Map([
       ...known.current,
       ...asked.map((path, at) => [path, String(revisions[at])] as const),

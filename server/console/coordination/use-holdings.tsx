@@ -1,39 +1,39 @@
 import { useState } from "preact/hooks";
 import type { Holdings, Me } from "../api/messages.js";
-import { ask } from "../api/request.js";
+import { call } from "../api/request.js";
 import { type Loaded, useLoaded } from "../parts/use-loaded.js";
 
-/** Milliseconds between looks, if they take little time. */
-const LOOK_MS = 2_000;
+/** Milliseconds between polls, if they take little time. */
+const POLL_MS = 2_000;
 
 /**
  * What leases keep, some sessions at a time, or all below a path. Users may not see the leases of others: for
  * them it is found by the keys that they may see.
  */
-export function useHoldings(me: Me, of?: "locks" | "services", below = "") {
+export function useHoldings(me: Me, of?: "locks", below = "") {
   const [pages, setPages] = useState<readonly string[]>(["0"]);
   const after = pages.at(-1);
   const { places = [], administrator = false } = me;
   const loaded: Loaded<Holdings> = useLoaded(
     async () => {
       if (of === undefined || (administrator && below === "")) {
-        return await ask<Holdings>("holdings", { after, of });
+        return await call<Holdings>("holdings", { after, of });
       }
       const paths = below === "" ? places : [below];
-      const found = await Promise.all(paths.map((path) => ask<Holdings>("holdings", { of, path })));
+      const found = await Promise.all(paths.map((path) => call<Holdings>("holdings", { of, path })));
       return { leases: [], entries: found.flatMap(({ entries }) => entries) };
     },
     [after, of, below],
-    LOOK_MS,
+    POLL_MS,
   );
   const next = loaded.value?.after;
   const pager = below === "" && (next !== undefined || pages.length > 1) && (
     <p class="actions">
       <button type="button" disabled={pages.length === 1} onClick={() => setPages(pages.slice(0, -1))}>
-        Earlier sessions
+        Previous page
       </button>
       <button type="button" disabled={next === undefined} onClick={() => setPages([...pages, next ?? "0"])}>
-        Later sessions
+        Next page
       </button>
     </p>
   );

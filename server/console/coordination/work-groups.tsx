@@ -1,17 +1,20 @@
 import type { Me } from "../api/messages.js";
-import { addressOf } from "../frame/route.js";
+import { KeyLink } from "../parts/key-link.js";
 import { count, counted } from "../parts/quantity.js";
 import { Table } from "../parts/table.js";
+import { NoMatch, useFilter } from "../parts/use-filter.js";
 import { Waiting } from "../parts/waiting.js";
 import { NotAll } from "./not-all.js";
 import { NothingHere } from "./nothing-here.js";
 import { rangesOf } from "./ranges.js";
+import { type ClientOf, useClients } from "./use-clients.js";
 import { useFound } from "./use-found.js";
 
 interface Worker {
   readonly id: string;
   readonly weight: number;
   readonly isHere: boolean;
+  readonly leaseId: string;
   readonly assigned: readonly number[];
   /** Those that it works on now. */
   readonly owned: readonly number[];
@@ -27,19 +30,28 @@ interface WorkGroup {
 export function WorkGroups({ me }: { readonly me: Me }) {
   const groups = useFound<WorkGroup>("work-groups", me);
   const { value } = groups;
+  const filter = useFilter("Filter worker groups", "Group, worker, host or application");
+  const clientOf = useClients(
+    value?.found.flatMap(({ workers }) => workers.map(({ leaseId }) => leaseId)) ?? [],
+  );
   if (value === undefined) return <Waiting of={groups} />;
   if (value.found.length === 0) {
     return (
-      <NothingHere me={me} none="No workers share partitions">
-        A program joins a group by <code>quorate.partitions</code> of the SDK.
+      <NothingHere me={me} none="There are no worker groups">
+        An application joins a group with the SDK's <code>quorate.partitions</code>.
       </NothingHere>
     );
   }
+  const shown = value.found.filter(({ path, workers }) =>
+    filter.matches(path, ...workers.flatMap(({ id, leaseId }) => [id, clientOf(leaseId)])),
+  );
   return (
     <>
+      {filter.field}
+      {shown.length === 0 && <NoMatch />}
       <ul class="cards">
-        {value.found.map((group) => (
-          <GroupCard key={group.path} group={group} />
+        {shown.map((group) => (
+          <GroupCard key={group.path} group={group} clientOf={clientOf} />
         ))}
       </ul>
       <NotAll isAll={value.isAll} />
@@ -47,7 +59,13 @@ export function WorkGroups({ me }: { readonly me: Me }) {
   );
 }
 
-function GroupCard({ group: { path, partitions, workers } }: { readonly group: WorkGroup }) {
+function GroupCard({
+  group: { path, partitions, workers },
+  clientOf,
+}: {
+  readonly group: WorkGroup;
+  readonly clientOf: ClientOf;
+}) {
   const owned = new Set(workers.flatMap((worker) => worker.owned));
   const free = Array.from({ length: partitions }, (_, at) => at).filter((partition) => !owned.has(partition));
   const here = workers.filter(({ isHere }) => isHere).length;
@@ -55,7 +73,7 @@ function GroupCard({ group: { path, partitions, workers } }: { readonly group: W
     <li class="card">
       <header>
         <h2>
-          <a href={addressOf("keys", path)}>{path}</a>
+          <KeyLink path={path} />
         </h2>
         <span class="hint">
           {counted(partitions, "partition")}, {counted(here, "worker")}
@@ -63,25 +81,26 @@ function GroupCard({ group: { path, partitions, workers } }: { readonly group: W
       </header>
       {free.length > 0 && (
         <p class="banner risky">
-          <strong>Nobody works on {free.length === partitions ? "any of them" : rangesOf(free)}.</strong>{" "}
+          <strong>Partitions without an owner: {free.length === partitions ? "all" : rangesOf(free)}.</strong>{" "}
           {here === 0
-            ? "The group has no worker."
-            : "If this lasts, a worker cannot take over what it is to do."}
+            ? "The group has no workers."
+            : "If this persists, a worker is failing to acquire its assigned partitions."}
         </p>
       )}
-      <Table label={`Workers of ${path}`} columns={["Worker", "#Weight", "#Partitions", "Which"]}>
-        {workers.map(({ id, weight, isHere, assigned, owned: own }) => {
+      <Table label={`Workers of ${path}`} columns={["Worker", "#Weight", "#Partitions", "Owned"]}>
+        {workers.map(({ id, weight, isHere, assigned, owned: own, leaseId }) => {
           const due = assigned.filter((partition) => !own.includes(partition));
           return (
             <tr key={id}>
               <td>
-                {id} {!isHere && <span class="badge wrong">gone</span>}
+                {id} {!isHere && <span class="badge wrong">left</span>}
+                <p class="hint">{clientOf(leaseId)}</p>
               </td>
               <td class="number">{weight}</td>
               <td class="number">{count(own.length)}</td>
               <td>
                 {rangesOf(own)}
-                {due.length > 0 && <span class="hint"> to come: {rangesOf(due)}</span>}
+                {due.length > 0 && <span class="hint"> pending: {rangesOf(due)}</span>}
               </td>
             </tr>
           );

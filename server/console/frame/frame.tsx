@@ -1,6 +1,6 @@
 import { useCallback, useEffect, useLayoutEffect, useState } from "preact/hooks";
 import type { Me } from "../api/messages.js";
-import { ApiError, ask, messageOf, onSignedOut } from "../api/request.js";
+import { ApiError, call, messageOf, onSignedOut } from "../api/request.js";
 import { ClusterPage } from "../cluster/cluster-page.js";
 import { CoordinationPage } from "../coordination/coordination-page.js";
 import { forgetDrafts, hasDrafts } from "../keys/drafts.js";
@@ -31,7 +31,7 @@ export function Frame() {
   const route = useRoute();
   const look = useCallback(async () => {
     try {
-      setMe(await ask<Me>("me"));
+      setMe(await call<Me>("me"));
       setProblem(undefined);
     } catch (thrown) {
       setProblem(messageOf(thrown));
@@ -51,7 +51,7 @@ export function Frame() {
     return (
       <main class="lonely">
         <h1>Quorate</h1>
-        {problem === undefined ? <p>Asking the node…</p> : <p role="alert">{problem}</p>}
+        {problem === undefined ? <p>Connecting…</p> : <p role="alert">{problem}</p>}
       </main>
     );
   }
@@ -65,7 +65,7 @@ export function Frame() {
   const page = (
     <div key={me.user} class="frame" hidden={isOut}>
       <button type="button" class="skip" onClick={toContent}>
-        Skip to the content
+        Skip to content
       </button>
       <header class="side">
         <a class="brand" href={addressOf("cluster")}>
@@ -112,7 +112,7 @@ function Shown({ route, me }: { readonly route: Route; readonly me: Me }) {
     case "cluster":
       return <ClusterPage me={me} />;
     case "keys":
-      return <KeysPage path={route.rest} me={me} />;
+      return <KeysPage path={route.rest} revision={route.revision ?? 0} me={me} />;
     case "coordination":
       return <CoordinationPage tab={route.rest.slice(1)} me={me} />;
     case "security":
@@ -125,21 +125,23 @@ function Person({ me, signedOut }: { readonly me: Me; readonly signedOut: (me: M
   const [theme, setTheme] = useTheme();
   const next = themes[(themes.indexOf(theme) + 1) % themes.length] ?? "auto";
   const leave = async (): Promise<void> => {
-    if (hasDrafts() && !confirm("What you have not saved will be lost. Sign out?")) return;
-    await ask("sign-out").catch(() => undefined);
+    if (hasDrafts() && !confirm("Sign out and discard your unsaved changes?")) return;
+    await call("sign-out").catch(() => undefined);
     forgetDrafts();
     signedOut({ secured: true, signedIn: false });
   };
   return (
     <div class="person">
       <p
-        title={me.secured ? (me.roles ?? []).join(", ") : "Anyone who reaches this port can use the console"}
+        title={
+          me.secured ? (me.roles ?? []).join(", ") : "Anyone who can reach this port can use the console"
+        }
       >
         {me.secured ? me.user : "Authentication is off"}
       </p>
-      <button type="button" class="quiet" onClick={() => setTheme(next)} title={`Colors: ${theme}`}>
+      <button type="button" class="quiet" onClick={() => setTheme(next)} title={`Theme: ${theme}`}>
         <Icon name={theme} />
-        <span class="unseen">Colors: {theme}</span>
+        <span class="unseen">Theme: {theme}</span>
       </button>
       {me.secured && (
         <button type="button" class="quiet" onClick={leave} title="Sign out">

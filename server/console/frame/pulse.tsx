@@ -1,39 +1,39 @@
 import type { Me, Member, Status } from "../api/messages.js";
-import { ask, SILENCE } from "../api/request.js";
+import { call, NO_RESPONSE } from "../api/request.js";
 import { useLoaded } from "../parts/use-loaded.js";
 import { otherConsoles } from "./other-consoles.js";
 
-/** Milliseconds between looks at whether the node still serves. */
-const LOOK_MS = 3_000;
-/** Milliseconds between looks at who else is there. */
+/** Milliseconds between polls at whether the node still serves. */
+const POLL_MS = 3_000;
+/** Milliseconds between polls at who else is there. */
 const MEMBERS_MS = 15_000;
 
 /** Says when what the page shows may be old: the node is silent, or nobody leads. */
 export function Pulse({ me }: { readonly me: Me }) {
-  const { value, problem } = useLoaded(() => ask<Status>("Cluster/status"), [], LOOK_MS);
+  const { value, problem } = useLoaded(() => call<Status>("Cluster/status"), [], POLL_MS);
   // What was known stays when the node is gone.
   const others = useLoaded(
-    () => ask<{ readonly members?: readonly Member[] }>("Cluster/members"),
+    () => call<{ readonly members?: readonly Member[] }>("Cluster/members"),
     [],
     MEMBERS_MS,
   );
-  const isLed = value === undefined || (value.leaderId ?? "0") !== "0";
+  const isLed = value === undefined || ((value.leaderId ?? "0") !== "0" && value.unheard !== true);
   if (problem === undefined && isLed) return null;
   const consoles = otherConsoles(others.value?.members ?? [], me.node, location);
   return (
     <p class="banner wrong" role="status">
       {problem === undefined ? (
         <>
-          <strong>This node knows no leader.</strong> Keys cannot be read or changed here until a majority of
-          the voters reach each other.
+          <strong>This node has no leader.</strong> Keys are read from its local copy and may be stale.
+          Changes fail until it reaches a majority of the voters.
         </>
       ) : (
         <>
-          <strong>This node does not answer{problem === SILENCE ? "" : `: ${problem}`}.</strong> What you see
-          may be old; the page goes on by itself when the node is back.
+          <strong>This node is not responding{problem === NO_RESPONSE ? "" : `: ${problem}`}.</strong> The
+          data on this page may be stale. The page reconnects automatically.
         </>
       )}
-      {consoles.length > 0 && " Try another one: "}
+      {consoles.length > 0 && " Try another node: "}
       {consoles.map(({ name, address }, at) => (
         <span key={name}>
           {at > 0 && ", "}

@@ -9,10 +9,12 @@ export interface Route {
   readonly page: Page;
   /** On the page of keys a path, on others the name of a tab; "" for none. */
   readonly rest: string;
+  /** On the page of keys, the past revision that is shown; absent for the present. */
+  readonly revision?: number;
 }
 
 export function routeOf(hash: string): Route {
-  const [, name = "", rest = ""] = /^#\/([a-z]*)(.*)$/.exec(hash) ?? [];
+  const [, name = "", rest = "", query] = /^#\/([a-z]*)([^?]*)(.*)$/.exec(hash) ?? [];
   const page = pages.find((each) => each === name) ?? "cluster";
   let decoded = "";
   try {
@@ -20,13 +22,20 @@ export function routeOf(hash: string): Route {
   } catch {
     // An address that was cut or typed wrongly leads to the page itself.
   }
-  return { page, rest: decoded.replace(/^\/\//, "") };
+  const revision = Number(new URLSearchParams(query).get("revision"));
+  const isPast = Number.isSafeInteger(revision) && revision > 0;
+  return { page, rest: decoded.replace(/^\/\//, ""), ...(isPast && { revision }) };
 }
 
 /** Names of keys that are no paths, such as "etcd:foo", follow two slashes: no path begins so. */
 export function addressOf(page: Page, rest = ""): string {
   const begin = rest === "" || rest.startsWith("/") ? "" : "//";
   return `#/${page}${begin}${rest.split("/").map(encodeURIComponent).join("/")}`;
+}
+
+/** The address of a key at a revision, 0 for the present; by default at the revision that is shown now. */
+export function keyAddress(path: string, revision = routeOf(location.hash).revision ?? 0): string {
+  return `${addressOf("keys", path)}${revision === 0 ? "" : `?revision=${revision}`}`;
 }
 
 export function useRoute(): Route {

@@ -1,6 +1,6 @@
 import { useState } from "preact/hooks";
 import type { Me } from "../api/messages.js";
-import { ask, messageOf } from "../api/request.js";
+import { call, messageOf } from "../api/request.js";
 import { Choice } from "../parts/choice.js";
 
 const ways = { password: "Password", token: "Token" } as const;
@@ -16,7 +16,7 @@ export function SignIn({ done }: { readonly done: (me: Me) => void }) {
     setProblem(undefined);
     try {
       const fields = new FormData(event.target as HTMLFormElement);
-      done(await ask<Me>("sign-in", Object.fromEntries(fields)));
+      done(await call<Me>("sign-in", Object.fromEntries(fields)));
     } catch (thrown) {
       setProblem(messageOf(thrown));
       setBusy(false);
@@ -55,7 +55,7 @@ export function SignIn({ done }: { readonly done: (me: Me) => void }) {
         </button>
       </form>
       <p class="hint">
-        A new token is made by <code>quorate token create USER</code>, a password by{" "}
+        Create a token with <code>quorate token create USER</code>, or set a password with{" "}
         <code>quorate user passwd USER</code>.
       </p>
     </main>

@@ -1,11 +1,16 @@
-import { numberOf } from "../api/messages.js";
-import { ask } from "../api/request.js";
+import { type Entry, numberOf } from "../api/messages.js";
+import { call } from "../api/request.js";
 import { Confirm } from "../parts/dialog.js";
 import { bytes, count, counted } from "../parts/quantity.js";
 import { useLoaded } from "../parts/use-loaded.js";
+import { visibleName } from "../parts/visible-name.js";
+import { NoteField, noteIn } from "./note-field.js";
+import { publish } from "./save.js";
 
-/** Keys that are named before they are deleted. */
+/** Keys that the preview lists. */
 const NAMED = 12;
+/** Keys that a transaction may compare, which binds the deletion to its preview. */
+const COMPARED_KEYS_MAX = 250_000;
 
 interface Stat {
   readonly revision?: string;
@@ -15,36 +20,58 @@ interface Stat {
 
 interface DeleteKeysProps {
   readonly path: string;
+  /** The configuration whose document or schema the key is; "" for none. */
+  readonly configuration: string;
   readonly deleted: () => void;
   readonly close: () => void;
 }
 
-/** Deletes a key with everything below it, after it has said what that is. */
-export function DeleteKeys({ path, deleted, close }: DeleteKeysProps) {
-  const { value, problem } = useLoaded(async () => {
-    const [stat, list] = await Promise.all([
-      ask<Stat>("Space/stat", { path }),
-      ask<{ nodes?: readonly { readonly path: string }[] }>("KV/list", {
-        path,
+/** Previews a key with everything below it, and deletes them unless a key was added since. */
+export function DeleteKeys({ path, configuration, deleted, close }: DeleteKeysProps) {
+  const { value, problem, reload } = useLoaded(async () => {
+    const stat = await call<Stat>("Space/stat", { path });
+    const read = { path, revision: stat.revision, keysOnly: true };
+    const [{ entry }, { nodes = [] }] = await Promise.all([
+      call<{ entry?: Entry }>("KV/get", read),
+      call<{ nodes?: readonly { readonly path: string }[] }>("KV/list", {
+        ...read,
         recursive: true,
-        keysOnly: true,
         limit: NAMED,
       }),
     ]);
-    return { stat, nodes: list.nodes ?? [] };
+    return { stat, entry, named: [...(entry === undefined ? [] : [entry]), ...nodes] };
   }, [path]);
   const keys = numberOf(value?.stat.keys);
-  const run = async (): Promise<void> => {
-    await ask("KV/delete", { path, recursive: true });
-    deleted();
+  const revision = numberOf(value?.stat.revision);
+  const isDocument = configuration !== "" && value?.entry !== undefined;
+  const remove = async (note: string): Promise<boolean> => {
+    if (isDocument) {
+      if (keys > 1)
+        throw new Error("This key is a document of a configuration. Delete the keys below it first.");
+      return await publish(
+        configuration,
+        [{ path, value: undefined, modRevision: value.entry?.modRevision ?? "0" }],
+        note,
+      );
+    }
+    const { succeeded } = await call<{ succeeded?: boolean }>("KV/txn", {
+      compares: [{ path, recursive: true, relation: "RELATION_LESS", createRevision: String(revision + 1) }],
+      then: [{ delete: { path, recursive: true } }],
+    });
+    return succeeded === true;
   };
-  const named = value?.nodes ?? [];
+  const run = async (fields: FormData): Promise<void> => {
+    if (await remove(noteIn(fields))) return deleted();
+    reload();
+    throw new Error("The keys changed after the preview, so nothing was deleted. Review the updated list.");
+  };
+  const isTooMany = keys > COMPARED_KEYS_MAX;
   return (
     <Confirm
       title="Delete keys"
       action={value === undefined ? "Delete" : `Delete ${counted(keys, "key")}`}
       isDangerous
-      isReady={value !== undefined && keys > 0}
+      isReady={keys > 0 && !isTooMany}
       run={run}
       close={close}
     >
@@ -54,16 +81,23 @@ export function DeleteKeys({ path, deleted, close }: DeleteKeysProps) {
       ) : (
         <>
           <p>
-            <code>{path}</code> and everything below it: <strong>{counted(keys, "key")}</strong>,{" "}
-            {bytes(numberOf(value.stat.bytes))}, as of revision {count(numberOf(value.stat.revision))}. They
-            go in one change; their history stays until it is compacted.
+            <code>{visibleName(path)}</code> and everything below it: <strong>{counted(keys, "key")}</strong>,{" "}
+            {bytes(numberOf(value.stat.bytes))}, as of revision {count(revision)}. They are deleted
+            atomically, and can be restored until their history is compacted.
           </p>
           <ul class="paths">
-            {named.map((node) => (
-              <li key={node.path}>{node.path}</li>
+            {value.named.map((node) => (
+              <li key={node.path}>{visibleName(node.path)}</li>
             ))}
-            {keys > named.length + 1 && <li>and {count(keys - named.length)} more</li>}
+            {keys > value.named.length && <li>and {count(keys - value.named.length)} more</li>}
           </ul>
+          {isTooMany && (
+            <p class="banner risky">
+              The console deletes up to {count(COMPARED_KEYS_MAX)} keys at a time. Use{" "}
+              <code>quorate del --recursive</code>.
+            </p>
+          )}
+          {isDocument && <NoteField />}
         </>
       )}
     </Confirm>

@@ -1,4 +1,4 @@
-import { ask } from "../api/request.js";
+import { call } from "../api/request.js";
 import { count, counted } from "../parts/quantity.js";
 import { useLoaded } from "../parts/use-loaded.js";
 import type { Deletion } from "./import-keys.js";
@@ -12,17 +12,18 @@ interface DeletedBelowProps {
 /** Says what was deleted below a path where nothing is now, and offers the way back. */
 export function DeletedBelow({ path, mayWrite, restore }: DeletedBelowProps) {
   const { value } = useLoaded(
-    () => ask<{ readonly revision?: number; readonly keys?: number }>("deletion", { path }),
+    () => call<{ readonly revision?: number; readonly keys?: number }>("deletion", { path }),
     [path],
   );
   const { revision, keys = 0 } = value ?? {};
   if (revision === undefined) return null;
   return (
     <p class="actions" role="status">
-      {counted(keys, "key")} below it {keys === 1 ? "was" : "were"} deleted at revision {count(revision)}.
+      {counted(keys, "key")} below this path {keys === 1 ? "was" : "were"} deleted at revision{" "}
+      {count(revision)}.
       {mayWrite && (
         <button type="button" onClick={() => restore({ path, revision })}>
-          Restore {keys === 1 ? "it" : "them"}…
+          Restore {keys === 1 ? "key" : "keys"}…
         </button>
       )}
     </p>

@@ -7,17 +7,17 @@ const AROUND = 3;
 /** What lies between two texts: only the lines that changed, and some around them. */
 export function Difference({ before, after }: { readonly before: string; readonly after: string }) {
   const lines = linesBetween(before, after);
-  if (lines === undefined) return <p class="hint">These texts are too long to compare.</p>;
+  if (lines === undefined) return <p class="hint">The values are too long to compare.</p>;
   const isNear = lines.map((_, at) =>
     lines.slice(Math.max(0, at - AROUND), at + AROUND + 1).some(({ kind }) => kind !== "same"),
   );
-  if (!isNear.includes(true)) return <p class="hint">Both are the same.</p>;
+  if (!isNear.includes(true)) return <p class="hint">No differences.</p>;
   return (
-    <LongText label="Difference">
+    <LongText label="Diff">
       {lines.map(({ kind, text }, at) => {
         if (!isNear[at]) return isNear[at - 1] === true || at === 0 ? <span class="gap">⋯</span> : null;
         const sign = { same: " ", gone: "−", new: "+" }[kind];
-        return <span class={kind}>{`${sign} ${text}\n`}</span>;
+        return <span class={kind}>{`${sign} ${text.replaceAll("\r", "␍")}\n`}</span>;
       })}
     </LongText>
   );

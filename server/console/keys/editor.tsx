@@ -1,23 +1,26 @@
 import { useEffect, useMemo, useState } from "preact/hooks";
 import type { Entry } from "../api/messages.js";
 import { messageOf } from "../api/request.js";
+import { Confirm } from "../parts/dialog.js";
 import { useFocusAfter } from "../parts/use-focus.js";
-import { hasMarks, marked, merged } from "./changes.js";
+import { marked, merged } from "./changes.js";
 import { Difference } from "./difference.js";
 import { draftOf, keepDraft } from "./drafts.js";
+import { NoteField, noteIn } from "./note-field.js";
 import { save } from "./save.js";
-import { bytesOf, fieldOf, isJson, textOf, withLineEndsOf } from "./value.js";
+import { bytesOf, fieldOf, textOf } from "./value.js";
+import { ValueForm } from "./value-form.js";
 
 interface EditorProps {
   /** The key when the editing began. */
   readonly entry: Entry;
+  /** The configuration that the key belongs to; "" for none. */
+  readonly configuration: string;
   readonly done: () => void;
 }
 
-/**
- * Edits a value, from where somebody left it. What somebody else wrote meanwhile is never overwritten unseen.
- */
-export function Editor({ entry, done: left }: EditorProps) {
+/** Edits a value, or resumes its draft. A concurrent change is never overwritten without being shown. */
+export function Editor({ entry, configuration, done: left }: EditorProps) {
   const draft = draftOf(entry.path);
   const [base, setBase] = useState(draft?.base ?? entry);
   const [text, setText] = useState(draft?.text ?? editable(entry));
@@ -25,7 +28,8 @@ export function Editor({ entry, done: left }: EditorProps) {
   const [problem, setProblem] = useState<string | undefined>();
   const [isBusy, setBusy] = useState(false);
 
-  const field = useFocusAfter<HTMLTextAreaElement>(problem ?? other);
+  const [review, setReview] = useState<{ readonly syntaxError: string | undefined } | undefined>();
+  const [note, setNote] = useState("");
   const conflict = useFocusAfter<HTMLElement>(problem ?? other);
 
   const original = useMemo(() => editable(base), [base]);
@@ -36,25 +40,18 @@ export function Editor({ entry, done: left }: EditorProps) {
     keepDraft(entry.path, undefined);
     left();
   };
+  const write = async (value: string, seen: Entry | undefined, withNote: string): Promise<void> => {
+    const outcome = await save(entry.path, fieldOf(value), seen, withNote);
+    if (outcome.isSaved) return done();
+    setText(value);
+    setNote(withNote);
+    setOther(outcome);
+  };
   const send = async (value: string, seen: Entry | undefined): Promise<void> => {
     setBusy(true);
     setProblem(undefined);
-    try {
-      const outcome = await save(entry.path, fieldOf(value), seen);
-      if (outcome.isSaved) done();
-      else {
-        setText(value);
-        setOther(outcome);
-      }
-    } catch (thrown) {
-      setProblem(messageOf(thrown));
-    } finally {
-      setBusy(false);
-    }
-  };
-  const submit = (event: Event): void => {
-    event.preventDefault();
-    void send(text, base);
+    await write(value, seen, note).catch((thrown: unknown) => setProblem(messageOf(thrown)));
+    setBusy(false);
   };
   if (other !== undefined) {
     const { current } = other;
@@ -67,22 +64,26 @@ export function Editor({ entry, done: left }: EditorProps) {
       setOther(undefined);
     };
     return (
-      <section ref={conflict} class="conflict" aria-label="Somebody else was faster" tabIndex={-1}>
+      <section ref={conflict} class="conflict" aria-label="Edit conflict" tabIndex={-1}>
         <p class="banner risky" role="alert">
-          <strong>{current === undefined ? "This key was deleted" : "Somebody else was faster"}.</strong>{" "}
-          {current?.user !== undefined && `${current.user} changed it. `}Nothing was saved, and nothing is
-          lost.
+          <strong>
+            {current === undefined
+              ? "The key was deleted while you were editing"
+              : "The key changed while you were editing"}
+            .
+          </strong>{" "}
+          {current?.user !== undefined && `${current.user} changed it. `}Your changes have not been saved yet.
         </p>
-        {current !== undefined && theirs === undefined && <p class="hint">Theirs is no text.</p>}
+        {current !== undefined && theirs === undefined && <p class="hint">The current value is binary.</p>}
         {theirs !== undefined && (
           <>
-            <h3>From theirs to yours</h3>
+            <h3>Current value compared with yours</h3>
             <Difference before={theirs} after={text} />
           </>
         )}
         {theirs !== undefined && both !== undefined && (
           <>
-            <h3>Both changes together</h3>
+            <h3>Current value compared with the merged one</h3>
             <Difference before={theirs} after={both} />
           </>
         )}
@@ -90,57 +91,58 @@ export function Editor({ entry, done: left }: EditorProps) {
         <div class="actions">
           {both !== undefined && (
             <button type="button" class="main" disabled={isBusy} onClick={() => void send(both, current)}>
-              Save both together
+              Save merged value
             </button>
           )}
           {current !== undefined && (
             <button type="button" onClick={() => goOn(open ?? text)}>
-              {both === undefined && open !== undefined ? "Merge by hand" : "Go on editing"}
+              {both === undefined && open !== undefined ? "Resolve conflicts" : "Continue editing"}
             </button>
           )}
           <button type="button" class="danger" disabled={isBusy} onClick={() => void send(text, current)}>
-            {current === undefined ? "Create it again with mine" : "Replace theirs with mine"}
+            {current === undefined ? "Recreate with my value" : "Overwrite with my value"}
           </button>
           <button type="button" onClick={done}>
-            Drop mine
+            Discard my changes
           </button>
         </div>
       </section>
     );
   }
-  const isBroken = isJson(original) && !isJson(text);
-  const isUndecided = hasMarks(text) && !hasMarks(original);
+  const isDocument = configuration !== "";
   return (
-    <form onSubmit={submit} class="editor">
-      <textarea
-        ref={field}
-        aria-label={`Value of ${entry.path}`}
-        value={text}
-        spellcheck={false}
-        rows={Math.min(28, Math.max(6, text.split("\n").length + 1))}
-        onInput={(event) => setText(withLineEndsOf(original, event.currentTarget.value))}
+    <>
+      <ValueForm
+        path={entry.path}
+        original={original}
+        text={text}
+        mustBeJson={isDocument}
+        change={setText}
+        review={(syntaxError) => setReview({ syntaxError })}
+        cancel={done}
       />
-      {isUndecided ? (
-        <p class="banner risky">
-          Both changed the lines between the marks. Keep what is right, and delete the marks.
-        </p>
-      ) : (
-        isBroken && <p class="hint">It was JSON, and is not any more.</p>
+      {review !== undefined && (
+        <Confirm
+          title="Review changes"
+          action={isDocument ? "Publish" : review.syntaxError === undefined ? "Save" : "Save anyway"}
+          isReady={!isDocument || review.syntaxError === undefined}
+          run={(fields) => write(text, base, noteIn(fields))}
+          close={() => setReview(undefined)}
+        >
+          <Difference before={original} after={text} />
+          {review.syntaxError !== undefined && <p class="banner risky">{review.syntaxError}</p>}
+          {isDocument && (
+            <>
+              <p>
+                This key belongs to the configuration <code>{configuration}</code>. The change is validated
+                before it is published.
+              </p>
+              <NoteField />
+            </>
+          )}
+        </Confirm>
       )}
-      {problem !== undefined && (
-        <p class="problem" role="alert">
-          {problem}
-        </p>
-      )}
-      <div class="actions">
-        <button type="submit" class="main" disabled={isBusy || isUndecided}>
-          {isBusy ? "Saving…" : "Save"}
-        </button>
-        <button type="button" onClick={done}>
-          Cancel
-        </button>
-      </div>
-    </form>
+    </>
   );
 }
 

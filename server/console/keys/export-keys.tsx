@@ -1,6 +1,7 @@
+import { wholeStore } from "@quorate/common/pathless-keys";
 import { useState } from "preact/hooks";
 import type { Entry } from "../api/messages.js";
-import { ask, messageOf } from "../api/request.js";
+import { call, messageOf } from "../api/request.js";
 import { Advice } from "../parts/advice.js";
 import { counted } from "../parts/quantity.js";
 import { lineOf } from "./exported-key.js";
@@ -8,9 +9,6 @@ import { lineOf } from "./exported-key.js";
 /** Keys in one answer, and characters of a file that the page holds. */
 const PAGE_KEYS = 250;
 const FILE_CHARACTERS_MAX = 67_108_864;
-
-/** As the root of a subtree, this name stands for all keys; "/" only for those with a leading slash. */
-export const wholeStore = "etcd:";
 
 /** Roots that are not keys themselves. */
 const wholes: ReadonlySet<string> = new Set(["/", wholeStore]);
@@ -33,13 +31,13 @@ export async function exported(
     const line = lineOf(entry);
     characters += line.length;
     if (characters > FILE_CHARACTERS_MAX)
-      throw new Error("This is too much for a page: use `quorate export`");
+      throw new Error("The export is too large for the console. Use `quorate export`.");
     lines.push(line);
   };
   let at = revision;
   for (const path of paths) {
     if (!wholes.has(path)) {
-      const { entry, revision: current } = await ask<{ entry?: Entry; revision?: string }>("KV/get", {
+      const { entry, revision: current } = await call<{ entry?: Entry; revision?: string }>("KV/get", {
         path,
         revision: at,
       });
@@ -48,7 +46,7 @@ export async function exported(
     }
     for (let after: string | undefined, more = true; more; ) {
       const request = { path, recursive: true, limit: PAGE_KEYS, revision: at, after };
-      const list: List & { readonly revision?: string } = await ask("KV/list", request);
+      const list: List & { readonly revision?: string } = await call("KV/list", request);
       at ||= Number(list.revision ?? 0);
       for (const { entry } of list.nodes ?? []) add(entry);
       after = list.nodes?.at(-1)?.path;

@@ -43,7 +43,7 @@ export function exportedKeys(text: string): ExportedKey[] {
     const key = keyIn(line);
     if (key === undefined) {
       throw new Error(
-        `line ${at + 1} is no key as \`quorate export\` prints it; \`quorate import\` reads YAML, too`,
+        `The file is not in the format of \`quorate export\`: see line ${at + 1}. For YAML, use \`quorate import\`.`,
       );
     }
     keys.set(key.path, key);

@@ -1,6 +1,6 @@
 import { useEffect, useState } from "preact/hooks";
-import { ask, messageOf } from "../api/request.js";
-import { addressOf } from "../frame/route.js";
+import { call, messageOf } from "../api/request.js";
+import { KeyLink } from "../parts/key-link.js";
 import { count, counted } from "../parts/quantity.js";
 
 /** Keys that are searched before somebody is asked whether to go on. */
@@ -34,7 +34,7 @@ export function FoundKeys({ text, places, revision }: FoundKeysProps) {
     const go = async (): Promise<void> => {
       const path = places[next.place] ?? "/";
       try {
-        const answer = await ask<Found>("search", { path, text, revision, after: next.after });
+        const answer = await call<Found>("search", { path, text, revision, after: next.after });
         if (isOver) return;
         setFound((before) => [...before, ...answer.found]);
         setSearched((before) => before + answer.searched);
@@ -60,7 +60,7 @@ export function FoundKeys({ text, places, revision }: FoundKeysProps) {
     setGoing(true);
   };
   return (
-    <section class="found" aria-label="Found keys">
+    <section class="found" aria-label="Search results">
       <p class="hint" role="status">
         {counted(found.length, "key")} found, {count(searched)} searched
         {isDone ? "" : isGoing ? "…" : ", more to search"}
@@ -69,13 +69,13 @@ export function FoundKeys({ text, places, revision }: FoundKeysProps) {
       <ul>
         {found.map((path) => (
           <li key={path}>
-            <a href={addressOf("keys", path)}>{path}</a>
+            <KeyLink path={path} />
           </li>
         ))}
       </ul>
       {!isDone && !isGoing && (
         <button type="button" onClick={goOn}>
-          Search on
+          Continue search
         </button>
       )}
     </section>

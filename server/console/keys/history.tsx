@@ -1,5 +1,6 @@
 import { useState } from "preact/hooks";
 import { type Entry, type KeyEvent, numberOf } from "../api/messages.js";
+import { call } from "../api/request.js";
 import { Confirm } from "../parts/dialog.js";
 import { count, moment } from "../parts/quantity.js";
 import { useLoaded } from "../parts/use-loaded.js";
@@ -11,35 +12,55 @@ import { latestVersions } from "./versions.js";
 
 interface HistoryProps {
   readonly path: string;
-  /** The key as it is; undefined if there is none. */
-  readonly entry: Entry | undefined;
+  /** The version that the page shows, which may be a past one; undefined if there is none. */
+  readonly viewed: Entry | undefined;
   readonly mayWrite: boolean;
   readonly changed: () => void;
 }
 
 /** Who changed a key, to what, and the way back, also for a key that was deleted. */
-export function History({ path, entry, mayWrite, changed }: HistoryProps) {
-  const { value: events, problem } = useLoaded(() => latestVersions(path), [path, entry?.modRevision]);
+export function History({ path, viewed, mayWrite, changed }: HistoryProps) {
+  const { value, problem, reload } = useLoaded(async () => {
+    const [events, { entry }] = await Promise.all([
+      latestVersions(path),
+      call<{ entry?: Entry }>("KV/get", { path }),
+    ]);
+    return { events, present: entry };
+  }, [path, viewed?.modRevision]);
+  const { events, present } = value ?? {};
   const times = useTimes(events?.map(revisionOf) ?? []);
   const [picked, setPicked] = useState<string | undefined>();
   const [against, setAgainst] = useState("");
-  const [restored, setRestored] = useState<Entry | undefined>();
+  // The dialog keeps the present version that it previews, and replaces only that one.
+  const [restoring, setRestoring] = useState<
+    { readonly restored: Entry; readonly entry: Entry | undefined } | undefined
+  >();
+  const { restored, entry } = restoring ?? {};
   if (problem !== undefined) return <p class="problem">{problem}</p>;
-  if (events === undefined) return <p class="hint">Reading the history…</p>;
+  if (events === undefined) return <p class="hint">Loading…</p>;
   const [newest] = events;
-  if (newest === undefined) return <p class="hint">No change of this key itself is remembered.</p>;
+  if (newest === undefined) return <p class="hint">This key has no history.</p>;
   const at = Math.max(
     0,
-    events.findIndex((event) => revisionOf(event) === picked),
+    events.findIndex((event) => revisionOf(event) === (picked ?? viewed?.modRevision)),
   );
   const shown = events[at] ?? newest;
   const other = events.find((event) => revisionOf(event) === against) ?? events[at + 1];
   const restore = async (): Promise<void> => {
-    const outcome = await save(path, restored?.value ?? "", entry);
-    if (!outcome.isSaved) throw new Error("somebody changed the key meanwhile: look at it again");
+    const outcome = await save(
+      path,
+      restored?.value ?? "",
+      entry,
+      `restored revision ${restored?.modRevision}`,
+    );
+    reload();
+    if (!outcome.isSaved)
+      throw new Error(
+        "The key changed after the preview, so nothing was restored. Close this dialog and try again.",
+      );
     changed();
   };
-  const isPresent = shown.entry.modRevision === entry?.modRevision;
+  const isPresent = shown.entry.modRevision === present?.modRevision;
   return (
     <div class="history">
       <Versions events={events} at={at} times={times} pick={setPicked} />
@@ -47,7 +68,7 @@ export function History({ path, entry, mayWrite, changed }: HistoryProps) {
         <label class="against">
           Compared with{" "}
           <select value={against} onChange={(event) => setAgainst(event.currentTarget.value)}>
-            <option value="">the version before</option>
+            <option value="">the previous version</option>
             {events.map((event) => (
               <option key={revisionOf(event)} value={revisionOf(event)}>
                 revision {count(numberOf(event.entry.modRevision))}
@@ -57,23 +78,18 @@ export function History({ path, entry, mayWrite, changed }: HistoryProps) {
         </label>
         <Between one={shown} other={other} />
         {mayWrite && !isPresent && shown.kind === "EVENT_KIND_PUT" && (
-          <button type="button" onClick={() => setRestored(shown.entry)}>
+          <button type="button" onClick={() => setRestoring({ restored: shown.entry, entry: present })}>
             Restore this version…
           </button>
         )}
       </div>
       {restored !== undefined && (
-        <Confirm
-          title="Restore a version"
-          action="Restore"
-          run={restore}
-          close={() => setRestored(undefined)}
-        >
+        <Confirm title="Restore version" action="Restore" run={restore} close={() => setRestoring(undefined)}>
           <p>
             Writes the value of revision {restored.modRevision} to <code>{path}</code>{" "}
             {entry === undefined
               ? "as a new key."
-              : "as a new version. The present one stays in the history."}
+              : "as a new version. The current version stays in the history."}
           </p>
           <Difference before={comparable(entry)} after={comparable(restored)} />
         </Confirm>
@@ -139,7 +155,8 @@ function revisionOf({ entry }: KeyEvent): string {
   return entry.modRevision ?? "";
 }
 
-function comparable(entry: Entry | undefined): string {
+/** A value as text for a diff. */
+export function comparable(entry: Entry | undefined): string {
   if (entry === undefined) return "";
   const bytes = bytesOf(entry.value);
   return textOf(bytes) === undefined ? shownAs("hex", bytes) : shownAs("json", bytes);

@@ -3,6 +3,7 @@ import { messageOf } from "../api/request.js";
 import { Advice } from "../parts/advice.js";
 import { Confirm } from "../parts/dialog.js";
 import { count, counted } from "../parts/quantity.js";
+import { visibleName } from "../parts/visible-name.js";
 import { exported } from "./export-keys.js";
 import { exportedKeys } from "./exported-key.js";
 import { type DueKey, dueKeys, write } from "./import-plan.js";
@@ -17,7 +18,7 @@ interface Plan {
   readonly leased: number;
 }
 
-/** A revision that deleted keys below a path. */
+/** A revision whose changes at and below a path, and all later ones, are to be undone. */
 export interface Deletion {
   readonly path: string;
   readonly revision: number;
@@ -53,7 +54,8 @@ export function ImportKeys({ deletion, made, close }: ImportKeysProps) {
   const choose = (file: File | undefined): void => {
     void look(async () => {
       if (file === undefined) return "";
-      if (file.size > FILE_BYTES_MAX) throw new Error("This is too much for a page: use `quorate import`");
+      if (file.size > FILE_BYTES_MAX)
+        throw new Error("The file is too large for the console. Use `quorate import`.");
       return await file.text();
     });
   };
@@ -68,7 +70,8 @@ export function ImportKeys({ deletion, made, close }: ImportKeysProps) {
   const run = async (): Promise<void> => {
     let written = 0;
     try {
-      await write(due, (done) => {
+      const note = deletion === undefined ? "imported" : `restored revision ${deletion.revision - 1}`;
+      await write(due, note, (done) => {
         written = done;
         setProgress(`${counted(done, "key")} written…`);
       });
@@ -76,7 +79,7 @@ export function ImportKeys({ deletion, made, close }: ImportKeysProps) {
     } catch (thrown) {
       // Another attempt goes on behind them.
       setPlan({ due: due.slice(written), same: same + written, leased });
-      setProgress(written === 0 ? undefined : `${counted(written, "key")} written; the others are not.`);
+      setProgress(written === 0 ? undefined : `${counted(written, "key")} written; the rest were not.`);
       throw thrown;
     } finally {
       made();
@@ -93,7 +96,7 @@ export function ImportKeys({ deletion, made, close }: ImportKeysProps) {
     >
       {deletion === undefined ? (
         <label>
-          A file that was exported here or by <code>quorate export</code>
+          File exported by the console or by <code>quorate export</code>
           <input
             type="file"
             accept=".jsonl,.json,.ndjson"
@@ -102,8 +105,8 @@ export function ImportKeys({ deletion, made, close }: ImportKeysProps) {
         </label>
       ) : (
         <p>
-          Writes <code>{deletion.path}</code> and what was below it, as it was before revision{" "}
-          {count(deletion.revision)}.
+          Writes <code>{deletion.path}</code> and the keys below it as they were at revision{" "}
+          {count(deletion.revision - 1)}.
         </p>
       )}
       {progress !== undefined && <p role="status">{progress}</p>}
@@ -118,12 +121,12 @@ export function ImportKeys({ deletion, made, close }: ImportKeysProps) {
             <strong>
               {count(added)} new, {count(due.length - added)} changed
             </strong>
-            , {count(same)} the same. Other keys stay as they are.
-            {leased > 0 && ` Left out: ${counted(leased, "key")} that lived on a lease.`}
+            , {count(same)} unchanged. Other keys are not affected.
+            {leased > 0 && ` Skipped: ${counted(leased, "key")} with a lease.`}
           </p>
           <ul class="paths">
             {due.slice(0, NAMED).map(({ key }) => (
-              <li key={key.path}>{key.path}</li>
+              <li key={key.path}>{visibleName(key.path)}</li>
             ))}
             {due.length > NAMED && <li>and {count(due.length - NAMED)} more</li>}
           </ul>

@@ -1,6 +1,8 @@
+import { configDirectories } from "@quorate/common/recipes/configurations";
 import type { Entry } from "../api/messages.js";
-import { ask } from "../api/request.js";
+import { call } from "../api/request.js";
 import type { ExportedKey } from "./exported-key.js";
+import { configurationsOf, publish } from "./save.js";
 
 /**
  * Keys of one transaction, which has a compare and a write for each, and characters of their paths and
@@ -9,14 +11,21 @@ import type { ExportedKey } from "./exported-key.js";
 const BATCH_KEYS = 60;
 const BATCH_CHARACTERS = 1_500_000;
 
+const versionPath = new RegExp(`/\\${configDirectories.versions}/[^/]+$`);
+
 /** A key to write, and what it is in the cluster. */
 export interface DueKey {
   readonly key: ExportedKey;
   /** Revision of its last change; "0" if there is none. */
   readonly modRevision: string;
+  /** The configuration whose document or schema it is; "" for none. */
+  readonly configuration: string;
 }
 
-/** The keys whose value differs from what the cluster has, or that it does not have. */
+/**
+ * The keys that are new or have a different value. Those of existing configurations come last, grouped. Their
+ * stored versions are left alone, because publishing maintains them.
+ */
 export async function dueKeys(
   keys: readonly ExportedKey[],
   told: (keys: number) => void,
@@ -24,26 +33,42 @@ export async function dueKeys(
   const due: DueKey[] = [];
   let compared = 0;
   for (const batch of batches(keys, (key) => key)) {
-    const { results = [] } = await ask<{
+    const { results = [] } = await call<{
       results?: readonly { readonly get?: { readonly entry?: Entry } }[];
     }>("KV/txn", { then: batch.map(({ path }) => ({ get: { path } })) });
+    // A version belongs to a configuration if any document of that directory would.
+    const documents = batch.map(({ path }) => path.replace(versionPath, "/document"));
+    const configurations = await configurationsOf(documents);
     for (const [at, key] of batch.entries()) {
+      const configuration = configurations[at] ?? "";
+      if (configuration !== "" && documents[at] !== key.path) continue;
       const entry = results[at]?.get?.entry;
       // One whose value was left out of the answer is written again: no harm, and rare.
       if (entry !== undefined && entry.valueOmitted !== true && (entry.value ?? "") === key.value) continue;
-      due.push({ key, modRevision: entry?.modRevision ?? "0" });
+      due.push({ key, modRevision: entry?.modRevision ?? "0", configuration });
     }
     compared += batch.length;
     told(compared);
   }
-  return due;
+  return due.sort(
+    (a, b) => Number(a.configuration > b.configuration) - Number(a.configuration < b.configuration),
+  );
 }
 
 /** Writes keys that are still as they were. Rejects at the first that is not; those before are written. */
-export async function write(due: readonly DueKey[], told: (keys: number) => void): Promise<void> {
+export async function write(
+  due: readonly DueKey[],
+  note: string,
+  told: (keys: number) => void,
+): Promise<void> {
   let written = 0;
-  for (const batch of batches(due, ({ key }) => key)) {
-    const { succeeded } = await ask<{ succeeded?: boolean }>("KV/txn", {
+  const conflict = (): Error =>
+    new Error(
+      `Keys changed after the preview, and only ${written} were written. Close this dialog and try again.`,
+    );
+  const plain = due.filter(({ configuration }) => configuration === "");
+  for (const batch of batches(plain, ({ key }) => key)) {
+    const { succeeded } = await call<{ succeeded?: boolean }>("KV/txn", {
       compares: batch.map(({ key: { path }, modRevision }) => ({
         path,
         relation: "RELATION_EQUAL",
@@ -51,12 +76,17 @@ export async function write(due: readonly DueKey[], told: (keys: number) => void
       })),
       then: batch.map(({ key: { path, value } }) => ({ put: { path, value } })),
     });
-    if (succeeded !== true) {
-      throw new Error(
-        `somebody changed these keys meanwhile, after ${written} were written: open this again`,
-      );
-    }
+    if (succeeded !== true) throw conflict();
     written += batch.length;
+    told(written);
+  }
+  const documents = due.slice(plain.length);
+  for (const directory of new Set(documents.map(({ configuration }) => configuration))) {
+    const edits = documents
+      .filter(({ configuration }) => configuration === directory)
+      .map(({ key: { path, value }, modRevision }) => ({ path, value, modRevision }));
+    if (!(await publish(directory, edits, note))) throw conflict();
+    written += edits.length;
     told(written);
   }
 }

@@ -1,12 +1,21 @@
-import { useLayoutEffect, useMemo, useRef, useState } from "preact/hooks";
-import { type ChildrenAnswer, type Entry, numberOf, type Rights } from "../api/messages.js";
-import { ApiError, ask } from "../api/request.js";
-import { addressOf } from "../frame/route.js";
+import { useMemo, useRef, useState } from "preact/hooks";
+import {
+  type ChildrenResponse,
+  type Entry,
+  type MaybeStale,
+  numberOf,
+  type Rights,
+} from "../api/messages.js";
+import { ApiError, call } from "../api/request.js";
 import { Choice } from "../parts/choice.js";
+import { CopyButton } from "../parts/copy-button.js";
 import { Icon } from "../parts/icon.js";
+import { KeyLink } from "../parts/key-link.js";
 import { bytes, count } from "../parts/quantity.js";
 import { useFocusAfter } from "../parts/use-focus.js";
 import { useLoaded } from "../parts/use-loaded.js";
+import { visibleName } from "../parts/visible-name.js";
+import { CopyKeys } from "./copy-keys.js";
 import { DeleteKeys } from "./delete-keys.js";
 import { DeletedBelow } from "./deleted-below.js";
 import { draftOf } from "./drafts.js";
@@ -16,6 +25,8 @@ import { History } from "./history.js";
 import { type Deletion, ImportKeys } from "./import-keys.js";
 import { BELOW_MAX, KeysBelow } from "./keys-below.js";
 import { Sizes } from "./sizes.js";
+import { SubtreeChanges } from "./subtree-changes.js";
+import { RemainingTtl, SetTtl } from "./ttl.js";
 import { bytesOf, textOf } from "./value.js";
 import { ValueView } from "./value-view.js";
 
@@ -23,7 +34,7 @@ import { ValueView } from "./value-view.js";
 const DENIED_MS = 60_000;
 
 /** What can be looked at of a key. */
-export type KeyTab = "value" | "history" | "sizes";
+export type KeyTab = "value" | "history" | "changes" | "sizes";
 
 interface KeyPanelProps {
   readonly path: string;
@@ -41,7 +52,8 @@ interface KeyPanelProps {
 export function KeyPanel({ path, revision, version, changed, tab, choose }: KeyPanelProps) {
   const { value, problem, reload } = useLatest(path, revision, version);
   const [edited, setEdited] = useState<Entry | undefined>(() => draftOf(path)?.base);
-  const [isDeleting, setDeleting] = useState(false);
+  const [dialog, setDialog] = useState<"delete" | "copy" | "rename" | undefined>();
+  const [expiring, setExpiring] = useState<Entry | undefined>();
   const [restored, setRestored] = useState<Deletion | undefined>();
   const entry = value?.entry;
   const isPast = revision !== 0;
@@ -55,13 +67,11 @@ export function KeyPanel({ path, revision, version, changed, tab, choose }: KeyP
   };
   const content = useMemo(() => bytesOf(entry?.value), [entry?.value]);
   const editButton = useFocusAfter<HTMLButtonElement>(edited);
-  const panel = useRef<HTMLElement>(null);
-  useLayoutEffect(() => {
-    // A draft that comes back with its key leaves the focus in the tree.
-    if (document.activeElement === document.body) panel.current?.querySelector("textarea")?.focus();
-  }, [edited]);
+  const exists = entry !== undefined || value?.isDirectory === true;
+  const configuration = value?.rights.configuration ?? "";
+  const close = (): void => setDialog(undefined);
   return (
-    <article ref={panel} class="key" aria-label={path}>
+    <article class="key" aria-label={path}>
       <header>
         <Way path={path} />
         <div class="actions">
@@ -73,8 +83,28 @@ export function KeyPanel({ path, revision, version, changed, tab, choose }: KeyP
           {!isEditing && value !== undefined && (
             <ExportKeys paths={[path]} revision={revision} title="Export" />
           )}
-          {mayDelete && !isEditing && (entry !== undefined || value?.isDirectory === true) && (
-            <button type="button" class="danger" onClick={() => setDeleting(true)}>
+          {isPast && exists && value?.rights.write === true && (
+            <button type="button" onClick={() => setRestored({ path, revision: revision + 1 })}>
+              Restore…
+            </button>
+          )}
+          {mayWrite && exists && !isEditing && (
+            <button type="button" onClick={() => setDialog("copy")}>
+              Copy…
+            </button>
+          )}
+          {mayDelete && exists && !isEditing && (
+            <button type="button" onClick={() => setDialog("rename")}>
+              Rename…
+            </button>
+          )}
+          {mayWrite && entry !== undefined && configuration === "" && !isEditing && (
+            <button type="button" onClick={() => setExpiring(entry)}>
+              Set TTL…
+            </button>
+          )}
+          {mayDelete && exists && !isEditing && (
+            <button type="button" class="danger" onClick={() => setDialog("delete")}>
               Delete…
             </button>
           )}
@@ -85,15 +115,20 @@ export function KeyPanel({ path, revision, version, changed, tab, choose }: KeyP
           {problem}
         </p>
       )}
+      {value?.stale === true && (
+        <p class="banner risky">
+          <strong>Possibly stale.</strong> This node has no quorum, and read the key from its local copy.
+        </p>
+      )}
       {isEditing ? (
-        <Editor key={edited.path} entry={edited} done={done} />
+        <Editor key={edited.path} entry={edited} configuration={configuration} done={done} />
       ) : (
         value !== undefined && (
           <About
             {...value}
             path={path}
             content={content}
-            isPast={isPast}
+            revision={revision}
             tab={tab}
             choose={choose}
             changed={done}
@@ -104,38 +139,47 @@ export function KeyPanel({ path, revision, version, changed, tab, choose }: KeyP
       {restored !== undefined && (
         <ImportKeys deletion={restored} made={done} close={() => setRestored(undefined)} />
       )}
-      {isDeleting && <DeleteKeys path={path} deleted={done} close={() => setDeleting(false)} />}
+      {dialog === "delete" && (
+        <DeleteKeys path={path} configuration={configuration} deleted={done} close={close} />
+      )}
+      {(dialog === "copy" || dialog === "rename") && (
+        <CopyKeys path={path} isRename={dialog === "rename"} done={done} close={close} />
+      )}
+      {expiring !== undefined && <SetTtl entry={expiring} done={done} close={() => setExpiring(undefined)} />}
     </article>
   );
 }
 
-interface Found {
+interface Found extends MaybeStale {
   readonly entry: Entry | undefined;
   /** Whether there are keys below. */
   readonly isDirectory: boolean;
-  readonly below: ChildrenAnswer;
+  readonly below: ChildrenResponse;
   readonly rights: Rights;
 }
 
-interface AboutProps extends Found, Pick<KeyPanelProps, "path" | "tab" | "choose" | "changed"> {
+interface AboutProps extends Found, Pick<KeyPanelProps, "path" | "revision" | "tab" | "choose" | "changed"> {
   readonly content: Uint8Array<ArrayBuffer>;
-  readonly isPast: boolean;
   readonly restore: (deletion: Deletion) => void;
 }
 
 function About(props: AboutProps) {
-  const { path, entry, isDirectory, below, rights, content, isPast, tab, choose, changed, restore } = props;
+  const { path, entry, isDirectory, below, rights, content, revision, tab, choose, changed, restore } = props;
+  const isPast = revision !== 0;
   const titles: Partial<Record<KeyTab, string>> = {
     ...(entry !== undefined || isDirectory ? { value: "Value" } : {}),
     history: "History",
+    ...(path.startsWith("/") && (isDirectory || entry === undefined) ? { changes: "Changes" } : {}),
     ...(isDirectory && !isPast ? { sizes: "Sizes" } : {}),
   };
   const current = tab in titles ? tab : "value" in titles ? "value" : "history";
   return (
     <>
-      {entry !== undefined && <Facts entry={entry} size={content.length} />}
+      {entry !== undefined && <Facts entry={entry} size={content.length} isPast={isPast} />}
       {entry === undefined && !isDirectory && (
-        <p class="banner risky">{isPast ? "There was no key here then." : "There is no key here now."}</p>
+        <p class="banner risky">
+          {isPast ? "This key did not exist at that revision." : "This key does not exist."}
+        </p>
       )}
       {entry === undefined && !isDirectory && !isPast && path.startsWith("/") && (
         <DeletedBelow path={path} mayWrite={rights.write} restore={restore} />
@@ -146,14 +190,15 @@ function About(props: AboutProps) {
       {current === "value" && entry !== undefined && <ValueView content={content} />}
       {current === "value" && entry === undefined && <KeysBelow below={below} />}
       {current === "history" && (
-        <History path={path} entry={entry} mayWrite={rights.write} changed={changed} />
+        <History path={path} viewed={entry} mayWrite={rights.write} changed={changed} />
       )}
+      {current === "changes" && <SubtreeChanges key={revision} path={path} revision={revision} />}
       {current === "sizes" && <Sizes path={path} />}
     </>
   );
 }
 
-const NOTHING: ChildrenAnswer = { nodes: [], more: false };
+const NOTHING: ChildrenResponse = { nodes: [], more: false };
 
 /** The key as it is now, which stays on the page while it is read again. */
 function useLatest(path: string, revision: number, version: number) {
@@ -164,20 +209,20 @@ function useLatest(path: string, revision: number, version: number) {
   const loaded = useLoaded(async (): Promise<Found> => {
     if (denied.current?.path === path && performance.now() < denied.current.untilMs)
       throw denied.current.error;
-    const [{ entry }, rights, below] = await Promise.all([
-      ask<{ entry?: Entry }>("KV/get", { path, revision }).catch((error: unknown) => {
+    const [{ entry, stale }, rights, below] = await Promise.all([
+      call<{ entry?: Entry } & MaybeStale>("KV/get", { path, revision }).catch((error: unknown) => {
         if (error instanceof ApiError && error.code === "PERMISSION_DENIED") {
           denied.current = { path, untilMs: performance.now() + DENIED_MS, error };
         }
         throw error;
       }),
-      ask<Rights>("rights", { path }),
+      call<Rights>("rights", { path }),
       path.startsWith("/")
         ? // Some may read a key, and not list what is below it.
-          ask<ChildrenAnswer>("KV/children", { path, revision, limit: BELOW_MAX }).catch(() => NOTHING)
+          call<ChildrenResponse>("KV/children", { path, revision, limit: BELOW_MAX }).catch(() => NOTHING)
         : NOTHING,
     ]);
-    const found = { entry, rights, below, isDirectory: below.nodes.length > 0 };
+    const found = { entry, rights, below, isDirectory: below.nodes.length > 0, ...(stale && { stale }) };
     setKept({ revision, ...found });
     return found;
   }, [path, revision, version]);
@@ -189,38 +234,45 @@ function Way({ path }: { readonly path: string }) {
   const names = path.startsWith("/") ? path.split("/").slice(1) : [];
   return (
     <h2 class="way">
-      {names.length === 0 && <strong>{path}</strong>}
+      {names.length === 0 && <strong>{visibleName(path)}</strong>}
       {names.map((name, at) => {
         const part = `/${names.slice(0, at + 1).join("/")}`;
         return (
           <span key={part}>
             /
-            {at === names.length - 1 ? <strong>{name}</strong> : <a href={addressOf("keys", part)}>{name}</a>}
+            {at === names.length - 1 ? (
+              <strong>{visibleName(name)}</strong>
+            ) : (
+              <KeyLink path={part} name={name} />
+            )}
           </span>
         );
       })}
-      <button
-        type="button"
-        class="quiet"
-        title="Copy the path"
-        onClick={() => void navigator.clipboard?.writeText(path)}
-      >
+      <CopyButton text={path} title="Copy path">
         <Icon name="copy" />
-        <span class="unseen">Copy the path</span>
-      </button>
+        <span class="unseen">Copy path</span>
+      </CopyButton>
     </h2>
   );
 }
 
-function Facts({ entry, size }: { readonly entry: Entry; readonly size: number }) {
+function Facts({
+  entry,
+  size,
+  isPast,
+}: {
+  readonly entry: Entry;
+  readonly size: number;
+  readonly isPast: boolean;
+}) {
   const lease = entry.leaseId ?? "0";
   const facts = [
-    ["Revision", count(numberOf(entry.modRevision))],
+    ["Mod revision", count(numberOf(entry.modRevision))],
     ["Version", count(numberOf(entry.version))],
-    ["Created at", count(numberOf(entry.createRevision))],
+    ["Create revision", count(numberOf(entry.createRevision))],
     ["Size", bytes(size)],
-    ...(entry.user === undefined ? [] : [["Written by", entry.user]]),
-    ...(lease === "0" ? [] : [["On lease", lease]]),
+    ...(entry.user === undefined ? [] : [["Modified by", entry.user]]),
+    ...(lease === "0" ? [] : [["Lease", lease]]),
   ];
   return (
     <dl class="facts">
@@ -230,6 +282,14 @@ function Facts({ entry, size }: { readonly entry: Entry; readonly size: number }
           <dd>{fact}</dd>
         </div>
       ))}
+      {lease !== "0" && !isPast && (
+        <div>
+          <dt>Remaining TTL</dt>
+          <dd>
+            <RemainingTtl key={lease} leaseId={lease} />
+          </dd>
+        </div>
+      )}
     </dl>
   );
 }

@@ -1,27 +1,32 @@
+import { wholeStore } from "@quorate/common/pathless-keys";
 import { useCallback, useEffect, useLayoutEffect, useMemo, useRef, useState } from "preact/hooks";
-import { type ChildrenAnswer, type Me, numberOf, type Status } from "../api/messages.js";
-import { ask, messageOf } from "../api/request.js";
-import { addressOf } from "../frame/route.js";
+import { type ChildrenResponse, type Me, numberOf, type Status } from "../api/messages.js";
+import { call, messageOf } from "../api/request.js";
+import { keyAddress } from "../frame/route.js";
 import { ChangeButton } from "../parts/change-button.js";
 import { Icon } from "../parts/icon.js";
-import { count } from "../parts/quantity.js";
+import { KeyLink } from "../parts/key-link.js";
 import { useLoaded } from "../parts/use-loaded.js";
 import { useDrafts } from "./drafts.js";
-import { ExportKeys, wholeStore } from "./export-keys.js";
+import { ExportKeys } from "./export-keys.js";
 import { FoundKeys } from "./found-keys.js";
 import { ImportKeys } from "./import-keys.js";
 import { KeyPanel, type KeyTab } from "./key-panel.js";
 import { NewKey } from "./new-key.js";
 import { Sizes } from "./sizes.js";
-import { type Row, Tree } from "./tree.js";
+import { SubtreeChanges } from "./subtree-changes.js";
+import { TimeTravelBanner, TimeTravelField } from "./time-travel.js";
+import { idOf, type Row, Tree } from "./tree.js";
 import { TreeView } from "./tree-view.js";
 
-/** Milliseconds between looks for changes. */
+/** Milliseconds between polls for changes. */
 const LIVE_MS = 2_000;
 
 interface KeysPageProps {
   /** The key that is looked at; "" for none. */
   readonly path: string;
+  /** The past revision that is shown; 0 for the present. */
+  readonly revision: number;
   readonly me: Me;
 }
 
@@ -33,10 +38,9 @@ const NOWHERE: readonly string[] = [];
 const WHOLE_STORE: readonly string[] = [wholeStore];
 
 /** All keys as a tree, and one of them. */
-export function KeysPage({ path, me }: KeysPageProps) {
+export function KeysPage({ path, revision, me }: KeysPageProps) {
   const { places = NOWHERE, singleKeys = NOWHERE, administrator = false } = me;
   const readable = administrator ? WHOLE_STORE : places;
-  const [revision, setRevision] = useState(0);
   const [isLive, setLive] = useState(true);
   const [sought, setSought] = useState("");
   const [isMaking, setMaking] = useState(false);
@@ -52,10 +56,10 @@ export function KeysPage({ path, me }: KeysPageProps) {
       directory: string,
       after: string,
       limit: number,
-    ): Promise<ChildrenAnswer | undefined> => {
+    ): Promise<ChildrenResponse | undefined> => {
       try {
         const request = { path: directory, limit, revision };
-        const answer = await ask<ChildrenAnswer>(
+        const answer = await call<ChildrenResponse>(
           "KV/children",
           after === "" ? request : { ...request, after },
         );
@@ -66,8 +70,8 @@ export function KeysPage({ path, me }: KeysPageProps) {
         return undefined;
       }
     };
-    return new Tree(places, list, () => draw((drawn) => drawn + 1));
-  }, [places, revision]);
+    return new Tree(administrator ? [...places, wholeStore] : places, list, () => draw((drawn) => drawn + 1));
+  }, [places, administrator, revision]);
   useEffect(() => {
     if (path.startsWith("/")) void tree.reveal(path);
   }, [tree, path]);
@@ -75,21 +79,24 @@ export function KeysPage({ path, me }: KeysPageProps) {
   // One small question tells whether anything changed: a stream for each tab would use up what a browser has
   // for one host.
   const { value: status } = useLoaded(
-    () => ask<Status>("Cluster/status"),
+    () => call<Status>("Cluster/status"),
     [isLive],
     isLive && revision === 0 ? LIVE_MS : undefined,
   );
   // Each time that the node answers: one that did not at first may do so by now.
   useLayoutEffect(() => {
     for (const place of places) void tree.open(place);
-  }, [tree, places, status]);
+    // Once it has a row, it stays closed if the user closes it.
+    const isListed = tree.rows.some((row) => idOf(row) === wholeStore);
+    if (administrator && !isListed) void tree.open(wholeStore);
+  }, [tree, places, administrator, status]);
   const changed = useCallback(() => {
     setVersion((before) => before + 1);
     void tree.refresh(seen.current);
   }, [tree]);
   const known = useRef<string | undefined>(undefined);
-  // A new store is at revision 0, which is left out of the answer.
-  const latest = status === undefined ? undefined : (status.revision ?? "0");
+  // Losing or regaining the leader changes no key, but decides whether reads are stale.
+  const latest = status && `${status.revision ?? 0} ${status.leaderId ?? 0} ${status.unheard === true}`;
   useEffect(() => {
     if (latest === undefined || !isLive) return;
     if (known.current !== undefined && known.current !== latest) changed();
@@ -101,12 +108,10 @@ export function KeysPage({ path, me }: KeysPageProps) {
     const text = String(new FormData(event.target as HTMLFormElement).get("text") ?? "").trim();
     setSought(text);
   };
-  const travel = (event: Event): void => {
-    const wanted = Number((event.target as HTMLInputElement).value);
-    setRevision(Number.isSafeInteger(wanted) && wanted > 0 ? wanted : 0);
-  };
+  const rootTab = places.includes("/") && (tab === "sizes" || tab === "changes") ? tab : undefined;
   return (
     <div class={`keys${path === "" ? "" : " one"}`}>
+      {revision !== 0 && <TimeTravelBanner path={path} revision={revision} />}
       <section class="list" aria-label="All keys">
         <header class="title">
           <h1>Keys</h1>
@@ -121,7 +126,7 @@ export function KeysPage({ path, me }: KeysPageProps) {
             type="search"
             name="text"
             aria-label="Search keys"
-            placeholder="Part of a path, or /its/beginning"
+            placeholder="Search by substring or /prefix"
             spellcheck={false}
             onInput={(event) => event.currentTarget.value === "" && setSought("")}
           />
@@ -133,18 +138,20 @@ export function KeysPage({ path, me }: KeysPageProps) {
         )}
         {drafts.length > 0 && (
           <p class="banner risky" role="status">
-            Not saved yet:{" "}
+            Unsaved changes:{" "}
             {drafts.map((each) => (
-              <a key={each} href={addressOf("keys", each)}>
+              <a key={each} href={keyAddress(each, 0)}>
                 {each}
               </a>
             ))}
           </p>
         )}
-        {places.length + singleKeys.length === 0 && <p class="hint">Your roles let you see no keys.</p>}
+        {places.length + singleKeys.length === 0 && (
+          <p class="hint">You do not have permission to list any keys.</p>
+        )}
         {singleKeys.map((key) => (
           <p key={key}>
-            <a href={addressOf("keys", key)}>{key}</a>
+            <KeyLink path={key} />
           </p>
         ))}
         {sought === "" ? (
@@ -168,29 +175,24 @@ export function KeysPage({ path, me }: KeysPageProps) {
             />
             Live
           </label>
-          <label class="travel">
-            As of revision
-            <input
-              type="number"
-              min="1"
-              placeholder={status === undefined ? "now" : `now, ${count(numberOf(status.revision))}`}
-              onChange={travel}
-            />
-          </label>
+          <TimeTravelField path={path} revision={revision} latest={status && numberOf(status.revision)} />
         </footer>
       </section>
       {path === "" ? (
-        <div class={tab === "sizes" ? "detail" : "nothing"}>
-          {tab === "sizes" && places.includes("/") ? (
-            <Sizes path="/" />
-          ) : (
-            <p>Choose a key to see its value.</p>
-          )}
+        <div class={rootTab === undefined ? "nothing" : "detail"}>
+          {rootTab === "sizes" && <Sizes path="/" />}
+          {rootTab === "changes" && <SubtreeChanges key={revision} path="/" revision={revision} />}
+          {rootTab === undefined && <p>Select a key to see its value.</p>}
           <p class="actions">
             <ExportKeys paths={readable} revision={revision} title="Export all keys" />
             <ChangeButton onClick={() => setImporting(true)} disabled={revision !== 0}>
               Import keys…
             </ChangeButton>
+            {tab !== "changes" && places.includes("/") && (
+              <button type="button" onClick={() => setTab("changes")}>
+                Changes
+              </button>
+            )}
             {tab !== "sizes" && places.includes("/") && (
               <button type="button" onClick={() => setTab("sizes")}>
                 Sizes
@@ -201,7 +203,7 @@ export function KeysPage({ path, me }: KeysPageProps) {
       ) : (
         <div class="detail">
           <h1 class="unseen narrow">Keys</h1>
-          <a class="back" href={addressOf("keys")}>
+          <a class="back" href={keyAddress("")}>
             <Icon name="back" />
             All keys
           </a>

@@ -17,7 +17,7 @@ export function NewKey({ directory, made, close }: NewKeyProps) {
   const [text, setText] = useState("");
   const run = async (): Promise<void> => {
     const outcome = await save(path, fieldOf(text), undefined);
-    if (!outcome.isSaved) throw new Error(`${path} exists already: edit it instead`);
+    if (!outcome.isSaved) throw new Error(`${path} already exists. Edit it instead.`);
     location.hash = addressOf("keys", path);
     made();
   };

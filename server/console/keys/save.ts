@@ -1,27 +1,68 @@
 import type { Entry } from "../api/messages.js";
-import { ask } from "../api/request.js";
+import { call } from "../api/request.js";
+import { bytesOf, textOf } from "./value.js";
 
-interface TxnAnswer {
+interface TxnResponse {
   readonly succeeded?: boolean;
-  readonly revision?: string;
   readonly results?: readonly { readonly get?: { readonly entry?: Entry } }[];
 }
 
-/** What came of a save: it was made, or somebody else had changed the key, and then nothing happened. */
+/** The result of a save. If another client had changed the key, nothing was written. */
 export type Saved =
   | { readonly isSaved: true }
-  /** `current` is the key as it is; undefined if it was deleted. */
+  /** `current` is undefined if the key was deleted. */
   | { readonly isSaved: false; readonly current: Entry | undefined };
 
+/** A change of a configuration's document or schema. */
+export interface ConfigEdit {
+  readonly path: string;
+  /** In base64; undefined deletes the key. */
+  readonly value: string | undefined;
+  /** The revision at which the user saw the key; "0" if it did not exist. */
+  readonly modRevision: string;
+}
+
+/** Paths that the server classifies in one request. */
+const PATHS_MAX = 200;
+
+/** For each path, the configuration whose document or schema it is; "" for any other key. */
+export async function configurationsOf(paths: readonly string[]): Promise<string[]> {
+  const all: string[] = [];
+  for (let at = 0; at < paths.length; at += PATHS_MAX) {
+    const request = { paths: paths.slice(at, at + PATHS_MAX) };
+    all.push(...(await call<{ directories: readonly string[] }>("configurations-of", request)).directories);
+  }
+  return all;
+}
+
+/** Validates edits of a configuration and publishes them as a version. False if a key had changed. */
+export async function publish(path: string, changes: readonly ConfigEdit[], note: string): Promise<boolean> {
+  const edits = changes.map(({ value, ...edit }) => {
+    const text = value === undefined ? undefined : textOf(bytesOf(value));
+    if (value !== undefined && text === undefined)
+      throw new Error(`${edit.path} must be JSON, but is binary.`);
+    return { ...edit, text };
+  });
+  return (await call<{ published: boolean }>("publish", { path, edits, note })).published;
+}
+
 /**
- * Writes a value if the key is still as it was seen; `seen` undefined: if there is none. The key stays on its
- * lease.
+ * Writes a value if the key is unchanged since it was `seen`, or does not exist if that is undefined. The key
+ * keeps its lease. A document of a configuration is published, with the note.
  *
  * @param value in base64.
  */
-export async function save(path: string, value: string, seen: Entry | undefined): Promise<Saved> {
-  const { succeeded, results } = await ask<TxnAnswer>("KV/txn", {
-    compares: [{ path, relation: "RELATION_EQUAL", modRevision: seen?.modRevision ?? "0" }],
+export async function save(path: string, value: string, seen: Entry | undefined, note = ""): Promise<Saved> {
+  const modRevision = seen?.modRevision ?? "0";
+  const [configuration = ""] = await configurationsOf([path]);
+  if (configuration !== "") {
+    if (await publish(configuration, [{ path, value, modRevision }], note)) return { isSaved: true };
+    const { entry: current } = await call<{ entry?: Entry }>("KV/get", { path });
+    if ((current?.modRevision ?? "0") !== modRevision) return { isSaved: false, current };
+    throw new Error("Another client published this configuration at the same time. Try again.");
+  }
+  const { succeeded, results } = await call<TxnResponse>("KV/txn", {
+    compares: [{ path, relation: "RELATION_EQUAL", modRevision }],
     then: [{ put: { path, value, leaseId: seen?.leaseId ?? "0" } }],
     otherwise: [{ get: { path } }],
   });

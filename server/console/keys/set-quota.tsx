@@ -1,5 +1,5 @@
 import { numberOf } from "../api/messages.js";
-import { ask } from "../api/request.js";
+import { call } from "../api/request.js";
 import { Confirm } from "../parts/dialog.js";
 
 /** How much a subtree may hold, and holds. */
@@ -25,20 +25,21 @@ export function SetQuota({ path, quota, done, close }: SetQuotaProps) {
   const run = async (fields: FormData): Promise<void> => {
     const keysMax = String(Number(fields.get("keys")));
     const bytesMax = String(Math.round(Number(fields.get("mib")) * MIB));
-    await ask("Space/setQuota", { path, keysMax, bytesMax });
+    await call("Space/setQuota", { path, keysMax, bytesMax });
     done();
   };
   return (
-    <Confirm title="Quota" action="Set" run={run} close={close}>
+    <Confirm title="Set quota" action="Set" run={run} close={close}>
       <p>
-        What would make <code>{path}</code> and all below it larger than this is refused. What is there stays.
+        Writes are rejected if <code>{path}</code> and the keys below it would exceed these limits. Existing
+        keys are not deleted.
       </p>
       <label>
-        Keys at most; 0 for any number
+        Maximum number of keys (0 for no limit)
         <input name="keys" type="number" min="0" required defaultValue={quota?.keysMax ?? "0"} />
       </label>
       <label>
-        MiB of keys and values at most; 0 for any number
+        Maximum size of keys and values, in MiB (0 for no limit)
         <input
           name="mib"
           type="number"

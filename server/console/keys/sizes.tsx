@@ -1,10 +1,11 @@
 import { useState } from "preact/hooks";
 import { numberOf, type Rights } from "../api/messages.js";
-import { ask } from "../api/request.js";
+import { call } from "../api/request.js";
 import { addressOf } from "../frame/route.js";
 import { bytes, count, counted } from "../parts/quantity.js";
 import { Table } from "../parts/table.js";
 import { useLoaded } from "../parts/use-loaded.js";
+import { visibleName } from "../parts/visible-name.js";
 import { type Quota, SetQuota } from "./set-quota.js";
 import { nameOf } from "./tree.js";
 import { tilesOf } from "./treemap.js";
@@ -14,7 +15,7 @@ interface Usage {
   readonly bytes: number;
 }
 
-interface SizesAnswer extends Usage {
+interface SizesResponse extends Usage {
   readonly parts: readonly (Usage & { readonly path: string; readonly isDirectory: boolean })[];
   /** All children that come after these parts. */
   readonly others?: Usage;
@@ -24,9 +25,9 @@ interface SizesAnswer extends Usage {
 export function Sizes({ path }: { readonly path: string }) {
   const { value, problem, reload } = useLoaded(async () => {
     const [sizes, rights, { quotas = [] }] = await Promise.all([
-      ask<SizesAnswer>("sizes", { path }),
-      ask<Rights>("rights", { path }),
-      ask<{ quotas?: readonly Quota[] }>("Space/listQuotas"),
+      call<SizesResponse>("sizes", { path }),
+      call<Rights>("rights", { path }),
+      call<{ quotas?: readonly Quota[] }>("Space/listQuotas"),
     ]);
     return { ...sizes, quotas, mayLimit: rights.quota };
   }, [path]);
@@ -35,8 +36,8 @@ export function Sizes({ path }: { readonly path: string }) {
     return <p class={problem === undefined ? "hint" : "problem"}>{problem ?? "Measuring…"}</p>;
   const { parts, others, quotas, mayLimit } = value;
   const tiles = tilesOf([
-    ...parts.map((part) => ({ ...part, name: nameOf(part.path) })),
-    ...(others === undefined ? [] : [{ ...others, name: "all others", path: undefined, isDirectory: false }]),
+    ...parts.map((part) => ({ ...part, name: visibleName(nameOf(part.path)) })),
+    ...(others === undefined ? [] : [{ ...others, name: "other keys", path: undefined, isDirectory: false }]),
   ]);
   const about = quotas.filter((quota) => isRelated(quota.path, path));
   return (
@@ -47,7 +48,7 @@ export function Sizes({ path }: { readonly path: string }) {
         </span>
         {mayLimit && (
           <button type="button" onClick={() => setLimited(path)}>
-            Quota…
+            Set quota…
           </button>
         )}
       </p>
@@ -69,7 +70,7 @@ export function Sizes({ path }: { readonly path: string }) {
         })}
       </ul>
       {about.length > 0 && (
-        <Table label="Quotas" columns={["Quota of", "Keys", "Bytes", ""]}>
+        <Table label="Quotas" columns={["Path", "Keys", "Bytes", ""]}>
           {about.map((quota) => (
             <tr key={quota.path}>
               <td>
@@ -84,7 +85,7 @@ export function Sizes({ path }: { readonly path: string }) {
               <td class="actions">
                 {mayLimit && quota.path.startsWith(path) && (
                   <button type="button" onClick={() => setLimited(quota.path)}>
-                    Change…
+                    Edit…
                   </button>
                 )}
               </td>

@@ -1,5 +1,7 @@
-import { addressOf } from "../frame/route.js";
+import { wholeStore } from "@quorate/common/pathless-keys";
+import { keyAddress } from "../frame/route.js";
 import { Icon } from "../parts/icon.js";
+import { visibleName } from "../parts/visible-name.js";
 import { idOf, nameOf, type Row } from "./tree.js";
 
 interface TreeRowProps {
@@ -28,7 +30,7 @@ export function TreeRow({ row, top, isSelected, isActive, toggle, fromStart }: T
         tabIndex={-1}
         onClick={start}
       >
-        {isBefore ? "Back to the first ones…" : "More follow…"}
+        {isBefore ? "Back to the start…" : "Loading more…"}
       </div>
     );
   }
@@ -36,7 +38,7 @@ export function TreeRow({ row, top, isSelected, isActive, toggle, fromStart }: T
   const { isDirectory = false, isKey = false, isLeased = false } = node;
   const select = (): void => {
     if (isDirectory && (!isKey || isSelected)) toggle(node.path);
-    location.hash = addressOf("keys", node.path);
+    if (node.path !== wholeStore) location.hash = keyAddress(node.path);
   };
   const turn = (event: Event): void => {
     event.stopPropagation();
@@ -65,7 +67,9 @@ export function TreeRow({ row, top, isSelected, isActive, toggle, fromStart }: T
       </span>
       <Icon name={!isKey ? "folder" : isLeased ? "leased" : "key"} />
       <span class="name">
-        {level === 1 && node.path.lastIndexOf("/") > 0 ? node.path : nameOf(node.path)}
+        {node.path === wholeStore
+          ? "Keys without a leading slash"
+          : visibleName(level === 1 && node.path.lastIndexOf("/") > 0 ? node.path : nameOf(node.path))}
       </span>
     </div>
   );
@@ -73,5 +77,5 @@ export function TreeRow({ row, top, isSelected, isActive, toggle, fromStart }: T
 
 /** The id of a row's element. */
 export function elementOf(id: string): string {
-  return `key ${id}`.replace(/\s/g, "_");
+  return `key-${encodeURIComponent(id)}`;
 }

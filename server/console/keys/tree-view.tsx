@@ -1,5 +1,6 @@
+import { wholeStore } from "@quorate/common/pathless-keys";
 import { useEffect, useState } from "preact/hooks";
-import { addressOf } from "../frame/route.js";
+import { keyAddress } from "../frame/route.js";
 import { idOf, type Row, type Tree } from "./tree.js";
 import { elementOf, TreeRow } from "./tree-row.js";
 import { ROW_PX, useScrolledRows } from "./use-scrolled-rows.js";
@@ -61,7 +62,8 @@ export function TreeView({ tree, selected, seen }: TreeViewProps) {
         else activate(rows.findLastIndex((each, index) => index < at && each.level < row.level));
       },
       Enter: () => {
-        if (row?.kind === "node") location.hash = addressOf("keys", row.node.path);
+        if (row?.kind === "node" && row.node.path === wholeStore) toggle(wholeStore);
+        else if (row?.kind === "node") location.hash = keyAddress(row.node.path);
         else if (row?.kind === "before") fromStart(row.directory);
       },
     };

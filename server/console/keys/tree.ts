@@ -1,4 +1,5 @@
-import type { ChildrenAnswer, TreeNode } from "../api/messages.js";
+import { wholeStore } from "@quorate/common/pathless-keys";
+import type { ChildrenResponse, TreeNode } from "../api/messages.js";
 
 /** Nodes in one answer. */
 const PAGE_NODES = 200;
@@ -13,7 +14,7 @@ export type ListChildren = (
   path: string,
   after: string,
   limit: number,
-) => Promise<ChildrenAnswer | undefined>;
+) => Promise<ChildrenResponse | undefined>;
 
 interface Directory {
   /** Only children after this one are here; "" from the first on. */
@@ -39,6 +40,7 @@ export class Tree {
   readonly #loading = new Map<string, Promise<string | undefined>>();
   readonly roots: readonly string[];
   #rows: readonly Row[] | undefined;
+  #hasPathless = false;
 
   constructor(roots: readonly string[], list: ListChildren, changed: () => void) {
     this.roots = roots;
@@ -47,9 +49,13 @@ export class Tree {
   }
 
   get rows(): readonly Row[] {
-    this.#rows ??= this.roots.flatMap((root) =>
-      root === "/" ? this.#below("/", 1) : this.#line({ path: root, isDirectory: true }, 1),
-    );
+    this.#rows ??= this.roots.flatMap((root) => {
+      if (root === "/") return this.#below("/", 1);
+      // Most stores have no keys without a leading slash.
+      return root === wholeStore && !this.#hasPathless
+        ? []
+        : this.#line({ path: root, isDirectory: true }, 1);
+    });
     return this.#rows;
   }
 
@@ -118,7 +124,7 @@ export class Tree {
   async refresh(shown: readonly Row[]): Promise<void> {
     const seen = new Map<string, { first: string; count: number }>();
     for (const row of shown) {
-      if (row.kind !== "node") continue;
+      if (row.kind !== "node" || row.node.path === wholeStore) continue;
       const parent = this.#parentOf(row.node.path);
       const part = seen.get(parent);
       if (part === undefined) seen.set(parent, { first: row.node.path, count: 1 });
@@ -180,6 +186,7 @@ export class Tree {
 
   #keep(path: string, directory: Directory): void {
     this.#open.set(path, directory);
+    if (path === wholeStore) this.#hasPathless = directory.children.length > 0;
     this.#show();
   }
 
@@ -189,6 +196,7 @@ export class Tree {
   }
 
   #parentOf(path: string): string {
+    if (!path.startsWith("/") && !path.startsWith(`${wholeStore}/`)) return wholeStore;
     return path.slice(0, path.lastIndexOf("/")) || "/";
   }
 

@@ -17,7 +17,7 @@ export function ValueView({ content }: { readonly content: Uint8Array<ArrayBuffe
     <div class="value">
       {forms.length > 1 && (
         <Choice
-          label="Form of the value"
+          label="Display format"
           titles={Object.fromEntries(forms.map((each) => [each, titles[each]]))}
           current={form}
           choose={setChosen}

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { bytesOf, fieldOf, formsOf, jsonOf, shownAs, textOf, withLineEndsOf } from "./value.js";
+import { bytesOf, fieldOf, formsOf, jsonOf, shownAs, textOf } from "./value.js";
 
 it("indents JSON as usual", () => {
   const value = { a: [1, { b: 'x: "{,}" \\' }, [], {}], "": null, c: "ä\n", d: [[true]] };
@@ -27,12 +27,6 @@ it("tells text from bytes, and shows both", () => {
   expect(shownAs("text", bytesOf(binary))).toContain("00 ff");
   expect(textOf(bytesOf(fieldOf("\ufeffä\r\n")))).toBe("\ufeffä\r\n");
   expect(textOf(bytesOf(undefined))).toBe("");
-});
-
-it("keeps the line ends of a text that is edited", () => {
-  expect(withLineEndsOf("a\r\nb\r\n", "a\nc\n")).toBe("a\r\nc\r\n");
-  expect(withLineEndsOf("a\nb", "a\nc")).toBe("a\nc");
-  expect(withLineEndsOf("a\nb\r\nc\rd", "a\nb\nc\nd")).toBe("a\nb\r\nc\rd");
 });
 
 it.each([

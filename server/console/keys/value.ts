@@ -63,7 +63,7 @@ function readable(part: string): string {
  * Valid JSON with a line for each value. Numbers stay as they are written: JavaScript would round the long
  * ones.
  */
-function indented(text: string): string {
+export function indented(text: string): string {
   let shown = "";
   let depth = 0;
   let last = "";
@@ -78,15 +78,6 @@ function indented(text: string): string {
     last = part;
   }
   return shown;
-}
-
-/**
- * A text from a field of the page, where each line ends with a line feed, with the line ends of the text that
- * it was.
- */
-export function withLineEndsOf(original: string, edited: string): string {
-  if (edited === original.replace(/\r\n?/g, "\n")) return original;
-  return /^[^\n]*\r\n/.test(original) ? edited.replace(/\r?\n/g, "\r\n") : edited;
 }
 
 /**
@@ -122,4 +113,13 @@ export function shownAs(form: Form, bytes: Uint8Array<ArrayBuffer>): string {
   const text = textOf(bytes);
   if (form === "hex" || text === undefined) return hexOf(bytes);
   return form === "json" ? (jsonOf(text) ?? text) : text;
+}
+
+/** The languages of the editor. */
+export type Language = "json" | "yaml" | "text";
+
+/** Guesses the language of a text. One that begins like JSON counts as JSON, even if it is invalid. */
+export function languageOf(text: string): Language {
+  if (/^\s*(?:\{|\[\s*[[{"\d\]])/.test(text) || isJson(text)) return "json";
+  return likeYaml.test(text) && !text.startsWith("#!") ? "yaml" : "text";
 }

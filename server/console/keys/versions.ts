@@ -1,5 +1,5 @@
 import { type KeyEvent, numberOf } from "../api/messages.js";
-import { ask } from "../api/request.js";
+import { call } from "../api/request.js";
 
 /** Versions that are wanted at least, and kept at most. */
 const WANTED = 20;
@@ -7,7 +7,7 @@ const KEPT = 200;
 /** Revisions looked back over first: each further look goes sixteen times as far. */
 const LOOK_BACK = 1_000;
 
-interface HistoryAnswer {
+interface HistoryResponse {
   readonly events?: readonly KeyEvent[];
   readonly more?: boolean;
 }
@@ -17,7 +17,7 @@ interface HistoryAnswer {
  * whole.
  */
 export async function latestVersions(path: string): Promise<readonly KeyEvent[]> {
-  const { revision, compactedRevision } = await ask<{ revision?: string; compactedRevision?: string }>(
+  const { revision, compactedRevision } = await call<{ revision?: string; compactedRevision?: string }>(
     "Cluster/status",
   );
   const to = numberOf(revision);
@@ -27,7 +27,7 @@ export async function latestVersions(path: string): Promise<readonly KeyEvent[]>
     let from = first;
     let events: readonly KeyEvent[] = [];
     for (;;) {
-      const page = await ask<HistoryAnswer>("KV/history", {
+      const page = await call<HistoryResponse>("KV/history", {
         path,
         fromRevision: from,
         toRevision: to,

@@ -1,4 +1,13 @@
-import { type CollectionTag, isCollection, isScalar, parseDocument, type ScalarTag, visit } from "yaml";
+import {
+  type CollectionTag,
+  isCollection,
+  isScalar,
+  parseAllDocuments,
+  parseDocument,
+  type ScalarTag,
+  type Tags,
+  visit,
+} from "yaml";
 
 type Tag = ScalarTag | CollectionTag;
 
@@ -8,12 +17,25 @@ const asWritten = (tag: Tag): Tag =>
     ? ({ ...tag, stringify: ({ source, value }) => source ?? String(value) } as ScalarTag)
     : tag;
 
+const customTags = (tags: Tags): Tags => tags.map((tag) => (typeof tag === "string" ? tag : asWritten(tag)));
+
+/** Valid YAML with uniform indentation. Comments and numbers stay as they are written. */
+export function formattedYaml(text: string): string {
+  const documents = parseAllDocuments(text, { customTags });
+  return documents.length === 0
+    ? text
+    : documents.map((document) => document.toString({ lineWidth: 0 })).join("");
+}
+
+/** The first error in YAML, with its offset. */
+export function yamlError(text: string): { readonly at: number; readonly message: string } | undefined {
+  const [error] = parseAllDocuments(text).flatMap(({ errors }) => errors);
+  return error && { at: error.pos[0], message: error.message.replace(/:?\n.*/s, "") };
+}
+
 /** JSON as YAML, with a line for each value. */
 export function yamlOfJson(text: string): string {
-  const document = parseDocument(text, {
-    uniqueKeys: false,
-    customTags: (tags) => tags.map((tag) => (typeof tag === "string" ? tag : asWritten(tag))),
-  });
+  const document = parseDocument(text, { uniqueKeys: false, customTags });
   visit(document, (_, node) => {
     if (isCollection(node)) node.flow = false;
     else if (isScalar(node) && typeof node.value === "string") delete node.type;
@@ -29,7 +51,8 @@ export function jsonOfYaml(text: string): string {
   // A number that is too long for JavaScript is shown as text, not rounded.
   const exact = (_: string, value: unknown): unknown => {
     // JSON.stringify would show NaN and Infinity as null.
-    if (typeof value === "number" && !Number.isFinite(value)) throw new Error(`JSON has no number ${value}`);
+    if (typeof value === "number" && !Number.isFinite(value))
+      throw new Error(`JSON cannot represent ${value}`);
     if (typeof value !== "bigint") return value;
     return Number.isSafeInteger(Number(value)) ? Number(value) : String(value);
   };

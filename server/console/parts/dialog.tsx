@@ -28,7 +28,7 @@ export function Dialog({ title, close, children }: DialogProps) {
   const keepTyped = (event: KeyboardEvent): void => {
     if (event.key !== "Escape" || !element.current?.querySelector("textarea")?.value) return;
     event.preventDefault();
-    if (confirm("What you have written will be lost. Close?")) close();
+    if (confirm("Discard what you have entered?")) close();
   };
   return (
     <dialog ref={element} onCancel={close} onKeyDown={keepTyped} aria-label={title}>

@@ -16,7 +16,7 @@ export function Tabs({ page, titles, current }: TabsProps) {
     nav.current?.querySelector("[aria-current]")?.scrollIntoView({ block: "nearest", inline: "center" });
   }, [current]);
   return (
-    <nav ref={nav} class="tabs" aria-label="Parts of the page">
+    <nav ref={nav} class="tabs" aria-label="Sections">
       {Object.entries(titles).map(([name, title]) => (
         <a key={name} href={addressOf(page, `/${name}`)} aria-current={name === current ? "page" : undefined}>
           {title}

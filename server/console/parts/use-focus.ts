@@ -10,7 +10,8 @@ export function useFocusAfter<Focused extends HTMLElement>(step: unknown): RefOb
   const before = useRef(step);
   useLayoutEffect(() => {
     const { activeElement, body } = document;
-    const isLost = activeElement === body || activeElement?.matches(":disabled") === true;
+    // A dialog leaves the focus on #content if the button that opened it is gone.
+    const isLost = activeElement === body || activeElement?.matches(":disabled, #content") === true;
     if (before.current !== step && isLost) element.current?.focus();
     before.current = step;
   }, [step]);

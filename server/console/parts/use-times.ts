@@ -1,4 +1,4 @@
-import { ask } from "../api/request.js";
+import { call } from "../api/request.js";
 import { useLoaded } from "./use-loaded.js";
 
 /** When revisions were made, in milliseconds since 1970; undefined for those that this node has not seen. */
@@ -8,7 +8,7 @@ export type TimeOf = (revision: string | undefined) => number | undefined;
 export function useTimes(revisions: readonly string[]): TimeOf {
   const { value } = useLoaded(
     async () =>
-      revisions.length === 0 ? [] : (await ask<{ times: readonly number[] }>("times", { revisions })).times,
+      revisions.length === 0 ? [] : (await call<{ times: readonly number[] }>("times", { revisions })).times,
     [revisions],
   );
   return (revision) => value?.[revisions.indexOf(revision ?? "")] || undefined;

@@ -3,7 +3,7 @@ import type { Loaded } from "./use-loaded.js";
 /** Stands for what is not loaded yet, or cannot be. */
 export function Waiting({
   of: { problem },
-  text = "Reading…",
+  text = "Loading…",
 }: {
   readonly of: Loaded<unknown>;
   readonly text?: string;

@@ -1,5 +1,5 @@
 import { useState } from "preact/hooks";
-import { ask, messageOf } from "../api/request.js";
+import { call, messageOf } from "../api/request.js";
 import { Advice } from "../parts/advice.js";
 import { moment } from "../parts/quantity.js";
 import { Table } from "../parts/table.js";
@@ -27,14 +27,14 @@ const filters = { user: "User", call: "Call", subjects: "Key or name", outcome: 
 /** What this node was asked to change, and what it refused: the newest first. */
 export function AuditLog() {
   const [filter, setFilter] = useState<Readonly<Record<string, string>>>({});
-  const { value, problem } = useLoaded(() => ask<Records>("audit", { filter }), [filter]);
+  const { value, problem } = useLoaded(() => call<Records>("audit", { filter }), [filter]);
   const [older, setOlder] = useState<{ readonly of: Records; readonly page: Records } | undefined>();
   const [trouble, setTrouble] = useState<string | undefined>();
   if (value === undefined && problem !== undefined) return <p class="problem">{problem}</p>;
   if (value?.kept === false) {
     return (
       <p class="nothing">
-        <Advice text="This node keeps no audit log in a file. Start it with `--audit-log FILE`" />
+        <Advice text="This node does not write an audit log to a file. Start it with `--audit-log FILE`." />
       </p>
     );
   }
@@ -44,7 +44,7 @@ export function AuditLog() {
   const goOn = async (): Promise<void> => {
     if (value === undefined) return;
     try {
-      const page = await ask<Records>("audit", { filter, ...next });
+      const page = await call<Records>("audit", { filter, ...next });
       setOlder({ of: value, page: { ...page, records: [...(more?.records ?? []), ...page.records] } });
     } catch (thrown) {
       setTrouble(messageOf(thrown));
@@ -64,11 +64,11 @@ export function AuditLog() {
           </label>
         ))}
       </form>
-      <Table label="Records" columns={["Time", "User", "Call", "About", "Outcome"]}>
+      <Table label="Records" columns={["Time", "User", "Call", "Key or name", "Outcome"]}>
         {records.map((record, at) => (
           <tr key={at}>
             <td title={record.address}>{moment(Date.parse(record.time))}</td>
-            <td>{record.user || "nobody"}</td>
+            <td>{record.user || "anonymous"}</td>
             <td>
               {record.call?.split("/").at(-1) ??
                 (record.lost === undefined ? "" : `${record.lost} records lost`)}
@@ -82,7 +82,7 @@ export function AuditLog() {
       </Table>
 
       {value !== undefined && records.length === 0 && (
-        <p class="nothing">No such record in what was searched.</p>
+        <p class="nothing">No matching records in the part of the log that was searched.</p>
       )}
       {trouble !== undefined && <p class="problem">{trouble}</p>}
       {next !== undefined && (

@@ -1,5 +1,5 @@
 import { useState } from "preact/hooks";
-import { ask, messageOf } from "../api/request.js";
+import { call, messageOf } from "../api/request.js";
 import { placeOf, type Rule, rights, textOfRule, wireRight } from "./rules.js";
 
 interface Answer {
@@ -19,13 +19,13 @@ export function Can() {
     const { path, recursive } = placeOf(typed, fields.get("recursive") !== null);
     setProblem(undefined);
     try {
-      const found = await ask<{ allowed?: boolean; rule?: Rule }>("Auth/check", {
+      const found = await call<{ allowed?: boolean; rule?: Rule }>("Auth/check", {
         user,
         path,
         recursive,
         right: wireRight(right ?? ""),
       });
-      const question = `${user} ${found.allowed === true ? "may" : "may not"} ${right} ${path}${recursive ? " and all below" : ""}`;
+      const question = `${user} ${found.allowed === true ? "may" : "may not"} ${right} ${path}${recursive ? " and its subtree" : ""}`;
       setAnswer({
         question,
         allowed: found.allowed === true,
@@ -37,14 +37,14 @@ export function Can() {
     }
   };
   return (
-    <section aria-label="Who may what" class="card">
+    <section aria-label="Permissions" class="card">
       <form onSubmit={look} class="across">
         <label>
           User
           <input name="user" required spellcheck={false} />
         </label>
         <label>
-          Right
+          Permission
           <select name="right">
             {rights.map((right) => (
               <option key={right} value={right}>
@@ -59,7 +59,7 @@ export function Can() {
         </label>
         <label class="check">
           <input type="checkbox" name="recursive" />
-          and all below
+          Include subtree
         </label>
         <button type="submit" class="main">
           Check
@@ -75,9 +75,9 @@ export function Can() {
           <strong>{answer.question}.</strong>{" "}
           {answer.rule === undefined
             ? answer.allowed
-              ? "An administrator may do everything."
-              : "No rule of a role allows it."
-            : `By the rule: ${textOfRule(answer.rule)}`}
+              ? "Administrators have all permissions."
+              : "No rule in the user's roles allows it."
+            : `Matching rule: ${textOfRule(answer.rule)}`}
         </p>
       )}
     </section>

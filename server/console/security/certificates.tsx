@@ -1,5 +1,5 @@
 import { numberOf, type Survey } from "../api/messages.js";
-import { ask } from "../api/request.js";
+import { call } from "../api/request.js";
 import { moment, span } from "../parts/quantity.js";
 import { Table } from "../parts/table.js";
 import { useLoaded } from "../parts/use-loaded.js";
@@ -11,9 +11,9 @@ const SOON_MS = 30 * DAY_MS;
 
 /** The certificates of all nodes, with their ends: the first to end comes first. */
 export function Certificates() {
-  const survey = useLoaded(() => ask<Survey>("survey"), []);
+  const survey = useLoaded(() => call<Survey>("survey"), []);
   const { value } = survey;
-  if (value === undefined) return <Waiting of={survey} text="Asking all nodes…" />;
+  if (value === undefined) return <Waiting of={survey} />;
   const certificates = value.nodes
     .flatMap(({ name, report }) =>
       (report?.certificates ?? []).map(({ port, expiresMs }) => ({ name, port, endMs: numberOf(expiresMs) })),
@@ -22,13 +22,15 @@ export function Certificates() {
   const silent = value.nodes.filter(({ report }) => report === undefined).map(({ name }) => name);
   return (
     <section aria-label="Certificates">
-      {silent.length > 0 && <p class="banner risky">No report from: {silent.join(", ")}</p>}
+      {silent.length > 0 && (
+        <p class="banner risky">These nodes did not report their certificates: {silent.join(", ")}</p>
+      )}
       {certificates.length === 0 ? (
         <p class="nothing">
-          No port of a node has a certificate. <code>quorate cert init</code> makes an authority for them.
+          No node uses TLS. <code>quorate cert init</code> creates a certificate authority.
         </p>
       ) : (
-        <Table label="Ends of certificates" columns={["Node", "Port", "Ends", "Left"]}>
+        <Table label="Certificate expiry" columns={["Node", "Port", "Expires", "Remaining"]}>
           {certificates.map(({ name, port, endMs }) => {
             const left = endMs - Date.now();
             const severity = left <= 0 ? "wrong" : left < SOON_MS ? "risky" : "";
@@ -38,7 +40,7 @@ export function Certificates() {
                 <td>{port}</td>
                 <td>{moment(endMs)}</td>
                 <td>
-                  <span class={`badge ${severity}`}>{left <= 0 ? "ended" : span(left)}</span>
+                  <span class={`badge ${severity}`}>{left <= 0 ? "expired" : span(left)}</span>
                 </td>
               </tr>
             );

@@ -1,9 +1,9 @@
 import { useState } from "preact/hooks";
-import { ask } from "../api/request.js";
+import { call } from "../api/request.js";
 import { ChangeButton } from "../parts/change-button.js";
 import { Confirm } from "../parts/dialog.js";
 import { useLoaded } from "../parts/use-loaded.js";
-import { changedMeanwhile, LOOK_MS } from "./look.js";
+import { changedMeanwhile, POLL_MS } from "./look.js";
 import { placeOf, type Rule, rights, textOfRange, textOfRule, wireRight } from "./rules.js";
 
 interface Role {
@@ -16,14 +16,14 @@ interface Role {
 /** All roles, with what each allows and denies. */
 export function Roles() {
   const { value, problem, reload } = useLoaded(
-    () => ask<{ roles?: readonly Role[] }>("Auth/listRoles"),
+    () => call<{ roles?: readonly Role[] }>("Auth/listRoles"),
     [],
-    LOOK_MS,
+    POLL_MS,
   );
   const [set, setSet] = useState<{ role: Role | undefined } | undefined>();
   const [deleted, setDeleted] = useState<string | undefined>();
   if (value === undefined)
-    return <p class={problem === undefined ? "hint" : "problem"}>{problem ?? "Reading…"}</p>;
+    return <p class={problem === undefined ? "hint" : "problem"}>{problem ?? "Loading…"}</p>;
   const { roles = [] } = value;
   return (
     <section aria-label="Roles">
@@ -55,11 +55,11 @@ export function Roles() {
           title={`Delete ${deleted}`}
           action="Delete"
           isDangerous
-          run={() => ask("Auth/deleteRole", { name: deleted }).then(reload)}
+          run={() => call("Auth/deleteRole", { name: deleted }).then(reload)}
           close={() => setDeleted(undefined)}
         >
           <p>
-            Users who have the role <strong>{deleted}</strong> lose what it allows at once.
+            Users who have the role <strong>{deleted}</strong> lose its permissions immediately.
           </p>
         </Confirm>
       )}
@@ -69,7 +69,7 @@ export function Roles() {
 
 function linesOf({ administrator = false, rules = [] }: Role): string[] {
   return [
-    ...(administrator ? ["everything, and users, roles, tokens and members"] : []),
+    ...(administrator ? ["administrator: all keys, users, roles, tokens and members"] : []),
     ...rules.map(textOfRule),
   ];
 }
@@ -88,13 +88,13 @@ function SetRole({ role, done, close }: SetRoleProps) {
   const [rules, setRules] = useState<readonly Rule[]>(role?.rules ?? []);
   const [seen, setSeen] = useState(role);
   const run = async (): Promise<void> => {
-    const { outdated = false } = await ask<{ outdated?: boolean }>("Auth/setRole", {
+    const { outdated = false } = await call<{ outdated?: boolean }>("Auth/setRole", {
       role: { name, administrator, rules: rules.map(asSaved) },
       ifModRevision: seen?.modRevision ?? "0",
     });
     if (!outdated) return done();
-    if (role === undefined) throw new Error(`${name} exists already: edit it instead`);
-    const { roles = [] } = await ask<{ roles?: readonly Role[] }>("Auth/listRoles");
+    if (role === undefined) throw new Error(`${name} already exists. Edit it instead.`);
+    const { roles = [] } = await call<{ roles?: readonly Role[] }>("Auth/listRoles");
     const now = roles.find((each) => each.name === name);
     setSeen(now);
     throw changedMeanwhile(name, now && linesOf(now));
@@ -120,7 +120,7 @@ function SetRole({ role, done, close }: SetRoleProps) {
       )}
       <label class="check">
         <input type="checkbox" checked={administrator} onChange={() => setAdministrator(!administrator)} />
-        Administrator: may do everything
+        Administrator (all permissions)
       </label>
       {rules.map((rule, at) => (
         <RuleFields
@@ -134,7 +134,7 @@ function SetRole({ role, done, close }: SetRoleProps) {
         type="button"
         onClick={() => setRules([...rules, { path: "/", recursive: true, rights: ["RIGHT_READ"] }])}
       >
-        Add a rule
+        Add rule
       </button>
     </Confirm>
   );
@@ -186,14 +186,14 @@ function RuleFields({ rule, change, remove }: RuleFieldsProps) {
             disabled={textOfRange(path) !== undefined}
             onChange={() => change({ ...rule, recursive: !recursive })}
           />
-          and everything below
+          Include subtree
         </label>
         <label class="check">
           <input type="checkbox" checked={deny} onChange={() => change({ ...rule, deny: !deny })} />
-          deny it
+          Deny
         </label>
         <button type="button" onClick={remove}>
-          Remove the rule
+          Remove rule
         </button>
       </p>
     </fieldset>

@@ -11,17 +11,17 @@ export const rights = ["list", "read", "watch", "write", "delete", "quota"] as c
 /** "read, watch on /app and below". */
 export function textOfRule({ deny = false, rights: about = [], path, recursive = false }: Rule): string {
   const names = about.map((right) => right.replace("RIGHT_", "").toLowerCase()).join(", ");
-  const place = !recursive ? path : path === "/" ? "everything" : `${path} and below`;
-  return `${deny ? "never " : ""}${names} on ${textOfRange(path) ?? place}`;
+  const place = !recursive ? path : path === "/" ? "all paths" : `${path} and below`;
+  return `${deny ? "deny " : ""}${names} on ${textOfRange(path) ?? place}`;
 }
 
 /** Describes the path of a rule that is a prefix or a range; undefined for any other. */
 export function textOfRange(path: string): string | undefined {
   const [, prefix] = /^prefix:(.*)$/s.exec(path) ?? [];
-  if (prefix !== undefined) return prefix === "" ? "all keys" : `keys that begin with ${prefix}`;
+  if (prefix !== undefined) return prefix === "" ? "all keys" : `keys with the prefix ${prefix}`;
   const [, from, to] = /^range:([^,]*),(.*)$/s.exec(path) ?? [];
   if (from === undefined) return undefined;
-  return `keys from ${from || "the first"} ${to === "" ? "on" : `to before ${to}`}`;
+  return `keys from ${from || "the first"} ${to === "" ? "onwards" : `up to but excluding ${to}`}`;
 }
 
 export function wireRight(right: string): string {

@@ -11,7 +11,7 @@ const titles = {
   users: "Users",
   roles: "Roles",
   tokens: "Tokens",
-  can: "Who may what",
+  can: "Permissions",
   audit: "Audit log",
   certificates: "Certificates",
 };
@@ -26,8 +26,8 @@ export function SecurityPage({ tab, me }: { readonly tab: string; readonly me: M
       </header>
       {!me.secured && (
         <p class="banner risky">
-          <strong>Authentication is off.</strong> Whoever reaches a node may do everything. Users and roles
-          that you make here take effect with <code>quorate auth enable</code>
+          <strong>Authentication is off.</strong> Anyone who can reach a node has all permissions. Users and
+          roles take effect after <code>quorate auth enable</code>.
         </p>
       )}
       {me.administrator === true ? (
@@ -44,8 +44,8 @@ export function SecurityPage({ tab, me }: { readonly tab: string; readonly me: M
         <section class="card">
           <h2>{me.user}</h2>
           {me.roles !== undefined && <p>Roles: {me.roles.join(", ") || "none"}</p>}
-          <p>You can see keys below: {me.places?.join(", ") || "nothing"}</p>
-          <p class="hint">Users, roles, tokens and the audit log are for administrators.</p>
+          <p>Subtrees that you can list: {me.places?.join(", ") || "none"}</p>
+          <p class="hint">Only administrators can see users, roles, tokens and the audit log.</p>
         </section>
       )}
     </div>

@@ -1,11 +1,12 @@
 import { useState } from "preact/hooks";
 import { numberOf } from "../api/messages.js";
-import { ask } from "../api/request.js";
+import { call } from "../api/request.js";
 import { ChangeButton } from "../parts/change-button.js";
+import { CopyButton } from "../parts/copy-button.js";
 import { Confirm, Dialog } from "../parts/dialog.js";
 import { moment } from "../parts/quantity.js";
 import { useLoaded } from "../parts/use-loaded.js";
-import { LOOK_MS } from "./look.js";
+import { POLL_MS } from "./look.js";
 
 const DAY_MS = 86_400_000;
 
@@ -20,15 +21,15 @@ interface Token {
 /** All tokens, without what their owners have. */
 export function Tokens() {
   const { value, problem, reload } = useLoaded(
-    () => ask<{ tokens?: readonly Token[] }>("Auth/listTokens"),
+    () => call<{ tokens?: readonly Token[] }>("Auth/listTokens"),
     [],
-    LOOK_MS,
+    POLL_MS,
   );
   const [isMaking, setMaking] = useState(false);
   const [secret, setSecret] = useState<string | undefined>();
   const [deleted, setDeleted] = useState<Token | undefined>();
   if (value === undefined)
-    return <p class={problem === undefined ? "hint" : "problem"}>{problem ?? "Reading…"}</p>;
+    return <p class={problem === undefined ? "hint" : "problem"}>{problem ?? "Loading…"}</p>;
   const { tokens = [] } = value;
   const made = (ofToken: string): void => {
     setSecret(ofToken);
@@ -48,14 +49,14 @@ export function Tokens() {
               <span class="who">
                 <span class="name">{token.user}</span> {token.note}{" "}
                 <span class="hint">
-                  {token.id}, made {moment(numberOf(token.createdMs))},{" "}
+                  {token.id}, created {moment(numberOf(token.createdMs))},{" "}
                   {expiresMs === 0
-                    ? "never ends"
-                    : `${expiresMs < Date.now() ? "ended" : "ends"} ${moment(expiresMs)}`}
+                    ? "never expires"
+                    : `${expiresMs < Date.now() ? "expired" : "expires"} ${moment(expiresMs)}`}
                 </span>
               </span>
               <span class="actions">
-                <ChangeButton onClick={() => setDeleted(token)}>Take back…</ChangeButton>
+                <ChangeButton onClick={() => setDeleted(token)}>Revoke…</ChangeButton>
               </span>
             </li>
           );
@@ -65,15 +66,15 @@ export function Tokens() {
       {secret !== undefined && <Secret secret={secret} close={() => setSecret(undefined)} />}
       {deleted !== undefined && (
         <Confirm
-          title="Take a token back"
-          action="Take back"
+          title="Revoke token"
+          action="Revoke"
           isDangerous
-          run={() => ask("Auth/deleteToken", { id: deleted.id }).then(reload)}
+          run={() => call("Auth/deleteToken", { id: deleted.id }).then(reload)}
           close={() => setDeleted(undefined)}
         >
           <p>
-            Whoever uses the token <strong>{deleted.note || deleted.id}</strong> of {deleted.user} is refused
-            from now on.
+            The token <strong>{deleted.note || deleted.id}</strong> of {deleted.user} stops working
+            immediately.
           </p>
         </Confirm>
       )}
@@ -90,7 +91,7 @@ function NewToken({ made, close }: NewTokenProps) {
   const make = async (fields: FormData): Promise<void> => {
     const [user, note] = [fields.get("user"), fields.get("note")];
     const ttlMs = String(Number(fields.get("days")) * DAY_MS);
-    made((await ask<{ secret: string }>("Auth/createToken", { user, note, ttlMs })).secret);
+    made((await call<{ secret: string }>("Auth/createToken", { user, note, ttlMs })).secret);
   };
   return (
     <Confirm title="New token" action="Create" run={make} close={close}>
@@ -99,11 +100,11 @@ function NewToken({ made, close }: NewTokenProps) {
         <input name="user" required spellcheck={false} />
       </label>
       <label>
-        What it is for
+        Description
         <input name="note" maxLength={256} />
       </label>
       <label>
-        Days until it ends; 0 for never
+        Expires after days (0 for never)
         <input name="days" type="number" min="0" max="3650" defaultValue="90" />
       </label>
     </Confirm>
@@ -112,15 +113,13 @@ function NewToken({ made, close }: NewTokenProps) {
 
 function Secret({ secret, close }: { readonly secret: string; readonly close: () => void }) {
   return (
-    <Dialog title="The new token" close={close}>
-      <p>Copy it now: it is not shown again.</p>
+    <Dialog title="Token created" close={close}>
+      <p>Copy the token now. It will not be shown again.</p>
       <p class="secret">
         <code>{secret}</code>
       </p>
       <footer>
-        <button type="button" onClick={() => void navigator.clipboard?.writeText(secret)}>
-          Copy
-        </button>
+        <CopyButton text={secret}>Copy</CopyButton>
         <button type="button" class="main" onClick={close}>
           Done
         </button>

@@ -1,9 +1,9 @@
 import { useState } from "preact/hooks";
-import { ask } from "../api/request.js";
+import { call } from "../api/request.js";
 import { ChangeButton } from "../parts/change-button.js";
 import { Confirm } from "../parts/dialog.js";
 import { useLoaded } from "../parts/use-loaded.js";
-import { changedMeanwhile, LOOK_MS } from "./look.js";
+import { changedMeanwhile, POLL_MS } from "./look.js";
 
 interface User {
   readonly name: string;
@@ -21,18 +21,18 @@ export function Users() {
   const { value, problem, reload } = useLoaded(
     async () => {
       const [{ users = [] }, { roles = [] }] = await Promise.all([
-        ask<{ users?: readonly User[] }>("Auth/listUsers"),
-        ask<{ roles?: readonly { name: string }[] }>("Auth/listRoles"),
+        call<{ users?: readonly User[] }>("Auth/listUsers"),
+        call<{ roles?: readonly { name: string }[] }>("Auth/listRoles"),
       ]);
       return { users, roles: roles.map(({ name }) => name) };
     },
     [],
-    LOOK_MS,
+    POLL_MS,
   );
   const [dialog, setDialog] = useState<Dialog | undefined>();
   const close = (): void => setDialog(undefined);
   if (value === undefined)
-    return <p class={problem === undefined ? "hint" : "problem"}>{problem ?? "Reading…"}</p>;
+    return <p class={problem === undefined ? "hint" : "problem"}>{problem ?? "Loading…"}</p>;
   return (
     <section aria-label="Users">
       <p class="actions">
@@ -70,12 +70,12 @@ export function Users() {
           title={`Delete ${dialog.user.name}`}
           action="Delete"
           isDangerous
-          run={() => ask("Auth/deleteUser", { name: dialog.user.name }).then(reload)}
+          run={() => call("Auth/deleteUser", { name: dialog.user.name }).then(reload)}
           close={close}
         >
           <p>
-            <strong>{dialog.user.name}</strong> and all tokens of this user are refused from now on. What the
-            user wrote stays.
+            <strong>{dialog.user.name}</strong> can no longer sign in, and the user's tokens stop working.
+            Keys that the user wrote are not deleted.
           </p>
         </Confirm>
       )}
@@ -95,16 +95,17 @@ function SetUser({ user, roles, done, close }: SetUserProps) {
   const [chosen, setChosen] = useState<readonly string[]>(user?.roles ?? []);
   const [seen, setSeen] = useState(user && (user.roles ?? []));
   const run = async (): Promise<void> => {
-    const { users = [] } = await ask<{ users?: readonly User[] }>("Auth/listUsers");
+    const { users = [] } = await call<{ users?: readonly User[] }>("Auth/listUsers");
     const now = users.find((each) => each.name === name);
-    if (user === undefined && now !== undefined) throw new Error(`${name} exists already: change its roles`);
+    if (user === undefined && now !== undefined)
+      throw new Error(`${name} already exists. Edit its roles instead.`);
     const held = now && (now.roles ?? []);
     if (JSON.stringify(held) !== JSON.stringify(seen)) {
       setSeen(held);
       throw changedMeanwhile(name, held);
     }
     // What else the user has, such as a rate, is kept as it is now.
-    const { outdated = false } = await ask<{ outdated?: boolean }>("Auth/setUser", {
+    const { outdated = false } = await call<{ outdated?: boolean }>("Auth/setUser", {
       user: { ...now, name, roles: chosen },
       ifModRevision: now?.modRevision ?? "0",
     });
@@ -149,14 +150,14 @@ function SetPassword({ user, close }: { readonly user: string; readonly close: (
   const [password, setPassword] = useState("");
   return (
     <Confirm
-      title={`Password of ${user}`}
+      title={`Set password for ${user}`}
       action="Set"
-      run={() => ask("Auth/setPassword", { user, password })}
+      run={() => call("Auth/setPassword", { user, password })}
       close={close}
     >
-      <p>The old password ends, and so does whatever was opened with it.</p>
+      <p>The old password stops working, and all logins that used it end.</p>
       <label>
-        New password, of 8 characters at least
+        New password (at least 8 characters)
         <input
           type="password"
           autocomplete="new-password"

@@ -1,0 +1,20 @@
+import { useRef } from "preact/hooks";
+import { call } from "../api/request.js";
+import { useLoaded } from "../parts/use-loaded.js";
+
+/** The application, host and PID of a session; undefined if they are unknown or hidden from the user. */
+export type ClientOf = (leaseId: string | undefined) => string | undefined;
+
+/** Loads the descriptions of the processes that have these sessions. */
+export function useClients(leaseIds: readonly (string | undefined)[]): ClientOf {
+  // Only leases of etcd clients have other IDs, and those are never sessions.
+  const ids = [...new Set(leaseIds.map(Number))].filter((id) => Number.isSafeInteger(id) && id > 0).sort();
+  const known = useRef<Readonly<Record<string, string>>>({});
+  const { value } = useLoaded(
+    async () => (ids.length === 0 ? {} : await call<Readonly<Record<string, string>>>("clients", { ids })),
+    [ids],
+  );
+  // A session's description never changes, so the previous ones stay while the next are loaded.
+  if (value !== undefined) known.current = value;
+  return (leaseId) => known.current[leaseId ?? ""];
+}

@@ -1,0 +1,13 @@
+import { expect, it } from "vitest";
+import { lineEndingOf, withLineEndings } from "./line-endings.js";
+
+it.each([
+  ["a\r\nb\r\n", "a\nc\nd\n", "a\r\nc\r\nd\r\n"],
+  ["a\nb", "a\nc", "a\nc"],
+  ["windows\r\nunix\n", "#!/bin/sh\necho\n", "#!/bin/sh\necho\n"],
+  ["a\nb\r\nc\rd", "a\nb\nc\rd", "a\nb\r\nc\rd"],
+  ["a\r\nb\r\nc\nd\r\n", "x\nb\ny\nd\n", "x\nb\r\ny\nd\r\n"],
+  ["a\n\r\nb\n\nc", "a\nb\n\nc", "a\nb\n\nc"],
+])("saves %j, edited to %j, as %j", (original, edited, saved) =>
+  expect(withLineEndings(edited, lineEndingOf(original), original)).toBe(saved),
+);

@@ -1,0 +1,14 @@
+/** The note of a configuration's new version. Its form has it under the name `note`. */
+export function NoteField() {
+  return (
+    <label>
+      Note (optional)
+      <input name="note" maxLength={256} placeholder="The reason for this change" />
+    </label>
+  );
+}
+
+/** The note in a form; "" if it has none. */
+export function noteIn(fields: FormData): string {
+  return String(fields.get("note") ?? "");
+}

@@ -1,0 +1,18 @@
+import { expect, it } from "vitest";
+import { formatted, syntaxProblem } from "./syntax.js";
+
+it("formats without changing numbers or comments", () => {
+  expect(formatted("json", '{"id":9007199254740993,"r":1.0}\n')).toBe(
+    '{\n  "id": 9007199254740993,\n  "r": 1.0\n}\n',
+  );
+  expect(formatted("yaml", "a:\n      id: 9007199254740993 # big\n      v:   1.10\n---\nb:   007\n")).toBe(
+    "a:\n  id: 9007199254740993 # big\n  v: 1.10\n---\nb: 007\n",
+  );
+});
+
+it("finds syntax errors, and formats no text that has one", () => {
+  expect(syntaxProblem("json", '{"a" 1}')).toMatchObject({ at: 5 });
+  expect(syntaxProblem("yaml", "a: [1\nb: 2")?.message).toMatch(/^Invalid YAML: .*line 2/);
+  expect(syntaxProblem("text", "{")).toBeUndefined();
+  expect(() => formatted("json", "{")).toThrow("syntax error");
+});

@@ -1,0 +1,40 @@
+import { indented, type Language } from "./value.js";
+import { formattedYaml, yamlError } from "./yaml.js";
+
+/** Characters of YAML that are validated and formatted: more would block the page for a second. */
+const YAML_CHARACTERS_MAX = 262_144;
+
+/** A syntax error, with its offset in the text. */
+export interface SyntaxProblem {
+  readonly at: number;
+  readonly message: string;
+}
+
+/** The first syntax error; undefined if there is none. */
+export function syntaxProblem(language: Language, text: string): SyntaxProblem | undefined {
+  if (language === "text") return undefined;
+  if (language === "yaml") {
+    const error = text.length > YAML_CHARACTERS_MAX ? undefined : yamlError(text);
+    return error && { at: error.at, message: `Invalid YAML: ${error.message}` };
+  }
+  try {
+    JSON.parse(text.replace(/^\ufeff/, " "));
+    return undefined;
+  } catch (error) {
+    const message = error instanceof Error ? error.message : String(error);
+    return {
+      at: Number(/position (\d+)/.exec(message)?.[1] ?? text.length),
+      message: `Invalid JSON: ${message}`,
+    };
+  }
+}
+
+/** Indents a text without changing its numbers. Throws an Error if it is invalid or too long. */
+export function formatted(language: Exclude<Language, "text">, text: string): string {
+  const problem = syntaxProblem(language, text);
+  if (problem !== undefined) throw new Error("Correct the syntax error before formatting.");
+  if (language === "json")
+    return `${/^\ufeff/.exec(text) ?? ""}${indented(text)}${text.endsWith("\n") ? "\n" : ""}`;
+  if (text.length > YAML_CHARACTERS_MAX) throw new Error("The value is too long to format.");
+  return formattedYaml(text);
+}

@@ -1,0 +1,82 @@
+import { parseTime, timeExamples } from "@quorate/common/point-in-time";
+import { useState } from "preact/hooks";
+import { call, messageOf } from "../api/request.js";
+import { keyAddress } from "../frame/route.js";
+import { count, moment } from "../parts/quantity.js";
+import { useTimes } from "../parts/use-times.js";
+
+interface TimeTravelProps {
+  /** The selected key; "" for none. */
+  readonly path: string;
+  /** The revision that is shown; 0 for the present. */
+  readonly revision: number;
+}
+
+/** The field that selects a past revision, by its number or by a time. */
+export function TimeTravelField({
+  path,
+  revision,
+  latest,
+}: TimeTravelProps & { readonly latest: number | undefined }) {
+  const [problem, setProblem] = useState<string | undefined>();
+  const travel = async (text: string): Promise<void> => {
+    try {
+      location.hash = keyAddress(path, await revisionOf(text.trim()));
+      setTyped(undefined);
+      setProblem(undefined);
+    } catch (thrown) {
+      setProblem(messageOf(thrown));
+    }
+  };
+  const [typed, setTyped] = useState<{ readonly text: string; readonly at: number } | undefined>();
+  return (
+    <>
+      <label class="travel">
+        As of revision or time
+        <input
+          value={typed?.at === revision ? typed.text : revision || ""}
+          spellcheck={false}
+          placeholder={latest === undefined ? "now" : `now, ${count(latest)}`}
+          onInput={(event) => setTyped({ text: event.currentTarget.value, at: revision })}
+          onChange={(event) => void travel(event.currentTarget.value)}
+        />
+      </label>
+      {problem !== undefined && (
+        <p class="problem" role="alert">
+          {problem}
+        </p>
+      )}
+    </>
+  );
+}
+
+async function revisionOf(text: string): Promise<number> {
+  if (/^\d{0,15}$/.test(text)) return Number(text);
+  const timeMs = timeIn(text);
+  const { revision, isExact } = await call<{ revision: number; isExact: boolean }>("revision-at", { timeMs });
+  if (!isExact)
+    throw new Error(`This node has no record of ${moment(timeMs)}. Try another node, or a revision.`);
+  if (revision === 0) throw new Error(`The store was empty at ${moment(timeMs)}.`);
+  return revision;
+}
+
+/** Parses a time that the user entered. Throws an Error that lists the accepted forms. */
+export function timeIn(text: string): number {
+  const timeMs = parseTime(text, Date.now());
+  if (timeMs === undefined) throw new Error(`"${text}" is not a time. Enter ${timeExamples}.`);
+  return Math.max(1, Math.round(timeMs));
+}
+
+/** Says that the page shows the past. */
+export function TimeTravelBanner({ path, revision }: TimeTravelProps) {
+  const timeMs = useTimes([String(revision)])(String(revision));
+  return (
+    <p class="banner risky past" role="status">
+      <strong>
+        You are viewing revision {count(revision)}
+        {timeMs !== undefined && `, written ${moment(timeMs)}`}.
+      </strong>{" "}
+      <a href={keyAddress(path, 0)}>Return to the present</a>
+    </p>
+  );
+}

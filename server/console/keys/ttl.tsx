@@ -1,0 +1,76 @@
+import { parseDuration } from "@quorate/common/units";
+import { useState } from "preact/hooks";
+import { type Entry, type Lease, numberOf } from "../api/messages.js";
+import { ApiError, call } from "../api/request.js";
+import { Confirm } from "../parts/dialog.js";
+import { span } from "../parts/quantity.js";
+import { useLoaded } from "../parts/use-loaded.js";
+
+/** Milliseconds between reads of the remaining time. */
+const POLL_MS = 2_000;
+
+/** The time until a lease expires. */
+export function RemainingTtl({ leaseId }: { readonly leaseId: string }) {
+  // Each denied request is an audit record, so it is not repeated.
+  const [isDenied, setDenied] = useState(false);
+  const { value, problem } = useLoaded(
+    async () => {
+      if (isDenied) return undefined;
+      try {
+        return await call<Pick<Lease, "remainingMs" | "grantedTtlMs">>("Lease/timeToLive", { leaseId });
+      } catch (thrown) {
+        setDenied(thrown instanceof ApiError && thrown.code === "PERMISSION_DENIED");
+        throw thrown;
+      }
+    },
+    [leaseId],
+    POLL_MS,
+  );
+  if (isDenied || problem !== undefined) return <span title={problem}>unknown</span>;
+  if (value === undefined) return <>…</>;
+  const remainingMs = numberOf(value.remainingMs);
+  return <>{remainingMs < 0 ? "expired" : `${span(remainingMs)} of ${span(numberOf(value.grantedTtlMs))}`}</>;
+}
+
+interface SetTtlProps {
+  /** The key when the dialog was opened. */
+  readonly entry: Entry;
+  readonly done: () => void;
+  readonly close: () => void;
+}
+
+/** Attaches a key to a new lease, or detaches it from its lease. */
+export function SetTtl({ entry: { path, value, modRevision, leaseId: before }, done, close }: SetTtlProps) {
+  const run = async (fields: FormData): Promise<void> => {
+    const text = String(fields.get("ttl")).trim();
+    const ttlMs = text === "" ? 0 : parseDuration(text);
+    if (ttlMs === undefined || (text !== "" && ttlMs < 1)) {
+      throw new Error(`"${text}" is not a duration. Enter one such as 30s, 15m or 2h.`);
+    }
+    const { leaseId = "0" } =
+      ttlMs === 0 ? {} : await call<{ leaseId?: string }>("Lease/grant", { ttlMs: String(Math.ceil(ttlMs)) });
+    const { succeeded } = await call<{ succeeded?: boolean }>("KV/txn", {
+      compares: [{ path, modRevision }],
+      then: [{ put: { path, value, leaseId } }],
+    });
+    if (succeeded === true) return done();
+    if (leaseId !== "0") await call("Lease/revoke", { leaseId });
+    throw new Error(
+      "The key changed after this dialog was opened, so its TTL was not set. Close it and try again.",
+    );
+  };
+  return (
+    <Confirm title="Set TTL" action="Set TTL" run={run} close={close}>
+      <label>
+        Delete the key after (empty for never)
+        <input name="ttl" placeholder="30s, 15m, 2h" spellcheck={false} />
+      </label>
+      {before !== undefined && (
+        <p class="banner risky">
+          This detaches the key from lease {before}. If it belongs to a lock or a service instance, it will no
+          longer be deleted when its session ends.
+        </p>
+      )}
+    </Confirm>
+  );
+}

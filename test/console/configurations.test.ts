@@ -1,0 +1,82 @@
+import * as v from "valibot";
+import { describe, expect, it } from "vitest";
+import { eventually } from "../cluster/eventually.js";
+import { edit, saveEdit } from "./editing.js";
+import { openConsole, program } from "./open-console.js";
+import { violations } from "./violations.js";
+
+describe.runIf(program !== undefined)("configurations in the console", () => {
+  const site = openConsole(1);
+  const schema = { properties: { limits: { properties: { requests: { type: "number", maximum: 1000 } } } } };
+
+  async function configAt(path: string) {
+    const config = await site.quorate.config(path, { limits: v.any(), flags: v.any() });
+    const dark = { state: "ENABLED", variants: { on: true }, defaultVariant: "on" };
+    await config.publish({ limits: { requests: 100 }, flags: { flags: { dark } } }, { note: "first" });
+    await config.keepSchema(schema);
+    return config;
+  }
+
+  it("validates an edit, publishes it with its note, and rolls it back", async () => {
+    await using config = await configAt("/shop");
+    const page = await site.browser.open(`${site.address()}#/keys/shop/limits`);
+    await edit(page, '{"requests":99999}');
+    await saveEdit(page, "Publish");
+    await page.getByText("limits.requests: must be <= 1000").waitFor();
+    expect([config.documents.limits, await violations(page)]).toEqual([{ requests: 100 }, []]);
+    await page.keyboard.press("Escape");
+    await page.getByRole("textbox", { name: "Value of" }).fill('{"requests":500}');
+    await page.getByRole("button", { name: "Review changes…" }).click();
+    await page.getByLabel("Note").fill("the sale");
+    await page.getByRole("button", { name: "Publish" }).click();
+    await eventually(() => config.documents.limits.requests === 500, "the new version");
+    expect(config.versions().map(({ note }) => note)).toEqual(["the sale", "first"]);
+
+    await page.goto(`${site.address()}#/coordination/configurations`);
+    await page.getByText("Versions", { exact: true }).click();
+    await page.getByRole("button", { name: "first" }).click();
+    await page.getByRole("button", { name: "Roll back to this version…" }).click();
+    await page.getByRole("dialog").getByText('"requests": 500').waitFor();
+    await config.publish({ limits: { requests: 7 } });
+    await page.getByRole("button", { name: "Roll back", exact: true }).click();
+    await page.getByRole("dialog").getByText('"requests": 7').waitFor();
+    expect([config.documents.limits, await violations(page)]).toEqual([{ requests: 7 }, []]);
+    await page.getByRole("button", { name: "Roll back", exact: true }).click();
+    await eventually(() => config.documents.limits.requests === 100, "the rollback");
+
+    await page.getByRole("button", { name: "Disable…" }).click();
+    await page.getByRole("button", { name: "Publish" }).click();
+    await eventually(() => config.documents.flags.flags.dark.state === "DISABLED", "the flag");
+    expect(config.versions()[0]?.note).toBe("disabled dark");
+  });
+
+  it("validates an imported document", async () => {
+    await using config = await configAt("/imported");
+    const page = await site.browser.open(`${site.address()}#/keys`);
+    await page.getByRole("button", { name: "Import keys…" }).click();
+    const buffer = Buffer.from(JSON.stringify({ key: "/imported/limits", value: '{"requests":99999}' }));
+    await page.getByLabel("File exported").setInputFiles({ name: "a.jsonl", mimeType: "text/plain", buffer });
+    await page.getByRole("button", { name: "Import 1 key" }).click();
+    await page.getByText("must be <= 1000").waitFor();
+    expect(config.documents.limits).toEqual({ requests: 100 });
+  });
+
+  it.each([
+    ["limits", "{", "limits is not valid JSON"],
+    ["limits", '{"id":9007199254740993}', "too large to be read exactly"],
+    ["flags", '{"flags":{"dark":{"state":"MAYBE"}}}', "invalid: flags:"],
+    [".schema/json", '{"type":7}', "not a valid JSON Schema"],
+    [".schema/json", '{"required":["other"]}', "must have required property"],
+  ])("rejects %s with %s", async (name, text, message) => {
+    await using _config = await configAt("/rejecting");
+    const path = `/rejecting/${name}`;
+    const modRevision = (await site.quorate.get(path))?.modRevision;
+    const response = await fetch(`${site.address()}console/api/publish`, {
+      method: "POST",
+      headers: { "x-quorate-console": "1" },
+      body: JSON.stringify({ path: "/rejecting", edits: [{ path, text, modRevision }] }),
+    });
+    expect([response.status, await response.text()]).toEqual([400, expect.stringContaining(message)]);
+    expect((await site.quorate.get(path))?.modRevision).toBe(modRevision);
+  });
+});
