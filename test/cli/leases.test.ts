@@ -34,7 +34,7 @@ describe("lease", () => {
     );
     expect(await output("lease", "keep-alive", id, "--once")).toBe(`renewed lease ${id} for 1m\n`);
     await using keeping = new CliProcess(["lease", "keep-alive", id], { endpoints: cluster.endpoints });
-    await keeping.prints(/again/);
+    await keeping.prints(/renewed/);
     keeping.signal("SIGINT");
     expect(await keeping.end()).toMatchObject({ code: 0, stderr: "" });
     expect(await output("lease", "revoke", id)).toBe(`revoked lease ${id}\n`);

@@ -206,7 +206,7 @@ describe("keeping a lease alive", () => {
     const granted = await cli(["lease", "grant", "1m", "-o", "json"], cluster);
     const { id } = JSON.parse(granted.stdout) as { id: number };
     await using kept = new CliProcess(["lease", "keep-alive", String(id)], cluster);
-    await eventually(() => /again/.test(kept.stdout), "it to be kept alive");
+    await eventually(() => /renewed/.test(kept.stdout), "it to be kept alive");
     kept.signal("SIGINT");
     expect(await kept.end()).toMatchObject({ code: 0, stderr: "" });
   });
