@@ -1,8 +1,8 @@
 import { ErrorCode } from "@quorate/proto";
 import * as v from "valibot";
 import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
-import { FakeNode } from "../../../test-support/fake-node.js";
 import { configBounds } from "#common/recipes/configurations";
+import { FakeNode } from "../../../test-support/fake-node.js";
 import { connect } from "../../client/connect.js";
 import type { Quorate } from "../../client/quorate.js";
 import { InvalidDocument, TooLarge } from "../../errors/quorate-error.js";
