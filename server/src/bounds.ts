@@ -114,7 +114,9 @@ const values = {
   leaseCheckpointFirstMs: 2_000,
   /** TTL of a session that asks for none, in milliseconds. */
   sessionTtlDefaultMs: 10_000,
-  /** Characters of the host name and of the application name of a session: every node keeps them in memory. */
+  /**
+   * Characters of the host name and of the application name of a session: every node keeps them in memory.
+   */
   clientInfoCharactersMax: 128,
   /** Samples of a node's timeline of revisions: 80 kB in a response. */
   timelineMarksMax: 4_096,

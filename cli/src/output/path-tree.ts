@@ -13,8 +13,8 @@ export interface PathTree {
 }
 
 /**
- * Folds keys and directories, all at or below `root`, into a tree. Directories are implicit, so they are created on the
- * way.
+ * Folds keys and directories, all at or below `root`, into a tree. Directories are implicit, so they are
+ * created on the way.
  */
 export function pathTree(root: string, places: Iterable<Pick<ListedNode, "path" | "entry">>): PathTree {
   const tree: PathTree = { name: root, path: root, entry: undefined, children: new Map() };

@@ -75,8 +75,8 @@ export const historyMutations: readonly Mutation[] = [
     edits: [
       {
         file: "sdk/src/session/session-identity.ts",
-        find: "return { sessionId: id, ttlMs: this.#ttlMs, historyId: this.#history.id, seenRevision, secret };",
-        replace: 'return { sessionId: id, ttlMs: this.#ttlMs, historyId: "", seenRevision, secret };',
+        find: "return { sessionId: id, ttlMs: this.#ttlMs, historyId: this.#history.id, seenRevision, secret, client };",
+        replace: 'return { sessionId: id, ttlMs: this.#ttlMs, historyId: "", seenRevision, secret, client };',
       },
     ],
   },

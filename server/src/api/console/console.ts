@@ -250,7 +250,9 @@ export class Console {
     return new ConsoleClient(this.#settings, visitor);
   }
 
-  /** The user and the subtrees that the user may browse. An anonymous caller learns nothing of the cluster. */
+  /**
+   * The user and the subtrees that the user may browse. An anonymous caller learns nothing of the cluster.
+   */
   async #me(visitor: ConsoleCaller): Promise<JsonObject> {
     const { node, operations } = this.#settings;
     const { auth } = operations.state;

@@ -19,7 +19,10 @@ import { messageJson, type Reader } from "./console-client.js";
 /** Milliseconds that another node may take to respond. */
 const RESPONSE_MS = 1_500;
 
-/** How this node reaches the members. Their client endpoints may lead elsewhere from here, as in a container. */
+/**
+ * How this node reaches the members. Their client endpoints may lead elsewhere from here, as in a
+ * container.
+ */
 export interface SurveySources {
   readonly node: Pick<NodeInfo, "name">;
   readonly inspect: Inspect;
