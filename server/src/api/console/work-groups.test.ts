@@ -51,8 +51,8 @@ it("tells which worker has which partitions, also of one that is gone", async ()
         path: "/work",
         partitions: 3,
         workers: [
-          { id: "a", weight: 2, isHere: true, assigned: [0, 1], owned: [0, 1] },
-          { id: "gone", weight: 0, isHere: false, assigned: [2], owned: [] },
+          { id: "a", weight: 2, isHere: true, leaseId: "0", assigned: [0, 1], owned: [0, 1] },
+          { id: "gone", weight: 0, isHere: false, leaseId: "0", assigned: [2], owned: [] },
         ],
       },
     ],
