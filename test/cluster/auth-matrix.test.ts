@@ -101,7 +101,7 @@ const cluster: Rows<typeof ClusterService> = {
   updateMember: { request: {}, letIn: administrators, refusal: "INVALID_ARGUMENT" },
   removeMember: { request: {}, letIn: administrators, refusal: "INVALID_ARGUMENT" },
   transferLeadership: { request: {}, letIn: administrators, refusal: "MEMBERSHIP_REFUSED" },
-  import: { request: {}, letIn: administrators },
+  import: { request: {}, letIn: administrators, refusal: "COMPACTED" },
   raiseRevision: { request: {}, letIn: administrators },
   report: { request: {}, letIn: administrators },
   logLevel: { request: {}, letIn: administrators },
