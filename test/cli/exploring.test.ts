@@ -121,3 +121,18 @@ it("prints the changes of a subtree since a time", async () => {
   expect((await run("history", "/apps", "-r", "--since", "2001-01-01")).stdout).toContain("before");
   expect((await run("history", "/apps", "--since", "teatime")).code).toBe(2);
 });
+
+it("explains why a command finds nothing at a directory or an etcd prefix", async () => {
+  await quorate.put("/hinted/a", "1");
+  expect(await run("del", "/hinted")).toMatchObject({
+    code: 1,
+    stderr: expect.stringContaining("add --recursive"),
+  });
+  for (const command of ["get", "del"]) {
+    expect((await run(command, "etcd:/hinted/", "--prefix")).stderr).toContain(
+      "with this prefix, use /hinted\n",
+    );
+  }
+  expect((await run("get", "/hinted/a", "--json")).stderr).toContain("use --output json");
+  expect((await run("doctor", "127.0.0.1:7400")).stderr).toContain("write --endpoints 127.0.0.1:7400");
+});

@@ -119,6 +119,7 @@ export const optionHabits: ReadonlyMap<string, string> = new Map([
 
 /** Options of other services that have no equal here, and what to do instead. */
 export const optionAnswers: ReadonlyMap<string, string> = new Map([
+  ["--json", "use --output json"],
   ["--keys-only", "`quorate ls PATH --recursive` prints only the keys"],
   ["--count-only", "`quorate stat PATH` counts keys"],
   ["--print-value-only", "`quorate get KEY` prints only the value"],

@@ -1,3 +1,4 @@
+import { existsSync } from "node:fs";
 import { checkHealth } from "@quorate/common/health/checks";
 import { type Finding, type Severity, worstFirst } from "@quorate/common/health/finding";
 import type { GlobalOptions } from "../../arguments/global-options.js";
@@ -72,6 +73,12 @@ async function nodeDiagnosis(node: string, { tls }: GlobalOptions): Promise<Diag
     throw new CommandFailure(
       exitCode.usage,
       `doctor: "${node}" is not a URL; write for example http://127.0.0.1:7402`,
+    );
+  }
+  if (/^[\w.-]+:\d+$/.test(node) && !existsSync(node)) {
+    throw new CommandFailure(
+      exitCode.usage,
+      `doctor: to check the cluster, write --endpoints ${node}; to check one node, give its HTTP port as http://HOST:7402`,
     );
   }
   const findings = isUrl

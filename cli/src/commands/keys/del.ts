@@ -8,6 +8,7 @@ import { exitCode } from "../../errors/exit-code.js";
 import { historyJson } from "../../output/json.js";
 import { count } from "../../output/quantity.js";
 import type { Terminal } from "../../terminal.js";
+import { hasKeysBelow, warnOfEtcdPrefix } from "./listing.js";
 
 /** The most paths to show before asking for confirmation: they fit on a screen of 24 lines. */
 const SHOWN_PATHS_MAX = 15;
@@ -40,6 +41,7 @@ export const del = defineCommand({
     const { key, recursive } = argv;
     const fenced = readFence(argv.fenceKey, argv.fenceToken);
     const ifModRevision = wholeNumber("if-mod-revision", argv.ifModRevision, 1);
+    if (recursive) warnOfEtcdPrefix(key, terminal);
     if (argv.dryRun) {
       const found = await withClient(context, { session: "none" }, async (client) => {
         const keys = output.list("keys");
@@ -57,20 +59,31 @@ export const del = defineCommand({
       if (found === 0) throw nothingAt(key);
       return;
     }
-    const { outcome, history } = await withClient(context, { session: "brief" }, async (client) => {
-      if (recursive && !argv.yes) await confirmLoss(client, key, terminal);
-      const deletion = await client.delete(key, {
-        recursive,
-        ...(ifModRevision === undefined ? {} : { ifModRevision }),
-        ...fenced,
-      });
-      return { outcome: deletion, history: client.historyId };
-    });
+    const { outcome, history, isDirectory } = await withClient(
+      context,
+      { session: "brief" },
+      async (client) => {
+        if (recursive && !argv.yes) await confirmLoss(client, key, terminal);
+        const deletion = await client.delete(key, {
+          recursive,
+          ...(ifModRevision === undefined ? {} : { ifModRevision }),
+          ...fenced,
+        });
+        const isDirectory = deletion.deleted === 0 && !recursive && (await hasKeysBelow(client, key));
+        return { outcome: deletion, history: client.historyId, isDirectory };
+      },
+    );
     const { deleted, revision } = outcome;
     if (deleted > 0 || output.structured) {
       output.document(
         { key, deleted, revision, ...historyJson(history) },
         () => `deleted ${count(deleted, "key")} at revision ${revision}\n`,
+      );
+    }
+    if (isDirectory) {
+      throw new CommandFailure(
+        exitCode.failed,
+        `${key}: no such key, but there are keys below it: add --recursive to delete those`,
       );
     }
     if (deleted === 0) throw nothingAt(key);

@@ -7,6 +7,7 @@ import { exitCode } from "../../errors/exit-code.js";
 import { entryFields, entryJson, valueOnScreen } from "../../output/entry.js";
 import { historyJson } from "../../output/json.js";
 import { outputFormats } from "../../output/output.js";
+import { hasKeysBelow } from "./listing.js";
 import { addEntry, listBelow } from "./ls.js";
 
 /** `quorate get KEY`: prints the value's bytes and nothing else, or its metadata too. */
@@ -98,8 +99,7 @@ function printValue({ path, value }: Entry, { terminal, output }: Parameters<typ
 
 /** A path without a value may still be a directory: then the advice is to list it. */
 async function noSuchKey(client: Quorate, key: string): Promise<CommandFailure> {
-  const below = await client.list(key, { keysOnly: true, limit: 1 }).catch(() => undefined);
-  const directory = (below?.nodes.length ?? 0) > 0;
+  const directory = await hasKeysBelow(client, key);
   return new CommandFailure(
     exitCode.failed,
     directory

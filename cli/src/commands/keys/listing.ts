@@ -1,4 +1,6 @@
 import type { Listing, ListOptions, Quorate } from "@quorate/sdk";
+import type { Terminal } from "../../terminal.js";
+import { bytesOfName, nameOfBytes, wholeStore } from "./foreign-names.js";
 
 /** Nodes fetched per request: enough to be quick, few enough for their values to fit into one message. */
 const PAGE_NODES_MAX = 1_000;
@@ -41,4 +43,20 @@ export async function listAll(
     nodes.push(...page.nodes);
   }
   return { revision, nodes, more: page.more };
+}
+
+/** Whether a path has keys below it, for a hint. False if that cannot be read. */
+export async function hasKeysBelow(client: Quorate, path: string): Promise<boolean> {
+  const below = await client.list(path, { keysOnly: true, limit: 1 }).catch(() => undefined);
+  return (below?.nodes.length ?? 0) > 0;
+}
+
+/** Warns that the subtree of a key such as `etcd:/app/` is not what etcd calls the prefix `/app/`. */
+export function warnOfEtcdPrefix(name: string, terminal: Terminal): void {
+  if (!name.startsWith(wholeStore) || !name.endsWith("/")) return;
+  const parent = nameOfBytes(bytesOfName(name).subarray(0, -1));
+  const meant = parent === wholeStore ? "/" : parent;
+  terminal.error(
+    `quorate: ${name} covers only that key and ${name}/…; for all keys with this prefix, use ${meant}`,
+  );
 }

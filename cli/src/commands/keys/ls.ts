@@ -11,7 +11,7 @@ import { historyJson } from "../../output/json.js";
 import type { ListOutput } from "../../output/output.js";
 import { type Column, tableLines } from "../../output/table.js";
 import { keysWithoutSlash } from "./all-keys.js";
-import { listAll } from "./listing.js";
+import { listAll, warnOfEtcdPrefix } from "./listing.js";
 
 const columns: readonly Column[] = [
   { heading: "NAME", align: "left" },
@@ -115,6 +115,7 @@ export async function listBelow(
   { long, values, isAll = false, limit = Number.POSITIVE_INFINITY }: BelowFormat,
   context: CommandContext,
 ): Promise<number> {
+  warnOfEtcdPrefix(path, context.terminal);
   return withClient(context, { session: "none" }, async (client) => {
     const nodes = context.output.list("nodes");
     let listed = 0;

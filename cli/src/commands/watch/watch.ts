@@ -11,6 +11,7 @@ import { historyJson } from "../../output/json.js";
 import type { Output } from "../../output/output.js";
 import { type ProgramInput, runProgram } from "../../programs/run-program.js";
 import { interruptedBefore, untilInterrupted } from "../../signals/interruption.js";
+import { warnOfEtcdPrefix } from "../keys/listing.js";
 import { readHeldCommand } from "../lock/hold-options.js";
 
 /** `quorate watch PATH`: prints changes as they happen, until Ctrl-C. */
@@ -76,6 +77,7 @@ export const watch = defineCommand({
     }
     const unservedTimeoutMs = argv.wait === undefined ? undefined : parseDurationMs("wait", argv.wait);
     const command = readHeldCommand(context.afterDashes);
+    if (argv.recursive) warnOfEtcdPrefix(argv.path, context.terminal);
     let count = 0;
     const interruptedBy = await untilInterrupted(context.terminal, (signal) =>
       withClient(context, { session: "none", signal }, async (client) => {
