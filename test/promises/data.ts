@@ -104,15 +104,21 @@ export async function brokenData(
   const promised = placeOf(version, file);
   const expected = JSON.parse(readFileSync(join(into, "expected.json"), "utf8"));
   const flags: string[] = expected.made.flags.split(" ");
-  const broken = await brokenContents(join(into, "data"), flags, expected);
+  const hasEtcdData = existsSync(join(into, ETCD_EXPECTED));
+  const broken = await brokenContents(join(into, "data"), flags, expected, hasEtcdData);
   // Second, because announcing the etcd port adds a revision.
-  if (existsSync(join(into, ETCD_EXPECTED))) {
+  if (hasEtcdData) {
     broken.push(...(await brokenEtcdData(into, flags).catch((error: unknown) => [messageOf(error)])));
   }
   return broken.map((what) => ({ what, promised }));
 }
 
-async function brokenContents(dataDir: string, flags: readonly string[], expected: Json): Promise<string[]> {
+async function brokenContents(
+  dataDir: string,
+  flags: readonly string[],
+  expected: Json,
+  hadEtcdPort: boolean,
+): Promise<string[]> {
   let node: SingleNode;
   try {
     node = await SingleNode.start(dataDir, flags);
@@ -123,7 +129,10 @@ async function brokenContents(dataDir: string, flags: readonly string[], expecte
   try {
     // As it would be read from JSON: without undefined.
     const found: Json = JSON.parse(JSON.stringify(await contents(client)));
+    // Without its etcd port the node withdraws that endpoint, which takes a revision at some moment.
+    const isWithdrawn = hadEtcdPort && found.revision === Number(expected.revision) + 1;
     return Object.keys(found)
+      .filter((name) => !(isWithdrawn && name === "revision"))
       .filter((name) => name in expected && !includes(found[name], expected[name]))
       .map((name) => `stored ${name}: ${difference(found[name], expected[name])}`);
   } catch (error) {
