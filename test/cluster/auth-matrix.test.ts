@@ -40,7 +40,7 @@ interface Row<Request extends DescMessage> {
    * What those who are let in are refused with all the same, since the request asks for nothing that there
    * is.
    */
-  readonly refusal?: "INVALID_ARGUMENT" | "MEMBERSHIP_REFUSED";
+  readonly refusal?: "COMPACTED" | "INVALID_ARGUMENT" | "MEMBERSHIP_REFUSED";
 }
 
 /** Every unary call of a service: one without a row does not compile. Streams have tests of their own. */
