@@ -53,6 +53,7 @@ const injected = {
   setImmediate: [globals, "setImmediate"],
   clearImmediate: [globals, "clearImmediate"],
   performance: [globals, "performance"],
+  "process.pid": [globals, "pid"],
   "Date.now": [globals, "dateNow"],
   "Math.random": [globals, "mathRandom"],
 } as const;

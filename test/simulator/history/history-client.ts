@@ -80,8 +80,8 @@ export class HistoryClient implements BoundClient {
       let quorate: Quorate | undefined;
       try {
         quorate = await connect([...endpoints], {
-          // The host name and PID would make a seed differ between machines.
-          sendClientInfo: false,
+          // The default depends on how the simulator was started.
+          applicationName: "workload",
           session,
           requestTimeoutMs: REQUEST_TIMEOUT_MS,
           connectTimeoutMs: 4_000,

@@ -6,3 +6,8 @@ export { availableParallelism, homedir, tmpdir } from "node:os";
 export function uptime(): number {
   return performance.now() / 1_000;
 }
+
+/** The real name would make a seed differ between machines. */
+export function hostname(): string {
+  return "simulated";
+}

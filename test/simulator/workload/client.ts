@@ -176,8 +176,8 @@ export class WorkloadClient {
     try {
       const token = options.credentials?.ofSomebody();
       const quorate = await connect(options.endpoints, {
-        // The host name and PID would make a seed differ between machines.
-        sendClientInfo: false,
+        // The default depends on how the simulator was started.
+        applicationName: "workload",
         ...(token === undefined ? {} : { token }),
         sessionTtlMs: options.sessionTtlMs,
         requestTimeoutMs: 4_000,

@@ -111,8 +111,8 @@ const LEASE_TTL_MS = 5_000;
 /** A new client that stays with its member. */
 function connectOnly(endpoint: string): Promise<ClosingClient> {
   return connect([endpoint], {
-    // The host name and PID would make a seed differ between machines.
-    sendClientInfo: false,
+    // The default depends on how the simulator was started.
+    applicationName: "workload",
     followLeader: false,
     sessionTtlMs: SESSION_TTL_MS,
     connectTimeoutMs: CLOSING_CALLS_MAX_MS,

@@ -3,6 +3,9 @@ import { type Cancellable, currentProcess, currentWorld } from "./world.js";
 // Replaces Node's globals for the code of server, SDK and workloads: uses the current process's time and
 // randomness.
 
+/** Replaces `process.pid`, which would make each run of a seed differ. */
+export const pid = 1;
+
 /** A pending timer, with the part of Node's API that is used. */
 export class Timer {
   scheduled: Cancellable | undefined;
