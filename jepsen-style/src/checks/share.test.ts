@@ -57,7 +57,9 @@ test("a read of null says nothing in Knossos's register, unless registers start 
 
 test("a transaction that says nothing of what it read is refused, as is a beginning that lists do not have", () => {
   const read = [["r", "x", null]];
-  expect(() => check({ name: "list-append" }, ...txn(1, read, undefined))).toThrow(/what txn returned/);
+  expect(() => check({ name: "list-append" }, ...txn(1, read, undefined))).toThrow(
+    /expected the result of txn/,
+  );
   expect(() => check({ name: "list-append", initial: { x: [1] } }, ...txn(1, read, read))).toThrow(
     /--initial/,
   );

@@ -500,7 +500,7 @@ describe("a session", () => {
     expect(code).toBe("UNAVAILABLE");
     expect(message).toContain("connect: no session within 600 ms; ");
     expect(message).toContain(`${dead.endpoint}: connection refused`);
-    expect(message).toContain(`${foreign}: it speaks another protocol`);
+    expect(message).toContain(`${foreign}: the server does not speak gRPC`);
     expect(message).toContain("no-such-host.invalid:1: unknown host");
   });
 
