@@ -154,5 +154,5 @@ function nestedTerminal(terminal: Terminal, options: GlobalOptions): Terminal {
 }
 
 function stdinTaken(): CommandFailure {
-  return new CommandFailure(exitCode.usage, "stdin is used by the shell: give a file instead");
+  return new CommandFailure(exitCode.usage, "stdin is used by the shell: specify a file instead");
 }

@@ -23,7 +23,7 @@ const { version }: { version: string } = JSON.parse(
 await yargs(hideBin(process.argv))
   .scriptName("quorate-jepsen")
   .version(version)
-  .usage("$0 <command>\n\nFaults, histories and linearizability for Quorate.")
+  .usage("$0 <command>\n\nTest Quorate under faults, and check histories for linearizability.")
   .command(checkCommand)
   .command(runCommand)
   .command(matrixCommand)

@@ -138,7 +138,7 @@ test("a few operations that can make millions of states do not end the checker",
   });
 }, 60_000);
 
-test("a refutation is drawn with the operations that show it, and with where every order gets stuck", async () => {
+test("a refutation is drawn with the operations that show it, and with where no order of these operations is valid", async () => {
   const busy = Array.from({ length: 50 }, (_, value) => [
     ...operation("write", "a", value),
     ...operation("read", "a", value),
@@ -151,12 +151,12 @@ test("a refutation is drawn with the operations that show it, and with where eve
   const { explanation } = await register(lines(...busy.flat(), ...stale));
   expect(explanation.split("\n")).toEqual([
     'illegal: key "a" is not linearizable',
-    "  3 of 103 operations show it; time runs to the right:",
+    "  3 of 103 operations show the violation; time runs to the right:",
     '    1. write "x"    |-|               process write a, lines 201-202',
     '    2. write "y"        |-|           process write a, lines 203-204',
     '    3. read -> "x"          |-|       process read a, lines 205-206',
-    "  every order gets stuck:",
-    '    after 1, 2 the state is "y": no place for 3',
+    "  no order of these operations is valid:",
+    '    after 1, 2 the state is "y": 3 cannot come next',
   ]);
 });
 
@@ -178,7 +178,7 @@ test("a cycle of transactions is named and drawn", async () => {
   const report = await checkFile({ file: file(lines(...events)), model: { name: "list-append" } });
   expect(report).toMatchObject({ verdict: "illegal", anomalies: [{ name: "G-single" }] });
   expect(report.explanation.split("\n")).toEqual([
-    "illegal: G-single, read skew: a transaction saw one effect of another and missed another",
+    "illegal: G-single, read skew: a transaction saw only some of another transaction's effects",
     "  T1 -> T2 -> T1",
     "  T1 (process 1, lines 2-5): r x [1], r y []",
     "    read y without 1, which T2 appended",

@@ -96,7 +96,9 @@ describe("the past of a key", () => {
     const changed = await quorate(["diff", "/past"]);
     expect(changed.code).toBe(1);
     expect(changed.stdout).toMatch(/^--- \/past at revision \d+.*\n\+\+\+ .*\n@@ .*\n a\n-b\n\+c\n$/);
-    expect(await output(["rollback", "/past"])).toMatch(/^\/past at revision \d+, as it was at \d+\n$/);
+    expect(await output(["rollback", "/past"])).toMatch(
+      /^rolled back \/past to revision \d+; now at revision \d+\n$/,
+    );
     expect(await textOf("/past")).toBe("a\nb\n");
     await client.delete("/past");
     await output(["rollback", "/past"]);

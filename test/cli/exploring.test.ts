@@ -134,5 +134,5 @@ it("explains why a command finds nothing at a directory or an etcd prefix", asyn
     );
   }
   expect((await run("get", "/hinted/a", "--json")).stderr).toContain("use --output json");
-  expect((await run("doctor", "127.0.0.1:7400")).stderr).toContain("write --endpoints 127.0.0.1:7400");
+  expect((await run("doctor", "127.0.0.1:7400")).stderr).toContain("pass --endpoints 127.0.0.1:7400");
 });

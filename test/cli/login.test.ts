@@ -95,19 +95,19 @@ describe.runIf(hasTmux)("on a terminal", () => {
   it("a password is asked for, and not shown", async () => {
     using screen = new Screen(100, { QUORATE_ENDPOINTS: cluster.endpoints.join(), QUORATE_TOKEN: token });
     screen.type("quorate user passwd anna; echo ended $?");
-    await screen.shows(/New password of anna:/);
+    await screen.shows(/New password for anna:/);
     screen.type(secret);
     await screen.shows(/Repeat the password:/);
     screen.type("another");
     await screen.shows(/the password was not changed[\s\S]*ended 2/);
     screen.type("clear; quorate login anna | cut -c 1-13; echo ended");
-    await screen.shows(/Password of anna:/);
+    await screen.shows(/Password for anna:/);
     screen.type(secret);
     const lines = await screen.shows(/^ended/m);
     expect(lines).toContain("quorate_login");
     expect(lines.join("\n")).not.toContain("horse");
     screen.type("clear; quorate login anna; echo ended $?");
-    await screen.shows(/Password of anna:/);
+    await screen.shows(/Password for anna:/);
     screen.key("C-c");
     await screen.shows(/no password was given[\s\S]*ended 2/);
   });

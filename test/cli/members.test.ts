@@ -33,7 +33,7 @@ it("adds a member, says how to start it, lists it, and removes it", async () => 
 
   const updated = await member("update", "n2", "--peer-address", "10.0.0.3:7401");
   expect(updated.stdout).toMatch(
-    /^n2 \(\w{16}\) has the peer address 10\.0\.0\.3:7401\. Now restart its node there/,
+    /^n2 \(\w{16}\) now has the peer address 10\.0\.0\.3:7401\. Restart its node at that address/,
   );
   const again = await member("update", "n2", "--peer-address", "10.0.0.3:7401", "--output", "json");
   expect(JSON.parse(again.stdout)).toMatchObject({ member: { name: "n2", peerAddress: "10.0.0.3:7401" } });

@@ -32,7 +32,7 @@ it("runs a command for each message, again where it failed, until it is interrup
   consuming.signal("SIGINT");
   const { code, stdout } = await consuming.end();
   expect([code, stdout]).toEqual([0, "to Ben, attempt 1\nto Ann, attempt 1\nto Ann, attempt 2\n"]);
-  expect(await output("queue", "redrive", "/queues/mail")).toBe("0 put back\n");
+  expect(await output("queue", "redrive", "/queues/mail")).toBe("requeued 0 messages\n");
 });
 
 it("ends after as many messages as --count says", async () => {

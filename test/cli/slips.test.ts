@@ -199,7 +199,7 @@ it("a context is in use when it says so", async () => {
   expect((await cli(["context", "set", "prod", "--endpoints", "127.0.0.1:9"], { env })).code).toBe(0);
   expect(JSON.parse(readFileSync(env.QUORATE_CONTEXTS, "utf8")).current).toBeUndefined();
   const used = await cli(["context", "use", "prod"], { env, endpoints: cluster.endpoints });
-  expect(used.stderr).toMatch(/QUORATE_ENDPOINTS in the environment overrides it/);
+  expect(used.stderr).toMatch(/QUORATE_ENDPOINTS in the environment overrides the context/);
   await inShell("q cert init --dir c");
   const keeps = `QUORATE_CONTEXTS=${env.QUORATE_CONTEXTS} q context`;
   const options = "--tls-ca c/ca.crt --tls-key c/ca.key --token secret";
@@ -224,7 +224,7 @@ it("says what it does not understand, and does nothing", async () => {
   }
   expect(await quorate("doctor", "http://127.0.0.1:74002")).toMatchObject({
     code: 2,
-    stderr: expect.stringMatching(/^quorate: doctor: .* is not a URL; write for example .*\n$/),
+    stderr: expect.stringMatching(/^quorate: doctor: .* is not a URL; expected one such as .*\n$/),
   });
   expect(await quorate("diff", "/nobody")).toMatchObject({ code: 2 });
   expect(await quorate("diff", "/owner", "--to", "99999999")).toMatchObject({ code: 2 });

@@ -63,7 +63,7 @@ export async function writeContexts(env: Terminal["env"], contexts: Contexts): P
   if (path === undefined) {
     throw new CommandFailure(
       exitCode.usage,
-      "there is no home directory in which to store contexts; name a file with QUORATE_CONTEXTS",
+      "there is no home directory in which to store contexts; specify a file with QUORATE_CONTEXTS",
     );
   }
   makeFolder(dirname(path));

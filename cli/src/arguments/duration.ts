@@ -32,6 +32,6 @@ export function parseDurationMs(name: string, text: string, maxMs = DURATION_MS_
 function badDuration(name: string, text: string, maxMs: number): CommandFailure {
   return new CommandFailure(
     exitCode.usage,
-    `${argumentName(name)}: "${text}" is not a duration between 1ms and ${maxMs / 3_600_000}h; write for example 500ms, 5s or 1m`,
+    `${argumentName(name)}: "${text}" is not a duration between 1ms and ${maxMs / 3_600_000}h; use a value such as 500ms, 5s or 1m`,
   );
 }

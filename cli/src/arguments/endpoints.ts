@@ -24,7 +24,7 @@ export function parseEndpoints(lists: readonly string[], option = ownEndpoints):
   if (named.length === 0) {
     throw new CommandFailure(
       exitCode.usage,
-      `--${option.name} is empty; give for example 127.0.0.1:${option.port}`,
+      `--${option.name} is empty; specify an endpoint such as 127.0.0.1:${option.port}`,
     );
   }
   return [...new Set(named)];

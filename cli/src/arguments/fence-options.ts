@@ -11,12 +11,12 @@ export const fenceOptions = {
     value: "KEY",
     completes: "key",
     describe:
-      "Write only if this lock or election is held under --fence-token (in `lock -- command`: $QUORATE_LOCK_KEY)",
+      "Write only if this lock or election is held with --fence-token; inside `quorate lock`, pass $QUORATE_LOCK_KEY",
   },
   fenceToken: {
     type: "string",
     value: "TOKEN",
-    describe: "The fencing token for --fence-key ($QUORATE_FENCING_TOKEN)",
+    describe: "The fencing token for --fence-key; inside `quorate lock`, pass $QUORATE_FENCING_TOKEN",
   },
 } as const satisfies Options;
 

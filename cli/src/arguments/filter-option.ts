@@ -2,7 +2,7 @@ import type { Options } from "./option.js";
 
 /** The option of lists that can be filtered. */
 export const filterOption = {
-  filter: { type: "string", value: "TEXT", describe: "Only the rows that contain this text, ignoring case" },
+  filter: { type: "string", value: "TEXT", describe: "Show only rows that contain this text, ignoring case" },
 } as const satisfies Options;
 
 /** Whether a row passes `--filter`. */

@@ -40,14 +40,14 @@ export const globalOptions = {
     type: "string",
     value: "ID",
     describe:
-      "Require this history ID, which `status` and JSON output show; otherwise do nothing and exit with 7",
+      "Exit with 7 without doing anything unless the cluster has this history ID (shown by `status` and in JSON output)",
   },
   tlsCa: {
     type: "string",
     value: "FILE",
     completes: "file",
     describe:
-      "Use TLS, and verify servers with these CA certificates; `system` uses those that this machine trusts",
+      "Use TLS, and verify servers with these CA certificates; pass `system` to use the machine's trusted CAs",
   },
   tlsCert: {
     type: "string",
@@ -64,7 +64,7 @@ export const globalOptions = {
   tlsServerName: {
     type: "string",
     value: "NAME",
-    describe: "Name in the servers' certificates, if it is not their host",
+    describe: "Server name to verify in the servers' certificates, if it differs from the endpoint's host",
   },
   token: {
     type: "string",
@@ -75,14 +75,14 @@ export const globalOptions = {
     type: "string",
     value: "NAME",
     completes: "context",
-    describe: "A cluster saved by `quorate context set`",
+    describe: "Use the connection options saved under this name by `quorate context set`",
   },
   color: {
     type: "string",
     value: "WHEN",
     choices: colorChoices,
     usual: "auto",
-    describe: "Use colours; auto enables them on a terminal, and follows NO_COLOR and FORCE_COLOR",
+    describe: "When to use colours; auto enables them on a terminal, and respects NO_COLOR and FORCE_COLOR",
   },
 } as const satisfies Options;
 

@@ -9,13 +9,13 @@ export const readOptions = {
     value: "LEVEL",
     choices: ["linearizable", "serializable"],
     default: "linearizable",
-    describe: "serializable reads one node's state: it may lag, but needs no quorum",
+    describe: "Read consistency; a serializable read needs no quorum, but may return stale data",
   },
   revision: { type: "string", value: "REVISION", describe: "Read as of this revision" },
   minRevision: {
     type: "string",
     value: "REVISION",
-    describe: "With serializable: wait until the node has this revision",
+    describe: "Wait until the node has reached this revision (serializable reads only)",
   },
 } as const satisfies Options;
 

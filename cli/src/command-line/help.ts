@@ -36,7 +36,7 @@ export const exitCodes: readonly Row[] = [
   ],
   [
     "others",
-    "`lock`, `elect` and others that run a command exit with its code; 127 if it does not exist, 126 if it cannot run. `server` has its own codes: 1 a fatal error, 2 invalid configuration, 3 a resource is unavailable",
+    "commands that run a program, such as `lock` and `elect`, return that program's exit code, or 127 if it does not exist and 126 if it cannot be run. `server` has its own codes: 1 a fatal error, 2 invalid configuration, 3 a resource is unavailable",
   ],
 ];
 
@@ -48,12 +48,12 @@ export const environment: readonly Row[] = [
   ],
   [
     "QUORATE_PAGER",
-    "the pager for long lists on a terminal; overrides PAGER and less, and cat disables paging",
+    "the pager for long lists on a terminal (default: PAGER, or less); set it to cat to disable paging",
   ],
   ["QUORATE_DEBUG=1", "print stack traces"],
   [
     "XDG_CACHE_HOME",
-    "Node.js 22 and later cache compiled code in its subdirectory quorate [default ~/.cache], which you may delete at any time",
+    "the cache directory (default: ~/.cache); on Node.js 22 and later, compiled code is cached in its quorate subdirectory, which is safe to delete",
   ],
   ["NODE_DISABLE_COMPILE_CACHE=1", "do not cache compiled code"],
 ];

@@ -42,7 +42,7 @@ export function reference(catalogue: Catalogue): string {
     "",
     "## Shared options and arguments",
     "",
-    "The sections below list these without repeating their descriptions. Keys, paths and services are absolute paths, such as `/app/db`.",
+    "The following options and arguments are used by several commands. They are described once here, and only named in each command's section. Keys, paths and services are absolute paths, such as `/app/db`.",
     "",
     ...definitions([...shared.values(), ...sharedArguments.values()]),
     ...commands.flatMap((each) => sectionOf(each, shared, sharedArguments)),

@@ -13,7 +13,7 @@ export const completion = defineCommand({
   name: "completion",
   summary: "Print a script that completes commands and keys in your shell",
   local: true,
-  positionals: { shell: { describe: "By default the one that $SHELL names", choices: shells } },
+  positionals: { shell: { describe: "The shell (default: taken from $SHELL)", choices: shells } },
   examples: [
     ['eval "$(quorate completion bash)"', "In ~/.bashrc"],
     ['eval "$(quorate completion zsh)"', "In ~/.zshrc, after compinit"],
@@ -23,7 +23,7 @@ export const completion = defineCommand({
     const named = argv.shell ?? terminal.env.SHELL?.split("/").at(-1);
     const shell = shells.find((each) => each === named);
     if (shell === undefined) {
-      throw new CommandFailure(exitCode.usage, `completion: name a shell: one of ${shells.join(", ")}`);
+      throw new CommandFailure(exitCode.usage, `completion: specify a shell, one of ${shells.join(", ")}`);
     }
     terminal.out(scripts[shell]);
   },

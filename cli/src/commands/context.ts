@@ -26,7 +26,7 @@ const list = defineCommand({
   name: "context list",
   keepsContexts: true,
   summary: "Show the contexts; a star marks the one in use",
-  examples: [["quorate context list", "Names, endpoints and other options"]],
+  examples: [["quorate context list", "Show each context's name, endpoints and other options"]],
   async run(_, { terminal, output }) {
     const { current, contexts: kept } = readContexts(terminal.env);
     const contexts = Object.fromEntries(
@@ -77,7 +77,7 @@ const set = defineCommand({
     if (Object.keys(settings).length === 0) {
       throw new CommandFailure(
         exitCode.usage,
-        "context set: give --endpoints or another global option to save",
+        "context set: specify --endpoints or another global option to save",
       );
     }
     const before = readContexts(terminal.env);
@@ -88,7 +88,7 @@ const set = defineCommand({
     output.document(
       { name: argv.name, ...withoutSecret(settings) },
       () =>
-        `${argv.name} is saved in ${contextsPath(terminal.env)}; \`quorate context use ${argv.name}\` makes it the default\n`,
+        `saved the context ${argv.name} in ${contextsPath(terminal.env)}; \`quorate context use ${argv.name}\` makes it the default\n`,
     );
   },
 });
@@ -96,9 +96,9 @@ const set = defineCommand({
 const use = defineCommand({
   name: "context use",
   keepsContexts: true,
-  summary: "Make a context the default for options that are not given",
+  summary: "Set the default context, which supplies any options that you omit",
   positionals: { name: existing },
-  examples: [["quorate context use production", "Later commands use production"]],
+  examples: [["quorate context use production", "Use the production context for later commands"]],
   async run(argv, { terminal, output }) {
     const contexts = known(argv.name, readContexts(terminal.env));
     await writeContexts(terminal.env, { ...contexts, current: argv.name });
@@ -115,7 +115,9 @@ const use = defineCommand({
       .map(environmentVariable)
       .filter((variable) => terminal.env[variable] && terminal.env[variable] !== argv.name);
     if (before.length > 0) {
-      terminal.error(`quorate: ${before.join(", ")} in the environment overrides it: unset it first`);
+      terminal.error(
+        `quorate: ${before.join(", ")} in the environment overrides the context: unset it first`,
+      );
     }
   },
 });
@@ -125,7 +127,7 @@ const remove = defineCommand({
   keepsContexts: true,
   summary: "Delete a context",
   positionals: { name: existing },
-  examples: [["quorate context remove staging", "This does not affect the cluster"]],
+  examples: [["quorate context remove staging", "Delete a context without affecting its cluster"]],
   async run(argv, { terminal, output }) {
     const { current, contexts } = known(argv.name, readContexts(terminal.env));
     const rest = Object.entries(contexts).filter(([each]) => each !== argv.name);
@@ -163,7 +165,7 @@ export const context: CommandGroup = {
   commands: [list, set, use, remove],
   examples: [
     ["quorate context set production --endpoints q1,q2,q3", "Save a cluster's endpoints"],
-    ["quorate context use production", "Make it the default"],
+    ["quorate context use production", "Make that context the default"],
     ["quorate status --context staging", "Use another context for one command"],
   ],
 };

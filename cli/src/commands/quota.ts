@@ -19,14 +19,17 @@ const quotaSet = defineCommand({
     ...fenceOptions,
   },
   examples: [
-    ["quorate quota set /tenants/a --keys 10000 --bytes 16MiB", "Puts that exceed either limit are rejected"],
+    [
+      "quorate quota set /tenants/a --keys 10000 --bytes 16MiB",
+      "Set both limits; puts that would exceed either are rejected",
+    ],
   ],
   async run(argv, context) {
     const fenced = readFence(argv.fenceKey, argv.fenceToken);
     const keysMax = wholeNumber("keys", argv.keys, 1);
     const bytesMax = byteCount("bytes", argv.bytes);
     if (keysMax === undefined && bytesMax === undefined) {
-      throw new CommandFailure(exitCode.usage, "quota set: give --keys, --bytes or both");
+      throw new CommandFailure(exitCode.usage, "quota set: specify --keys, --bytes or both");
     }
     const quota = await withClient(context, { session: "none" }, (client) =>
       client.quota.set(argv.path, { keysMax, bytesMax }, fenced),
@@ -73,7 +76,7 @@ const quotaRemove = defineCommand({
   options: {
     ...fenceOptions,
   },
-  examples: [["quorate quota rm /tenants/a", "The subtree no longer has its own limit"]],
+  examples: [["quorate quota rm /tenants/a", "Remove a subtree's own limit"]],
   async run(argv, context) {
     const fenced = readFence(argv.fenceKey, argv.fenceToken);
     await withClient(context, { session: "none" }, (client) => client.quota.delete(argv.path, fenced));

@@ -8,11 +8,17 @@ import { serverMainPath, serverMainUrl } from "../server-main.js";
 export const server = defineCommand({
   name: "server",
   summary: "Run one node",
-  details: "Its options are the server's: `quorate server --help` lists them. Needs @quorate/server.",
+  details: "Run `quorate server --help` to list the server's options. Needs @quorate/server.",
   local: true,
   examples: [
-    ["quorate server --help", "List its options; each is also an environment variable QUORATE_…"],
-    ["quorate server --name n1 --data-dir n1 --initial-cluster n1=127.0.0.1:7401", "A cluster of one"],
+    [
+      "quorate server --help",
+      "List the server's options; each can also be set with a QUORATE_… environment variable",
+    ],
+    [
+      "quorate server --name n1 --data-dir n1 --initial-cluster n1=127.0.0.1:7401",
+      "Start a single-node cluster",
+    ],
   ],
   run: () => runServer([]),
 });

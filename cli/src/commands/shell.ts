@@ -15,7 +15,7 @@ export const shell = defineCommand({
   name: "shell",
   summary: "Run many commands on one connection: at a prompt, or a batch from stdin",
   details:
-    "Lines are commands, with or without `quorate`, quoted as in a shell; # starts a comment. At the prompt Tab completes, Ctrl-C cancels a command, and exit or Ctrl-D leaves the shell. A batch ends at the first command that fails, with its exit code, except with --keep-going. In a batch, `get --output json` keeps the values of several keys apart.",
+    "Each line is a command, with or without the leading `quorate`, quoted as in a shell; # starts a comment. At the prompt Tab completes, Ctrl-C cancels a command, and exit or Ctrl-D leaves the shell. Unless you pass --keep-going, a batch stops at the first command that fails and returns its exit code. Use `get --output json` in a batch to tell the values of different keys apart.",
   options: { keepGoing: { type: "boolean", short: "k", describe: "Continue after a command fails" } },
   examples: [
     [

@@ -58,7 +58,7 @@ export const status = defineCommand({
     if (leadership.state === "not-begun") {
       throw new CommandFailure(
         exitCode.unavailable,
-        "the cluster has not formed, or the nodes that respond have not joined it: all members that --initial-cluster names must run. `quorate doctor` says what is wrong",
+        "the cluster has not formed, or the nodes that respond have not joined it: all members in --initial-cluster must be running. `quorate doctor` says what is wrong",
       );
     }
     const reachable = nodes.filter((node) => node.role !== "unreachable").length;

@@ -27,7 +27,7 @@ export async function writeWhole(
   const file = fileBehind(path);
   if (file === undefined) {
     if (!statSync(path).isDirectory()) return write(path);
-    throw new CommandFailure(exitCode.failed, `${path} is a directory: give the name of a file in it`);
+    throw new CommandFailure(exitCode.failed, `${path} is a directory: specify the name of a file in it`);
   }
   if (!existsSync(dirname(file))) {
     throw new CommandFailure(

@@ -17,9 +17,9 @@ export const documentFormats: OutputFormats = ["text", "json", "jsonl", "yaml", 
 /** What programs can rely on for every command, as worded in the help and the reference. */
 export const formatRules: readonly (readonly [format: OutputFormat, rule: string])[] = [
   ["text", "for people"],
-  ["json", "one document, even for an empty list; streaming commands print one line per event"],
+  ["json", "one JSON document, even for an empty list; streaming commands print one line per event"],
   ["jsonl", "one JSON document per line: one per list element, or one for a single result"],
-  ["yaml", "the same as json; each event begins with ---"],
+  ["yaml", "the same content as json; each event begins with ---"],
   ["table", "one row per list element, or one row per field of a single result"],
   ["raw", "the bytes of a value and nothing else, for `get`"],
 ];

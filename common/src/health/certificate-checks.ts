@@ -29,14 +29,14 @@ export function tlsFiles({ certificates }: ReportInfo, nodes: readonly NodeSurve
     if (foreignRevocationLists) {
       found.push([
         `its ${port} port has no revocation list from a CA that it trusts, so it rejects no revoked certificates`,
-        `Write the revocation list of the CA in --${port}-tls-ca to the file of --${port}-tls-crl: the node reloads it without a restart.`,
+        `Write the revocation list of the CA in --${port}-tls-ca to the --${port}-tls-crl file: the node reloads it without a restart.`,
       ]);
     }
     const most = Math.max(0, ...all.map((each) => (each.port === port ? (each.revoked ?? 0) : 0)));
     if (revoked !== undefined && revoked < most) {
       found.push([
         `its ${port} port lists ${count(revoked, "revoked certificate")}, but another node lists ${most}`,
-        `Copy the newest revocation list to the file of its --${port}-tls-crl: until then it accepts certificates that other nodes reject.`,
+        `Copy the newest revocation list to its --${port}-tls-crl file: until then, this node accepts certificates that other nodes reject.`,
       ]);
     }
     if (filesProblem !== undefined) {

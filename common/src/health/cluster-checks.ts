@@ -118,7 +118,7 @@ function leaderless({ leadership, members }: ClusterSurvey): Finding[] {
       check: "leader",
       node: null,
       problem: "there is no leader, so writes and linearizable reads fail",
-      advice: `Start nodes until ${needed} run and reach each other. If too many are permanently lost: \`quorate runbook quorum-lost\`.`,
+      advice: `Start nodes until ${needed} are running and can reach each other. If too many are permanently lost, see \`quorate runbook quorum-lost\`.`,
     },
   ];
 }
@@ -157,7 +157,7 @@ function unreachable(node: NodeSurvey, isLed: boolean): Finding {
     return {
       ...about,
       problem: "it has never joined",
-      advice: `Start it with --join, as \`quorate member add\` printed it${isLed ? ", or remove it: `quorate member remove`" : ""}.`,
+      advice: `Start it with --join, using the command that \`quorate member add\` printed${isLed ? ", or remove it: `quorate member remove`" : ""}.`,
     };
   }
   const why = node.problem === null ? "" : `: ${node.problem}`;
@@ -182,7 +182,7 @@ function wildcardAddress({ name, clientEndpoint }: MemberInfo): Finding {
     check: "address",
     node: name,
     problem: `it advertises ${clientEndpoint}, which clients resolve to their own machine`,
-    advice: "Start it with --client-advertise and an address that clients can dial.",
+    advice: "Start it with --client-advertise and an address that clients can reach.",
   };
 }
 
@@ -213,14 +213,14 @@ function margin(working: readonly NodeSurvey[], members: readonly MemberInfo[], 
   }
   if (spare < 0 || voters.length % 2 === 1) return [];
   const problem = `${voters.length} voters tolerate no more failures than ${voters.length - 1} would`;
-  return [{ ...about, severity: "note", problem, advice: "Add one, or remove one." }];
+  return [{ ...about, severity: "note", problem, advice: "Add or remove a voter." }];
 }
 
 /** Whether the cluster would lose its quorum with one zone. */
 function zones(members: readonly MemberInfo[]): Finding[] {
   const problem = decisiveZone(members);
   if (problem === undefined) return [];
-  const advice = "Spread the voters over more zones, so that none has half of them.";
+  const advice = "Spread the voters over more zones, so that every zone has fewer than half of them.";
   return [{ severity: "risky", check: "zones", node: null, problem, advice }];
 }
 
@@ -233,7 +233,8 @@ function historyMismatch(reachable: readonly NodeSurvey[]): Finding[] {
       check: "history",
       node: null,
       problem: `these nodes belong to ${histories.size} different clusters: their history IDs differ`,
-      advice: "Give the endpoints of only one cluster; `quorate status` shows the history ID of each node.",
+      advice:
+        "Specify the endpoints of only one cluster; `quorate status` shows the history ID of each node.",
     },
   ];
 }
@@ -279,7 +280,7 @@ function versions(reachable: readonly NodeSurvey[], members: readonly MemberInfo
       node: null,
       problem,
       advice:
-        "Upgrade the others, one at a time. `quorate cluster level` shows which features require the upgrade.",
+        "Upgrade the older nodes, one at a time. `quorate cluster level` shows which features require the upgrade.",
     },
   ];
 }
@@ -386,7 +387,7 @@ function frequentElections({ nodes }: ClusterSurvey): Finding[] {
       severity: "risky",
       check: "elections",
       node: null,
-      problem: `the leader changed ${changes.length} times within ${span(LEADER_CHANGES_MS)}, last because ${latest.reason}`,
+      problem: `the leader changed ${changes.length} times within ${span(LEADER_CHANGES_MS)}, most recently because ${latest.reason}`,
       advice:
         "A disk, the network or a CPU is too slow for the election timeout: `quorate runbook slow-disk`.",
     },

@@ -24,7 +24,7 @@ const BLOCKED_MS = 250;
 /** Advice on a blocked event loop, by cause. */
 const blockedAdvice: Readonly<Record<string, string>> = {
   apply:
-    "Look for a client that changes very many keys at once, with a delete or an expiring lease: several smaller changes cause no delay.",
+    "Look for a client that changes a large number of keys at once, with a delete or an expiring lease. Splitting such a change into smaller ones avoids the delay.",
   reads:
     "Look for a client that lists large subtrees repeatedly: a watch or a cache costs the node far less.",
   collector:
@@ -71,7 +71,7 @@ export function blockedEventLoop(turns: ReportInfo["turns"]): NodeFinding[] {
       problem: `its event loop was recently blocked for ${span(cpuMs)} of CPU time (${cause})`,
       advice:
         blockedAdvice[cause] ??
-        "Its log has the time. If this recurs on a machine that is fast enough, report it as a bug.",
+        "The node's log shows when this happened. If this recurs on a machine that is fast enough, report it as a bug.",
     }));
 }
 
@@ -113,7 +113,7 @@ function auditLog({ auditRecordsLost: lost }: ReportInfo): NodeFinding[] {
   if (lost === undefined) return [];
   const problem = `its audit log cannot be written, and has lost ${count(lost, "record")}`;
   const advice =
-    "Its log has the cause, under `audit records are lost`. It resumes writing once the cause is fixed.";
+    "Search the node's log for `audit records are lost` to find the cause. The node resumes writing once the cause is fixed.";
   return [{ severity: "wrong", check: "disk", problem, advice }];
 }
 
@@ -160,7 +160,7 @@ function leases({ leasesMax }: ReportInfo, leaseCount: number): NodeFinding[] {
       check: "leases",
       problem: `${leaseCount} leases and sessions are in use (limit ${leasesMax})`,
       advice:
-        "At the limit no client can open a session. Look for one that opens a session for each request, with `quorate lease ls`.",
+        "At the limit, no client can open a session. Use `quorate lease ls` to look for a client that opens a new session for each request.",
     },
   ];
 }
@@ -200,7 +200,7 @@ function backups(nodes: readonly NodeSurvey[]): Finding[] {
     ? `there has been no backup for ${span(ageMs)}, though one is due every ${span(everyMs)}`
     : "the last backup failed";
   const advice =
-    "Its log has the cause, under `the backup failed`. `quorate backup create FILE` makes one in the meantime.";
+    "Search the node's log for `the backup failed` to find the cause. In the meantime, make a backup with `quorate backup create FILE`.";
   return [{ ...about, severity: isOld ? "wrong" : "risky", problem, advice }];
 }
 
@@ -218,7 +218,7 @@ function missingReports(nodes: readonly NodeSurvey[]): Finding[] {
         node: null,
         problem: `your token is rejected: ${refusal}`,
         advice:
-          "Pass a valid token (--token, QUORATE_TOKEN), and no client certificate of another user. If no administrator has a token, see `quorate runbook lost-administrator`.",
+          "Pass a valid token (--token, QUORATE_TOKEN), and do not use another user's client certificate. If no administrator has a token, see `quorate runbook lost-administrator`.",
       },
     ];
   }

@@ -59,9 +59,9 @@ function explainRefutation<Call>(
   return [
     `illegal: ${partition} is not linearizable`,
     `  longest order found: ${of}`,
-    ...(omitted > 0 ? [`    ... ${omitted} before these`] : []),
+    ...(omitted > 0 ? [`    ... ${omitted} earlier operations omitted`] : []),
     ...tail.map((operation) => `    ${show(operation)}`),
     `  the state is then ${state}`,
-    ...(blocked === undefined ? [] : [`  no place after that for: ${show(blocked)}`]),
+    ...(blocked === undefined ? [] : [`  cannot be ordered after that: ${show(blocked)}`]),
   ].join("\n");
 }

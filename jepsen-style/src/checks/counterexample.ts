@@ -134,8 +134,8 @@ export function drawCounterexample({ abridged, operations, orders }: Counterexam
   const scale = Math.min(2, COLUMNS_MAX / (end - start));
   const column = (time: number): number => Math.floor(scale * (time - start));
   return [
-    `  ${operations.length} of ${of} operations show it; time runs to the right${abridged ? `, and ${ABRIDGED}` : ""}:`,
-    ...(hidden > 0 ? [`    ${hidden} before these`] : []),
+    `  ${operations.length} of ${of} operations show the violation; time runs to the right${abridged ? `, and ${ABRIDGED}` : ""}:`,
+    ...(hidden > 0 ? [`    ${hidden} earlier operations omitted`] : []),
     ...drawn.map(({ begins, ends, process, invokeLine, completionLine }, at) => {
       const bar =
         ends === undefined
@@ -148,10 +148,10 @@ export function drawCounterexample({ abridged, operations, orders }: Counterexam
       const timeline = `${" ".repeat(column(begins))}${bar}`.padEnd(column(end) + 4);
       return `    ${(calls[at] ?? "").padEnd(width)}  ${timeline}  process ${process}, ${lines}`;
     }),
-    ...(orders.length === 0 ? [] : ["  every order gets stuck:"]),
+    ...(orders.length === 0 ? [] : ["  no order of these operations is valid:"]),
     ...orders.map(({ order, state, blocked }) => {
       const after = order.length === 0 ? "at first" : `after ${numbersOf(order)}`;
-      return `    ${after} the state is ${shorten(state)}: no place for ${numbersOf(blocked)}`;
+      return `    ${after} the state is ${shorten(state)}: ${numbersOf(blocked)} cannot come next`;
     }),
   ];
 }

@@ -97,6 +97,6 @@ test("an illegal history is told of before a small counterexample is looked for"
   } as const;
   const report = checkShare(request, whole, { refuted: (early) => told.push(early) });
   expect(told).toEqual([expect.objectContaining({ verdict: "illegal", operations: 1 })]);
-  expect(told[0]?.explanation).toContain("no place after that for: read -> 1 (process 0, line 1)");
+  expect(told[0]?.explanation).toContain("cannot be ordered after that: read -> 1 (process 0, line 1)");
   expect(report).toMatchObject({ verdict: "illegal", illegal: { operations: 1 } });
 });

@@ -61,7 +61,7 @@ export const checkCommand: CommandModule<object, CheckArguments> = {
       .option("initial", { type: "string", describe: "Initial state of the objects, as JSON" })
       .option("dialect", {
         choices: DIALECT_NAMES,
-        describe: "JSON Lines, EDN, or a Jepsen log; detected from the first line by default",
+        describe: "File format: JSON Lines, EDN or a Jepsen log (default: detected from the first line)",
       })
       .option("independent", {
         type: "boolean",
@@ -75,7 +75,7 @@ export const checkCommand: CommandModule<object, CheckArguments> = {
       })
       .option("time-limit", {
         type: "number",
-        describe: "Seconds after which the verdict is unknown; no limit by default",
+        describe: "Seconds after which the verdict is unknown (default: no limit)",
       })
       .option("memory", {
         type: "number",
@@ -88,11 +88,11 @@ export const checkCommand: CommandModule<object, CheckArguments> = {
         default: "human" as const,
         describe: "Format",
       })
-      .example("$0 check --model register history.jsonl", "prints ok, illegal or unknown")
+      .example("$0 check --model register history.jsonl", "Print the verdict: ok, illegal or unknown")
       .example("$0 check --model cas-register --independent history.edn", "a Jepsen history")
       .example(
         "$0 check --model register history.jsonl --report report.html",
-        "shows what happened, and why it is illegal",
+        "Also write a report that explains the verdict",
       )
       .example("$0 check --model list-append history.edn", "transactions in Elle's format")
       .example("$0 check --model semaphore --initial 3 - < history.jsonl", "three permits")
@@ -134,7 +134,7 @@ async function check(args: CheckArguments, progress: (progress: Progress) => voi
     ...(initial === undefined ? {} : { initial: parseInitial(initial) }),
   };
   if (args.realtime === false && model !== "list-append") {
-    throw new InputError("--no-realtime: only for transactions, as in list-append");
+    throw new InputError("--no-realtime: applies only to transactional models, such as list-append");
   }
   if (args.report !== undefined) requireWritable(args.report, args.file);
   const request = { model: choice, dialect, independent };

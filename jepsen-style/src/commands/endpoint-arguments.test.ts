@@ -14,7 +14,7 @@ test("--endpoints are those of the chosen API, and a mixed run needs both", () =
 test("endpoints that do not fit the API are an input error", () => {
   expect(() => endpointsOf("mixed", "a:1", undefined)).toThrow("needs one for each node");
   expect(() => endpointsOf("mixed", "a:1,b:1", "a:2")).toThrow("needs one for each node");
-  expect(() => endpointsOf("etcd", "a:1", "a:2")).toThrow("only with --api mixed and --endpoints");
+  expect(() => endpointsOf("etcd", "a:1", "a:2")).toThrow("requires --api mixed and --endpoints");
   for (const invalid of ["", "a", "a:99999", "a:1/v3"]) {
     expect(() => endpointsOf("etcd", invalid, undefined)).toThrow("--endpoints: expected host:port");
   }

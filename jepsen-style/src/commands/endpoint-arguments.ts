@@ -14,7 +14,7 @@ export function endpointsOf(
 ): Endpoints | undefined {
   if (etcdEndpoints !== undefined && (api !== "mixed" || endpoints === undefined)) {
     throw new InputError(
-      "--etcd-endpoints: only with --api mixed and --endpoints; --api etcd uses --endpoints",
+      "--etcd-endpoints: requires --api mixed and --endpoints; with --api etcd, use --endpoints instead",
     );
   }
   if (endpoints === undefined) return undefined;

@@ -29,8 +29,16 @@ export const matrixCommand: CommandModule<object, MatrixArguments> = {
   describe: "Run every workload under every nemesis, one after the other",
   builder: (yargs) =>
     withLoadOptions(yargs)
-      .option("workload", { type: "string", default: "all", describe: `Some of ${namesOf(WORKLOADS)}` })
-      .option("nemesis", { type: "string", default: "all", describe: `Some of ${namesOf(NEMESES)}; or none` })
+      .option("workload", {
+        type: "string",
+        default: "all",
+        describe: `Comma-separated workloads: ${namesOf(WORKLOADS)}`,
+      })
+      .option("nemesis", {
+        type: "string",
+        default: "all",
+        describe: `Comma-separated faults: ${namesOf(NEMESES)}; or none`,
+      })
       .option("once", {
         type: "boolean",
         default: false,
@@ -43,10 +51,13 @@ export const matrixCommand: CommandModule<object, MatrixArguments> = {
         directoryOf(args.out);
         return true;
       })
-      .example("$0 matrix --once", "each workload and each nemesis alone for a minute")
-      .example("$0 matrix --workload lock,counter --time-limit 30", "two workloads, 30 seconds per fault")
+      .example("$0 matrix --once", "Run each workload with each nemesis for a minute")
+      .example(
+        "$0 matrix --workload lock,counter --time-limit 30",
+        "Run two workloads for 30 seconds per fault",
+      )
       .epilogue(
-        "Exit codes: the worst of `run`'s: 0 ok, 1 illegal, 2 unknown, 3 input error, 4 an experiment failed.",
+        "Exit codes: the worst result of all runs: 0 ok, 1 illegal, 2 unknown, 3 input error, 4 an experiment failed.",
       ),
   handler: async (args) => {
     const directory = directoryOf(args.out);

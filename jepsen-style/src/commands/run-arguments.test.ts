@@ -26,13 +26,15 @@ describe("the lists of a run", () => {
     const namesFor = (secure: boolean) => parseWorkloads("all", secure).map(({ name }) => name);
     expect(namesFor(false)).not.toContain("rights");
     expect(namesFor(true)).toContain("rights");
-    expect(() => parseWorkloads("bank,rights", false)).toThrow("no rights here: it needs --secure");
+    expect(() => parseWorkloads("bank,rights", false)).toThrow("cannot use rights: it needs --secure");
     expect(
       parseWorkloads("all", false, "etcd")
         .map(({ name }) => name)
         .sort(),
     ).toEqual(["election", "lease", "list-append", "lock", "register", "subtree", "watch"]);
-    expect(() => parseWorkloads("lock,bank", false, "mixed")).toThrow("no bank here: it needs --api native");
+    expect(() => parseWorkloads("lock,bank", false, "mixed")).toThrow(
+      "cannot use bank: it needs --api native",
+    );
   });
 
   test("have what can be done to the cluster, and say what cannot", () => {
@@ -40,9 +42,9 @@ describe("the lists of a run", () => {
     expect(namesFor(own)).not.toContain("corruption");
     expect(namesFor({ isOwn: true, secure: true })).toContain("corruption");
     expect(namesFor({ isOwn: false, secure: true })).toEqual(["client-kill", "client-pause"]);
-    expect(() => parseNemeses("corruption", own)).toThrow("no corruption here: it needs --secure");
+    expect(() => parseNemeses("corruption", own)).toThrow("cannot use corruption: it needs --secure");
     expect(() => parseNemeses("kill", { isOwn: false, secure: false })).toThrow(
-      "no kill here: faults can be injected only into servers that the run starts",
+      "cannot use kill: faults can be injected only into servers that the run starts",
     );
   });
 
@@ -52,17 +54,17 @@ describe("the lists of a run", () => {
       expect.arrayContaining(["kill", "pause", "partition", "membership", "client-kill"]),
     );
     expect(() => parseNemeses("kill,drop", inContainers)).toThrow(
-      /^--nemesis: no drop here: containers support only kill, pause, partition, .*, client-pause$/,
+      /^--nemesis: cannot use drop: containers support only kill, pause, partition, .*, client-pause$/,
     );
   });
 
   test("are refused with what there is when a name is none, or there is no name", () => {
     expect(() => parseWorkloads("banks", false)).toThrow(
-      /^--workload: expected some of register, .* or all; found banks$/,
+      /^--workload: expected one or more of register, .* or all; found banks$/,
     );
-    expect(() => parseWorkloads(" ,", false)).toThrow(/^--workload: expected some of register/);
+    expect(() => parseWorkloads(" ,", false)).toThrow(/^--workload: expected one or more of register/);
     expect(() => parseNemeses("kill,fire", own)).toThrow(
-      /^--nemesis: expected some of kill, .*; found fire$/,
+      /^--nemesis: expected one or more of kill, .*; found fire$/,
     );
   });
 });

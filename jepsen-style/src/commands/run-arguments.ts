@@ -55,7 +55,7 @@ export function withLoadOptions(yargs: Argv): Argv<LoadArguments> {
     .option("engine", {
       type: "string",
       describe:
-        "With containers: the engine command and its options; default docker or podman, whichever has the image",
+        "Container engine command and options, for --with containers (default: docker or podman, whichever has the image)",
     })
     .option("create-options", {
       type: "string",
@@ -65,13 +65,14 @@ export function withLoadOptions(yargs: Argv): Argv<LoadArguments> {
     .option("time-limit", {
       type: "number",
       default: RUN_BOUNDS.timeLimitS.standard,
-      describe: "Seconds of load and faults; the run is extended, up to a limit, if too little has happened",
+      describe:
+        "Duration of the load and faults in seconds; the run is extended, up to a limit, if too few operations or faults have occurred",
     })
     .option("rate", { type: "number", default: RUN_BOUNDS.rate.standard, describe: "Operations per second" })
     .option("concurrency", {
       type: "number",
       default: RUN_BOUNDS.concurrency.standard,
-      describe: "Clients, at least two for each workload",
+      describe: "Number of clients, at least two per workload",
     })
     .option("keys", {
       type: "number",
@@ -80,11 +81,11 @@ export function withLoadOptions(yargs: Argv): Argv<LoadArguments> {
     })
     .option("seed", {
       type: "number",
-      describe: "Seed for the fault schedule and the operations; random by default",
+      describe: "Seed for the fault schedule and the operations (default: random)",
     })
     .option("out", {
       type: "string",
-      describe: "Directory of the run, new or empty; default jepsen-runs/<timestamp>",
+      describe: "Output directory, which must be new or empty (default: jepsen-runs/<timestamp>)",
     })
     .check((args) => {
       requireWithin("time-limit", args["time-limit"], RUN_BOUNDS.timeLimitS);
@@ -156,9 +157,10 @@ export function parseWorkloads(
   const chosen = value.trim() === "all" ? possible : select("workload", value, WORKLOADS);
   const lacking = chosen.find((workload) => !possible.includes(workload));
   if (lacking !== undefined)
-    throw new InputError(`--workload: no ${lacking.name} here: ${missingOf(lacking)}`);
+    throw new InputError(`--workload: cannot use ${lacking.name}: ${missingOf(lacking)}`);
   const [first, ...others] = chosen;
-  if (first === undefined) throw new InputError(`--workload: expected some of ${namesOf(WORKLOADS)}, or all`);
+  if (first === undefined)
+    throw new InputError(`--workload: expected one or more of ${namesOf(WORKLOADS)}, or all`);
   return [first, ...others];
 }
 
@@ -181,7 +183,7 @@ export function parseNemeses(value: string, { isOwn, secure, inContainers = fals
   const chosen = select("nemesis", value, NEMESES);
   // Say because of an unset shell variable.
   if (chosen.length === 0)
-    throw new InputError(`--nemesis: expected some of ${namesOf(NEMESES)}; all or none`);
+    throw new InputError(`--nemesis: expected one or more of ${namesOf(NEMESES)}; all or none`);
   const missingOf = ({ name, hurtsClients, secureOnly, missing }: Nemesis): string | undefined => {
     if (!isOwn && hurtsClients !== true)
       return "faults can be injected only into servers that the run starts";
@@ -193,7 +195,7 @@ export function parseNemeses(value: string, { isOwn, secure, inContainers = fals
   if (value.trim() === "all") return chosen.filter((nemesis) => missingOf(nemesis) === undefined);
   for (const nemesis of chosen) {
     const missing = missingOf(nemesis);
-    if (missing !== undefined) throw new InputError(`--nemesis: no ${nemesis.name} here: ${missing}`);
+    if (missing !== undefined) throw new InputError(`--nemesis: cannot use ${nemesis.name}: ${missing}`);
   }
   return chosen;
 }
@@ -207,7 +209,7 @@ function select<Named extends { readonly name: string }>(
   return [...new Set(partsOf(value))].map((name) => {
     const known = all.find((candidate) => candidate.name === name);
     if (known === undefined) {
-      throw new InputError(`--${flag}: expected some of ${namesOf(all)}, or all; found ${name}`);
+      throw new InputError(`--${flag}: expected one or more of ${namesOf(all)}, or all; found ${name}`);
     }
     return known;
   });

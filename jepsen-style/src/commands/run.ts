@@ -55,17 +55,17 @@ export const runCommand: CommandModule<object, RunArguments> = {
       .option("api", {
         choices: API_CHOICES,
         default: "native" as const,
-        describe: `The API that clients use; with mixed, clients of both share the keys. The etcd API runs ${namesOf(WORKLOADS.filter(({ etcdClient }) => etcdClient !== undefined))}`,
+        describe: `The API that clients use; mixed runs native and etcd clients on the same keys. The etcd API supports the workloads ${namesOf(WORKLOADS.filter(({ etcdClient }) => etcdClient !== undefined))}`,
       })
       .option("interruptions", {
         type: "boolean",
         default: true,
         describe:
-          "In those workloads, some calls time out early or are cancelled, and are retried; --no-interruptions turns that off",
+          "Make some calls time out early or cancel them, then retry them, in the workloads that the etcd API supports; disable with --no-interruptions",
       })
       .option("nemesis", {
         type: "string",
-        describe: `Faults: ${namesOf(NEMESES)}; all or none. Default ${NEMESIS_STANDARD}, or none with --endpoints, where only client faults are possible`,
+        describe: `Faults to inject: ${namesOf(NEMESES)}; all or none. Only client faults work with --endpoints (default: ${NEMESIS_STANDARD}, or none with --endpoints)`,
       })
       .option("endpoints", {
         type: "string",
@@ -74,22 +74,22 @@ export const runCommand: CommandModule<object, RunArguments> = {
       })
       .option("etcd-endpoints", {
         type: "string",
-        describe: "With --endpoints and --api mixed: the etcd endpoints of the same nodes",
+        describe: "etcd endpoints of the nodes in --endpoints; required for --api mixed",
       })
       .option("tls-ca", {
         type: "string",
-        describe: "With --endpoints: file with the CA certificates of the cluster",
+        describe: "File with the CA certificates of the cluster at --endpoints",
       })
       .option("tls-cert", { type: "string", describe: "With --endpoints: the clients' certificate, a file" })
       .option("tls-key", { type: "string", describe: "With --endpoints: its key, a file" })
       .option("token", {
         type: "string",
-        describe: "With --endpoints: the clients' token; prefer QUORATE_TOKEN, which other users cannot see",
+        describe: "Token for the cluster at --endpoints; prefer QUORATE_TOKEN, which other users cannot see",
       })
       .option("nemesis-command", {
         type: "string",
         describe:
-          "With --endpoints: a command that injects a fault when called with `strike`, and removes it when called with `heal`",
+          "Command that injects a fault into the cluster at --endpoints when called with `strike`, and removes it when called with `heal`",
       })
       .option("unsafe-test", {
         choices: ["skip-read-index"] as const,
@@ -109,17 +109,26 @@ export const runCommand: CommandModule<object, RunArguments> = {
         return true;
       })
       .example("$0 run --nemesis kill,partition --nodes 5 --time-limit 120", "two minutes, five nodes")
-      .example("$0 run --workload all --nemesis all", "everything at once")
-      .example("$0 run --api mixed --workload lock,election --keys 2", "both APIs contend for the same locks")
-      .example("$0 run --api etcd --endpoints 10.0.0.1:2379,10.0.0.2:2379", "an existing etcd cluster")
-      .example("$0 run --workload bank --endpoints 10.0.0.1:7400,10.0.0.2:7400", "an existing cluster")
+      .example("$0 run --workload all --nemesis all", "Run all workloads under all faults")
+      .example(
+        "$0 run --api mixed --workload lock,election --keys 2",
+        "Make clients of both APIs contend for the same locks",
+      )
+      .example("$0 run --api etcd --endpoints 10.0.0.1:2379,10.0.0.2:2379", "Test an existing etcd cluster")
+      .example("$0 run --workload bank --endpoints 10.0.0.1:7400,10.0.0.2:7400", "Test an existing cluster")
       .example(
         "$0 run --secure --nemesis kill,certificates,corruption",
-        "with certificates, tokens and permissions",
+        "Run with certificates, tokens and permissions",
       )
-      .example("$0 run --with containers --nemesis kill,partition", "containers of the image quorate")
+      .example(
+        "$0 run --with containers --nemesis kill,partition",
+        "Run the servers in containers, from the quorate image",
+      )
       .example("$0 run --endpoints 10.0.0.1:7400 --nemesis-command ./cut-a-cable.sh", "custom faults")
-      .example("$0 run --seed 7 --unsafe-test skip-read-index", "must report illegal, because of stale reads")
+      .example(
+        "$0 run --seed 7 --unsafe-test skip-read-index",
+        "Enable a stale-read bug, which must be reported as illegal",
+      )
       .epilogue(
         "Everything that clients write is below /jepsen; `quorate del /jepsen --recursive` removes it from an existing cluster.\nExit codes: 0 ok, 1 illegal, 2 unknown (undecided, or the run proves nothing), 3 input error, 4 the experiment failed.",
       ),

@@ -20,7 +20,7 @@ export const soundnessCommand: CommandModule<object, SoundnessArguments> = {
   describe: "Compare the checker's verdicts with a brute-force search, on many small histories",
   builder: (yargs) =>
     yargs
-      .option("histories", { type: "number", default: 100_000, describe: "Histories for each model" })
+      .option("histories", { type: "number", default: 100_000, describe: "Number of histories per model" })
       .option("seed", { type: "number", default: 0, describe: "Seed of the first history" })
       .option("model", { choices: Object.keys(COMPARISONS), describe: "Check only this model" })
       .check(({ histories, seed }) => {
@@ -31,8 +31,8 @@ export const soundnessCommand: CommandModule<object, SoundnessArguments> = {
           throw new InputError(`--seed: expected a whole number, found ${seed}`);
         return true;
       })
-      .example("$0 soundness --model bank --histories 1000000", "check a million bank histories")
-      .epilogue("Exit codes: 0 all verdicts agree, 1 one does not."),
+      .example("$0 soundness --model bank --histories 1000000", "Check a million bank histories")
+      .epilogue("Exit codes: 0 all verdicts agree, 1 at least one verdict differs."),
   handler: ({ histories, seed, model }) => {
     for (const [name, compare] of Object.entries(COMPARISONS)) {
       if (model !== undefined && model !== name) continue;

@@ -101,7 +101,7 @@ class EdnParser {
 
   #map(depth: number): Readonly<Record<string, unknown>> {
     const parts = this.#sequence("}", depth);
-    if (parts.length % 2 !== 0) throw this.#error("expected a value for each key of the map before");
+    if (parts.length % 2 !== 0) throw this.#error("expected a value for each key of the preceding map");
     return Object.fromEntries(
       Array.from({ length: parts.length / 2 }, (_, n) => {
         const key = parts[2 * n];
@@ -132,7 +132,7 @@ class EdnParser {
     try {
       return String(JSON.parse(raw.replaceAll("\n", "\\n").replaceAll("\r", "\\r").replaceAll("\t", "\\t")));
     } catch {
-      throw this.#error('expected a string with escapes as \\n, \\" or \\u0041');
+      throw this.#error('expected a string with escapes such as \\n, \\" or \\u0041');
     }
   }
 

@@ -139,7 +139,7 @@ export function decodeBankCall(invocation: Invocation, outcome: Outcome): BankCa
       const account = (name: string): string => {
         const value = fields.get(name);
         if (typeof value === "string" || typeof value === "number") return String(value);
-        throw new HistoryError(line, `expected the account ${name} which it transfers in "${name}"`);
+        throw new HistoryError(line, `expected an account name or number in "${name}"`);
       };
       return {
         f: "transfer",

@@ -68,7 +68,8 @@ export function permitsModel(permits: number): Model<LockCall> {
     },
     describeStateAfter: (calls) => {
       const last = calls.findLast(({ f }) => f === "acquire");
-      const given = last === undefined ? "none given out" : `the last given out under token ${last.token}`;
+      const given =
+        last === undefined ? "no token issued yet" : `the last permit issued has token ${last.token}`;
       return `${permits} permits, ${given}`;
     },
     // A holder that does not know its token can do nothing with it, and a write with an unknown outcome is

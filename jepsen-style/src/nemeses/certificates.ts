@@ -11,6 +11,6 @@ export const certificates: Nemesis = {
   strike: async (cluster, random) => {
     const targets = await chooseTargets(cluster, random);
     for (const name of targets) await cluster.certificates?.issue(name);
-    return { description: `new certificates for ${targets.join(", ")}`, heal: async () => undefined };
+    return { description: `replaced the certificates of ${targets.join(", ")}`, heal: async () => undefined };
   },
 };

@@ -15,19 +15,22 @@ const RATES = [1, 1, 0.5, 10];
 export const clock: Nemesis = {
   name: "clock",
   missing: () =>
-    WallClocks.library === undefined ? "libfaketime, which sets the clocks, is not installed" : undefined,
+    WallClocks.library === undefined
+      ? "the clock nemesis requires libfaketime, which is not installed"
+      : undefined,
   strike: async (cluster, random) => {
     const { clocks } = cluster;
-    if (clocks === undefined) throw new Error("the servers were started without clocks that can be set");
+    if (clocks === undefined)
+      throw new Error("the servers were started without libfaketime, so their clocks cannot be changed");
     const targets = await chooseTargets(cluster, random);
     const settings = targets.map((name) => {
       const aheadS = random.pick(JUMPS_S) * (random.chance(0.5) ? 1 : -1);
       const rate = random.pick(RATES);
       clocks.set(name, aheadS, rate);
-      return `${name} ${Math.abs(aheadS)} s ${aheadS > 0 ? "fast" : "slow"}${rate === 1 ? "" : ` and running at ${rate} times its speed`}`;
+      return `${name} ${Math.abs(aheadS)} s ${aheadS > 0 ? "fast" : "slow"}${rate === 1 ? "" : ` and running at ${rate} times normal speed`}`;
     });
     return {
-      description: `set the clocks: ${settings.join(", ")}`,
+      description: `skewed the clocks: ${settings.join(", ")}`,
       heal: async () => {
         for (const name of targets) clocks.set(name, 0, 1);
       },

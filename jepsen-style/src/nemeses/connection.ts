@@ -10,10 +10,10 @@ interface Shape {
 }
 
 /** The directions in which bytes are held: outbound, inbound, or both. */
-const bothWays: Shape = { words: "both ways", directions: ["outbound", "inbound"] };
+const bothWays: Shape = { words: "both directions", directions: ["outbound", "inbound"] };
 const shapes: readonly Shape[] = [
-  { words: "what it sends there", directions: ["outbound"] },
-  { words: "what comes back on it", directions: ["inbound"] },
+  { words: "outbound traffic only", directions: ["outbound"] },
+  { words: "inbound traffic only", directions: ["inbound"] },
   bothWays,
 ];
 
@@ -32,7 +32,7 @@ export const connection: Nemesis = {
     const resets = random.chance(0.5);
     if (resets) network.sever(link);
     return {
-      description: `${resets ? "reset and held" : "held"} what ${link.from} dials to ${link.to}, ${shape.words}`,
+      description: `${resets ? "reset and stalled" : "stalled"} connections from ${link.from} to ${link.to} (${shape.words})`,
       heal: async () => network.unblockDialed(link, shape.directions),
     };
   },

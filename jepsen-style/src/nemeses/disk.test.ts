@@ -13,7 +13,7 @@ test("disks cannot be hurt where strace is there and may not attach to a server"
     writeFileSync(join(directory, "strace"), script, { mode: 0o755 });
     process.env.PATH = `${directory}${delimiter}${PATH}`;
     expect(disks.map((nemesis) => nemesis.missing?.())).toEqual(
-      disks.map(() => expect.stringMatching(/^strace may not attach to a running server/)),
+      disks.map(() => expect.stringMatching(/^strace is not permitted to attach to a running server/)),
     );
   } finally {
     process.env.PATH = PATH;

@@ -45,7 +45,7 @@ function missingStrace(): string | undefined {
   const env = { ...process.env, LC_ALL: "C" };
   const { stderr } = spawnSync("sh", ["-c", ATTACH], { env, encoding: "utf8" });
   return stderr.includes("Operation not permitted")
-    ? "strace may not attach to a running server: be root, or set kernel.yama.ptrace_scope to 0"
+    ? "strace is not permitted to attach to a running server: run as root, or set kernel.yama.ptrace_scope to 0"
     : undefined;
 }
 
@@ -108,16 +108,16 @@ export const disks: readonly Nemesis[] = [
   diskNemesis("slow-disk", {
     calls: "fsync,fdatasync",
     effect: `delay_exit=${DELAY_US}`,
-    describe: (targets) => `syncs of ${targets} take ${DELAY_US / 1_000} ms longer`,
+    describe: (targets) => `delayed disk syncs on ${targets} by ${DELAY_US / 1_000} ms`,
   }),
   diskNemesis("full-disk", {
     calls: "pwrite64,pwritev,fallocate,ftruncate",
     effect: "error=ENOSPC",
-    describe: (targets) => `the disks of ${targets} are full`,
+    describe: (targets) => `simulated a full disk on ${targets}`,
   }),
   diskNemesis("failing-disk", {
     calls: "fsync,fdatasync",
     effect: "error=EIO",
-    describe: (targets) => `syncs of ${targets} fail`,
+    describe: (targets) => `made disk syncs fail on ${targets}`,
   }),
 ];

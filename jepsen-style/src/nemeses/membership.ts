@@ -87,6 +87,6 @@ async function change(
     }
     await sleep(RETRY_PAUSE_MS);
   }
-  cluster.complain(`waited ${CHANGE_TIMEOUT_MS} ms in vain for ${what}${last}`);
+  cluster.complain(`timed out after ${CHANGE_TIMEOUT_MS} ms waiting for "${what}"${last}`);
   return false;
 }

@@ -39,15 +39,15 @@ const majorityCut: ChooseCut = async (names) => isolate(names.slice(0, minorityS
 const oneWayCut: ChooseCut = async (names, cluster, random) => {
   const name = await leaderOf(names, cluster);
   return random.chance(0.5)
-    ? { description: `${name} receives no messages`, loses: ({ to }) => to === name }
-    : { description: `messages from ${name} are dropped`, loses: ({ from }) => from === name };
+    ? { description: `dropped all messages to ${name}`, loses: ({ to }) => to === name }
+    : { description: `dropped all messages from ${name}`, loses: ({ from }) => from === name };
 };
 
 /** Two sides see each other only through one node in the middle. */
 const bridgeCut: ChooseCut = async ([middle = "", ...others]) => {
   const left = others.slice(0, others.length / 2);
   return {
-    description: `${middle} bridges ${left.join(", ")} and ${others.slice(left.length).join(", ")}`,
+    description: `partitioned ${left.join(", ")} from ${others.slice(left.length).join(", ")}, with ${middle} connected to both sides`,
     loses: ({ from, to }) => from !== middle && to !== middle && left.includes(from) !== left.includes(to),
   };
 };
@@ -57,7 +57,7 @@ const bridgeCut: ChooseCut = async ([middle = "", ...others]) => {
  * majority.
  */
 const ringCut: ChooseCut = async (ring) => ({
-  description: `each node receives only from the one before it: ${ring.join(", ")}, ${ring[0]}`,
+  description: `formed a ring in which each node receives messages only from the previous one: ${ring.join(", ")}, ${ring[0]}`,
   loses: ({ from, to }) => ring[(ring.indexOf(from) + 1) % ring.length] !== to,
 });
 

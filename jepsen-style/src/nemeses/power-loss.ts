@@ -19,7 +19,7 @@ export const powerLoss: Nemesis = {
       lost += unsynced.lose(server.name, join(cluster.dataDirectoryOf(server.name), "log"), random);
     }
     return {
-      description: `power lost at ${servers.map(({ name }) => name).join(", ")}, with ${lost} unsynced sectors`,
+      description: `simulated a power loss on ${servers.map(({ name }) => name).join(", ")}, with ${lost} unsynced sectors`,
       heal: async () => {
         for (const server of servers) server.start();
       },

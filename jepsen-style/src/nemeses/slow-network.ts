@@ -24,7 +24,7 @@ export const slowNetwork: Nemesis = {
     const withClients = random.chance(0.5);
     const end = cluster.network.disturb(targets, { latencyMs: draw }, withClients);
     return {
-      description: `${latencyMs} ms to and from ${targets.join(", ")}${withClients ? ", for clients as well" : ""}`,
+      description: `added ${latencyMs} ms of latency to and from ${targets.join(", ")}${withClients ? ", including client traffic" : ""}`,
       heal: async () => end(),
     };
   },

@@ -20,7 +20,7 @@ interface Bucket {
 /** Throughput, latency and error rate over time, with the faults in effect behind them. */
 export function drawCharts({ operations, faults, duration, isTimed }: RunRecord): Markup {
   if (!isTimed || duration === 0)
-    return html`<p>The history has no times, so there are no rates to draw.</p>`;
+    return html`<p>The history has no timestamps, so there are no rates to draw.</p>`;
   const buckets = Array.from({ length: BUCKETS }, (): Bucket => ({ ok: 0, fail: 0, info: 0, latencies: [] }));
   for (const { type, startedAt, endedAt } of operations) {
     const bucket = buckets[Math.min(BUCKETS - 1, Math.floor((endedAt / duration) * BUCKETS))];

@@ -32,7 +32,7 @@ export function drawCounterexample({ abridged, operations, orders }: Counterexam
       const width = x(ends ?? end) - x(begins);
       const open = ends === undefined ? " open" : "";
       const note = blocked.includes(at)
-        ? html`<text x="${x(begins) + 6}" y="${y + 19}">no place</text>`
+        ? html`<text x="${x(begins) + 6}" y="${y + 19}">conflict</text>`
         : html``;
       return html`<text x="0" y="${y + 19}">${shorten(`${at + 1}. ${call}`)}<title>${call}, process ${process}, line ${invokeLine}</title></text><rect class="${kind}${open}" x="${x(begins)}" y="${y + 4}" width="${width}" height="${ROW_HEIGHT - 8}" rx="3"/>${note}`;
     });
@@ -42,11 +42,11 @@ export function drawCounterexample({ abridged, operations, orders }: Counterexam
         html`<circle cx="${dot.x.toFixed(1)}" cy="${dot.y}" r="9"/><text class="moment" x="${dot.x.toFixed(1)}" y="${dot.y + 4}" text-anchor="middle">${dot.place + 1}</text>`,
     );
     const after = order.length === 0 ? "At first" : `After ${numbersOf(order)}`;
-    const summary = `${after} the state is ${shorten(state)}, and there is no place for ${numbersOf(blocked)}.`;
+    const summary = `${after} the state is ${shorten(state)}, so ${numbersOf(blocked)} cannot come next.`;
     return html`<details ${{ html: number === 0 ? "open" : "" }}><summary>${summary}</summary><svg class="window" viewBox="0 0 ${WIDTH} ${height}" role="img" aria-label="${summary}">${bars}<polyline points="${way}"/>${marks}</svg></details>`;
   });
   const note = abridged ? html`<p>All ${ABRIDGED}.</p>` : html``;
-  return html`${note}${figures}${hidden > 0 ? html`<p>${hidden} operations before these are not drawn.</p>` : html``}`;
+  return html`${note}${figures}${hidden > 0 ? html`<p>${hidden} earlier operations are not drawn.</p>` : html``}`;
 }
 
 /** Moments of effect, as ranks: each within its operation and after the one before. */

@@ -74,7 +74,7 @@ describe("the report of a run", () => {
 
   test("shows the order that gets stuck, the fault and the rates", () => {
     const page = render(true);
-    expect(page).toContain("After 1, 2 the state is 2, and there is no place for 3.");
+    expect(page).toContain("After 1, 2 the state is 2, so 3 cannot come next.");
     expect(page).toContain("<title>paused n1, 0.0 s to 0.0 s</title>");
     expect(page).toContain("Operations per second");
   });
@@ -102,7 +102,7 @@ describe("the report of a run", () => {
   });
 
   test("does without times", () => {
-    expect(render(false)).toContain("The history has no times");
+    expect(render(false)).toContain("The history has no timestamps");
   });
 
   test("has a script that a browser can read", () => {

@@ -22,9 +22,9 @@ export interface Report {
 }
 
 const VERDICTS: Readonly<Record<Report["verdict"], string>> = {
-  ok: "ok: an order explains everything that clients saw",
-  illegal: "illegal: no order explains what clients saw",
-  unknown: "unknown: this proves nothing",
+  ok: "ok: a valid order of operations explains everything that clients saw",
+  illegal: "illegal: no valid order of operations explains what clients saw",
+  unknown: "unknown: the result is inconclusive",
 };
 
 function asset(name: string): Markup {
@@ -54,14 +54,14 @@ export function renderReport({ title, verdict, reasons, facts, check, record }: 
 <header class="${verdict}"><h1>${VERDICTS[verdict]}</h1><p>${title}</p></header>
 <main>
 ${reasons.length > 0 ? html`<section><h2>Why</h2>${reasons.map((reason) => html`<pre>${reason}</pre>`)}</section>` : html``}
-${illegal === undefined ? html`` : html`<section><h2>The ${illegal.counterexample.operations.length} operations that show it</h2><p>On ${illegal.partition}, of ${illegal.operations}. Each bar is an operation from its call to its response; a dot is the moment at which it takes effect. Every order gets stuck:</p>${drawCounterexample(illegal.counterexample)}</section>`}
+${illegal === undefined ? html`` : html`<section><h2>The ${illegal.counterexample.operations.length} operations that show the violation</h2><p>On ${illegal.partition}, of ${illegal.operations}. Each bar is an operation from its call to its response; a dot is the moment at which it takes effect. No order of these operations is valid:</p>${drawCounterexample(illegal.counterexample)}</section>`}
 ${anomalies === undefined ? html`` : html`<section><h2>Serializability anomalies</h2>${anomalies.map(drawAnomaly)}</section>`}
 <section><h2>Over time</h2>${drawCharts(record)}</section>
 <section><h2>Operations</h2>
 <div class="controls" role="toolbar" aria-label="Timeline">
 <button type="button" data-action="in">Zoom in</button><button type="button" data-action="out">Zoom out</button>
 <button type="button" data-action="left">Earlier</button><button type="button" data-action="right">Later</button>
-<button type="button" data-action="all">All</button>${linesShown.length > 0 ? html`<button type="button" data-action="shown">What shows it</button>` : html``}
+<button type="button" data-action="all">All</button>${linesShown.length > 0 ? html`<button type="button" data-action="shown">Violation</button>` : html``}
 <span>Keys: + and - zoom, left and right move, up and down step through operations; Shift and the wheel zoom too. <span class="key ok">ok</span> <span class="key fail">fail</span> <span class="key info">info</span></span>
 </div>
 <canvas id="timeline" tabindex="0" role="img" aria-label="Operations by process over time" aria-describedby="told"></canvas>

@@ -71,7 +71,7 @@ describe("a run", () => {
   });
 
   test.each<[string, Partial<Evidence>, RegExp]>([
-    ["too few operations succeeded", { asked: 1_000 }, /20 operations succeeded, of at least 100/],
+    ["too few operations succeeded", { asked: 1_000 }, /20 operations succeeded, but at least 100/],
     [
       "a function never succeeded",
       { workloads: [workload({ functions: ["read", "cas"] })] },

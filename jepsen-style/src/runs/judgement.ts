@@ -49,7 +49,7 @@ export function vacuities({ workloads, faults, nemeses, asked }: Activity): stri
   const floor = Math.max(1, Math.floor(asked * OK_SHARE_MIN));
   const ok = workloads.reduce((sum, { tally, weight = 1 }) => sum + weight * tally.total("ok"), 0);
   return [
-    ...(ok < floor ? [`vacuous: ${ok} operations succeeded, of at least ${floor} expected`] : []),
+    ...(ok < floor ? [`vacuous: ${ok} operations succeeded, but at least ${floor} were expected`] : []),
     ...workloads.flatMap(({ name, tally, functions }) =>
       functions.filter((f) => tally.of(f, "ok") === 0).map((f) => `vacuous: no ${f} of ${name} succeeded`),
     ),

@@ -133,7 +133,7 @@ export async function run(
     const healedAt = performance.now();
     if (await subject.waitUntilReady(RECOVERY_TIMEOUT_MS, signal)) {
       recoveryMs = Math.round(performance.now() - healedAt);
-      report(`healed, ready again after ${recoveryMs} ms; final reads`);
+      report(`faults healed, cluster ready again after ${recoveryMs} ms; starting the final reads`);
       for (const recording of recordings) {
         const reads = apisOf(api).map((each) => finalReads(subject, each, recording, keys, signal));
         problems.push(...(await Promise.all(reads)).flat());

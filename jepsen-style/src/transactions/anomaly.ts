@@ -47,10 +47,10 @@ export type Anomaly =
 /** What an anomaly means, in a sentence. */
 export const MEANINGS: Readonly<Record<CycleName | Extract<Anomaly, { kind: "read" }>["name"], string>> = {
   G0: "dirty write: appends of transactions are interleaved",
-  G1a: "aborted read: something was read that never happened",
-  G1b: "intermediate read: a transaction was seen half done",
+  G1a: "aborted read: a transaction read a write of an aborted transaction",
+  G1b: "intermediate read: a transaction read another transaction's intermediate state",
   G1c: "circular information flow: transactions saw each other's effects",
-  "G-single": "read skew: a transaction saw one effect of another and missed another",
+  "G-single": "read skew: a transaction saw only some of another transaction's effects",
   G2: "write skew: transactions missed each other's effects",
   internal: "a transaction contradicts itself",
   "incompatible-order": "reads of a key disagree about its order",

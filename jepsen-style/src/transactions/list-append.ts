@@ -38,7 +38,7 @@ function* dirtyReads(operations: readonly Operation<Transaction>[]): Iterable<An
         if (append === undefined) {
           yield { kind: "read", name: "phantom", transaction, why: `${read} no transaction appended` };
         } else if (append.transaction.outcome === "failed") {
-          const why = `${read} the transaction of line ${append.transaction.line} appended, which did not happen`;
+          const why = `${read} was appended by the aborted transaction of line ${append.transaction.line}`;
           yield { kind: "read", name: "G1a", transaction, why };
         }
       }

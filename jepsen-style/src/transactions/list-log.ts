@@ -129,7 +129,7 @@ export class ListLogs {
     };
     const shown = `read ${log.name} as ${describeList(elements)}`;
     if (others < 0 || view.appended.some(({ element }, at) => elements[others + at] !== element)) {
-      return wrong("internal", `it ${shown}, without what it had appended itself`);
+      return wrong("internal", `it ${shown}, missing its own earlier appends`);
     }
     if (view.others !== undefined && view.others !== others) {
       return wrong("internal", `it ${shown}, after it had read another list`);
@@ -139,7 +139,10 @@ export class ListLogs {
     const common = Math.min(order.length, elements.length);
     for (let at = 0; at < common; at++) {
       if (elements[at] === order[at]) continue;
-      return wrong("incompatible-order", `it ${shown}, another transaction as ${describeList(order)}`);
+      return wrong(
+        "incompatible-order",
+        `it ${shown}, but another transaction read it as ${describeList(order)}`,
+      );
     }
     if (elements.length > order.length) {
       if (new Set(elements).size < elements.length) return wrong("duplicate-elements", `it ${shown}`);

@@ -173,7 +173,7 @@ export function oneOf<const Word extends string>(...words: readonly Word[]): Rea
 /** A weight or a load. */
 export function fromZero(value: unknown): number {
   if (typeof value !== "number" || !(value >= 0 && value < Number.POSITIVE_INFINITY)) {
-    throw unexpected("a finite number from 0", value);
+    throw unexpected("a finite, non-negative number", value);
   }
   return value;
 }

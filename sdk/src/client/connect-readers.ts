@@ -102,6 +102,6 @@ export const connectOptions = consistent(anyConnectOptions, (options) => {
   if ((name === undefined) !== (secret === undefined))
     throw new Refusal("user and password must be given together");
   if (name !== undefined && token !== undefined) {
-    throw new Refusal("give either a token, or a user and password, but not both", { place: ".token" });
+    throw new Refusal("pass either a token, or a user and password, but not both", { place: ".token" });
   }
 });

@@ -104,7 +104,7 @@ export class ScheduledBackups {
     } catch (error) {
       if (!this.#leads) {
         logger.info(
-          "a backup was abandoned because this node is no longer the leader: the next leader makes one",
+          "a backup was abandoned because this node is no longer the leader: the next leader will make the backup",
         );
         return;
       }

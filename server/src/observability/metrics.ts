@@ -64,7 +64,7 @@ const flag = (value: boolean): number => (value ? 1 : 0);
 export const metricDefinitions = {
   build_info: {
     type: "gauge",
-    help: "Always 1; the label has the version of Quorate",
+    help: "Always 1; the label contains the Quorate version",
     read: ({ version }) => [[{ version }, 1]],
   },
   ready: {
@@ -94,7 +94,7 @@ export const metricDefinitions = {
   },
   leader_changes_total: {
     type: "counter",
-    help: "Changes of leader that the node has seen",
+    help: "Leader changes that the node has seen",
     read: ({ node }) => node.leadership.changes,
   },
   leader_preference_transfers_total: {
@@ -198,7 +198,7 @@ export const metricDefinitions = {
   },
   backup_age_seconds: {
     type: "gauge",
-    help: "Age in seconds of the newest backup, or time as the leader if there is none; reported by a leader that takes backups",
+    help: "Age in seconds of the newest backup, or the time since this node became leader if there is no backup; reported by a leader that takes backups",
     read: ({ backups }) => {
       const ageMs = backups?.report.ageMs;
       return ageMs === undefined ? [] : ageMs / 1_000;
@@ -270,7 +270,7 @@ export const metricDefinitions = {
   },
   longest_turn_seconds: {
     type: "gauge",
-    help: "CPU time of the longest event-loop iteration in at least the last ten minutes, by cause; the cause collector is garbage collection",
+    help: "CPU time of the longest event-loop iteration in the last ten minutes or more, by cause; the label value collector means garbage collection",
     read: ({ turns }) => [...(turns?.longest ?? [])].map(([cause, ms]) => [{ cause }, ms / 1_000]),
   },
   trace_spans_dropped_total: {

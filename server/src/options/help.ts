@@ -28,7 +28,7 @@ export function printAndExit(
     .option("config", { describe: "YAML or JSON file that sets these options by name" })
     .epilogue(examples)
     .epilogue(
-      "Every option can also be given as QUORATE_<NAME>, for example QUORATE_DATA_DIR, or in the file of --config. Flags override the environment, which overrides the file.\nExit codes: 0 stopped by SIGTERM or SIGINT, or removed from the cluster; 1 a fatal error; 2 invalid options or an unusable data directory; 3 a resource is unavailable, such as disk space or a port in use: start the node again when it is available.",
+      "Every option can also be given as QUORATE_<NAME>, for example QUORATE_DATA_DIR, or in the --config file. Flags override the environment, which overrides the file.\nExit codes: 0 stopped by SIGTERM or SIGINT, or removed from the cluster; 1 a fatal error; 2 invalid options or an unusable data directory; 3 a resource is unavailable, such as disk space or a port in use: start the node again when it is available.",
     )
     .version(VERSION)
     .wrap(110);

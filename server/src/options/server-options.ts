@@ -54,7 +54,7 @@ export const optionDefinitions = {
   }),
   join: structured({
     help: "Client endpoints of existing members, for the first start of an added node",
-    advice: "The node looks up its member ID there. Cannot be combined with `--initial-cluster`",
+    advice: "The node gets its member ID from those members. Cannot be combined with `--initial-cluster`",
     default: "",
     allowed: "host:port,…",
     read: (given) => (given === "" ? [] : parseJoin(given)),
@@ -121,7 +121,8 @@ export const optionDefinitions = {
   }),
   etcdAdvertise: structured({
     help: "Endpoint advertised to etcd v3 clients in the member list",
-    advice: "A wildcard host is replaced by that of `--client-advertise`, or of the node's peer address",
+    advice:
+      "A wildcard host is replaced by the host of `--client-advertise`, or else by the host of the node's peer address",
     default: { description: "--etcd-listen", derive: (textOf) => textOf("etcd-listen") },
     allowed: "host:port",
     read: (given, flag) => (given === "" ? "" : dialledAddress(given, flag)),
@@ -136,7 +137,7 @@ export const optionDefinitions = {
   peerFrames: choice(["on", "off"], {
     help: "Whether this node exchanges messages with other nodes in plain frames, which cost less than gRPC",
     advice:
-      "With `off`, all links to and from this node use gRPC, which a proxy that passes only HTTP/2 requires. Nodes may have different settings",
+      "With `off`, all links to and from this node use gRPC, as required behind a proxy that passes only HTTP/2. Nodes may have different settings",
     default: "on",
   }),
   clientTlsCert: path({
@@ -149,7 +150,7 @@ export const optionDefinitions = {
   clientTlsCa: path({
     help: "CA certificates (PEM) that client certificates are verified against",
     advice:
-      "If set, clients must present a certificate (mTLS). A node that joins presents its own, and expects one signed by these CAs",
+      "If set, clients must present a certificate (mTLS). A joining node presents its own certificate, and verifies the existing member's certificate against these CAs",
     default: "",
   }),
   clientTlsCrl: path({
@@ -195,7 +196,7 @@ export const optionDefinitions = {
     default: "",
   }),
   jwtUserClaim: text({
-    help: "The claim in such tokens that holds the user's name",
+    help: "The JWT claim that contains the user's name",
     advice: "A user of that name must exist in Quorate; that user's roles determine the permissions",
     default: "sub",
   }),
@@ -208,7 +209,7 @@ export const optionDefinitions = {
     max: 600_000,
   }),
   userRequestsPerSecondMax: wholeNumber({
-    help: "Requests per second that the node accepts from one user; without authentication, from one address",
+    help: "Requests per second that the node accepts from one user, or from one address if authentication is off",
     advice: "See [Rate limits](security.md#rate-limits)",
     unit: "requests",
     default: 0,
@@ -225,8 +226,8 @@ export const optionDefinitions = {
     max: 1_024,
   }),
   userRequestsInFlightMax: wholeNumber({
-    help: "Maximum concurrent requests of one user; without authentication, of one address",
-    advice: "By default half of the node's total limit",
+    help: "Maximum concurrent requests per user, or per address if authentication is off",
+    advice: "The default is half of the node's total limit",
     unit: "requests",
     default: 100_000,
     min: 1,
@@ -245,7 +246,7 @@ export const optionDefinitions = {
     default: "on",
   }),
   consoleHosts: structured({
-    help: "Names by which browsers may reach the console while authentication is off",
+    help: "Host names by which browsers may reach the console while authentication is off",
     advice:
       "IP addresses, `localhost`, names without a domain and the host of `--client-advertise` are always allowed, as is any name with TLS. See [Console](console.md)",
     default: "",
@@ -286,8 +287,9 @@ export const optionDefinitions = {
     max: 10_000,
   }),
   electionTimeoutMs: wholeNumber({
-    help: "Milliseconds without contact to the leader after which a node starts an election",
-    advice: "At least five heartbeats, and far above the slowest round trip and the slowest fsync",
+    help: "Milliseconds without contact with the leader after which a node starts an election",
+    advice:
+      "Must be at least five heartbeats, and should be well above the slowest round trip and the slowest fsync",
     unit: "ms",
     default: 1_000,
     min: 50,
@@ -321,14 +323,14 @@ export const optionDefinitions = {
   valueBytesMax: wholeNumber({
     help: "Maximum size of a value in bytes; a request's keys and values may total 512 KiB more",
     advice:
-      "Replaces etcd's `--max-request-bytes`. Large values delay all other requests. From feature level 13, the leader's value applies, so use the same one on every node. Restoring a backup with larger values also requires it",
+      "Replaces etcd's `--max-request-bytes`. Large values delay all other requests. From feature level 13, the leader's value applies, so use the same one on every node. Also raise it before restoring a backup with larger values",
     unit: "bytes",
     default: 1_572_864,
     min: 1_572_864,
     max: 10_485_760,
   }),
   txnOperationsMax: wholeNumber({
-    help: "Maximum number of operations in a transaction, and of compares",
+    help: "Maximum number of operations, and of comparisons, in a transaction",
     advice:
       "Replaces etcd's `--max-txn-ops`. From feature level 13, the leader's value applies, so use the same one on every node",
     unit: "",
@@ -346,8 +348,8 @@ export const optionDefinitions = {
     zeroIsUnbounded: true,
   }),
   logEntriesKept: wholeNumber({
-    help: "Log entries kept for followers that were down; those further behind get a snapshot",
-    advice: "With fewer, even a short absence would need a snapshot",
+    help: "Number of log entries kept for lagging followers; a follower that is further behind gets a snapshot",
+    advice: "With fewer entries, even a short outage would require a snapshot",
     unit: "entries",
     default: 20_000,
     min: 100,
@@ -355,7 +357,7 @@ export const optionDefinitions = {
   logBytesKept: wholeNumber({
     help: "Maximum bytes of log entries kept",
     advice:
-      "This or `--log-entries-kept` applies, whichever is reached first. It also limits the size of `log/`, apart from entries that are not yet in `state.db`. The minimum is the size of the largest batch",
+      "The log is trimmed when it reaches either this limit or `--log-entries-kept`. It also limits the size of `log/`, apart from entries that are not yet in `state.db`. The minimum is the size of the largest batch",
     unit: "bytes",
     default: 268_435_456,
     min: 1_048_576,
@@ -391,8 +393,8 @@ export const optionDefinitions = {
     default: "info",
   }),
   slowRequestMs: wholeNumber({
-    help: "Requests that take at least this many milliseconds are logged, with what they waited for",
-    advice: "At most ten per second. See [Log](monitoring.md#log)",
+    help: "Log requests that take at least this many milliseconds, with the time spent in each stage",
+    advice: "At most ten requests are logged per second. See [Log](monitoring.md#log)",
     unit: "ms",
     default: 1_000,
     min: 1,
@@ -427,7 +429,7 @@ export interface ServerOptions extends OperatorOptions {
  */
 export function checkTogether(options: OperatorOptions): void {
   if (options.dataDir === "") {
-    throw new ConfigurationError("--data-dir is empty: name a directory, or omit the option");
+    throw new ConfigurationError("--data-dir is empty: specify a directory, or omit the option");
   }
   if (options.initialCluster.length > 0 && options.join.length > 0) {
     throw new ConfigurationError(

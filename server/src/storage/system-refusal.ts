@@ -136,13 +136,13 @@ function tell(
     case "temporary":
       return {
         happened: "this process has no writable directory for temporary files",
-        remedy: "set SQLITE_TMPDIR to one",
+        remedy: "set SQLITE_TMPDIR to a writable directory",
       };
     case "device":
       return {
         happened: "its disk reports an error",
         remedy:
-          "check the kernel log (`dmesg`) and repair the disk; if it is lost, replace the member (`quorate member remove`, `quorate member add`, then --join with an empty --data-dir)",
+          "check the kernel log (`dmesg`) and repair the disk; if the disk cannot be repaired, replace the member (`quorate member remove`, `quorate member add`, then --join with an empty --data-dir)",
       };
   }
 }

@@ -69,7 +69,7 @@ export async function huntOnServers(mutation: Mutation, seconds: number): Promis
     const found =
       verdict === "illegal"
         ? reasons[0]
-        : reasons.find((reason) => /cluster was not ready|final operations|in vain/.test(reason));
+        : reasons.find((reason) => /cluster was not ready|final operations|ms waiting for/.test(reason));
     if (verdict === "unknown" && found === undefined) console.log(`${mutation.name}: ${reasons.join("; ")}`);
     return found === undefined ? undefined : { by: found.split("\n", 1)[0] ?? "", seeds: undefined };
   } finally {

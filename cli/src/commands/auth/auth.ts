@@ -17,9 +17,9 @@ const enable = defineCommand({
   name: "auth enable",
   summary: "Turn authentication on, and print the token of the first administrator",
   details:
-    "The token is printed only once, so store it. The cluster then rejects all unauthenticated clients, including connected ones. Use TLS as well, or tokens can be read from the network traffic.",
-  positionals: { user: { describe: "The first administrator", default: "root" } },
-  examples: [["quorate auth enable", "Then: export QUORATE_TOKEN=…, as it prints"]],
+    "Save the token, because it is printed only once. With authentication on, the cluster rejects all unauthenticated clients, including those already connected. Use TLS as well, or tokens can be read from the network traffic.",
+  positionals: { user: { describe: "Name of the first administrator", default: "root" } },
+  examples: [["quorate auth enable", "Turn authentication on, then run the `export` command that it prints"]],
   async run(argv, context) {
     const { output, terminal } = context;
     const { user } = argv;
@@ -46,7 +46,7 @@ const enable = defineCommand({
 const disable = defineCommand({
   name: "auth disable",
   summary: "Turn authentication off, which gives every client full access; users, roles and tokens are kept",
-  details: "Keep an administrator's token: without it, backups do not include users.",
+  details: "Keep an administrator's token: you still need one to include users in backups.",
   examples: [["quorate auth disable", "Stop requiring credentials"]],
   async run(_, context) {
     await withClient(context, single, (client) => client.auth.disable());
@@ -60,7 +60,7 @@ const disable = defineCommand({
 const whoAmI = defineCommand({
   name: "auth whoami",
   summary: "Show the user that you are authenticated as",
-  examples: [["quorate auth whoami", "Your user and its roles"]],
+  examples: [["quorate auth whoami", "Show your user name and roles"]],
   async run(_, context) {
     const identity = await withClient(context, single, (client) => client.auth.whoAmI());
     const { enabled, user, roles, administrator } = identity;
@@ -78,14 +78,15 @@ const whoAmI = defineCommand({
 
 const can = defineCommand({
   name: "auth can",
-  summary: "Check whether a user has a permission, and show the deciding rule; exits 1 if not",
+  summary:
+    "Check whether a user has a permission, and show the deciding rule; exits 1 if the permission is denied",
   positionals: {
     user: { describe: "The user", required: true },
     right: { describe: "The permission to check", required: true, choices: rightNames },
     path: { describe: "The key", required: true, completes: "key" },
   },
   options: { recursive: { type: "boolean", short: "r", describe: "Check the whole subtree" } },
-  examples: [["quorate auth can shop read /orders -r", "Yes or no, and why"]],
+  examples: [["quorate auth can shop read /orders -r", "Print yes or no, with the reason"]],
   async run(argv, context) {
     const right = rightNames.find((each) => each === argv.right) ?? "read";
     const { allowed, rule } = await withClient(context, single, (client) =>
@@ -101,15 +102,20 @@ const can = defineCommand({
 
 const regain = defineCommand({
   name: "auth regain",
-  summary: "Regain administrator access on a node's machine, when no administrator's token is left",
+  summary: "Regain administrator access after losing all administrator tokens; run it on a node's machine",
   details:
-    "Stop the node first, and start it afterwards: the token becomes valid with that start. The node's log and its audit log record it. Needs @quorate/server.",
+    "Stop the node before you run this command. The new token becomes valid when you restart the node, which records the event in its log and audit log. Needs @quorate/server.",
   local: "prints",
   positionals: { user: { describe: "The user to make an administrator", default: "root" } },
   options: {
     dataDir: { type: "string", value: "DIR", describe: "The node's --data-dir", completes: "file" },
   },
-  examples: [["quorate auth regain --data-dir /var/lib/quorate", "Then start the node, and use the token"]],
+  examples: [
+    [
+      "quorate auth regain --data-dir /var/lib/quorate",
+      "Create a token that is valid once the node restarts",
+    ],
+  ],
   async run({ user, dataDir }, { output }) {
     if (dataDir === undefined) throw new CommandFailure(exitCode.usage, "auth regain: give --data-dir");
     const repair = await loadRepair();

@@ -10,22 +10,20 @@ const TTL_MS_MAX = 24 * 60 * 60 * 1_000;
 export const login = defineCommand({
   name: "login",
   summary: "Exchange your password for a token that expires, and print the token",
-  details: "Applications need no login: `connect` accepts a user and password.",
+  details: "Applications do not need this command: the SDK's `connect` accepts a user and password.",
   positionals: { user: { describe: "Your user name", required: true } },
   options: {
     passwordFile,
     ttl: {
       type: "string",
       value: "TIME",
-      describe: "How long the token is valid, up to 24h; by default 8h",
+      describe: "How long the token is valid, up to 24h (default: 8h)",
     },
   },
-  examples: [
-    ["export QUORATE_TOKEN=$(quorate login anna)", "Commands that follow in this shell run as anna"],
-  ],
+  examples: [["export QUORATE_TOKEN=$(quorate login anna)", "Run later commands in this shell as anna"]],
   async run(argv, context) {
     const ttlMs = parseDurationMs("ttl", argv.ttl ?? "8h", TTL_MS_MAX);
-    const password = await readPassword(context.terminal, argv.passwordFile, `Password of ${argv.user}`);
+    const password = await readPassword(context.terminal, argv.passwordFile, `Password for ${argv.user}`);
     const given = await withClient(context, { session: "none" }, (client) =>
       client.auth.login(argv.user, password, { ttlMs }).catch(adviseOnPassword),
     );

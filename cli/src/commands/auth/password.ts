@@ -13,7 +13,7 @@ export const passwordFile = {
   type: "string",
   value: "FILE",
   completes: "file",
-  describe: "File with the password; by default it is prompted for, or read from stdin",
+  describe: "File that contains the password (default: prompt for it, or read it from stdin)",
 } as const;
 
 /**
@@ -36,7 +36,7 @@ export async function readPassword(
         ).replace(/\r?\n$/, "");
   if (/^\s|\s$|[\r\n]/.test(password ?? "")) {
     terminal.error(
-      "quorate: the password has several lines or surrounding spaces, which count as part of it",
+      "quorate: the password contains line breaks or surrounding spaces, which count as part of it",
     );
   }
   if (password) return password;
@@ -49,7 +49,7 @@ export async function readPassword(
  */
 export async function readCurrentPassword(terminal: Terminal, file: string | undefined): Promise<string> {
   if (file !== undefined || terminal.asks) return await readPassword(terminal, file, "Your current password");
-  throw new CommandFailure(exitCode.usage, "give the current password too, with --current-password-file");
+  throw new CommandFailure(exitCode.usage, "also pass the current password, with --current-password-file");
 }
 
 /**
@@ -60,7 +60,7 @@ export async function readNewPassword(
   file: string | undefined,
   user: string,
 ): Promise<string> {
-  const password = await readPassword(terminal, file, `New password of ${user}`);
+  const password = await readPassword(terminal, file, `New password for ${user}`);
   if (
     file !== undefined ||
     !terminal.asks ||

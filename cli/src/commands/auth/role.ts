@@ -7,7 +7,7 @@ import { tableLines } from "../../output/table.js";
 import { isRange, parseRules, patternWarning, ruleSyntax, ruleText } from "./rules.js";
 
 const single = { session: "none" } as const;
-const name = { describe: "Any text without control characters", required: true } as const;
+const name = { describe: "The role's name: any text without control characters", required: true } as const;
 
 const set = defineCommand({
   name: "role set",
@@ -25,9 +25,18 @@ const set = defineCommand({
     administrator: { type: "boolean", describe: "Grant full access, including changes to users and members" },
   },
   examples: [
-    ["quorate role set orders --allow read,watch,write,delete:/orders/", "Everything at and below /orders"],
-    ["quorate role set staff --allow read:/ --deny read:/secrets/", "Read access to all but one subtree"],
-    ["quorate role set audit --allow read:prefix:", "All keys, including those that are not paths"],
+    [
+      "quorate role set orders --allow read,watch,write,delete:/orders/",
+      "Grant access to /orders and everything below it",
+    ],
+    [
+      "quorate role set staff --allow read:/ --deny read:/secrets/",
+      "Grant read access to all but one subtree",
+    ],
+    [
+      "quorate role set audit --allow read:prefix:",
+      "Grant access to all keys, including those that are not paths",
+    ],
   ],
   async run(argv, context) {
     const rules = [...parseRules("allow", argv.allow), ...parseRules("deny", argv.deny)];
@@ -55,7 +64,7 @@ const remove = defineCommand({
   name: "role rm",
   summary: "Delete a role; its users lose the permissions that it granted",
   positionals: { name },
-  examples: [["quorate role rm staff", "Its users keep their other roles"]],
+  examples: [["quorate role rm staff", "Delete a role; its users keep their other roles"]],
   async run(argv, context) {
     await withClient(context, single, async (client) => {
       const roles = await client.auth.listRoles();
@@ -75,7 +84,7 @@ const remove = defineCommand({
 const list = defineCommand({
   name: "role ls",
   summary: "List all roles and their rules",
-  examples: [["quorate role ls", "A line for each rule"]],
+  examples: [["quorate role ls", "Print one line per rule"]],
   async run(_, context) {
     const roles = await withClient(context, single, (client) => client.auth.listRoles());
     const rows = roles.flatMap((role) => [
@@ -93,5 +102,5 @@ export const role: CommandGroup = {
   name: "role",
   summary: "Manage roles and their permissions",
   commands: [set, remove, list],
-  examples: [["quorate role set orders --allow read,write:/orders/", "Permissions on a subtree"]],
+  examples: [["quorate role set orders --allow read,write:/orders/", "Grant permissions on a subtree"]],
 };

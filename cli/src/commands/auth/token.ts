@@ -17,7 +17,7 @@ const create = defineCommand({
     ttl: {
       type: "string",
       value: "TIME",
-      describe: "How long it is valid, for example 12h or 90d; by default it never expires",
+      describe: "How long the token is valid, for example 12h or 90d (default: no expiry)",
     },
     note: { type: "string", value: "TEXT", describe: "A description of the token's purpose" },
   },
@@ -34,8 +34,8 @@ const create = defineCommand({
 const remove = defineCommand({
   name: "token rm",
   summary: "Revoke a token, and close the sessions and watches that use it",
-  positionals: { id: { describe: "Its id, as `token ls` shows it", required: true } },
-  examples: [["quorate token rm 5a3f0c9b21d4", "The token becomes invalid within a second"]],
+  positionals: { id: { describe: "The token's ID, as shown by `token ls`", required: true } },
+  examples: [["quorate token rm 5a3f0c9b21d4", "Revoke a token; it becomes invalid within a second"]],
   async run(argv, context) {
     if (!(await withClient(context, single, (client) => client.auth.deleteToken(argv.id)))) {
       throw new CommandFailure(
@@ -49,7 +49,7 @@ const remove = defineCommand({
 
 const list = defineCommand({
   name: "token ls",
-  summary: "List tokens: id, user, note and expiry, never the secret",
+  summary: "List tokens with their ID, user, note and expiry; secrets are never shown",
   examples: [["quorate token ls", "Show each token's user, note and expiry"]],
   async run(_, context) {
     const tokens = await withClient(context, single, (client) => client.auth.listTokens());
@@ -70,6 +70,6 @@ export const token: CommandGroup = {
   summary: "Create, list and revoke tokens",
   commands: [create, remove, list],
   examples: [
-    ["quorate token create shop --ttl 90d", "A token for the shop's servers to use as QUORATE_TOKEN"],
+    ["quorate token create shop --ttl 90d", "Create a token for the shop's servers to use as QUORATE_TOKEN"],
   ],
 };

@@ -7,7 +7,7 @@ import { tableLines } from "../../output/table.js";
 import { adviseOnPassword, passwordFile, readCurrentPassword, readNewPassword } from "./password.js";
 
 const single = { session: "none" } as const;
-const name = { describe: "Any text without control characters", required: true } as const;
+const name = { describe: "The user's name: any text without control characters", required: true } as const;
 
 const set = defineCommand({
   name: "user set",
@@ -18,18 +18,18 @@ const set = defineCommand({
       type: "string",
       value: "ROLE",
       multiple: true,
-      describe: "A role of this user; any other is removed",
+      describe: "A role to assign; roles that you do not list are removed from the user",
     },
     requestsPerSecond: {
       type: "string",
       value: "N",
-      describe: "Requests per second that each node accepts from this user; by default the node's own limit",
+      describe: "Requests per second that each node accepts from this user (default: the node's own limit)",
     },
   },
   examples: [
     [
       "quorate user set shop --role orders --requests-per-second 200",
-      "A user with one role and a rate limit",
+      "Add a user with one role and a rate limit",
     ],
   ],
   async run(argv, context) {
@@ -57,18 +57,18 @@ const passwd = defineCommand({
   name: "user passwd",
   summary: "Set a user's password for `quorate login`",
   details:
-    "Sessions that use the previous password are closed within a second. Users who are not administrators can change only their own password, and must give the current one.",
+    "Sessions that use the previous password are closed within a second. Users who are not administrators can change only their own password, and must enter the current one.",
   positionals: { name },
   options: {
     passwordFile,
     currentPasswordFile: {
       ...passwordFile,
       describe:
-        "File with your current password, if you are not an administrator; by default it is prompted for",
+        "File that contains your current password, required unless you are an administrator (default: prompt for it)",
     },
     remove: { type: "boolean", describe: "Remove the password, leaving only tokens and certificates" },
   },
-  examples: [["quorate user passwd anna", "Prompts for the password"]],
+  examples: [["quorate user passwd anna", "Prompt for the new password"]],
   async run(argv, context) {
     const password = await withClient(context, single, async (client) => {
       const { user, administrator } = await client.auth.whoAmI();
@@ -90,7 +90,7 @@ const remove = defineCommand({
   name: "user rm",
   summary: "Delete a user and the user's tokens, and close the user's sessions and watches",
   positionals: { name },
-  examples: [["quorate user rm anna", "The user's tokens become invalid"]],
+  examples: [["quorate user rm anna", "Delete a user and invalidate the user's tokens"]],
   async run(argv, context) {
     await withClient(context, single, async (client) => {
       const users = await client.auth.listUsers();
@@ -127,5 +127,5 @@ export const user: CommandGroup = {
   name: "user",
   summary: "Manage users and their roles",
   commands: [set, passwd, remove, list],
-  examples: [["quorate user set shop --role orders", "A user with the permissions of the role orders"]],
+  examples: [["quorate user set shop --role orders", "Add a user with the role orders"]],
 };

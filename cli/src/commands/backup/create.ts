@@ -24,7 +24,7 @@ export const backupCreate = defineCommand({
   name: "backup create",
   summary: "Back up all keys at one revision, with users, roles and tokens",
   details:
-    "The cluster keeps serving during the backup. The file is compressed, has a checksum, and appears under its name only when it is complete. It contains quotas, and leases with their remaining time, but not sessions, members or settings of nodes. If an administrator makes it, it includes users, roles, and hashes of passwords and tokens: keep it secret. Other users who may read all keys get a backup without these, and a warning.",
+    "The cluster keeps serving during the backup. The file is compressed, has a checksum, and appears under its name only when it is complete. It contains quotas, and leases with their remaining time, but not sessions, members or node settings. A backup made by an administrator includes users, roles, and hashes of passwords and tokens: keep it secret. For any other user who may read all keys, the backup omits them and a warning is printed.",
   positionals: { file: { describe: "The file to create; - for stdout", required: true, completes: "file" } },
   options: {
     withoutUsers: { type: "boolean", describe: "Leave out users, roles, passwords and tokens" },
@@ -32,7 +32,7 @@ export const backupCreate = defineCommand({
       type: "string",
       value: "REVISION",
       describe:
-        "Back up this past revision, for example from before a mistake; users, roles and tokens are always current",
+        "Back up this past revision, for example from before a mistake; users, roles and tokens are always backed up in their current state",
     },
   },
   examples: [
@@ -76,7 +76,7 @@ async function save(
     return await saveAll(client, file, { ...as, revision, usersAsOf }, whole(first, walk), context);
   } catch (error) {
     if (!hasCode(error, "COMPACTED")) throw error;
-    const message = `revision ${revision} was compacted before the backup finished. The cluster keeps it for up to an hour, for a minute after each page, and only while there is enough space. Retry with a faster destination; if the cluster is short of space, raise --space-bytes-max on its nodes, or give them more memory`;
+    const message = `revision ${revision} was compacted before the backup finished. The cluster retains a backup's revision for a minute after each page is read, for at most an hour, and only while there is enough space. Retry with a faster destination; if the cluster is short of space, raise --space-bytes-max on its nodes, or give them more memory`;
     throw new CommandFailure(exitCode.failed, message, { cause: error });
   }
 }

@@ -9,12 +9,12 @@ export const backupExport = defineCommand({
   name: "backup export",
   summary: "Print a subtree from a backup",
   details:
-    "The output has the format of `quorate export`, for `quorate import`. Needs no cluster. Exits with 1 if there is no such key, or if the backup is truncated or corrupt; do not use the output then.",
+    "The output has the same format as `quorate export`, so you can pipe it to `quorate import`. No running cluster is needed. Exits with 1 if there is no such key, or if the backup is truncated or corrupt; in that case, discard the output.",
   local: "prints",
   formats: ["jsonl", "json", "yaml"],
   positionals: {
     file: { describe: "The backup; - for stdin", required: true, completes: "file" },
-    path: { describe: "The root of the subtree; all keys by default, also those without a leading /" },
+    path: { describe: "The root of the subtree (default: all keys, including those without a leading /)" },
   },
   examples: [
     [

@@ -23,7 +23,7 @@ export const backupRestore = defineCommand({
   name: "backup restore",
   summary: "Restore a backup into a new cluster",
   details:
-    "The cluster must have no keys. With --force, the backup's keys overwrite those of the same name, and other keys are kept. The file is checked before anything is written. Users, roles, passwords and tokens are restored first and replace those of the cluster, and authentication is enabled if it was enabled at the time of the backup: credentials that were revoked or changed since are valid again, and every user must run `quorate login` again. If authentication is on, only an administrator can restore. Leases are restored with their IDs, keys and remaining TTL; sessions and their keys are not. Keep clients away until the restore has finished. The cluster gets a new history ID, and fencing tokens higher than all earlier ones. If the restore fails partway, run it again with --force, as an administrator from the backup.",
+    "The cluster must have no keys. With --force, the backup's keys overwrite those of the same name, and other keys are kept. The file is checked before anything is written. Users, roles, passwords and tokens are restored first and replace those of the cluster, and authentication is enabled if it was enabled at the time of the backup: credentials that were revoked or changed after the backup become valid again, and every user must run `quorate login` again. If authentication is on, only an administrator can restore. Leases are restored with their IDs, keys and remaining TTL; sessions and their keys are not. Keep clients disconnected until the restore has finished. The cluster gets a new history ID, and fencing tokens higher than all earlier ones. If the restore fails partway, run it again with --force, as an administrator from the backup.",
   positionals: { file: { describe: "The backup", required: true, completes: "file" } },
   options: {
     force: { type: "boolean", describe: "Restore even if the cluster has keys or other users" },
@@ -41,11 +41,11 @@ export const backupRestore = defineCommand({
       value: "REVISIONS",
       default: "1000000000",
       describe:
-        "How far above the backup's revision to continue; must exceed the number of revisions since the backup. 0 keeps the revisions",
+        "Number of revisions to skip after the backup's revision; must exceed the number of changes made since the backup. 0 skips none",
     },
   },
   examples: [
-    ["quorate backup restore nightly.quorate --endpoints new:7400", "Into a new cluster, of any size"],
+    ["quorate backup restore nightly.quorate --endpoints new:7400", "Restore into a new cluster of any size"],
   ],
   async run({ file, force, withoutUsers, leased, raiseBy }, context) {
     const raisedBy = wholeNumber("raise-by", raiseBy, 0) ?? 0;
@@ -149,7 +149,7 @@ async function write(
   const restored = await restoreLeases(client, leases, onLeases);
   if (restored.leases < leases.length) {
     terminal.error(
-      `quorate: left out ${count(leases.length - restored.leases, "lease")}: other leases have their ids here, or you are not an administrator`,
+      `quorate: left out ${count(leases.length - restored.leases, "lease")}: their IDs are already in use in this cluster, or you are not an administrator`,
     );
   }
   for (const { path, keysMax, bytesMax } of head.quotas) await client.quota.set(path, { keysMax, bytesMax });

@@ -11,7 +11,9 @@ export const backupVerify = defineCommand({
     "Runs the same checks as `backup restore`. Exits with 1 if the file is truncated or corrupt, or cannot be restored.",
   local: "prints",
   positionals: { file: { describe: "The backup; - for stdin", required: true, completes: "file" } },
-  examples: [["quorate backup verify nightly.quorate", "Its date, and the number of keys and users"]],
+  examples: [
+    ["quorate backup verify nightly.quorate", "Show the backup's date and its number of keys and users"],
+  ],
   async run({ file }, { terminal, output }) {
     const { head, authRecords, keys: number } = await checkBackup(file, terminal);
     const { created, revision, history } = head;

@@ -17,10 +17,10 @@ export const certClient = defineCommand({
   summary: "Create a client certificate",
   details: "Prints the options to connect with; `quorate context set` saves them.",
   local: "prints",
-  positionals: { name: { describe: "The name of a person or application", required: true } },
+  positionals: { name: { describe: "Name of the person or application", required: true } },
   options: {
     ...certificateOptions,
-    days: { type: "string", value: "N", default: "365", describe: "Days until it expires" },
+    days: { type: "string", value: "N", default: "365", describe: "Days until the certificate expires" },
   },
   examples: [["quorate cert client ann", "Writes certs/client-ann.crt and .key"]],
   async run({ name, dir, force, days }, context) {

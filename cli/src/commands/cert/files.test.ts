@@ -90,7 +90,7 @@ it("a wrong file of an authority is named, and nothing is signed", async () => {
   expect(await cert("client", "bob")).toEqual(refused("ca.key is not the key of ca.crt"));
   rmSync(file("ca.key"));
   expect(await cert("client", "bob")).toEqual(
-    refused("there is no ca.key: run this where the CA's key is kept"),
+    refused("there is no ca.key: run this command on the machine where the CA's key is kept"),
   );
 });
 

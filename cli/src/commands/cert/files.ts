@@ -90,7 +90,7 @@ export function readAuthority(dir: string, name: string): Issued {
   }
   // No word of `cert init` here: a new authority would shut out everybody that this one has signed for.
   if (!existsSync(paths.key)) {
-    const message = `there is no ${paths.key}: run this where the CA's key is kept`;
+    const message = `there is no ${paths.key}: run this command on the machine where the CA's key is kept`;
     throw new CommandFailure(exitCode.usage, message);
   }
   const certificate = readCertificate(paths.cert);

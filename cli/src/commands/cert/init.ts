@@ -13,7 +13,7 @@ export const certInit = defineCommand({
   local: "prints",
   options: {
     ...certificateOptions,
-    days: { type: "string", value: "N", default: "3650", describe: "Days until they expire" },
+    days: { type: "string", value: "N", default: "3650", describe: "Days until the CA certificates expire" },
   },
   examples: [["quorate cert init", "Write the CAs to the directory certs"]],
   async run({ dir, force, days }, context) {

@@ -21,7 +21,7 @@ export const certNode = defineCommand({
   name: "cert node",
   summary: "Create the certificates of a node",
   details:
-    "Creates one for client connections and one for peer connections, and prints the flags to start the node with. Nodes reload changed files without a restart.",
+    "Creates one certificate for client connections and one for peer connections, and prints the flags to start the node with. Nodes reload changed files without a restart.",
   local: "prints",
   positionals: { name: { describe: "The node's name", required: true } },
   options: {
@@ -33,22 +33,23 @@ export const certNode = defineCommand({
       describe:
         "A host name or address of the node, besides its own name and localhost; repeatable. By default, a new certificate keeps the names of the old one",
     },
-    days: { type: "string", value: "N", default: "365", describe: "Days until they expire" },
+    days: { type: "string", value: "N", default: "365", describe: "Days until the certificates expire" },
     machine: {
       type: "string",
       value: "FOLDER",
       completes: "file",
-      describe: "Copy the files that the node needs to this directory, under the same names for every node",
+      describe:
+        "Copy the files that the node needs to this directory, using the same file names for every node",
     },
   },
   examples: [
     [
       "quorate cert node n1 --host n1.example.com --host 10.0.0.7",
-      "For a node that is reached by its name and its address",
+      "Create certificates that are valid for the node's name and address",
     ],
     [
       "quorate cert node n2 --machine machines/n2",
-      "Also fill a directory to copy to the node's machine or mount in its container",
+      "Also create a directory to copy to the node's machine or mount in its container",
     ],
   ],
   async run({ name, dir, force, days, host = hostsOf(join(dir, `${name}.crt`)), machine }, context) {

@@ -12,7 +12,7 @@ export const certRevoke = defineCommand({
   name: "cert revoke",
   summary: "Revoke the certificates of a node or client",
   details:
-    "Adds the certificates of that name to the lists ca.crl and peer-ca.crl. Copy the lists to every node (--client-tls-crl, --peer-tls-crl), which then rejects the certificates and closes their connections immediately. To rotate the certificate of a node that stays in the cluster, keep a copy of the old certificate, create a new one with `cert node --force`, and revoke the copy.",
+    "Adds the named certificates to the revocation lists ca.crl and peer-ca.crl. Copy the lists to every node (--client-tls-crl, --peer-tls-crl), which then rejects the certificates and closes their connections immediately. To rotate the certificate of a node that stays in the cluster, keep a copy of the old certificate, create a new one with `cert node --force`, and revoke the copy.",
   local: "prints",
   positionals: {
     name: {
@@ -30,7 +30,7 @@ export const certRevoke = defineCommand({
     if (ofAuthority !== undefined) {
       throw new CommandFailure(
         exitCode.usage,
-        `${ofAuthority.file} is a CA certificate: revoking it would lock out every node and client that it signed for. To replace a CA, see docs/security.md`,
+        `${ofAuthority.file} is a CA certificate: revoking it would lock out every node and client whose certificate it signed. To replace a CA, see docs/security.md`,
       );
     }
     for (const authority of Object.values(authorities)) {
@@ -54,7 +54,7 @@ export const certRevoke = defineCommand({
       );
     }
     context.output.document({ name, revoked }, () =>
-      revoked.map(({ file, serial, list }) => `${file} (${serial}) is on ${list}\n`).join(""),
+      revoked.map(({ file, serial, list }) => `revoked ${file} (${serial}) in ${list}\n`).join(""),
     );
   },
 });

@@ -10,7 +10,7 @@ const DAY_MS = 24 * 60 * 60 * 1_000;
 export const certShow = defineCommand({
   name: "cert show",
   summary: "Show the names and expiry of a certificate",
-  details: "Exits with 1 if it has expired.",
+  details: "Exits with 1 if the certificate has expired.",
   local: "prints",
   positionals: { file: { describe: "A certificate in PEM", required: true, completes: "file" } },
   examples: [["quorate cert show certs/n1.crt", "Names, issuer, and expiry"]],

@@ -6,5 +6,5 @@ export const cluster: CommandGroup = {
   name: "cluster",
   summary: "Show the features that all members support",
   commands: [clusterLevel],
-  examples: [["quorate cluster level", "Before and after an upgrade"]],
+  examples: [["quorate cluster level", "Check the feature level before and after an upgrade"]],
 };

@@ -9,7 +9,7 @@ export const clusterLevel = defineCommand({
   name: "cluster level",
   summary: "Show the feature level that all members support, and which members limit it",
   details:
-    "While members run different versions, the cluster uses only the features of the oldest. Once the level has risen and the log uses it, an older version can no longer run: downgrade before that.",
+    "While members run different versions, the cluster uses only the features of the oldest. Once the level has risen and the log uses it, an older version can no longer run: you can downgrade only until then.",
   examples: [
     [
       "quorate cluster level --output json",

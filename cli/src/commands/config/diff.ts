@@ -9,7 +9,8 @@ import { openConfig } from "./documents.js";
 export const configDiff = defineCommand({
   name: "config diff",
   summary: "Show which values of a configuration changed",
-  details: "Without revisions, shows the latest change. `config versions` lists the available revisions.",
+  details:
+    "If you specify no revisions, shows the latest change. `config versions` lists the available revisions.",
   positionals: {
     path: {
       describe: "The configuration, an absolute path",
@@ -18,10 +19,10 @@ export const configDiff = defineCommand({
       directory: true,
     },
     from: { describe: "The revision of the earlier state" },
-    to: { describe: "The revision of the later state; the current one by default" },
+    to: { describe: "The revision of the later state (default: the current revision)" },
   },
   paged: true,
-  examples: [["quorate config diff /config/shop 42 51", "Between two revisions"]],
+  examples: [["quorate config diff /config/shop 42 51", "Compare two revisions"]],
   async run({ path, ...given }, context) {
     const from = wholeNumber("FROM", given.from, 0);
     const to = wholeNumber("TO", given.to, 0);

@@ -15,7 +15,7 @@ export const configGet = defineCommand({
       completes: "key",
       directory: true,
     },
-    name: { describe: "Only this document" },
+    name: { describe: "Print only this document" },
   },
   examples: [
     ["quorate config get /config/shop --output yaml > shop.yaml", "Save to a file, to edit and publish"],

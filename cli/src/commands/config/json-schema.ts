@@ -14,7 +14,7 @@ export const schemaOptions = {
     type: "string",
     value: "FILE",
     completes: "file",
-    describe: "JSON Schema, in JSON or YAML, for an object that maps names to documents",
+    describe: "JSON Schema file, in JSON or YAML, that describes the object of all documents by name",
   },
 } as const satisfies Options;
 

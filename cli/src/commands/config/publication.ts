@@ -11,7 +11,7 @@ export const publishOptions = {
   ifRevision: {
     type: "string",
     value: "REVISION",
-    describe: "Only if the configuration has not changed since this revision",
+    describe: "Publish only if the configuration has not changed since this revision",
   },
   note: { type: "string", value: "TEXT", describe: "Shown by `config versions`" },
 } as const satisfies Options;
@@ -43,7 +43,10 @@ export async function publish(context: CommandContext, publication: Publication)
     const published = await config.publish(change, { ifRevision, note, ...fenced });
     return { revision: published.revision, names: Object.keys(change) };
   });
-  context.output.document({ path, revision, documents: names }, () => `${path} at revision ${revision}\n`);
+  context.output.document(
+    { path, revision, documents: names },
+    () => `published ${path} at revision ${revision}\n`,
+  );
 }
 
 function withoutDeleted(documents: Readonly<Record<string, unknown>>): Readonly<Record<string, unknown>> {

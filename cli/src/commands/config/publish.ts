@@ -13,7 +13,7 @@ export const configPublish = defineCommand({
   name: "config publish",
   summary: "Publish several documents of a configuration at once",
   details:
-    "The file is an object that maps names to documents, as `config get` prints it. Other documents are kept, except with --prune. Fails if the configuration changes concurrently, or has changed since --if-revision.",
+    "The file contains an object that maps names to documents, in the format that `config get` prints. Other documents are kept unless you pass --prune. Fails if the configuration changes concurrently, or has changed since --if-revision.",
   positionals: {
     path: {
       describe: "The configuration, an absolute path",
@@ -24,7 +24,7 @@ export const configPublish = defineCommand({
     file: { describe: "The documents, in JSON or YAML; - for stdin", required: true, completes: "file" },
   },
   options: {
-    prune: { type: "boolean", describe: "Delete the documents that the file does not name" },
+    prune: { type: "boolean", describe: "Delete documents that are not in the file" },
     ...publishOptions,
     ...schemaOptions,
     ...fenceOptions,

@@ -7,7 +7,7 @@ import { openConfig } from "./documents.js";
 /** `quorate config rollback PATH REVISION`: publishes an earlier state again. */
 export const configRollback = defineCommand({
   name: "config rollback",
-  summary: "Publish all documents again as they were at a revision",
+  summary: "Restore all documents to their state at an earlier revision",
   details: "Fails if the configuration changes concurrently.",
   positionals: {
     path: {
@@ -28,7 +28,7 @@ export const configRollback = defineCommand({
     );
     context.output.document(
       { path, revision, from },
-      () => `${path} at revision ${revision}, as it was at ${from}\n`,
+      () => `rolled back ${path} to revision ${from}; now at revision ${revision}\n`,
     );
   },
 });

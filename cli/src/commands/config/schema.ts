@@ -9,8 +9,8 @@ import { schemaIn } from "./json-schema.js";
 /** `quorate config schema PATH [FILE]`: the schema that everybody who publishes keeps to. */
 export const configSchema = defineCommand({
   name: "config schema",
-  summary: "Store a JSON Schema that every publisher must match, or print it",
-  details: "Fails if the current documents do not match it.",
+  summary: "Set or print the JSON Schema that all published documents must match",
+  details: "Setting a schema fails if the current documents do not match it.",
   positionals: {
     path: {
       describe: "The configuration, an absolute path",
@@ -19,7 +19,7 @@ export const configSchema = defineCommand({
       directory: true,
     },
     file: {
-      describe: "JSON Schema, in JSON or YAML, for an object that maps names to documents",
+      describe: "JSON Schema file, in JSON or YAML, that describes the object of all documents by name",
       completes: "file",
     },
   },
@@ -31,7 +31,7 @@ export const configSchema = defineCommand({
   async run({ path, file, remove, fenceKey, fenceToken }, context) {
     const fenced = readFence(fenceKey, fenceToken);
     if (remove && file !== undefined) {
-      throw new CommandFailure(exitCode.usage, "config schema: give a file or --remove, not both");
+      throw new CommandFailure(exitCode.usage, "config schema: specify a file or --remove, not both");
     }
     if (!remove && file === undefined) {
       const schema = await withClient(
@@ -47,7 +47,10 @@ export const configSchema = defineCommand({
     const { revision } = await withClient(context, { session: "brief" }, async (client) =>
       (await openConfig(client, path)).keepSchema(schema, fenced),
     );
-    const done = schema === undefined ? "has no schema any more" : "has this schema";
-    context.output.document({ path, revision }, () => `${path} ${done}, at revision ${revision}\n`);
+    const done = schema === undefined ? "removed" : "set";
+    context.output.document(
+      { path, revision },
+      () => `${done} the schema of ${path} at revision ${revision}\n`,
+    );
   },
 });

@@ -25,7 +25,7 @@ export const configSet = defineCommand({
     ["quorate config set /config/shop limits '{requests: 100}'", "A document"],
     [
       "quorate config set /config/shop limits - --schema shop.schema.json < limits.yaml",
-      "Publish after validating",
+      "Validate a document, then publish it",
     ],
   ],
   async run(argv, context) {

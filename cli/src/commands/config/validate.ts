@@ -8,7 +8,7 @@ export const configValidate = defineCommand({
   name: "config validate",
   summary: "Check the documents of a configuration",
   details:
-    "Exits with 1 if a document is invalid JSON, or does not match this schema or that of `config schema`, and prints where.",
+    "Exits with 1 and prints the location of the error if a document is invalid JSON, or does not match --schema or the schema stored by `config schema`.",
   positionals: {
     path: {
       describe: "The configuration, an absolute path",
@@ -18,7 +18,12 @@ export const configValidate = defineCommand({
     },
   },
   options: schemaOptions,
-  examples: [["quorate config validate /config/shop --schema shop.schema.json", "Before a release"]],
+  examples: [
+    [
+      "quorate config validate /config/shop --schema shop.schema.json",
+      "Check the documents before a release",
+    ],
+  ],
   async run({ path, schema }, context) {
     const check = await readSchema(schema, context.terminal);
     const { kept, state } = await withClient(context, { session: "none" }, async (client) => {

@@ -16,7 +16,7 @@ export const configVersions = defineCommand({
     },
   },
   paged: true,
-  examples: [["quorate config versions /config/shop", "The newest first"]],
+  examples: [["quorate config versions /config/shop", "List the versions, newest first"]],
   async run({ path }, context) {
     const versions = await withClient(context, { session: "none" }, async (client) =>
       (await openConfig(client, path)).versions(),

@@ -10,7 +10,7 @@ export const configWatch = defineCommand({
   name: "config watch",
   summary: "Follow a configuration, until Ctrl-C",
   details:
-    "Prints the current documents as one line, and another line after each change. With a command after --, runs that instead, as `service watch` does, with the documents on stdin and QUORATE_CONFIG_REVISION in its environment. A version with invalid JSON is reported on stderr and skipped.",
+    "Prints the current documents as one line, and another line after each change. If you specify a command after --, it is run for each version instead, with the documents on stdin and QUORATE_CONFIG_REVISION in its environment. A version with invalid JSON is reported on stderr and skipped.",
   positionals: {
     path: {
       describe: "The configuration, an absolute path",

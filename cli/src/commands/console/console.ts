@@ -7,13 +7,13 @@ import { openBrowser } from "./open-browser.js";
 /** `quorate console`: opens the console of a node in a browser. */
 export const consoleCommand = defineCommand({
   name: "console",
-  summary: "Open the web console of a node: the cluster, its keys, locks, users",
+  summary: "Open a node's web console, which shows the cluster and its keys, locks and users",
   details:
-    "Also prints the console's address. Without a URL, it uses the port two above that of --endpoints, as in `quorate dev`.",
-  positionals: { url: { describe: "The HTTP port of a node, http://HOST:7402" } },
+    "Also prints the console's address. Without a URL, the console's port is assumed to be the --endpoints port plus 2, as in `quorate dev`.",
+  positionals: { url: { describe: "URL of a node's HTTP port, such as http://HOST:7402" } },
   options: { print: { type: "boolean", describe: "Print the address without opening a browser" } },
   examples: [
-    ["quorate console", "Open the console of the local cluster, or of --endpoints"],
+    ["quorate console", "Open the console of the local cluster, or of the cluster at --endpoints"],
     ["quorate console http://10.0.0.1:7402", "Open the console of another node"],
   ],
   async run({ url, print }, { options, output, terminal }) {
@@ -33,7 +33,7 @@ async function firstThatAnswers(addresses: readonly string[]): Promise<string> {
     if (!/^https?:/.test(address) || !URL.canParse(address)) {
       throw new CommandFailure(
         exitCode.usage,
-        `"${address}" is not a URL; write for example http://127.0.0.1:7402`,
+        `"${address}" is not a URL; expected one such as http://127.0.0.1:7402`,
       );
     }
     try {
@@ -47,6 +47,6 @@ async function firstThatAnswers(addresses: readonly string[]): Promise<string> {
   }
   throw new CommandFailure(
     exitCode.unavailable,
-    `no node responds at ${problems.join(", ")}: give the address of --http-listen, as in \`quorate console http://HOST:7402\``,
+    `no node responds at ${problems.join(", ")}: specify the node's --http-listen address, as in \`quorate console http://HOST:7402\``,
   );
 }

@@ -45,22 +45,22 @@ export const dev = defineCommand({
       value: "PORT",
       default: "7400",
       describe:
-        "First client port; node k uses port + 10·k, and the next two for peers and HTTP; 0 chooses free ports",
+        "First client port; each further node adds 10, and uses the next two ports for peers and HTTP; 0 chooses free ports",
     },
     memory: {
       type: "boolean",
-      describe: "One node with its data in memory only; needs no SQLite",
+      describe: "Run one node that keeps its data in memory and does not need SQLite",
     },
     etcd: {
       type: "boolean",
-      describe: "Also serve the etcd v3 API, three ports above each client port",
+      describe: "Also serve the etcd v3 API, on each client port plus 3",
     },
   },
   examples: [
-    ["quorate dev", "Three nodes on ports 7400, 7410 and 7420"],
-    ["quorate dev --nodes 1 --port 0", "One node on a free port, which it prints"],
-    ["quorate dev --memory", "One node that leaves nothing behind, to try it out or for tests"],
-    ["quorate dev --etcd", "Also for etcdctl and other clients of etcd, at ports 7403, 7413 and 7423"],
+    ["quorate dev", "Start three nodes on ports 7400, 7410 and 7420"],
+    ["quorate dev --nodes 1 --port 0", "Start one node on a free port, and print the port"],
+    ["quorate dev --memory", "Start a temporary node for experiments or tests"],
+    ["quorate dev --etcd", "Also serve etcdctl and other etcd clients, on ports 7403, 7413 and 7423"],
   ],
   async run(argv, { terminal, output }) {
     // First of all, so that a missing server is reported before any other problem.
@@ -126,7 +126,7 @@ async function runCluster(plan: ClusterPlan, terminal: Terminal, colors: Colors)
 async function announceStop(cluster: LocalCluster, display: Display, inMemory: boolean): Promise<void> {
   display.say("stopping…");
   await cluster.stop();
-  display.say(inMemory ? "stopped; nothing is kept" : "stopped; the data stays for the next start");
+  display.say(inMemory ? "stopped; nothing is kept" : "stopped; the data is kept for the next start");
 }
 
 /** Says how to use the cluster, once it can be used. */
@@ -134,7 +134,7 @@ function introduce(plan: ClusterPlan, display: Display, call: string): void {
   const endpoints = plan.nodes.map((node) => node.endpoint).join(",");
   const [first] = plan.nodes;
   if (first !== undefined) display.say(`Console: ${consoleAddress(first.endpoint)}`);
-  display.say("In another terminal, here:");
+  display.say("In another terminal, in this directory:");
   display.say(`  export QUORATE_ENDPOINTS=${endpoints}`);
   display.say(`  ${call} put /hello world`);
   display.say(`  ${call} get /hello`);

@@ -18,7 +18,7 @@ export async function directoryFindings(directory: string): Promise<Finding[]> {
           severity: "note",
           check: "directory",
           node,
-          problem: "a running process uses this directory, so only which member it belongs to was checked",
+          problem: "a running process is using this directory, so only its member identity was checked",
           advice: "Check the running node: `quorate doctor http://127.0.0.1:7402`.",
         },
       ]

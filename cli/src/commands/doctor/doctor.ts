@@ -30,11 +30,14 @@ export const doctor = defineCommand({
   details:
     "Checks which nodes respond, the leader, fault tolerance, versions, lag, clocks, timing, disks, memory, space, certificates, leases, elections, backups, and unassigned work. Given a URL or a data directory, it checks only that node. It changes nothing. Exit codes: 0 no problems (there may be notes); 1 a problem or risk; 3 no leader. With authentication on, most checks require an administrator.",
   positionals: {
-    node: { describe: "A node's HTTP port, http://HOST:7402, or its data directory", completes: "file" },
+    node: {
+      describe: "URL of a node's HTTP port, such as http://HOST:7402, or a node's data directory",
+      completes: "file",
+    },
   },
   examples: [
-    ["quorate doctor", "The whole cluster"],
-    ["quorate doctor /var/lib/quorate", "A node that does not start"],
+    ["quorate doctor", "Check the whole cluster"],
+    ["quorate doctor /var/lib/quorate", "Check a node that does not start"],
     [
       "quorate doctor --output json",
       'A document {"serves", "nodes": [name], "findings": [{severity, check, node, problem, advice}]}',
@@ -72,13 +75,13 @@ async function nodeDiagnosis(node: string, { tls }: GlobalOptions): Promise<Diag
   if (isUrl && !URL.canParse(node)) {
     throw new CommandFailure(
       exitCode.usage,
-      `doctor: "${node}" is not a URL; write for example http://127.0.0.1:7402`,
+      `doctor: "${node}" is not a URL; expected one such as http://127.0.0.1:7402`,
     );
   }
   if (/^[\w.-]+:\d+$/.test(node) && !existsSync(node)) {
     throw new CommandFailure(
       exitCode.usage,
-      `doctor: to check the cluster, write --endpoints ${node}; to check one node, give its HTTP port as http://HOST:7402`,
+      `doctor: to check the cluster, pass --endpoints ${node}; to check one node, pass the URL of its HTTP port, such as http://HOST:7402`,
     );
   }
   const findings = isUrl

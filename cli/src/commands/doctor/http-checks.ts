@@ -30,7 +30,7 @@ export async function httpFindings(url: URL, tls: TlsOptions | undefined): Promi
     return [
       found(
         ...(["wrong", "reachable", `it does not respond: ${reason}`] as const),
-        "The last lines of its log say why it exited. The address is that of --http-listen, 127.0.0.1:7402 by default.",
+        "The last lines of its log say why it exited. Also check that this is its --http-listen address (default: 127.0.0.1:7402).",
       ),
     ];
   }
@@ -54,7 +54,7 @@ export async function httpFindings(url: URL, tls: TlsOptions | undefined): Promi
       ...findings,
       found(
         ...(["note", "metrics", problem] as const),
-        "It may still be starting, or require a client certificate that is valid and not revoked: give --tls-cert and --tls-key.",
+        "It may still be starting, or require a client certificate that is valid and not revoked: pass --tls-cert and --tls-key.",
       ),
     ];
   }

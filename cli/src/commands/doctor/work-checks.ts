@@ -61,7 +61,7 @@ function finding({ root, partitions, workers }: SharedWork, free: readonly numbe
       ...about,
       severity: "note",
       problem: `no worker is running for the ${partitions} partitions of ${root}`,
-      advice: `Start its workers. If they are permanently gone: \`quorate del ${new GroupPaths(root).workers}\`.`,
+      advice: `Start its workers. If they are permanently gone, run \`quorate del ${new GroupPaths(root).workers}\`.`,
     };
   }
   const named = `${free.slice(0, NAMED_MAX).join(", ")}${free.length > NAMED_MAX ? ", …" : ""}`;

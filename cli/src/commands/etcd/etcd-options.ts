@@ -24,7 +24,7 @@ export const etcdOptions = {
     type: "string",
     value: "HOST:PORT,…",
     describe:
-      "etcd's endpoints, instead of ETCDCTL_ENDPOINTS. Certificates and the user come from etcdctl's variables",
+      "etcd's endpoints (default: ETCDCTL_ENDPOINTS); certificates and credentials are read from etcdctl's environment variables",
   },
 } as const satisfies Options;
 
@@ -102,5 +102,5 @@ export const raiseByOption = {
   value: "REVISIONS",
   default: "1000000000",
   describe:
-    "Continue this far above etcd's revision; must exceed the number of writes to etcd until the cut-over",
+    "Number of revisions to skip after etcd's revision; must exceed the number of writes to etcd before the cut-over",
 } as const;

@@ -8,9 +8,9 @@ import { directoryOf } from "./key-range.js";
 /** `quorate import etcd`: moves a live cluster of etcd. */
 export const importEtcd = defineCommand({
   name: "import etcd",
-  summary: "Copy a live etcd, follow its changes until you cut over, and compare",
+  summary: "Copy a running etcd cluster, follow its changes until you cut over, and verify the copy",
   details:
-    "To cut over, stop the programs that write to etcd, press Ctrl-C, wait for the comparison, and start them on this cluster. When an administrator imports all keys into an empty cluster, the import preserves revisions, versions, lease IDs and remaining TTLs, copies roles and users, and lists the users that need a new password; no client may use this cluster until that import has finished. Any other import gives the keys new revisions, and new leases with the same TTL. Without --from, --endpoints refers to etcd, and the target is the cluster of your context or environment.",
+    "To cut over, stop the programs that write to etcd, press Ctrl-C, wait for the comparison, and restart those programs against this cluster. When an administrator imports all keys into an empty cluster, the import preserves revisions, versions, lease IDs and remaining TTLs, copies roles and users, and lists the users that need a new password; no client may use this cluster until that import has finished. Any other import gives the keys new revisions, and new leases with the same TTL. Without --from, --endpoints refers to etcd, and the target is the cluster of your context or environment.",
   positionals: {
     path: { describe: "Import only the keys below this directory", completes: "key" },
   },
@@ -29,7 +29,7 @@ export const importEtcd = defineCommand({
   },
   examples: [
     ["quorate import etcd --from http://10.0.0.1:2379 --endpoints 10.0.0.4:7400", "Migrate an etcd cluster"],
-    ["quorate import etcd /app --until-caught-up", "Copy a subtree of the etcd on this machine, once"],
+    ["quorate import etcd /app --until-caught-up", "Copy a subtree from the local etcd, then exit"],
   ],
   async run({ path: below, untilCaughtUp, force, preserve, raiseBy, ...given }, context) {
     const path = directoryOf(below);

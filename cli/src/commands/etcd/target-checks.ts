@@ -22,7 +22,7 @@ export async function checkOther(
   if ((await etcd.lease(BigInt(lease.id)).catch(() => undefined))?.ttlMs !== ttlMs) return;
   throw new CommandFailure(
     exitCode.usage,
-    "both sides are the same cluster: give etcd's endpoints with --from, and Quorate's with --endpoints",
+    "both sides are the same cluster: specify etcd's endpoints with --from, and Quorate's with --endpoints",
   );
 }
 

@@ -8,20 +8,20 @@ import { valueOnScreen } from "../../output/entry.js";
 /** `quorate diff KEY`: how the last change altered a key, or how it differs between two revisions. */
 export const diff = defineCommand({
   name: "diff",
-  summary: "Show the changes to a key's value; exits 1 if it changed, 2 if that cannot be determined",
+  summary: "Show the changes to a key's value; exits 1 if it changed, 2 if the values cannot be compared",
   positionals: { key: { describe: "An absolute path", required: true, completes: "key" } },
   options: {
     from: {
       type: "string",
       value: "REVISION",
-      describe: "The older revision; by default before the last change",
+      describe: "The older revision (default: the one before the last change)",
     },
-    to: { type: "string", value: "REVISION", describe: "The newer revision; by default now" },
+    to: { type: "string", value: "REVISION", describe: "The newer revision (default: the current one)" },
   },
   paged: true,
   examples: [
     ["quorate diff /app/config", "Show the last change"],
-    ["quorate diff /app/config --from 42", "Everything since revision 42"],
+    ["quorate diff /app/config --from 42", "Show all changes since revision 42"],
   ],
   async run({ key, from, to }, context) {
     const newer = wholeNumber("to", to, 1);
@@ -30,7 +30,10 @@ export const diff = defineCommand({
       const last = await client.get(key, newer === undefined ? {} : { revision: newer });
       const revision = older ?? (last === undefined ? undefined : last.modRevision - 1);
       if (revision === undefined)
-        throw new CommandFailure(exitCode.usage, `${key}: no such key; give --from`);
+        throw new CommandFailure(
+          exitCode.usage,
+          `${key}: no such key; specify an earlier revision with --from`,
+        );
       const first = revision === 0 ? undefined : await client.get(key, { revision });
       return {
         before: { revision, entry: first },

@@ -16,27 +16,27 @@ export const history = defineCommand({
   name: "history",
   summary: "Print the retained versions of a key or subtree, oldest first; exits 1 when there are none",
   details:
-    "Each line has the revision, put or delete, the value, and the user if known, separated by tabs. For a path that is not a key, it reports deletions below that path. With --recursive, --since or --diff, each line has the revision, the time, put or delete, the key, the user and the value. A node knows the times only of changes since it started.",
+    "Each line has the revision, put or delete, the value, and the user if known, separated by tabs. For a path that is not a key, it reports deletions below that path. With --recursive, --since or --diff, each line has the revision, the time, put or delete, the key, the user and the value. Times are available only for changes made since the node last started.",
   positionals: {
     path: { describe: "An absolute path", required: true, completes: "key", directory: "if recursive" },
   },
   options: {
-    recursive: { type: "boolean", short: "r", describe: "Also the changes below the path" },
-    since: { type: "string", value: "TIME", describe: `Only changes after this time: ${timeExamples}` },
+    recursive: { type: "boolean", short: "r", describe: "Include changes to keys below the path" },
+    since: { type: "string", value: "TIME", describe: `Show only changes after this time: ${timeExamples}` },
     diff: { type: "boolean", describe: "Show each change as a diff, instead of the new value" },
-    from: { type: "string", value: "REVISION", describe: "From this revision on" },
-    to: { type: "string", value: "REVISION", describe: "Up to this revision" },
+    from: { type: "string", value: "REVISION", describe: "First revision to show" },
+    to: { type: "string", value: "REVISION", describe: "Last revision to show" },
     limit: {
       type: "string",
       short: "n",
       value: "COUNT",
-      describe: "Maximum number of versions, the oldest first",
+      describe: "Maximum number of versions to show, starting with the oldest",
     },
   },
   paged: true,
   examples: [
-    ["quorate history /app/db", "Every version: its revision, what happened, and the value"],
-    ["quorate history /app --recursive --since 1h --diff", "What changed below /app in the last hour"],
+    ["quorate history /app/db", "Show every version with its revision, operation and value"],
+    ["quorate history /app --recursive --since 1h --diff", "Show what changed below /app in the last hour"],
   ],
   async run(argv, context) {
     const limit = wholeNumber("limit", argv.limit, 1) ?? Number.POSITIVE_INFINITY;

@@ -58,8 +58,8 @@ export const rollback = defineCommand({
       { key, revision: done.revision, from: done.from, ...historyJson(done.history) },
       () =>
         done.from === null
-          ? `deleted ${key} at revision ${done.revision}: it did not exist then\n`
-          : `${key} at revision ${done.revision}, as it was at ${done.from}\n`,
+          ? `deleted ${key} at revision ${done.revision}: it did not exist at the target revision\n`
+          : `rolled back ${key} to revision ${done.from}; now at revision ${done.revision}\n`,
     );
     if (done.left !== undefined)
       context.terminal.error(`quorate: only ${key} itself was rolled back: ${done.left}`);

@@ -22,13 +22,13 @@ export const del = defineCommand({
     key: { describe: "An absolute path", required: true, completes: "key", directory: "if recursive" },
   },
   options: {
-    recursive: { type: "boolean", short: "r", describe: "Also everything below it" },
+    recursive: { type: "boolean", short: "r", describe: "Also delete everything below the key" },
     dryRun: { type: "boolean", describe: "Print what would be deleted, and delete nothing" },
     yes: { type: "boolean", short: "y", describe: "Do not ask for confirmation" },
     ifModRevision: {
       type: "string",
       value: "REVISION",
-      describe: "Only if the key was last changed at this revision",
+      describe: "Delete only if the key was last changed at this revision",
     },
     ...fenceOptions,
   },

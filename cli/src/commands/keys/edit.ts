@@ -21,7 +21,7 @@ export const edit = defineCommand({
   name: "edit",
   summary: "Edit a value in $VISUAL or $EDITOR; fails if the key changes concurrently",
   details:
-    "A missing key is created, unless you write nothing. A leased key keeps its lease. If the write fails, the file with your text is kept, and its name is printed.",
+    "A missing key is created, unless you leave the file empty. A leased key keeps its lease. If the write fails, the file with your text is kept, and its name is printed.",
   positionals: { key: { describe: "An absolute path", required: true, completes: "key" } },
   options: fenceOptions,
   examples: [
@@ -64,7 +64,7 @@ export const edit = defineCommand({
       kept = false;
       context.output.document(
         { key, revision, ...historyJson(history) },
-        () => `${key} at revision ${revision}\n`,
+        () => `saved ${key} at revision ${revision}\n`,
       );
     } catch (error) {
       if (kept) context.terminal.error(`quorate: your text is in ${file}`);

@@ -11,11 +11,11 @@ export const exportCommand = defineCommand({
   name: "export",
   summary: "Print a key and everything below it, with values, as of one revision",
   details:
-    "The output is for `quorate import`: one line of JSON per key (also with -o json), or one document with -o yaml. If there are no keys, it prints only a note on stderr; with -o yaml it also exits with 1.",
+    "The output can be read by `quorate import`. It has one line of JSON per key (also with -o json), or one document with -o yaml. If there are no keys, the command prints only a note on stderr, and with -o yaml it exits with 1.",
   formats: ["jsonl", "json", "yaml"],
   positionals: {
     path: {
-      describe: "The root of the subtree; all keys by default, also those without a leading /",
+      describe: "The root of the subtree (default: all keys, including those without a leading /)",
       completes: "key",
       directory: true,
     },
@@ -23,12 +23,12 @@ export const exportCommand = defineCommand({
   options: {
     bare: {
       type: "boolean",
-      describe: "Only keys and values, so that the output changes only when they do",
+      describe: "Print only keys and values, without revisions, so that exports are easy to compare",
     },
     ...readOptions,
   },
   examples: [
-    ["quorate export /app > app.jsonl", "Every key on its own line, with value and revisions"],
+    ["quorate export /app > app.jsonl", "Print one line per key, with its value and revisions"],
     ["quorate export /app --bare -o yaml > app.yaml", "Export for editing or version control"],
   ],
   async run(argv, context) {

@@ -13,20 +13,20 @@ import { addEntry, listBelow } from "./ls.js";
 /** `quorate get KEY`: prints the value's bytes and nothing else, or its metadata too. */
 export const get = defineCommand({
   name: "get",
-  summary: "Print the value of a key; exits 1 when there is none",
+  summary: "Print the value of a key; exits 1 if the key does not exist",
   details:
     "Writes the exact bytes to a pipe or file. A binary value is not printed on a terminal, except with --output raw.",
   formats: outputFormats,
   positionals: {
     key: { describe: "An absolute path", required: true, completes: "key", directory: "if recursive" },
     more: {
-      describe: "More keys; each is then printed on a line with its value",
+      describe: "Additional keys; with several keys, each is printed on one line with its value",
       repeated: true,
       completes: "key",
     },
   },
   options: {
-    long: { type: "boolean", short: "l", describe: "With revisions, version and lease" },
+    long: { type: "boolean", short: "l", describe: "Also show the revisions, version and lease" },
     recursive: {
       type: "boolean",
       short: "r",
@@ -36,7 +36,7 @@ export const get = defineCommand({
   },
   examples: [
     ["quorate get /app/db", "Print only the value"],
-    ["quorate get /app/logo > logo.png", "Into a file, byte for byte"],
+    ["quorate get /app/logo > logo.png", "Save the exact bytes to a file"],
     ["quorate get /app/db --consistency serializable", "Read without a quorum"],
   ],
   async run(argv, context) {

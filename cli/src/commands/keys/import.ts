@@ -18,9 +18,9 @@ import { withSlashes } from "./slashes.js";
 /** `quorate import`: writes what `quorate export` printed. */
 export const importCommand = defineCommand({
   name: "import",
-  summary: "Write the keys that `quorate export` printed",
+  summary: "Import keys from the output of `quorate export`",
   details:
-    "Accepts JSON Lines, YAML, and the output of `consul kv export` and `etcdctl get --prefix -w json`. Existing keys are overwritten, and other keys are kept. Keys are written in batches. After a failure, import again; --changed makes that fast, and avoids watch events for unchanged keys. Leased keys are skipped.",
+    "Accepts JSON Lines, YAML, and the output of `consul kv export` and `etcdctl get --prefix -w json`. Existing keys are overwritten, and other keys are kept. Keys are written in batches. If an import fails, run it again with --changed, which is faster and avoids watch events for unchanged keys. Leased keys are skipped.",
   positionals: { file: { describe: "The file; - for stdin", default: "-", completes: "file" } },
   options: {
     changed: { type: "boolean", describe: "Write only keys whose value differs" },
@@ -33,16 +33,16 @@ export const importCommand = defineCommand({
     dryRun: {
       type: "boolean",
       describe:
-        "Only check the file, and print what would be written; with --changed, each key that would change",
+        "Check the file and print what would be written, without writing; add --changed to list each key that would change",
     },
     ...fenceOptions,
   },
   examples: [
-    ["quorate import app.jsonl", "From a file"],
+    ["quorate import app.jsonl", "Import from a file"],
     ["quorate import app.yaml --changed --dry-run", "Preview the changes"],
     [
       "quorate export /app --endpoints a:7400 | quorate import --endpoints b:7400",
-      "From one cluster to another",
+      "Copy keys from one cluster to another",
     ],
   ],
   async run({ file, changed, leased, slash, dryRun, fenceKey, fenceToken }, context) {

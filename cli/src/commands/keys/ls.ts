@@ -30,13 +30,13 @@ export const ls = defineCommand({
   summary: "List the children of a path; exits 1 if there are none",
   positionals: {
     path: {
-      describe: "The directory; by default / and the keys without a leading slash",
+      describe: "The directory to list (default: /, plus keys without a leading slash)",
       completes: "key",
       directory: true,
     },
   },
   options: {
-    long: { type: "boolean", short: "l", describe: "With versions and revisions" },
+    long: { type: "boolean", short: "l", describe: "Also show versions and revisions" },
     values: { type: "boolean", describe: "Also print the values" },
     recursive: { type: "boolean", short: "r", describe: "List the whole subtree" },
     limit: { type: "string", short: "n", value: "COUNT", describe: "Maximum number of keys" },
@@ -44,8 +44,8 @@ export const ls = defineCommand({
   },
   paged: true,
   examples: [
-    ["quorate ls /app", "Names below /app; directories end in /"],
-    ["quorate ls /app --recursive --output jsonl", "One key per line, for a script"],
+    ["quorate ls /app", "List the names below /app; directories end in /"],
+    ["quorate ls /app --recursive --output jsonl", "Print one key per line, for a script"],
   ],
   async run(argv, context) {
     const { path = "/" } = argv;

@@ -37,7 +37,8 @@ export const put = defineCommand({
     ifModRevision: {
       type: "string",
       value: "REVISION",
-      describe: "Only if the key was last changed at this revision; 0: only if it does not exist",
+      describe:
+        "Write only if the key was last changed at this revision; 0 means that the key must not exist",
     },
     sequential: { type: "boolean", describe: "Create KEY/<revision> instead" },
     previous: { type: "boolean", describe: "Include the previous value in structured output" },
@@ -46,11 +47,11 @@ export const put = defineCommand({
   afterDashes: "value",
   examples: [
     ["quorate put /app/db postgres://db1", "Write a key"],
-    ["quorate put /app/maintenance on --ttl 15m", "A key that expires"],
+    ["quorate put /app/maintenance on --ttl 15m", "Write a key that expires"],
     ["quorate put /app/config --file config.json", "Write a file's content"],
-    ["tar c etc | quorate put /app/etc -", "Write what a command prints"],
+    ["tar c etc | quorate put /app/etc -", "Store the output of a command"],
     ["quorate put /app/owner me --if-mod-revision 0", "Write only if the key does not exist"],
-    ["quorate put /app/n -- -5", "A value that starts with a dash"],
+    ["quorate put /app/n -- -5", "Write a value that starts with a dash"],
   ],
   async run(argv, context) {
     const value = await readValue(argv.value, argv.file, context);
@@ -106,7 +107,7 @@ async function readValue(
   if (value === undefined) {
     throw new CommandFailure(
       exitCode.usage,
-      "put: <value> is missing; give a value, --file FILE, or - to read it from stdin",
+      "put: <value> is missing; specify a value, --file FILE, or - to read it from stdin",
     );
   }
   return value === "-" && given !== undefined ? terminal.readInput() : value;

@@ -20,7 +20,7 @@ export async function* withSlashes(keys: AsyncIterable<PlacedKey>): AsyncGenerat
     if (other !== exported.key) {
       throw new CommandFailure(
         exitCode.usage,
-        `import: line ${line}: with --slash, ${other} and ${exported.key} would be one key: import them without it`,
+        `import: line ${line}: with --slash, ${other} and ${exported.key} would become the same key: import them without --slash`,
       );
     }
     sources.set(key, exported.key);

@@ -6,11 +6,11 @@ import { fieldLines } from "../../output/table.js";
 /** `quorate stat [PATH]`: how much a subtree holds. */
 export const stat = defineCommand({
   name: "stat",
-  summary: "Count the keys at and below a path, and their bytes",
+  summary: "Show the number and total size of the keys at and below a path",
   positionals: { path: { describe: "The subtree's root", default: "/", completes: "key", directory: true } },
   examples: [
-    ["quorate stat /app", "Keys, bytes of keys and values, and the quota if it has one"],
-    ["quorate stat --output json", "All keys below /, and how much of the store's space is used"],
+    ["quorate stat /app", "Show a subtree's key count, size and quota"],
+    ["quorate stat --output json", "Count all keys below /, and show how much of the store's space is used"],
   ],
   async run({ path }, context) {
     const found = await withClient(context, { session: "none" }, (client) => client.stat(path));

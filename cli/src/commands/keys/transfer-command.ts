@@ -33,7 +33,7 @@ export function transferCommand({ name, verb, done, move }: TransferWords) {
       },
     },
     options: {
-      overwrite: { type: "boolean", describe: "Even if there are keys at the destination" },
+      overwrite: { type: "boolean", describe: "Proceed even if keys already exist at the destination" },
       ...fenceOptions,
     },
     examples: [[`quorate ${name} /app/blue /app/green`, `${verb} a subtree atomically`]],

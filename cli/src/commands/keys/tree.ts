@@ -16,25 +16,25 @@ export const tree = defineCommand({
   summary: "Print a subtree as a tree; exits 1 if it is empty",
   positionals: {
     path: {
-      describe: "The root of the tree; by default / and the keys without a leading slash",
+      describe: "The root of the tree (default: /, plus keys without a leading slash)",
       completes: "key",
       directory: true,
     },
   },
   options: {
-    values: { type: "boolean", describe: "With the values" },
+    values: { type: "boolean", describe: "Also show the values" },
     depth: {
       type: "string",
       short: "L",
       value: "LEVELS",
-      describe: "Maximum number of levels; a name that ends in / has more below it",
+      describe: "Maximum depth; a name that ends in / has keys below it",
     },
     ...readOptions,
   },
   paged: true,
   examples: [
-    ["quorate tree /app --values", "A subtree with its values"],
-    ["quorate tree --depth 2", "An overview of a large store"],
+    ["quorate tree /app --values", "Show a subtree with its values"],
+    ["quorate tree --depth 2", "Show an overview of a large store"],
   ],
   async run(argv, context) {
     const { path = "/" } = argv;

@@ -19,7 +19,7 @@ export const leaseKeepAlive = defineCommand({
     id: { describe: "The lease's id", required: true, completes: "lease" },
   },
   options: {
-    once: { type: "boolean", describe: "Renew it once" },
+    once: { type: "boolean", describe: "Renew the lease once, then exit" },
   },
   examples: [["quorate lease keep-alive 42 --once", "Renew once, from a periodic script"]],
   async run(argv, context) {

@@ -61,9 +61,9 @@ const leaseGet = defineCommand({
     id: { describe: "The lease's id", required: true, completes: "lease" },
   },
   options: {
-    keys: { type: "boolean", describe: "Also list its keys" },
+    keys: { type: "boolean", describe: "Also list the keys attached to the lease" },
   },
-  examples: [["quorate lease get 42 --keys", "With its keys, one per line"]],
+  examples: [["quorate lease get 42 --keys", "Show a lease and its keys, one per line"]],
   async run(argv, context) {
     const id = leaseId(argv.id);
     await withClient(context, { session: "none" }, async (client) => {
@@ -95,7 +95,7 @@ const leaseGrant = defineCommand({
   options: {
     ...fenceOptions,
   },
-  examples: [["quorate lease grant 30s", "A lease that expires in 30 seconds unless it is kept alive"]],
+  examples: [["quorate lease grant 30s", "Grant a lease that expires in 30 seconds unless it is kept alive"]],
   async run(argv, context) {
     const fenced = readFence(argv.fenceKey, argv.fenceToken);
     const ttlMs = parseDurationMs("TTL", argv.ttl);
@@ -116,7 +116,7 @@ const leaseRevoke = defineCommand({
   options: {
     ...fenceOptions,
   },
-  examples: [["quorate lease revoke 42", "Its keys are deleted atomically"]],
+  examples: [["quorate lease revoke 42", "Revoke a lease, which deletes its keys atomically"]],
   async run(argv, context) {
     const fenced = readFence(argv.fenceKey, argv.fenceToken);
     const id = leaseId(argv.id);
@@ -136,8 +136,11 @@ export const lease: CommandGroup = {
   summary: "Show, grant, keep alive and revoke leases",
   commands: [leaseLs, leaseGet, leaseGrant, leaseKeepAlive, leaseRevoke],
   examples: [
-    ["quorate lease ls", "A table of leases and sessions"],
+    ["quorate lease ls", "List leases and sessions"],
     ["quorate lease grant 30s", "Print the id of a new lease"],
-    ["quorate put /services/web/a 10.0.0.1:80 --lease 42", "A key that is deleted when its lease expires"],
+    [
+      "quorate put /services/web/a 10.0.0.1:80 --lease 42",
+      "Write a key that is deleted when its lease expires",
+    ],
   ],
 };

@@ -11,7 +11,7 @@ export const barrier = defineCommand({
   name: "barrier",
   summary: "Wait until a given number of parties have arrived, then continue together",
   details:
-    "Prints the number of the round, which is the same for all parties. All must give the same number of parties; any beyond it wait for the next round.",
+    "Prints the number of the round, which is the same for all parties. All callers must specify the same number of parties; extra callers wait for the next round.",
   positionals: {
     key: { describe: "The barrier, an absolute path", required: true, completes: "key", directory: true },
   },
@@ -20,13 +20,13 @@ export const barrier = defineCommand({
     wait: {
       type: "string",
       value: "TIME",
-      describe: "Exit with 1 after this long; by default wait indefinitely",
+      describe: "Exit with 1 after waiting this long (default: wait indefinitely)",
     },
   },
   examples: [
     [
       "quorate barrier /barriers/load-test --parties 5 && ./load-test",
-      "Five machines begin at the same moment",
+      "Make five machines start at the same moment",
     ],
   ],
   async run(argv, context) {

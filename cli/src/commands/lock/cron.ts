@@ -17,7 +17,10 @@ export const cron = defineCommand({
     "Start it on every machine: one runs the command, and another takes over if it fails. The command starts at most once per scheduled time, with QUORATE_LOCK_KEY, QUORATE_FENCING_TOKEN and QUORATE_DUE (when it was due) in its environment.",
   positionals: {
     key: { describe: "The job, an absolute path", required: true, completes: "key", directory: true },
-    pattern: { describe: 'Minute, hour, day, month and day of the week: "0 3 * * *"', required: true },
+    pattern: {
+      describe: 'The schedule, as minute, hour, day, month and day of the week, such as "0 3 * * *"',
+      required: true,
+    },
   },
   options: {
     timezone: {
@@ -28,7 +31,7 @@ export const cron = defineCommand({
     },
   },
   afterDashes: "command…",
-  examples: [['quorate cron /jobs/report "0 3 * * *" -- ./report.sh', "Every night at three"]],
+  examples: [['quorate cron /jobs/report "0 3 * * *" -- ./report.sh', "Run a job at 03:00 every night"]],
   async run(argv, context) {
     const { terminal } = context;
     const command = readRequiredCommand(context.afterDashes, "cron", "cron KEY PATTERN -- COMMAND…");

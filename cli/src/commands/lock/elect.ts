@@ -11,10 +11,10 @@ export const elect = defineCommand({
   name: "elect",
   summary: "Run a command only while this process is the leader, or show the leader",
   details:
-    "With a name, campaigns for leadership and runs the command while it is the leader, like `quorate lock`, with QUORATE_ELECTION_KEY set. Without a name, prints the leader, or exits with 1 if there is none.",
+    "If you specify a name, this process campaigns for leadership and runs the command while it is the leader. It works like `quorate lock`, and sets QUORATE_ELECTION_KEY. Without a name, it prints the leader, or exits with 1 if there is none.",
   positionals: {
     key: { describe: "The election, an absolute path", required: true, completes: "key", directory: true },
-    name: { describe: "This candidate's name, for others to see" },
+    name: { describe: "This candidate's name, visible to other clients" },
   },
   options: {
     observe: { type: "boolean", describe: "Print every change of leader until Ctrl-C" },
@@ -22,7 +22,10 @@ export const elect = defineCommand({
   },
   afterDashes: "command…",
   examples: [
-    ["quorate elect /leader/scheduler $(hostname) -- ./scheduler", "One scheduler among many machines"],
+    [
+      "quorate elect /leader/scheduler $(hostname) -- ./scheduler",
+      "Run the scheduler on only one of several machines",
+    ],
     ["quorate elect /leader/scheduler", "Show the current leader"],
   ],
   async run(argv, context) {
@@ -30,7 +33,7 @@ export const elect = defineCommand({
     if (name === undefined && context.afterDashes !== undefined) {
       throw new CommandFailure(
         exitCode.usage,
-        "elect: give the candidate's name: elect KEY NAME -- COMMAND…",
+        "elect: specify the candidate's name: elect KEY NAME -- COMMAND…",
       );
     }
     if (observe) {

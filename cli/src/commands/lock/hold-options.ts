@@ -8,19 +8,19 @@ export const holdOptions = {
   wait: {
     type: "string",
     value: "TIME",
-    describe: "Exit with 1 if it is not free after this long; 0 does not wait. By default, wait indefinitely",
+    describe: "Exit with 1 if not acquired within this time; 0 does not wait (default: wait indefinitely)",
   },
   ttl: {
     type: "string",
     value: "TIME",
     default: "10s",
-    describe: "How long it stays held after this process dies or is disconnected",
+    describe: "How long ownership lasts after this process dies or is disconnected",
   },
   killGrace: {
     type: "string",
     value: "TIME",
     default: "5s",
-    describe: "Time between SIGTERM and SIGKILL to the command after the lock is lost",
+    describe: "Time that the command gets between SIGTERM and SIGKILL after the lock is lost",
   },
 } as const satisfies Options;
 
@@ -80,5 +80,5 @@ export function readRequiredCommand(
 ): readonly [program: string, ...args: string[]] {
   const command = readHeldCommand(afterDashes);
   if (command !== undefined) return command;
-  throw new CommandFailure(exitCode.usage, `${name}: give the command to run: ${usage}`);
+  throw new CommandFailure(exitCode.usage, `${name}: specify the command to run: ${usage}`);
 }

@@ -11,18 +11,18 @@ export const lock = defineCommand({
   name: "lock",
   summary: "Run a command only while holding a lock",
   details:
-    "The command gets QUORATE_LOCK_KEY and QUORATE_FENCING_TOKEN in its environment, and is killed (exit 5) if the lock may be lost. Exits with its code. Without a command: prints the token, and holds the lock until Ctrl-C.",
+    "The command gets QUORATE_LOCK_KEY and QUORATE_FENCING_TOKEN in its environment, and is killed (exit 5) if the lock may be lost. `quorate lock` exits with the command's exit code. Without a command, it prints the token and holds the lock until Ctrl-C.",
   positionals: {
     key: { describe: "The lock, an absolute path", required: true, completes: "key", directory: true },
   },
   options: holdOptions,
   afterDashes: "command…",
   examples: [
-    ["quorate lock /locks/backup -- ./backup.sh --full", "One backup at a time"],
+    ["quorate lock /locks/backup -- ./backup.sh --full", "Run only one backup at a time"],
     ["quorate lock /locks/backup --wait 1s -- ./backup.sh", "Skip the backup if another is running"],
     [
       `quorate lock /locks/x -- sh -c 'quorate put /x done --fence-key "$QUORATE_LOCK_KEY" --fence-token "$QUORATE_FENCING_TOKEN"'`,
-      "A write that is rejected if the lock was lost",
+      "Make a write that is rejected if the lock was lost",
     ],
   ],
   async run(argv, context) {

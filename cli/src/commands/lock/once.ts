@@ -6,9 +6,9 @@ import { ownerNote } from "./owner-note.js";
 /** `quorate once KEY -- command`: runs a command on only one machine, until it has succeeded once. */
 export const once = defineCommand({
   name: "once",
-  summary: "Run a command on one machine only, until it has succeeded once",
+  summary: "Run a command once across all machines; if it fails, the next caller tries",
   details:
-    "The first caller runs the command under a lock, and the others wait. If it exits with 0, the success is recorded in the key, and all current and future callers exit with 0 without running it; delete the key to run it again. If it fails, this exits with its code, and the next caller tries. If the machine fails just after the command has finished, the command may run again.",
+    "The first caller runs the command under a lock, and the others wait. If it exits with 0, the success is recorded in the key, and all current and future callers exit with 0 without running it; delete the key to run it again. If it fails, `quorate once` exits with the command's exit code, and the next caller tries. If the machine fails just after the command has finished, the command may run again.",
   positionals: {
     key: {
       describe: "The key that records success, an absolute path",
@@ -20,7 +20,10 @@ export const once = defineCommand({
   options: holdOptions,
   afterDashes: "command…",
   examples: [
-    ["quorate once /done/migration-17 -- ./migrate.sh 17", "Before a service starts, on every machine"],
+    [
+      "quorate once /done/migration-17 -- ./migrate.sh 17",
+      "Run a one-time setup step before a service starts on any machine",
+    ],
   ],
   async run({ key, ...argv }, context) {
     await holdWhileRunning(context, readHoldTimes(argv), {

@@ -9,7 +9,7 @@ export const semaphore = defineCommand({
   name: "semaphore",
   summary: "Run a command only while holding a permit of a semaphore",
   details:
-    "Works like `quorate lock`, with QUORATE_SEMAPHORE_KEY. All callers must give the same number of permits.",
+    "Works like `quorate lock`, and sets QUORATE_SEMAPHORE_KEY. All callers must specify the same number of permits.",
   positionals: {
     key: { describe: "The semaphore, an absolute path", required: true, completes: "key", directory: true },
   },
@@ -19,7 +19,10 @@ export const semaphore = defineCommand({
   },
   afterDashes: "command…",
   examples: [
-    ["quorate semaphore /semaphores/build --permits 3 -- make", "Three builds at a time, on any machine"],
+    [
+      "quorate semaphore /semaphores/build --permits 3 -- make",
+      "Run at most three builds at a time across all machines",
+    ],
   ],
   async run(argv, context) {
     const permits = wholeNumber("permits", argv.permits, 1) ?? 1;

@@ -47,18 +47,21 @@ export const who = defineCommand({
   name: "who",
   summary: "Show the holders and waiters of locks, semaphores and elections; exits 1 if there are none",
   details:
-    "Lists clients of both APIs, each with the name that it gave and the application, host and PID of its session. Only administrators see those of other users, and a serializable read omits them. The workers of a group hold the locks of its partitions.",
+    "Lists native and etcd clients, each with its name and the application, host and PID of its session. Only administrators see these session details for other users, and a serializable read omits them. The workers of a group hold the locks of its partitions.",
   positionals: {
     key: { describe: "The lock; without it, all locks", completes: "key", directory: true },
   },
   options: {
-    recursive: { type: "boolean", short: "r", describe: "All locks at and below KEY" },
+    recursive: { type: "boolean", short: "r", describe: "Show all locks at and below KEY" },
     ...filterOption,
     consistency: readOptions.consistency,
   },
   examples: [
     ["quorate who /locks/backup", "Find out which process holds the backup lock"],
-    ["quorate who --filter backup", "All locks whose key, name, host or application contains a text"],
+    [
+      "quorate who --filter backup",
+      "Show all locks whose key, name, host or application contains the given text",
+    ],
   ],
   async run(argv, context) {
     const { key = "/", consistency, filter } = argv;

@@ -13,12 +13,12 @@ export const logLevel = defineCommand({
   name: "log level",
   summary: "Show or change the log level of the nodes",
   details:
-    "A change lasts until a node's next start; `quorate server --log-level` is permanent. With authentication on, this requires an administrator. SIGUSR2 also toggles `debug` for a process. Exits with 3 if a node does not respond.",
+    "A change lasts until the node restarts; use `quorate server --log-level` to make it permanent. With authentication on, this requires an administrator. Sending SIGUSR2 to a node also toggles `debug`. Exits with 3 if a node does not respond.",
   positionals: {
     level: { describe: "The new level; omit it to show the current one", choices: levels },
   },
   options: {
-    node: { type: "string", value: "NAME", completes: "member", describe: "Only this node" },
+    node: { type: "string", value: "NAME", completes: "member", describe: "Apply only to this node" },
   },
   examples: [["quorate log level debug --node n2", "Log more on one node, until it restarts"]],
   async run({ level, node }, context) {

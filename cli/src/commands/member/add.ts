@@ -9,15 +9,20 @@ export const memberAdd = defineCommand({
   summary: "Add a member as a learner, and print how to start its node",
   positionals: {
     name: { describe: "A unique name", required: true },
-    peerAddress: { describe: "host:port at which the other members connect to it", required: true },
+    peerAddress: {
+      describe: "The host:port at which the other members connect to the new member",
+      required: true,
+    },
   },
   options: {
     promote: {
       type: "boolean",
-      describe: "Promote it to a voter automatically once it has caught up",
+      describe: "Promote the member to a voter automatically once it has caught up",
     },
   },
-  examples: [["quorate member add n4 10.0.0.4:7401 --promote", "Then start n4 with the printed command"]],
+  examples: [
+    ["quorate member add n4 10.0.0.4:7401 --promote", "Add n4, then start it with the printed command"],
+  ],
   async run(argv, context) {
     const { member, start } = await withClient(context, { session: "none" }, async (client) => {
       const added = await client.addMember(argv.name, argv.peerAddress);

@@ -35,33 +35,36 @@ const memberPromote = defineCommand({
   name: "member promote",
   summary: "Promote a learner that has caught up to a voter",
   positionals: {
-    member: { describe: "Its name or id", required: true, completes: "member" },
+    member: { describe: "The member's name or ID", required: true, completes: "member" },
   },
-  examples: [["quorate member promote n4", "Fails, with the reason, while n4 lags behind"]],
+  examples: [["quorate member promote n4", "Promote n4; this fails if n4 is still catching up"]],
   async run(argv, context) {
     const member = await withClient(context, { session: "none" }, (client) =>
       client.promoteMember(argv.member),
     );
     context.output.document(
       { member: memberJson(member) },
-      () => `${member.name} (${member.memberId}) is a voter\n`,
+      () => `promoted ${member.name} (${member.memberId}) to a voter\n`,
     );
   },
 });
 
 const memberUpdate = defineCommand({
   name: "member update",
-  summary: "Change the peer address of a member, before its node moves there",
+  summary: "Change a member's peer address before moving its node",
   positionals: {
-    member: { describe: "Its name or id", required: true, completes: "member" },
+    member: { describe: "The member's name or ID", required: true, completes: "member" },
   },
   options: {
-    peerAddress: { type: "string", describe: "host:port at which the other members connect to it" },
+    peerAddress: {
+      type: "string",
+      describe: "The new host:port at which the other members connect to this member",
+    },
   },
   examples: [
     [
       "quorate member update n2 --peer-address 10.0.0.9:7401",
-      "Then restart n2 there, with its data directory",
+      "Change the address of n2, then restart n2 at that address with its data directory",
     ],
   ],
   async run(argv, context) {
@@ -69,7 +72,7 @@ const memberUpdate = defineCommand({
     if (peerAddress === undefined) {
       throw new CommandFailure(
         exitCode.usage,
-        "member update: --peer-address is missing; give its new host:port",
+        "member update: --peer-address is missing; specify the new host:port",
       );
     }
     const member = await withClient(context, { session: "none" }, (client) =>
@@ -78,7 +81,7 @@ const memberUpdate = defineCommand({
     context.output.document(
       { member: memberJson(member) },
       () =>
-        `${member.name} (${member.memberId}) has the peer address ${member.peerAddress}. Now restart its node there, ` +
+        `${member.name} (${member.memberId}) now has the peer address ${member.peerAddress}. Restart its node at that address, ` +
         "with its data directory and the same flags, except for --peer-listen\n",
     );
   },
@@ -88,19 +91,19 @@ const memberRemove = defineCommand({
   name: "member remove",
   summary: "Remove a member permanently; its node stops",
   positionals: {
-    member: { describe: "Its name or id", required: true, completes: "member" },
+    member: { describe: "The member's name or ID", required: true, completes: "member" },
   },
   options: {
     yes: {
       type: "boolean",
       short: "y",
-      describe: "Do not ask for confirmation, even if the cluster then tolerates no failure",
+      describe: "Do not ask for confirmation, even if the remaining cluster cannot tolerate a failure",
     },
   },
   examples: [
     [
       "quorate member remove n1",
-      "On a terminal, asks for confirmation if the cluster would then tolerate no failure",
+      "Remove a member; on a terminal, this asks for confirmation if the remaining cluster cannot tolerate a failure",
     ],
   ],
   async run(argv, context) {
@@ -129,9 +132,9 @@ async function confirmLoss(client: Quorate, member: string, terminal: Terminal):
 
 const memberLead = defineCommand({
   name: "member lead",
-  summary: "Transfer leadership to a voter, or to one that the leader chooses",
+  summary: "Transfer leadership to the given voter, or to one that the leader chooses",
   positionals: {
-    member: { describe: "Its name or id", completes: "member" },
+    member: { describe: "The member's name or ID", completes: "member" },
   },
   examples: [
     ["quorate member lead n2", "Make n2 the leader"],
@@ -154,9 +157,9 @@ export const member: CommandGroup = {
   summary: "Manage cluster membership and leadership",
   commands: [memberList, memberAdd, memberPromote, memberUpdate, memberRemove, memberLead],
   examples: [
-    ["quorate member list", "A table of the members"],
+    ["quorate member list", "List the members"],
     ["quorate member add n4 10.0.0.4:7401", "Add a learner, and print how to start its node"],
-    ["quorate member promote n4", "Promote it to a voter once it has caught up"],
+    ["quorate member promote n4", "Promote the learner to a voter once it has caught up"],
     ["quorate member update n2 --peer-address 10.0.0.9:7401", "Change the peer address of n2"],
     ["quorate member remove n1", "Remove a member permanently"],
     ["quorate member lead n2", "Transfer leadership to n2"],

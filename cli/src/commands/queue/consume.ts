@@ -12,7 +12,7 @@ export const queueConsume = defineCommand({
   name: "queue consume",
   summary: "Run a command for each message, until Ctrl-C",
   details:
-    "The command gets the message on stdin, and QUORATE_LOCK_KEY, QUORATE_FENCING_TOKEN and QUORATE_ATTEMPT in its environment. If it exits with 0, the message is done; otherwise it is delivered again later, and after ten deliveries moved to the dead letters, for `queue redrive`. The command is stopped if its message may be redelivered to another receiver. If `quorate` itself is killed by SIGKILL, the command keeps running, but writes with its token are rejected.",
+    "The command gets the message on stdin, and QUORATE_LOCK_KEY, QUORATE_FENCING_TOKEN and QUORATE_ATTEMPT in its environment. If it exits with 0, the message is done; otherwise it is delivered again later, and after ten deliveries it is moved to the dead-letter queue (see `queue redrive`). The command is stopped if its message may be redelivered to another receiver. If `quorate` itself is killed by SIGKILL, the command keeps running, but writes with its token are rejected.",
   positionals: {
     key: { describe: "The queue, an absolute path", required: true, completes: "key", directory: true },
   },

@@ -16,12 +16,12 @@ const queueSend = defineCommand({
       type: "string",
       value: "N",
       default: "0",
-      describe: "From 0 to 9; higher ones are delivered first",
+      describe: "Priority from 0 to 9; messages with a higher priority are delivered first",
     },
-    delay: { type: "string", value: "TIME", describe: "Deliver it after this long" },
+    delay: { type: "string", value: "TIME", describe: "Delay delivery by this long" },
   },
   examples: [
-    ["quorate queue send /queues/mail ann@example.com", "Deliver it at once"],
+    ["quorate queue send /queues/mail ann@example.com", "Send a message for immediate delivery"],
     ["quorate queue send /queues/mail - --delay 1h < mail.txt", "Deliver a file in an hour"],
   ],
   async run(argv, context) {
@@ -54,7 +54,7 @@ const queueCount = defineCommand({
 const queueRedrive = defineCommand({
   name: "queue redrive",
   summary: "Return dead-lettered messages to the queue",
-  details: "They are stored below KEY/dead, each with the reason for its last failure.",
+  details: "Dead-lettered messages are stored below KEY/dead, each with the reason for its last failure.",
   positionals: {
     key: { describe: "The queue, an absolute path", required: true, completes: "key", directory: true },
   },
@@ -63,20 +63,23 @@ const queueRedrive = defineCommand({
     const messages = await withClient(context, { session: "brief" }, (client) =>
       client.queue(argv.key).redrive(),
     );
-    context.output.document({ key: argv.key, messages }, () => `${messages} put back\n`);
+    context.output.document(
+      { key: argv.key, messages },
+      () => `requeued ${messages} ${messages === 1 ? "message" : "messages"}\n`,
+    );
   },
 });
 
 /** `quorate queue …`: message queues, which redeliver each message until it is done. */
 export const queue: CommandGroup = {
   name: "queue",
-  summary: "Send messages, and run a command for each",
+  summary: "Send and process queue messages",
   commands: [queueSend, queueConsume, queueCount, queueRedrive],
   examples: [
     ["quorate queue send /queues/mail ann@example.com", "Send a message"],
     [
       "quorate queue consume /queues/mail -- ./send-mail.sh",
-      "Run a command for each, with the message on stdin",
+      "Run a command for each message, passing it on stdin",
     ],
     ["quorate queue redrive /queues/mail", "Retry the dead-lettered messages"],
   ],

@@ -9,7 +9,7 @@ export const inspect = defineCommand({
   name: "inspect",
   summary: "Show what a node's data directory holds, and whether the node could start on it",
   details:
-    "For a node that is stopped or has damaged files; for a running one it shows only the identity. It changes nothing: it reads a copy of the state in TMPDIR, which needs enough space. Exits with 1 if no node can start there, and says why and what to do. Needs @quorate/server.",
+    "Use this on a node that is stopped or has damaged files; for a running node, it shows only the identity. It changes nothing, and works on a copy of the state in TMPDIR, which must have enough space. If a node cannot start on the directory, it explains why and what to do, and exits with 1. Needs @quorate/server.",
   local: "prints",
   positionals: { directory: { describe: "The node's --data-dir", required: true, completes: "file" } },
   examples: [

@@ -86,7 +86,7 @@ function fieldsOf({ directory, identity, last, log, state, recovered }: Inspecti
 }
 
 function termText({ term, votedFor }: LogReport): string {
-  return votedFor === null ? `${term}, no vote given` : `${term}, voted for ${votedFor}`;
+  return votedFor === null ? `${term}, no vote cast` : `${term}, voted for ${votedFor}`;
 }
 
 function logText({ firstIndex, lastIndex, bytes }: LogReport): string {

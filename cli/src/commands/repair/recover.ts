@@ -25,14 +25,14 @@ export const recover = defineCommand({
     to: {
       type: "string",
       value: "DIR",
-      describe: "The new node's --data-dir: empty, or not there yet",
+      describe: "The new node's --data-dir, which must be empty or not exist yet",
       completes: "file",
     },
     name: { type: "string", value: "NAME", describe: "The new node's name" },
     peerAddress: {
       type: "string",
       value: "HOST:PORT",
-      describe: "Peer address at which nodes that join later connect to it",
+      describe: "Peer address at which other nodes will connect to the new node",
     },
     force: {
       type: "boolean",
@@ -43,7 +43,7 @@ export const recover = defineCommand({
   examples: [
     [
       "quorate recover --from /var/lib/quorate --to /var/lib/quorate-new --name n1 --peer-address 10.0.0.1:7401",
-      "Shows what may be lost, and asks for confirmation",
+      "Show what may be lost, and ask for confirmation",
     ],
   ],
   async run({ from, to, name, peerAddress, force, yes }, { terminal, output }) {

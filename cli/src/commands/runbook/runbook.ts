@@ -25,11 +25,13 @@ export const runbook = defineCommand({
   name: "runbook",
   summary: "Print the step-by-step procedure for an incident",
   details:
-    "The commands are for n1 at 10.0.0.1, n2 at 10.0.0.2 and n3 at 10.0.0.3, which run the systemd service `quorate`, with options in /etc/quorate/quorate.env and data in /var/lib/quorate. Paste one `# on` section at a time, and only if the one before succeeded. `quorate doctor` says which page is needed.",
+    "The commands are for n1 at 10.0.0.1, n2 at 10.0.0.2 and n3 at 10.0.0.3, which run the systemd service `quorate`, with options in /etc/quorate/quorate.env and data in /var/lib/quorate. Paste one `# on` section at a time, and only if the one before succeeded. `quorate doctor` says which runbook to use.",
   local: "prints",
   paged: true,
   positionals: { page: { describe: "Its name; without it, lists them", choices: runbookPages } },
-  examples: [["quorate runbook quorum-lost", "Two of three machines will never come back"]],
+  examples: [
+    ["quorate runbook quorum-lost", "Show what to do when two of three machines are permanently lost"],
+  ],
   async run({ page }, { output }) {
     if (page === undefined) {
       const pages = runbookPages.map((name) => ({ name, title: titleOf(pageText(name)) }));

@@ -13,12 +13,12 @@ export const serviceList = defineCommand({
   name: "service ls",
   summary: "Show the instances of a service, or of all services",
   details:
-    "When it lists several services, a directory counts as one if it is below /services, or has a leased key whose value is an address.",
+    "When listing several services, a directory counts as a service if it is below /services, or contains a leased key whose value is an address.",
   positionals: {
     service: { describe: "The service; without it, all services", completes: "key", directory: true },
   },
   options: {
-    recursive: { type: "boolean", short: "r", describe: "All services at and below SERVICE" },
+    recursive: { type: "boolean", short: "r", describe: "List all services at and below SERVICE" },
     ...filterOption,
   },
   paged: true,
@@ -27,7 +27,10 @@ export const serviceList = defineCommand({
       "quorate service ls /services/orders --output json",
       'A document {"service", "instances": [{id, address, status, weight, load, metadata}]}',
     ],
-    ["quorate service ls --filter unhealthy", "The unhealthy instances of all services, with the reasons"],
+    [
+      "quorate service ls --filter unhealthy",
+      "List the unhealthy instances of all services, with the reasons",
+    ],
   ],
   async run(argv, context) {
     const { service = "/", filter } = argv;

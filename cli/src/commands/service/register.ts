@@ -13,27 +13,32 @@ export const serviceRegister = defineCommand({
   name: "service register",
   summary: "Register an instance of a service, until Ctrl-C",
   details:
-    "Prints the instance's key. Ctrl-C or SIGTERM deregisters it, and a second signal does so without waiting. If this process dies, the registration expires after --ttl. Exits with 5 if the same --id is registered elsewhere.",
+    "Prints the instance's key. Ctrl-C or SIGTERM deregisters the instance; a second signal skips the drain time. If this process dies, the registration expires after --ttl. Exits with 5 if the same --id is registered elsewhere.",
   positionals: {
     service: { describe: "The service, an absolute path", required: true, completes: "key", directory: true },
     address: {
-      describe: "Its address: HOST:PORT, or any string that its clients understand",
+      describe: "The instance's address: HOST:PORT, or any string that its clients understand",
       required: true,
     },
   },
   options: {
-    id: { type: "string", value: "ID", usual: "a random one", describe: "Its name among the instances" },
+    id: {
+      type: "string",
+      value: "ID",
+      usual: "a random one",
+      describe: "The instance's ID within the service",
+    },
     weight: {
       type: "string",
       value: "N",
       default: "1",
-      describe: "Its weight relative to the other instances",
+      describe: "The instance's weight relative to the other instances",
     },
     metadata: {
       type: "string",
       multiple: true,
       value: "NAME=TEXT",
-      describe: "Metadata for its clients; repeatable",
+      describe: "Metadata for the service's clients; repeatable",
     },
     check: {
       type: "string",
@@ -43,19 +48,19 @@ export const serviceRegister = defineCommand({
     drain: {
       type: "string",
       value: "TIME",
-      describe: "Drain time: how long to stay registered, without being picked, when leaving",
+      describe: "Drain time: how long the instance stays registered during shutdown, without being picked",
     },
     ttl: {
       type: "string",
       value: "TIME",
       default: "10s",
-      describe: "How long it stays registered after this process dies or is disconnected",
+      describe: "How long the instance stays registered after this process dies or is disconnected",
     },
   },
   examples: [
     [
       "quorate service register /services/orders 10.0.0.7:8080 --check 'curl -sf localhost:8080/health'",
-      "Picked only while it is healthy",
+      "Register an instance that is picked only while it is healthy",
     ],
   ],
   async run(argv, context) {

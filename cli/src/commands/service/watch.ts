@@ -10,7 +10,7 @@ export const serviceWatch = defineCommand({
   name: "service watch",
   summary: "Follow the instances of a service, until Ctrl-C",
   details:
-    'Prints the STATUS, ID and ADDRESS of each instance, and then a line for each change; a removed instance has the status "gone". With a command after --, runs that instead, once at the start and after every change, with all instances on stdin as JSON. Changes that arrive while it runs are combined. If it fails, it runs again at the next change.',
+    'Prints the STATUS, ID and ADDRESS of each instance, and then a line for each change; a removed instance has the status "gone". If you specify a command after --, it is run instead: once at the start and after every change, with all instances on stdin as JSON. Changes that arrive while it runs are combined. If it fails, it runs again at the next change.',
   positionals: {
     service: { describe: "The service, an absolute path", required: true, completes: "key", directory: true },
   },

@@ -25,7 +25,7 @@ export const top = defineCommand({
       type: "string",
       short: "n",
       value: "TIME",
-      describe: "Refresh interval, or the sampling time with --once [default 2s, and 500ms with --once]",
+      describe: "Refresh interval (default: 2s), or the sampling time for --once (default: 500ms)",
     },
     once: { type: "boolean", describe: "Print once, and exit" },
   },

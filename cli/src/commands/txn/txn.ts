@@ -23,7 +23,7 @@ export const txn = defineCommand({
       type: "string",
       value: "CONDITION",
       multiple: true,
-      describe: "A condition that must be true for --then",
+      describe: "A condition that must be true for the --then operations to run",
     },
     then: {
       type: "string",
@@ -42,7 +42,7 @@ export const txn = defineCommand({
   examples: [
     [
       'quorate txn --if "/owner = me" --then "put /owner you" --else "get /owner"',
-      "Transfer ownership if it is mine, or show the owner",
+      "Transfer ownership if the current owner matches, or else show the owner",
     ],
     ["quorate txn move.txn", "Read a file with lines such as `if /owner = me` and `then put /owner you`"],
   ],
@@ -87,7 +87,7 @@ async function readClauses(
   const byOptions = given.if.length + given.then.length + given.else.length > 0;
   if (argv.file === undefined) {
     if (byOptions) return given;
-    throw new CommandFailure(exitCode.usage, "txn: give a file, - for stdin, or --if, --then and --else");
+    throw new CommandFailure(exitCode.usage, "txn: specify a file, - for stdin, or --if, --then and --else");
   }
   if (byOptions)
     throw new CommandFailure(exitCode.usage, "txn: a file and --if, --then, --else cannot be combined");

@@ -19,7 +19,7 @@ export const watch = defineCommand({
   name: "watch",
   summary: "Print changes as they happen, or run a command for each, until Ctrl-C",
   details:
-    "The command after -- runs once for each event, in order, with QUORATE_EVENT_KIND (put or delete), QUORATE_EVENT_KEY, QUORATE_EVENT_REVISION and QUORATE_EVENT_USER (empty if unknown) in its environment, and the new value on stdin. If it fails, the watch ends with its exit code, except with --keep-going.",
+    "The command after -- runs once for each event, in order, with QUORATE_EVENT_KIND (put or delete), QUORATE_EVENT_KEY, QUORATE_EVENT_REVISION and QUORATE_EVENT_USER (empty if unknown) in its environment, and the new value on stdin. If the command fails, the watch stops and returns the command's exit code, unless you pass --keep-going.",
   positionals: {
     path: {
       describe: "The key, or the root of a subtree",
@@ -29,7 +29,7 @@ export const watch = defineCommand({
     },
   },
   options: {
-    recursive: { type: "boolean", short: "r", describe: "Everything below it too" },
+    recursive: { type: "boolean", short: "r", describe: "Also watch everything below the key" },
     initial: { type: "boolean", describe: "Print the current entries first" },
     fromRevision: {
       type: "string",
@@ -41,17 +41,18 @@ export const watch = defineCommand({
       type: "string",
       value: "KIND",
       choices: ["put", "delete"],
-      describe: "Only events of this kind",
+      describe: "Show only events of this kind",
     },
     relist: {
       type: "boolean",
-      describe: "If changes were compacted meanwhile, print the difference instead of failing",
+      describe:
+        "If missed changes have been compacted, print the difference from the current state instead of failing",
     },
-    progress: { type: "boolean", describe: "Print the revision when nothing has happened for some seconds" },
+    progress: { type: "boolean", describe: "Print the current revision after a few seconds without events" },
     wait: {
       type: "string",
       value: "TIME",
-      describe: "Exit with 3 when no node serves it for this long; default 30s",
+      describe: "Exit with 3 if no node serves the watch for this long (default: 30s)",
     },
     count: { type: "string", short: "n", value: "COUNT", describe: "Exit after this many events" },
     keepGoing: { type: "boolean", short: "k", describe: "Continue when the command fails" },
@@ -59,14 +60,17 @@ export const watch = defineCommand({
   afterDashes: "command…",
   examples: [
     ["quorate watch /app --recursive", "Follow a subtree"],
-    ["quorate watch /app -r --initial -o jsonl", "The current entries, then every change, for a script"],
+    [
+      "quorate watch /app -r --initial -o jsonl",
+      "Print the current entries and then every change, for a script",
+    ],
     [
       "quorate watch /app/nginx.conf --initial -- ./reload.sh",
-      "Reload for each new value, which is on stdin",
+      "Run a reload command for each new value, passing the value on stdin",
     ],
     [
       "quorate watch /app -r --from-revision 42 --history 0123456789abcdef",
-      "Every change since revision 42, unless the cluster lost its data",
+      "Print every change since revision 42, or fail if the cluster has lost its data",
     ],
   ],
   async run(argv, context) {

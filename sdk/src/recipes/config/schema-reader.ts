@@ -16,7 +16,7 @@ function namedValues(value: unknown): Readonly<Record<string, unknown>> {
 export function jsonSchema(value: unknown): JsonSchema {
   const written = typeof value === "object" && value !== null ? asWritten(value) : undefined;
   if (typeof written !== "object" || written === null || Array.isArray(written)) {
-    throw unexpected("a JSON Schema, which is an object", value);
+    throw unexpected("a JSON Schema object", value);
   }
   return { ...written };
 }

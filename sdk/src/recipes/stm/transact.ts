@@ -100,7 +100,7 @@ export async function transact<Result>(
         if (!tx.compacted) throw error;
       }
       await pause(pauseMs);
-      const tried = `transact: the keys that it read changed before the commit, ${tries} times in a row`;
+      const tried = `transact: the keys that the function read changed before the commit, ${tries} times in a row`;
       if (signal?.aborted) throw new Cancelled(`${tried}: aborted`, { cause: signal.reason });
       if (patience.passed) throw new DeadlineExceeded(`${tried} ${within}`);
       if (tries >= bounds.transactTriesMax) throw new CompareFailed(tried, undefined);

@@ -166,7 +166,7 @@ export function started(read: Identity): Identity {
 export function noteStart({ path, identityFile }: DataDirectory, read: Identity, now: Identity): void {
   const { incarnation, standing, starts } = identityFile.read();
   if (incarnation !== read.incarnation || standing !== read.standing || starts !== read.starts) {
-    throw new UnusableDataDirectory(`${path} was in use by another process until now: start this one again`);
+    throw new UnusableDataDirectory(`${path} was in use by another process until now: start this node again`);
   }
   identityFile.write(now);
 }

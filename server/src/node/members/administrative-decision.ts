@@ -221,7 +221,9 @@ export function unknown(named: string): Failure {
  * rolled back.
  */
 export function unsettled(named: string): Failure {
-  return membershipRefused(`a change of member "${named}" is not committed yet: retry when it is`);
+  return membershipRefused(
+    `a change of member "${named}" is not committed yet: retry once it has been committed`,
+  );
 }
 
 function decided(
@@ -239,7 +241,9 @@ function decided(
     case "transferring":
       return handingOver;
     case "pendingChange":
-      return membershipRefused("the previous membership change is not committed yet: retry when it is");
+      return membershipRefused(
+        "the previous membership change is not committed yet: retry once it has been committed",
+      );
     case "learnerBehind":
       return learnerBehind(name);
     case "lastVoter":
@@ -258,7 +262,7 @@ function decided(
 /** The learner lacks entries that a voter must have, or this node has not applied its record yet. */
 export function learnerBehind(name: string): Failure {
   return membershipRefused(
-    `learner "${name}" has not caught up with the log yet, or is not running: retry when it has`,
+    `learner "${name}" has not caught up with the log yet, or is not running: retry once it has caught up`,
   );
 }
 

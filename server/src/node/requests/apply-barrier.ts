@@ -37,7 +37,7 @@ export class ApplyBarrier implements Part {
   add(read: Fresh): void {
     if (this.#whole) read();
     else if (this.#waiting.length < bounds.pendingReadsMax) this.#waiting.push(read);
-    else read(overloaded("reads that wait for the end of a large change", bounds.pendingReadsMax));
+    else read(overloaded("reads waiting for a large change to finish", bounds.pendingReadsMax));
   }
 
   stop(): void {

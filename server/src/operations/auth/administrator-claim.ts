@@ -63,7 +63,10 @@ export async function carryOut(claim: Claim, surroundings: ClaimSurroundings): P
       // For example, there is no leader.
       const message = String(err);
       if (message !== told)
-        logger.warn({ err, user }, "cannot make the user of `quorate auth regain` an administrator yet");
+        logger.warn(
+          { err, user },
+          "cannot yet grant the administrator access requested by `quorate auth regain`",
+        );
       told = message;
     }
     await new Promise((resolve) => setTimeout(resolve, bounds.claimRetryMs).unref());

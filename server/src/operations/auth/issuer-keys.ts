@@ -85,7 +85,7 @@ export class IssuerKeys {
         const reason = error instanceof Error ? error.message : String(error);
         const until =
           this.#keys === undefined ? "all JWTs are rejected" : "the previously loaded keys stay in use";
-        this.#logger.warn({ reason }, `--jwt-keys cannot be read: until it can, ${until}`);
+        this.#logger.warn({ reason }, `--jwt-keys cannot be read: until this is fixed, ${until}`);
       })
       .finally(() => {
         this.#lookedAtMs = performance.now();

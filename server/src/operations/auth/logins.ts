@@ -122,7 +122,7 @@ export class Logins {
   ): Promise<void> {
     const refusal = this.#node.machine.auth.refusalOfAdministration(caller.user);
     if (refusal !== undefined && (user !== caller.user || currentPassword === "" || password === "")) {
-      const own = "to change your own password, give the current one";
+      const own = "to change your own password, provide the current one";
       throw new RequestError("PERMISSION_DENIED", `${refusal.message}: ${own}`);
     }
     const name = checkedName(user, "a user");
