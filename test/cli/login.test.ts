@@ -40,7 +40,7 @@ it("a password comes from stdin, and gives a token that says who somebody is", a
     code: 8,
     stdout: "",
     stderr:
-      "quorate: wrong user or password (if you have forgotten yours, an administrator sets a new one by `quorate user passwd`)\n",
+      "quorate: wrong user or password (if you have forgotten yours, an administrator can set a new one with `quorate user passwd`)\n",
   });
   const { code, stdout } = await login(secret);
   expect(code).toBe(0);
