@@ -32,7 +32,7 @@ describe.runIf(program !== undefined)("the page of a node without a quorum", () 
     await page.getByRole("status").waitFor({ state: "detached" });
   });
 
-  it("does so for who has signed in, and for no stranger", async () => {
+  it("does so only for users, who can still sign in", async () => {
     const { token } = await site.quorate.auth.enable();
     const page = await site.browser.open(`${site.address()}#/cluster`);
     await page.getByRole("button", { name: "Token" }).click();
@@ -54,6 +54,19 @@ describe.runIf(program !== undefined)("the page of a node without a quorum", () 
         return await answer.json();
       }),
     );
-    expect(answers).toMatchObject(Array.from({ length: 5 }, () => ({ error: { code: "NO_QUORUM" } })));
+    expect(answers[0]).toEqual({ secured: true, signedIn: false });
+    expect(answers.slice(1)).toMatchObject(
+      Array.from({ length: 4 }, () => ({ error: { code: "NO_QUORUM" } })),
+    );
+
+    const late = await site.browser.open(`${site.address()}#/cluster`);
+    const signIn = late.getByRole("button", { name: "Sign in" });
+    await late.getByRole("button", { name: "Token" }).click();
+    await late.getByLabel("Token").last().fill("unknown");
+    await signIn.click();
+    await late.getByText("the token is not valid").waitFor();
+    await late.getByLabel("Token").last().fill(token);
+    await signIn.click();
+    await late.getByText("Start nodes until 2 of 3 voters run").waitFor();
   });
 });

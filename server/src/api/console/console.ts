@@ -135,7 +135,7 @@ export class Console {
   readonly #openRoutes: Readonly<Record<string, Route>> = {
     me: (_, { visitor }) => this.#me(visitor),
     "sign-in": async (given, { request, response, visitor, reader }) => {
-      const token = await signIn(given, reader, (shown) => this.#readerFor({ ...visitor, token: shown }));
+      const token = await signIn(given, reader, (shown) => this.#who({ ...visitor, token: shown }));
       response.setHeader("set-cookie", this.#cookie.write(token, request));
       return this.#me({ ...visitor, token });
     },
@@ -283,8 +283,13 @@ export class Console {
       return await this.#readerFor(visitor).call(whoAmI, {});
     } catch (thrown) {
       if (!(thrown instanceof RequestError) || thrown.code !== "NO_QUORUM") throw thrown;
-      const { callers } = this.#settings.guard;
-      const caller = await outcomeOf<Caller>((done) => callers.identify(visitor, done));
+      const caller = await this.#settings.guard.callers.recognize(visitor);
+      if (caller.user === "" && this.#settings.operations.state.auth.isOn) {
+        throw new RequestError(
+          "UNAUTHENTICATED",
+          "this node has no quorum, and the token is not valid according to its local copy",
+        );
+      }
       return { user: caller.user, administrator: this.#isAdministrator(caller) };
     }
   }

@@ -8,15 +8,15 @@ import { textIn } from "./json-request.js";
 const SIGNED_IN_MS = 12 * 3_600_000;
 
 /**
- * The token of whoever signs in, by name and password or with a token that works already. `readerWith` makes
- * calls with that token.
+ * Returns the token of a user who signs in with a name and password, or with an existing token. `verify`
+ * rejects if a token is not valid.
  *
  * @throws RequestError
  */
 export async function signIn(
   request: JsonObject,
   reader: Reader,
-  readerWith: (token: string) => Reader,
+  verify: (token: string) => Promise<unknown>,
 ): Promise<string | undefined> {
   const given = textIn(request.token, "token").trim();
   if (given !== "") {
@@ -26,7 +26,7 @@ export async function signIn(
         "a token contains only printable ASCII characters, without spaces",
       );
     }
-    await readerWith(given).call(AuthService.method.whoAmI, {});
+    await verify(given);
     return given;
   }
   const user = textIn(request.user, "user");
@@ -38,6 +38,6 @@ export async function signIn(
   });
   if (token === "") return undefined;
   // The browser may show the certificate of another user.
-  await readerWith(token).call(AuthService.method.whoAmI, {});
+  await verify(token);
   return token;
 }
