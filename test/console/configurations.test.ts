@@ -50,6 +50,37 @@ describe.runIf(program !== undefined)("configurations in the console", () => {
     expect(config.versions()[0]?.note).toBe("disabled dark");
   });
 
+  it("keeps the versions of a configuration that is renamed, deleted and restored", async () => {
+    const versionsAt = async (path: string) => {
+      await using config = await site.quorate.config(path, { limits: v.any(), flags: v.any() });
+      return config.versions();
+    };
+    for (const path of ["/old", "/lost"]) {
+      await using config = await configAt(path);
+      await config.publish({ limits: { requests: 200 } }, { note: "second" });
+    }
+    const [old, lost] = [await versionsAt("/old"), await versionsAt("/lost")];
+    expect(old.map(({ note }) => note)).toEqual(["second", "first"]);
+    await site.quorate.delete("/lost", { recursive: true });
+
+    const page = await site.browser.open(`${site.address()}#/keys/old`);
+    await page.getByRole("button", { name: "Rename…" }).click();
+    await page.getByLabel("New path").fill("/new");
+    await page.getByRole("button", { name: "Rename", exact: true }).click();
+    await page.getByRole("article", { name: "/new" }).waitFor();
+    await page.goto(`${site.address()}#/keys/lost`);
+    await page.getByRole("button", { name: "Restore keys…" }).click();
+    await page.getByRole("button", { name: "Restore 5 keys" }).click();
+    await page.getByRole("dialog").waitFor({ state: "detached" });
+    // The first version of each list is the state that the console wrote.
+    const earlier = [(await versionsAt("/new")).slice(1), (await versionsAt("/lost")).slice(1)];
+    expect(earlier).toEqual([old, lost]);
+
+    await using renamed = await site.quorate.config("/new", { limits: v.any(), flags: v.any() });
+    await renamed.rollback(old[1]?.revision ?? 0);
+    expect(renamed.documents.limits).toEqual({ requests: 100 });
+  });
+
   it("validates an imported document", async () => {
     await using config = await configAt("/imported");
     const page = await site.browser.open(`${site.address()}#/keys`);

@@ -6,6 +6,7 @@ import { counted } from "../parts/quantity.js";
 import { useLoaded } from "../parts/use-loaded.js";
 import { visibleName } from "../parts/visible-name.js";
 import { configurationsOf, save } from "./save.js";
+import { versionNumbering } from "./version-paths.js";
 
 /** Keys of one copy: a transaction has up to 128 operations and as many compares. */
 const KEYS_MAX = 120;
@@ -91,7 +92,9 @@ export function CopyKeys({ path, isRename, done, close }: CopyKeysProps) {
             ? "Counting…"
             : `This ${verb.toLowerCase()} includes ${counted(entries.length, "key")}.`}
           {entries.some(({ leaseId }) => leaseId !== undefined) &&
-            (isRename ? " Keys keep their leases." : " The copies have no lease, and do not expire.")}
+            (isRename
+              ? " Keys keep their leases, but their clients do not follow them: a holder loses its lock."
+              : " The copies have no lease, and do not expire.")}
         </p>
       )}
     </Confirm>
@@ -110,6 +113,7 @@ function transfer(
   revision: string,
   isRename: boolean,
 ): object {
+  const pathOf = versionNumbering();
   return {
     compares: [
       {
@@ -121,7 +125,9 @@ function transfer(
       ...entries.map(({ path, modRevision }) => ({ path, modRevision })),
     ],
     then: [
-      ...entries.map(({ path, value, leaseId }) => {
+      ...entries.map((entry) => {
+        const { value, leaseId } = entry;
+        const path = entry.path === from ? from : pathOf(entry);
         if (path.startsWith("/") !== from.startsWith("/"))
           throw new Error(`${path} is not a path, and cannot be copied with its directory.`);
         return { put: { path: to + path.slice(from.length), value, ...(isRename && { leaseId }) } };

@@ -18,11 +18,15 @@ interface List {
   readonly more?: boolean;
 }
 
-/** All keys at and below these paths, as of one revision, 0 for now. `told` hears how many have been read. */
+/**
+ * All keys at and below these paths, as of one revision, 0 for now. `told` receives the number of keys read,
+ * and `pathOf` gives the path to export for each key below them.
+ */
 export async function exported(
   paths: readonly string[],
   revision: number,
   told: (keys: number) => void,
+  pathOf = (entry: Entry): string => entry.path,
 ): Promise<readonly string[]> {
   const lines: string[] = [];
   let characters = 0;
@@ -48,7 +52,7 @@ export async function exported(
       const request = { path, recursive: true, limit: PAGE_KEYS, revision: at, after };
       const list: List & { readonly revision?: string } = await call("KV/list", request);
       at ||= Number(list.revision ?? 0);
-      for (const { entry } of list.nodes ?? []) add(entry);
+      for (const { entry } of list.nodes ?? []) add(entry && { ...entry, path: pathOf(entry) });
       after = list.nodes?.at(-1)?.path;
       more = list.more === true;
       told(lines.length);

@@ -7,6 +7,7 @@ import { visibleName } from "../parts/visible-name.js";
 import { exported } from "./export-keys.js";
 import { exportedKeys } from "./exported-key.js";
 import { type DueKey, dueKeys, write } from "./import-plan.js";
+import { versionNumbering } from "./version-paths.js";
 
 /** Bytes of a file that the page reads, and keys that are named before they are written. */
 const FILE_BYTES_MAX = 67_108_864;
@@ -63,7 +64,7 @@ export function ImportKeys({ deletion, made, close }: ImportKeysProps) {
     if (deletion === undefined) return;
     const { path, revision } = deletion;
     const told = (keys: number): void => setProgress(`${counted(keys, "key")} read…`);
-    void look(async () => (await exported([path], revision - 1, told)).join(""));
+    void look(async () => (await exported([path], revision - 1, told, versionNumbering())).join(""));
   }, []);
   const action = deletion === undefined ? "Import" : "Restore";
   const { due = [], same = 0, leased = 0 } = plan ?? {};
