@@ -29,6 +29,19 @@ describe.runIf(program !== undefined)("the past in the console", () => {
     expect([await page.getByText("Time unknown").count(), await violations(page)]).toEqual([0, []]);
   });
 
+  it("shows a change of only the formatting of JSON", async () => {
+    await site.quorate.put("/spaced/json", '{"a":1}');
+    await site.quorate.put("/spaced/json", '{ "a": 1 }');
+    const page = await site.browser.open(`${site.address()}#/keys/spaced`);
+    await page.getByRole("button", { name: "Changes" }).click();
+    await page.getByText("updated /spaced/json").click();
+    await page.locator(".changes .new").waitFor();
+    expect(await page.locator(".changes .gone, .changes .new").allTextContents()).toEqual([
+      '− {"a":1}\n',
+      '+ { "a": 1 }\n',
+    ]);
+  });
+
   it("travels to a time, keeps it in the URL, and restores from there", async () => {
     const { revision } = await site.quorate.put("/travel/db", "good");
     const time = await timeAfterAllChanges(site.quorate);

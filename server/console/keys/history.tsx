@@ -5,9 +5,8 @@ import { Confirm } from "../parts/dialog.js";
 import { count, moment } from "../parts/quantity.js";
 import { useLoaded } from "../parts/use-loaded.js";
 import { type TimeOf, useTimes } from "../parts/use-times.js";
-import { Difference } from "./difference.js";
 import { save } from "./save.js";
-import { bytesOf, shownAs, textOf } from "./value.js";
+import { ValueDifference } from "./value-difference.js";
 import { latestVersions } from "./versions.js";
 
 interface HistoryProps {
@@ -91,7 +90,7 @@ export function History({ path, viewed, mayWrite, changed }: HistoryProps) {
               ? "as a new key."
               : "as a new version. The current version stays in the history."}
           </p>
-          <Difference before={comparable(entry)} after={comparable(restored)} />
+          <ValueDifference before={entry} after={restored} />
         </Confirm>
       )}
     </div>
@@ -135,7 +134,7 @@ function Between({ one, other }: { readonly one: KeyEvent; readonly other: KeyEv
     return (
       <>
         <h3>As of revision {one.entry.modRevision}</h3>
-        <Difference before="" after={comparable(one.entry)} />
+        <ValueDifference before={undefined} after={one.entry} />
       </>
     );
   }
@@ -146,18 +145,11 @@ function Between({ one, other }: { readonly one: KeyEvent; readonly other: KeyEv
       <h3>
         From revision {before.entry.modRevision} to {after.entry.modRevision}
       </h3>
-      <Difference before={comparable(before.entry)} after={comparable(after.entry)} />
+      <ValueDifference before={before.entry} after={after.entry} />
     </>
   );
 }
 
 function revisionOf({ entry }: KeyEvent): string {
   return entry.modRevision ?? "";
-}
-
-/** A value as text for a diff. */
-export function comparable(entry: Entry | undefined): string {
-  if (entry === undefined) return "";
-  const bytes = bytesOf(entry.value);
-  return textOf(bytes) === undefined ? shownAs("hex", bytes) : shownAs("json", bytes);
 }

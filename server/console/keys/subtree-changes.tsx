@@ -6,9 +6,8 @@ import { count, counted, moment } from "../parts/quantity.js";
 import { useLoaded } from "../parts/use-loaded.js";
 import { visibleName } from "../parts/visible-name.js";
 import { Waiting } from "../parts/waiting.js";
-import { Difference } from "./difference.js";
-import { comparable } from "./history.js";
 import { timeIn } from "./time-travel.js";
+import { ValueDifference } from "./value-difference.js";
 
 interface ChangedKey {
   readonly path: string;
@@ -116,8 +115,8 @@ function Change(props: ChangeProps) {
 function ChangeDiff({ path, kind, revision }: ChangeProps) {
   const versions = useLoaded(async () => {
     const at = async (asOf: number) =>
-      comparable((await call<{ entry?: Entry }>("KV/get", { path, revision: asOf })).entry);
-    return { before: kind === "created" ? "" : await at(revision - 1), after: await at(revision) };
+      (await call<{ entry?: Entry }>("KV/get", { path, revision: asOf })).entry;
+    return { before: kind === "created" ? undefined : await at(revision - 1), after: await at(revision) };
   }, [path, revision]);
-  return versions.value === undefined ? <Waiting of={versions} /> : <Difference {...versions.value} />;
+  return versions.value === undefined ? <Waiting of={versions} /> : <ValueDifference {...versions.value} />;
 }
