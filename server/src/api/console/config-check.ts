@@ -42,7 +42,9 @@ export async function checkConfig(check: ConfigCheck): Promise<readonly string[]
   try {
     const [problems] = await once(worker, "message", { signal: AbortSignal.timeout(CHECK_MS_MAX) });
     return problems;
-  } catch {
+  } catch (thrown) {
+    const { code } = Object(thrown);
+    if (code !== "ABORT_ERR" && code !== "ERR_WORKER_OUT_OF_MEMORY") throw thrown;
     throw new RequestError(
       "TOO_LARGE",
       `validation did not finish within ${CHECK_MS_MAX / 1_000} s and ${HEAP_MB_MAX} MB: simplify the schema, or publish with \`quorate config set\``,
