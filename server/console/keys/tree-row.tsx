@@ -30,7 +30,7 @@ export function TreeRow({ row, top, isSelected, isActive, toggle, fromStart }: T
         tabIndex={-1}
         onClick={start}
       >
-        {isBefore ? "Back to the start…" : "Loading more…"}
+        {isBefore ? "Show previous keys…" : "Loading more…"}
       </div>
     );
   }

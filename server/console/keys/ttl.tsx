@@ -62,7 +62,7 @@ export function SetTtl({ entry: { path, value, modRevision, leaseId: before }, d
   return (
     <Confirm title="Set TTL" action="Set TTL" run={run} close={close}>
       <label>
-        Delete the key after (empty for never)
+        Delete the key after (at most 24h; empty for never)
         <input name="ttl" placeholder="30s, 15m, 2h" spellcheck={false} />
       </label>
       {before !== undefined && (
