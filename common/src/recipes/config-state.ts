@@ -54,10 +54,11 @@ export function readStoredState(paths: ConfigPaths, entries: readonly ConfigEntr
   const versionPaths = new Map<number, string>();
   let revision = 0;
   let schema: StoredSchema | undefined;
+  const revisions = paths.versionRevisions(entries);
   for (const entry of entries) {
     const { path, modRevision } = entry;
     const name = paths.documentAt(path);
-    const version = versionOf(entry, paths);
+    const version = versionOf(entry, revisions.get(path));
     if (version !== undefined) {
       versions.push(version);
       versionPaths.set(version.revision, path);
@@ -82,8 +83,7 @@ function jsonOf(document: string, entry: ConfigEntry, issues: SchemaIssue[]): un
 }
 
 /** A version as it is stored; undefined for any other entry. */
-function versionOf(entry: ConfigEntry, paths: ConfigPaths): ConfigVersion | undefined {
-  const revision = paths.versionAt(entry.path, entry.modRevision);
+function versionOf(entry: ConfigEntry, revision: number | undefined): ConfigVersion | undefined {
   if (revision === undefined) return undefined;
   try {
     const stored = entry.json();

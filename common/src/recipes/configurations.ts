@@ -64,12 +64,33 @@ export class ConfigPaths {
     return `${this.versions}/${successorPrefix}${revision}`;
   }
 
-  /** The revision of the version in an entry; undefined for any other key. */
-  versionAt(path: string, modRevision: number): number | undefined {
-    if (!path.startsWith(`${this.versions}/`)) return undefined;
-    const name = path.slice(this.versions.length + 1);
-    const revision = name.startsWith(successorPrefix) ? modRevision : Number(name);
-    return Number.isSafeInteger(revision) ? revision : undefined;
+  /**
+   * The revision of each version among the entries, by path.
+   *
+   * A published version has its entry's mod revision, which is at most the revision that the next one
+   * follows. A restore or an import writes the entries again, possibly at one revision. Then the name of the
+   * next version shows the original number.
+   */
+  versionRevisions(
+    entries: readonly { readonly path: string; readonly modRevision: number }[],
+  ): ReadonlyMap<string, number> {
+    const revisions = new Map<string, number>();
+    const published: { path: string; modRevision: number; follows: number }[] = [];
+    for (const { path, modRevision } of entries) {
+      if (!path.startsWith(`${this.versions}/`)) continue;
+      const name = path.slice(this.versions.length + 1);
+      if (name.startsWith(successorPrefix)) {
+        published.push({ path, modRevision, follows: Number(name.slice(successorPrefix.length)) || 0 });
+      } else if (Number.isSafeInteger(Number(name))) revisions.set(path, Number(name));
+    }
+    const saved = new Set(revisions.values());
+    published.sort((a, b) => a.follows - b.follows);
+    for (const [at, { path, modRevision, follows }] of published.entries()) {
+      const next = published[at + 1]?.follows ?? modRevision;
+      if (modRevision <= next) revisions.set(path, modRevision);
+      else revisions.set(path, saved.has(next) ? follows + 1 : next);
+    }
+    return revisions;
   }
 }
 

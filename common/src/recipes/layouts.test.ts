@@ -48,5 +48,6 @@ it.each(["/", "/c"])("distinguishes the documents and versions of the configurat
   const paths = new ConfigPaths(directory);
   const keys = [paths.document("d"), paths.version(5), paths.successor(5), paths.schema];
   expect(keys.map((key) => paths.documentAt(key))).toEqual(["d", undefined, undefined, undefined]);
-  expect(keys.map((key) => paths.versionAt(key, 9))).toEqual([undefined, 5, 9, undefined]);
+  const revisions = paths.versionRevisions(keys.map((path) => ({ path, modRevision: 9 })));
+  expect(keys.map((key) => revisions.get(key))).toEqual([undefined, 5, 9, undefined]);
 });

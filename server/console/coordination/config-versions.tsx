@@ -34,8 +34,12 @@ export function ConfigVersions({ path, state, changed }: ConfigVersionsProps) {
       path: paths.versions,
       limit: configBounds.versionsMax,
     });
-    return nodes
-      .flatMap(({ entry }) => (entry === undefined ? [] : versionOf(entry, paths)))
+    const entries = nodes.flatMap(({ entry }) => entry ?? []);
+    const revisions = paths.versionRevisions(
+      entries.map(({ path, modRevision }) => ({ path, modRevision: numberOf(modRevision) })),
+    );
+    return entries
+      .flatMap((entry) => versionOf(entry, revisions.get(entry.path)))
       .sort((a, b) => numberOf(b.revision) - numberOf(a.revision));
   }, [path, state]);
   const { value } = versions;
@@ -84,8 +88,7 @@ export function ConfigVersions({ path, state, changed }: ConfigVersionsProps) {
 }
 
 /** The version in an entry; none if the entry is something else. */
-function versionOf({ path, value, modRevision, user }: Entry, paths: ConfigPaths): Version[] {
-  const revision = paths.versionAt(path, numberOf(modRevision));
+function versionOf({ value, user }: Entry, revision: number | undefined): Version[] {
   if (revision === undefined) return [];
   const { note, documents } = parseObject(textOf(bytesOf(value)) ?? "");
   return [
