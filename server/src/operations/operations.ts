@@ -244,8 +244,13 @@ export class Operations {
   }
 
   /** See {@link replay}. */
-  replay(spec: WatchSpec, from: number, each: (changes: readonly Change[]) => void): Promise<void> {
-    return replay(this.#node, spec, from, each);
+  replay(
+    spec: WatchSpec,
+    from: number,
+    each: (changes: readonly Change[]) => void,
+    to?: number,
+  ): Promise<void> {
+    return replay(this.#node, spec, from, each, to);
   }
 
   /** Opens the watches of a stream. */

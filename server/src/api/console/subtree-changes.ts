@@ -5,7 +5,7 @@ import { directoryKeyOf, pathOf } from "../../operations/path.js";
 import type { Reader } from "./console-client.js";
 import { numberIn, textIn } from "./json-request.js";
 
-/** Revisions that one request searches: reading the history of a large store takes minutes. */
+/** Revisions that one request covers: reading the whole history of a large store takes minutes. */
 const SEARCHED_REVISIONS_MAX = 50_000;
 /** Revisions in one response, and keys that are listed for each. */
 const REVISIONS_MAX = 50;
@@ -43,19 +43,24 @@ export async function subtreeChanges(
   const events = { previous: false, puts: true, deletes: true, progress: true };
   const spec = { kind: "path", key: directoryKeyOf(path), recursive: true, ...events } as const;
   if (from <= to) {
-    await operations.replay(spec, from, (changes) => {
-      for (const { revision, key, entry, deletedBy } of changes) {
-        if (revision > to) return;
-        let last = found.at(-1);
-        if (last?.revision !== revision) {
-          last = { revision, user: entry?.user ?? deletedBy ?? "", keys: [], count: 0 };
-          if (found.push(last) > REVISIONS_MAX) older = found.shift()?.revision ?? older;
+    await operations.replay(
+      spec,
+      from,
+      (changes) => {
+        for (const { revision, key, entry, deletedBy } of changes) {
+          if (revision > to) return;
+          let last = found.at(-1);
+          if (last?.revision !== revision) {
+            last = { revision, user: entry?.user ?? deletedBy ?? "", keys: [], count: 0 };
+            if (found.push(last) > REVISIONS_MAX) older = found.shift()?.revision ?? older;
+          }
+          last.count += 1;
+          const kind = entry === undefined ? "deleted" : entry.version === 1 ? "created" : "updated";
+          if (last.count <= KEYS_MAX) last.keys.push({ path: pathOf(key), kind });
         }
-        last.count += 1;
-        const kind = entry === undefined ? "deleted" : entry.version === 1 ? "created" : "updated";
-        if (last.count <= KEYS_MAX) last.keys.push({ path: pathOf(key), kind });
-      }
-    });
+      },
+      to,
+    );
   }
   return {
     revisions: found
