@@ -52,11 +52,14 @@ function MemberCard({ member, members, mayChange, act }: MembersProps & { readon
       </dl>
       {mayChange && (
         <div class="actions">
-          {!learner && role !== "leader" && status !== undefined && (
-            <button type="button" onClick={() => act({ kind: "lead", member })}>
-              Transfer leadership…
-            </button>
-          )}
+          {!learner &&
+            role !== "leader" &&
+            status !== undefined &&
+            members.some((each) => roleOf(each, members) === "leader") && (
+              <button type="button" onClick={() => act({ kind: "lead", member })}>
+                Transfer leadership…
+              </button>
+            )}
           {learner && (
             <button type="button" onClick={() => act({ kind: "promote", member })}>
               Promote…

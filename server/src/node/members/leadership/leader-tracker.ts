@@ -30,7 +30,7 @@ const LATEST_MAX = 8;
 
 /** Older CLIs recognize planned changes by the words "handed over" and "has just started". */
 const reasons: Readonly<Record<ElectionCause, string>> = {
-  start: "this node has just started, and had heard of no leader",
+  start: "this node has just started, and did not know a leader",
   silence: "this node received nothing from the leader for an election timeout",
   disconnection: "the leader closed its connections",
   transfer: "leadership was handed over",
