@@ -138,7 +138,7 @@ it("tells of a document that is no JSON, and shows no state without it", async (
   const [long, short] = [await before.end(), await after.end()];
   expect([long, short].map(({ stdout }) => stdout.trimEnd().split("\n").length)).toEqual([2, 1]);
   expect(long.stderr).toBe(short.stderr);
-  expect(long.stderr).toMatch(/^quorate: \/config\/torn: .*revision \d+ .*new.*\n$/);
+  expect(long.stderr).toMatch(/^quorate: \/config\/torn: .*revision \d+: new.*\n$/);
 });
 
 it("tells of a document that somebody deletes by hand", async () => {

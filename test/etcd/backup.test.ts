@@ -81,7 +81,7 @@ it.each(["jsonl", "yaml"])("an export as %s has it, and an import writes it", as
 it("a lease that lasts longer than any timer is renewed once, not all the time", async () => {
   const { leases } = JSON.parse((await cli(["lease", "ls", "-o", "json"], from().cluster)).stdout);
   await using keeping = new CliProcess(["lease", "keep-alive", String(leases[0].id)], from().cluster);
-  await keeping.prints(/again/);
+  await keeping.prints(/renewed lease/);
   // Many renewals would fit into this time.
   await cli(["status"], from().cluster);
   expect(keeping.stdout.trimEnd().split("\n")).toHaveLength(1);
