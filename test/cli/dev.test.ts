@@ -95,7 +95,7 @@ it("says that a node has ended, and how to bring it back", async () => {
   const pids = execFileSync("ps", ["-A", "-o", "pid=,args="], { encoding: "utf8" }).split("\n");
   const pid = Number.parseInt(pids.find((line) => node !== undefined && line.includes(node)) ?? "", 10);
   process.kill(pid, "SIGKILL");
-  await cluster.prints(/n2 ended \(SIGKILL\)/);
+  await cluster.prints(/n2 exited \(SIGKILL\)/);
   await cluster.prints(/quorate server --name n2 /);
   cluster.signal("SIGINT");
   expect((await cluster.end()).code).toBe(0);

@@ -38,7 +38,7 @@ it("sets, shows, enforces and removes quotas, and counts subtrees", async () => 
   expect((await quorate("quota", "get", "/t")).code).toBe(1);
   expect((await quorate("put", "/t/b", "x")).code).toBe(0);
   expect((await quorate("quota", "set", "/t")).code).toBe(2);
-  expect((await quorate("quota", "set", "/t/", "--keys", "1")).code).toBe(2);
+  expect((await quorate("quota", "set", "/t//x", "--keys", "1")).code).toBe(2);
 });
 
 it("an import that a quota stops says how many keys it has written", async () => {
