@@ -247,9 +247,7 @@ describe("a subtree", () => {
     for (const directory of ["/source-copy", "/target"])
       expect(await below(directory)).toEqual(names(directory).sort());
     expect((await client.stat("/source")).keys).toBe(0);
-    expect((await quorate(["mv", "/target", "etcd:/target/dir/"])).stderr).toContain(
-      "is at or below /target",
-    );
+    expect((await quorate(["mv", "/target", "etcd:/target/dir/"])).stderr).toContain("/target into itself");
     for (const directory of ["/source-copy", "/target"]) await client.delete(directory, { recursive: true });
   });
 
@@ -264,7 +262,7 @@ describe("a subtree", () => {
     expect((await client.stat("/cp")).keys).toBe(0);
     expect((await quorate(["mv", "/moved", "/moved/deeper"])).code).toBe(2);
     // Everything is below the root, and what is copied to it keeps its name.
-    expect((await quorate(["cp", "/", "/all"])).stderr).toContain("/all is at or below /");
+    expect((await quorate(["cp", "/", "/all"])).stderr).toContain("cannot copy / into itself (/all)");
     await client.put("/hoist/hoisted", "up");
     await output(["cp", "/hoist", "/", "--overwrite"]);
     expect(await textOf("/hoisted")).toBe("up");

@@ -59,7 +59,10 @@ const quotaList = defineCommand({
   name: "quota ls",
   summary: "List all quotas and their usage",
   examples: [
-    ["quorate quota ls --output json", 'A document {"quotas": [{path, keysMax, bytesMax, keys, bytes}]}'],
+    [
+      "quorate quota ls --output json",
+      'Print JSON of the form {"quotas": [{path, keysMax, bytesMax, keys, bytes}]}',
+    ],
   ],
   async run(_, context) {
     const quotas = await withClient(context, { session: "none" }, (client) => client.quota.list());

@@ -12,7 +12,7 @@ export const status = defineCommand({
   examples: [
     [
       "quorate status --output json",
-      'A document {"nodes": [{name, endpoint, role, term, revision, appliedIndex, history, diskLow, memoryLow, problem}], "strangers": [endpoint]}',
+      'Print JSON of the form {"nodes": [{name, endpoint, role, term, revision, appliedIndex, history, diskLow, memoryLow, problem}], "strangers": [endpoint]}',
     ],
   ],
   async run(_, { terminal, output, options }) {

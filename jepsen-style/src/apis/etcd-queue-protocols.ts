@@ -76,7 +76,10 @@ export const clientSideQueue: QueueProtocol = {
     const token = await enqueue(contender, left());
     await awaitTurn(contender, token, left);
     if ((await contender.session.store.get(path, left()))?.createRevision !== token) {
-      throw new EtcdError(status.NOT_FOUND, "the entry was deleted while it waited");
+      throw new EtcdError(
+        status.NOT_FOUND,
+        "the client's queue entry was deleted while the client was waiting",
+      );
     }
     return { path, token, release: (own) => dequeue(contender, own) };
   },

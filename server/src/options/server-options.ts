@@ -357,7 +357,7 @@ export const optionDefinitions = {
   logBytesKept: wholeNumber({
     help: "Maximum bytes of log entries kept",
     advice:
-      "The log is trimmed when it reaches either this limit or `--log-entries-kept`. It also limits the size of `log/`, apart from entries that are not yet in `state.db`. The minimum is the size of the largest batch",
+      "The log is trimmed when it reaches either this limit or `--log-entries-kept`. This option also limits the size of `log/`, not counting entries that are not yet in `state.db`. It must be at least the size of the largest batch",
     unit: "bytes",
     default: 268_435_456,
     min: 1_048_576,

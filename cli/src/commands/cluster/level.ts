@@ -13,7 +13,7 @@ export const clusterLevel = defineCommand({
   examples: [
     [
       "quorate cluster level --output json",
-      'A document {"level", "newest", "heldBackBy": [name], "waiting": [{level, feature}], "members": [{name, level}]}',
+      'Print JSON of the form {"level", "newest", "heldBackBy": [name], "waiting": [{level, feature}], "members": [{name, level}]}',
     ],
   ],
   async run(_, context) {

@@ -22,7 +22,7 @@ export const configSet = defineCommand({
   },
   options: { ...publishOptions, ...schemaOptions, ...fenceOptions },
   examples: [
-    ["quorate config set /config/shop limits '{requests: 100}'", "A document"],
+    ["quorate config set /config/shop limits '{requests: 100}'", "Replace one document"],
     [
       "quorate config set /config/shop limits - --schema shop.schema.json < limits.yaml",
       "Validate a document, then publish it",

@@ -40,7 +40,7 @@ export const doctor = defineCommand({
     ["quorate doctor /var/lib/quorate", "Check a node that does not start"],
     [
       "quorate doctor --output json",
-      'A document {"serves", "nodes": [name], "findings": [{severity, check, node, problem, advice}]}',
+      'Print JSON of the form {"serves", "nodes": [name], "findings": [{severity, check, node, problem, advice}]}',
     ],
   ],
   async run({ node }, { options, output, terminal, exitWith }) {

@@ -23,7 +23,8 @@ export const importEtcd = defineCommand({
     },
     preserve: {
       type: "boolean",
-      describe: "Preserve revisions and lease IDs even with a path, and fail if that is not possible",
+      describe:
+        "Preserve revisions and lease IDs even when importing only a subtree; fail if that is not possible",
     },
     raiseBy: raiseByOption,
   },

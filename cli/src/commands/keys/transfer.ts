@@ -30,7 +30,7 @@ export async function transfer(
 ): Promise<{ readonly keys: number; readonly revision: number }> {
   const [source, destination] = [below(from), below(to)];
   if (from === wholeStore || destination.subarray(0, source.length).equals(source)) {
-    throw new CommandFailure(exitCode.usage, `${to} is at or below ${from}`);
+    throw new CommandFailure(exitCode.usage, `cannot ${move ? "move" : "copy"} ${from} into itself (${to})`);
   }
   const { compare, op } = await import("@quorate/sdk");
   const entries = await entriesAt(client, from);

@@ -15,7 +15,7 @@ const memberList = defineCommand({
   examples: [
     [
       "quorate member list --output json",
-      'A document {"members": [{name, memberId, role, peerAddress, clientEndpoint, format, zone, leaderPriority}]}',
+      'Print JSON of the form {"members": [{name, memberId, role, peerAddress, clientEndpoint, format, zone, leaderPriority}]}',
     ],
   ],
   async run(_, context) {

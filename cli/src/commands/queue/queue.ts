@@ -42,7 +42,10 @@ const queueCount = defineCommand({
     key: { describe: "The queue, an absolute path", required: true, completes: "key", directory: true },
   },
   examples: [
-    ["quorate queue count /queues/mail -o json", 'A document {"key", "ready", "delayed", "taken", "dead"}'],
+    [
+      "quorate queue count /queues/mail -o json",
+      'Print JSON of the form {"key", "ready", "delayed", "taken", "dead"}',
+    ],
   ],
   async run(argv, context) {
     const count = await withClient(context, { session: "none" }, (client) => client.queue(argv.key).count());

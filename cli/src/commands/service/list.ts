@@ -25,7 +25,7 @@ export const serviceList = defineCommand({
   examples: [
     [
       "quorate service ls /services/orders --output json",
-      'A document {"service", "instances": [{id, address, status, weight, load, metadata}]}',
+      'Print JSON of the form {"service", "instances": [{id, address, status, weight, load, metadata}]}',
     ],
     [
       "quorate service ls --filter unhealthy",

@@ -32,7 +32,7 @@ export const top = defineCommand({
   examples: [
     [
       "quorate top --once --output json",
-      'A document {"time", "leader", "nodes": [{name, role, operationsPerSecond, p99Ms, lag…}], "operations", "subtrees", "leaderships"…}',
+      'Print JSON of the form {"time", "leader", "nodes": [{name, role, operationsPerSecond, p99Ms, lag…}], "operations", "subtrees", "leaderships"…}',
     ],
   ],
   async run(argv, { options, output, terminal }) {
