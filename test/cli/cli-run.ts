@@ -92,12 +92,18 @@ export class CliProcess implements AsyncDisposable {
 
   /** Waits until stdout matches. */
   async prints(pattern: RegExp): Promise<void> {
-    await eventually(() => pattern.test(this.#stdout), `stdout to have ${pattern}`);
+    await this.#waitFor(() => pattern.test(this.#stdout), `stdout to have ${pattern}`);
   }
 
   /** Waits until stderr matches. */
   async complains(pattern: RegExp): Promise<void> {
-    await eventually(() => pattern.test(this.#stderr), `stderr to have ${pattern}`);
+    await this.#waitFor(() => pattern.test(this.#stderr), `stderr to have ${pattern}`);
+  }
+
+  async #waitFor(holds: () => boolean, what: string): Promise<void> {
+    await eventually(holds, what).catch((cause: Error) => {
+      throw new Error(`${cause.message}; stdout: ${this.#stdout}; stderr: ${this.#stderr}`, { cause });
+    });
   }
 
   signal(signal: NodeJS.Signals): void {

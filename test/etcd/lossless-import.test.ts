@@ -127,7 +127,8 @@ it("copies roles and users, and says which need a password", async () => {
   const root = there.withToken(
     (await there.call("authenticate", { name: "root", password: "password1" })).token,
   );
-  await using running = new CliProcess(command(), {
+  // A login computes a password hash, which takes seconds on a busy machine.
+  await using running = new CliProcess(command("--timeout", "60s"), {
     endpoints: cluster.endpoints,
     env: { ETCDCTL_USER: "root:password1" },
   });

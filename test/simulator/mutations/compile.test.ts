@@ -51,7 +51,8 @@ function unknownNames(all: readonly Mutation[]): string[] {
   const copy = mkdtempSync(join(tmpdir(), "quorate-mutated-"));
   onTestFinished(() => rmSync(copy, { recursive: true, force: true }));
   const copied = ["tsconfig.base.json", "package.json"];
-  for (const workspace of ["server", "sdk"]) copied.push(`${workspace}/src`, `${workspace}/package.json`);
+  for (const workspace of ["common", "server", "sdk"])
+    copied.push(`${workspace}/src`, `${workspace}/package.json`);
   for (const path of copied) cpSync(join(root, path), join(copy, path), { recursive: true });
   symlinkSync(join(root, "node_modules"), join(copy, "node_modules"));
   return batchesOf(all).flatMap(({ members, files }) => {
