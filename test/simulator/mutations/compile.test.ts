@@ -54,7 +54,7 @@ function unknownNames(all: readonly Mutation[]): string[] {
   for (const workspace of ["common", "server", "sdk"])
     copied.push(`${workspace}/src`, `${workspace}/package.json`);
   for (const path of copied) cpSync(join(root, path), join(copy, path), { recursive: true });
-  symlinkSync(join(root, "node_modules"), join(copy, "node_modules"));
+  for (const path of ["node_modules", "sdk/dist"]) symlinkSync(join(root, path), join(copy, path));
   return batchesOf(all).flatMap(({ members, files }) => {
     for (const [file, text] of files) writeFileSync(join(copy, file), text);
     const compilerOptions = { noEmit: true, composite: false, declaration: false, declarationMap: false };
