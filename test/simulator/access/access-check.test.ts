@@ -84,8 +84,8 @@ class Server {
     );
   }
 
-  refusesRead(): void {
-    const result = { case: "error", value: { code: ErrorCode.PERMISSION_DENIED } } as const;
+  refusesRead(code = ErrorCode.PERMISSION_DENIED): void {
+    const result = { case: "error", value: { code } } as const;
     this.answers(SESSION, create(SessionReplySchema, { results: [{ sequence: 1n, result }] }));
   }
 
@@ -124,6 +124,17 @@ describe("an answer", () => {
     server.asked(GET, create(GetRequestSchema, { path: "/a" }), "");
     const response = create(GetResponseSchema, { revision: BigInt(server.revision) });
     expect(() => server.answers(GET, response)).toThrow("AUTH: n1 lets nobody get");
+  });
+
+  it("may reject a retry because its first attempt had no permission", () => {
+    server.allow();
+    server.reads("/a/b");
+    server.refusesRead(ErrorCode.NO_QUORUM);
+    server.allow("read");
+    server.reads("/a/b");
+    server.refusesRead();
+    server.reads("/a/b");
+    expect(() => server.refusesRead()).toThrow("AUTH: n1 refuses anna");
   });
 
   it("is not refused to who had the right all the time", () => {

@@ -96,7 +96,9 @@ export class AccessCheck {
       if (hello !== undefined && hello.sessionId !== 0n) open.freshRefusals = false;
       for (const { sequence, operation } of operations) {
         const asked = ofStore(operation);
-        if (asked !== undefined) open.pending.set(sequence, { asked, revision });
+        // A retry may get the stored result of the first attempt.
+        const first = open.pending.get(sequence)?.revision ?? revision;
+        if (asked !== undefined) open.pending.set(sequence, { asked, revision: first });
       }
     } else if (path === WATCH) {
       const { request } = message as WatchRequest;
@@ -220,11 +222,13 @@ export class AccessCheck {
   #result(open: OpenCall, sequence: bigint, result: OperationResult["result"], nowMs: number): void {
     const pending = open.pending.get(sequence);
     if (pending === undefined) return;
-    open.pending.delete(sequence);
+    const mayBeRetried = result.case === "error" && result.value.code !== ErrorCode.PERMISSION_DENIED;
+    if (!mayBeRetried) open.pending.delete(sequence);
     const user = this.#userOf(open);
     const needs = needsOf(pending.asked);
     if (result.case === "error") {
-      if (result.value.code === ErrorCode.PERMISSION_DENIED) this.#refused(open, pending, user, needs, nowMs);
+      const { code, message } = result.value;
+      if (code === ErrorCode.PERMISSION_DENIED) this.#refused(open, pending, needs, message, nowMs);
       return;
     }
     const revision = revisionOf(result);
@@ -241,16 +245,17 @@ export class AccessCheck {
   #refused(
     open: OpenCall,
     { revision, asked }: Pending,
-    user: string,
     needs: readonly Need[],
+    reason: string,
     nowMs: number,
   ) {
+    const user = this.#userOf(open);
     this.denied++;
     if (!open.freshRefusals) return;
     const states = this.#book.between(revision, Number.POSITIVE_INFINITY);
     if (!states.every((state) => state.on && isKnown(state, open.token) && mayDo(state, user, needs))) return;
     const message = `${open.process.host} refuses ${user} to ${asked.case}, who has had the right all the time`;
-    violated("AUTH", message, { needs, nowMs, ...this.#about(open, states) });
+    violated("AUTH", message, { reason, needs, nowMs, ...this.#about(open, states) });
   }
 
   #userOf({ token }: OpenCall): string {
