@@ -191,7 +191,7 @@ describe("a subtree", () => {
     expect(await Promise.all(names.map(textOf))).toEqual(["/twin", "registry/", "twin", "\ufffd"]);
     const clash = await quorate(["import", "--slash"], { input });
     expect(clash).toMatchObject({ code: 2, stdout: "" });
-    expect(clash.stderr).toContain("/twin and etcd:twin would be one key");
+    expect(clash.stderr).toContain("/twin and etcd:twin would become the same key");
     const other = JSON.stringify({ header: {}, kvs: kvs.slice(1) });
     expect(await output(["import", "--slash"], { input: other })).toBe("imported 3 keys\n");
     expect(await textOf("/twin")).toBe("twin");
