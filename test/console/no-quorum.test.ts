@@ -17,7 +17,7 @@ describe.runIf(program !== undefined)("the page of a node without a quorum", () 
     );
     await Promise.all([site.cluster.kill(1), site.cluster.kill(2)]);
     const page = await site.browser.open(`${site.address()}#/cluster`);
-    await page.getByText("Start nodes until 2 of 3 voters run").waitFor();
+    await page.getByText("Start nodes until 2 of 3 voters are running").waitFor();
     expect(await page.locator(".member.unreachable h2").allTextContents()).toEqual(["n2", "n3"]);
     await page.getByRole("status").getByText("This node has no leader").waitFor();
     await page.getByRole("figure").getByText("no data").nth(1).waitFor();
@@ -41,7 +41,7 @@ describe.runIf(program !== undefined)("the page of a node without a quorum", () 
     await page.locator(".member").first().waitFor();
     await site.cluster.kill(1);
     await page.reload();
-    await page.getByText("Start nodes until 2 of 3 voters run").waitFor();
+    await page.getByText("Start nodes until 2 of 3 voters are running").waitFor();
     expect(await page.locator(".person p").textContent()).toBe("root");
     const answers = await Promise.all(
       ["me", "survey", "Cluster/status", "Cluster/members", "KV/get"].map(async (name) => {
@@ -67,6 +67,6 @@ describe.runIf(program !== undefined)("the page of a node without a quorum", () 
     await late.getByText("the token is not valid").waitFor();
     await late.getByLabel("Token").last().fill(token);
     await signIn.click();
-    await late.getByText("Start nodes until 2 of 3 voters run").waitFor();
+    await late.getByText("Start nodes until 2 of 3 voters are running").waitFor();
   });
 });
