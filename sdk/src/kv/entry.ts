@@ -1,4 +1,5 @@
 import type { Entry as WireEntry } from "@quorate/proto";
+import { parseJson } from "#common/json";
 import { TooLarge } from "../errors/quorate-error.js";
 import { keptBytes } from "./kept-bytes.js";
 import { exactLeaseId } from "./lease-id.js";
@@ -64,7 +65,7 @@ export class Entry {
    * TooLarge when the value was omitted.
    */
   json(): unknown {
-    return JSON.parse(this.text().replace(/^\ufeff/, ""));
+    return parseJson(this.text());
   }
 }
 

@@ -1,4 +1,5 @@
 import type { JsonObject, JsonValue } from "@bufbuild/protobuf";
+import { parseJson } from "@quorate/common/json";
 import {
   type Change,
   type ConfigTransaction,
@@ -118,7 +119,7 @@ async function commit(
 async function readEntries(path: string, paths: ConfigPaths, reader: Reader): Promise<ConfigEntry[]> {
   const entries: ConfigEntry[] = [];
   const add = (key: string, text: string, modRevision: number): void =>
-    void entries.push({ path: key, modRevision, text: () => text, json: () => JSON.parse(withoutBom(text)) });
+    void entries.push({ path: key, modRevision, text: () => text, json: () => parseJson(text) });
   let revision = 0;
   for (const directory of [path, paths.versions]) {
     for (let after = "", listed = 0, more = true; more; ) {
@@ -166,7 +167,7 @@ function parsed(what: string, text: string): unknown {
   }
   let value: unknown;
   try {
-    value = JSON.parse(withoutBom(text));
+    value = parseJson(text);
   } catch (error) {
     throw invalid(`${what} is not valid JSON: ${error instanceof Error ? error.message : error}`);
   }
@@ -177,10 +178,6 @@ function parsed(what: string, text: string): unknown {
     }
   }
   return value;
-}
-
-function withoutBom(text: string): string {
-  return text.replace(/^\ufeff/, "");
 }
 
 function invalid(message: string): RequestError {
