@@ -22,6 +22,7 @@ export function Members({ members, mayChange, act }: MembersProps) {
 function MemberCard({ member, members, mayChange, act }: MembersProps & { readonly member: Member }) {
   const { name, status, report, learner = false, clientEndpoint, zone } = member;
   const role = roleOf(member, members);
+  const hasLeader = members.some((each) => roleOf(each, members) === "leader");
   const lag = lagOf(member, members);
   const facts = [
     ["Term", status?.term],
@@ -52,14 +53,11 @@ function MemberCard({ member, members, mayChange, act }: MembersProps & { readon
       </dl>
       {mayChange && (
         <div class="actions">
-          {!learner &&
-            role !== "leader" &&
-            status !== undefined &&
-            members.some((each) => roleOf(each, members) === "leader") && (
-              <button type="button" onClick={() => act({ kind: "lead", member })}>
-                Transfer leadership…
-              </button>
-            )}
+          {!learner && role !== "leader" && status !== undefined && hasLeader && (
+            <button type="button" onClick={() => act({ kind: "lead", member })}>
+              Transfer leadership…
+            </button>
+          )}
           {learner && (
             <button type="button" onClick={() => act({ kind: "promote", member })}>
               Promote…
