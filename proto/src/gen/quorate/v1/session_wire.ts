@@ -365,6 +365,9 @@ export function readSessionReply(r: WireReader, end: number): SessionReply {
 
 export function writeSessionWelcome(w: WireWriter, m: Written<SessionWelcome>): void {
   if (m.$unknown !== undefined) w.unknown(m.$unknown);
+  if (m.clusterSessions !== undefined) {
+    w.uint64(m.clusterSessions, 48);
+  }
   if (m.sessions != 0) {
     w.uint64(m.sessions, 40);
   }
@@ -407,6 +410,9 @@ export function readSessionWelcome(r: WireReader, end: number): SessionWelcome {
         break;
       case 40:
         m.sessions = r.uint64();
+        break;
+      case 48:
+        m.clusterSessions = r.uint64();
         break;
       default:
         r.leave();

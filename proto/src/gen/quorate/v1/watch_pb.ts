@@ -12,7 +12,7 @@ import type { Message } from "@bufbuild/protobuf";
  * Describes the file quorate/v1/watch.proto.
  */
 export const file_quorate_v1_watch: GenFile = /*@__PURE__*/
-  fileDesc("ChZxdW9yYXRlL3YxL3dhdGNoLnByb3RvEgpxdW9yYXRlLnYxIm8KDFdhdGNoUmVxdWVzdBIpCgZjcmVhdGUYASABKAsyFy5xdW9yYXRlLnYxLldhdGNoQ3JlYXRlSAASKQoGY2FuY2VsGAIgASgLMhcucXVvcmF0ZS52MS5XYXRjaENhbmNlbEgAQgkKB3JlcXVlc3Qi4QEKC1dhdGNoQ3JlYXRlEhAKCHdhdGNoX2lkGAEgASgEEgwKBHBhdGgYAiABKAkSEQoJcmVjdXJzaXZlGAMgASgIEhYKDnN0YXJ0X3JldmlzaW9uGAQgASgDEg8KB2luaXRpYWwYBSABKAgSEAoIcHJldmlvdXMYBiABKAgSJgoHZXhjbHVkZRgHIAMoDjIVLnF1b3JhdGUudjEuRXZlbnRLaW5kEhAKCHByb2dyZXNzGAggASgIEhIKCmhpc3RvcnlfaWQYCSABKAkSFgoOc2hhcmVkX3JlcGxpZXMYCiABKAgiHwoLV2F0Y2hDYW5jZWwSEAoId2F0Y2hfaWQYASABKAQiqgIKCldhdGNoUmVwbHkSEAoId2F0Y2hfaWQYASABKAQSKwoHY3JlYXRlZBgCIAEoCzIYLnF1b3JhdGUudjEuV2F0Y2hDcmVhdGVkSAASKwoHaW5pdGlhbBgDIAEoCzIYLnF1b3JhdGUudjEuV2F0Y2hJbml0aWFsSAASKQoGZXZlbnRzGAQgASgLMhcucXVvcmF0ZS52MS5XYXRjaEV2ZW50c0gAEi0KCHByb2dyZXNzGAUgASgLMhkucXVvcmF0ZS52MS5XYXRjaFByb2dyZXNzSAASJwoFZW5kZWQYBiABKAsyFi5xdW9yYXRlLnYxLldhdGNoRW5kZWRIABISCgpoaXN0b3J5X2lkGAcgASgJEhAKCGFsc29fZm9yGAggAygEQgcKBXJlcGx5IiAKDFdhdGNoQ3JlYXRlZBIQCghyZXZpc2lvbhgBIAEoAyJSCgxXYXRjaEluaXRpYWwSIgoHZW50cmllcxgBIAMoCzIRLnF1b3JhdGUudjEuRW50cnkSEAoIcmV2aXNpb24YAiABKAMSDAoEbW9yZRgDIAEoCCJQCgtXYXRjaEV2ZW50cxIhCgZldmVudHMYASADKAsyES5xdW9yYXRlLnYxLkV2ZW50EhAKCHJldmlzaW9uGAIgASgDEgwKBG1vcmUYAyABKAgiIQoNV2F0Y2hQcm9ncmVzcxIQCghyZXZpc2lvbhgBIAEoAyIuCgpXYXRjaEVuZGVkEiAKBWVycm9yGAEgASgLMhEucXVvcmF0ZS52MS5FcnJvcjJNCgxXYXRjaFNlcnZpY2USPQoFV2F0Y2gSGC5xdW9yYXRlLnYxLldhdGNoUmVxdWVzdBoWLnF1b3JhdGUudjEuV2F0Y2hSZXBseSgBMAFiBnByb3RvMw", [file_quorate_v1_types]);
+  fileDesc("ChZxdW9yYXRlL3YxL3dhdGNoLnByb3RvEgpxdW9yYXRlLnYxIm8KDFdhdGNoUmVxdWVzdBIpCgZjcmVhdGUYASABKAsyFy5xdW9yYXRlLnYxLldhdGNoQ3JlYXRlSAASKQoGY2FuY2VsGAIgASgLMhcucXVvcmF0ZS52MS5XYXRjaENhbmNlbEgAQgkKB3JlcXVlc3QiiwIKC1dhdGNoQ3JlYXRlEhAKCHdhdGNoX2lkGAEgASgEEgwKBHBhdGgYAiABKAkSEQoJcmVjdXJzaXZlGAMgASgIEhYKDnN0YXJ0X3JldmlzaW9uGAQgASgDEg8KB2luaXRpYWwYBSABKAgSEAoIcHJldmlvdXMYBiABKAgSJgoHZXhjbHVkZRgHIAMoDjIVLnF1b3JhdGUudjEuRXZlbnRLaW5kEhAKCHByb2dyZXNzGAggASgIEhIKCmhpc3RvcnlfaWQYCSABKAkSFgoOc2hhcmVkX3JlcGxpZXMYCiABKAgSGAoLbm90aWZ5X3R1cm4YCyABKAhIAIgBAUIOCgxfbm90aWZ5X3R1cm4iHwoLV2F0Y2hDYW5jZWwSEAoId2F0Y2hfaWQYASABKAQi0QIKCldhdGNoUmVwbHkSEAoId2F0Y2hfaWQYASABKAQSKwoHY3JlYXRlZBgCIAEoCzIYLnF1b3JhdGUudjEuV2F0Y2hDcmVhdGVkSAASKwoHaW5pdGlhbBgDIAEoCzIYLnF1b3JhdGUudjEuV2F0Y2hJbml0aWFsSAASKQoGZXZlbnRzGAQgASgLMhcucXVvcmF0ZS52MS5XYXRjaEV2ZW50c0gAEi0KCHByb2dyZXNzGAUgASgLMhkucXVvcmF0ZS52MS5XYXRjaFByb2dyZXNzSAASJwoFZW5kZWQYBiABKAsyFi5xdW9yYXRlLnYxLldhdGNoRW5kZWRIABIlCgR0dXJuGAkgASgLMhUucXVvcmF0ZS52MS5XYXRjaFR1cm5IABISCgpoaXN0b3J5X2lkGAcgASgJEhAKCGFsc29fZm9yGAggAygEQgcKBXJlcGx5Ik4KDFdhdGNoQ3JlYXRlZBIQCghyZXZpc2lvbhgBIAEoAxIaCg1ub3RpZmllc190dXJuGAIgASgISACIAQFCEAoOX25vdGlmaWVzX3R1cm4iHQoJV2F0Y2hUdXJuEhAKCHJldmlzaW9uGAEgASgDIlIKDFdhdGNoSW5pdGlhbBIiCgdlbnRyaWVzGAEgAygLMhEucXVvcmF0ZS52MS5FbnRyeRIQCghyZXZpc2lvbhgCIAEoAxIMCgRtb3JlGAMgASgIIlAKC1dhdGNoRXZlbnRzEiEKBmV2ZW50cxgBIAMoCzIRLnF1b3JhdGUudjEuRXZlbnQSEAoIcmV2aXNpb24YAiABKAMSDAoEbW9yZRgDIAEoCCIhCg1XYXRjaFByb2dyZXNzEhAKCHJldmlzaW9uGAEgASgDIi4KCldhdGNoRW5kZWQSIAoFZXJyb3IYASABKAsyES5xdW9yYXRlLnYxLkVycm9yMk0KDFdhdGNoU2VydmljZRI9CgVXYXRjaBIYLnF1b3JhdGUudjEuV2F0Y2hSZXF1ZXN0GhYucXVvcmF0ZS52MS5XYXRjaFJlcGx5KAEwAWIGcHJvdG8z", [file_quorate_v1_types]);
 
 /**
  * @generated from message quorate.v1.WatchRequest
@@ -124,6 +124,13 @@ export type WatchCreate = Message<"quorate.v1.WatchCreate"> & {
    * @generated from field: bool shared_replies = 10;
    */
   sharedReplies: boolean;
+
+  /**
+   * `path` is an entry in the queue of a lock or election. Send `turn` when that entry holds the lock.
+   *
+   * @generated from field: optional bool notify_turn = 11;
+   */
+  notifyTurn?: boolean | undefined;
 };
 
 /**
@@ -208,6 +215,14 @@ export type WatchReply = Message<"quorate.v1.WatchReply"> & {
      */
     value: WatchEnded;
     case: "ended";
+  } | {
+    /**
+     * The response to `notify_turn`. It is sent at most once, and the watch continues.
+     *
+     * @generated from field: quorate.v1.WatchTurn turn = 9;
+     */
+    value: WatchTurn;
+    case: "turn";
   } | { case: undefined; value?: undefined };
 
   /**
@@ -242,6 +257,13 @@ export type WatchCreated = Message<"quorate.v1.WatchCreated"> & {
    * @generated from field: int64 revision = 1;
    */
   revision: bigint;
+
+  /**
+   * Confirms `notify_turn`. An older server does not set it, and the client must then read the queue itself.
+   *
+   * @generated from field: optional bool notifies_turn = 2;
+   */
+  notifiesTurn?: boolean | undefined;
 };
 
 /**
@@ -250,6 +272,26 @@ export type WatchCreated = Message<"quorate.v1.WatchCreated"> & {
  */
 export const WatchCreatedSchema: GenMessage<WatchCreated> = /*@__PURE__*/
   messageDesc(file_quorate_v1_watch, 4);
+
+/**
+ * @generated from message quorate.v1.WatchTurn
+ */
+export type WatchTurn = Message<"quorate.v1.WatchTurn"> & {
+  /**
+   * A revision at which the watched entry held the lock. 0 if the server cannot decide that: the client must then read
+   * the queue itself.
+   *
+   * @generated from field: int64 revision = 1;
+   */
+  revision: bigint;
+};
+
+/**
+ * Describes the message quorate.v1.WatchTurn.
+ * Use `create(WatchTurnSchema)` to create a new message.
+ */
+export const WatchTurnSchema: GenMessage<WatchTurn> = /*@__PURE__*/
+  messageDesc(file_quorate_v1_watch, 5);
 
 /**
  * @generated from message quorate.v1.WatchInitial
@@ -282,7 +324,7 @@ export type WatchInitial = Message<"quorate.v1.WatchInitial"> & {
  * Use `create(WatchInitialSchema)` to create a new message.
  */
 export const WatchInitialSchema: GenMessage<WatchInitial> = /*@__PURE__*/
-  messageDesc(file_quorate_v1_watch, 5);
+  messageDesc(file_quorate_v1_watch, 6);
 
 /**
  * @generated from message quorate.v1.WatchEvents
@@ -317,7 +359,7 @@ export type WatchEvents = Message<"quorate.v1.WatchEvents"> & {
  * Use `create(WatchEventsSchema)` to create a new message.
  */
 export const WatchEventsSchema: GenMessage<WatchEvents> = /*@__PURE__*/
-  messageDesc(file_quorate_v1_watch, 6);
+  messageDesc(file_quorate_v1_watch, 7);
 
 /**
  * @generated from message quorate.v1.WatchProgress
@@ -336,7 +378,7 @@ export type WatchProgress = Message<"quorate.v1.WatchProgress"> & {
  * Use `create(WatchProgressSchema)` to create a new message.
  */
 export const WatchProgressSchema: GenMessage<WatchProgress> = /*@__PURE__*/
-  messageDesc(file_quorate_v1_watch, 7);
+  messageDesc(file_quorate_v1_watch, 8);
 
 /**
  * @generated from message quorate.v1.WatchEnded
@@ -355,7 +397,7 @@ export type WatchEnded = Message<"quorate.v1.WatchEnded"> & {
  * Use `create(WatchEndedSchema)` to create a new message.
  */
 export const WatchEndedSchema: GenMessage<WatchEnded> = /*@__PURE__*/
-  messageDesc(file_quorate_v1_watch, 8);
+  messageDesc(file_quorate_v1_watch, 9);
 
 /**
  * Streams of changes.

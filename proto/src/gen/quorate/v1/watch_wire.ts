@@ -4,7 +4,7 @@
 
 import type { WireWriter } from "../../../wire/writer.js";
 import type { Written } from "../../../wire/written.js";
-import type { WatchCancel, WatchCreate, WatchCreated, WatchEnded, WatchEvents, WatchInitial, WatchProgress, WatchReply, WatchRequest } from "./watch_pb.js";
+import type { WatchCancel, WatchCreate, WatchCreated, WatchEnded, WatchEvents, WatchInitial, WatchProgress, WatchReply, WatchRequest, WatchTurn } from "./watch_pb.js";
 import type { WireReader } from "../../../wire/reader.js";
 import { readEntry, readError, readEvent, writeEntry, writeError, writeEvent } from "./types_wire.js";
 
@@ -47,6 +47,9 @@ export function readWatchRequest(r: WireReader, end: number): WatchRequest {
 
 export function writeWatchCreate(w: WireWriter, m: Written<WatchCreate>): void {
   if (m.$unknown !== undefined) w.unknown(m.$unknown);
+  if (m.notifyTurn !== undefined) {
+    w.bool(m.notifyTurn, 88);
+  }
   if (m.sharedReplies !== false) {
     w.bool(m.sharedReplies, 80);
   }
@@ -127,6 +130,9 @@ export function readWatchCreate(r: WireReader, end: number): WatchCreate {
       case 80:
         m.sharedReplies = r.bool();
         break;
+      case 88:
+        m.notifyTurn = r.bool();
+        break;
       default:
         r.leave();
     }
@@ -162,6 +168,11 @@ export function readWatchCancel(r: WireReader, end: number): WatchCancel {
 
 export function writeWatchReply(w: WireWriter, m: Written<WatchReply>): void {
   if (m.$unknown !== undefined) w.unknown(m.$unknown);
+  if (m.reply.case === "turn") {
+    const end = w.length;
+    writeWatchTurn(w, m.reply.value);
+    w.lengthFrom(end, 74);
+  }
   if (m.alsoFor.length !== 0) {
     const end = w.length;
     for (let i = m.alsoFor.length - 1; i >= 0; i--) w.uint64(m.alsoFor[i]!, 0);
@@ -239,6 +250,10 @@ export function readWatchReply(r: WireReader, end: number): WatchReply {
       case 66:
         for (const last = r.end(end); r.at < last; ) m.alsoFor.push(r.uint64());
         break;
+      case 74:
+        if (m.reply.case !== undefined) r.leave();
+        m.reply = { case: "turn", value: readWatchTurn(r, r.end(end)) };
+        break;
       default:
         r.leave();
     }
@@ -249,6 +264,9 @@ export function readWatchReply(r: WireReader, end: number): WatchReply {
 
 export function writeWatchCreated(w: WireWriter, m: Written<WatchCreated>): void {
   if (m.$unknown !== undefined) w.unknown(m.$unknown);
+  if (m.notifiesTurn !== undefined) {
+    w.bool(m.notifiesTurn, 16);
+  }
   if (m.revision != 0) {
     w.int64(m.revision, 8);
   }
@@ -257,6 +275,34 @@ export function writeWatchCreated(w: WireWriter, m: Written<WatchCreated>): void
 export function readWatchCreated(r: WireReader, end: number): WatchCreated {
   const m: WatchCreated = {
     $typeName: "quorate.v1.WatchCreated",
+    revision: 0n,
+  };
+  while (r.at < end) {
+    switch (r.tag()) {
+      case 8:
+        m.revision = r.int64();
+        break;
+      case 16:
+        m.notifiesTurn = r.bool();
+        break;
+      default:
+        r.leave();
+    }
+  }
+  r.expect(end);
+  return m;
+}
+
+export function writeWatchTurn(w: WireWriter, m: Written<WatchTurn>): void {
+  if (m.$unknown !== undefined) w.unknown(m.$unknown);
+  if (m.revision != 0) {
+    w.int64(m.revision, 8);
+  }
+}
+
+export function readWatchTurn(r: WireReader, end: number): WatchTurn {
+  const m: WatchTurn = {
+    $typeName: "quorate.v1.WatchTurn",
     revision: 0n,
   };
   while (r.at < end) {
