@@ -151,6 +151,24 @@ const values = {
   /** Operations in one message of a session stream. */
   sessionBatchOperationsMax: 8_192,
 
+  /** Ordinary requests that start before other work gets a turn: 5 to 50 ms, depending on their API. */
+  requestsPerTurnMax: 1_024,
+  /**
+   * Writes of one node's clients that may be in the log and not yet applied, in small puts: about a fifth of
+   * a second of work. Each `costUnitBytes` of a write count as one more put.
+   */
+  proposedCostMax: 4_096,
+  costUnitBytes: 4_096,
+  /** Milliseconds that a request may wait to start: well below the SDK's default timeout. */
+  queuedMsMax: 2_000,
+  /** Bytes of the requests that wait to start, and what each counts besides its keys and values. */
+  queuedBytesMax: 268_435_456,
+  queuedOverheadBytes: 1_024,
+  /** Requests that start for each accepted connection while both wait: about as much CPU time for either. */
+  requestsPerConnection: 4,
+  /** Connections that may wait to be accepted. The kernel caps this at `net.core.somaxconn`. */
+  listenBacklog: 16_384,
+
   /** Bytes and commands of one log entry: small enough to copy and fsync without a stall. */
   batchBytesMax: 1_048_576,
   /**
@@ -439,6 +457,8 @@ const values = {
   /** State comparisons that wait for answers, or for their index to be applied. */
   stateSamplesKept: 64,
 
+  /** Locks whose next holder a node notifies: about 100 MB. Contenders for others read the queue instead. */
+  awaitedLocksMax: 100_000,
   /** Watches of one stream. */
   watchesPerStreamMax: 10_000,
   /**

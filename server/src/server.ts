@@ -215,12 +215,14 @@ class Server implements RunningServer {
     });
     const { operations, guard, sessions, streamWatches } = clients;
     this.#clients = clients;
+    ports.onClientConnection(() => operations.scheduler.connectionAccepted());
     this.#backups = backUp?.(node);
     this.#measured = {
       version: VERSION,
       node,
       timing: node.peerCalls.admission.timing,
       operations: operations.observers.meter,
+      scheduler: operations.scheduler,
       refusedConnections: ports.refusedConnections,
       refusedCalls: guard.refused,
       refusedByLimits: guard.callers.limiters.refused,

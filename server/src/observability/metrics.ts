@@ -27,6 +27,8 @@ export interface Measured {
   readonly version: string;
   readonly node: Node;
   readonly operations: OperationCounts;
+  /** Requests that wait to start, and those rejected for overload. */
+  readonly scheduler: { readonly queued: number; readonly shed: number };
   /** Connections refused because there were too many, by port. */
   readonly refusedConnections: ReadonlyMap<string, number>;
   /** Requests refused because one user asked for too much, by limit. */
@@ -238,6 +240,16 @@ export const metricDefinitions = {
     type: "counter",
     help: "Requests rejected by a per-user limit, by limit: rate, in flight or answers (unread responses)",
     read: ({ refusedByLimits }) => [...refusedByLimits].map(([bound, count]) => [{ bound }, count]),
+  },
+  requests_queued: {
+    type: "gauge",
+    help: "Requests that wait to start because this node is at its capacity",
+    read: ({ scheduler }) => scheduler.queued,
+  },
+  requests_shed_total: {
+    type: "counter",
+    help: "Requests rejected with OVERLOADED because this node could not start them in time",
+    read: ({ scheduler }) => scheduler.shed,
   },
   operation_duration_seconds: {
     type: "histogram",

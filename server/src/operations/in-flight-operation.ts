@@ -71,6 +71,15 @@ export class InFlightOperation<Answer extends Outcome> implements RequestInfo {
     process.nextTick(() => trace.end(code));
   }
 
+  /** Does the operation's work, and fails the operation if that throws. */
+  run(work: () => void): void {
+    try {
+      work();
+    } catch (thrown) {
+      this.fail(thrown);
+    }
+  }
+
   /** Something threw while it was carried out. */
   fail(thrown: unknown): void {
     this.#noteDefect(thrown);

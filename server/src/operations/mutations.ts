@@ -1,6 +1,7 @@
 import { bounds } from "../bounds.js";
 import type { Failure } from "../node/failure.js";
 import type { Node } from "../node/node.js";
+import { cost } from "../node/requests/command-weight.js";
 import {
   type Fence,
   isReadOnly,
@@ -16,6 +17,7 @@ import type { InFlightOperation } from "./in-flight-operation.js";
 import { checkEnd } from "./leases/ownerless-leases.js";
 import { checked } from "./limits/mutation-bounds.js";
 import { requestLimitsOf } from "./limits/mutation-limits.js";
+import type { RequestScheduler } from "./limits/request-scheduler.js";
 import { TxnRoom } from "./limits/txn-room.js";
 import type { Mutation, MutationResults } from "./operation-request.js";
 import { readTxn } from "./reads/read-only-txns.js";
@@ -47,10 +49,12 @@ const withdrawn = new RequestError(
 export class Mutations {
   readonly #node: ChangingNode;
   readonly #pace: ReadPace;
+  readonly #scheduler: RequestScheduler;
   readonly #txnRoom = new TxnRoom();
   readonly #sessionWrites = new SessionWrites();
 
-  constructor(node: ChangingNode, pace: ReadPace) {
+  constructor(node: ChangingNode, pace: ReadPace, scheduler: RequestScheduler) {
+    this.#scheduler = scheduler;
     this.#node = node;
     this.#pace = pace;
   }
@@ -129,7 +133,10 @@ export class Mutations {
     const { auth, limits } = this.#node.machine;
     const tooMuch = auth.refusalOfMore(user, body, isNumbered) ?? refusalOfLease(body, limits);
     if (isNumbered) this.#sessionWrites.begin(sessionId);
+    const work = cost(body);
+    this.#scheduler.proposed(work);
     const done = (outcome: Result | Failure): void => {
+      this.#scheduler.settled(work);
       if (isNumbered) this.#sessionWrites.end(sessionId);
       if (keys > 0) this.#txnRoom.end(keys);
       const isItself = body.kind === "revoke" && body.lease === 0;

@@ -1,4 +1,4 @@
-import { beforeEach, expect, it } from "vitest";
+import { beforeEach, expect, it, vi } from "vitest";
 import { bounds } from "../bounds.js";
 import { HeldHistory } from "../node/maintenance/held-history.js";
 import { authKey, authOnKey, authValue } from "../state-machine/index.js";
@@ -154,4 +154,20 @@ it("a lease from before authentication was on is ended, and its keys are seen, b
   expect((await keys(0)).keys).toHaveLength(1_501);
   await revoke();
   expect(state.machine.leaseInfo(7)).toBeUndefined();
+});
+
+it("a keepalive overtakes the writes that wait for the log, and the end of their session does not", async () => {
+  const client = new RequestClient("", "10.0.0.1:5000", limiterOf(0));
+  const sessionId = state.session();
+  const ended: string[] = [];
+  const note = (outcome: object): void => void ended.push(Reflect.get(outcome, "kind"));
+  operations.scheduler.proposed(bounds.proposedCostMax);
+  operations.change({ client, sessionId, sequence: 1, lowestPending: 1 }, put("/a", "1"), note);
+  operations.closeSession(client, sessionId, note);
+  operations.keepAlive({ client, sessionId }, [sessionId], note);
+  expect(ended).toEqual(["keptAlive"]);
+  expect(operations.state.sessionCount).toBe(1);
+  operations.scheduler.settled(bounds.proposedCostMax);
+  await vi.waitFor(() => expect(ended).toEqual(["keptAlive", "put", "done"]));
+  expect(operations.state.sessionCount).toBe(0);
 });

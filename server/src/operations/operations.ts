@@ -1,5 +1,7 @@
 import { bounds } from "../bounds.js";
+import type { Renewed } from "../node/leases/forwarded-keep-alives.js";
 import type { Node } from "../node/node.js";
+import { weight } from "../node/requests/command-weight.js";
 import { type Done as Submitted, sessionless } from "../node/requests/proposals.js";
 import type { Tracer } from "../node/traces/tracer.js";
 import type { WatchSpec } from "../node/watches/watch.js";
@@ -22,6 +24,7 @@ import { type KeptAlive, keepAlive } from "./leases/keep-alive.js";
 import { type LeaseState, leaseState } from "./leases/lease-state.js";
 import { findLeases, type LeasesPage } from "./leases/leases-page.js";
 import { remainingTimes } from "./leases/remaining-times.js";
+import { type RequestKind, RequestScheduler } from "./limits/request-scheduler.js";
 import { Mutations } from "./mutations.js";
 import type { Audit } from "./observers/audit.js";
 import { OperationMeter } from "./observers/operation-meter.js";
@@ -44,6 +47,7 @@ import { type OutcomeQuery, queryOutcome } from "./sessions/outcome-query.js";
 import { SessionOpening, type SessionOpeningParts } from "./sessions/session-opening.js";
 import { StateReader } from "./state-reader.js";
 import { ClientWatches, type WatchNode, type WatchStream } from "./watches/client-watches.js";
+import { LockTurns } from "./watches/lock-turns.js";
 import { nextChange } from "./watches/next-change.js";
 import { replay } from "./watches/replay.js";
 import type { WatchAccess } from "./watches/watch-access.js";
@@ -80,7 +84,9 @@ export class Operations {
   readonly state: StateReader;
   readonly cluster: ClusterOperations;
   readonly times = new RevisionTimes();
+  readonly scheduler = new RequestScheduler();
   readonly #node: OperatedNode;
+  readonly #turns: LockTurns;
   readonly #mutations: Mutations;
   readonly #reads: KeyReads;
 
@@ -94,9 +100,13 @@ export class Operations {
     this.state = new StateReader(node);
     this.cluster = new ClusterOperations(node);
     this.#node = node;
-    this.#mutations = new Mutations(node, this.pace);
+    this.#mutations = new Mutations(node, this.pace, this.scheduler);
+    this.#turns = new LockTurns(node);
     this.#reads = new KeyReads({ node, pace: this.pace, requestLog, minRevisionWaitMs });
-    node.onStop(() => this.pace.stop());
+    node.onStop(() => {
+      this.scheduler.stop();
+      this.pace.stop();
+    });
   }
 
   /** Applies a mutation, if the ownership `fence` is held. */
@@ -109,11 +119,7 @@ export class Operations {
   change(origin: Origin, mutation: Mutation, done: Done<Result>, fence?: Fence): void {
     const operation = this.#begin(operationCalls[mutation.kind], mutation, origin, done);
     if (operation === undefined) return;
-    try {
-      this.#mutations.make(operation, mutation, fence);
-    } catch (thrown) {
-      operation.fail(thrown);
-    }
+    this.#schedule("write", operation, () => this.#mutations.make(operation, mutation, fence), mutation);
   }
 
   /**
@@ -125,8 +131,9 @@ export class Operations {
     const call = isList ? operationCalls.list : operationCalls.get;
     const operation = this.#begin(call, range, origin, done);
     if (operation === undefined) return;
-    if (isList) this.#reads.list(operation, range, freshness);
-    else this.#reads.get(operation, range, freshness);
+    const read = (): void =>
+      isList ? this.#reads.list(operation, range, freshness) : this.#reads.get(operation, range, freshness);
+    this.#schedule("read", operation, read, range);
   }
 
   /**
@@ -141,7 +148,13 @@ export class Operations {
     selection?: Selection,
   ): void {
     const operation = this.#begin(operationCalls.list, range, origin, done);
-    if (operation !== undefined) this.#reads.list(operation, range, freshness, { selection });
+    if (operation === undefined) return;
+    this.#schedule(
+      "read",
+      operation,
+      () => this.#reads.list(operation, range, freshness, { selection }),
+      range,
+    );
   }
 
   /** The changes of one key that are still known: at most `limit`, 0 for as many as fit in one answer. */
@@ -199,12 +212,7 @@ export class Operations {
   keepAlive(origin: Origin, leases: readonly LeaseId[], done: Done<KeptAlive>): void {
     const request = { kind: "keepAlive", leases } as const;
     const operation = this.#begin(operationCalls.keepAlive, request, origin, done);
-    if (operation === undefined) return;
-    try {
-      keepAlive(this.#node, leases, origin, (outcome) => operation.end(outcome));
-    } catch (thrown) {
-      operation.fail(thrown);
-    }
+    operation?.run(() => keepAlive(this.#node, leases, origin, (outcome) => operation.end(outcome)));
   }
 
   /** The remaining time of a lease, and its keys. */
@@ -212,7 +220,7 @@ export class Operations {
     const { client } = origin;
     const operation = this.#begin(operationCalls.timeToLive, request, origin, done);
     if (operation === undefined) return;
-    this.#node.renewLeases([request.lease], true, (outcome) => {
+    const found: Renewed = (outcome) => {
       if ("kind" in outcome) {
         operation.end(outcome);
         return;
@@ -220,7 +228,8 @@ export class Operations {
       const answer = (): void =>
         operation.end(leaseState(this.#node.machine, client.user, request, outcome[0] ?? 0));
       this.pace.make(answer, (failure) => operation.end(failure), client);
-    });
+    };
+    this.#schedule("read", operation, () => this.#node.renewLeases([request.lease], true, found));
   }
 
   /** See {@link remainingTimes}. */
@@ -233,9 +242,12 @@ export class Operations {
     return new SessionOpening(this.#node, this.observers.audit, parts);
   }
 
-  /** Ends a session, on behalf of the stream that opened or resumed it. */
-  closeSession(id: number, done: Submitted): void {
-    this.#node.submit(sessionless({ kind: "revoke", lease: id }), done);
+  /** Ends a session, on behalf of the stream that opened or resumed it, after that stream's writes. */
+  closeSession(client: Client, id: number, done: Submitted): void {
+    // Even if the scheduler rejects it: the end of a session frees locks.
+    const close = (): void => this.#node.submit(sessionless({ kind: "revoke", lease: id }), done);
+    if (this.scheduler.admits("write")) close();
+    else this.scheduler.queue("write", client, 0, close);
   }
 
   /** See {@link queryOutcome}. */
@@ -255,7 +267,7 @@ export class Operations {
 
   /** Opens the watches of a stream. */
   watches(access: WatchAccess, stream: WatchStream): ClientWatches {
-    return new ClientWatches({ node: this.#node, access, pace: this.pace, stream });
+    return new ClientWatches({ node: this.#node, access, pace: this.pace, turns: this.#turns, stream });
   }
 
   /** See {@link nextChange}. */
@@ -290,10 +302,27 @@ export class Operations {
   ): void {
     const operation = this.#begin(call, request, origin, done);
     if (operation === undefined) return;
-    this.#node.read((failure) => {
-      if (failure === undefined) answer(operation);
-      else operation.end(failure);
-    });
+    this.#schedule("read", operation, () =>
+      this.#node.read((failure) => {
+        if (failure === undefined) answer(operation);
+        else operation.end(failure);
+      }),
+    );
+  }
+
+  /** Calls `start` as soon as the node's load allows, or ends the operation with OVERLOADED. */
+  #schedule<Response extends Outcome>(
+    kind: RequestKind,
+    operation: InFlightOperation<Response>,
+    start: () => void,
+    request?: Mutation | Range,
+  ): void {
+    if (this.scheduler.admits(kind)) operation.run(start);
+    else {
+      this.scheduler.queue(kind, operation.origin.client, request ? weight(request) : 0, (failure) =>
+        failure === undefined ? operation.run(start) : operation.end(failure),
+      );
+    }
   }
 
   /** Returns undefined if the client's limits do not admit the operation: then it is answered. */

@@ -53,6 +53,11 @@ export class StateReader {
     return isVisible ? machine.leaseWithoutKeys(id)?.client : undefined;
   }
 
+  /** The approximate number of sessions in the cluster. */
+  get sessionCount(): number {
+    return this.#node.machine.roughSessionCount;
+  }
+
   /** "" while the state has none. */
   get historyId(): string {
     return this.#node.machine.historyId;

@@ -24,6 +24,8 @@ interface Counts {
 export class ConnectionBounds {
   /** Refused connections, by port. */
   readonly refused = new Map<PortName, number>();
+  /** Called for each connection to a client port that is within the limits. */
+  onClient: (() => void) | undefined;
   readonly #filesMax: number;
   readonly #logger: Logger;
   readonly #counts = new Map<PortName, Counts>();
@@ -49,6 +51,7 @@ export class ConnectionBounds {
         this.#refuse(port, address, counts.all);
         return;
       }
+      if (port === "client") this.onClient?.();
       counts.all += 1;
       counts.byNetwork.set(network, own + 1);
       socket.once("close", () => {

@@ -1,6 +1,7 @@
 import { lookup } from "node:dns/promises";
 import { once } from "node:events";
 import type { Server } from "node:net";
+import { bounds } from "../bounds.js";
 
 /**
  * Listens at every address of a host: a name such as localhost may have an IPv4 and an IPv6 address, and the
@@ -11,7 +12,7 @@ export async function listenAt(host: string, port: number, open: () => Server): 
   const tried = await Promise.allSettled(
     addresses.map(async ({ address }) => {
       const server = open();
-      server.listen(port, address);
+      server.listen(port, address, bounds.listenBacklog);
       await once(server, "listening");
       return server;
     }),

@@ -16,6 +16,8 @@ export interface Ports {
   readonly peers: Port;
   /** Undefined without TLS. */
   readonly http: SecureHttp | undefined;
+  /** Sets the listener that is called whenever a client connects. */
+  onClientConnection(listener: () => void): void;
   /** Limits the connections of the HTTP port. */
   guardHttp(server: NetServer): void;
   /** Connections refused because there were too many, by port name. */
@@ -58,6 +60,9 @@ export async function openPorts(options: ServerOptions, logger: Logger): Promise
     clients,
     peers,
     http: http === undefined ? undefined : new SecureHttp(http),
+    onClientConnection: (listener) => {
+      connections.onClient = listener;
+    },
     guardHttp: (server) => connections.guard("http", server),
     refusedConnections: connections.refused,
     expiries: () => new Map([...opened].map(([port, files]) => [port, files.current.expiresMs])),

@@ -55,7 +55,7 @@ function ownerOf(mvcc: Mvcc, { key, token, owner }: Fence): Entry | undefined {
  * The entry that owns the lock or election at `key`: the oldest of either API. Its create revision is the
  * fencing token.
  */
-function firstContender(mvcc: Mvcc, key: Key): Entry | undefined {
+export function firstContender(mvcc: Mvcc, key: Key): Entry | undefined {
   const native = firstQueued(mvcc, key);
   const etcdKey = mvcc.etcdContenders.first(key);
   const etcd = etcdKey === undefined ? undefined : mvcc.get(etcdKey);

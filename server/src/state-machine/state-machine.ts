@@ -4,7 +4,7 @@ import { Applier } from "./applier.js";
 import { Auth } from "./auth/auth.js";
 import { noPath } from "./auth/auth-records.js";
 import type { Command, Fence, Range, SetMember, Txn } from "./command.js";
-import { checkFence } from "./fence.js";
+import { checkFence, firstContender } from "./fence.js";
 import { Digest, hexOf, STATE_TAG, StateHash } from "./hash.js";
 import { HistoryId } from "./history-id.js";
 import { invariant } from "./invariant.js";
@@ -189,6 +189,11 @@ export class StateMachine {
     return this.#leases.size;
   }
 
+  /** How many of those leases are sessions. */
+  get roughSessionCount(): number {
+    return this.#leases.sessionCount;
+  }
+
   /** Hash of the whole state, 16 hexadecimal digits: equal on all nodes that applied the same entries. */
   get hash(): string {
     const mvcc = this.#whole(this.#mvcc);
@@ -294,6 +299,11 @@ export class StateMachine {
       atOnce,
     );
     return "kind" in outcome ? outcome : finish(outcome);
+  }
+
+  /** The entry that holds the lock or election at `key`, whichever API created it. */
+  lockHolder(key: Key): Entry | undefined {
+    return firstContender(this.#whole(this.#mvcc), key);
   }
 
   /** FENCED unless the ownership is held in the current state of this node. */

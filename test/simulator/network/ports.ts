@@ -40,6 +40,7 @@ export async function openPorts(): Promise<Ports> {
     clients: plainPort,
     peers: plainPort,
     http: undefined,
+    onClientConnection: () => undefined,
     guardHttp: () => undefined,
     refusedConnections: new Map(),
     expiries: () => new Map(),

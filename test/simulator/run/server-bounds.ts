@@ -18,6 +18,9 @@ export interface DrawnBounds extends Partial<ReaderBounds> {
   readonly snapshotVerifiedChangesMax: number;
   readonly logSegmentBytes: number;
   readonly keepAlivesGatheredLeasesMin: number;
+  readonly requestsPerTurnMax: number;
+  readonly proposedCostMax: number;
+  readonly awaitedLocksMax: number;
 }
 
 /** Bounds for data waiting for slow clients, and for how their watches catch up. */
@@ -57,6 +60,10 @@ export function drawBounds(random: Random): DrawnBounds {
     stateStepRowsMax: steps.pick([2, 20, productionBounds.stateStepRowsMax]),
     unwrittenChangesMax: steps.pick([1, 10, productionBounds.unwrittenChangesMax]),
     keepAlivesGatheredLeasesMin: steps.pick([1, productionBounds.keepAlivesGatheredLeasesMin]),
+    requestsPerTurnMax: steps.pick([2, productionBounds.requestsPerTurnMax]),
+    proposedCostMax: steps.pick([32, productionBounds.proposedCostMax]),
+    // With 0, contenders read the queue as they do with an older server.
+    awaitedLocksMax: steps.pick([0, productionBounds.awaitedLocksMax]),
     uncommittedBytesMax: random.pick([1_000, uncommittedBytesMax, uncommittedBytesMax]),
     snapshotCatchUpMs: random.pick([500, snapshotCatchUpMs]),
     snapshotVerifiedChangesMax: random.pick([1, snapshotVerifiedChangesMax]),

@@ -221,6 +221,7 @@ class SessionCall implements Client {
       node: this.#node.name,
       leaderEndpoint: this.#leaderEndpoint,
       sessions: BigInt(this.#sessions.count),
+      clusterSessions: BigInt(this.#operations.state.sessionCount),
     };
     this.#replies.tell({ welcome, endpoints: [...this.#memberEndpoints] });
   }
@@ -241,7 +242,7 @@ class SessionCall implements Client {
     // This reply counts as in flight, like any answer: the client may half-close the stream right after this
     // request.
     this.#inFlight++;
-    this.#operations.closeSession(this.#sessionId, (outcome) => {
+    this.#operations.closeSession(this, this.#sessionId, (outcome) => {
       this.#inFlight--;
       if (outcome.kind === "failure") this.#fail(outcome);
       else this.#end();

@@ -142,6 +142,7 @@ class WatchConnection implements WatchStream {
         startRevision: revision(request.startRevision),
         initial,
         problem,
+        onTurn: request.notifyTurn ? (at: number) => replies.turn(at) : undefined,
       };
       this.#byId.set(watchId, replies);
       replies.watch = this.#watches.add(wanted, replies);
@@ -167,6 +168,7 @@ class WatchReplies implements ClientWatchSink {
   readonly #previous: boolean;
   /** Whether the client accepts replies that are for several watches. */
   readonly #takesShared: boolean;
+  readonly #notifiesTurn: boolean;
   readonly #forget: () => void;
 
   constructor(outflow: WatchOutflow, request: WatchCreate, forget: () => void) {
@@ -174,13 +176,25 @@ class WatchReplies implements ClientWatchSink {
     this.#watchId = request.watchId;
     this.#previous = request.previous;
     this.#takesShared = request.sharedReplies;
+    this.#notifiesTurn = request.notifyTurn === true;
     this.#forget = forget;
   }
 
   created(at: number): void {
     this.#outflow.write(this.#watchId, {
       case: "created",
-      value: { $typeName: "quorate.v1.WatchCreated", revision: BigInt(at) },
+      value: {
+        $typeName: "quorate.v1.WatchCreated",
+        revision: BigInt(at),
+        ...(this.#notifiesTurn && { notifiesTurn: true }),
+      },
+    });
+  }
+
+  turn(at: number): void {
+    this.#outflow.write(this.#watchId, {
+      case: "turn",
+      value: { $typeName: "quorate.v1.WatchTurn", revision: BigInt(at) },
     });
   }
 

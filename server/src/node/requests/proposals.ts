@@ -1,9 +1,10 @@
 import { bounds } from "../../bounds.js";
 import { encodeBatch } from "../../codec/command-codec.js";
-import type { Command, CommandBody, Fence, KeyRange, Range, Result } from "../../state-machine/index.js";
+import type { Command, CommandBody, Fence, Result } from "../../state-machine/index.js";
 import { type Failure, leaderLost, overloaded, stopping } from "../failure.js";
 import type { AppliedEntry, Part } from "../part.js";
 import type { OperationTrace } from "../traces/operation-trace.js";
+import { weight } from "./command-weight.js";
 
 /** A batch that has ended and whose callers are being answered. Times are monotonic milliseconds. */
 export interface SettledBatch {
@@ -269,37 +270,6 @@ interface WaitingBatch {
   readonly callers: readonly Done[];
   readonly sentAtMs: number;
   readonly traces: readonly OperationTrace[] | undefined;
-}
-
-/** The approximate size of a command in the log, in bytes. */
-function weight(body: CommandBody | Range): number {
-  switch (body.kind) {
-    case "put":
-      return body.key.length + body.value.length + 32;
-    case "txn":
-      return [...body.then, ...body.otherwise].reduce(
-        (sum, operation) => sum + weight(operation),
-        body.compares.reduce(
-          (sum, compare) =>
-            sum + rangeWeight(compare) + (compare.target.kind === "value" ? compare.target.value.length : 0),
-          64,
-        ),
-      );
-    case "import":
-      return body.changes.reduce(
-        (sum, { key, entry }) => sum + 64 + key.length + (entry?.value.length ?? 0),
-        64 + 32 * body.leases.length,
-      );
-    case "delete":
-    case "range":
-      return rangeWeight(body);
-    default:
-      return 64;
-  }
-}
-
-function rangeWeight({ key, end }: KeyRange): number {
-  return 64 + key.length + (end?.length ?? 0);
 }
 
 /** A command outside any session, for a user or for nobody. */

@@ -6,6 +6,7 @@ import type { Change, Entry, Key } from "../../state-machine/index.js";
 import { type Problem, RequestError } from "../errors.js";
 import type { ReadPace } from "../reads/read-pace.js";
 import { initialPage } from "./initial-page.js";
+import { type LockTurns, queueSpec, type TurnListener } from "./lock-turns.js";
 import type { WatchAccess } from "./watch-access.js";
 import { problemOfStart } from "./watch-start.js";
 
@@ -21,6 +22,8 @@ export interface WatchRequest {
   readonly initial: boolean;
   /** Whether a watch from a later revision waits for it; otherwise it is refused. */
   readonly takesFuture?: true;
+  /** Set if the watched key is an entry in the queue of a lock, whose client waits for its turn. */
+  readonly onTurn?: TurnListener | undefined;
   /** Why this node cannot serve the watch, once its state is known to be fresh; undefined if it can. */
   readonly problem?: () => Problem | undefined;
 }
@@ -58,6 +61,7 @@ export interface ClientWatchesParts {
   readonly node: WatchNode;
   readonly access: WatchAccess;
   readonly pace: ReadPace;
+  readonly turns: LockTurns;
   readonly stream: WatchStream;
 }
 
@@ -181,7 +185,7 @@ export class ClientWatches {
     );
   }
 
-  #begin(watch: ClientWatch, { spec, startRevision, initial, takesFuture }: WatchRequest): void {
+  #begin(watch: ClientWatch, { spec, startRevision, initial, takesFuture, onTurn }: WatchRequest): void {
     const { node, access } = this.#parts;
     const { revision, compactedRevision } = node.machine;
     const problem =
@@ -194,6 +198,21 @@ export class ClientWatches {
     watch.sink.created(revision);
     if (initial) this.#pageDue(() => this.#sendInitial(watch, revision, spec.key));
     else this.#attach(watch, startRevision === 0 ? revision + 1 : startRevision);
+    if (onTurn !== undefined) this.#awaitTurn(watch, onTurn);
+  }
+
+  /** The turn reveals changes of other entries, so it needs the permission to watch the whole queue. */
+  #awaitTurn(watch: ClientWatch, onTurn: TurnListener): void {
+    const { turns, access } = this.#parts;
+    const { key } = watch.spec;
+    const lock = key.slice(0, Math.max(0, key.lastIndexOf("/")));
+    const isPermitted = (): boolean => access.refusalOf(queueSpec(lock)) === undefined;
+    if (!isPermitted()) onTurn(0);
+    else {
+      watch.forgetTurn = turns.add(lock, key, (revision) => {
+        if (this.isAllowed(watch)) onTurn(isPermitted() ? revision : 0);
+      });
+    }
   }
 
   #attach(watch: ClientWatch, nextRevision: number): void {
@@ -268,16 +287,19 @@ export class ClientWatches {
   end(watch: ClientWatch, problem: Problem): void {
     if (!this.#watches.delete(watch)) return;
     this.#parts.access.refused(watch.spec, problem);
-    if (watch.attached !== undefined) this.#parts.node.watches.remove(watch.attached);
+    this.#detach(watch);
     watch.sink.ended(problem);
+  }
+
+  #detach({ attached, forgetTurn }: ClientWatch): void {
+    if (attached !== undefined) this.#parts.node.watches.remove(attached);
+    forgetTurn?.();
   }
 
   /** The stream has ended: nothing more is delivered. */
   close(): void {
     this.#unsubscribe();
-    for (const { attached } of this.#watches) {
-      if (attached !== undefined) this.#parts.node.watches.remove(attached);
-    }
+    for (const watch of this.#watches) this.#detach(watch);
     this.#watches.clear();
     this.#pages = [];
   }
@@ -289,6 +311,8 @@ export class ClientWatch implements WatchSink {
   readonly sink: ClientWatchSink;
   /** Undefined until changes are delivered as they are made. */
   attached: Watch | undefined;
+  /** Stops waiting for the turn of the watched entry. */
+  forgetTurn: (() => void) | undefined;
   readonly #watches: ClientWatches;
 
   constructor(watches: ClientWatches, spec: WatchSpec, sink: ClientWatchSink) {

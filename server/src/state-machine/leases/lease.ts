@@ -115,6 +115,7 @@ export class LeaseTable {
   readonly #bounds: LeaseBounds;
   readonly #digest = new Digest();
   #nextId = 1;
+  #sessionCount = 0;
   #dirty: Lease[] = [];
   #removed: LeaseId[] = [];
   // Invariant: the sum of the sessions' resultBytes.
@@ -138,6 +139,10 @@ export class LeaseTable {
 
   get size(): number {
     return this.#leases.size;
+  }
+
+  get sessionCount(): number {
+    return this.#sessionCount;
   }
 
   get(id: LeaseId): Lease | undefined {
@@ -254,6 +259,7 @@ export class LeaseTable {
   remove(lease: Lease): void {
     this.#leases.delete(lease.id);
     this.#ids.delete(idKey(lease.id));
+    if (lease.isSession) this.#sessionCount -= 1;
     this.#hash.remove(lease.hashA, lease.hashB);
     const resultBytes = lease.session?.resultBytes ?? 0;
     this.#resultBytes -= resultBytes;
@@ -369,6 +375,7 @@ export class LeaseTable {
   #add(lease: Lease): void {
     this.#leases.set(lease.id, lease);
     this.#ids.add(idKey(lease.id));
+    if (lease.isSession) this.#sessionCount += 1;
   }
 
   #countResults(lease: Lease, bytes: number): void {

@@ -1,0 +1,45 @@
+import { bounds } from "../../bounds.js";
+import type { CommandBody, KeyRange, Range } from "../../state-machine/index.js";
+
+/** The approximate size of a command in the log, in bytes. */
+export function weight(body: CommandBody | Range): number {
+  switch (body.kind) {
+    case "put":
+      return body.key.length + body.value.length + 32;
+    case "txn":
+      return [...body.then, ...body.otherwise].reduce(
+        (sum, operation) => sum + weight(operation),
+        body.compares.reduce(
+          (sum, compare) =>
+            sum + rangeWeight(compare) + (compare.target.kind === "value" ? compare.target.value.length : 0),
+          64,
+        ),
+      );
+    case "import":
+      return body.changes.reduce(
+        (sum, { key, entry }) => sum + 64 + key.length + (entry?.value.length ?? 0),
+        64 + 32 * body.leases.length,
+      );
+    case "delete":
+    case "range":
+      return rangeWeight(body);
+    default:
+      return 64;
+  }
+}
+
+function rangeWeight({ key, end }: KeyRange): number {
+  return 64 + key.length + (end?.length ?? 0);
+}
+
+/** The approximate work of replicating and applying a command, in units of one small put. */
+export function cost(body: CommandBody): number {
+  return operationCount(body) + Math.floor(weight(body) / bounds.costUnitBytes);
+}
+
+function operationCount(body: CommandBody | Range): number {
+  if (body.kind !== "txn") return 1;
+  const count = (branch: typeof body.then): number =>
+    branch.reduce((sum, operation) => sum + operationCount(operation), 0);
+  return Math.max(1, count(body.then), count(body.otherwise));
+}

@@ -1,0 +1,91 @@
+import { afterEach, beforeEach, expect, it, vi } from "vitest";
+import { bounds } from "../../bounds.js";
+import { type RequestKind, RequestScheduler } from "./request-scheduler.js";
+
+let scheduler: RequestScheduler;
+/** The names of the requests that have started, or the codes of those that failed. */
+let outcomes: string[];
+
+beforeEach(() => {
+  vi.useFakeTimers({ toFake: ["performance"] });
+  scheduler = new RequestScheduler();
+  outcomes = [];
+});
+
+afterEach(() => {
+  scheduler.stop();
+  vi.useRealTimers();
+});
+
+const turn = (): Promise<void> => new Promise((resolve) => setImmediate(resolve));
+
+/** The first letter of a name is its connection. */
+function offer(kind: RequestKind, name: string, { bytes = 0, isGone = false } = {}): void {
+  const client = { address: name.charAt(0), isGone };
+  if (scheduler.admits(kind)) outcomes.push(name);
+  else scheduler.queue(kind, client, bytes, (failure) => outcomes.push(failure?.code ?? name));
+}
+
+it("starts a bounded number of requests in each turn", async () => {
+  for (let i = 0; i < 3 * bounds.requestsPerTurnMax; i++) offer("read", "a");
+  for (const turns of [1, 2, 3]) {
+    expect(outcomes).toHaveLength(turns * bounds.requestsPerTurnMax);
+    await turn();
+  }
+});
+
+it("holds writes, but not reads, while the log is full, and then serves connections round-robin", async () => {
+  scheduler.proposed(bounds.proposedCostMax);
+  for (const name of ["a1", "a2", "a3", "b1"]) offer("write", name);
+  offer("read", "c");
+  await turn();
+  expect(outcomes).toEqual(["c"]);
+  scheduler.settled(1);
+  offer("write", "a4");
+  await turn();
+  expect(outcomes).toEqual(["c", "a1", "b1", "a2", "a3", "a4"]);
+});
+
+it("rejects a request that has waited too long", async () => {
+  scheduler.proposed(bounds.proposedCostMax);
+  offer("write", "a1");
+  vi.advanceTimersByTime(bounds.queuedMsMax);
+  offer("write", "a2");
+  await turn();
+  expect(outcomes).toEqual(["OVERLOADED"]);
+  expect([scheduler.shed, scheduler.queued]).toEqual([1, 1]);
+  scheduler.stop();
+  expect(outcomes).toEqual(["OVERLOADED", "UNAVAILABLE"]);
+});
+
+it("limits the bytes of queued requests", async () => {
+  for (const _ of [1, 2]) {
+    scheduler.connectionAccepted();
+    offer("write", "a", { bytes: bounds.queuedBytesMax });
+    offer("write", "b");
+    await turn();
+    expect(outcomes.splice(0)).toEqual(["OVERLOADED", "a"]);
+  }
+});
+
+it("drops the reads of a client that has disconnected, but not its writes", async () => {
+  scheduler.connectionAccepted();
+  offer("write", "a", { isGone: true });
+  offer("read", "a", { isGone: true });
+  await turn();
+  expect(outcomes).toEqual(["a", "CANCELLED"]);
+});
+
+it.each([
+  ["until no connection arrives", 3, 4],
+  ["but not for as long as a flood of connections lasts", 1_000, 10],
+])("pauses requests %s", async (_, connections, expectedTurns) => {
+  scheduler.connectionAccepted();
+  for (let i = 0; i < 10 * bounds.requestsPerConnection; i++) offer("read", "a");
+  let turns = 0;
+  while (outcomes.length === 0) {
+    await turn();
+    if (++turns < connections) scheduler.connectionAccepted();
+  }
+  expect(turns).toBe(expectedTurns);
+});

@@ -1,0 +1,155 @@
+import { bounds } from "../../bounds.js";
+import { type Failure, overloaded, stopping, unawaited } from "../../node/failure.js";
+import type { Client } from "../origin.js";
+import { FairQueue } from "./fair-queue.js";
+
+/** Reads do not wait for the log, so they queue apart from writes. */
+export type RequestKind = "read" | "write";
+
+/** Starts a request, or ends it with a failure. Called once, and must not throw. */
+export type Start = (failure?: Failure) => void;
+
+type QueuedClient = Pick<Client, "address" | "isGone">;
+
+interface Queued {
+  readonly client: QueuedClient;
+  readonly bytes: number;
+  readonly sinceMs: number;
+  readonly start: Start;
+}
+
+const queuedTooLong: Failure = {
+  kind: "failure",
+  code: "OVERLOADED",
+  message: "this node is overloaded and could not start the request in time: retry after a delay",
+};
+
+/**
+ * Decides when ordinary requests start. Keepalives, session handshakes, watches and administration bypass it.
+ *
+ * Invariant: whatever load is offered, a keepalive waits behind at most `requestsPerTurnMax` requests in each
+ * turn of the event loop, and behind about `proposedCostMax` writes of each node in the log. The rest waits
+ * here, where connections are served round-robin, and is rejected after `queuedMsMax`.
+ *
+ * Invariant: the writes of one connection start in the order of their arrival.
+ */
+export class RequestScheduler {
+  readonly #queues = { read: new FairQueue<Queued>(), write: new FairQueue<Queued>() };
+  #queuedBytes = 0;
+  /** Requests that may start before other work gets a turn. */
+  #allowance: number = bounds.requestsPerTurnMax;
+  #proposedCost = 0;
+  /** Connections accepted since requests were last started, and whether one came in this turn. */
+  #accepted = 0;
+  #isAccepting = false;
+  #isScheduled = false;
+  #shed = 0;
+
+  /** Requests that wait to start. */
+  get queued(): number {
+    return this.#queues.read.size + this.#queues.write.size;
+  }
+
+  /** Requests rejected so far because the node was overloaded. */
+  get shed(): number {
+    return this.#shed;
+  }
+
+  /** Whether a request may start immediately. If not, it must be queued. */
+  admits(kind: RequestKind): boolean {
+    if (this.#queues[kind].size > 0 || !this.#canStart(kind)) return false;
+    this.#allowance -= 1;
+    return true;
+  }
+
+  /** Queues a request that holds `bytes` of memory. */
+  queue(kind: RequestKind, client: QueuedClient, bytes: number, start: Start): void {
+    if (this.#queuedBytes >= bounds.queuedBytesMax) {
+      this.#shed += 1;
+      start(overloaded("the bytes of queued requests of this node", bounds.queuedBytesMax));
+      return;
+    }
+    const held = bytes + bounds.queuedOverheadBytes;
+    this.#queuedBytes += held;
+    this.#queues[kind].add(client.address, { client, bytes: held, sinceMs: performance.now(), start });
+    this.#schedule();
+  }
+
+  /** A write was submitted to the log. `settled` must follow. */
+  proposed(cost: number): void {
+    this.#proposedCost += cost;
+  }
+
+  settled(cost: number): void {
+    this.#proposedCost -= cost;
+    if (this.#queues.write.size > 0) this.#schedule();
+  }
+
+  /**
+   * A client has connected. Node.js accepts one connection in each turn of the event loop, so requests pause
+   * while connections keep arriving: the turns then become short, and the listen queue drains.
+   */
+  connectionAccepted(): void {
+    this.#accepted += 1;
+    this.#isAccepting = true;
+    this.#allowance = 0;
+    this.#schedule();
+  }
+
+  stop(): void {
+    for (const queue of Object.values(this.#queues)) while (queue.size > 0) this.#take(queue, stopping);
+  }
+
+  #canStart(kind: RequestKind): boolean {
+    return this.#allowance > 0 && (kind === "read" || this.#proposedCost < bounds.proposedCostMax);
+  }
+
+  #schedule(): void {
+    if (this.#isScheduled) return;
+    this.#isScheduled = true;
+    setImmediate(() => {
+      this.#isScheduled = false;
+      this.#turn();
+    });
+  }
+
+  #turn(): void {
+    // The pause is proportional to the work that waits, so a flood of connections cannot starve requests.
+    const due = Math.min(this.queued, bounds.requestsPerTurnMax);
+    const keepsPausing = this.#isAccepting && this.#accepted * bounds.requestsPerConnection < due;
+    this.#isAccepting = false;
+    if (keepsPausing) {
+      this.#schedule();
+      return;
+    }
+    this.#accepted = 0;
+    this.#allowance = bounds.requestsPerTurnMax;
+    const nowMs = performance.now();
+    for (let hasServed = true; hasServed; ) {
+      const hasWritten = this.#serve("write", nowMs);
+      hasServed = this.#serve("read", nowMs) || hasWritten;
+    }
+    if (this.#allowance <= 0) this.#schedule();
+  }
+
+  /** Starts or rejects the next request of a kind. Returns false if it can do neither. */
+  #serve(kind: RequestKind, nowMs: number): boolean {
+    const queue = this.#queues[kind];
+    const { next } = queue;
+    if (next === undefined || this.#allowance <= 0) return false;
+    const isLate = nowMs - next.sinceMs >= bounds.queuedMsMax;
+    if (!isLate && !this.#canStart(kind)) return false;
+    this.#allowance -= 1;
+    if (isLate) this.#shed += 1;
+    // A write goes on without its client, as it does once it is in the log.
+    const isDropped = kind === "read" && next.client.isGone;
+    this.#take(queue, isLate ? queuedTooLong : isDropped ? unawaited : undefined);
+    return true;
+  }
+
+  #take(queue: FairQueue<Queued>, failure: Failure | undefined): void {
+    const request = queue.take();
+    this.#queuedBytes -= request?.bytes ?? 0;
+    request?.start(failure);
+  }
+}
