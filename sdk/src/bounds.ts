@@ -42,8 +42,14 @@ const values = {
    * only add to its load.
    */
   dialPatienceMax: 4,
-  /** The same for each of many sessions whose node stopped: all others may be served before it. */
-  dialPatienceInCrowdMax: 8,
+  /**
+   * Sessions in a cluster above which they are a crowd: they stay on their nodes instead of following the
+   * leader. This many can reconnect within half a second.
+   */
+  crowdSessions: 256,
+  /** `dialTimeoutMs` and `welcomeTimeoutMs` in a crowd, where a second attempt only lengthens the queue. */
+  crowdDialTimeoutMs: 2_500,
+  crowdWelcomeTimeoutMs: 8_000,
   /**
    * How long a dial shared by several calls may last. Each call waits no longer than for a dial of its own.
    */

@@ -69,6 +69,7 @@ export class FakeNode {
   readonly watches: FakeWatches;
   /** How many sessions it says it has. */
   sessions = 1n;
+  clusterSessions = 1n;
   leaderEndpoint = "";
   /** Refuses every hello with this code. */
   refuseHello: ErrorCode | undefined;
@@ -354,6 +355,7 @@ export class FakeNode {
         node: `node-${this.port}`,
         leaderEndpoint: this.leaderEndpoint,
         sessions: this.sessions,
+        clusterSessions: this.clusterSessions,
       },
     };
   }

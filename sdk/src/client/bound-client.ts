@@ -8,7 +8,7 @@ import type { ConnectionState } from "../options/options.js";
 import type { Departures } from "../process/departures.js";
 import type { SessionClient, SessionSource } from "../recipes/ownership/queue-client.js";
 import type { Session } from "../session/session.js";
-import type { Watch, WatchOptions } from "../watch/watch-event.js";
+import type { RecipeWatchOptions, Watch } from "../watch/watch-event.js";
 
 /** A client's calls on one of its sessions, and that session's state. It never switches to another one. */
 export class BoundClient implements SessionClient {
@@ -43,7 +43,7 @@ export class BoundClient implements SessionClient {
     return this.kv.txn(spec, options);
   }
 
-  watch(path: string, options?: WatchOptions): Watch {
+  watch(path: string, options?: RecipeWatchOptions): Watch {
     return this.#watch(path, options);
   }
 

@@ -104,7 +104,9 @@ export class QuorateClient extends SessionRecipes implements Quorate, ConfigClie
       sessions,
       unary: this.#unary,
       keepAlives: this.#keepAlives,
-      watch: (path, watched) => this.watch(path, watched),
+      // `onTurn` is not a public option. Without `progress`, a watch delivers only events.
+      watch: (path, watched) =>
+        watched?.onTurn ? (this.#watches.watch(path, watched) as Watch) : this.watch(path, watched),
       closed: this.#ended.signal,
     });
   }

@@ -4,7 +4,7 @@ import { DialStagger } from "./dial-stagger.js";
 
 function crowdMs(sessions: number, place: number): number {
   const stagger = new DialStagger();
-  stagger.joined(sessions, place);
+  stagger.joined({ nodeSessions: sessions, clusterSessions: sessions, ttlMs: 10_000 }, place);
   return stagger.suspicionMs;
 }
 
@@ -18,4 +18,13 @@ it("lets as many sessions of a node suspect it in a second as the bound says, an
   expect(crowdMs(1, 0.999)).toBeLessThan(100);
   // A server that does not say how many there are.
   expect(crowdMs(0, 0.999)).toBe(0);
+});
+
+it("lets the last session of any fleet pass over a frozen node before its TTL ends, and watches follow", () => {
+  const fleet = { nodeSessions: 100_000, clusterSessions: 300_000, ttlMs: 10_000 };
+  const [first, last] = [new DialStagger(), new DialStagger()];
+  first.joined(fleet, 0);
+  last.joined(fleet, 1);
+  expect(last.reconnectMs + last.dialTimeoutMs()).toBeLessThan((2 / 3) * fleet.ttlMs);
+  expect(first.watchReconnectMs).toBeGreaterThanOrEqual(last.reconnectMs);
 });

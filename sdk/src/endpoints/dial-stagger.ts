@@ -1,10 +1,20 @@
 import { bounds } from "../bounds.js";
 
+/** What a node reports when it accepts a session. */
+export interface Fleet {
+  readonly nodeSessions: number;
+  /** 0 from an older server. */
+  readonly clusterSessions: number;
+  readonly ttlMs: number;
+}
+
+/** Share of the TTL within which every session of a lost node has begun to dial. */
+const RECONNECT_SHARE = 1 / 4;
 /**
- * For each such period that a session waits for its turn to dial, in milliseconds, it gives each node one
- * more base timeout.
+ * Share of the TTL for which a keepalive in a crowd waits for the session's node. It begins with two thirds
+ * left, so it can still dial another node afterwards.
  */
-const PATIENCE_STEP_MS = 250;
+const STAY_SHARE = 2 / 5;
 
 /**
  * The random position of a session in the order in which the sessions of its node may dial.
@@ -15,12 +25,22 @@ const PATIENCE_STEP_MS = 250;
  * as the bounds say.
  */
 export class DialStagger {
-  /** How many sessions come before this one. */
-  #before = 0;
+  /** Whether the session is dialling after its stream broke. */
+  isResuming = false;
+  #place = 0;
+  #fleet: Fleet = { nodeSessions: 0, clusterSessions: 0, ttlMs: 0 };
 
-  /** The session is at a node that has `sessions`; `place` is its place among them, from 0 to 1. */
-  joined(sessions: number, place = Math.random()): void {
-    this.#before = place * sessions;
+  /** The session has joined a node. `place` is its place among the sessions there, from 0 to 1. */
+  joined(fleet: Fleet, place = Math.random()): void {
+    this.isResuming = false;
+    this.#fleet = fleet;
+    this.#place = place;
+  }
+
+  /** Whether the cluster has so many sessions that they must spread over the nodes and dial sparingly. */
+  get isCrowded(): boolean {
+    const { nodeSessions, clusterSessions } = this.#fleet;
+    return Math.max(nodeSessions, clusterSessions) > bounds.crowdSessions;
   }
 
   /**
@@ -28,7 +48,7 @@ export class DialStagger {
    * node's only session.
    */
   get suspicionMs(): number {
-    return (this.#before * 1_000) / bounds.suspectingPerSecond;
+    return (this.#place * this.#fleet.nodeSessions * 1_000) / bounds.suspectingPerSecond;
   }
 
   /**
@@ -36,11 +56,36 @@ export class DialStagger {
    * have to dial, too.
    */
   get reconnectMs(): number {
-    return (this.#before * 1_000) / bounds.reconnectingPerSecond;
+    return this.#place * this.#reconnectWindowMs;
   }
 
-  /** Factor for the time that the session then waits for each node: those ahead of it are served first. */
-  get dialPatience(): number {
-    return Math.min(1 + this.reconnectMs / PATIENCE_STEP_MS, bounds.dialPatienceInCrowdMax);
+  /** The same for a watch stream. Watches lose nothing by waiting, so they follow all sessions. */
+  get watchReconnectMs(): number {
+    return this.isCrowded ? this.#reconnectWindowMs + this.reconnectMs : 0;
+  }
+
+  /** Milliseconds for which a keepalive relies on the stream of the session, and dials no other node. */
+  keepAliveStayMs(ttlMs: number): number {
+    if (this.isCrowded) return ttlMs * STAY_SHARE;
+    const turnMs = this.isResuming ? Math.min(this.suspicionMs, ttlMs * RECONNECT_SHARE) : 0;
+    return turnMs > bounds.tickMs ? turnMs : 0;
+  }
+
+  /**
+   * Milliseconds to wait for a node's HTTP/2 handshake. A frozen node still completes the TCP handshake, so
+   * this wait stays short even in a crowd. `patience` is the factor after unsuccessful rounds.
+   */
+  dialTimeoutMs(patience = 1): number {
+    return Math.max(patience * bounds.dialTimeoutMs, this.isCrowded ? bounds.crowdDialTimeoutMs : 0);
+  }
+
+  /** Milliseconds to wait for the welcome of a node that has completed the handshake, and so is running. */
+  welcomeTimeoutMs(patience = 1): number {
+    return Math.max(patience * bounds.welcomeTimeoutMs, this.isCrowded ? bounds.crowdWelcomeTimeoutMs : 0);
+  }
+
+  get #reconnectWindowMs(): number {
+    const { nodeSessions, ttlMs } = this.#fleet;
+    return Math.min((nodeSessions * 1_000) / bounds.reconnectingPerSecond, ttlMs * RECONNECT_SHARE);
   }
 }

@@ -1,6 +1,7 @@
 import { InvalidArgument } from "../errors/quorate-error.js";
 import { type ChannelSecurity, channelSecurity } from "./channel-security.js";
 import { type BreakerOptions, CircuitBreaker } from "./circuit-breaker.js";
+import { DialStagger } from "./dial-stagger.js";
 import { HistoryBinding } from "./history-binding.js";
 
 /** Most endpoints remembered, given and learned together: a cluster has far fewer. */
@@ -35,6 +36,8 @@ export class EndpointPool {
   readonly history: HistoryBinding;
   /** How connections to any of them are secured. */
   readonly security: ChannelSecurity;
+  /** Paces the connections of the session, the keepalives and the watches. */
+  readonly stagger = new DialStagger();
   readonly #breakers = new Map<string, CircuitBreaker>();
   readonly #breakerOptions: BreakerOptions;
   readonly #random: () => number;

@@ -16,14 +16,16 @@ import type { Renewal, Renewer, RenewOptions } from "./renewer.js";
 
 /** A connection that was silent for this many times its patience gets no further keepalive. */
 const FRESH_CONNECTION_PATIENCE = 2;
+/** How often a keepalive is sent to a node that rejects it, within its `stayMs`. */
+const STAY_ATTEMPTS = 8;
 
 /**
  * Sends keepalives ahead of all other traffic of the client: to the preferred node and, while no answer
  * comes, to one more node after another. Any node will do, since each forwards them to the leader.
  *
  * Invariant: a keepalive never queues behind the client's operations, and is sent to the n-th best endpoint
- * no later than n - 1 times its patience after it began. A node that failed to answer comes last until it
- * shows a sign of life, so a hung node delays one keepalive, not every one.
+ * no later than n - 1 times its patience after it began, plus its `stayMs`. A node that failed to answer
+ * comes last until it shows a sign of life, so a hung node delays one keepalive, not every one.
  *
  * A keepalive names the client's history. What a node with another history answers says nothing about the
  * lease: there, its id may belong to somebody else's lease or to none. Such a node is passed over; if all are
@@ -69,6 +71,7 @@ export class KeepAlives implements Renewer {
         {
           search: new NodeSearch(this.#pool, this.#backoff),
           order: () => this.#order(options.patienceMs),
+          preferred: this.#preferred,
           ask: (endpoint, timeoutMs) => this.#batches.ask(endpoint, leaseId(id), { ...options, timeoutMs }),
           settled: (settle) => {
             this.#underWay.delete(renewing);
@@ -82,6 +85,11 @@ export class KeepAlives implements Renewer {
       this.#underWay.add(renewing);
       renewing.begin();
     });
+  }
+
+  /** There is a preferred node again: the keepalives that waited for one continue. */
+  resume(): void {
+    for (const renewing of this.#underWay) renewing.resume();
   }
 
   /** How long, in milliseconds, the endpoint has owed the answer to a keepalive without a sign of life. */
@@ -138,6 +146,7 @@ const lasting: ReadonlySet<string> = new Set(["HISTORY_CHANGED", "UNAUTHENTICATE
 interface RenewingOptions {
   readonly search: NodeSearch;
   readonly order: () => Order;
+  readonly preferred: () => string | undefined;
   readonly ask: (endpoint: string, timeoutMs: number) => Promise<Renewal | QuorateError>;
   /** Called once, when it is over. */
   readonly settled: (settle: () => void) => void;
@@ -155,6 +164,7 @@ class Renewing {
   readonly #abort = (): void =>
     this.fail(new Cancelled("keepLeaseAlive: aborted", { cause: this.#limits.signal?.reason }));
   readonly #turn = new InterruptiblePause();
+  readonly #stayPause = new InterruptiblePause();
   /** Whether the endpoint asked last, or one before it, has refused since. */
   #isRefused = false;
   #trouble: QuorateError | undefined;
@@ -184,6 +194,32 @@ class Renewing {
       return;
     }
     if (signal !== undefined) this.#forget = onAbort(signal, this.#abort);
+    if (this.#limits.stayMs) void this.#stay(this.#limits.stayMs).then(() => this.#search());
+    else this.#search();
+  }
+
+  resume(): void {
+    this.#stayPause.wake();
+  }
+
+  /**
+   * Uses only the preferred node for a while, or waits for one. In a large fleet, keepalives that dialled
+   * during every election or reconnect would multiply the connections.
+   */
+  async #stay(stayMs: number): Promise<void> {
+    const untilMs = performance.now() + stayMs;
+    while (!this.#over && performance.now() < untilMs) {
+      const endpoint = this.#options.preferred();
+      if (endpoint !== undefined) {
+        await this.#ask(endpoint);
+        if (this.#over || !this.#isRefused) return;
+      }
+      const leftMs = Math.max(1, untilMs - performance.now());
+      await this.#stayPause.wait(endpoint === undefined ? leftMs : Math.min(leftMs, stayMs / STAY_ATTEMPTS));
+    }
+  }
+
+  #search(): void {
     const { search, order } = this.#options;
     void search.find({
       ended: () => (this.#over ? "over" : undefined),
@@ -202,6 +238,7 @@ class Renewing {
     if (this.#over) return;
     this.#over = true;
     this.#turn.wake();
+    this.#stayPause.wake();
     this.#deadline.cancel();
     this.#forget?.();
     this.#options.settled(settle);

@@ -17,6 +17,8 @@ export interface RenewOptions extends CallOptions {
   readonly timeoutMs: number;
   /** How long to wait for an answer, in milliseconds, before another node is asked as well. */
   readonly patienceMs: number;
+  /** For this many milliseconds, only the preferred node is used, if there is one. Default 0. */
+  readonly stayMs?: number;
   /** Called with the error each time that a node did not renew the lease. */
   readonly onTrouble?: ((error: QuorateError) => void) | undefined;
 }

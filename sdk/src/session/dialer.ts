@@ -29,8 +29,6 @@ export interface DialRequest {
   readonly preferred: string | undefined;
   /** Endpoint to try last in the first round. */
   readonly avoided: string | undefined;
-  /** Minimum factor for the usual wait for each node, when many sessions dial at once. Default 1. */
-  readonly patience?: number;
   /** Asked before every attempt and after every pause: true ends the dialling. */
   readonly stopped: () => boolean;
   /** Called with the error and endpoint of each failed attempt. */
@@ -58,7 +56,7 @@ export async function dialOne(
 ): Promise<Dialled | QuorateError> {
   const askedAtMs = performance.now();
   try {
-    const opened = await SessionStream.open(endpoint, hello, handlers, pool.security, patience);
+    const opened = await SessionStream.open(endpoint, hello, handlers, pool, patience);
     pool.succeeded(endpoint);
     return { ...opened, askedAtMs };
   } catch (error) {
@@ -83,7 +81,7 @@ export function dial(pool: EndpointPool, options: ClientOptions, request: DialRe
         : {},
     pause,
     ask: async (endpoint, { round }) => {
-      const patience = Math.max(request.patience ?? 1, Math.min(2 ** round, bounds.dialPatienceMax));
+      const patience = Math.min(2 ** round, bounds.dialPatienceMax);
       const dialled = await dialOne(endpoint, hello, handlers, pool, patience);
       if (dialled instanceof Error) {
         const isGone = dialled.code === "HISTORY_CHANGED" && search.isRefusedEverywhere(endpoint, dialled);

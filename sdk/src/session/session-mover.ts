@@ -2,7 +2,6 @@ import type { SessionWelcome } from "@quorate/proto";
 import { bounds } from "../bounds.js";
 import type { EndpointPool } from "../endpoints/endpoint-pool.js";
 import { type QuorateError, Unavailable } from "../errors/quorate-error.js";
-import type { DialStagger } from "./dial-stagger.js";
 import { type Dialled, dialOne } from "./dialer.js";
 import type { Hello, SessionStream, StreamHandlers } from "./session-stream.js";
 
@@ -15,7 +14,6 @@ export interface MoverOptions {
   readonly hello: () => Hello;
   /** The endpoint of the current stream; undefined while there is none. */
   readonly current: () => string | undefined;
-  readonly stagger: Pick<DialStagger, "suspicionMs">;
   /** Makes a welcomed stream the current one. */
   readonly adopt: (dialled: Dialled) => void;
   /** A server said that the session is gone. */
@@ -49,8 +47,8 @@ export class Mover {
     return this.#leader;
   }
 
-  /** A server says that the leader is at `endpoint`. */
-  towards(endpoint: string): void {
+  /** A server says that the leader is at `endpoint`; undefined if the session is not to follow it. */
+  towards(endpoint: string | undefined): void {
     this.#leader = endpoint;
     this.#consider();
   }
@@ -59,7 +57,7 @@ export class Mover {
   refused(): void {
     const nowMs = performance.now();
     this.#refusedSinceMs ??= nowMs;
-    const patienceMs = bounds.noQuorumPatienceMs + this.#options.stagger.suspicionMs;
+    const patienceMs = bounds.noQuorumPatienceMs + this.#options.pool.stagger.suspicionMs;
     if (nowMs - this.#refusedSinceMs >= patienceMs) void this.#moveElsewhere(nowMs);
   }
 
@@ -69,7 +67,7 @@ export class Mover {
    * as soon as there is a leader: if the leader is not the silent node, the session moves there.
    */
   silent(stream: SilentStream, silentMs: number): void {
-    if (silentMs < this.#silencePatienceMs + this.#options.stagger.suspicionMs) return;
+    if (silentMs < this.#silencePatienceMs + this.#options.pool.stagger.suspicionMs) return;
     const { endpoint, heardAtMs } = stream;
     const isReplaced = ({ leaderEndpoint }: SessionWelcome): boolean => {
       const isAnother = leaderEndpoint !== "" && leaderEndpoint !== endpoint;

@@ -1,4 +1,3 @@
-import { bounds } from "../bounds.js";
 import type { EndpointPool } from "../endpoints/endpoint-pool.js";
 import { duration } from "../errors/duration.js";
 import { Unavailable } from "../errors/quorate-error.js";
@@ -7,7 +6,6 @@ import type { SendOnStream } from "../lease/keep-alive-connections.js";
 import { KeepAlives } from "../lease/keep-alives.js";
 import type { Renewal, Renewer, RenewOptions } from "../lease/renewer.js";
 import type { ClientOptions } from "../options/options.js";
-import type { DialStagger } from "./dial-stagger.js";
 import type { OperationQueue } from "./operation-queue.js";
 import type { SessionStream } from "./session-stream.js";
 
@@ -27,7 +25,6 @@ export interface RenewalsOptions extends Pick<ClientOptions, "backoff"> {
   readonly secret: string;
   /** The present stream; undefined while there is none. */
   readonly stream: () => SessionStream | undefined;
-  readonly stagger: Pick<DialStagger, "suspicionMs">;
   /** Whether the client is closing: then it waits for the answers that its node owes, even if that hangs. */
   readonly isClosing: () => boolean;
 }
@@ -39,7 +36,6 @@ export interface RenewalsOptions extends Pick<ClientOptions, "backoff"> {
 export class SessionRenewals implements Renewer {
   readonly #options: RenewalsOptions;
   readonly #keepAlives: KeepAlives;
-  readonly #waiting = new Set<() => void>();
 
   constructor(options: RenewalsOptions) {
     this.#options = options;
@@ -51,38 +47,23 @@ export class SessionRenewals implements Renewer {
 
   /** There is a stream again: renewals that waited for one go on. */
   resume(): void {
-    for (const go of [...this.#waiting]) go();
+    this.#keepAlives.resume();
   }
 
   async renew(leaseId: LeaseId, options: RenewOptions): Promise<Renewal> {
+    const { stagger } = this.#options.pool;
     // However many sessions the node has, a second node is asked in the last quarter of the TTL at the
     // latest.
-    const turnMs = Math.min(this.#options.stagger.suspicionMs, options.timeoutMs / 4);
+    const turnMs = Math.min(stagger.suspicionMs, options.timeoutMs / 4);
     const patienceMs = options.patienceMs + turnMs;
-    if (this.#options.stream() === undefined && turnMs > bounds.tickMs) await this.#streamWithin(turnMs);
-    const renewal = await this.#keepAlives.renew(leaseId, { ...options, patienceMs });
+    const stayMs = stagger.keepAliveStayMs(options.timeoutMs);
+    const renewal = await this.#keepAlives.renew(leaseId, { ...options, patienceMs, stayMs });
     this.#leaveIfSilent(patienceMs);
     return renewal;
   }
 
   close(): void {
-    this.resume();
     this.#keepAlives.close();
-  }
-
-  /**
-   * Waits for the stream that is being dialled: keepalives that dialled as well would only get in its way.
-   */
-  #streamWithin(patienceMs: number): Promise<void> {
-    return new Promise((resolve) => {
-      const go = (): void => {
-        clearTimeout(timer);
-        this.#waiting.delete(go);
-        resolve();
-      };
-      const timer = setTimeout(go, patienceMs);
-      this.#waiting.add(go);
-    });
   }
 
   /**

@@ -9,7 +9,7 @@ import {
 } from "@quorate/proto";
 import { bounds } from "../bounds.js";
 import { channelReady, openChannel } from "../endpoints/channel.js";
-import type { ChannelSecurity } from "../endpoints/channel-security.js";
+import type { EndpointPool } from "../endpoints/endpoint-pool.js";
 import { duration } from "../errors/duration.js";
 import { DeadlineExceeded, type QuorateError, Unavailable } from "../errors/quorate-error.js";
 import { type CallFailure, failureOfStatus } from "../errors/wire-error.js";
@@ -112,12 +112,12 @@ export class SessionStream {
     endpoint: string,
     hello: Hello,
     handlers: StreamHandlers,
-    security: ChannelSecurity,
+    { security, stagger }: Pick<EndpointPool, "security" | "stagger">,
     patience = 1,
   ): Promise<{ stream: SessionStream; welcome: SessionWelcome }> {
     const channel = openChannel(endpoint, security);
     try {
-      await channelReady(channel, endpoint, patience * bounds.dialTimeoutMs);
+      await channelReady(channel, endpoint, stagger.dialTimeoutMs(patience));
     } catch (error) {
       channel.close();
       throw error;
@@ -137,7 +137,7 @@ export class SessionStream {
           reject(error);
         },
       );
-      const welcomeTimeoutMs = patience * bounds.welcomeTimeoutMs;
+      const welcomeTimeoutMs = stagger.welcomeTimeoutMs(patience);
       const deadline = new Deadline(welcomeTimeoutMs, () => {
         const error = new DeadlineExceeded(`${endpoint}: no session within ${duration(welcomeTimeoutMs)}`);
         stream.#finish({ error, fromServer: false });

@@ -22,7 +22,6 @@ import type { ClientOptions, ConnectionState } from "../options/options.js";
 import type { CallOptions } from "../process/call-options.js";
 import { lookingController } from "../process/looking-controller.js";
 import { refuseAborted } from "../process/timeout.js";
-import { DialStagger } from "./dial-stagger.js";
 import { type Dialled, dial } from "./dialer.js";
 import { Goodbye } from "./goodbye.js";
 import { dialNewSession } from "./opening.js";
@@ -49,7 +48,6 @@ export class Session implements OperationRunner, Renewer {
   readonly #handlers: StreamHandlers;
   readonly #mover: Mover;
   readonly #renewals: SessionRenewals;
-  readonly #stagger = new DialStagger();
   readonly #lapseListeners = new Set<(reason: QuorateError) => void>();
   /** Told once it is known whether a session that may have expired lives on. */
   readonly #undecided = new Set<() => void>();
@@ -105,9 +103,11 @@ export class Session implements OperationRunner, Renewer {
       handlers: this.#handlers,
       hello: () => this.#identity.hello,
       current: () => this.#current?.endpoint,
-      stagger: this.#stagger,
       adopt: (dialled) => this.#adopt(dialled),
-      expired: (error) => this.#expire(error),
+      expired: (error) => {
+        // A move may reach its node just after the client has closed the session.
+        if (!this.#goodbye.isAsked) this.#expire(error);
+      },
     });
     this.#renewals = new SessionRenewals({
       pool,
@@ -115,7 +115,6 @@ export class Session implements OperationRunner, Renewer {
       queue: this.#queue,
       secret: this.#identity.secret,
       stream: () => this.#current,
-      stagger: this.#stagger,
       isClosing: () => this.#closing,
     });
   }
@@ -288,7 +287,11 @@ export class Session implements OperationRunner, Renewer {
     const previous = this.#current;
     this.#current = stream;
     this.#trouble = undefined;
-    this.#stagger.joined(Number(welcome.sessions));
+    this.#pool.stagger.joined({
+      nodeSessions: Number(welcome.sessions),
+      clusterSessions: Number(welcome.clusterSessions ?? 0),
+      ttlMs: Number(welcome.ttlMs),
+    });
     this.#renewals.resume();
     this.#pool.learn(stream.endpoint);
     previous?.replaced(this.#sender.expectsOf(previous));
@@ -301,7 +304,8 @@ export class Session implements OperationRunner, Renewer {
   }
 
   #hinted(leaderEndpoint: string): void {
-    if (leaderEndpoint !== "" && this.#options.followLeader) this.#mover.towards(leaderEndpoint);
+    if (this.#pool.stagger.isCrowded) this.#mover.towards(undefined);
+    else if (leaderEndpoint !== "" && this.#options.followLeader) this.#mover.towards(leaderEndpoint);
   }
 
   #replied(stream: SessionStream, reply: SessionReply): void {
@@ -360,7 +364,8 @@ export class Session implements OperationRunner, Renewer {
    */
   async #reconnect(broken: string): Promise<void> {
     this.#pool.failed(broken, performance.now());
-    const { reconnectMs, dialPatience } = this.#stagger;
+    this.#pool.stagger.isResuming = true;
+    const { reconnectMs } = this.#pool.stagger;
     if (reconnectMs > bounds.tickMs) await this.#retryPause.wait(reconnectMs);
     if (this.#current !== undefined || this.#states.over) return;
     const outcome = await dial(this.#pool, this.#options, {
@@ -368,7 +373,6 @@ export class Session implements OperationRunner, Renewer {
       handlers: this.#handlers,
       preferred: this.#mover.leader === broken ? undefined : this.#mover.leader,
       avoided: broken,
-      patience: dialPatience,
       // A move that was under way may have succeeded in the meantime.
       stopped: () => this.#current !== undefined || this.#states.over,
       onTrouble: (error) => {
@@ -409,6 +413,7 @@ export class Session implements OperationRunner, Renewer {
 
   #end(state: "expired" | "closed", reason: QuorateError): void {
     this.#endReason = reason;
+    this.#pool.stagger.isResuming = false;
     this.#states.ended(state);
     this.#decide();
     // Also tells listeners that carried on after an earlier lapse: now the session is over for good.

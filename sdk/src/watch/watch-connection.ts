@@ -196,6 +196,10 @@ export class WatchConnection implements WatchFeed, StreamUser {
     switch (reply.case) {
       case "created":
         watcher.created(Number(reply.value.revision));
+        if (!reply.value.notifiesTurn) watcher.turn(0);
+        return;
+      case "turn":
+        watcher.turn(Number(reply.value.revision));
         return;
       case "initial":
         watcher.initial(reply.value);

@@ -111,8 +111,17 @@ export interface ProgressWatchOptions extends WatchOptions {
   readonly progress: true;
 }
 
-/** Options of both kinds of `watch`. */
-export interface WatcherOptions extends WatchOptions {
+/** Options of a watch that a recipe starts. */
+export interface RecipeWatchOptions extends WatchOptions {
+  /**
+   * For a watch of an entry in the queue of a lock: called with a revision at which the entry held the lock,
+   * or with undefined if the server cannot report that.
+   */
+  readonly onTurn?: (revision: number | undefined) => void;
+}
+
+/** Options of every kind of watch. */
+export interface WatcherOptions extends RecipeWatchOptions {
   readonly progress?: boolean | undefined;
 }
 

@@ -18,6 +18,9 @@ import { immediately } from "../process/immediate.js";
 
 const watchMethod = grpcServiceDefinition(WatchService).watch;
 
+/** Milliseconds between two checks whether the session has reconnected. */
+const SESSION_CHECK_MS = 250;
+
 interface Present {
   readonly endpoint: string;
   readonly channel: Client;
@@ -127,9 +130,15 @@ export class WatchStream {
   }
 
   async #openAt(endpoint: string): Promise<boolean> {
+    // One dial at a time, and the session's first.
+    const { stagger } = this.#pool;
+    while (stagger.isCrowded && stagger.isResuming) {
+      await this.#retryPause.wait(SESSION_CHECK_MS);
+      if (!this.#user.wantsStream) return true;
+    }
     const channel = openChannel(endpoint, this.#pool.security);
     try {
-      await channelReady(channel, endpoint, bounds.dialTimeoutMs);
+      await channelReady(channel, endpoint, stagger.dialTimeoutMs());
     } catch (error) {
       channel.close();
       this.#pool.failed(endpoint, performance.now());
@@ -213,7 +222,8 @@ export class WatchStream {
     this.#avoided.add(this.#present.endpoint);
     this.end();
     this.#user.lost(reason);
-    if (!this.#connecting && this.#user.wantsStream) void this.#connect(this.#search.nextBackoffMs());
+    if (!this.#connecting && this.#user.wantsStream)
+      void this.#connect(this.#search.nextBackoffMs() + this.#pool.stagger.watchReconnectMs);
   }
 
   /** Ends the stream. Whatever still arrives on it is ignored. */

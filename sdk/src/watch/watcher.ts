@@ -45,6 +45,7 @@ export class Watcher extends Handle implements Watch<Delivered> {
   /** Stops listening to the caller's signal. */
   readonly #forget: (() => void) | undefined;
   readonly #buffer = new DeliveryBuffer();
+  #onTurn: WatcherOptions["onTurn"];
   #initialEntries: Entry[] = [];
   #initialBytes = 0;
   /** The parts so far of a revision too large for one reply. */
@@ -82,6 +83,7 @@ export class Watcher extends Handle implements Watch<Delivered> {
     this.#path = path;
     this.#options = options;
     this.#feed = feed;
+    this.#onTurn = options.onTurn;
     if (options.fromRevision !== undefined && options.fromRevision > 0) {
       this.#position = options.fromRevision - 1;
     }
@@ -161,7 +163,14 @@ export class Watcher extends Handle implements Watch<Delivered> {
       progress: true,
       historyId,
       sharedReplies: true,
+      ...(this.#onTurn && { notifyTurn: true }),
     };
+  }
+
+  /** The watched entry held its lock at `revision`; 0 if the server cannot report that. */
+  turn(revision: number): void {
+    this.#onTurn?.(revision === 0 ? undefined : revision);
+    this.#onTurn = undefined;
   }
 
   /** A server named the history of the watch, or "" for none. */

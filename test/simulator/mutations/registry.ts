@@ -13,6 +13,7 @@ import { hearingMutations } from "./hearing.js";
 import { historyMutations } from "./histories.js";
 import { jobMutations } from "./jobs.js";
 import { leaseMutations } from "./leases.js";
+import { loadMutations } from "./load.js";
 import { membershipMutations } from "./membership.js";
 import { messageMutations } from "./messages.js";
 import type { Mutation } from "./mutation.js";
@@ -57,6 +58,7 @@ export const mutations: readonly Mutation[] = [
   ...jobMutations,
   ...hearingMutations,
   ...stallMutations,
+  ...loadMutations,
   ...frameMutations,
   ...clientCallMutations,
   ...serviceMutations,

@@ -75,7 +75,7 @@ describe("a lock", () => {
     expect(queue(node)).toEqual([]);
   });
 
-  it("has waiters watch only their own entry and the one right before it", async () => {
+  it("has waiters watch only their own entry and the one before it, on an older server", async () => {
     const node = await startNode();
     const [owner, second, third] = await Promise.all([open(node), open(node), open(node)]);
     const lock = await owner.lock("/l");
@@ -84,7 +84,13 @@ describe("a lock", () => {
     const waitsLonger = third.lock("/l");
     await until(() => node.watches.creates.length === 5);
     const [first, middle, last] = queue(node);
-    expect(node.watches.creates.map((create) => create.path)).toEqual([first, middle, first, last, middle]);
+    expect(node.watches.creates.map((create) => create.path).sort()).toEqual([
+      first,
+      first,
+      middle,
+      middle,
+      last,
+    ]);
     await lock.release();
     const next = await waits;
     await next.release();

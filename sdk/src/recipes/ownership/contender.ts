@@ -14,7 +14,7 @@ import { OwnEntry } from "./own-entry.js";
 import { noteOwned } from "./owned-keys.js";
 import type { QueueEntry } from "./queue.js";
 import type { QueueClient } from "./queue-client.js";
-import { enterQueue, exclusiveTurn, type Turn, waitForTurn } from "./turn.js";
+import { awaitsNotification, enterQueue, exclusiveTurn, type Turn, waitForTurn } from "./turn.js";
 import { atFirst, whileWaiting } from "./waiting.js";
 
 /**
@@ -88,10 +88,10 @@ export class Contender implements Ownership {
   ): Promise<Contender> {
     const entered = await enterQueue(client, key, value, stop.signal, turn);
     const { entry } = entered;
-    const own = new OwnEntry(client, entry);
+    const own = new OwnEntry(client, entry, awaitsNotification(entered, turn));
     own.onGone = (reason) => void leftQueue(client, entry, stop.signal).then(() => stop.abort(reason));
     try {
-      await waitForTurn(client, entered, stop.signal, turn);
+      await waitForTurn(client, entered, stop.signal, turn, own.turn);
       stop.signal.throwIfAborted();
       return new Contender(client, entry, own, turn.shared);
     } catch (error) {

@@ -25,10 +25,22 @@ export class OwnEntry {
   #gone: QuorateError | undefined;
   #onGone: ((reason: QuorateError) => void) | undefined;
   readonly #releaseRequest = new AbortController();
+  /**
+   * Resolves with a revision at which the entry held the lock, or with undefined if the contender must read
+   * the queue itself. Undefined if no notification was requested.
+   */
+  readonly turn: Promise<number | undefined> | undefined;
+  #onTurn: ((revision: number | undefined) => void) | undefined;
 
-  constructor(client: QueueClient, entry: QueueEntry) {
+  /** With `awaitsTurn`, the server is asked to report when the entry holds the lock. */
+  constructor(client: QueueClient, entry: QueueEntry, awaitsTurn: boolean) {
     this.#client = client;
     this.#entry = entry;
+    if (awaitsTurn) {
+      this.turn = new Promise((resolve) => {
+        this.#onTurn = resolve;
+      });
+    }
     void this.#watch();
   }
 
@@ -60,7 +72,13 @@ export class OwnEntry {
         // Wait however long no node serves the watch: the session's own clock says when the entry may be
         // gone.
         const unservedTimeoutMs = Number.POSITIVE_INFINITY;
-        const options = { fromRevision, recursive: true, signal, unservedTimeoutMs };
+        const options = {
+          fromRevision,
+          recursive: true,
+          signal,
+          unservedTimeoutMs,
+          ...(this.#onTurn && { onTurn: this.#onTurn }),
+        };
         for await (const event of this.#client.watch(path, options)) {
           if (event.kind === "delete" && event.path === path) {
             return this.#end(goneError(this.#client, this.#entry));

@@ -5,7 +5,7 @@ import type { RecipeTxn } from "../../kv/txn.js";
 import type { ConnectionState } from "../../options/options.js";
 import type { CallOptions } from "../../process/call-options.js";
 import type { Departures } from "../../process/departures.js";
-import type { Watch, WatchOptions } from "../../watch/watch-event.js";
+import type { RecipeWatchOptions, Watch } from "../../watch/watch-event.js";
 
 /**
  * What ownership, and everything built on it, needs from a client: some calls and the state of its session.
@@ -14,7 +14,7 @@ export interface QueueClient {
   list(path: string, options?: ListOptions): Promise<Listing>;
   put(path: string, value: string | Uint8Array, options?: PutOptions): Promise<PutOutcome>;
   txn(spec: RecipeTxn, options?: MutationOptions): Promise<TxnOutcome>;
-  watch(path: string, options?: WatchOptions): Watch;
+  watch(path: string, options?: RecipeWatchOptions): Watch;
   readonly state: ConnectionState;
   /** Default deadline of one operation, in milliseconds. */
   readonly requestTimeoutMs: number;

@@ -89,6 +89,14 @@ export function frontOfQueue(key: string): TxnOp {
   };
 }
 
+/** Whether the front of a queue shows a contender ahead of an entry, and no item of a sequence. */
+export function isBehindContender({ key, token }: QueueEntry, { nodes }: Listing): boolean {
+  const ahead = nodes.flatMap(({ entry }) =>
+    isContender(key, entry) && entry.createRevision < token ? entry : [],
+  );
+  return ahead.length > 0 && !ahead.some(isItem);
+}
+
 /**
  * Finds an entry's place, or the place that a token of another queue would have. Nobody can get in ahead of
  * it later, so one look back is as good as a look at the whole queue.

@@ -11,7 +11,7 @@ import { op } from "../../kv/op.js";
 import type { Ownership } from "../../kv/options.js";
 import type { Listing } from "../../kv/outcome.js";
 import { patiently, pause } from "../../process/retry.js";
-import { untilDeadline } from "../../process/timeout.js";
+import { untilDeadline, within } from "../../process/timeout.js";
 import type { WatchOptions } from "../../watch/watch-event.js";
 import { leaveQueue } from "./departure.js";
 import { etcdContenders } from "./etcd-contenders.js";
@@ -19,6 +19,7 @@ import { goneError } from "./own-entry.js";
 import {
   entryPath,
   frontOfQueue,
+  isBehindContender,
   placeInQueue,
   type QueueEntry,
   type QueuePlace,
@@ -109,12 +110,24 @@ export async function enterQueue(
   }
 }
 
-/** Resolves once the entry was seen in the queue with nobody ahead that it has to wait for. */
+/** Whether the contender waits for a single queue, in which the server can report its turn. */
+export function awaitsNotification(
+  { entry, front }: Entered,
+  { shared, others, patient = true }: Turn,
+): boolean {
+  return patient && !shared && others.length === 0 && isBehindContender(entry, front);
+}
+
+/**
+ * Resolves once the entry was seen in the queue with nobody ahead that it has to wait for: by the server, if
+ * `notification` resolves with a revision, or else by reading the queue.
+ */
 export async function waitForTurn(
   client: QueueClient,
   entered: Entered,
   signal: AbortSignal,
   { shared, others, lock, patient, onWait }: Turn,
+  notification: Promise<number | undefined> | undefined,
 ): Promise<void> {
   const { entry } = entered;
   const { token } = entry;
@@ -123,6 +136,18 @@ export async function waitForTurn(
   let front = others.length === 0 ? entered.front : undefined;
   // The newest revision known: the queue is never read as of an older one. Undefined if none is known.
   let since: number | undefined = token;
+  if (notification !== undefined) {
+    onWait?.();
+    const heldAt = await within(
+      notification,
+      `waiting for ${entry.key}`,
+      { signal },
+      Number.POSITIVE_INFINITY,
+    );
+    if (heldAt !== undefined && !client.lapsed) return;
+    front = undefined;
+    since = heldAt ?? since;
+  }
   const look = async (at: QueueEntry): Promise<QueuePlace> => {
     const place = await patiently(() => placeInQueue(client, at, signal, since, front), signal);
     front = undefined;

@@ -1,0 +1,60 @@
+import { ErrorCode } from "@quorate/proto";
+import { expect, it } from "vitest";
+import { fakeCluster, until } from "../../test-support/fake-cluster.js";
+import { bounds } from "../bounds.js";
+import { pause } from "../process/retry.js";
+
+const { startNode, open } = fakeCluster();
+
+async function crowdedNodes() {
+  const first = await startNode();
+  const second = await startNode(first.store);
+  for (const node of [first, second]) node.clusterSessions = BigInt(bounds.crowdSessions + 1);
+  return [first, second] as const;
+}
+
+it("a session in a crowd does not move to the leader", async () => {
+  const [follower, leader] = await crowdedNodes();
+  follower.leaderEndpoint = leader.endpoint;
+  const client = await open(follower.endpoint);
+  await pause(300);
+  await client.put("/a", "1");
+  expect(leader.requests).toEqual([]);
+});
+
+it("its keepalive is retried on the same node during an election", async () => {
+  const nodes = await crowdedNodes();
+  let rejections = 2;
+  const renewedAt: number[] = [];
+  for (const node of nodes) {
+    node.onOperation = () => {
+      renewedAt.push(node.port);
+      return rejections-- > 0 ? { kind: "answer", code: ErrorCode.NO_QUORUM } : { kind: "serve" };
+    };
+  }
+  const client = await open(nodes.map(({ endpoint }) => endpoint));
+  await client.keepLeaseAlive(client.sessionId, { timeoutMs: 10_000 });
+  expect(renewedAt.length).toBeGreaterThanOrEqual(3);
+  expect(new Set(renewedAt).size).toBe(1);
+});
+
+it("it waits for a slow welcome on one connection, and its watches wait for the session", async () => {
+  const [node] = await crowdedNodes();
+  const client = await open(node.endpoint, { sessionTtlMs: 60_000 });
+  await using _watch = client.watch("/a");
+  await until(() => node.watches.creates.length === 1);
+  let welcome = (): void => undefined;
+  node.welcomeAfter = new Promise((resolve) => {
+    welcome = resolve;
+  });
+  const hellos = (): number => node.requests.filter(({ hello }) => hello !== undefined).length;
+  await node.stop();
+  await until(() => client.state === "suspended");
+  await node.start();
+  await until(() => hellos() === 2);
+  await pause(bounds.welcomeTimeoutMs + 500);
+  expect(hellos()).toBe(2);
+  expect(node.watches.creates).toHaveLength(1);
+  welcome();
+  await until(() => node.watches.creates.length === 2);
+});
