@@ -3,7 +3,7 @@ export interface Case {
   /** What one operation is. */
   readonly title: string;
   /** What `sizes` counts. */
-  readonly unit: "in flight" | "watches" | "leases" | "contenders";
+  readonly unit: "in flight" | "connections" | "watches" | "leases" | "contenders";
   readonly sizes: readonly number[];
   /** By how much an operation raises the store's revision, at least: proves that it was done. */
   readonly revisions: number;
@@ -18,7 +18,21 @@ export const cases = {
   put: { title: "put, one key", unit: "in flight", sizes: [1, 100, 1_000], revisions: 1 },
   "put-fresh": { title: "put, fresh keys", unit: "in flight", sizes: [1_000], revisions: 1 },
   "put-unary": { title: "put, plain gRPC", unit: "in flight", sizes: [100], revisions: 1 },
+  "put-fleet": {
+    title: "put, one call on each connection",
+    unit: "connections",
+    sizes: [1_000],
+    warmUpMs: 2_000,
+    revisions: 1,
+  },
   get: { title: "get, linearizable", unit: "in flight", sizes: [1, 200, 1_000], revisions: 0 },
+  "get-fleet": {
+    title: "get, linearizable, one call on each connection",
+    unit: "connections",
+    sizes: [1_000],
+    warmUpMs: 2_000,
+    revisions: 0,
+  },
   "get-local": { title: "get, serializable", unit: "in flight", sizes: [200], revisions: 0 },
   mixed: { title: "9 gets to 1 put", unit: "in flight", sizes: [100], revisions: 0 },
   swap: { title: "compare and swap", unit: "in flight", sizes: [100], revisions: 1 },
@@ -43,6 +57,20 @@ export const cases = {
   "lease-grant": { title: "lease, grant", unit: "in flight", sizes: [100], revisions: 0 },
   "etcd-put": { title: "etcd's API: put", unit: "in flight", sizes: [100], revisions: 1 },
   "etcd-get": { title: "etcd's API: get, linearizable", unit: "in flight", sizes: [100], revisions: 0 },
+  "etcd-put-fleet": {
+    title: "etcd's API: put, one call on each connection",
+    unit: "connections",
+    sizes: [1_000],
+    warmUpMs: 2_000,
+    revisions: 1,
+  },
+  "etcd-get-fleet": {
+    title: "etcd's API: get, linearizable, one call on each connection",
+    unit: "connections",
+    sizes: [1_000],
+    warmUpMs: 2_000,
+    revisions: 0,
+  },
   "etcd-fan-out": {
     title: "etcd's API: delivery to a watch",
     unit: "watches",

@@ -30,6 +30,7 @@ Examples:
   npm run bench -- --peers etcd,zookeeper --output results.json
 
 etcd and h2load are taken from PATH; a peer that is missing says how to install it.
+ZooKeeper's jars are taken from the directory in ZOOKEEPER_JARS, or else from /usr/share/java.
 The report ends with the project's targets, and whether this run met them.
 What --output wrote goes into docs/performance.md: npm run bench -- document FILE
 

@@ -47,7 +47,9 @@ export const etcdDriver: Driver = {
     put: etcdPut,
     "put-fresh": nodeProgram("etcd", "HTTP/2 frames written by Node, since h2load sends one key only"),
     "put-unary": etcdPut,
+    "put-fleet": etcdPut,
     get: etcdGet,
+    "get-fleet": etcdGet,
     "get-local": h2load(kv.range, create(RangeRequestSchema, { key, serializable: true })),
     // The same bytes decode as a range of one key and as a put whose value is the range's end.
     mixed: h2load(
@@ -78,6 +80,8 @@ export const etcdDriver: Driver = {
     ),
     "etcd-put": etcdPut,
     "etcd-get": etcdGet,
+    "etcd-put-fleet": etcdPut,
+    "etcd-get-fleet": etcdGet,
     "etcd-fan-out": etcdFanOut,
   },
 };

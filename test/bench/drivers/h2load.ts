@@ -2,6 +2,8 @@ import { readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import type { Message } from "@bufbuild/protobuf";
 import type { GrpcMethod } from "@quorate/proto";
+import { cases } from "../comparison/cases.js";
+import { framed } from "../load/framing.js";
 import type { Way } from "./driver.js";
 
 /** Maximum streams per connection, as h2load's documentation advises. */
@@ -18,11 +20,11 @@ export function h2load<Request extends Message>(
 ): Way {
   return {
     client: "h2load",
-    load: ({ leader, size, warmUpMs, measuredMs, dir }) => {
+    load: ({ scenario, leader, size, warmUpMs, measuredMs, dir }) => {
       const [body, log] = [join(dir, "body"), join(dir, "log")];
       rmSync(log, { force: true });
       writeFileSync(body, framed(requestSerialize(request)));
-      const connections = Math.ceil(size / STREAMS_MAX);
+      const connections = cases[scenario].unit === "connections" ? size : Math.ceil(size / STREAMS_MAX);
       return {
         command: [
           "h2load",
@@ -46,11 +48,4 @@ export function h2load<Request extends Message>(
       };
     },
   };
-}
-
-/** A gRPC message on the wire: the flag for "not compressed", its length, its bytes. */
-function framed(message: Buffer): Buffer {
-  const head = Buffer.alloc(5);
-  head.writeUInt32BE(message.length, 1);
-  return Buffer.concat([head, message]);
 }

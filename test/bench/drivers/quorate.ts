@@ -22,6 +22,7 @@ const list = h2load(kv.list, create(ListRequestSchema, { path: DIRECTORY }));
 const change = create(PutRequestSchema, { path: keyAt(1), value: VALUE });
 /** One client on one session. */
 export const throughSdk = nodeProgram("quorate", "the SDK, exactly once");
+const lightClients = nodeProgram("quorate", "light clients on node:http2, a session each");
 
 export const quorateDriver: Driver = {
   prepare: async ({ endpoints }) => {
@@ -32,7 +33,9 @@ export const quorateDriver: Driver = {
     put: throughSdk,
     "put-fresh": throughSdk,
     "put-unary": h2load(kv.put, create(PutRequestSchema, { path: keyAt(0), value: VALUE })),
+    "put-fleet": lightClients,
     get: throughSdk,
+    "get-fleet": lightClients,
     "get-local": throughSdk,
     mixed: throughSdk,
     swap: throughSdk,
@@ -49,6 +52,8 @@ export const quorateDriver: Driver = {
     ),
     "etcd-put": byEtcd(etcdPut),
     "etcd-get": byEtcd(etcdGet),
+    "etcd-put-fleet": byEtcd(etcdPut),
+    "etcd-get-fleet": byEtcd(etcdGet),
     "etcd-fan-out": byEtcd(etcdFanOut),
   },
 };

@@ -31,8 +31,8 @@ function client(name: string): Way {
 
 const own = client("its asynchronous Java client");
 const synced = client("its asynchronous Java client, sync() before each read");
-const noLeases: NoWay = { unmeasured: "it has no leases: what is not to last lives as long as a session" };
-
+const noLeases: NoWay = { unmeasured: "it has sessions, but no separate leases" };
+const noFleet: NoWay = { unmeasured: "the benchmark has no light client for its protocol" };
 const noEtcd: NoWay = { unmeasured: "it does not speak etcd's API" };
 
 /** Compiles the load in a folder. */
@@ -56,7 +56,9 @@ export const zookeeperDriver: Driver = {
     put: own,
     "put-fresh": own,
     "put-unary": { unmeasured: "it speaks no gRPC" },
+    "put-fleet": noFleet,
     get: synced,
+    "get-fleet": noFleet,
     "get-local": own,
     mixed: synced,
     swap: own,
@@ -68,9 +70,11 @@ export const zookeeperDriver: Driver = {
     lock: client("its recipe for locks, a session each"),
     "keep-alive": noLeases,
     "lease-grant": noLeases,
-    "list-changing": { unmeasured: "its load makes no changes meanwhile" },
+    "list-changing": { unmeasured: "its load generator does not change keys during a list" },
     "etcd-put": noEtcd,
     "etcd-get": noEtcd,
+    "etcd-put-fleet": noEtcd,
+    "etcd-get-fleet": noEtcd,
     "etcd-fan-out": noEtcd,
   },
 };

@@ -1,26 +1,24 @@
 import { create } from "@bufbuild/protobuf";
 import { status } from "@grpc/grpc-js";
 import {
+  GetRequestSchema,
   GrantRequestSchema,
   grpcServiceDefinition,
   KeepAliveRequestSchema,
   KVService,
   LeaseService,
+  type Operation,
   PutRequestSchema,
   WatchRequestSchema,
   WatchService,
 } from "@quorate/proto";
 import { compare, connect, op, type Quorate } from "@quorate/sdk";
+import { openLightSessions } from "./light-session.js";
 import { timed } from "./loop.js";
 import { fanOut, keepAlive, type Lessor, type Watchable } from "./plain-grpc.js";
 import { contended, handOver, keyAt, type Scenario, VALUE } from "./scenario.js";
 
 const KEY = keyAt(0);
-/**
- * For hundreds of sessions in one process, on a machine that may be busy: none may expire just because it is
- * slow.
- */
-const MANY_SESSIONS = { connectTimeoutMs: 60_000, sessionTtlMs: 60_000 };
 const kv = grpcServiceDefinition(KVService);
 const leases = grpcServiceDefinition(LeaseService);
 const watches = grpcServiceDefinition(WatchService);
@@ -30,6 +28,21 @@ function shared(operation: (client: Quorate) => Promise<unknown>): Scenario {
   return async ({ endpoints }, size) => {
     const client = await connect(endpoints);
     return { workers: size, work: timed(() => operation(client)), close: () => client.close() };
+  };
+}
+
+/** A light client for each worker, all at the leader. */
+function fleet(request: Operation["operation"]): Scenario {
+  return async ({ leader }, size) => {
+    const sessions = await openLightSessions([leader], size);
+    const work = timed(async (worker) => {
+      if (!(await sessions[worker]?.run(request))) throw new Error(`a ${request.case} failed`);
+    });
+    return {
+      workers: size,
+      work,
+      close: async () => void (await Promise.all(sessions.map((each) => each.revoke()))),
+    };
   };
 }
 
@@ -86,6 +99,8 @@ let count = 0;
 export const quorateScenarios: Readonly<Record<string, Scenario>> = {
   put: shared((client) => client.put(KEY, VALUE)),
   "put-fresh": shared((client) => client.put(`/bench/fresh/${process.pid}/${count++}`, VALUE)),
+  "put-fleet": fleet({ case: "put", value: create(PutRequestSchema, { path: KEY, value: VALUE }) }),
+  "get-fleet": fleet({ case: "get", value: create(GetRequestSchema, { path: KEY }) }),
   get: shared((client) => client.get(KEY)),
   "get-local": shared((client) => client.get(KEY, { consistency: "serializable" })),
   mixed: shared((client) => (count++ % 10 === 0 ? client.put(KEY, VALUE) : client.get(KEY))),
@@ -111,7 +126,7 @@ export const quorateScenarios: Readonly<Record<string, Scenario>> = {
   "fan-out": fanOut(watchable),
   "keep-alive": keepAlive(quorateLessor),
   lock: async ({ endpoints }, size) => {
-    const clients = await Promise.all(Array.from({ length: size }, () => connect(endpoints, MANY_SESSIONS)));
+    const clients = await Promise.all(Array.from({ length: size }, () => connect(endpoints)));
     const work = handOver(async (worker) => {
       const lock = await clients[worker]?.lock("/bench/lock");
       return async () => await lock?.release();

@@ -27,11 +27,8 @@ export const KEYS = 1_000;
 export const DIRECTORY = "/bench/list";
 export const VALUE = new Uint8Array(256).fill(0x76);
 
-/**
- * TTL for large numbers of sessions, in milliseconds. At the default, a third of this, the keepalives of ten
- * thousand clients would take more than the two processors that they may have to share with the servers.
- */
-export const SESSION_TTL_MS = 30_000;
+/** Milliseconds after a failover by which a session that did not resume has expired, at the default TTL. */
+export const EXPIRED_MS = 15_000;
 
 /** One of the keys above. */
 export function keyAt(index: number): string {

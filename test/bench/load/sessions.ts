@@ -1,48 +1,23 @@
-// Holds sessions in a separate process: `node sessions.js COUNT SECONDS ENDPOINT,…`. Prints how many there
-// are once all are open or the time is over. Then, for each line on stdin, every session puts a key that
-// lives as long as the session, and `served` is printed once all have finished.
+// Holds light sessions in a separate process: `node sessions.js COUNT ENDPOINT,…`. Prints how many there are
+// once all are open. Then, for each line on stdin, every session puts an ephemeral key,
+// and the number of successful puts is printed once all have finished.
 
 import { createInterface } from "node:readline";
-import { connect, type Quorate } from "@quorate/sdk";
-import { SESSION_TTL_MS } from "./scenario.js";
+import { create } from "@bufbuild/protobuf";
+import { PutRequestSchema } from "@quorate/proto";
+import { type LightSession, openLightSessions } from "./light-session.js";
 
-const CONNECT_MS_MAX = 20_000;
-/** Timeout of a put in milliseconds; generous, since its duration is what is measured. */
-const PUT_MS_MAX = 60_000;
+const [count = "", endpoints = ""] = process.argv.slice(2);
+const sessions = await openLightSessions(endpoints.split(","), Number(count));
 
-const [count = "", seconds = "", endpoints = ""] = process.argv.slice(2);
-const clients: Quorate[] = [];
-// One after another, so that the servers have time for the sessions that exist.
-for (let i = 0; i < Number(count) && performance.now() < Number(seconds) * 1_000; i++) {
-  const connecting = connect(endpoints.split(","), {
-    connectTimeoutMs: CONNECT_MS_MAX,
-    sessionTtlMs: SESSION_TTL_MS,
-    // If all connected to the leader, one process might run out of connections.
-    followLeader: false,
-  });
-  await connecting.then(
-    (client) => clients.push(client),
-    (error: unknown) => process.stderr.write(`a session could not be opened: ${error}\n`),
-  );
+function put(session: LightSession): Promise<boolean> {
+  const value = create(PutRequestSchema, { path: `/bench/sessions/${session.id}`, leaseId: session.id });
+  return session.run({ case: "put", value });
 }
 
-/**
- * A put fails once its session has expired. Whoever counts the keys will notice; only the first reason is
- * printed.
- */
-async function putAll(): Promise<void> {
-  const outcomes = await Promise.allSettled(
-    clients.map((client) =>
-      client.put(`/bench/sessions/${client.sessionId}`, "x", { lease: "session", timeoutMs: PUT_MS_MAX }),
-    ),
-  );
-  const failure = outcomes.find((outcome) => outcome.status === "rejected");
-  if (failure !== undefined) process.stderr.write(`a session is not served: ${failure.reason}\n`);
-}
-
-process.stdout.write(`${clients.length}\n`);
+process.stdout.write(`${sessions.length}\n`);
 for await (const _ of createInterface(process.stdin)) {
-  await putAll();
-  process.stdout.write("served\n");
+  const outcomes = await Promise.all(sessions.map(put));
+  process.stdout.write(`${outcomes.filter(Boolean).length}\n`);
 }
 process.exit();

@@ -1,8 +1,8 @@
 import { connect, type Socket } from "node:net";
+import { framed } from "./framing.js";
 
-/** Header lengths of an HTTP/2 frame and of a gRPC message, in bytes. */
+/** Length of the header of an HTTP/2 frame, in bytes. */
 const FRAME_HEAD = 9;
-const MESSAGE_HEAD = 5;
 const DATA = 0;
 const HEADERS = 1;
 const RST_STREAM = 3;
@@ -60,9 +60,7 @@ export class UnaryConnection {
 
   /** Resolves once the call was answered. */
   call(message: Uint8Array): Promise<void> {
-    const body = Buffer.alloc(MESSAGE_HEAD + message.length);
-    body.writeUInt32BE(message.length, 1);
-    body.set(message, MESSAGE_HEAD);
+    const body = framed(message);
     if (body.length * (this.#waiting.size + 1) > SERVER_WINDOW / 2) {
       return Promise.reject(new Error("more calls than a connection takes at a time"));
     }

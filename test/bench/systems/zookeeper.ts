@@ -11,10 +11,14 @@ import type { Installed } from "./system.js";
 const INSTALL = "apt-get install zookeeper default-jdk-headless";
 /** Milliseconds without an answer after which a node counts as hung. */
 const ANSWER_MS_MAX = 2_000;
+const SYSTEM_JARS = "/usr/share/java";
 const JARS = [
   ...["zookeeper", "zookeeper-jute", "slf4j-api", "slf4j-nop", "netty-all"],
   ...["log4j-1.2", "commons-cli", "metrics-core", "snappy-java"],
-].map((name) => `/usr/share/java/${name}.jar`);
+].map((name) => {
+  const preferred = `${process.env.ZOOKEEPER_JARS ?? SYSTEM_JARS}/${name}.jar`;
+  return existsSync(preferred) ? preferred : `${SYSTEM_JARS}/${name}.jar`;
+});
 
 /**
  * Java without the performance data file, which it would leave in /tmp when killed. The class path comes

@@ -1,6 +1,9 @@
+import { connections } from "./connections.js";
 import { failover, partitioned } from "./failover.js";
+import { fleet } from "./fleet.js";
 import { growth } from "./growth.js";
 import { largeValues } from "./large-values.js";
+import { overload } from "./overload.js";
 import { sessions } from "./sessions.js";
 import type { Trial } from "./trial.js";
 
@@ -10,7 +13,11 @@ export const trials = {
   "failover-stop": failover("stop"),
   "failover-freeze": failover("freeze"),
   "failover-partition": partitioned,
+  connections,
+  "fleet-kill": fleet("SIGKILL"),
+  "fleet-freeze": fleet("SIGSTOP"),
   sessions,
+  overload,
   growth,
   "large-values": largeValues,
 } as const satisfies Readonly<Record<string, Trial>>;

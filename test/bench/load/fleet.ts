@@ -1,0 +1,26 @@
+// Holds SDK clients with default options in a separate process: `node fleet.js COUNT ENDPOINT,…`. Prints how
+// many there are once all are connected. Then, for each line on stdin, it prints how many sessions have been
+// reported as lost, and how many connections have been dialled since.
+
+import { subscribe } from "node:diagnostics_channel";
+import { createInterface } from "node:readline";
+import { connect } from "@quorate/sdk";
+import { forEach } from "./loop.js";
+
+const CONNECTING = 32;
+
+const [count = "", endpoints = ""] = process.argv.slice(2);
+const signals: AbortSignal[] = [];
+await forEach(Array.from({ length: Number(count) }), CONNECTING, async () =>
+  signals.push((await connect(endpoints)).sessionSignal),
+);
+let dials = 0;
+subscribe("net.client.socket", () => {
+  dials += 1;
+});
+
+process.stdout.write(`${signals.length}\n`);
+for await (const _ of createInterface(process.stdin)) {
+  process.stdout.write(`${signals.filter(({ aborted }) => aborted).length} ${dials}\n`);
+}
+process.exit();

@@ -1,0 +1,52 @@
+// Overloads a cluster from a separate process: `node flood.js SECONDS ENDPOINT,…`. Measures how many puts a
+// second the cluster can serve, and prints that. Then it offers twice as many for so many seconds, whether or
+// not they are served, and prints the rates offered and served. It stays connected until it is killed.
+
+import { setTimeout as sleep } from "node:timers/promises";
+import { create } from "@bufbuild/protobuf";
+import { PutRequestSchema } from "@quorate/proto";
+import { type LightSession, openLightSessions } from "./light-session.js";
+import { keyAt, VALUE } from "./scenario.js";
+
+const SESSIONS = 20;
+/** Puts in flight on each session while the capacity is measured, and for how many milliseconds. */
+const IN_FLIGHT = 100;
+const MEASURED_MS = 4_000;
+/** Milliseconds between two batches of a session, and the most puts in one. */
+const BATCH_MS = 10;
+const BATCH_MAX = 2_000;
+
+const [seconds = "", endpoints = ""] = process.argv.slice(2);
+const sessions = await openLightSessions(endpoints.split(","), SESSIONS);
+const request = { case: "put", value: create(PutRequestSchema, { path: keyAt(0), value: VALUE }) } as const;
+let served = 0;
+
+async function put(session: LightSession): Promise<void> {
+  if (await session.run(request)) served += 1;
+}
+
+async function measureCapacity(): Promise<number> {
+  served = 0;
+  const beganMs = performance.now();
+  const work = async (session: LightSession): Promise<void> => {
+    while (performance.now() - beganMs < MEASURED_MS) await put(session);
+  };
+  await Promise.all(sessions.flatMap((session) => Array.from({ length: IN_FLIGHT }, () => work(session))));
+  return (served * 1_000) / (performance.now() - beganMs);
+}
+
+// The first run also warms the servers up.
+const capacity = Math.max(await measureCapacity(), await measureCapacity());
+process.stdout.write(`${capacity}\n`);
+
+served = 0;
+let offered = 0;
+const beganMs = performance.now();
+while (performance.now() - beganMs < Number(seconds) * 1_000) {
+  await sleep(BATCH_MS);
+  const due = (2 * capacity * (performance.now() - beganMs)) / 1_000 - offered;
+  const batch = Math.min(BATCH_MAX, Math.ceil(due / SESSIONS));
+  for (const session of sessions) for (let i = 0; i < batch; i++) void put(session);
+  offered += batch * SESSIONS;
+}
+process.stdout.write(`${offered / Number(seconds)} ${served / Number(seconds)}\n`);

@@ -1,0 +1,36 @@
+import { sleep } from "../../cluster/eventually.js";
+import { EXPIRED_MS } from "../load/scenario.js";
+import { QuorateSystem } from "../systems/quorate.js";
+import { alone } from "./alone.js";
+import { LoadProcess } from "./load-process.js";
+import type { Trial } from "./trial.js";
+
+const CLIENTS = { usual: 2_500, quick: 500 };
+/** Gets in flight at each follower. */
+const GETS = 500;
+
+/** Whether a fleet keeps its sessions when the leader is killed or freezes while the followers are busy. */
+export function fleet(signal: "SIGKILL" | "SIGSTOP"): Trial {
+  return alone(
+    {
+      title: `SDK clients and busy followers: ${signal} of the leader`,
+      figures: { count: "clients", lost: "sessions lost", dials: "connections dialled" },
+      seconds: (quick) => (quick ? 30 : 40),
+    },
+    "the SDK with default options, in one process",
+    async (found, quick) => {
+      await using system = await QuorateSystem.start();
+      using clients = LoadProcess.start("fleet", quick ? CLIENTS.quick : CLIENTS.usual, system.endpoints);
+      const [count = 0] = await clients.numbers();
+      const { leader } = await system.status();
+      const [first = "", second = ""] = system.endpoints.filter((_, index) => index !== leader);
+      using _first = await LoadProcess.gets(first, GETS);
+      using _second = await LoadProcess.gets(second, GETS);
+      if (signal === "SIGKILL") await system.end(leader, signal);
+      else system.signal(leader, signal);
+      await sleep(EXPIRED_MS);
+      const [lost = count, dials = 0] = await clients.prompt();
+      found({ count, lost, dials });
+    },
+  );
+}

@@ -1,0 +1,69 @@
+import { connect, type Quorate } from "@quorate/sdk";
+import { sleep } from "../../cluster/eventually.js";
+import { forEach } from "../load/loop.js";
+import { VALUE } from "../load/scenario.js";
+import { median } from "../statistics.js";
+import { QuorateSystem } from "../systems/quorate.js";
+import { alone } from "./alone.js";
+import { LoadProcess } from "./load-process.js";
+
+const HOLDERS = 200;
+const CONNECTING = 16;
+const SECONDS = { usual: 60, quick: 15 };
+/** Milliseconds after the overload at which latency must be normal again. */
+const RECOVERY_MS = 5_000;
+/** Milliseconds for which latency is sampled. */
+const SAMPLED_MS = 2_000;
+
+/** Whether locks survive while other clients offer twice the load that the cluster can serve. */
+export const overload = alone(
+  {
+    title: "200 lock holders during an overload",
+    figures: {
+      capacity: "capacity puts/s",
+      offered: "offered puts/s",
+      served: "served puts/s",
+      lost: "locks lost",
+      beforeMs: "median put before ms",
+      duringMs: "during ms",
+      afterMs: "5 s afterwards ms",
+    },
+    seconds: (quick) => (quick ? SECONDS.quick : SECONDS.usual) + 25,
+  },
+  "the SDK with default options, and 20 light clients for the load",
+  async (found, quick) => {
+    const seconds = quick ? SECONDS.quick : SECONDS.usual;
+    await using system = await QuorateSystem.start();
+    await using probe = await connect(system.endpoints);
+    const clients: Quorate[] = [];
+    const locks: AbortSignal[] = [];
+    try {
+      await forEach([...Array(HOLDERS).keys()], CONNECTING, async (index) => {
+        const client = await connect(system.endpoints);
+        clients.push(client);
+        locks.push((await client.lock(`/bench/locks/${index}`)).signal);
+      });
+      found({ beforeMs: await medianPutMs(probe) });
+      using flood = LoadProcess.start("flood", seconds, system.endpoints);
+      const [capacity = 0] = await flood.numbers();
+      await sleep((seconds * 1_000) / 2);
+      found({ capacity, duringMs: await medianPutMs(probe) });
+      const [offered = 0, served = 0] = await flood.numbers();
+      await sleep(RECOVERY_MS);
+      found({ offered, served, afterMs: await medianPutMs(probe) });
+      found({ lost: locks.filter(({ aborted }) => aborted).length });
+    } finally {
+      await Promise.all(clients.map((client) => client.close()));
+    }
+  },
+);
+
+async function medianPutMs(client: Quorate): Promise<number> {
+  const latencies: number[] = [];
+  const untilMs = performance.now() + SAMPLED_MS;
+  for (let beganMs = performance.now(); beganMs < untilMs; beganMs = performance.now()) {
+    await client.put("/bench/probe", VALUE, { timeoutMs: SECONDS.usual * 1_000 });
+    latencies.push(performance.now() - beganMs);
+  }
+  return median(latencies);
+}
