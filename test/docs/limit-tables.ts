@@ -318,7 +318,16 @@ export const limitTables: Readonly<Record<string, readonly (readonly [string, st
       `${server.membersMax}; three or five voters are usual`,
       "`MEMBERSHIP_REFUSED`",
     ],
-    ["Pending mutations per node", count(server.pendingCommandsMax), OVERLOADED],
+    [
+      "Writes of a node's clients in the log at a time",
+      `${count(server.proposedCostMax)} small puts`,
+      "further writes are queued",
+    ],
+    [
+      "Queued requests per node",
+      `${bytes(server.queuedBytesMax)}, each for ${time(server.queuedMsMax)}`,
+      OVERLOADED,
+    ],
     ["Pending reads per node", count(server.pendingReadsMax), OVERLOADED],
     ["Proposed but uncommitted data", bytes(server.uncommittedBytesMax), OVERLOADED],
     ["Users; roles", `${count(server.authNamesMax)} each`, TOO_LARGE],
