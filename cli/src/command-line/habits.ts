@@ -13,7 +13,7 @@ export const habits: readonly (readonly [service: string, typed: string, here: s
   ["etcdctl", "snapshot status", "quorate backup verify FILE"],
   ["etcdctl", "snapshot restore", "quorate backup restore FILE"],
   ["etcdctl", "compaction", "none: the leader compacts automatically, see --history-revisions-kept"],
-  ["etcdctl", "defrag", "none: Quorate has no defragmentation command"],
+  ["etcdctl", "defrag", "none: state.db reuses its free space, but does not shrink"],
   ["etcdctl", "alarm", "quorate doctor; puts are accepted again once there is space"],
   ["etcdctl", "make-mirror", "quorate mirror --from HOST:PORT"],
   ["etcdctl", "user add", "quorate user set NAME --role ROLE"],

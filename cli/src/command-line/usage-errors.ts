@@ -21,7 +21,10 @@ export function wrongUsage(problem: string, command: Command): CommandFailure {
     })
     .replace(/^Argument unexpected for: (.*)/, (_, name) => `${named(name)} takes no value`)
     .replace(/^Missing required arguments?: ([^,]*).*/, "<$1> is missing")
-    .replace(/^Unknown arguments?: (.*)/s, 'unexpected argument "$1"')
+    .replace(/^Unknown arguments?: (.*)/s, (_, words) => {
+      const hint = command.afterDashes === "command…" ? "; the command to run goes after --" : "";
+      return `unexpected argument "${words}"${hint}`;
+    })
     .replace(
       /^Invalid values:\s+Argument: (\S+), Given: (.*), Choices: (.*)[\s\S]*/,
       (_, name, given, choices) => `${named(name)}: ${given} is not one of ${choices.replaceAll('"', "")}`,
@@ -34,7 +37,11 @@ export function rejectHabit(words: readonly string[], group: CommandGroup | unde
   const habit = words.length > (group === undefined ? 0 : 1) ? habitOf(words) : undefined;
   if (habit === undefined) return;
   const [tool, typed] = habit;
-  throw failure(undefined, `"${typed}" is a command of ${tool}; Quorate's equivalent is ${answerOf(habit)}`);
+  const equivalent = answerOf(habit);
+  const advice = equivalent.startsWith("none:")
+    ? equivalent.replace("none", "it has no equivalent in Quorate")
+    : `Quorate's equivalent is ${equivalent}`;
+  throw failure(undefined, `"${typed}" is a command of ${tool}; ${advice}`);
 }
 
 /** The error for words that name no command, or only a group. */
@@ -78,8 +85,15 @@ function helpCall(topic: Topic): string {
 /** The known name that was probably meant; undefined when none is close. */
 function nearest(name: string, known: readonly string[]): string | undefined {
   const near = known
-    .map((each) => ({ each, edits: each.startsWith(name) && name.length > 1 ? 0 : leven(name, each) }))
+    .map((each) => ({ each, edits: each.startsWith(name) && name.length > 1 ? 0 : editsBetween(name, each) }))
     .filter(({ each, edits }) => edits <= Math.min(2, Math.floor(each.length / 3)))
     .sort((a, b) => a.edits - b.edits);
   return near[0]?.each;
+}
+
+/** The edit distance, except that two swapped letters count as one edit. */
+function editsBetween(typed: string, known: string): number {
+  const edits = leven(typed, known);
+  const letters = (word: string): string => [...word].sort().join("");
+  return edits === 2 && letters(typed) === letters(known) ? 1 : edits;
 }

@@ -109,7 +109,7 @@ export async function parseDocument(
     return jsonOf(document.toJS(), what, "");
   } catch (error) {
     if (error instanceof CommandFailure) throw error;
-    const [reason] = String(error instanceof Error ? error.message : error).split("\n");
+    const [reason] = String(error instanceof Error ? error.message : error).split(/:?\n/);
     const message = `${what} is neither JSON nor YAML: ${reason}${slipsIn(text)}`;
     throw new CommandFailure(exitCode.usage, message, { cause: error });
   }

@@ -163,7 +163,7 @@ async function beginAccounts({
 
 /** Says which users need a password. */
 export function passwordAdvice(users: readonly string[]): string {
-  return `these users need a new password (\`quorate user passwd NAME\`), unless they use a certificate: ${users.join(", ")}`;
+  return `the passwords of these users were not copied: ${users.join(", ")}. Set them with \`quorate user passwd NAME\`, unless you have already done so or the user has a certificate`;
 }
 
 async function warnIfOpen({ client, etcd, terminal }: ImportPlan): Promise<void> {

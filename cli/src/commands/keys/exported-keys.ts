@@ -104,7 +104,7 @@ async function parsedYaml(text: string, line: number): Promise<unknown> {
     if (misread !== undefined) throw refused(line, `begins a document in which ${misread}`);
     return document.toJS();
   }
-  const [reason] = problem.message.split("\n");
+  const [reason] = problem.message.split(/:?\n/);
   throw refused(
     line,
     `begins a document that is neither JSON Lines nor YAML: ${reason}${slipsIn(text)}`,

@@ -16,7 +16,11 @@ export const leaseKeepAlive = defineCommand({
   name: "lease keep-alive",
   summary: "Keep a lease alive until Ctrl-C; exits 1 if it expires or is revoked",
   positionals: {
-    id: { describe: "The lease's id", required: true, completes: "lease" },
+    id: {
+      describe: "The lease ID, in decimal or as hexadecimal with the prefix 0x",
+      required: true,
+      completes: "lease",
+    },
   },
   options: {
     once: { type: "boolean", describe: "Renew the lease once, then exit" },

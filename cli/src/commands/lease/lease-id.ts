@@ -1,15 +1,25 @@
 import type { LeaseId } from "@quorate/sdk";
+import { argumentName } from "../../arguments/argument-name.js";
 import { wholeNumber } from "../../arguments/whole-number.js";
 import { CommandFailure } from "../../errors/command-failure.js";
 import { exitCode } from "../../errors/exit-code.js";
 
 /**
- * Parses a lease id given as an argument.
+ * Parses a lease ID given as an argument, in decimal or, after `0x`, in hexadecimal. etcdctl and lock entries
+ * omit that prefix, but it is required here because some hexadecimal IDs have only decimal digits.
  *
  * @throws CommandFailure (usage) when it is not one.
  */
 export function leaseId(text: string, name = "ID"): LeaseId {
-  return isLeaseId(text) ? text : (wholeNumber(name, text, 1) ?? 0);
+  const [, prefix, digits = ""] = /^(0x)?([\da-f]{1,16})$/i.exec(text) ?? [];
+  if (prefix === undefined && /[a-f]/i.test(digits)) {
+    throw new CommandFailure(
+      exitCode.usage,
+      `${argumentName(name)}: "${text}" is not a whole number in decimal; for a hexadecimal ID from etcdctl, write 0x${digits}`,
+    );
+  }
+  const decimal = prefix === undefined ? text : String(BigInt.asIntN(64, BigInt(text)));
+  return isLeaseId(decimal) ? decimal : (wholeNumber(name, decimal, 1) ?? 0);
 }
 
 /** Whether a value is a lease id: a positive number, or the text of a 64-bit integer that is not one. */

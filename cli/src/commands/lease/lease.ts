@@ -58,7 +58,11 @@ const leaseGet = defineCommand({
   name: "lease get",
   summary: "Show the remaining TTL of a lease; exits 1 when it does not exist",
   positionals: {
-    id: { describe: "The lease's id", required: true, completes: "lease" },
+    id: {
+      describe: "The lease ID, in decimal or as hexadecimal with the prefix 0x",
+      required: true,
+      completes: "lease",
+    },
   },
   options: {
     keys: { type: "boolean", describe: "Also list the keys attached to the lease" },
@@ -111,7 +115,11 @@ const leaseRevoke = defineCommand({
   name: "lease revoke",
   summary: "Revoke a lease and delete its keys; exits 1 when it does not exist",
   positionals: {
-    id: { describe: "The lease's id", required: true, completes: "lease" },
+    id: {
+      describe: "The lease ID, in decimal or as hexadecimal with the prefix 0x",
+      required: true,
+      completes: "lease",
+    },
   },
   options: {
     ...fenceOptions,
