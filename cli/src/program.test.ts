@@ -115,7 +115,7 @@ describe("the command line", () => {
           history: null,
           diskLow: null,
           memoryLow: null,
-          problem: "connection refused: nothing listens on that port",
+          problem: "connection refused: nothing is listening on that port",
         },
       ],
       strangers: [],

@@ -1,7 +1,7 @@
-/** A revision that a node had reached at a time. */
+/** A revision and the time by which a node had applied it. */
 export interface TimelineMark {
   readonly revision: number;
-  /** Milliseconds since 1970, by the node's clock. */
+  /** Unix time in milliseconds, according to the node's clock. */
   readonly timeMs: number;
   /** Whether the node was down or behind before this mark. Always true of the first mark. */
   readonly afterGap: boolean;

@@ -4,7 +4,7 @@ import { connectionProblem } from "./connection-problem.js";
 it.each([
   [
     "No connection established. Last error: Error: connect ECONNREFUSED 127.0.0.1:1. Resolution note: ",
-    "connection refused: nothing listens on that port",
+    "connection refused: nothing is listening on that port",
   ],
   ["Name resolution failed for target dns:nohost.invalid:7400", "unknown host"],
   [

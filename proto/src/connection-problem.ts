@@ -3,7 +3,7 @@ export const unansweredWithoutTls = "closed unanswered without TLS";
 
 /** Patterns in the connection errors of grpc-js, and what they mean; the first match counts. */
 const meanings: readonly (readonly [found: RegExp, meaning: string])[] = [
-  [/ECONNREFUSED/, "connection refused: nothing listens on that port"],
+  [/ECONNREFUSED/, "connection refused: nothing is listening on that port"],
   [/Name resolution failed|ENOTFOUND|EAI_AGAIN/, "unknown host"],
   [/EHOSTUNREACH|ENETUNREACH|ENETDOWN/, "no route to that host"],
   [/ETIMEDOUT/, "the connection to that host timed out"],

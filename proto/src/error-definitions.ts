@@ -160,7 +160,7 @@ export const errorDefinitions = {
     exitCode: 3,
     meaning: "no endpoint can be reached, or the node is starting or stopping",
     remedy:
-      "check --endpoints and that the nodes run (`quorate dev` starts a local cluster), or raise --timeout",
+      "check --endpoints and that the nodes are running (`quorate dev` starts a local cluster), or raise --timeout",
   },
   DEADLINE_EXCEEDED: {
     mutation: "refused",
@@ -169,7 +169,7 @@ export const errorDefinitions = {
     exitCode: 3,
     meaning: "no response arrived in time",
     remedy:
-      "check --endpoints and that the nodes run (`quorate dev` starts a local cluster), or raise --timeout",
+      "check --endpoints and that the nodes are running (`quorate dev` starts a local cluster), or raise --timeout",
   },
   CANCELLED: {
     mutation: "refused",

@@ -82,22 +82,22 @@ describe("a server refuses to start with", () => {
     [
       "a shorter history than the minimum",
       { "history-kept-ms": "999" },
-      /--history-kept-ms must be 0 for no limit, or a whole number from 1000/,
+      /--history-kept-ms must be 0 for no limit, or a whole number of at least 1000/,
     ],
     [
       "less space than the minimum",
       { "space-bytes-max": "1048575" },
-      /--space-bytes-max must be 0 for no limit, or a whole number from 1048576/,
+      /--space-bytes-max must be 0 for no limit, or a whole number of at least 1048576/,
     ],
     [
       "less history than the minimum",
       { "history-revisions-kept": "99" },
-      /--history-revisions-kept must be a whole number from 100/,
+      /--history-revisions-kept must be a whole number of at least 100/,
     ],
     [
       "a shorter log than the minimum",
       { "log-entries-kept": "99" },
-      /--log-entries-kept must be a whole number from 100/,
+      /--log-entries-kept must be a whole number of at least 100/,
     ],
     ["an unknown log level", { "log-level": "loud" }, /log-level/],
   ];
@@ -240,7 +240,7 @@ describe("a server refuses a data directory", () => {
     const path = withIdentity("format", { ...identity, format: 4 });
     expectRefusal(
       await runServer(withFlags(sound, { "data-dir": path })),
-      /has data format 4, this version of Quorate reads formats 2 to 3/,
+      /has data format 4, but this version of Quorate reads formats 2 to 3/,
     );
   });
 

@@ -200,7 +200,7 @@ describe("a subtree", () => {
   it("is exported as JSON Lines under both names of them, and when there is nothing, nothing is a whole export", async () => {
     await client.put("/lines/a", "1");
     expect(await output(["export", "/lines", "-o", "json"])).toBe(await output(["export", "/lines"]));
-    const nothing = { stdout: "", stderr: "quorate: /typo: nothing at or below it\n" };
+    const nothing = { stdout: "", stderr: "quorate: /typo: no keys at or below this path\n" };
     expect(await quorate(["export", "/typo"])).toMatchObject({ code: 0, ...nothing });
     expect(await quorate(["export", "/typo", "-o", "yaml"])).toMatchObject({ code: 1, ...nothing });
   });

@@ -48,7 +48,7 @@ it.each(["cut", "freeze"] as const)(
     expect(bare.endedWith).toBe(ErrorCode.NO_QUORUM);
     const status = await cluster.answer(follower);
     expect(status).toMatchObject({ role: "follower", unheard: true, watchCount: 0, term });
-    expect(await readiness(cluster, follower)).toMatch(/^503 .*the leader does not hear this node/);
+    expect(await readiness(cluster, follower)).toMatch(/^503 .*this node's messages do not reach the leader/);
     using late = new BareWatch(cluster.endpoints[follower] ?? "", "/w");
     await eventually(() => late.endedWith !== undefined, "a watch to be refused");
     expect(late.endedWith).toBe(ErrorCode.NO_QUORUM);

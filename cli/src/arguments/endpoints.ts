@@ -47,7 +47,7 @@ function endpointOf(given: string, option: EndpointOption): string {
   const [, host, port] = /^(\[[\da-f:.%]+\]|[\w.-]+)(?::(\d{1,5}))?$/i.exec(bare) ?? [];
   if (host === undefined) throw refused("is not an endpoint");
   const number = port === undefined ? option.port : Number(port);
-  if (number < 1 || number > 65_535) throw refused(`has no port from 1 to 65535`);
+  if (number < 1 || number > 65_535) throw refused(`needs a port from 1 to 65535`);
   return `${host}:${number}`;
 }
 

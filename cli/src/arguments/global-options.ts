@@ -295,7 +295,7 @@ function contextInUse(
   if (settings !== undefined) return { name, settings };
   throw new CommandFailure(
     exitCode.usage,
-    `there is no context "${name}"; \`quorate context list\` shows them`,
+    `there is no context "${name}"; \`quorate context list\` lists all contexts`,
   );
 }
 

@@ -82,7 +82,7 @@ describe("a command line", () => {
     [["endpoint", "health"], "`quorate doctor`"],
     [["user", "add", "ann"], "`quorate user set NAME --role ROLE`"],
     [["kv", "get", "a"], "`quorate get KEY`"],
-    [["defrag"], "has no defragmentation"],
+    [["defrag"], "has no equivalent in Quorate"],
   ])("%j is answered with the command that does it", (argv, answer) => {
     expect(() => read(...argv)).toThrow(answer);
   });

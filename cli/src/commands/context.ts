@@ -154,7 +154,7 @@ function known(wanted: string, contexts: Contexts): Contexts {
   if (Object.hasOwn(contexts.contexts, wanted)) return contexts;
   throw new CommandFailure(
     exitCode.failed,
-    `there is no context "${wanted}"; \`quorate context list\` shows them`,
+    `there is no context "${wanted}"; \`quorate context list\` lists all contexts`,
   );
 }
 

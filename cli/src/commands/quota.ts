@@ -11,7 +11,12 @@ const quotaSet = defineCommand({
   name: "quota set",
   summary: "Set the quota of a subtree, or replace it",
   positionals: {
-    path: { describe: "The subtree's root; / for all", required: true, completes: "key", directory: true },
+    path: {
+      describe: "The root of the subtree; / for all paths",
+      required: true,
+      completes: "key",
+      directory: true,
+    },
   },
   options: {
     keys: { type: "string", describe: "Maximum number of keys" },
@@ -43,14 +48,20 @@ const quotaSet = defineCommand({
 
 const quotaGet = defineCommand({
   name: "quota get",
-  summary: "Show the quota of a subtree; exits 1 when it has none of its own",
+  summary: "Show the quota of a subtree; exits 1 if no quota is set on that path",
   positionals: {
-    path: { describe: "The subtree's root; / for all", required: true, completes: "key", directory: true },
+    path: {
+      describe: "The root of the subtree; / for all paths",
+      required: true,
+      completes: "key",
+      directory: true,
+    },
   },
   examples: [["quorate quota get /tenants/a", "Show the limits and the usage"]],
   async run(argv, context) {
     const quota = await withClient(context, { session: "none" }, (client) => client.quota.get(argv.path));
-    if (quota === undefined) throw new CommandFailure(exitCode.failed, `${argv.path}: no quota of its own`);
+    if (quota === undefined)
+      throw new CommandFailure(exitCode.failed, `${argv.path}: no quota is set on this path`);
     context.output.document({ quota }, () => `${quotaTable([quota]).join("\n")}\n`);
   },
 });
@@ -74,7 +85,12 @@ const quotaRemove = defineCommand({
   name: "quota rm",
   summary: "Remove the quota of a subtree, if it has one",
   positionals: {
-    path: { describe: "The subtree's root; / for all", required: true, completes: "key", directory: true },
+    path: {
+      describe: "The root of the subtree; / for all paths",
+      required: true,
+      completes: "key",
+      directory: true,
+    },
   },
   options: {
     ...fenceOptions,

@@ -32,7 +32,7 @@ export const status = defineCommand({
     }
     for (const endpoint of leadership.state === "not-begun" ? [] : strangers) {
       terminal.error(
-        `quorate: ${endpoint} does not respond and belongs to no member: remove it from --endpoints`,
+        `quorate: ${endpoint} does not respond and is not in the member list: remove it from --endpoints`,
       );
     }
     if (new Set(nodes.flatMap(({ history }) => history ?? [])).size > 1) {
@@ -45,7 +45,7 @@ export const status = defineCommand({
     }
     for (const { name } of nodes.filter(({ memoryLow }) => memoryLow === true)) {
       terminal.error(
-        `quorate: ${name} is low on memory: delete keys, or give its Node.js a larger heap, or puts will be rejected`,
+        `quorate: ${name} is low on memory: delete keys, or raise its heap limit; otherwise puts will be rejected`,
       );
     }
     if (leadership.state === "led") {
@@ -65,7 +65,7 @@ export const status = defineCommand({
     throw new CommandFailure(
       exitCode.unavailable,
       reachable === 0
-        ? "no node can be reached; check --endpoints and that the nodes run (`quorate dev` starts a local cluster)"
+        ? "no node can be reached; check --endpoints and that the nodes are running (`quorate dev` starts a local cluster)"
         : `there is no leader and no quorum: ${reachable} of ${count(nodes.length, "node")} can be reached`,
     );
   },

@@ -39,7 +39,7 @@ export function textIn(bytes: Uint8Array, what: string): string {
  * of the kind. For the end of a message.
  */
 export function slipsIn(text: string): string {
-  if (/\r[^\n]/.test(text)) return "; its lines end in carriage returns alone: save it with line feeds";
+  if (/\r[^\n]/.test(text)) return "; it has CR-only line endings: save it with LF or CRLF line endings";
   if (/^\s*```/.test(text)) return "; it begins with a Markdown code fence: delete the lines with ```";
   if (/^\s*\/[/*]\s/m.test(text)) return "; it has a comment with a slash, which JSON does not allow";
   if (text.includes("\u00a0"))

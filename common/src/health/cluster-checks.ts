@@ -271,7 +271,7 @@ function versions(reachable: readonly NodeSurvey[], members: readonly MemberInfo
   if (found.size < 2 && older.length === 0) return [];
   const problem =
     found.size < 2
-      ? `some nodes lack features of the others: ${older.map(({ name }) => name).join(", ")}`
+      ? `these nodes have an older feature level than the others: ${older.map(({ name }) => name).join(", ")}`
       : `nodes run different versions: ${reachable.map((node) => `${nameOf(node)} ${node.status?.version}`).join(", ")}`;
   return [
     {
@@ -409,7 +409,7 @@ function unknownEndpoint(endpoint: string): Finding {
     severity: "note",
     check: "endpoints",
     node: endpoint,
-    problem: "this endpoint does not respond, and belongs to no member",
+    problem: "this endpoint does not respond, and is not in the member list",
     advice: "Remove it from --endpoints and from your applications' endpoints.",
   };
 }

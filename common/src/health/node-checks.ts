@@ -188,7 +188,7 @@ function backups(nodes: readonly NodeSurvey[]): Finding[] {
     const others = nodes.filter(({ report }) => report?.backups !== undefined);
     const problem =
       others.length === 0
-        ? "the nodes make no scheduled backups"
+        ? "scheduled backups are not configured"
         : "it is the leader and has no backups configured, although other nodes do";
     const severity = others.length === 0 ? "note" : "risky";
     return [{ ...about, severity, problem, advice: "Set --backup-dir on every node." }];

@@ -72,7 +72,7 @@ export interface Token {
   /** A description of the token's purpose. */
   readonly note: string;
   readonly createdAt: Date;
-  /** Undefined if it never expires. */
+  /** When the token expires; undefined if it never does. */
   readonly expiresAt: Date | undefined;
 }
 

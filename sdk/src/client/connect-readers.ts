@@ -40,7 +40,9 @@ export const oneEndpoint: Reader<string> = (given) => {
 const pem: Reader<string | Uint8Array> = (given) => {
   const content = bytesOrText(given);
   if (/-----BEGIN [A-Z ]+-----/.test(Buffer.from(content).toString("latin1"))) return content;
-  throw new Refusal('expected PEM, the contents of a file that has a line "-----BEGIN …-----"');
+  throw new Refusal(
+    'expected PEM text (the contents of the file, not its path), with a line "-----BEGIN …-----"',
+  );
 };
 
 const tlsFields = optionsOf<TlsOptions>({ ca: pem, cert: pem, key: pem, serverName: nonEmptyText });

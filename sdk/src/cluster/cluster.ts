@@ -84,11 +84,11 @@ export interface Cluster {
   importBatch(batch: ImportBatch, options?: CallOptions): Promise<number>;
 }
 
-/** A revision that a node had reached at a time. */
+/** A revision and the time by which a node had applied it. */
 export interface TimelineMark {
   /** The revision. */
   readonly revision: number;
-  /** Milliseconds since 1970, by the node's clock. */
+  /** Unix time in milliseconds, according to the node's clock. */
   readonly timeMs: number;
   /** Whether the node was down or behind before this mark, so that it has no times for those revisions. */
   readonly afterGap: boolean;

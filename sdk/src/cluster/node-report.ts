@@ -17,9 +17,9 @@ export interface BackupStatus {
    * Undefined while the node is not the leader.
    */
   readonly ageMs: number | undefined;
-  /** How many have failed since the node started. */
+  /** The number of failed backups since the node started. */
   readonly failures: number;
-  /** Whether the last one failed. */
+  /** Whether the latest backup failed. */
   readonly failing: boolean;
 }
 
@@ -53,20 +53,20 @@ export interface NodeReport {
   readonly heapShare: number | undefined;
   /** Free bytes on the disk of its data directory; undefined if the node does not check. */
   readonly diskFreeBytes: number | undefined;
-  /** Bytes that should stay free, 0 for no minimum. */
+  /** The required minimum of free disk space, in bytes; 0 for none. */
   readonly diskMinBytes: number;
   /** Bytes of keys, values and history. */
   readonly spaceBytes: number;
   /**
-   * The limit for `spaceBytes`; 0 for none. It is 1 while growth is blocked because too many nodes are low on
-   * disk or memory.
+   * The limit for `spaceBytes`; 0 for none. The special value 1 means that puts are rejected because too many
+   * nodes are low on disk space or memory.
    */
   readonly spaceBytesMax: number;
   /** Limit on the number of leases, sessions included. */
   readonly leasesMax: number;
-  /** Clients whose session it serves. */
+  /** The number of sessions connected to the node. */
   readonly sessionStreams: number;
-  /** Watches on the connection with the most of them, and the limit for one connection. */
+  /** The highest number of watches on one connection, and the limit per connection. */
   readonly clientWatches: number;
   readonly clientWatchesMax: number;
   /** Audit records that it has lost since it last wrote any; absent if none. */
@@ -99,7 +99,7 @@ export interface NodeReport {
   /** Its `--heartbeat-ms` and `--election-timeout-ms`; undefined for versions that do not report them. */
   readonly heartbeatMs: number | undefined;
   readonly electionTimeoutMs: number | undefined;
-  /** Undefined if it makes no backups. */
+  /** The state of scheduled backups; undefined if none are configured. */
   readonly backups: BackupStatus | undefined;
   /** Client requests by operation, with the latency of a sample of them. */
   readonly operations: readonly {
@@ -109,7 +109,7 @@ export interface NodeReport {
   }[];
   /** Operations that failed, by error code. */
   readonly failures: readonly { readonly code: string; readonly count: number }[];
-  /** Its writes to the log, fdatasync included. */
+  /** The latency of log writes, including fdatasync. */
   readonly logWrites: DurationCounts;
   /** The subtrees that had the most of the last `recentChanges` key changes, busiest first. */
   readonly subtrees: readonly { readonly path: string; readonly changes: number }[];

@@ -7,9 +7,9 @@ export type NodeRole = "follower" | "candidate" | "leader" | "learner" | "unknow
 /** A node's own view of itself. */
 export interface NodeStatus {
   readonly name: string;
-  /** Id of the node, 16 hexadecimal digits. */
+  /** The node's ID, as 16 hexadecimal digits. */
   readonly memberId: string;
-  /** Id of the cluster, 16 hexadecimal digits. */
+  /** The cluster's ID, as 16 hexadecimal digits. */
   readonly clusterId: string;
   /** The node's history ID, as 16 hexadecimal digits; undefined if it has none yet. */
   readonly historyId: string | undefined;

@@ -86,7 +86,7 @@ export function failureOfStatus(
   }
   if (status.code === grpcStatus.UNIMPLEMENTED) {
     // A gRPC server refuses what it does not know before anything is done. Another node may know it.
-    const message = `${endpoint} does not support this call: check that this is the client port of a node, and that the node is not too old`;
+    const message = `${endpoint}: the server does not support this call: check that this is the client port of a node, and that the node is not too old`;
     return { error: new Unavailable(message), fromServer: true };
   }
   const details = connectionProblem(status.details);

@@ -10,7 +10,7 @@ export interface Ownership {
   readonly key: string;
   /** Fencing token: strictly increasing with every new owner of the key. */
   readonly token: number;
-  /** Whether others may own the key at the same time: a read lock, a permit of a semaphore. Default false. */
+  /** Whether the ownership is shared, as for a read lock or a semaphore permit. Default false. */
   readonly shared?: boolean | undefined;
 }
 
@@ -51,13 +51,13 @@ export interface GetOptions extends ReadOptions {
 
 /** Options of `list`. */
 export interface ListOptions extends ReadOptions {
-  /** Everything below the path instead of its direct children. Default false. */
+  /** List all keys below the path instead of its direct children. Default false. */
   readonly recursive?: boolean | undefined;
   /** The maximum number of nodes to return. Default, or if 0: the server's limit. */
   readonly limit?: number | undefined;
   /** List only paths that sort after this one, which is the last path of the previous page. */
   readonly after?: string | undefined;
-  /** Leave the values out. Default false. */
+  /** Omit the values. Default false. */
   readonly keysOnly?: boolean | undefined;
 }
 

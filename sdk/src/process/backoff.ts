@@ -1,8 +1,8 @@
 /** Bounds of an exponential backoff with full jitter. */
 export interface BackoffOptions {
-  /** Upper bound of the first pause, in milliseconds. */
+  /** Upper bound of the first retry delay, in milliseconds. */
   readonly baseMs: number;
-  /** Upper bound of every pause, in milliseconds. */
+  /** Upper bound of every retry delay, in milliseconds. */
   readonly maxMs: number;
 }
 

@@ -1,7 +1,7 @@
 import type { MutationOptions } from "../kv/options.js";
 import type { CallOptions } from "../process/call-options.js";
 
-/** How much a subtree may hold. */
+/** The size limits of a subtree. */
 export interface QuotaLimits {
   /** The maximum number of keys; 0 or absent for no limit. */
   readonly keysMax?: number | undefined;
@@ -24,7 +24,7 @@ export interface Quota {
 
 /** The storage usage of a subtree. */
 export interface SubtreeStat {
-  /** The revision that was counted. */
+  /** The revision at which the keys were counted. */
   readonly revision: number;
   readonly keys: number;
   /** Bytes of keys and values. */
@@ -34,8 +34,8 @@ export interface SubtreeStat {
   /** Bytes used by the whole store, including history. */
   readonly spaceBytes: number;
   /**
-   * The limit for `spaceBytes`; 0 for none. It is 1 while puts are rejected because too many nodes are almost
-   * out of space.
+   * The limit for `spaceBytes`; 0 for none. The special value 1 means that puts are rejected because too many
+   * nodes are low on disk space or memory.
    */
   readonly spaceBytesMax: number;
 }

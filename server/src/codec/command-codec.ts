@@ -27,7 +27,7 @@ const wire = codecOf(CommandBatchSchema);
 export interface CommandBatchData {
   /** Random number of the run of the node that collected them. */
   readonly origin: bigint;
-  /** Number of the batch at its origin. */
+  /** The batch's sequence number in the process that created it. */
   readonly batchId: number;
   readonly commands: readonly Command[];
 }

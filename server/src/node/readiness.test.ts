@@ -66,7 +66,7 @@ it("is not ready while its leader does not hear it", () => {
   lead(2);
   questions[0]?.();
   status.unheard = true;
-  expect(readiness.state).toEqual({ ready: false, reason: "the leader does not hear this node" });
+  expect(readiness.state).toEqual({ ready: false, reason: "this node's messages do not reach the leader" });
 });
 
 it("is ready with some entries under way, as a busy node always has, and not when it falls far behind", () => {

@@ -74,7 +74,7 @@ export class Readiness implements Part {
   get state(): ReadinessState {
     const { leader, unheard, stalled, commitIndex, appliedIndex } = this.#parts.status();
     if (leader === 0) return { ready: false, reason: "no leader" };
-    if (unheard) return { ready: false, reason: "the leader does not hear this node" };
+    if (unheard) return { ready: false, reason: "this node's messages do not reach the leader" };
     if (stalled) return { ready: false, reason: "the leader's log entries do not reach this node" };
     if (commitIndex > appliedIndex + bounds.readyEntriesMax) {
       return { ready: false, reason: `applying entry ${appliedIndex} of ${commitIndex}` };

@@ -188,7 +188,7 @@ export const metricDefinitions = {
   },
   session_streams: {
     type: "gauge",
-    help: "Clients whose session is served by this node",
+    help: "Sessions connected to this node",
     read: ({ sessions }) => sessions(),
   },
   watches: { type: "gauge", help: "Watches that this node serves", read: ({ node }) => node.watches.count },

@@ -42,7 +42,7 @@ export function directoryKeyOf(path: string): Key {
 function checkSegments(path: string): void {
   if (path === "") throw invalid("a path is missing", path);
   if (!path.startsWith("/")) throw invalid('a path must begin with "/"', path);
-  if (path === "/") throw invalid('"/" is the root directory: it has no value of its own', path);
+  if (path === "/") throw invalid('"/" is the root directory: it cannot have a value', path);
   if (path.endsWith("/")) throw invalid("a path must not end with a slash", path);
   for (const segment of path.slice(1).split("/")) {
     if (segment === "") throw invalid("a path must not have an empty segment", path);

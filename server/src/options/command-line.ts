@@ -38,7 +38,7 @@ export async function readFlags(
     (await import("./help.js")).printAndExit(wantsHelp ? "--help" : "--version", options);
   }
   if (error !== null) refuse(error.message);
-  if (words.length > 0) refuse(`"${words[0]}" is not the value of any option`);
+  if (words.length > 0) refuse(`"${words[0]}" is an unexpected argument: values must follow an option`);
   for (const name of Object.keys(given)) if (!known.includes(name)) refuse(unknownOption(name, known));
   return new Map(Object.entries(given).map(([name, value]) => [name, String(value)]));
 }

@@ -66,7 +66,7 @@ function parsed(path: string, known: readonly string[]): unknown {
 
 /** The usual slips of those who do not write YAML every day, as a further sentence; "" for none. */
 function slips(text: string, known: readonly string[]): string {
-  if (/\r[^\n]/.test(text)) return ". Its lines end in carriage returns alone: save it with line feeds";
+  if (/\r[^\n]/.test(text)) return ". It has CR-only line endings: save it with LF or CRLF line endings";
   if (/^\s*```/.test(text)) return ". It begins with a Markdown code fence: delete the lines with ```";
   if (/^\s*\/[/*]\s/m.test(text)) return ". It has a comment that starts with a slash: start comments with #";
   if (/^(?:export )?QUORATE_\w+=/m.test(text)) {

@@ -115,9 +115,10 @@ export function wholeNumber(
   description: Omit<Description, "default"> & { readonly advice: string } & NumberBounds,
 ): Option<number> {
   const { unit, min, max = Number.MAX_SAFE_INTEGER, zeroIsUnbounded = false } = description;
-  const range = max === Number.MAX_SAFE_INTEGER ? `from ${min}` : `${min} to ${max}`;
-  const must = range.startsWith("from")
-    ? `${zeroIsUnbounded ? "0 for no limit, or " : ""}a whole number ${range}`
+  const isOpenEnded = max === Number.MAX_SAFE_INTEGER;
+  const range = isOpenEnded ? `${min} or more` : `${min} to ${max}`;
+  const must = isOpenEnded
+    ? `${zeroIsUnbounded ? "0 for no limit, or " : ""}a whole number of at least ${min}`
     : `between ${min} and ${max}`;
   return {
     help: description.help,

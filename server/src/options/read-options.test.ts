@@ -168,7 +168,7 @@ describe("the options of a server", () => {
 
   it.each([
     [["--name", "n1", "--space-byte-max", "0"], /"space-byte-max"; did you mean "space-bytes-max"\?/],
-    [["--name", "n1", "more"], /"more" is not the value of any option/],
+    [["--name", "n1", "more"], /"more" is an unexpected argument: values must follow an option/],
     [["--name"], /name/],
     [["--name", "n1", "--constructor", "x"], /there is no option "constructor"/],
     [["--name", "n1", "--data-dir="], /--data-dir is empty/],
@@ -182,8 +182,11 @@ describe("the options of a server", () => {
     [["--name", "n1", "--log-level", "loud"], /--log-level must be one of trace, .*; got "loud"/],
     [["--name", "n1", "--initial-cluster", "n1=a:1", "--join", "b:2"], /use only one of them/],
     [["--name", "n1", "--election-timeout-ms", "499"], /at least five heartbeats \(500\)/],
-    [["--name", "n1", "--log-bytes-kept", "1048575"], /must be a whole number from 1048576/],
-    [["--name", "n1", "--history-kept-ms", "999"], /must be 0 for no limit, or a whole number from 1000/],
+    [["--name", "n1", "--log-bytes-kept", "1048575"], /must be a whole number of at least 1048576/],
+    [
+      ["--name", "n1", "--history-kept-ms", "999"],
+      /must be 0 for no limit, or a whole number of at least 1000/,
+    ],
   ])("refuse the arguments %j", async (args, says) => {
     await expect(readOptions(args, {})).rejects.toThrow(says);
   });
@@ -224,7 +227,7 @@ it("options of other services are answered with those that take their place", as
 it.each([
   ["audit-log: -\n", 'A dash alone needs quotes: audit-log: "-"'],
   ["name: n1\n---\nname: n2\n", "give each node its own file"],
-  ["name: n1\rzone: a\r", "carriage returns alone"],
+  ["name: n1\rzone: a\r", "CR-only line endings"],
   ["```yaml\nname: n1\n```\n", "Markdown code fence"],
   ['// n1\n{"name":"n1"}\n', "a comment that starts with a slash"],
   ["# n1\nQUORATE_NAME=n1\nQUORATE_ZONE=a\n", "an environment file"],

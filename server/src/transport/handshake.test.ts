@@ -139,7 +139,7 @@ it("names members and clusters as logs and `quorate member list` do, to whoever 
     "this node is member 0000000000000001, but the caller wanted member 0000000000000abc: check the addresses",
   );
   expect(toldTo({ clusterId: 0xdef })).toMatch(
-    /^this node belongs to cluster 0000000000000009, the caller to 0000000000000def:/,
+    /^this node belongs to cluster 0000000000000009, but the caller belongs to 0000000000000def:/,
   );
   expect(toldTo({ from: 4 })).toBe("member 0000000000000004 was removed from this cluster");
 });

@@ -184,7 +184,7 @@ export function checkHandshake(call: IncomingCall, admission: Admission): Caller
     return estrangement(
       admission.clusterId,
       caller,
-      `member ${idText(id)} is known under incarnation ${known}, the caller is ${incarnation}: it lost its data directory; remove the member and add it again`,
+      `member ${idText(id)} is known under incarnation ${known}, but the caller has ${incarnation}: it lost its data directory; remove the member and add it again`,
     );
   }
   return life === undefined ? caller : (heed(admission, caller, life) ?? caller);
@@ -238,14 +238,14 @@ function claimed(metadata: Metadata, admission: Admission): Caller | Refusal {
   const number = (key: string): number => Number(metadata.get(key)[0] ?? Number.NaN);
   if (number("quorate-protocol") !== PEER_PROTOCOL) {
     return refuse(
-      `this node speaks peer protocol ${PEER_PROTOCOL}, the caller ${number("quorate-protocol")}`,
+      `this node speaks peer protocol ${PEER_PROTOCOL}, but the caller speaks ${number("quorate-protocol")}`,
     );
   }
   const { clusterId, self } = admission;
   const callersCluster = number("quorate-cluster-id");
   if (callersCluster !== clusterId) {
     return refuse(
-      `this node belongs to cluster ${idText(clusterId)}, the caller to ${idText(callersCluster)}: check --cluster-token and the names in --initial-cluster`,
+      `this node belongs to cluster ${idText(clusterId)}, but the caller belongs to ${idText(callersCluster)}: check --cluster-token and the names in --initial-cluster`,
     );
   }
   const meant = number("quorate-to");

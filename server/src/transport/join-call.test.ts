@@ -24,6 +24,6 @@ it("says in words why nobody is reached", async () => {
   await once(taken, "listening");
   const { port } = taken.address() as AddressInfo;
   await new Promise((resolve) => taken.close(resolve));
-  const reason = "connection refused: nothing listens on that port";
+  const reason = "connection refused: nothing is listening on that port";
   expect(await askToJoin(`127.0.0.1:${port}`, request, plainDialling)).toEqual({ kind: "failed", reason });
 });

@@ -48,7 +48,9 @@ describe("a caller that this node knows no member of, or elsewhere", () => {
   });
 
   it("is refused while one does, which tells who belongs to the cluster", () => {
-    expect(judge(added, "IP Address:10.0.0.4")).toEqual({ problem: expect.stringContaining("no member") });
+    expect(judge(added, "IP Address:10.0.0.4")).toEqual({
+      problem: expect.stringContaining("no record of member"),
+    });
     expect(judge(moved, "IP Address:fd00::2")).toEqual({ problem: expect.any(String) });
   });
 

@@ -53,7 +53,7 @@ export function judgeCertificate(
   const shown = certificate.subjectaltname ?? "nobody";
   const problem =
     names === undefined
-      ? `the caller's certificate is for ${shown}, and this node knows no member ${idText(claim.id)}`
+      ? `the caller's certificate is for ${shown}, and this node has no record of member ${idText(claim.id)}`
       : `the caller's certificate is for ${shown}, and member ${idText(claim.id)} is ${names.join(" or ")}: it needs a certificate for its name or its peer address, see --peer-tls-cert`;
   return { problem };
 }

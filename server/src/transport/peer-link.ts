@@ -342,7 +342,7 @@ export class PeerLink {
     this.#framed = open(broken, inFrames, ({ onAccepted, onEnded }) =>
       byGrpc({
         onAccepted: () => {
-          this.#logger.info("frames do not reach this peer: falling back to gRPC");
+          this.#logger.info("cannot reach this peer with the frame protocol: falling back to gRPC");
           onAccepted();
         },
         onEnded,

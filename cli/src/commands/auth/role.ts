@@ -72,7 +72,7 @@ const remove = defineCommand({
       if (!roles.some(({ name: each }) => each === argv.name)) {
         throw new CommandFailure(
           exitCode.failed,
-          `there is no role ${argv.name}; \`quorate role ls\` shows them`,
+          `there is no role ${argv.name}; \`quorate role ls\` lists all roles`,
         );
       }
       await client.auth.deleteRole(argv.name);

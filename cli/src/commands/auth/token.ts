@@ -40,7 +40,7 @@ const remove = defineCommand({
     if (!(await withClient(context, single, (client) => client.auth.deleteToken(argv.id)))) {
       throw new CommandFailure(
         exitCode.failed,
-        `there is no token ${argv.id}; \`quorate token ls\` shows them`,
+        `there is no token ${argv.id}; \`quorate token ls\` lists all tokens`,
       );
     }
     context.output.document({ id: argv.id }, () => "");

@@ -98,7 +98,7 @@ const remove = defineCommand({
       if (!users.some(({ name: each }) => each === argv.name)) {
         throw new CommandFailure(
           exitCode.failed,
-          `there is no user ${argv.name}; \`quorate user ls\` shows them`,
+          `there is no user ${argv.name}; \`quorate user ls\` lists all users`,
         );
       }
       await client.auth.deleteUser(argv.name);

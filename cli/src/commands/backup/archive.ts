@@ -127,7 +127,7 @@ async function* keysOf(
     if (trailer !== undefined) {
       if (!checksum.matches(trailer, keys)) throw broken("its checksum is wrong");
       // Reads to the last byte: truncation there shows only now.
-      for await (const _ of lines) throw broken("it has data after its end");
+      for await (const _ of lines) throw broken("it has unexpected trailing data");
       return;
     }
     checksum.add(`${line}\n`);

@@ -36,6 +36,6 @@ export const backupExport = defineCommand({
       await terminal.flush();
     }
     if (exported === 0)
-      throw new CommandFailure(exitCode.failed, `${path ?? "/"}: nothing at or below it in ${file}`);
+      throw new CommandFailure(exitCode.failed, `${path ?? "/"}: no keys at or below this path in ${file}`);
   },
 });

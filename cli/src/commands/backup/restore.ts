@@ -34,7 +34,7 @@ export const backupRestore = defineCommand({
     },
     leased: {
       type: "boolean",
-      describe: "Restore no leases; write the keys of leases and sessions as permanent keys",
+      describe: "Do not restore leases; write the keys of leases and sessions as permanent keys",
     },
     raiseBy: {
       type: "string",

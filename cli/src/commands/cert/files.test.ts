@@ -104,7 +104,7 @@ it("a certificate that would outlive its authority is made, with a warning", asy
 it("a node's certificate fits the hosts of the endpoints that were given", async () => {
   expect(await cert("node", "n1", "--host", "10.0.0.1:7400,https://q.example,10.0.0.0/24")).toEqual({
     code: 0,
-    stderr: 'quorate: --host: "10.0.0.0/24" is neither a name nor an address, and is left out\n',
+    stderr: 'quorate: --host: "10.0.0.0/24" is neither a host name nor an IP address, and is ignored\n',
   });
   const made = new X509Certificate(read("n1.crt"));
   expect([made.checkIP("10.0.0.1"), made.checkHost("q.example")]).toEqual(["10.0.0.1", "q.example"]);

@@ -55,7 +55,9 @@ export const certNode = defineCommand({
   async run({ name, dir, force, days, host = hostsOf(join(dir, `${name}.crt`)), machine }, context) {
     const given = readHosts(host);
     for (const word of given.others) {
-      context.terminal.error(`quorate: --host: "${word}" is neither a name nor an address, and is left out`);
+      context.terminal.error(
+        `quorate: --host: "${word}" is neither a host name nor an IP address, and is ignored`,
+      );
     }
     const hosts = [...new Set([name, "localhost", "127.0.0.1", "::1", ...given.hosts])];
     const request = {

@@ -21,7 +21,7 @@ export const features: readonly { readonly level: number; readonly feature: stri
   { level: 12, feature: "values over 1 MiB, and taking messages from a queue whose quota is used up" },
   {
     level: 13,
-    feature: "one lock queue for both APIs, lease ids that never repeat, and restoring leases from a backup",
+    feature: "one lock queue for both APIs, lease IDs that never repeat, and restoring leases from a backup",
   },
 ];
 

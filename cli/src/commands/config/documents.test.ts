@@ -68,6 +68,6 @@ it("a no-break space does not turn a field or an element into a text", async () 
 });
 
 it("what keeps a document from being read is named", async () => {
-  await expect(parsed("a: 1\rb: 2\r")).rejects.toThrow("carriage returns alone");
+  await expect(parsed("a: 1\rb: 2\r")).rejects.toThrow("CR-only line endings");
   await expect(parsed("```yaml\na: 1\n```\n")).rejects.toThrow("Markdown code fence");
 });

@@ -100,7 +100,7 @@ export async function parseDocument(
             `quorate: ${what}: ${source} is read as the number ${value}: write it in quotes if it is a string`,
           );
         } else if (place !== "key" && type === "PLAIN" && nonFinite.test(source ?? "")) {
-          warn(`quorate: ${what}: ${source} is read as a string, because JSON has no such number`);
+          warn(`quorate: ${what}: ${source} is read as a string, because it is not a valid JSON number`);
         }
       },
     });

@@ -14,7 +14,7 @@ export const schemaOptions = {
     type: "string",
     value: "FILE",
     completes: "file",
-    describe: "JSON Schema file, in JSON or YAML, that describes the object of all documents by name",
+    describe: "JSON Schema file, in JSON or YAML, for the object that maps names to documents",
   },
 } as const satisfies Options;
 

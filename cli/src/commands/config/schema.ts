@@ -19,7 +19,7 @@ export const configSchema = defineCommand({
       directory: true,
     },
     file: {
-      describe: "JSON Schema file, in JSON or YAML, that describes the object of all documents by name",
+      describe: "JSON Schema file, in JSON or YAML, for the object that maps names to documents",
       completes: "file",
     },
   },

@@ -48,7 +48,7 @@ export async function checkPortsFree(plan: ClusterPlan, portOption = "--port"): 
     for (const { port, purpose } of ports) {
       const problem = await listenProblem(port);
       if (problem === undefined) continue;
-      const reason = problem === "EADDRINUSE" ? "is in use" : `cannot be listened on (${problem})`;
+      const reason = problem === "EADDRINUSE" ? "is in use" : `is not available (${problem})`;
       throw new CommandFailure(
         exitCode.usage,
         `port ${port} (${name}, ${purpose}) ${reason}: stop the process that uses it, for example another \`quorate dev\`, or choose other ports with ${portOption}`,

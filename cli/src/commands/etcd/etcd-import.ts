@@ -108,7 +108,7 @@ export async function runImport(plan: ImportPlan): Promise<ImportReport> {
   if (copy.pending !== undefined) {
     const key = nameOfBytes(Buffer.from(copy.pending.key));
     terminal.error(
-      `quorate: etcd has changed since revision ${revision}, first at ${key}: this cluster lacks those changes`,
+      `quorate: etcd has changed since revision ${revision}, starting with the key ${key}: those changes were not copied`,
     );
   }
   if (same === 0 && path !== undefined) await warnOfPrefix(path, plan);

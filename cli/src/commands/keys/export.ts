@@ -46,7 +46,7 @@ export const exportCommand = defineCommand({
     });
     // A typo must not pass for an empty export.
     if (exported > 0 || argv.path === undefined || argv.path === "/") return;
-    const nothing = `${argv.path}: nothing at or below it`;
+    const nothing = `${argv.path}: no keys at or below this path`;
     if (context.output.format === "yaml") throw new CommandFailure(exitCode.failed, nothing);
     context.terminal.error(`quorate: ${nothing}`);
   },

@@ -92,5 +92,5 @@ it("keeps all keys apart that are apart in Consul", async () => {
 it("names a comment, and line ends of carriage returns", async () => {
   const line = '{"key":"/a","value":"1"}';
   await expect(keysIn(`// exported\n${line}`)).rejects.toThrow("a comment with a slash");
-  await expect(keysIn(`${line}\r${line}`)).rejects.toThrow("carriage returns alone");
+  await expect(keysIn(`${line}\r${line}`)).rejects.toThrow("CR-only line endings");
 });

@@ -53,7 +53,8 @@ export const get = defineCommand({
         { ...argv, values: true, limit: undefined },
         context,
       );
-      if (found === 0) throw new CommandFailure(exitCode.failed, `${argv.key}: nothing at or below it`);
+      if (found === 0)
+        throw new CommandFailure(exitCode.failed, `${argv.key}: no keys at or below this path`);
       return;
     }
     const { entry, history } = await withClient(context, { session: "none" }, async (client) => {

@@ -55,7 +55,7 @@ export const ls = defineCommand({
     if (argv.recursive) {
       const found = await listBelow(path, read, { ...argv, limit, isAll }, context);
       if (found === 0 && path !== "/") {
-        throw new CommandFailure(exitCode.failed, `${path}: nothing at or below it`);
+        throw new CommandFailure(exitCode.failed, `${path}: no keys at or below this path`);
       }
       return;
     }

@@ -65,7 +65,7 @@ export const tree = defineCommand({
         entries.map((entry) => keyJson(entry, argv.values)),
       );
     }
-    if (empty) throw new CommandFailure(exitCode.failed, `${path}: nothing at or below it`);
+    if (empty) throw new CommandFailure(exitCode.failed, `${path}: no keys at or below this path`);
   },
 });
 

@@ -92,7 +92,7 @@ function leaseLine({ id, exactId, remainingMs, ttlMs, keyCount, session, client 
 
 const leaseGrant = defineCommand({
   name: "lease grant",
-  summary: "Grant a lease and print its id",
+  summary: "Grant a lease and print its ID",
   positionals: {
     ttl: { describe: "The lease's TTL, at least 1s", required: true },
   },
@@ -145,7 +145,7 @@ export const lease: CommandGroup = {
   commands: [leaseLs, leaseGet, leaseGrant, leaseKeepAlive, leaseRevoke],
   examples: [
     ["quorate lease ls", "List leases and sessions"],
-    ["quorate lease grant 30s", "Print the id of a new lease"],
+    ["quorate lease grant 30s", "Print the ID of a new lease"],
     [
       "quorate put /services/web/a 10.0.0.1:80 --lease 42",
       "Write a key that is deleted when its lease expires",

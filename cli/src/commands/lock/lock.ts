@@ -11,7 +11,7 @@ export const lock = defineCommand({
   name: "lock",
   summary: "Run a command only while holding a lock",
   details:
-    "The command gets QUORATE_LOCK_KEY and QUORATE_FENCING_TOKEN in its environment, and is killed (exit 5) if the lock may be lost. `quorate lock` exits with the command's exit code. Without a command, it prints the token and holds the lock until Ctrl-C.",
+    "The command gets QUORATE_LOCK_KEY and QUORATE_FENCING_TOKEN in its environment, and is killed (exit 5) if the lock may have been lost. `quorate lock` exits with the command's exit code. Without a command, it prints the token and holds the lock until Ctrl-C.",
   positionals: {
     key: { describe: "The lock, an absolute path", required: true, completes: "key", directory: true },
   },

@@ -11,7 +11,7 @@ import { memberAdd } from "./add.js";
 
 const memberList = defineCommand({
   name: "member list",
-  summary: "Show the members: id, role, addresses and zones",
+  summary: "Show the members: ID, role, addresses and zones",
   examples: [
     [
       "quorate member list --output json",
@@ -33,7 +33,7 @@ const memberList = defineCommand({
 
 const memberPromote = defineCommand({
   name: "member promote",
-  summary: "Promote a learner that has caught up to a voter",
+  summary: "Promote a learner to a voter, once it has caught up",
   positionals: {
     member: { describe: "The member's name or ID", required: true, completes: "member" },
   },

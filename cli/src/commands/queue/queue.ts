@@ -22,7 +22,10 @@ const queueSend = defineCommand({
   },
   examples: [
     ["quorate queue send /queues/mail ann@example.com", "Send a message for immediate delivery"],
-    ["quorate queue send /queues/mail - --delay 1h < mail.txt", "Deliver a file in an hour"],
+    [
+      "quorate queue send /queues/mail - --delay 1h < mail.txt",
+      "Send the contents of a file, for delivery in an hour",
+    ],
   ],
   async run(argv, context) {
     const priority = wholeNumber("priority", argv.priority, 0) ?? 0;

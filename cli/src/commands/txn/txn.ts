@@ -49,7 +49,7 @@ export const txn = defineCommand({
   async run(argv, context) {
     const clauses = await readClauses(argv, context);
     if (clauses.if.length + clauses.then.length + clauses.else.length === 0) {
-      context.terminal.error("quorate: the transaction has no clause, so it changes nothing");
+      context.terminal.error("quorate: the transaction is empty, so it changes nothing");
     }
     const fenced = readFence(argv.fenceKey, argv.fenceToken);
     const sdk = await import("@quorate/sdk");

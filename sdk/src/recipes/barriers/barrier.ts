@@ -56,13 +56,13 @@ export class Barrier extends Handle implements AsyncDisposable {
     this.round = round;
     this.#unsubscribe = client.onLapse((reason) => void this.#depart(reason));
     if (client.lapsed)
-      void this.#depart(new SessionExpired(`${entry.key}: the session may have expired meanwhile`));
+      void this.#depart(new SessionExpired(`${entry.key}: the session may have expired during the wait`));
     cache.onChange(() => {
       if (cache.get(entry.path) === undefined) void this.#depart(goneError(client, entry));
     });
   }
 
-  /** Waits until enough parties have come; see `Quorate.barrier`. */
+  /** Waits until enough parties have arrived; see `Quorate.barrier`. */
   static enter(
     client: SessionClient,
     source: CachedClient,

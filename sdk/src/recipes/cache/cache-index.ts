@@ -15,17 +15,17 @@ export class CacheIndex<Key> {
     this.#keysOf = keysOf;
   }
 
-  /** The entries under a key, in no particular order; empty when there are none. */
+  /** The entries with the given index key, in no particular order; empty when there are none. */
   get(key: Key): Entry[] {
     return [...(this.#entries.get(key)?.values() ?? [])];
   }
 
-  /** The keys under which there are entries. */
+  /** The index keys that have at least one entry. */
   keys(): Key[] {
     return [...this.#entries.keys()];
   }
 
-  /** Applies changes of the cache. */
+  /** Updates the index after the cache has changed. */
   take(changes: readonly CacheChange[]): void {
     for (const { path, entry } of changes) {
       this.#remove(path);

@@ -3,7 +3,7 @@ import type { Entry } from "../../kv/entry.js";
 /** A change of one key. */
 export interface CacheChange {
   readonly path: string;
-  /** Undefined when the key is gone. */
+  /** The new entry; undefined if the key was deleted. */
   readonly entry: Entry | undefined;
   /** The previous entry in the cache; undefined if there was none. */
   readonly previous: Entry | undefined;
@@ -11,7 +11,7 @@ export interface CacheChange {
 
 /** An update that takes a cache from one state of its subtree to a later one. */
 export interface CacheUpdate {
-  /** At least one, and at most one per key. */
+  /** The changes: at least one, and at most one per key. */
   readonly changes: readonly CacheChange[];
   /** The revision of the new state. */
   readonly revision: number;

@@ -52,9 +52,9 @@ export interface ConfigState<Of extends Schemas> {
 export interface ConfigDifference {
   /** The name of the document, then the path to the value in it. */
   readonly path: readonly (string | number)[];
-  /** Undefined if the value was added. */
+  /** The old value; undefined if the value was added. */
   readonly from: unknown;
-  /** Undefined if the value was removed. */
+  /** The new value; undefined if the value was removed. */
   readonly to: unknown;
 }
 
@@ -271,7 +271,8 @@ export class Config<Of extends Schemas> extends Handle implements AsyncDisposabl
   }
 
   get #current(): ConfigState<Of> {
-    if (this.#shown === undefined) throw new Internal(`config ${this.#path}: nothing was read yet`);
+    if (this.#shown === undefined)
+      throw new Internal(`config ${this.#path}: the documents have not been loaded yet`);
     return this.#shown;
   }
 

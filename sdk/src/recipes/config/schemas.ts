@@ -8,7 +8,7 @@ export type Schemas = Readonly<Record<string, StandardSchemaV1>>;
 /** A JSON Schema (draft 7 or 2020-12) for an object that maps names to documents. */
 export type JsonSchema = Readonly<Record<string, unknown>>;
 
-/** The documents as their schemas return them. */
+/** The validated documents, with the output types of their schemas. */
 export type Documents<Of extends Schemas> = {
   readonly [Name in keyof Of]: StandardSchemaV1.InferOutput<Of[Name]>;
 };

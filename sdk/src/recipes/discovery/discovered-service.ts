@@ -9,7 +9,7 @@ import { Ejections } from "./ejections.js";
 import { idOf, instanceFrom, type ServiceInstance } from "./instance.js";
 import { Picker, type PickOptions } from "./pick.js";
 
-/** Options of `discover`: those of the cache that it reads from. */
+/** Options of `discover`, which are the same as those of `cache`. */
 export type DiscoverOptions = CacheOptions;
 
 interface SortedInstances {

@@ -35,7 +35,7 @@ export const fenceGate = {
     const [{ key, token, shared }, rows] = fenceGateCalls.check(...given);
     if (shared) {
       throw new InvalidArgument(
-        `fenceGate.check: ownership: ${key} has shared owners, but a gate admits only one`,
+        `fenceGate.check: ownership: ${key} has shared owners, but a fence gate requires an exclusive lock`,
       );
     }
     if (rows.length > 0) return;

@@ -17,7 +17,7 @@ import { Lock } from "./lock.js";
  * await using locks = await quorate.lockAll(["/accounts/ann", "/accounts/ben"]);
  */
 export class MultiLock extends Handle implements AsyncDisposable {
-  /** One for each key, in the order of the keys. Pass the one that protects a write as its `fence`. */
+  /** The locks, in key order. Pass the one that protects a write as its `fence`. */
   readonly locks: readonly Lock[];
   /** Asking the locks' signals checks the session's clock. */
   readonly #lost = lookingController(() => this.locks.some(({ signal }) => signal.aborted));
@@ -28,7 +28,7 @@ export class MultiLock extends Handle implements AsyncDisposable {
     for (const { signal } of locks) onceAborted(signal, () => this.#lose(signal.reason));
   }
 
-  /** Waits for all of them; see `Quorate.lockAll`. */
+  /** Acquires all of the locks; see `Quorate.lockAll`. */
   static acquire(client: QueueClient, keys: readonly string[], options: LockOptions): Promise<MultiLock> {
     const { value } = options;
     const onWait = atFirst(options.onWait);

@@ -114,12 +114,12 @@ export class PartitionWorker extends Handle implements AsyncDisposable {
     }
   }
 
-  /** The partitions that it owns now, by number. */
+  /** The partitions that this worker currently owns, by number. */
   get owned(): readonly Partition[] {
     return this.#runs.owned;
   }
 
-  /** Revision of the newest assignment that it knows; 0 while there is none. */
+  /** Revision of the latest assignment that this worker has received; 0 while there is none. */
   get epoch(): number {
     return this.#group.epoch;
   }

@@ -310,7 +310,7 @@ export class MessageQueue extends Handle {
     const room = this.#lengthMax - keys;
     if (room <= 0) {
       const message = `queue ${this.#paths.root} is full: it has ${keys} keys (lengthMax is ${this.#lengthMax})`;
-      throw new QuotaExceeded(`${message}: wait until some messages are done`);
+      throw new QuotaExceeded(`${message}: wait until some messages have been processed`);
     }
     this.#credit = Math.ceil(room / 10);
   }

@@ -115,7 +115,7 @@ export class Message extends Handle implements Ownership, AsyncDisposable {
     return this.#claim.entry.text();
   }
 
-  /** The value read as JSON. Throws SyntaxError if it is not JSON. */
+  /** The message body parsed as JSON. Throws SyntaxError if it is not JSON. */
   json(): unknown {
     return this.#claim.entry.json();
   }

@@ -39,15 +39,15 @@ export interface RetryOptions extends CallOptions {
 export interface QueueCount {
   /** Messages waiting for a receiver. */
   readonly ready: number;
-  /** Messages whose delay is not over yet. */
+  /** Delayed messages that are not due yet. */
   readonly delayed: number;
   /** Messages that a receiver is working on. */
   readonly taken: number;
-  /** Messages that failed too often, and wait for `redrive`. */
+  /** Dead letters: messages that reached the delivery limit. `redrive` returns them to the queue. */
   readonly dead: number;
 }
 
-/** A message whose work threw. */
+/** A message for which the `work` function threw an error. */
 export interface ConsumeFailure {
   /** The error that the work threw. */
   readonly error: unknown;

@@ -9,5 +9,5 @@ export interface IdOptions {
   readonly block?: number | undefined;
 }
 
-/** Options of a put in the function of `transact`. */
+/** Options of a put inside `transact`. */
 export type TransactionPutOptions = Pick<PutFields, "lease">;

@@ -48,7 +48,7 @@ export class Transaction extends Handle {
   #ended = false;
 
   /**
-   * `options` returns the options of a read made now. With a `snapshot`, all reads are as of its revision.
+   * `options` supplies the options for each read. If `snapshot` is given, all reads use its revision.
    */
   constructor(client: TransactionClient, options: () => ReadOptions, snapshot: Snapshot | undefined) {
     super();
@@ -115,7 +115,7 @@ export class Transaction extends Handle {
     this.#ended = true;
   }
 
-  /** Whether the revision that it reads at was compacted meanwhile, so that it cannot complete. */
+  /** Whether the transaction's read revision has been compacted, in which case it cannot complete. */
   get compacted(): boolean {
     return this.#compacted;
   }

@@ -30,7 +30,7 @@ it("is low from some share of the heap on, and no longer only well below that", 
     ...[false, false, true, true, true, false, false],
   ]);
   expect(lines).toEqual([
-    expect.stringMatching(/^low on memory: .* --max-old-space-size: delete keys/),
+    expect.stringMatching(/^low on memory: .* \(--max-old-space-size\): delete keys/),
     "free memory is sufficient again",
   ]);
 });

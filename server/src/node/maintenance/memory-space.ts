@@ -52,7 +52,7 @@ export class MemorySpace implements Part {
   /** The problem, for people; undefined when there is none. */
   get trouble(): string | undefined {
     return this.#low
-      ? "low on memory: the state nearly fills the memory limit of the container or the heap limit, --max-old-space-size"
+      ? "low on memory: the state nearly fills the memory limit of the container or the heap limit (--max-old-space-size)"
       : undefined;
   }
 

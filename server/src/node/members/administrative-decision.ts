@@ -213,7 +213,7 @@ function missing(named: string): Missing {
  * shut the machine down.
  */
 export function unknown(named: string): Failure {
-  return membershipRefused(`there is no member "${named}"; \`quorate member list\` shows them`);
+  return membershipRefused(`there is no member "${named}"; \`quorate member list\` lists all members`);
 }
 
 /**

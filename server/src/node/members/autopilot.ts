@@ -82,7 +82,7 @@ export class Autopilot implements Part {
     const value = { $typeName: "quorate.v1.PromoteMemberRequest", member: idText(id) } as const;
     this.#ask({ case: "promote", value }, facts, nowMs, () => {
       this.promotions += 1;
-      return "promoted a learner that has caught up with the log to a voter (--promotion automatic)";
+      return "promoted a learner to a voter after it caught up with the log (--promotion automatic)";
     });
   }
 

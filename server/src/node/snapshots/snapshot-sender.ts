@@ -20,7 +20,7 @@ const { sendSnapshot } = grpcServiceDefinition(PeerService);
 const NOTHING = new Uint8Array(0);
 /** If it recurs, the follower never catches up; so it names the options that help. */
 const OVERTAKEN =
-  "the log no longer reaches back to the snapshot: writes during the transfer exceeded --log-bytes-kept or --log-entries-kept";
+  "the log entries that follow the snapshot were discarded: writes during the transfer exceeded --log-bytes-kept or --log-entries-kept";
 
 /** The bounds of a transfer, by their names in config.ts. */
 export type SnapshotLimits = Readonly<
@@ -199,7 +199,7 @@ export class SnapshotSender {
       copy?.remove();
     } catch (error) {
       // The next copy, or the next start, removes it.
-      this.#logger.warn({ err: error }, "a copy of the state could not be removed");
+      this.#logger.warn({ err: error }, "could not delete a temporary snapshot file");
     }
   }
 

@@ -7,7 +7,7 @@ import type { ReadPace } from "./read-pace.js";
 /** What a subtree held, and when. */
 export interface SubtreeStat extends Usage {
   readonly kind: "subtree";
-  /** The revision that was counted. */
+  /** The revision at which the keys were counted. */
   readonly revision: number;
 }
 

@@ -108,7 +108,7 @@ export function decodeConfiguration(bytes: Uint8Array): Configuration {
     );
   }
   const encoded: unknown = decoded.members;
-  if (!Array.isArray(encoded)) throw new InvalidConfiguration("a configuration has no members");
+  if (!Array.isArray(encoded)) throw new InvalidConfiguration("the Raft configuration has no members");
   const members = encoded.map(toMember);
   if (!areMembersValid(members)) throw new InvalidConfiguration("a configuration's members are not in order");
   return { members };

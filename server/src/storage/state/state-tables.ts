@@ -69,7 +69,7 @@ export function prepareTables(db: Database, file: string): void {
   const format = formatOf(db);
   if (format < STATE_FORMAT || format > LEVEL_13_STATE_FORMAT) {
     throw new UnusableDataDirectory(
-      `${file} has state format ${format}, this version of Quorate reads formats ${STATE_FORMAT} to ${LEVEL_13_STATE_FORMAT}`,
+      `${file} has state format ${format}, but this version of Quorate reads formats ${STATE_FORMAT} to ${LEVEL_13_STATE_FORMAT}`,
     );
   }
 }

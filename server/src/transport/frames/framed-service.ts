@@ -52,7 +52,7 @@ export class FramedService {
     const hello = (): Metadata | undefined => {
       const preface = hasPreface ? PREFACE : reader.take(PREFACE.length);
       if (preface === undefined) return undefined;
-      if (!preface.equals(PREFACE)) throw new Error("it is neither gRPC nor Quorate's frames");
+      if (!preface.equals(PREFACE)) throw new Error("it uses neither gRPC nor Quorate's frame protocol");
       hasPreface = true;
       const frame = reader.next(bounds.peerHelloBytesMax);
       return frame && metadataOf(frame);

@@ -838,7 +838,7 @@ export const SetPasswordResponseSchema: GenMessage<SetPasswordResponse> = /*@__P
  */
 export type SaveRequest = Message<"quorate.v1.SaveRequest"> & {
   /**
-   * As of this revision; 0 for the current one.
+   * Read at this revision; 0 for the current one.
    *
    * @generated from field: int64 revision = 1;
    */

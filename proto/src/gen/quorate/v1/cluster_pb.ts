@@ -32,7 +32,7 @@ export const TimelineRequestSchema: GenMessage<TimelineRequest> = /*@__PURE__*/
  */
 export type TimelineResponse = Message<"quorate.v1.TimelineResponse"> & {
   /**
-   * In ascending order. The node samples its revision four times a second, and keeps fewer samples of older changes.
+   * The marks, in ascending order. The node samples its revision four times a second, and keeps fewer samples of older changes.
    *
    * @generated from field: repeated quorate.v1.TimelineMark marks = 1;
    */
@@ -47,7 +47,7 @@ export const TimelineResponseSchema: GenMessage<TimelineResponse> = /*@__PURE__*
   messageDesc(file_quorate_v1_cluster, 1);
 
 /**
- * A revision that a node had reached at a time.
+ * A revision and the time by which a node had applied it.
  *
  * @generated from message quorate.v1.TimelineMark
  */
@@ -60,7 +60,7 @@ export type TimelineMark = Message<"quorate.v1.TimelineMark"> & {
   revision: bigint;
 
   /**
-   * Milliseconds since 1970, by the node's clock.
+   * Unix time in milliseconds, according to the node's clock.
    *
    * @generated from field: int64 time_ms = 2;
    */
@@ -427,7 +427,7 @@ export const AddMemberResponseSchema: GenMessage<AddMemberResponse> = /*@__PURE_
  */
 export type PromoteMemberRequest = Message<"quorate.v1.PromoteMemberRequest"> & {
   /**
-   * Its name, or its id as 16 hexadecimal digits.
+   * The member's name, or its ID as 16 hexadecimal digits.
    *
    * @generated from field: string member = 1;
    */
@@ -465,7 +465,7 @@ export const PromoteMemberResponseSchema: GenMessage<PromoteMemberResponse> = /*
  */
 export type UpdateMemberRequest = Message<"quorate.v1.UpdateMemberRequest"> & {
   /**
-   * Its name, or its id as 16 hexadecimal digits.
+   * The member's name, or its ID as 16 hexadecimal digits.
    *
    * @generated from field: string member = 1;
    */
@@ -510,7 +510,7 @@ export const UpdateMemberResponseSchema: GenMessage<UpdateMemberResponse> = /*@_
  */
 export type RemoveMemberRequest = Message<"quorate.v1.RemoveMemberRequest"> & {
   /**
-   * Its name, or its id as 16 hexadecimal digits.
+   * The member's name, or its ID as 16 hexadecimal digits.
    *
    * @generated from field: string member = 1;
    */
@@ -529,7 +529,7 @@ export const RemoveMemberRequestSchema: GenMessage<RemoveMemberRequest> = /*@__P
  */
 export type RemoveMemberResponse = Message<"quorate.v1.RemoveMemberResponse"> & {
   /**
-   * Id of the member that was removed.
+   * ID of the member that was removed.
    *
    * @generated from field: uint64 member_id = 1;
    */
@@ -700,8 +700,8 @@ export type ReportResponse = Message<"quorate.v1.ReportResponse"> & {
   spaceBytes: bigint;
 
   /**
-   * The limit for `space_bytes`; 0 for no limit. It is 1 while growth is blocked because too many nodes are low on disk
-   * or memory.
+   * The limit for `space_bytes`; 0 for no limit. The special value 1 means that puts are rejected because too many
+   * nodes are low on disk space or memory.
    *
    * @generated from field: int64 space_bytes_max = 9;
    */
@@ -1292,7 +1292,7 @@ export const ClusterService: GenService<{
     output: typeof AddMemberResponseSchema;
   },
   /**
-   * Promotes a learner that has caught up to a voter.
+   * Promotes a learner to a voter. The learner must have caught up with the log.
    *
    * @generated from rpc quorate.v1.ClusterService.PromoteMember
    */

@@ -39,7 +39,7 @@ export type CommandBatch = Message<"quorate.v1.CommandBatch"> & {
   origin: bigint;
 
   /**
-   * Number of the batch at its origin.
+   * The batch's sequence number in the process that created it.
    *
    * @generated from field: uint64 batch_id = 3;
    */
@@ -74,7 +74,7 @@ export type Command = Message<"quorate.v1.Command"> & {
   sessionId: bigint;
 
   /**
-   * Its number in the session.
+   * The command's sequence number in its session.
    *
    * @generated from field: uint64 sequence = 2;
    */
@@ -340,14 +340,14 @@ export type PutCommand = Message<"quorate.v1.PutCommand"> & {
   returnPrevious: boolean;
 
   /**
-   * Keep the value the key has.
+   * Keep the key's current value.
    *
    * @generated from field: bool ignore_value = 6;
    */
   ignoreValue: boolean;
 
   /**
-   * Keep the lease the key has.
+   * Keep the key's current lease.
    *
    * @generated from field: bool ignore_lease = 7;
    */
@@ -394,7 +394,7 @@ export type DeleteRangeCommand = Message<"quorate.v1.DeleteRangeCommand"> & {
   returnPrevious: boolean;
 
   /**
-   * Also delete the subtree of `key`, that is from key + "/" to key + "0". Excludes range_end.
+   * Also delete the subtree of `key`, that is from key + "/" to key + "0". Cannot be combined with range_end.
    *
    * @generated from field: bool subtree = 4;
    */
@@ -434,14 +434,14 @@ export type RangeCommand = Message<"quorate.v1.RangeCommand"> & {
   limit: bigint;
 
   /**
-   * As of this revision, 0 for the current one.
+   * Read at this revision, 0 for the current one.
    *
    * @generated from field: int64 revision = 4;
    */
   revision: bigint;
 
   /**
-   * Leave the values out.
+   * Omit the values.
    *
    * @generated from field: bool keys_only = 5;
    */
@@ -495,14 +495,14 @@ export type TxnCommand = Message<"quorate.v1.TxnCommand"> & {
   otherwise: TxnOperationCommand[];
 
   /**
-   * Its puts of empty values may use the reserve beyond quotas and the space limit. Format 12.
+   * Allow puts of empty values to exceed quotas and the storage limit by a small reserve. Format 12.
    *
    * @generated from field: bool uses_reserve = 4;
    */
   usesReserve: boolean;
 
   /**
-   * It is rejected if it reads more than 64 MiB at past revisions. Format 13.
+   * Reject the transaction if it reads more than 64 MiB at past revisions. Format 13.
    *
    * @generated from field: bool limits_past_reads = 5;
    */
@@ -589,7 +589,7 @@ export type CompareCommand = Message<"quorate.v1.CompareCommand"> & {
   } | { case: undefined; value?: undefined };
 
   /**
-   * Also compare the subtree of `key`, as in DeleteRangeCommand. Excludes range_end.
+   * Also compare the subtree of `key`, as in DeleteRangeCommand. Cannot be combined with range_end.
    *
    * @generated from field: bool subtree = 9;
    */
@@ -666,7 +666,7 @@ export type GrantCommand = Message<"quorate.v1.GrantCommand"> & {
   ttlMs: bigint;
 
   /**
-   * The id, 0 to let the state machine choose.
+   * The lease ID; 0 lets the state machine generate one.
    *
    * @generated from field: int64 lease_id = 2;
    */
@@ -715,7 +715,7 @@ export type GrantCommand = Message<"quorate.v1.GrantCommand"> & {
   shared: boolean;
 
   /**
-   * Of a session: the process that opened it. Format 13.
+   * For a session, the process that opened it. Format 13.
    *
    * @generated from field: quorate.v1.ClientInfo client = 11;
    */
@@ -1042,7 +1042,7 @@ export const LimitsCommandSchema: GenMessage<LimitsCommand> = /*@__PURE__*/
  */
 export type AlarmCommand = Message<"quorate.v1.AlarmCommand"> & {
   /**
-   * The member that the alarm names; any number.
+   * The member ID to report with the alarm. It need not be an existing member.
    *
    * @generated from field: uint64 member_id = 1;
    */
@@ -1442,7 +1442,7 @@ export type StoredEntry = Message<"quorate.v1.StoredEntry"> & {
   leaseId: bigint;
 
   /**
-   * Direct children; only in a range of children, where an entry of version 0 is a pure directory.
+   * Number of direct children. Set only when listing children; version 0 then marks a directory without a value.
    *
    * @generated from field: int64 child_count = 7;
    */
@@ -1482,7 +1482,7 @@ export type PutResult = Message<"quorate.v1.PutResult"> & {
   revision: bigint;
 
   /**
-   * The key, when it was sequential.
+   * The generated key of a sequential put.
    *
    * @generated from field: bytes key = 2;
    */

@@ -81,7 +81,7 @@ export type ImportedChange = Message<"quorate.v1.ImportedChange"> & {
   path: string;
 
   /**
-   * The revision of the change in that store; not below the key's mod revision here.
+   * The revision of the change in that store; it must not be lower than the key's mod revision in this store.
    *
    * @generated from field: int64 mod_revision = 2;
    */

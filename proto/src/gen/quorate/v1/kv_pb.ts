@@ -646,7 +646,7 @@ export const TxnResponseSchema: GenMessage<TxnResponse> = /*@__PURE__*/
  */
 export type TxnOperationResult = Message<"quorate.v1.TxnOperationResult"> & {
   /**
-   * The same case as the operation's.
+   * The result, whose type matches the operation.
    *
    * @generated from oneof quorate.v1.TxnOperationResult.result
    */

@@ -329,7 +329,7 @@ export type LeasesRequest = Message<"quorate.v1.LeasesRequest"> & {
   limit: bigint;
 
   /**
-   * Also return the remaining time of each, which requires a leader.
+   * Also return the remaining time of each lease, which requires a leader.
    *
    * @generated from field: bool remaining = 3;
    */

@@ -181,7 +181,7 @@ export type AdministerResponse = Message<"quorate.v1.AdministerResponse"> & {
   memberId: bigint;
 
   /**
-   * Index of the log entry that makes the change, 0 when there is none to make.
+   * Index of the log entry that makes the change, or 0 if no change was needed.
    *
    * @generated from field: uint64 index = 2;
    */
@@ -278,7 +278,7 @@ export type PeerMessage = Message<"quorate.v1.PeerMessage"> & {
     case: "appendEntriesResult";
   } | {
     /**
-     * Keeps leadership and confirms it for reads.
+     * A heartbeat, which maintains leadership and confirms it for reads.
      *
      * @generated from field: quorate.v1.Heartbeat heartbeat = 3;
      */
@@ -620,21 +620,21 @@ export type AppendEntriesResult = Message<"quorate.v1.AppendEntriesResult"> & {
   rejected: boolean;
 
   /**
-   * Accepted: the last index known to match. Rejected: the previous_index that did not.
+   * If accepted, the last index known to match. If rejected, the previous_index that did not match.
    *
    * @generated from field: uint64 index = 3;
    */
   index: bigint;
 
   /**
-   * Rejected: the highest index at which the follower's log may match.
+   * If rejected, the highest index at which the follower's log may match.
    *
    * @generated from field: uint64 hint_index = 4;
    */
   hintIndex: bigint;
 
   /**
-   * Rejected: the follower's term at hint_index.
+   * If rejected, the follower's term at hint_index.
    *
    * @generated from field: uint64 hint_term = 5;
    */
@@ -1090,7 +1090,7 @@ export type SendSnapshotRequest = Message<"quorate.v1.SendSnapshotRequest"> & {
   term: bigint;
 
   /**
-   * The snapshot this belongs to.
+   * The snapshot that this chunk belongs to.
    *
    * @generated from field: quorate.v1.Snapshot snapshot = 2;
    */

@@ -430,7 +430,7 @@ export type OperationResult = Message<"quorate.v1.OperationResult"> & {
     case: "delete";
   } | {
     /**
-     * The result of a txn.
+     * The result of a transaction.
      *
      * @generated from field: quorate.v1.TxnResponse txn = 6;
      */

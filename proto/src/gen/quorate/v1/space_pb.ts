@@ -123,8 +123,8 @@ export type StatResponse = Message<"quorate.v1.StatResponse"> & {
   spaceBytes: bigint;
 
   /**
-   * The limit for `space_bytes`; 0 for no limit. It is 1 while growth is blocked because too many nodes are low on disk
-   * or memory.
+   * The limit for `space_bytes`; 0 for no limit. The special value 1 means that puts are rejected because too many
+   * nodes are low on disk space or memory.
    *
    * @generated from field: int64 space_bytes_max = 6;
    */

@@ -525,7 +525,8 @@ export enum ErrorCode {
   SPACE_EXCEEDED = 19,
 
   /**
-   * The session has stored the maximum number of results for retries. Raise the lowest pending sequence number.
+   * The session has stored the maximum number of results for retries. Acknowledge the results that you have
+   * received, by advancing the lowest pending sequence number in your next request.
    *
    * @generated from enum value: ERROR_CODE_SESSION_FULL = 20;
    */

@@ -54,7 +54,7 @@ export const WatchRequestSchema: GenMessage<WatchRequest> = /*@__PURE__*/
  */
 export type WatchCreate = Message<"quorate.v1.WatchCreate"> & {
   /**
-   * Chosen by the client, unique on the stream.
+   * The watch ID, chosen by the client. It must be unique on the stream.
    *
    * @generated from field: uint64 watch_id = 1;
    */
@@ -164,7 +164,7 @@ export const WatchCancelSchema: GenMessage<WatchCancel> = /*@__PURE__*/
  */
 export type WatchReply = Message<"quorate.v1.WatchReply"> & {
   /**
-   * The watch this is for.
+   * The watch that this reply belongs to.
    *
    * @generated from field: uint64 watch_id = 1;
    */

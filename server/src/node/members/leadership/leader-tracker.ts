@@ -127,7 +127,7 @@ export class LeaderTracker implements Part {
     const name = this.#memberList.nameOf(leader);
     const reason = reasons[electionCause];
     const facts = { term, leader: name, self: leader === this.#self };
-    if (isUnheard) this.#logger.warn(facts, "the leader does not hear this node");
+    if (isUnheard) this.#logger.warn(facts, "this node's messages do not reach the leader");
     else if (isStalled) this.#logger.warn(facts, "the leader's log entries do not reach this node");
     else this.#logger.info({ ...facts, reason }, "leadership changed");
     const note = { timeMs: Date.now(), term, leader: leader === 0 ? "" : name, cause: electionCause, reason };
