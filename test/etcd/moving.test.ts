@@ -96,6 +96,11 @@ describe("quorate import etcd", () => {
   it("says what is wrong, and what to do", async () => {
     const nowhere = await cliProcess(["import", "etcd", "--from", "x y"], cluster);
     expect(nowhere).toMatchObject({ code: 2, stderr: expect.stringContaining("write host:port") });
+    const native = await cliProcess(["import", "etcd", "--from", cluster.endpoints.join()], cluster);
+    expect(native).toMatchObject({
+      code: 1,
+      stderr: expect.stringContaining("does not serve the etcd v3 API"),
+    });
     await quorate.put("/mine", "1");
     const taken = await cliProcess(["import", "etcd", "--from", source.endpoint], cluster);
     expect(taken).toMatchObject({ code: 1, stderr: expect.stringContaining("such as /mine; --force") });

@@ -15,7 +15,7 @@ export interface LeaseInfo {
   readonly session: boolean;
   /** The number of keys attached to it. */
   readonly keyCount: number;
-  /** The process that opened the session; absent for a plain lease, and if the client sent none. */
+  /** The process that opened the session; absent for a plain lease, or if the client opted out. */
   readonly client?: ClientInfo;
 }
 

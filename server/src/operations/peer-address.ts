@@ -14,7 +14,7 @@ export function peerAddressOf({ address, readdressed, record }: KnownMember): st
 /** @throws RequestError for what is no peer address. */
 export function checkPeerAddress(peerAddress: string): void {
   try {
-    parseListenAddress(peerAddress, "the peer address");
+    parseListenAddress(peerAddress, "the peer address", 7401);
   } catch (error) {
     if (error instanceof ConfigurationError) throw new RequestError("INVALID_ARGUMENT", error.message);
     throw error;

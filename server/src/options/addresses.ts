@@ -29,10 +29,12 @@ export function hostAndPort(text: string): ListenAddress | undefined {
 }
 
 /** Parses "host:port". */
-export function parseListenAddress(text: string, flag: string): ListenAddress {
+export function parseListenAddress(text: string, flag: string, examplePort = 7400): ListenAddress {
   const address = hostAndPort(text);
   if (address !== undefined) return address;
-  throw new ConfigurationError(`${flag} must be host:port, for example 127.0.0.1:7400; got "${text}"`);
+  throw new ConfigurationError(
+    `${flag} must be host:port, for example 127.0.0.1:${examplePort}; got "${text}"`,
+  );
 }
 
 /** Parses the name of a host, without a port. */

@@ -188,6 +188,12 @@ export class EtcdConnection implements Disposable {
         cause: error,
       });
     }
+    if (error.code === status.UNIMPLEMENTED) {
+      const advice = "set --from to the client port of etcd, usually 2379";
+      return new CommandFailure(exitCode.failed, `${where} does not serve the etcd v3 API: ${advice}`, {
+        cause: error,
+      });
+    }
     const isDenied =
       [status.PERMISSION_DENIED, status.UNAUTHENTICATED].includes(error.code) ||
       /user name is empty|authentication failed/.test(message);

@@ -41,7 +41,7 @@ export class FencedWrites extends Handle {
     return attempt(() => this.#client.txn(spec, under(this.#fence, options)));
   }
 
-  /** The ownership that the writes carry. */
+  /** The lock or leadership that fences the writes. */
   toJSON(): Readonly<Record<string, unknown>> {
     const { key, token } = this.#fence;
     return { key, token };

@@ -44,7 +44,8 @@ export function configurationsOf(
   user: string,
   state: StateReader,
 ): Promise<string[]> {
-  if (paths.length > PATHS_MAX) throw new RequestError("TOO_LARGE", `a request may have ${PATHS_MAX} paths`);
+  if (paths.length > PATHS_MAX)
+    throw new RequestError("TOO_LARGE", `a request is limited to ${PATHS_MAX} paths`);
   return state.afterApply((view) => {
     const exists = (range: Range): boolean => {
       const result = view.read({ ...range, keysOnly: true });
