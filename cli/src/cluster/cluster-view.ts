@@ -62,9 +62,7 @@ function nodeLines(members: readonly Member[], answers: ReadonlyMap<string, Answ
   }
   for (const { name, clientEndpoint } of members) {
     if (names.has(name)) continue;
-    const answer = answers.get(clientEndpoint);
-    const problem = answer === undefined || isStatus(answer) ? "it has never joined" : answer.problem;
-    lines.set(name, unreachableLine(name, clientEndpoint, problem));
+    lines.set(name, unreachableLine(name, clientEndpoint, whyUnreachable(answers.get(clientEndpoint))));
   }
   const named = [...lines.values()].sort((a, b) => compareNames(a.name ?? "", b.name ?? ""));
   if (members.length > 0) return named;
@@ -92,6 +90,15 @@ function strangers(members: readonly Member[], answers: ReadonlyMap<string, Answ
   return [...answers].flatMap(([endpoint, answer]) =>
     isStatus(answer) || advertised.has(endpoint) || isOfOne(endpoint) ? [] : endpoint,
   );
+}
+
+/**
+ * Why a member was not found, given the answer from its advertised endpoint. Behind mapped ports, that
+ * endpoint may lead to another node.
+ */
+export function whyUnreachable(answer: Answer | undefined): string {
+  if (answer === undefined) return "it has never joined";
+  return isStatus(answer) ? `its address leads to ${answer.name} from here` : answer.problem;
 }
 
 function hostOf(address: string): string {

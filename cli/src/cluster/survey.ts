@@ -63,7 +63,7 @@ export class Surveyor implements AsyncDisposable {
     const { nodes: lines, ...view } = viewOf(members, answers);
     const nodes = lines.map(async ({ name, endpoint, role, problem }) => {
       const answer = answers.get(endpoint);
-      const status = answer !== undefined && isStatus(answer) ? answer : undefined;
+      const status = answer !== undefined && isStatus(answer) && answer.name === name ? answer : undefined;
       const told = status === undefined ? undefined : await reportOf(client, endpoint);
       const refusal = this.#showsToken ? told?.refusal : undefined;
       return { name, endpoint, role, problem, status, report: told?.report, clock: told?.clock, refusal };

@@ -1,6 +1,7 @@
-import type { LogLevel, Quorate } from "@quorate/sdk";
+import type { LogLevel, Member, Quorate } from "@quorate/sdk";
 import { withClient } from "../../client/client.js";
-import { NODE_STATUS_TIMEOUT_MS } from "../../cluster/cluster-status.js";
+import { askAll, NODE_STATUS_TIMEOUT_MS } from "../../cluster/cluster-status.js";
+import { type Answer, isStatus, whyUnreachable } from "../../cluster/cluster-view.js";
 import { defineCommand } from "../../command.js";
 import { CommandFailure } from "../../errors/command-failure.js";
 import { exitCode } from "../../errors/exit-code.js";
@@ -26,10 +27,12 @@ export const logLevel = defineCommand({
     const nodes = await withClient(context, { session: "none" }, async (client) => {
       const members = (await client.members()).filter(({ name }) => node === undefined || name === node);
       if (members.length === 0) throw new CommandFailure(exitCode.failed, `there is no member "${node}"`);
+      const advertised = members.map(({ clientEndpoint }) => clientEndpoint).filter((each) => each !== "");
+      const answers = await askAll(client, [...new Set([...advertised, ...context.options.endpoints])]);
       return Promise.all(
-        members.map(async ({ name, clientEndpoint }) => ({
-          name,
-          ...(await levelAt(client, clientEndpoint, wanted)),
+        members.map(async (member) => ({
+          name: member.name,
+          ...(await levelOf(client, member, answers, wanted)),
         })),
       );
     });
@@ -54,13 +57,17 @@ export const logLevel = defineCommand({
   },
 });
 
-async function levelAt(
+/** Uses an endpoint at which the member itself responded, which need not be the one that it advertises. */
+async function levelOf(
   client: Quorate,
-  endpoint: string,
+  { name, clientEndpoint }: Member,
+  answers: ReadonlyMap<string, Answer>,
   wanted: LogLevel | undefined,
 ): Promise<{ readonly level: LogLevel | null; readonly error?: unknown }> {
-  if (endpoint === "") {
-    return { level: null, error: new CommandFailure(exitCode.unavailable, "it has never joined") };
+  const endpoint = [...answers].find(([, answer]) => isStatus(answer) && answer.name === name)?.[0];
+  if (endpoint === undefined) {
+    const problem = whyUnreachable(answers.get(clientEndpoint));
+    return { level: null, error: new CommandFailure(exitCode.unavailable, problem) };
   }
   try {
     return { level: await client.logLevel(wanted, endpoint, { timeoutMs: NODE_STATUS_TIMEOUT_MS }) };
