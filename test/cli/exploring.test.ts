@@ -136,3 +136,13 @@ it("explains why a command finds nothing at a directory or an etcd prefix", asyn
   expect((await run("get", "/hinted/a", "--json")).stderr).toContain("use --output json");
   expect((await run("doctor", "127.0.0.1:7400")).stderr).toContain("pass --endpoints 127.0.0.1:7400");
 });
+
+it("suggests --recursive when a directory itself has no holder or history", async () => {
+  await using _lock = await quorate.lock("/parent/lock");
+  for (const command of [["who"], ["history"], ["history", "--since", "1h"]]) {
+    expect(await run(...command, "/parent/")).toMatchObject({
+      code: 1,
+      stderr: expect.stringContaining("add --recursive"),
+    });
+  }
+});

@@ -8,6 +8,9 @@ import { entryJson, userJson, valueJson, valueLine, valueOnScreen } from "../../
 import { historyJson } from "../../output/json.js";
 import { pastChanges, type RevisionRange } from "./subtree-history.js";
 
+/** Follows an empty result for a single key, which could be mistaken for the result for its subtree. */
+export const RECURSIVE_HINT = "; add --recursive to include the keys below it";
+
 /** Which changes to print, and how. */
 export interface ChangeQuery extends RevisionRange {
   readonly path: string;
@@ -56,7 +59,9 @@ export async function printChanges(
     if (printed >= query.limit) break;
   }
   list.end();
-  if (printed === 0) throw new CommandFailure(exitCode.failed, `${path}: no change in that range`);
+  if (printed > 0) return;
+  const hint = query.recursive ? "" : RECURSIVE_HINT;
+  throw new CommandFailure(exitCode.failed, `${path}: no change in that range${hint}`);
 }
 
 /** The first revision to print. Warns if the list is not exactly the changes since that time. */

@@ -7,7 +7,7 @@ import { CommandFailure } from "../../errors/command-failure.js";
 import { exitCode } from "../../errors/exit-code.js";
 import { entryJson, userJson, valueLine } from "../../output/entry.js";
 import { historyJson } from "../../output/json.js";
-import { printChanges } from "./change-log.js";
+import { printChanges, RECURSIVE_HINT } from "./change-log.js";
 import { deletedBelow } from "./deleted-below.js";
 import type { RevisionRange } from "./subtree-history.js";
 
@@ -18,7 +18,7 @@ export const history = defineCommand({
   details:
     "Each line has the revision, put or delete, the value, and the user if known, separated by tabs. For a path that is not a key, it reports deletions below that path. With --recursive, --since or --diff, each line has the revision, the time, put or delete, the key, the user and the value. Times are available only for changes made since the node last started.",
   positionals: {
-    path: { describe: "An absolute path", required: true, completes: "key", directory: "if recursive" },
+    path: { describe: "An absolute path", required: true, completes: "key", directory: true },
   },
   options: {
     recursive: { type: "boolean", short: "r", describe: "Include changes to keys below the path" },
@@ -71,7 +71,7 @@ export const history = defineCommand({
       list.end();
       if (versions > 0) return;
       const deleted = await deletedBelow(client, argv.path);
-      const why = deleted === undefined ? "" : `, but ${deleted}`;
+      const why = deleted === undefined ? RECURSIVE_HINT : `, but ${deleted}`;
       throw new CommandFailure(exitCode.failed, `${argv.path}: no version in that range${why}`);
     });
   },

@@ -97,7 +97,9 @@ export const who = defineCommand({
     ];
     const contenders = all.filter((each) => matches(filter, cellsOf(each)));
     if (contenders.length === 0) {
-      const none = isMany ? "no lock is held at or below this path" : "there is no holder";
+      const none = isMany
+        ? "no lock is held at or below this path"
+        : "there is no holder; add --recursive to include the locks below it";
       throw new CommandFailure(
         exitCode.failed,
         `${key}: ${all.length > 0 ? "nothing matches --filter" : none}`,
