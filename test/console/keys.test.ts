@@ -177,6 +177,25 @@ describe.runIf(program !== undefined)("the page of keys", () => {
     }
   });
 
+  it("accepts a directory with a trailing slash, and a revision with thousands separators", async () => {
+    await site.quorate.put("/pasted/child", "1");
+    const page = await site.browser.open(`${site.address()}#/keys/pasted/`);
+    await page.getByRole("article").getByRole("link", { name: "child" }).waitFor();
+    await page.getByLabel("As of revision").fill("1,234,567");
+    await page.keyboard.press("Enter");
+    await page.waitForURL(/#\/keys\/pasted\?revision=1234567$/);
+  });
+
+  it("fits a key's history into a narrow window", async () => {
+    for (const value of ["1", "2"]) await site.quorate.put("/narrow", value);
+    const viewport = { width: 1024, height: 700 };
+    const page = await site.browser.open(`${site.address()}#/keys/narrow`, { viewport });
+    await page.getByRole("button", { name: "History" }).click();
+    await page.getByLabel("Compared with").waitFor();
+    const overflow = await page.locator(".history").evaluate((each) => each.scrollWidth - each.clientWidth);
+    expect(overflow).toBe(0);
+  });
+
   it("shows no value as that of a revision which cannot be read", async () => {
     await site.quorate.put("/ahead", "of today");
     const page = await site.browser.open(`${site.address()}#/keys/ahead`);

@@ -21,6 +21,7 @@ describe.runIf(program !== undefined)("the page of a node without a quorum", () 
     expect(await page.locator(".member.unreachable h2").allTextContents()).toEqual(["n2", "n3"]);
     await page.getByRole("status").getByText("This node has no leader").waitFor();
     await page.getByRole("figure").getByText("no data").nth(1).waitFor();
+    await page.getByRole("figure").getByText("p99 latency").waitFor();
     expect(await page.locator(".sparkline polyline").count()).toBe(0);
     await page.getByRole("link", { name: "Keys" }).click();
     for (const name of ["app", "db"]) await page.getByRole("treeitem", { name }).click();

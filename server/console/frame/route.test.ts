@@ -10,3 +10,9 @@ it("leads to a page when the rest of an address is damaged", () => {
   expect(routeOf("#/keys/%")).toEqual({ page: "keys", rest: "" });
   expect(routeOf("#/nothing")).toEqual({ page: "cluster", rest: "" });
 });
+
+it("ignores a trailing slash after a directory, a tab or a page", () => {
+  expect(routeOf("#/keys/app/?revision=7")).toEqual({ page: "keys", rest: "/app", revision: 7 });
+  expect(routeOf("#/coordination/services/").rest).toBe("/services");
+  expect(routeOf("#/keys/").rest).toBe("");
+});

@@ -24,7 +24,9 @@ export function routeOf(hash: string): Route {
   }
   const revision = Number(new URLSearchParams(query).get("revision"));
   const isPast = Number.isSafeInteger(revision) && revision > 0;
-  return { page, rest: decoded.replace(/^\/\//, ""), ...(isPast && { revision }) };
+  // A directory may have a trailing slash. In a key that is not a path, the slash is part of the name.
+  const target = decoded.startsWith("//") ? decoded.slice(2) : decoded.replace(/\/+$/, "");
+  return { page, rest: target, ...(isPast && { revision }) };
 }
 
 /** Names of keys that are no paths, such as "etcd:foo", follow two slashes: no path begins so. */

@@ -51,7 +51,8 @@ export function TimeTravelField({
 }
 
 async function revisionOf(text: string): Promise<number> {
-  if (/^\d{0,15}$/.test(text)) return Number(text);
+  // The console shows revisions with thousands separators, so they are pasted that way.
+  if (/^(\d{0,15}|\d{1,3}(,\d{3}){1,4})$/.test(text)) return Number(text.replaceAll(",", ""));
   const timeMs = timeIn(text);
   const { revision, isExact } = await call<{ revision: number; isExact: boolean }>("revision-at", { timeMs });
   if (!isExact)
