@@ -5,11 +5,15 @@ import { InputError } from "../checks/input-error.js";
 /** Container engines to try by default. Both support the commands used here. */
 const ENGINES = ["docker", "podman"];
 
-/**
- * How long one command may take, in milliseconds: the first container of an image may have to copy all its
- * files.
- */
+/** How long most commands may take, in milliseconds. */
 const COMMAND_TIMEOUT_MS = 120_000;
+
+/**
+ * How long creating or removing containers may take, in milliseconds. The vfs storage driver copies the whole
+ * image for each container, which takes minutes on a busy disk.
+ */
+const STORAGE_TIMEOUT_MS = 600_000;
+const STORAGE_COMMANDS = ["create", "run", "rm"];
 
 const execute = promisify(execFile);
 
@@ -58,15 +62,22 @@ export class ContainerEngine {
 
   /** Runs a command, and resolves with its output. Rejects with its error message. */
   async run(...args: readonly string[]): Promise<string> {
+    const timeoutMs = timeoutMsOf(args);
+    const timeout = new AbortController();
+    const timer = setTimeout(() => timeout.abort(), timeoutMs);
     try {
       const { stdout } = await execute(this.#program, [...this.#options, ...args], {
-        timeout: COMMAND_TIMEOUT_MS,
+        signal: timeout.signal,
       });
       return stdout.trim();
     } catch (error) {
       const stderr = error instanceof Error && "stderr" in error ? String(error.stderr) : "";
-      const reason = lastLineOf(stderr) || (error instanceof Error ? error.message : String(error));
+      const reason = timeout.signal.aborted
+        ? `timed out after ${timeoutMs / 1_000} s`
+        : lastLineOf(stderr) || (error instanceof Error ? error.message : String(error));
       throw new Error(`${this.#program} ${args.slice(0, 2).join(" ")}: ${reason}`, { cause: error });
+    } finally {
+      clearTimeout(timer);
     }
   }
 
@@ -79,9 +90,13 @@ export class ContainerEngine {
   } {
     return spawnSync(this.#program, [...this.#options, ...args], {
       encoding: "utf8",
-      timeout: COMMAND_TIMEOUT_MS,
+      timeout: timeoutMsOf(args),
     });
   }
+}
+
+function timeoutMsOf([command = ""]: readonly string[]): number {
+  return STORAGE_COMMANDS.includes(command) ? STORAGE_TIMEOUT_MS : COMMAND_TIMEOUT_MS;
 }
 
 function lastLineOf(text: string): string {
