@@ -1,9 +1,13 @@
 import { spawnSync } from "node:child_process";
 import { randomUUID } from "node:crypto";
-import { expect, test } from "vitest";
+import { expect, test, vi } from "vitest";
 import { leaveOutUnless } from "../runbooks/needed-tool.js";
 import { findEngine, IMAGE } from "./engine.js";
 import { JepsenRun } from "./jepsen-run.js";
+
+/** A run creates four containers, and the vfs storage driver copies the whole image for each. */
+const START_TIMEOUT_MS = 600_000;
+vi.setConfig({ testTimeout: START_TIMEOUT_MS + 300_000 });
 
 const found = findEngine();
 const missing = `neither docker nor podman runs an image ${IMAGE}, which \`docker build --tag ${IMAGE} .\` makes`;
@@ -36,7 +40,7 @@ test("containers are killed, paused and disconnected, and the cluster is judged 
   expect(run.results.verdict, output).toBe("ok");
   expect(code).toBe(0);
   expect(run.containers).toEqual([]);
-}, 300_000);
+});
 
 test("a container that is disconnected is found to tell what is old, by clients that stay with it", async (context) => {
   leaveOutUnless(found !== undefined, context, missing);
@@ -45,13 +49,13 @@ test("a container that is disconnected is found to tell what is old, by clients 
   const { code, output } = await run.end();
   expect(run.results.verdict, output).toBe("illegal");
   expect(code).toBe(1);
-}, 300_000);
+});
 
 test("containers go with a run that is interrupted", async (context) => {
   leaveOutUnless(found !== undefined, context, missing);
   await using run = new ContainerRun("--nemesis", "none");
-  await run.begun();
+  await run.begun(START_TIMEOUT_MS);
   expect(run.containers).toHaveLength(3);
   await run[Symbol.asyncDispose]();
   expect(run.containers).toEqual([]);
-}, 300_000);
+});

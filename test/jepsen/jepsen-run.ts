@@ -1,6 +1,6 @@
 import { type ChildProcess, spawn } from "node:child_process";
 import { once } from "node:events";
-import { mkdtempSync, readFileSync, rmSync } from "node:fs";
+import { existsSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
@@ -44,13 +44,13 @@ export class JepsenRun implements AsyncDisposable {
     });
   }
 
-  /** Waits until its nodes have bound their ports and found a leader, or until it ended without. */
-  async begun(): Promise<void> {
-    await eventually(
-      () => this.#hasClosed || /^3 nodes ready/m.test(this.#output),
-      "the nodes of a run",
-      50_000,
-    );
+  /** Waits until its nodes are ready. Throws with the run's output if it ends or the time passes first. */
+  async begun(timeoutMs = 50_000): Promise<void> {
+    const isReady = (): boolean => /^3 nodes ready/m.test(this.#output);
+    await eventually(() => this.#hasClosed || isReady(), "the nodes of a run", timeoutMs).catch(() => {
+      throw this.#failure(`the nodes were not ready within ${timeoutMs} ms`);
+    });
+    if (!isReady()) throw this.#failure("the run ended before its nodes were ready");
   }
 
   /** Waits until it has ended, and tells how. */
@@ -61,15 +61,24 @@ export class JepsenRun implements AsyncDisposable {
 
   /** What it found. */
   get results(): Results {
-    return JSON.parse(readFileSync(join(this.#out, "results.json"), "utf8")) as Results;
+    return JSON.parse(this.#read("results.json")) as Results;
   }
 
   /** What it wrote down of a workload. */
   historyOf(workload: string): HistoryEvent[] {
-    const lines = readFileSync(join(this.#out, `${workload}.jsonl`), "utf8")
-      .trim()
-      .split("\n");
+    const lines = this.#read(`${workload}.jsonl`).trim().split("\n");
     return lines.map((line) => JSON.parse(line) as HistoryEvent);
+  }
+
+  #read(file: string): string {
+    const path = join(this.#out, file);
+    if (!existsSync(path)) throw this.#failure(`the run wrote no ${file}`);
+    return readFileSync(path, "utf8");
+  }
+
+  #failure(problem: string): Error {
+    const status = this.#child.exitCode ?? this.#child.signalCode ?? "still running";
+    return new Error(`${problem} (exit status: ${status}). Its output:\n${this.#output}`);
   }
 
   async [Symbol.asyncDispose](): Promise<void> {

@@ -1,0 +1,8 @@
+import { expect, test } from "vitest";
+import { JepsenRun } from "./jepsen-run.js";
+
+test("a run that fails to start shows its output in the test's failure", async () => {
+  await using run = new JepsenRun("--with", "containers", "--engine", "no-such-engine");
+  await expect(run.begun()).rejects.toThrow("no-such-engine: not installed");
+  expect(() => run.results).toThrow(/no results\.json.*no-such-engine: not installed/s);
+});
