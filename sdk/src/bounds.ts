@@ -49,7 +49,7 @@ const values = {
   crowdSessions: 256,
   /** `dialTimeoutMs` and `welcomeTimeoutMs` in a crowd, where a second attempt only lengthens the queue. */
   crowdDialTimeoutMs: 2_500,
-  crowdWelcomeTimeoutMs: 8_000,
+  crowdWelcomeTimeoutMs: 5_000,
   /**
    * How long a dial shared by several calls may last. Each call waits no longer than for a dial of its own.
    */

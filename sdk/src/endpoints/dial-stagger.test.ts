@@ -25,6 +25,7 @@ it("lets the last session of any fleet pass over a frozen node before its TTL en
   const [first, last] = [new DialStagger(), new DialStagger()];
   first.joined(fleet, 0);
   last.joined(fleet, 1);
-  expect(last.reconnectMs + last.dialTimeoutMs()).toBeLessThan((2 / 3) * fleet.ttlMs);
-  expect(first.watchReconnectMs).toBeGreaterThanOrEqual(last.reconnectMs);
+  expect(last.reconnectMs(1) + last.dialTimeoutMs()).toBeLessThan((2 / 3) * fleet.ttlMs);
+  expect(last.reconnectMs(0)).toBeLessThan(first.reconnectMs(1));
+  expect(first.watchReconnectMs).toBeGreaterThanOrEqual(last.reconnectMs(1));
 });

@@ -10,6 +10,8 @@ export interface Fleet {
 
 /** Share of the TTL within which every session of a lost node has begun to dial. */
 const RECONNECT_SHARE = 1 / 4;
+/** Share of that time which is random, for fleets that started together and renew together. */
+const RANDOM_SHARE = 1 / 3;
 /**
  * Share of the TTL for which a keepalive in a crowd waits for the session's node. It begins with two thirds
  * left, so it can still dial another node afterwards.
@@ -53,15 +55,17 @@ export class DialStagger {
 
   /**
    * How long the session waits before it dials after its stream broke, in milliseconds: all the others may
-   * have to dial, too.
+   * have to dial, too. In a crowd, the sessions that would expire first dial first. `freshness` is 1 just
+   * after a keepalive, and 0 when the next one is due.
    */
-  get reconnectMs(): number {
-    return this.#place * this.#reconnectWindowMs;
+  reconnectMs(freshness: number): number {
+    const place = this.isCrowded ? RANDOM_SHARE * this.#place + (1 - RANDOM_SHARE) * freshness : this.#place;
+    return place * this.#reconnectWindowMs;
   }
 
   /** The same for a watch stream. Watches lose nothing by waiting, so they follow all sessions. */
   get watchReconnectMs(): number {
-    return this.isCrowded ? this.#reconnectWindowMs + this.reconnectMs : 0;
+    return this.isCrowded ? (1 + this.#place) * this.#reconnectWindowMs : 0;
   }
 
   /** Milliseconds for which a keepalive relies on the stream of the session, and dials no other node. */

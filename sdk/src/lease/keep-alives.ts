@@ -16,8 +16,8 @@ import type { Renewal, Renewer, RenewOptions } from "./renewer.js";
 
 /** A connection that was silent for this many times its patience gets no further keepalive. */
 const FRESH_CONNECTION_PATIENCE = 2;
-/** How often a keepalive is sent to a node that rejects it, within its `stayMs`. */
-const STAY_ATTEMPTS = 8;
+/** How often a keepalive is sent to a node that rejects it, at most, within its timeout. */
+const STAY_ATTEMPTS = 20;
 
 /**
  * Sends keepalives ahead of all other traffic of the client: to the preferred node and, while no answer
@@ -164,7 +164,9 @@ class Renewing {
   readonly #abort = (): void =>
     this.fail(new Cancelled("keepLeaseAlive: aborted", { cause: this.#limits.signal?.reason }));
   readonly #turn = new InterruptiblePause();
-  readonly #stayPause = new InterruptiblePause();
+  #isStaying = false;
+  /** Whether the preferred node has changed during the last attempt of the stay. */
+  #isResumed = false;
   /** Whether the endpoint asked last, or one before it, has refused since. */
   #isRefused = false;
   #trouble: QuorateError | undefined;
@@ -199,7 +201,9 @@ class Renewing {
   }
 
   resume(): void {
-    this.#stayPause.wake();
+    if (!this.#isStaying) return;
+    this.#isResumed = true;
+    this.#turn.wake();
   }
 
   /**
@@ -208,15 +212,20 @@ class Renewing {
    */
   async #stay(stayMs: number): Promise<void> {
     const untilMs = performance.now() + stayMs;
+    this.#isStaying = true;
     while (!this.#over && performance.now() < untilMs) {
       const endpoint = this.#options.preferred();
+      this.#isResumed = false;
       if (endpoint !== undefined) {
         await this.#ask(endpoint);
-        if (this.#over || !this.#isRefused) return;
+        if (this.#isResumed) continue;
+        if (this.#over || !this.#isRefused) break;
       }
       const leftMs = Math.max(1, untilMs - performance.now());
-      await this.#stayPause.wait(endpoint === undefined ? leftMs : Math.min(leftMs, stayMs / STAY_ATTEMPTS));
+      const retryMs = this.#limits.timeoutMs / STAY_ATTEMPTS;
+      await this.#turn.wait(endpoint === undefined ? leftMs : Math.min(leftMs, retryMs));
     }
+    this.#isStaying = false;
   }
 
   #search(): void {
@@ -238,7 +247,6 @@ class Renewing {
     if (this.#over) return;
     this.#over = true;
     this.#turn.wake();
-    this.#stayPause.wake();
     this.#deadline.cancel();
     this.#forget?.();
     this.#options.settled(settle);

@@ -51,6 +51,7 @@ export class LeaseKeeper {
   readonly #timer: NodeJS.Timeout;
   readonly #letGo = new AbortController();
   #stopped = false;
+  #renewedAtMs: number;
   /**
    * Whether a keepalive is under way. It tries one node after another, so a second one would only double the
    * calls.
@@ -62,6 +63,7 @@ export class LeaseKeeper {
   constructor(options: LeaseKeeperOptions) {
     this.#options = options;
     const { sentAtMs, ttlMs, shared } = options;
+    this.#renewedAtMs = sentAtMs;
     shared?.lookAfter();
     this.#clock = new LeaseClock(sentAtMs, ttlMs, () => options.onLapse(this.#trouble), undefined, shared);
     this.#timer = setInterval(() => this.renew(), Math.max(1, options.ttlMs / KEEP_ALIVES_PER_TTL));
@@ -72,6 +74,14 @@ export class LeaseKeeper {
     return this.#clock.lapsed;
   }
 
+  /** 1 just after a renewal, falling to 0 when the next keepalive is due. */
+  get freshness(): number {
+    return Math.max(
+      0,
+      1 - ((performance.now() - this.#renewedAtMs) * KEEP_ALIVES_PER_TTL) / this.#options.ttlMs,
+    );
+  }
+
   /** Why no keepalive has been answered since the last one that was, if that is known. */
   get trouble(): QuorateError | undefined {
     return this.#trouble;
@@ -80,6 +90,7 @@ export class LeaseKeeper {
   /** The lease was renewed for `ttlMs` by a keepalive or another request, sent at `sentAtMs`. */
   renewed(sentAtMs: number, ttlMs: number): void {
     if (this.#stopped) return;
+    this.#renewedAtMs = Math.max(this.#renewedAtMs, sentAtMs);
     const hadLapsed = this.#clock.lapsed;
     this.#clock.renew(sentAtMs, ttlMs);
     this.#trouble = undefined;

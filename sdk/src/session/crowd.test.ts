@@ -1,5 +1,5 @@
 import { ErrorCode } from "@quorate/proto";
-import { expect, it } from "vitest";
+import { expect, it, vi } from "vitest";
 import { fakeCluster, until } from "../../test-support/fake-cluster.js";
 import { bounds } from "../bounds.js";
 import { pause } from "../process/retry.js";
@@ -57,4 +57,17 @@ it("it waits for a slow welcome on one connection, and its watches wait for the 
   expect(node.watches.creates).toHaveLength(1);
   welcome();
   await until(() => node.watches.creates.length === 2);
+});
+
+it("it moves to another node when its own stops responding to keepalives, and stays valid", async () => {
+  const nodes = await crowdedNodes();
+  const client = await open(
+    nodes.map(({ endpoint }) => endpoint),
+    { sessionTtlMs: 6_000 },
+  );
+  const [own, other] = nodes[0].sessionStreams === 1 ? nodes : ([nodes[1], nodes[0]] as const);
+  own.onOperation = () => ({ kind: "ignore" });
+  await vi.waitFor(() => expect([own.sessionStreams, other.sessionStreams]).toEqual([0, 1]), 15_000);
+  expect(client.sessionSignal.aborted).toBe(false);
+  expect(client.state).toBe("connected");
 });

@@ -81,6 +81,20 @@ export class Mover {
     void this.#moveElsewhere(performance.now(), isReplaced).then(() => this.#consider());
   }
 
+  /**
+   * The session cannot be renewed on this stream: moves it to any node that welcomes it, if that `isNeeded` by
+   * then. The same endpoint is tried last, since it may be a load balancer.
+   */
+  leave({ endpoint }: SilentStream, isNeeded: () => boolean): void {
+    if (this.#moving || this.#stopped) return;
+    const { pool } = this.#options;
+    const targets = pool.everyCandidate(performance.now(), undefined, (each) => each === endpoint);
+    void this.#move(targets, () => {
+      if (isNeeded()) pool.hangs(endpoint);
+      return isNeeded();
+    });
+  }
+
   async #moveElsewhere(nowMs: number, isBetter?: (welcome: SessionWelcome) => boolean): Promise<void> {
     if (this.#moving || this.#stopped || nowMs < this.#nextMoveAtMs) return;
     const present = this.#options.current();

@@ -116,6 +116,8 @@ export class Session implements OperationRunner, Renewer {
       secret: this.#identity.secret,
       stream: () => this.#current,
       isClosing: () => this.#closing,
+      sessionId: () => this.sessionId,
+      move: (stream, isNeeded) => this.#mover.leave(stream, isNeeded),
     });
   }
 
@@ -365,7 +367,7 @@ export class Session implements OperationRunner, Renewer {
   async #reconnect(broken: string): Promise<void> {
     this.#pool.failed(broken, performance.now());
     this.#pool.stagger.isResuming = true;
-    const { reconnectMs } = this.#pool.stagger;
+    const reconnectMs = this.#pool.stagger.reconnectMs(this.#keeper?.freshness ?? 0);
     if (reconnectMs > bounds.tickMs) await this.#retryPause.wait(reconnectMs);
     if (this.#current !== undefined || this.#states.over) return;
     const outcome = await dial(this.#pool, this.#options, {

@@ -40,8 +40,8 @@ export const loadMutations: readonly Mutation[] = [
     replace: "if (false)",
   }),
   tested("keepalives-dial-in-crowd", "each rejected keepalive of a large fleet dials", CROWD_TESTS, {
-    file: "sdk/src/endpoints/dial-stagger.ts",
-    find: "return ttlMs * STAY_SHARE;",
-    replace: "return 0;",
+    file: "sdk/src/session/session-renewals.ts",
+    find: "stayMs: timeoutMs",
+    replace: "stayMs: 0",
   }),
 ];
