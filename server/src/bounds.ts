@@ -311,6 +311,12 @@ const values = {
    */
   applyBytesMax: 262_144,
   applyStepKeysMax: 1_024,
+  /**
+   * Committed entries that may wait before a node applies `applyCatchUpFactor` times as much in a turn. It
+   * must apply faster than three nodes start writes, or its reads and keepalives would starve.
+   */
+  applyBacklogEntries: 4,
+  applyCatchUpFactor: 4,
   /** Bytes of unanswered AppendEntries to one follower. */
   appendInFlightBytesMax: 33_554_432,
   /** Bytes of messages batched in one request to a peer; a single message may be larger. */

@@ -107,7 +107,9 @@ export class Node {
     // One Ready per turn, and the next only when this one is done: socket I/O is handled in between.
     const { isBehind } = state;
     if (isBehind ? this.#isReadyWithoutEntries : this.#isReady) {
-      this.#goOn(this.#work(this.#raft.ready(isBehind ? 0 : bounds.applyBytesMax)));
+      const { commitIndex, appliedIndex } = this.#raft.status();
+      const pace = commitIndex - appliedIndex > bounds.applyBacklogEntries ? bounds.applyCatchUpFactor : 1;
+      this.#goOn(this.#work(this.#raft.ready(isBehind ? 0 : pace * bounds.applyBytesMax), pace));
     }
     if (isBehind) this.#renewAhead();
     outbox.flush();
@@ -164,14 +166,14 @@ export class Node {
    * It yields where the rest belongs to the next turn: sockets are written to at the end of a turn, so a
    * leader's entries need not wait for its own disk, nor a follower's acknowledgement for its state machine.
    */
-  *#work(ready: Ready): Generator<void, void> {
+  *#work(ready: Ready, pace: number): Generator<void, void> {
     this.#send(ready.messages);
     if (ready.messages.length > 0 && ready.persist !== undefined) yield;
     if (ready.persist !== undefined) this.#persist(ready.persist);
     this.#send(ready.afterPersist);
     this.#parts.reads.announce(ready.reads);
     if (ready.afterPersist.length > 0 && ready.committed.length > 0) yield;
-    this.machine.beginStep(bounds.applyStepKeysMax);
+    this.machine.beginStep(pace * bounds.applyStepKeysMax);
     for (const entry of ready.committed) yield* this.#applying(entry);
     this.#answer(ready);
     for (const late of this.#unanswered.splice(0)) this.#answer(late);

@@ -127,7 +127,9 @@ export class Mutations {
     fence: Fence | undefined,
     keys: number,
   ): void {
-    const { client, sessionId = 0, sequence = 0, lowestPending = 0 } = operation.origin;
+    const { client, sessionId = 0, sequence = 0, lowestPending: sent = 0 } = operation.origin;
+    // The client may have acknowledged more results while this mutation was queued.
+    const lowestPending = Math.max(sent, Math.min(sequence, client.lowestPending ?? 0));
     const { user } = client;
     const isNumbered = sessionId !== 0;
     const { auth, limits } = this.#node.machine;

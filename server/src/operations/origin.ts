@@ -18,6 +18,8 @@ export interface Client {
    * do so before it returns.
    */
   whenRoom(read: () => void): void;
+  /** On a session stream: the lowest pending sequence that the client reported last. */
+  readonly lowestPending?: number;
   /** Absent for a stream, whose flow control limits its responses. */
   readonly memory?: CallMemory | undefined;
 }

@@ -66,6 +66,7 @@ class SessionCall implements Client {
   readonly user: string;
   readonly address: string;
   readonly limiter: Limiter;
+  lowestPending = 0;
   readonly #unsubscribe: () => void;
   #sessionId = 0;
   /** `draining`: the client sends no more, and waits for the remaining answers. */
@@ -149,6 +150,7 @@ class SessionCall implements Client {
       this.#fail(badLowestPending);
       return;
     }
+    this.lowestPending = lowestPending;
     for (const { sequence, operation, trace } of request.operations) {
       const number = Number(sequence);
       if (!(number >= 1 && Number.isSafeInteger(number))) {

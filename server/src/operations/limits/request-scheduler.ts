@@ -18,6 +18,9 @@ interface Queued {
   readonly start: Start;
 }
 
+/** The work of rejecting a request, relative to serving it. */
+const REJECTION_COST = 1 / 8;
+
 const queuedTooLong: Failure = {
   kind: "failure",
   code: "OVERLOADED",
@@ -139,7 +142,7 @@ export class RequestScheduler {
     if (next === undefined || this.#allowance <= 0) return false;
     const isLate = nowMs - next.sinceMs >= bounds.queuedMsMax;
     if (!isLate && !this.#canStart(kind)) return false;
-    this.#allowance -= 1;
+    this.#allowance -= isLate ? REJECTION_COST : 1;
     if (isLate) this.#shed += 1;
     // A write goes on without its client, as it does once it is in the log.
     const isDropped = kind === "read" && next.client.isGone;

@@ -34,13 +34,13 @@ export class RequestLog {
 
   /** An operation is answered. Logs it if it was slow. */
   ended(info: RequestInfo, code: string | undefined, beganMs: number, nowMs: number): void {
-    if (nowMs - beganMs < this.#thresholdMs) return;
+    if (nowMs - beganMs < this.#thresholdMs || !this.#mayLog()) return;
     const stagesMs = Object.fromEntries(
       Object.entries(this.stages(beganMs, nowMs)).map(([stage, ms]) => [stage, Math.round(ms)]),
     );
     const facts = { ...factsOf(info, code), ...askerOf(info.origin) };
     const tookMs = Math.round(nowMs - beganMs);
-    this.#log("warn", { ...facts, tookMs, stagesMs }, "a request was slow");
+    this.#logger.warn({ ...facts, tookMs, stagesMs }, "a request was slow");
   }
 
   /** Runs a read, which answers meanwhile. */
@@ -55,14 +55,15 @@ export class RequestLog {
 
   /** A request failed with an unexpected error. Its client is told, but can do nothing about it. */
   defect(err: unknown, { call, origin }: RequestInfo): void {
-    this.#log(
-      "error",
+    if (!this.#mayLog()) return;
+    this.#logger.error(
       { operation: call.name, ...askerOf(origin), err },
       "a request failed with an internal server error",
     );
   }
 
-  #log(level: "warn" | "error", facts: object, message: string): void {
+  /** Counts a line before it is built: under overload, every request is slow. */
+  #mayLog(): boolean {
     const nowMs = performance.now();
     if (nowMs - this.#secondBeganMs >= 1_000) {
       const left = this.#inSecond - bounds.requestsLoggedMax;
@@ -72,7 +73,7 @@ export class RequestLog {
       this.#inSecond = 0;
     }
     this.#inSecond += 1;
-    if (this.#inSecond <= bounds.requestsLoggedMax) this.#logger[level](facts, message);
+    return this.#inSecond <= bounds.requestsLoggedMax;
   }
 
   /**
