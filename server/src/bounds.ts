@@ -154,12 +154,15 @@ const values = {
   /** Ordinary requests that start before other work gets a turn: 5 to 50 ms, depending on their API. */
   requestsPerTurnMax: 1_024,
   /**
-   * Writes of one node's clients that may be in the log and not yet applied, in small puts: about a fifth of
+   * Writes of one node's clients that may be in the log and not yet applied, in small puts: about a tenth of
    * a second of work. Each `costUnitBytes` of a write count as one more put.
    */
-  proposedCostMax: 4_096,
+  proposedCostMax: 2_048,
   costUnitBytes: 4_096,
-  /** Milliseconds that a request may wait to start: well below the SDK's default timeout. */
+  /**
+   * Milliseconds that a request may wait to start: well below the SDK's default timeout. After half of that,
+   * further requests of its connection are rejected on arrival, which costs far less.
+   */
   queuedMsMax: 2_000,
   /** Bytes of the requests that wait to start, and what each counts besides its keys and values. */
   queuedBytesMax: 268_435_456,

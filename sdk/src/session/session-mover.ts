@@ -82,8 +82,8 @@ export class Mover {
   }
 
   /**
-   * The session cannot be renewed on this stream: moves it to any node that welcomes it, if that `isNeeded` by
-   * then. The same endpoint is tried last, since it may be a load balancer.
+   * The session cannot be renewed on this stream: moves it to any node that welcomes it, if that `isNeeded`
+   * by then. The same endpoint is tried last, since it may be a load balancer.
    */
   leave({ endpoint }: SilentStream, isNeeded: () => boolean): void {
     if (this.#moving || this.#stopped) return;

@@ -20,6 +20,7 @@ import { PeerCalls } from "./peer-calls.js";
 import type { PeerRoundTrips } from "./peer-round-trips.js";
 import { tickMsOf } from "./raft-options.js";
 import type { ReadinessState } from "./readiness.js";
+import { hasBacklog } from "./requests/held-proposals.js";
 import type { Done, SettledBatch } from "./requests/proposals.js";
 import type { Fresh } from "./requests/reads.js";
 import type { OperationTrace } from "./traces/operation-trace.js";
@@ -107,15 +108,14 @@ export class Node {
     // One Ready per turn, and the next only when this one is done: socket I/O is handled in between.
     const { isBehind } = state;
     if (isBehind ? this.#isReadyWithoutEntries : this.#isReady) {
-      const { commitIndex, appliedIndex } = this.#raft.status();
-      const pace = commitIndex - appliedIndex > bounds.applyBacklogEntries ? bounds.applyCatchUpFactor : 1;
+      const pace = hasBacklog(this.#raft.status()) ? bounds.applyCatchUpFactor : 1;
       this.#goOn(this.#work(this.#raft.ready(isBehind ? 0 : pace * bounds.applyBytesMax), pace));
     }
     if (isBehind) this.#renewAhead();
     outbox.flush();
     if (!applyBarrier.isWhole) return;
     this.#noticeLeader();
-    if (this.#isReady) this.#turns.schedule();
+    if (route.resume() || this.#isReady) this.#turns.schedule();
     maintenance.flushIfDue();
     maintenance.makeRoomIfDue(nowMs);
   }

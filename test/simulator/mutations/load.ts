@@ -34,6 +34,16 @@ export const loadMutations: readonly Mutation[] = [
     find: "this.#proposedCost < bounds.proposedCostMax",
     replace: "true",
   }),
+  tested(
+    "followers-outrun-leader",
+    "a leader accepts forwarded writes faster than it applies them",
+    "server/src/node/requests/held-proposals.test.ts",
+    {
+      file: "server/src/node/requests/held-proposals.ts",
+      find: "hasBacklog(progress) &&",
+      replace: "false &&",
+    },
+  ),
   tested("crowd-follows-leader", "every session of a large fleet moves to the leader", CROWD_TESTS, {
     file: "sdk/src/session/session.ts",
     find: "if (this.#pool.stagger.isCrowded)",

@@ -24,7 +24,7 @@ function refusing(reason: Reason) {
   const outcomes: (Result | Failure)[] = [];
   const nodes = [1, 2].map((self) => {
     const propose = (): Proposal => ({ accepted: false, reason });
-    const raft = { leader: 1, isLed: true, propose } as unknown as Raft;
+    const raft = { leader: 1, isLed: true, propose, status: () => ({}) } as unknown as Raft;
     const proposals = new Proposals({ origin: BigInt(self), firstBatchId: self * 1_000, patienceMs: 1_000 });
     const queue = (to: number, content: PeerMessageContent): void => {
       const receiver = nodes[to - 1]?.route;

@@ -4,6 +4,7 @@ import type { Proposal, Raft } from "../../raft/index.js";
 import { type Failure, handingOver, leaderOverloaded, noQuorum } from "../failure.js";
 import type { PeerOutbox } from "../peer-outbox.js";
 import { type TracedEntries, tracesOf } from "../traces/traced-entries.js";
+import { HeldProposals } from "./held-proposals.js";
 import type { Proposals } from "./proposals.js";
 
 /**
@@ -30,6 +31,7 @@ export interface ProposalRouteParts {
  * refuse them.
  */
 export class ProposalRoute {
+  readonly #held = new HeldProposals(() => this.#raft.status());
   readonly #self: number;
   readonly #raft: Raft;
   readonly #proposals: Proposals;
@@ -90,8 +92,18 @@ export class ProposalRoute {
     return nowMs - this.#handingOverSinceMs < HAND_OVER_MS;
   }
 
+  /** Proposes the batches of other nodes that waited for this one. Returns whether there were any. */
+  resume(): boolean {
+    return this.#held.release();
+  }
+
   /** Batches from another node, which takes this one for the leader. */
-  proposed(from: number, { batches, traces }: Pick<Propose, "batches" | "traces">): void {
+  proposed(from: number, message: Pick<Propose, "batches" | "traces">): void {
+    const bytes = message.batches.reduce((sum, { length }) => sum + length, 0);
+    this.#held.add(bytes, () => this.#proposeFor(from, message));
+  }
+
+  #proposeFor(from: number, { batches, traces }: Pick<Propose, "batches" | "traces">): void {
     for (const [at, bytes] of batches.entries()) {
       const proposal = this.#raft.propose(bytes);
       if (proposal.accepted) {

@@ -36,6 +36,11 @@ export class FairQueue<Item> {
     }
   }
 
+  /** The item of a client that has waited longest. */
+  oldestOf(client: string): Item | undefined {
+    return this.#lanes.get(client)?.first.item;
+  }
+
   /** The item that `take` returns next. */
   get next(): Item | undefined {
     return this.#first?.first.item;

@@ -46,14 +46,16 @@ it("holds writes, but not reads, while the log is full, and then serves connecti
   expect(outcomes).toEqual(["c", "a1", "b1", "a2", "a3", "a4"]);
 });
 
-it("rejects a request that has waited too long", async () => {
+it("rejects a request that has waited too long, and new ones of its connection on arrival", async () => {
   scheduler.proposed(bounds.proposedCostMax);
   offer("write", "a1");
   vi.advanceTimersByTime(bounds.queuedMsMax);
   offer("write", "a2");
+  offer("write", "b1");
+  expect(outcomes.splice(0)).toEqual(["OVERLOADED"]);
   await turn();
   expect(outcomes).toEqual(["OVERLOADED"]);
-  expect([scheduler.shed, scheduler.queued]).toEqual([1, 1]);
+  expect([scheduler.shed, scheduler.queued]).toEqual([2, 1]);
   scheduler.stop();
   expect(outcomes).toEqual(["OVERLOADED", "UNAVAILABLE"]);
 });

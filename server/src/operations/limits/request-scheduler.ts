@@ -1,5 +1,5 @@
 import { bounds } from "../../bounds.js";
-import { type Failure, overloaded, stopping, unawaited } from "../../node/failure.js";
+import { type Failure, stopping, unawaited } from "../../node/failure.js";
 import type { Client } from "../origin.js";
 import { FairQueue } from "./fair-queue.js";
 
@@ -21,7 +21,7 @@ interface Queued {
 /** The work of rejecting a request, relative to serving it. */
 const REJECTION_COST = 1 / 8;
 
-const queuedTooLong: Failure = {
+const shedding: Failure = {
   kind: "failure",
   code: "OVERLOADED",
   message: "this node is overloaded and could not start the request in time: retry after a delay",
@@ -67,15 +67,17 @@ export class RequestScheduler {
 
   /** Queues a request that holds `bytes` of memory. */
   queue(kind: RequestKind, client: QueuedClient, bytes: number, start: Start): void {
-    if (this.#queuedBytes >= bounds.queuedBytesMax) {
+    this.#schedule();
+    const sinceMs = performance.now();
+    const waitedMs = sinceMs - (this.#queues[kind].oldestOf(client.address)?.sinceMs ?? sinceMs);
+    if (waitedMs >= bounds.queuedMsMax / 2 || this.#queuedBytes >= bounds.queuedBytesMax) {
       this.#shed += 1;
-      start(overloaded("the bytes of queued requests of this node", bounds.queuedBytesMax));
+      start(shedding);
       return;
     }
     const held = bytes + bounds.queuedOverheadBytes;
     this.#queuedBytes += held;
-    this.#queues[kind].add(client.address, { client, bytes: held, sinceMs: performance.now(), start });
-    this.#schedule();
+    this.#queues[kind].add(client.address, { client, bytes: held, sinceMs, start });
   }
 
   /** A write was submitted to the log. `settled` must follow. */
@@ -146,7 +148,7 @@ export class RequestScheduler {
     if (isLate) this.#shed += 1;
     // A write goes on without its client, as it does once it is in the log.
     const isDropped = kind === "read" && next.client.isGone;
-    this.#take(queue, isLate ? queuedTooLong : isDropped ? unawaited : undefined);
+    this.#take(queue, isLate ? shedding : isDropped ? unawaited : undefined);
     return true;
   }
 

@@ -1,0 +1,40 @@
+import { expect, it } from "vitest";
+import { bounds } from "../../bounds.js";
+import type { RaftStatus } from "../../raft/index.js";
+import { HeldProposals } from "./held-proposals.js";
+
+function leader() {
+  const progress = { role: "leader" as RaftStatus["role"], commitIndex: 100, appliedIndex: 0 };
+  const held = new HeldProposals(() => progress);
+  const proposed: string[] = [];
+  return {
+    progress,
+    held,
+    proposed,
+    add: (name: string, bytes = 1) => held.add(bytes, () => proposed.push(name)),
+  };
+}
+
+it("a proposal waits for the backlog that it found, and not for later entries", () => {
+  const { progress, held, proposed, add } = leader();
+  add("a");
+  progress.commitIndex = 200;
+  add("b");
+  expect(proposed).toEqual([]);
+  progress.appliedIndex = 100;
+  held.release();
+  expect(proposed).toEqual(["a"]);
+  progress.appliedIndex = 200;
+  add("c");
+  expect(proposed).toEqual(["a", "b", "c"]);
+});
+
+it("holds a bounded number of bytes, and nothing once the leadership is lost", () => {
+  const { progress, held, proposed, add } = leader();
+  add("a", bounds.uncommittedBytesMax);
+  add("b");
+  expect(proposed).toEqual(["a"]);
+  progress.role = "follower";
+  held.release();
+  expect(proposed).toEqual(["a", "b"]);
+});
