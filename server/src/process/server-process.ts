@@ -21,6 +21,7 @@ import { makeDirectory } from "../storage/make-directory.js";
 import type { NodeStorage } from "../storage/node-storage.js";
 import { SystemRefusal } from "../storage/system-refusal.js";
 import { VERSION } from "../version.js";
+import { disablePretenuring } from "./pretenuring.js";
 
 const EXIT_OK = 0;
 const EXIT_FATAL = 1;
@@ -128,6 +129,8 @@ async function serve(
   });
   // Not before: nobody waits yet for a node that loads its state.
   turns.start();
+  // Only now: the objects of the state do live long.
+  disablePretenuring();
 }
 
 /** Scheduled backups, if configured; their code is loaded only then. */
