@@ -13,7 +13,8 @@ const INSTALL = "apt-get install zookeeper default-jdk-headless";
 const ANSWER_MS_MAX = 2_000;
 const SYSTEM_JARS = "/usr/share/java";
 const JARS = [
-  ...["zookeeper", "zookeeper-jute", "slf4j-api", "slf4j-nop", "netty-all"],
+  // Jute first: the manifest of zookeeper.jar names the one in /usr/share/java.
+  ...["zookeeper-jute", "zookeeper", "slf4j-api", "slf4j-nop", "netty-all"],
   ...["log4j-1.2", "commons-cli", "metrics-core", "snappy-java"],
 ].map((name) => {
   const preferred = `${process.env.ZOOKEEPER_JARS ?? SYSTEM_JARS}/${name}.jar`;
