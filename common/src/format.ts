@@ -28,6 +28,7 @@ const byteUnits = ["KiB", "MiB", "GiB", "TiB"] as const;
 
 /** Formats a size: `512 bytes`, `1.5 GiB`. */
 export function bytes(number: number): string {
+  if (number === 1) return "1 byte";
   let [amount, unit] = [number, "bytes"];
   for (const next of byteUnits) {
     if (amount < 1_024) break;
