@@ -20,8 +20,8 @@ it("lets as many sessions of a node suspect it in a second as the bound says, an
   expect(crowdMs(0, 0.999)).toBe(0);
 });
 
-it("lets the last session of any fleet pass over a frozen node before its TTL ends, and watches follow", () => {
-  const fleet = { nodeSessions: 100_000, clusterSessions: 300_000, ttlMs: 10_000 };
+it.each([3_000, 10_000])("lets every session pass over a frozen node within a TTL of %i ms", (ttlMs) => {
+  const fleet = { nodeSessions: 100_000, clusterSessions: 300_000, ttlMs };
   const [first, last] = [new DialStagger(), new DialStagger()];
   first.joined(fleet, 0);
   last.joined(fleet, 1);

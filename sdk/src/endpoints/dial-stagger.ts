@@ -80,12 +80,17 @@ export class DialStagger {
    * this wait stays short even in a crowd. `patience` is the factor after unsuccessful rounds.
    */
   dialTimeoutMs(patience = 1): number {
-    return Math.max(patience * bounds.dialTimeoutMs, this.isCrowded ? bounds.crowdDialTimeoutMs : 0);
+    return Math.max(patience * bounds.dialTimeoutMs, this.#inCrowd(bounds.crowdDialTimeoutMs, 1 / 4));
   }
 
   /** Milliseconds to wait for the welcome of a node that has completed the handshake, and so is running. */
   welcomeTimeoutMs(patience = 1): number {
-    return Math.max(patience * bounds.welcomeTimeoutMs, this.isCrowded ? bounds.crowdWelcomeTimeoutMs : 0);
+    return Math.max(patience * bounds.welcomeTimeoutMs, this.#inCrowd(bounds.crowdWelcomeTimeoutMs, 1 / 2));
+  }
+
+  /** A timeout for crowds, cut to a share of the TTL so that time remains for another node. */
+  #inCrowd(timeoutMs: number, ttlShare: number): number {
+    return this.isCrowded ? Math.min(timeoutMs, this.#fleet.ttlMs * ttlShare) : 0;
   }
 
   get #reconnectWindowMs(): number {
