@@ -84,6 +84,8 @@ export class WatchDeliveries {
         });
       }
     }
+    // A turn is about the whole queue, and is no progress notification. MUTEX checks it.
+    if (reply.case === "turn") return;
     // A watch created with a start in the past stands at that start, whatever the store's revision.
     if (reply.case === "created" && !use.fromNow) return;
     if (reply.value.revision > use.position) use.position = reply.value.revision;

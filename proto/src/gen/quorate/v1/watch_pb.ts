@@ -279,7 +279,7 @@ export const WatchCreatedSchema: GenMessage<WatchCreated> = /*@__PURE__*/
 export type WatchTurn = Message<"quorate.v1.WatchTurn"> & {
   /**
    * A revision at which the watched entry held the lock. 0 if the server cannot decide that: the client must then read
-   * the queue itself.
+   * the queue itself. This is not a progress notification: events of earlier revisions may still follow.
    *
    * @generated from field: int64 revision = 1;
    */
