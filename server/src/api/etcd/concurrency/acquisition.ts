@@ -200,6 +200,8 @@ async function cleanUp(
     await work(cleaner);
   } catch (thrown) {
     if (attemptsLeft <= 1 || !(thrown instanceof RequestError && transient.has(thrown.code))) return;
-    setTimeout(() => void cleanUp(cleaner, work, attemptsLeft - 1), CLEANUP_PAUSE_MS).unref();
+    // Keepalives are not shed, so the lease outlives any overload, and its entry would block the lock.
+    const left = thrown.code === "OVERLOADED" ? attemptsLeft : attemptsLeft - 1;
+    setTimeout(() => void cleanUp(cleaner, work, left), CLEANUP_PAUSE_MS).unref();
   }
 }
