@@ -16,7 +16,7 @@ const RANDOM_SHARE = 1 / 3;
  * Share of the TTL for which a keepalive in a crowd waits for the session's node. It begins with two thirds
  * left, so it can still dial another node afterwards.
  */
-const STAY_SHARE = 2 / 5;
+const STAY_SHARE = 1 / 6;
 
 /**
  * The random position of a session in the order in which the sessions of its node may dial.

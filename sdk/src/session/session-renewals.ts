@@ -1,4 +1,3 @@
-import { bounds } from "../bounds.js";
 import type { EndpointPool } from "../endpoints/endpoint-pool.js";
 import { duration } from "../errors/duration.js";
 import { Unavailable } from "../errors/quorate-error.js";
@@ -83,9 +82,10 @@ export class SessionRenewals implements Renewer {
       const stream = this.#options.stream();
       const isStuck = stream !== undefined && stream === suspect;
       if (isStuck) this.#options.move(stream, () => isPending && this.#options.stream() === stream);
-      suspect = stream;
+      // One move for each keepalive: without a quorum, more would only slow the election down.
+      else deadline = new Deadline(timeoutMs * STUCK_SHARE, move);
       // A new stream has renewed the session, and gets the full time.
-      deadline = new Deadline(isStuck ? bounds.moveIntervalMs : timeoutMs * STUCK_SHARE, move);
+      suspect = stream;
     };
     let deadline = new Deadline(timeoutMs * STUCK_SHARE, move);
     try {

@@ -242,6 +242,8 @@ export class Session implements OperationRunner, Renewer {
 
   async #close(): Promise<void> {
     this.#closing = true;
+    // The pause before a reconnect may last longer than `close` waits, which would leave the locks held.
+    if (this.#pool.stagger.isCrowded) this.#retryPause.wake();
     this.#decide();
     await this.#goodbye.say();
     this.#end("closed", new Closed("the client was closed"));

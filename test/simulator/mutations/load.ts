@@ -46,8 +46,8 @@ export const loadMutations: readonly Mutation[] = [
   ),
   tested("crowd-follows-leader", "every session of a large fleet moves to the leader", CROWD_TESTS, {
     file: "sdk/src/session/session.ts",
-    find: "if (this.#pool.stagger.isCrowded)",
-    replace: "if (false)",
+    find: "if (this.#pool.stagger.isCrowded) this.#mover",
+    replace: "if (false) this.#mover",
   }),
   tested("keepalives-dial-in-crowd", "each rejected keepalive of a large fleet dials", CROWD_TESTS, {
     file: "sdk/src/session/session-renewals.ts",
