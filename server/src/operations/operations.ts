@@ -244,10 +244,10 @@ export class Operations {
 
   /** Ends a session, on behalf of the stream that opened or resumed it, after that stream's writes. */
   closeSession(client: Client, id: number, done: Submitted): void {
-    // Even if the scheduler rejects it: the end of a session frees locks.
+    // Even if it has waited too long: the end of a session frees locks.
     const close = (): void => this.#node.submit(sessionless({ kind: "revoke", lease: id }), done);
     if (this.scheduler.admits("write")) close();
-    else this.scheduler.queue("write", client, 0, close);
+    else this.scheduler.append("write", client, 0, close);
   }
 
   /** See {@link queryOutcome}. */

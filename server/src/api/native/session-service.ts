@@ -72,6 +72,7 @@ class SessionCall implements Client {
   /** `draining`: the client sends no more, and waits for the remaining answers. */
   #state: "new" | "opening" | "open" | "draining" | "closed" = "new";
   #inFlight = 0;
+  #isClosing = false;
   readonly #replies: SessionReplies;
   #leaderEndpoint = "";
   #memberEndpoints: readonly string[] = [];
@@ -241,6 +242,9 @@ class SessionCall implements Client {
   }
 
   #close(): void {
+    // A close is never shed, so repeated ones could fill the queue.
+    if (this.#isClosing) return;
+    this.#isClosing = true;
     // This reply counts as in flight, like any answer: the client may half-close the stream right after this
     // request.
     this.#inFlight++;

@@ -67,14 +67,24 @@ export class RequestScheduler {
 
   /** Queues a request that holds `bytes` of memory. */
   queue(kind: RequestKind, client: QueuedClient, bytes: number, start: Start): void {
-    this.#schedule();
-    const sinceMs = performance.now();
-    const waitedMs = sinceMs - (this.#queues[kind].oldestOf(client.address)?.sinceMs ?? sinceMs);
+    const nowMs = performance.now();
+    const waitedMs = nowMs - (this.#queues[kind].oldestOf(client.address)?.sinceMs ?? nowMs);
     if (waitedMs >= bounds.queuedMsMax / 2 || this.#queuedBytes >= bounds.queuedBytesMax) {
+      this.#schedule();
       this.#shed += 1;
       start(shedding);
-      return;
-    }
+    } else this.append(kind, client, bytes, start, nowMs);
+  }
+
+  /** Queues a request behind its connection's backlog, however long. The caller must limit their number. */
+  append(
+    kind: RequestKind,
+    client: QueuedClient,
+    bytes: number,
+    start: Start,
+    sinceMs = performance.now(),
+  ): void {
+    this.#schedule();
     const held = bytes + bounds.queuedOverheadBytes;
     this.#queuedBytes += held;
     this.#queues[kind].add(client.address, { client, bytes: held, sinceMs, start });
