@@ -1,7 +1,7 @@
 import { bounds } from "../bounds.js";
 import type { Failure } from "../node/failure.js";
 import type { Node } from "../node/node.js";
-import { cost } from "../node/requests/command-weight.js";
+import { cost, type WeighedCommand, weight } from "../node/requests/command-weight.js";
 import {
   type Fence,
   isReadOnly,
@@ -27,6 +27,13 @@ import { SessionWrites } from "./session-writes.js";
 
 /** The parts of a node that mutations need. */
 type ChangingNode = Pick<Node, "machine" | "submit" | "read">;
+
+/** A valid mutation, with its fence and its approximate size in the log. */
+interface CheckedMutation {
+  readonly body: Mutation;
+  readonly fence: Fence | undefined;
+  readonly bytes: number;
+}
 
 /** The kind of result that each mutation has. */
 const resultKinds: { readonly [Kind in Mutation["kind"]]: MutationResults[Kind]["kind"] } = {
@@ -60,42 +67,48 @@ export class Mutations {
   }
 
   /** @throws RequestError for an invalid mutation. */
-  make(operation: InFlightOperation<Result>, mutation: Mutation, fence: Fence | undefined): void {
+  check(operation: InFlightOperation<Result>, mutation: Mutation, fence: Fence | undefined): CheckedMutation {
     const body = checked(mutation, operation.origin.limits, requestLimitsOf(this.#node.machine.limits));
+    return { body, fence, bytes: weight(body) };
+  }
+
+  make(operation: InFlightOperation<Result>, mutation: CheckedMutation): void {
     const { sessionId = 0, secret } = operation.origin;
     if (sessionId === 0 || secret === undefined) {
-      this.#begin(operation, body, fence);
+      this.#begin(operation, mutation);
       return;
     }
     checkSession(this.#node, sessionId, secret, refusalOfSecret, (problem) => {
-      if (problem === undefined) this.#begin(operation, body, fence);
+      if (problem === undefined) this.#begin(operation, mutation);
       else operation.end(problem);
     });
   }
 
-  #begin(operation: InFlightOperation<Result>, body: Mutation, fence: Fence | undefined): void {
-    if (body.kind === "txn") this.#txn(operation, body, fence);
-    else if (body.kind === "revoke") this.#revoke(operation, body, fence);
-    else this.#submit(operation, body, fence, 0);
+  #begin(operation: InFlightOperation<Result>, mutation: CheckedMutation): void {
+    const { body } = mutation;
+    if (body.kind === "txn") this.#txn(operation, body, mutation);
+    else if (body.kind === "revoke") this.#revoke(operation, body, mutation);
+    else this.#submit(operation, mutation, 0);
   }
 
-  #revoke(operation: InFlightOperation<Result>, body: Revoke, fence: Fence | undefined): void {
+  #revoke(operation: InFlightOperation<Result>, body: Revoke, mutation: CheckedMutation): void {
     const { client, sessionId } = operation.origin;
     const { machine } = this.#node;
     // On its own stream, a session has shown who it is. An owner is checked when the end is applied.
     const isCheckedLater =
       body.lease === sessionId || (machine.leaseWithoutKeys(body.lease)?.owner ?? "") !== "";
     if (!machine.auth.isOn || body.lease === 0 || isCheckedLater) {
-      this.#submit(operation, body, fence, 0);
+      this.#submit(operation, mutation, 0);
       return;
     }
     checkEnd(this.#node, this.#pace, client, body.lease, (problem) => {
-      if (problem === undefined) this.#submit(operation, body, fence, 0);
+      if (problem === undefined) this.#submit(operation, mutation, 0);
       else operation.end(problem);
     });
   }
 
-  #txn(operation: InFlightOperation<Result>, txn: Txn, fence: Fence | undefined): void {
+  #txn(operation: InFlightOperation<Result>, txn: Txn, mutation: CheckedMutation): void {
+    const { fence } = mutation;
     const { machine } = this.#node;
     const reach = machine.reachOf(txn, bounds.txnKeysMax);
     // A caller without permission for these keys must not learn how many there are, so its transaction is
@@ -112,7 +125,7 @@ export class Mutations {
       return;
     }
     const refusal = this.#txnRoom.begin(keys);
-    if (refusal === undefined) this.#submit(operation, txn, fence, keys);
+    if (refusal === undefined) this.#submit(operation, mutation, keys);
     else operation.end(refusal);
   }
 
@@ -121,12 +134,7 @@ export class Mutations {
    * the second gets the result of the first. A result of the wrong kind is then an error of that call, not of
    * the node.
    */
-  #submit(
-    operation: InFlightOperation<Result>,
-    body: Mutation,
-    fence: Fence | undefined,
-    keys: number,
-  ): void {
+  #submit(operation: InFlightOperation<Result>, { body, fence, bytes }: CheckedMutation, keys: number): void {
     const { client, sessionId = 0, sequence = 0, lowestPending: sent = 0 } = operation.origin;
     // The client may have acknowledged more results while this mutation was queued.
     const lowestPending = Math.max(sent, Math.min(sequence, client.lowestPending ?? 0));
@@ -135,7 +143,7 @@ export class Mutations {
     const { auth, limits } = this.#node.machine;
     const tooMuch = auth.refusalOfMore(user, body, isNumbered) ?? refusalOfLease(body, limits);
     if (isNumbered) this.#sessionWrites.begin(sessionId);
-    const work = cost(body);
+    const work = cost(body, bytes);
     this.#scheduler.proposed(work);
     const done = (outcome: Result | Failure): void => {
       this.#scheduler.settled(work);
@@ -152,9 +160,9 @@ export class Mutations {
     }
     // This may be a retry of a mutation that was already applied. So a withdrawal is submitted under its
     // number: it returns the earlier result or, if there is none, takes the mutation's place.
-    const command =
+    const command: WeighedCommand =
       tooMuch === undefined
-        ? { user, sessionId, sequence, lowestPending, fence, body }
+        ? { user, sessionId, sequence, lowestPending, fence, body, bytes }
         : { user, sessionId, sequence, lowestPending, fence: undefined, body: withdrawal };
     this.#node.submit(command, done, operation.trace);
   }

@@ -118,8 +118,10 @@ export class Operations {
   ): void;
   change(origin: Origin, mutation: Mutation, done: Done<Result>, fence?: Fence): void {
     const operation = this.#begin(operationCalls[mutation.kind], mutation, origin, done);
-    if (operation === undefined) return;
-    this.#schedule("write", operation, () => this.#mutations.make(operation, mutation, fence), mutation);
+    operation?.run(() => {
+      const checked = this.#mutations.check(operation, mutation, fence);
+      this.#schedule("write", operation, () => this.#mutations.make(operation, checked), checked.bytes);
+    });
   }
 
   /**
@@ -133,7 +135,7 @@ export class Operations {
     if (operation === undefined) return;
     const read = (): void =>
       isList ? this.#reads.list(operation, range, freshness) : this.#reads.get(operation, range, freshness);
-    this.#schedule("read", operation, read, range);
+    this.#schedule("read", operation, read, weight(range));
   }
 
   /**
@@ -153,7 +155,7 @@ export class Operations {
       "read",
       operation,
       () => this.#reads.list(operation, range, freshness, { selection }),
-      range,
+      weight(range),
     );
   }
 
@@ -315,11 +317,11 @@ export class Operations {
     kind: RequestKind,
     operation: InFlightOperation<Response>,
     start: () => void,
-    request?: Mutation | Range,
+    bytes = 0,
   ): void {
     if (this.scheduler.admits(kind)) operation.run(start);
     else {
-      this.scheduler.queue(kind, operation.origin.client, request ? weight(request) : 0, (failure) =>
+      this.scheduler.queue(kind, operation.origin.client, bytes, (failure) =>
         failure === undefined ? operation.run(start) : operation.end(failure),
       );
     }

@@ -1,7 +1,8 @@
 import { afterEach, beforeEach, expect, it, vi } from "vitest";
 import { bounds } from "../bounds.js";
 import { HeldHistory } from "../node/maintenance/held-history.js";
-import { put, TestMachine } from "../state-machine/machine.test-support.js";
+import { type WeighedCommand, weight } from "../node/requests/command-weight.js";
+import { put, TestMachine, txn } from "../state-machine/machine.test-support.js";
 import { unlimited } from "./limits/limiters.js";
 import { partialNode } from "./node.test-support.js";
 import { Operations } from "./operations.js";
@@ -15,11 +16,11 @@ afterEach(() => void vi.useRealTimers());
 /** The operations of a node whose log takes no writes until `drain` is called. */
 function overloaded() {
   const state = new TestMachine();
-  const submitted: string[] = [];
+  const submitted: WeighedCommand[] = [];
   const operations = new Operations(
     partialNode({
       machine: state.machine,
-      submit: ({ body }) => void submitted.push(body.kind),
+      submit: (command) => void submitted.push(command),
       read: (fresh) => fresh(),
       afterApply: (read) => read(),
       heldHistory: new HeldHistory(),
@@ -40,5 +41,21 @@ it("a session is closed after its queued writes, however long its backlog is", (
   vi.advanceTimersByTime(bounds.queuedMsMax / 2);
   operations.closeSession(client, 7, vi.fn());
   drain();
-  expect(submitted).toEqual(["put", "revoke"]);
+  expect(submitted.map(({ body }) => body.kind)).toEqual(["put", "revoke"]);
+});
+
+it("a transaction that is nested too deeply is rejected before it is weighed or queued", () => {
+  const { operations } = overloaded();
+  let nested = txn([], [put("/a")]);
+  for (let depth = 0; depth < 50_000; depth++) nested = txn([], [nested]);
+  const done = vi.fn();
+  operations.change({ client }, nested, done);
+  expect(done.mock.calls).toMatchObject([[{ code: "INVALID_ARGUMENT" }]]);
+});
+
+it("a write is submitted with its weight", () => {
+  const { operations, submitted, drain } = overloaded();
+  operations.change({ client }, put("/a"), vi.fn());
+  drain();
+  expect(submitted).toMatchObject([{ bytes: weight(put("/a")) }]);
 });

@@ -1,5 +1,10 @@
 import { bounds } from "../../bounds.js";
-import type { CommandBody, KeyRange, Range } from "../../state-machine/index.js";
+import type { Command, CommandBody, KeyRange, Range } from "../../state-machine/index.js";
+
+/** A command whose submitter may already know the {@link weight} of its body. */
+export interface WeighedCommand extends Command {
+  readonly bytes?: number;
+}
 
 /** The approximate size of a command in the log, in bytes. */
 export function weight(body: CommandBody | Range): number {
@@ -32,9 +37,9 @@ function rangeWeight({ key, end }: KeyRange): number {
   return 64 + key.length + (end?.length ?? 0);
 }
 
-/** The approximate work of replicating and applying a command, in units of one small put. */
-export function cost(body: CommandBody): number {
-  return operationCount(body) + Math.floor(weight(body) / bounds.costUnitBytes);
+/** The approximate work of replicating and applying a command of weight `bytes`, in small puts. */
+export function cost(body: CommandBody, bytes: number): number {
+  return operationCount(body) + Math.floor(bytes / bounds.costUnitBytes);
 }
 
 function operationCount(body: CommandBody | Range): number {

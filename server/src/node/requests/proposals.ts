@@ -4,7 +4,7 @@ import type { Command, CommandBody, Fence, Result } from "../../state-machine/in
 import { type Failure, leaderLost, overloaded, stopping } from "../failure.js";
 import type { AppliedEntry, Part } from "../part.js";
 import type { OperationTrace } from "../traces/operation-trace.js";
-import { weight } from "./command-weight.js";
+import { type WeighedCommand, weight } from "./command-weight.js";
 
 /** A batch that has ended and whose callers are being answered. Times are monotonic milliseconds. */
 export interface SettledBatch {
@@ -87,7 +87,7 @@ export class Proposals implements Part {
    * Adds a command to this turn's batch. One `ofLeases` is never refused for load: they are few, and without
    * them leases that are kept alive would end.
    */
-  collect(command: Command, done: Done, ofLeases = false, trace?: OperationTrace): void {
+  collect(command: WeighedCommand, done: Done, ofLeases = false, trace?: OperationTrace): void {
     if (ofLeases) {
       this.#pendingCount++;
       this.#ofLeases.commands.push(command);
@@ -99,7 +99,7 @@ export class Proposals implements Part {
       return;
     }
     const { body } = command;
-    const bytes = weight(body);
+    const bytes = command.bytes ?? weight(body);
     // A large command gets an entry of its own, so that it fails alone if the entry is too large. So does a
     // transaction that reads old versions: a node holds the results of a whole entry in memory.
     const isAlone = bytes >= bounds.batchBytesMax || (body.kind === "txn" && body.limitsPastReads === true);
