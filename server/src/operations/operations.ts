@@ -5,16 +5,17 @@ import { weight } from "../node/requests/command-weight.js";
 import { type Done as Submitted, sessionless } from "../node/requests/proposals.js";
 import type { Tracer } from "../node/traces/tracer.js";
 import type { WatchSpec } from "../node/watches/watch.js";
-import type {
-  Change,
-  Fence,
-  HistoryRange,
-  Key,
-  LeaseId,
-  QuotaUsage,
-  Range,
-  RangeResult,
-  Result,
+import {
+  type Change,
+  type Fence,
+  type HistoryRange,
+  isReadOnly,
+  type Key,
+  type LeaseId,
+  type QuotaUsage,
+  type Range,
+  type RangeResult,
+  type Result,
 } from "../state-machine/index.js";
 import { type OperationCall, type OperationName, operationCalls } from "./calls.js";
 import { type ClusterNode, ClusterOperations } from "./cluster-operations.js";
@@ -120,7 +121,10 @@ export class Operations {
     const operation = this.#begin(operationCalls[mutation.kind], mutation, origin, done);
     operation?.run(() => {
       const checked = this.#mutations.check(operation, mutation, fence);
-      this.#schedule("write", operation, () => this.#mutations.make(operation, checked), checked.bytes);
+      // In a session, a read-only transaction must see the writes that are queued ahead of it.
+      const isRead = !origin.sessionId && mutation.kind === "txn" && isReadOnly(mutation);
+      const kind = isRead ? "read" : "write";
+      this.#schedule(kind, operation, () => this.#mutations.make(operation, checked), checked.bytes);
     });
   }
 

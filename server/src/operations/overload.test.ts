@@ -2,7 +2,7 @@ import { afterEach, beforeEach, expect, it, vi } from "vitest";
 import { bounds } from "../bounds.js";
 import { HeldHistory } from "../node/maintenance/held-history.js";
 import { type WeighedCommand, weight } from "../node/requests/command-weight.js";
-import { put, TestMachine, txn } from "../state-machine/machine.test-support.js";
+import { put, range, TestMachine, txn } from "../state-machine/machine.test-support.js";
 import { unlimited } from "./limits/limiters.js";
 import { partialNode } from "./node.test-support.js";
 import { Operations } from "./operations.js";
@@ -58,4 +58,14 @@ it("a write is submitted with its weight", () => {
   operations.change({ client }, put("/a"), vi.fn());
   drain();
   expect(submitted).toMatchObject([{ bytes: weight(put("/a")) }]);
+});
+
+it("a read-only transaction waits for the log only if it belongs to a session", async () => {
+  const { operations } = overloaded();
+  const [sessionless, inSession] = [vi.fn(), vi.fn()];
+  operations.change({ client, sessionId: 7, sequence: 1 }, txn([], [range("/a")]), inSession);
+  operations.change({ client }, txn([], [range("/a")]), sessionless);
+  await vi.advanceTimersByTimeAsync(10);
+  expect(sessionless.mock.calls).toMatchObject([[{ kind: "txn" }]]);
+  expect(inSession).not.toHaveBeenCalled();
 });
