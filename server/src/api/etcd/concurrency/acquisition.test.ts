@@ -1,5 +1,6 @@
 import fc from "fast-check";
-import { describe, expect, it } from "vitest";
+import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
+import { overloaded } from "../../../node/failure.js";
 import { unlimited } from "../../../operations/limits/limiters.js";
 import type { Operations } from "../../../operations/operations.js";
 import { RequestClient } from "../../../operations/origin.js";
@@ -9,11 +10,13 @@ import { type Acquired, acquire } from "./acquisition.js";
 import { OwnerQueue } from "./owner-queue.js";
 
 const [HOLDER, WAITER] = [0xa00, 0xb00];
+const shed = overloaded("requests", 1);
 
 /** A store whose requests are executed one at a time, in the order that a test chooses. */
 class Store {
   readonly t = new TestMachine();
   readonly pending: (() => void)[] = [];
+  isOverloaded = false;
   readonly #operations: Operations;
   readonly #queue: OwnerQueue;
   #watches: { readonly key: string; readonly wake: () => void }[] = [];
@@ -23,10 +26,10 @@ class Store {
     this.t.run(put("/l/a00", "", { lease: HOLDER }));
     this.#operations = {
       change: (_origin: unknown, body: CommandBody, done: (result: object) => void) =>
-        this.pending.push(() => done(this.t.run(body))),
+        this.pending.push(() => done(this.isOverloaded ? shed : this.t.run(body))),
       readWhole: (_origin: unknown, range: Range, done: (result: unknown) => void) =>
         this.pending.push(() => {
-          const result = this.t.run(txn([], [range]));
+          const result = this.isOverloaded ? shed : this.t.run(txn([], [range]));
           done(result.kind === "txn" ? result.results[0] : result);
         }),
       nextChange: ({ key }: { key: string }) =>
@@ -119,5 +122,44 @@ describe("a Lock call", () => {
     for (const lease of [WAITER, HOLDER]) store.t.run({ kind: "revoke", lease });
     await store.settle();
     expect(call.outcome).toMatchObject({ code: "SESSION_EXPIRED" });
+  });
+});
+
+describe("a Lock call whose turn comes during an overload", () => {
+  beforeEach(() => void vi.useFakeTimers({ toFake: ["setTimeout"] }));
+  afterEach(() => void vi.useRealTimers());
+
+  async function pass(store: Store, seconds: number): Promise<void> {
+    for (let second = 0; second < seconds; second++) {
+      vi.advanceTimersByTime(1_000);
+      await store.settle();
+    }
+  }
+
+  async function overloadedWaiter() {
+    const store = new Store();
+    const call = store.lock(WAITER);
+    await store.settle();
+    store.isOverloaded = true;
+    store.t.run(del("/l/a00"));
+    return { store, call };
+  }
+
+  it("gets the lock afterwards", async () => {
+    const { store, call } = await overloadedWaiter();
+    await pass(store, 60);
+    store.isOverloaded = false;
+    await pass(store, 1);
+    expect(call.outcome).toMatchObject({ key: "/l/b00" });
+  });
+
+  it("leaves the queue if it is cancelled, however long the overload lasts", async () => {
+    const { store, call } = await overloadedWaiter();
+    call.isGone = true;
+    await pass(store, 60);
+    expect([call.outcome, store.has("/l/b00")]).toMatchObject([{ code: "CANCELLED" }, true]);
+    store.isOverloaded = false;
+    await pass(store, 1);
+    expect(store.has("/l/b00")).toBe(false);
   });
 });

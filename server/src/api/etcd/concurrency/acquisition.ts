@@ -23,6 +23,9 @@ const DEFAULT_LEASE_TTL_MS = 60_000;
 const CLEANUP_ATTEMPTS_MAX = 20;
 const CLEANUP_PAUSE_MS = 500;
 
+/** Mean pause before a waiter repeats a read that was rejected for load. */
+const OVERLOAD_PAUSE_MS = 250;
+
 /** A `Lock` or `Campaign` call. */
 export interface AcquireRequest {
   readonly name: Key;
@@ -133,7 +136,7 @@ class Acquisition {
   async #turn(): Promise<Acquired> {
     const { lease, client } = this.#request;
     for (;;) {
-      const { own, predecessor, revision } = await this.#position(client);
+      const { own, predecessor, revision } = await despiteOverload(client, () => this.#position(client));
       if (own === undefined) {
         // Another call with this lease has given up, or the lease has expired.
         await this.#enter().catch(rethrowAsExpired);
@@ -182,6 +185,19 @@ function writtenAt(key: Key, revision: number): Compare {
 function rethrowAsExpired(thrown: unknown): never {
   const isExpired = thrown instanceof RequestError && thrown.code === "LEASE_NOT_FOUND";
   throw isExpired ? new RequestError("SESSION_EXPIRED", "the lease has expired or was revoked") : thrown;
+}
+
+/** Repeats a read while it is rejected for load: a waiter that failed would lose its place in the queue. */
+async function despiteOverload<Result>(client: Client, read: () => Promise<Result>): Promise<Result> {
+  for (;;) {
+    try {
+      return await read();
+    } catch (thrown) {
+      if (!(thrown instanceof RequestError && thrown.code === "OVERLOADED")) throw thrown;
+    }
+    await new Promise((resolve) => setTimeout(resolve, OVERLOAD_PAUSE_MS * (0.5 + Math.random())).unref());
+    if (client.isGone) throw cancelled();
+  }
 }
 
 const transient = new Set(["UNAVAILABLE", "NO_QUORUM", "OUTCOME_UNKNOWN", "OVERLOADED"]);
