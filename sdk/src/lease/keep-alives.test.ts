@@ -62,6 +62,20 @@ describe("a keepalive", () => {
     expect(other.keepAlives).toHaveLength(2);
   });
 
+  it.each([0, 1])(
+    "goes to another node after its stay at one that is silent after %i rejections",
+    async (count) => {
+      const own = await startNode();
+      const other = await startNode(own.store);
+      own.onOperation = () =>
+        own.keepAlives.length <= count ? { kind: "answer", code: ErrorCode.NO_QUORUM } : { kind: "ignore" };
+      const id = Number(own.store.createSession(9_000n));
+      const sent = keepAlives([own.endpoint, other.endpoint], own.endpoint);
+      const renewal = sent.renew(id, { timeoutMs: 10_000, patienceMs: 60_000, stayMs: 300 });
+      await expect(renewal).resolves.toMatchObject({ ttlMs: 9_000 });
+    },
+  );
+
   it("goes together with others of the same time: one call for a thousand leases", async () => {
     const node = await startNode(new FakeStore());
     const ids = Array.from({ length: 1_000 }, () => Number(node.store.createSession(9_000n)));

@@ -70,7 +70,7 @@ export class KeepAlives implements Renewer {
       const renewing = new Renewing(
         {
           search: new NodeSearch(this.#pool, this.#backoff),
-          order: () => this.#order(options.patienceMs),
+          order: (avoided) => this.#order(options.patienceMs, avoided),
           preferred: this.#preferred,
           ask: (endpoint, timeoutMs) => this.#batches.ask(endpoint, leaseId(id), { ...options, timeoutMs }),
           settled: (settle) => {
@@ -103,13 +103,13 @@ export class KeepAlives implements Renewer {
     this.#connections.close();
   }
 
-  #order(patienceMs: number): Order {
+  #order(patienceMs: number, avoided: string | undefined): Order {
     const nowMs = performance.now();
-    const isSilent = (endpoint: string): boolean =>
-      this.#connections.silentMs(endpoint, nowMs) >= patienceMs / 2;
+    const isAvoided = (endpoint: string): boolean =>
+      endpoint === avoided || this.#connections.silentMs(endpoint, nowMs) >= patienceMs / 2;
     const preferred = this.#preferred() ?? this.#answered;
-    const usable = preferred === undefined || isSilent(preferred) ? undefined : preferred;
-    return { preferred: usable, isAvoided: isSilent, every: true };
+    const usable = preferred === undefined || isAvoided(preferred) ? undefined : preferred;
+    return { preferred: usable, isAvoided, every: true };
   }
 
   async #ask(
@@ -145,7 +145,7 @@ const lasting: ReadonlySet<string> = new Set(["HISTORY_CHANGED", "UNAUTHENTICATE
 /** What one renewal needs. */
 interface RenewingOptions {
   readonly search: NodeSearch;
-  readonly order: () => Order;
+  readonly order: (avoided: string | undefined) => Order;
   readonly preferred: () => string | undefined;
   readonly ask: (endpoint: string, timeoutMs: number) => Promise<Renewal | QuorateError>;
   /** Called once, when it is over. */
@@ -196,8 +196,10 @@ class Renewing {
       return;
     }
     if (signal !== undefined) this.#forget = onAbort(signal, this.#abort);
-    if (this.#limits.stayMs) void this.#stay(this.#limits.stayMs).then(() => this.#search());
-    else this.#search();
+    const { stayMs = 0, timeoutMs } = this.#limits;
+    if (stayMs === 0) this.#search();
+    else if (stayMs >= timeoutMs) void this.#stay(stayMs);
+    else void this.#stay(stayMs).then((tried) => this.#search(tried));
   }
 
   resume(): void {
@@ -208,16 +210,21 @@ class Renewing {
 
   /**
    * Uses only the preferred node for a while, or waits for one. In a large fleet, keepalives that dialled
-   * during every election or reconnect would multiply the connections.
+   * during every election or reconnect would multiply the connections. Returns the endpoint asked last.
    */
-  async #stay(stayMs: number): Promise<void> {
+  async #stay(stayMs: number): Promise<string | undefined> {
+    let tried: string | undefined;
     const untilMs = performance.now() + stayMs;
     this.#isStaying = true;
     while (!this.#over && performance.now() < untilMs) {
       const endpoint = this.#options.preferred();
       this.#isResumed = false;
       if (endpoint !== undefined) {
-        await this.#ask(endpoint);
+        tried = endpoint;
+        await this.#ask(
+          endpoint,
+          Math.min(this.#limits.patienceMs, Math.max(1, untilMs - performance.now())),
+        );
         if (this.#isResumed) continue;
         if (this.#over || !this.#isRefused) break;
       }
@@ -226,13 +233,15 @@ class Renewing {
       await this.#turn.wait(endpoint === undefined ? leftMs : Math.min(leftMs, retryMs));
     }
     this.#isStaying = false;
+    return tried;
   }
 
-  #search(): void {
+  /** `tried` has just failed to renew the lease, so it comes last in the first round. */
+  #search(tried?: string): void {
     const { search, order } = this.#options;
     void search.find({
       ended: () => (this.#over ? "over" : undefined),
-      order,
+      order: (round) => order(round === 0 ? tried : undefined),
       ask: (endpoint) => this.#ask(endpoint),
       // Who waited for a silent node has paused.
       pause: (ms) => (this.#isRefused ? this.#turn.wait(Math.min(this.#limits.patienceMs, ms)) : nothing),
@@ -255,10 +264,10 @@ class Renewing {
   /**
    * Asks one endpoint, and resolves when the next one is to be asked: those asked before may still answer.
    */
-  async #ask(endpoint: string): Promise<undefined> {
+  async #ask(endpoint: string, patienceMs = this.#limits.patienceMs): Promise<undefined> {
     this.#isRefused = false;
     void this.#answerOf(endpoint, this.#deadline.leftMs);
-    await this.#turn.wait(this.#limits.patienceMs);
+    await this.#turn.wait(patienceMs);
   }
 
   async #answerOf(endpoint: string, timeoutMs: number): Promise<void> {

@@ -42,7 +42,7 @@ export const sessionMutations: readonly Mutation[] = [
     edits: [
       {
         file: keepAlives,
-        find: "await this.#turn.wait(this.#limits.patienceMs);",
+        find: "await this.#turn.wait(patienceMs);",
         replace: "await this.#turn.wait(this.#deadline.leftMs);",
       },
       {
