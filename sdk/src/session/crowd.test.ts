@@ -1,10 +1,13 @@
 import { ErrorCode } from "@quorate/proto";
-import { expect, it, vi } from "vitest";
+import { afterEach, expect, it, vi } from "vitest";
 import { fakeCluster, until } from "../../test-support/fake-cluster.js";
 import { bounds } from "../bounds.js";
+import { DialStagger } from "../endpoints/dial-stagger.js";
 import { pause } from "../process/retry.js";
 
 const { startNode, open } = fakeCluster();
+
+afterEach(() => void vi.restoreAllMocks());
 
 async function crowdedNodes() {
   const first = await startNode();
@@ -70,4 +73,27 @@ it("it moves to another node when its own stops responding to keepalives, and st
   await vi.waitFor(() => expect([own.sessionStreams, other.sessionStreams]).toEqual([0, 1]), 15_000);
   expect(client.sessionSignal.aborted).toBe(false);
   expect(client.state).toBe("connected");
+});
+
+it.each([1n, 1_000n])("close() ends the pause before a reconnect, with %i sessions", async (sessions) => {
+  vi.spyOn(DialStagger.prototype, "reconnectMs").mockReturnValue(60_000);
+  const node = await startNode();
+  node.clusterSessions = sessions;
+  const client = await open(node);
+  node.breakSessions();
+  await until(() => client.state === "suspended");
+  await client.close();
+  expect(node.store.sessions.size).toBe(0);
+});
+
+it("a session whose stream breaks during close() reconnects without a pause", async () => {
+  vi.spyOn(DialStagger.prototype, "reconnectMs").mockReturnValue(60_000);
+  const [node] = await crowdedNodes();
+  const client = await open(node);
+  node.onOperation = () => ({ kind: node.operations.length === 1 ? "ignore" : "serve" });
+  const put = client.put("/a", "1");
+  await until(() => node.operations.length === 1);
+  node.breakSessions();
+  await Promise.all([client.close(), put]);
+  expect(node.store.sessions.size).toBe(0);
 });

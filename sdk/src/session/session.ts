@@ -243,7 +243,7 @@ export class Session implements OperationRunner, Renewer {
   async #close(): Promise<void> {
     this.#closing = true;
     // The pause before a reconnect may last longer than `close` waits, which would leave the locks held.
-    if (this.#pool.stagger.isCrowded) this.#retryPause.wake();
+    this.#retryPause.wake();
     this.#decide();
     await this.#goodbye.say();
     this.#end("closed", new Closed("the client was closed"));
@@ -370,7 +370,7 @@ export class Session implements OperationRunner, Renewer {
     this.#pool.failed(broken, performance.now());
     this.#pool.stagger.isResuming = true;
     const reconnectMs = this.#pool.stagger.reconnectMs(this.#keeper?.freshness ?? 0);
-    if (reconnectMs > bounds.tickMs) await this.#retryPause.wait(reconnectMs);
+    if (reconnectMs > bounds.tickMs && !this.#closing) await this.#retryPause.wait(reconnectMs);
     if (this.#current !== undefined || this.#states.over) return;
     const outcome = await dial(this.#pool, this.#options, {
       hello: this.#identity.hello,
