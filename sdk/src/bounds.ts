@@ -50,6 +50,8 @@ const values = {
   /** `dialTimeoutMs` and `welcomeTimeoutMs` in a crowd, where a second attempt only lengthens the queue. */
   crowdDialTimeoutMs: 2_500,
   crowdWelcomeTimeoutMs: 5_000,
+  /** Overlapping attempts to resume a session: enough to get past a hung node, and few for busy ones. */
+  racingDialsMax: 2,
   /**
    * How long a dial shared by several calls may last. Each call waits no longer than for a dial of its own.
    */

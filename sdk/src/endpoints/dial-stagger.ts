@@ -17,6 +17,8 @@ const RANDOM_SHARE = 1 / 3;
  * left, so it can still dial another node afterwards.
  */
 const STAY_SHARE = 1 / 6;
+/** Share of the TTL for which an attempt to resume a session runs alone, at least. */
+const HEAD_START_SHARE = 1 / 10;
 
 /**
  * The random position of a session in the order in which the sessions of its node may dial.
@@ -86,6 +88,15 @@ export class DialStagger {
   /** Milliseconds to wait for the welcome of a node that has completed the handshake, and so is running. */
   welcomeTimeoutMs(patience = 1): number {
     return Math.max(patience * bounds.welcomeTimeoutMs, this.#inCrowd(bounds.crowdWelcomeTimeoutMs, 1 / 2));
+  }
+
+  /**
+   * Milliseconds after which a session that is valid for another `validMs` also dials the next endpoint. The
+   * timeouts suffice outside a crowd, and once the session has lapsed, haste would only add load.
+   */
+  headStartMs(validMs: number): number {
+    if (!this.isCrowded || validMs <= 0) return Number.POSITIVE_INFINITY;
+    return Math.max(validMs / 2, this.#fleet.ttlMs * HEAD_START_SHARE);
   }
 
   /** A timeout for crowds, cut to a share of the TTL so that time remains for another node. */

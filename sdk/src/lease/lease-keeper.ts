@@ -74,6 +74,11 @@ export class LeaseKeeper {
     return this.#clock.lapsed;
   }
 
+  /** Milliseconds until a TTL has passed since the last renewal. For pacing: only `lapsed` is safe. */
+  get validMs(): number {
+    return this.#renewedAtMs + this.#options.ttlMs - performance.now();
+  }
+
   /** 1 just after a renewal, falling to 0 when the next keepalive is due. */
   get freshness(): number {
     return Math.max(

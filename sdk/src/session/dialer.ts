@@ -1,5 +1,6 @@
 import type { SessionWelcome } from "@quorate/proto";
 import { bounds } from "../bounds.js";
+import { DialRace } from "../endpoints/dial-race.js";
 import type { EndpointPool } from "../endpoints/endpoint-pool.js";
 import { NodeSearch } from "../endpoints/node-search.js";
 import { lacksRight } from "../errors/classification.js";
@@ -29,6 +30,8 @@ export interface DialRequest {
   readonly preferred: string | undefined;
   /** Endpoint to try last in the first round. */
   readonly avoided: string | undefined;
+  /** Milliseconds for which the session is still valid; absent for a new one. */
+  readonly validMs?: () => number;
   /** Asked before every attempt and after every pause: true ends the dialling. */
   readonly stopped: () => boolean;
   /** Called with the error and endpoint of each failed attempt. */
@@ -73,27 +76,37 @@ export async function dialOne(
 export function dial(pool: EndpointPool, options: ClientOptions, request: DialRequest): Promise<DialOutcome> {
   const { hello, handlers, stopped, pause } = request;
   const search = new NodeSearch(pool, options.backoff);
+  const race = new DialRace<DialOutcome>();
+  const attempt = async (endpoint: string, patience: number): Promise<void> => {
+    const dialled = await dialOne(endpoint, hello, handlers, pool, patience);
+    if (dialled instanceof Error) {
+      if (race.outcome !== undefined) return;
+      const isGone = dialled.code === "HISTORY_CHANGED" && search.isRefusedEverywhere(endpoint, dialled);
+      if (isGone || isFinal(dialled, hello)) race.win({ kind: "refused", error: dialled });
+      else request.onTrouble(troubleOf(dialled), endpoint);
+    } else if (race.outcome === undefined && !stopped()) race.win({ kind: "dialled", dialled });
+    else {
+      // A new session that nobody uses would stay until its TTL is over.
+      if (hello.sessionId === 0) dialled.stream.abandon();
+      else dialled.stream.destroy(new Unavailable("no longer needed"));
+      race.win({ kind: "stopped" });
+    }
+  };
   return search.find<DialOutcome>({
-    ended: () => (stopped() ? { kind: "stopped" } : undefined),
+    ended: () => {
+      if (stopped()) race.win({ kind: "stopped" });
+      return race.outcome;
+    },
     order: (round) =>
       round === 0
         ? { preferred: request.preferred, isAvoided: (endpoint) => endpoint === request.avoided }
         : {},
-    pause,
+    pause: (ms) => race.during(pause(ms)),
     ask: async (endpoint, { round }) => {
       const patience = Math.min(2 ** round, bounds.dialPatienceMax);
-      const dialled = await dialOne(endpoint, hello, handlers, pool, patience);
-      if (dialled instanceof Error) {
-        const isGone = dialled.code === "HISTORY_CHANGED" && search.isRefusedEverywhere(endpoint, dialled);
-        if (isGone || isFinal(dialled, hello)) return { kind: "refused", error: dialled };
-        request.onTrouble(troubleOf(dialled), endpoint);
-        return undefined;
-      }
-      if (!stopped()) return { kind: "dialled", dialled };
-      // A new session that nobody uses would stay until its TTL is over.
-      if (hello.sessionId === 0) dialled.stream.abandon();
-      else dialled.stream.destroy(new Unavailable("no longer needed"));
-      return { kind: "stopped" };
+      const headStartMs = pool.stagger.headStartMs(request.validMs?.() ?? 0);
+      await race.run(endpoint, headStartMs, () => attempt(endpoint, patience));
+      return race.outcome;
     },
   });
 }

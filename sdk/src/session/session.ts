@@ -377,6 +377,7 @@ export class Session implements OperationRunner, Renewer {
       handlers: this.#handlers,
       preferred: this.#mover.leader === broken ? undefined : this.#mover.leader,
       avoided: broken,
+      validMs: () => this.#keeper?.validMs ?? 0,
       // A move that was under way may have succeeded in the meantime.
       stopped: () => this.#current !== undefined || this.#states.over,
       onTrouble: (error) => {

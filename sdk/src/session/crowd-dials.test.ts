@@ -1,0 +1,86 @@
+import { create } from "@bufbuild/protobuf";
+import { SessionWelcomeSchema } from "@quorate/proto";
+import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
+import { breakerOptions } from "../endpoints/circuit-breaker.js";
+import { EndpointPool } from "../endpoints/endpoint-pool.js";
+import { DeadlineExceeded, type QuorateError, Unavailable } from "../errors/quorate-error.js";
+import { resolveOptions } from "../options/options.js";
+import { Session } from "./session.js";
+import { SessionStream } from "./session-stream.js";
+
+const TTL_MS = 10_000;
+const NEVER = Number.POSITIVE_INFINITY;
+
+beforeEach(() => {
+  vi.useFakeTimers();
+  vi.spyOn(Math, "random").mockReturnValue(0.5);
+});
+
+afterEach(() => {
+  vi.useRealTimers();
+  vi.restoreAllMocks();
+});
+
+/**
+ * A session in a crowd on three nodes, whose first stream never responds. `script` gives the result of each
+ * later dial: a rejection, or the milliseconds until the welcome.
+ */
+async function crowdSession(script: (dial: number, endpoint: string) => QuorateError | number) {
+  const dials: string[] = [];
+  const streams: SessionStream[] = [];
+  const welcome = create(SessionWelcomeSchema, {
+    sessionId: 7n,
+    ttlMs: BigInt(TTL_MS),
+    clusterSessions: 1_000n,
+  });
+  vi.spyOn(SessionStream, "open").mockImplementation(async (endpoint, hello, handlers, { stagger }) => {
+    const isFirst = hello.sessionId === 0;
+    if (!isFirst) {
+      const result = script(dials.push(endpoint), endpoint);
+      if (result instanceof Error) throw result;
+      const timeoutMs = stagger.welcomeTimeoutMs();
+      await new Promise((resolve) => setTimeout(resolve, Math.min(result, timeoutMs)));
+      if (result > timeoutMs) throw new DeadlineExceeded("no welcome");
+    }
+    const stream = {
+      endpoint,
+      writable: true,
+      carriesKeepAlives: true,
+      heardAtMs: performance.now(),
+      send: () => undefined,
+      keepAlive: () => new Promise((resolve) => isFirst || resolve([TTL_MS])),
+      replaced: () => stream.destroy(new Unavailable("replaced")),
+      destroy: (error: QuorateError) => {
+        streams.splice(streams.indexOf(stream), 1);
+        handlers.onEnd(stream, { error, fromServer: false });
+      },
+    } as unknown as SessionStream;
+    streams.push(stream);
+    return { stream, welcome };
+  });
+  const pool = new EndpointPool(["127.0.0.1:1", "127.0.0.1:2", "127.0.0.1:3"], breakerOptions, () => 0);
+  const session = await Session.open(pool, resolveOptions({ sessionTtlMs: TTL_MS }), undefined);
+  return { session, dials, streams };
+}
+
+describe("a session in a crowd whose stream breaks late in its TTL", () => {
+  async function resumed(script: (dial: number) => number) {
+    const { session, dials, streams } = await crowdSession(script);
+    await vi.advanceTimersByTimeAsync(6_000);
+    streams[0]?.destroy(new Unavailable("broken"));
+    await vi.advanceTimersByTimeAsync(TTL_MS);
+    expect(session.lostSignal.aborted).toBe(false);
+    return { dials, connected: streams.map(({ endpoint }) => endpoint) };
+  }
+
+  it("gets past a node that never welcomes it", async () => {
+    const { dials, connected } = await resumed((dial) => (dial === 1 ? NEVER : 10));
+    expect(connected).toEqual([dials[1]]);
+  });
+
+  it("keeps its attempt at a slow node, and dials only one more", async () => {
+    const { dials, connected } = await resumed(() => 3_900);
+    expect(dials).toHaveLength(2);
+    expect(connected).toEqual([dials[0]]);
+  });
+});
