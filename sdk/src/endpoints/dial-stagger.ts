@@ -19,6 +19,8 @@ const RANDOM_SHARE = 1 / 3;
 const STAY_SHARE = 1 / 6;
 /** Share of the TTL for which an attempt to resume a session runs alone, at least. */
 const HEAD_START_SHARE = 1 / 10;
+/** Share of the TTL within which a failed move is first retried. A move begins with a third left. */
+const MOVE_BACKOFF_SHARE = 1 / 8;
 
 /**
  * The random position of a session in the order in which the sessions of its node may dial.
@@ -97,6 +99,11 @@ export class DialStagger {
   headStartMs(validMs: number): number {
     if (!this.isCrowded || validMs <= 0) return Number.POSITIVE_INFINITY;
     return Math.max(validMs / 2, this.#fleet.ttlMs * HEAD_START_SHARE);
+  }
+
+  /** Milliseconds before a failed move is retried: half to all of a limit that doubles with each `step`. */
+  moveBackoffMs(step: number): number {
+    return (this.#fleet.ttlMs * Math.min(1, MOVE_BACKOFF_SHARE * 2 ** step) * (1 + Math.random())) / 2;
   }
 
   /** A timeout for crowds, cut to a share of the TTL so that time remains for another node. */

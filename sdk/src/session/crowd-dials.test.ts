@@ -1,9 +1,9 @@
 import { create } from "@bufbuild/protobuf";
-import { SessionWelcomeSchema } from "@quorate/proto";
+import { GetRequestSchema, SessionWelcomeSchema } from "@quorate/proto";
 import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
 import { breakerOptions } from "../endpoints/circuit-breaker.js";
 import { EndpointPool } from "../endpoints/endpoint-pool.js";
-import { DeadlineExceeded, type QuorateError, Unavailable } from "../errors/quorate-error.js";
+import { DeadlineExceeded, NoQuorum, type QuorateError, Unavailable } from "../errors/quorate-error.js";
 import { resolveOptions } from "../options/options.js";
 import { Session } from "./session.js";
 import { SessionStream } from "./session-stream.js";
@@ -25,7 +25,7 @@ afterEach(() => {
  * A session in a crowd on three nodes, whose first stream never responds. `script` gives the result of each
  * later dial: a rejection, or the milliseconds until the welcome.
  */
-async function crowdSession(script: (dial: number, endpoint: string) => QuorateError | number) {
+async function crowdSession(script: (dial: number) => QuorateError | number) {
   const dials: string[] = [];
   const streams: SessionStream[] = [];
   const welcome = create(SessionWelcomeSchema, {
@@ -36,7 +36,7 @@ async function crowdSession(script: (dial: number, endpoint: string) => QuorateE
   vi.spyOn(SessionStream, "open").mockImplementation(async (endpoint, hello, handlers, { stagger }) => {
     const isFirst = hello.sessionId === 0;
     if (!isFirst) {
-      const result = script(dials.push(endpoint), endpoint);
+      const result = script(dials.push(endpoint));
       if (result instanceof Error) throw result;
       const timeoutMs = stagger.welcomeTimeoutMs();
       await new Promise((resolve) => setTimeout(resolve, Math.min(result, timeoutMs)));
@@ -82,5 +82,42 @@ describe("a session in a crowd whose stream breaks late in its TTL", () => {
     const { dials, connected } = await resumed(() => 3_900);
     expect(dials).toHaveLength(2);
     expect(connected).toEqual([dials[0]]);
+  });
+});
+
+describe("a session in a crowd whose keepalive is stuck", () => {
+  const down = new Unavailable("down");
+
+  it.each<[string, (QuorateError | number)[]]>([
+    ["the next node never welcomes it", [NEVER]],
+    ["its first move fails", [down, down, down]],
+    ["its node hangs during an election", [new NoQuorum("no leader"), new NoQuorum("no leader"), NEVER]],
+  ])("stays valid when %s", async (_, results) => {
+    const { session, dials } = await crowdSession((dial) => results[dial - 1] ?? 10);
+    await vi.advanceTimersByTimeAsync(2 * TTL_MS);
+    expect(session.lostSignal.aborted).toBe(false);
+    expect(dials).toHaveLength(results.length + 1);
+  });
+
+  it("stays valid when an earlier move hangs", async () => {
+    const { session, dials } = await crowdSession((dial) => (dial === 1 ? NEVER : 10));
+    await vi.advanceTimersByTimeAsync(5_500);
+    void session
+      .run({ case: "get", value: create(GetRequestSchema, { path: "/a" }) }, vi.fn(), {})
+      .catch(vi.fn());
+    await vi.advanceTimersByTimeAsync(1_000);
+    expect(dials).toHaveLength(1);
+    await vi.advanceTimersByTimeAsync(4_000);
+    expect(session.lostSignal.aborted).toBe(false);
+  });
+
+  it.each([
+    ["no node has a quorum", new NoQuorum("no leader"), 5],
+    ["no node can be reached", down, 9],
+  ])("dials sparingly while %s", async (_, error, dialsPerTtlMax) => {
+    const { dials } = await crowdSession(() => error);
+    await vi.advanceTimersByTimeAsync(6 * TTL_MS);
+    expect(dials.length).toBeGreaterThan(6);
+    expect(dials.length).toBeLessThanOrEqual(6 * dialsPerTtlMax);
   });
 });

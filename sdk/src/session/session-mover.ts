@@ -1,24 +1,11 @@
 import type { SessionWelcome } from "@quorate/proto";
 import { bounds } from "../bounds.js";
-import type { EndpointPool } from "../endpoints/endpoint-pool.js";
-import { type QuorateError, Unavailable } from "../errors/quorate-error.js";
-import { type Dialled, dialOne } from "./dialer.js";
-import type { Hello, SessionStream, StreamHandlers } from "./session-stream.js";
+import { Unavailable } from "../errors/quorate-error.js";
+import { Departure, type DepartureReason, type MovingSession } from "./departure.js";
+import { dialOne } from "./dialer.js";
+import type { SessionStream } from "./session-stream.js";
 
 type SilentStream = Pick<SessionStream, "endpoint" | "heardAtMs">;
-
-/** Options of {@link Mover}. */
-export interface MoverOptions {
-  readonly pool: EndpointPool;
-  readonly handlers: StreamHandlers;
-  readonly hello: () => Hello;
-  /** The endpoint of the current stream; undefined while there is none. */
-  readonly current: () => string | undefined;
-  /** Makes a welcomed stream the current one. */
-  readonly adopt: (dialled: Dialled) => void;
-  /** A server said that the session is gone. */
-  readonly expired: (error: QuorateError) => void;
-}
 
 /**
  * Moves a working session to a better endpoint: to the leader's when a server names it, or to another node
@@ -27,7 +14,7 @@ export interface MoverOptions {
  * nothing. Moves are rate-limited.
  */
 export class Mover {
-  readonly #options: MoverOptions;
+  readonly #options: MovingSession;
   readonly #unreachableUntilMs = new Map<string, number>();
   /** Where the leader was last said to be. */
   #leader: string | undefined;
@@ -35,10 +22,11 @@ export class Mover {
   #refusedSinceMs: number | undefined;
   #silencePatienceMs = bounds.silencePatienceMs;
   #moving = false;
+  #departure: Departure | undefined;
   #stopped = false;
   #timer: NodeJS.Timeout | undefined;
 
-  constructor(options: MoverOptions) {
+  constructor(options: MovingSession) {
     this.#options = options;
   }
 
@@ -83,20 +71,24 @@ export class Mover {
 
   /**
    * The session cannot be renewed on this stream: moves it to any node that welcomes it, if that `isNeeded`
-   * by then. The same endpoint is tried last, since it may be a load balancer.
+   * by then.
    */
   leave({ endpoint }: SilentStream, isNeeded: () => boolean): void {
-    if (this.#moving || this.#stopped) return;
     const { pool } = this.#options;
-    const targets = pool.everyCandidate(performance.now(), undefined, (each) => each === endpoint);
-    void this.#move(targets, () => {
-      if (isNeeded()) pool.hangs(endpoint);
-      return isNeeded();
-    });
+    // A move that is under way gets a head start, but it may hang or decide to stay.
+    const delayMs = this.#moving ? pool.stagger.moveBackoffMs(0) : 0;
+    this.#depart({ endpoint, isNeeded, onMove: () => pool.hangs(endpoint) }, delayMs);
+  }
+
+  #depart(reason: DepartureReason, delayMs: number): void {
+    if (this.#stopped || this.#departure?.isUnderWay) return;
+    this.#departure?.stop();
+    this.#departure = new Departure(this.#options, reason);
+    void this.#departure.run(delayMs);
   }
 
   async #moveElsewhere(nowMs: number, isBetter?: (welcome: SessionWelcome) => boolean): Promise<void> {
-    if (this.#moving || this.#stopped || nowMs < this.#nextMoveAtMs) return;
+    if (this.#moving || this.#stopped || this.#departure?.isUnderWay || nowMs < this.#nextMoveAtMs) return;
     const present = this.#options.current();
     const others = this.#options.pool.candidates(nowMs).filter((endpoint) => endpoint !== present);
     if (others.length > 0) await this.#move(others, isBetter);
@@ -109,6 +101,7 @@ export class Mover {
 
   stop(): void {
     this.#stopped = true;
+    this.#departure?.stop();
     clearTimeout(this.#timer);
   }
 

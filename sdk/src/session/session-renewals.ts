@@ -31,7 +31,7 @@ export interface RenewalsOptions extends Pick<ClientOptions, "backoff"> {
   /** Whether the client is closing: then it waits for the answers that its node owes, even if that hangs. */
   readonly isClosing: () => boolean;
   readonly sessionId: () => number;
-  /** Moves the session away from a stream, if that is still needed once another node has welcomed it. */
+  /** Moves the session away from a stream, and retries with backoff for as long as that is needed. */
   readonly move: (stream: SessionStream, isNeeded: () => boolean) => void;
 }
 
@@ -82,8 +82,7 @@ export class SessionRenewals implements Renewer {
       const stream = this.#options.stream();
       const isStuck = stream !== undefined && stream === suspect;
       if (isStuck) this.#options.move(stream, () => isPending && this.#options.stream() === stream);
-      // One move for each keepalive: without a quorum, more would only slow the election down.
-      else deadline = new Deadline(timeoutMs * STUCK_SHARE, move);
+      deadline = new Deadline(timeoutMs * STUCK_SHARE, move);
       // A new stream has renewed the session, and gets the full time.
       suspect = stream;
     };

@@ -103,6 +103,7 @@ export class Session implements OperationRunner, Renewer {
       handlers: this.#handlers,
       hello: () => this.#identity.hello,
       current: () => this.#current?.endpoint,
+      validMs: () => this.#keeper?.validMs ?? 0,
       adopt: (dialled) => this.#adopt(dialled),
       expired: (error) => {
         // A move may reach its node just after the client has closed the session.
