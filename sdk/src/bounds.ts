@@ -81,6 +81,8 @@ const values = {
    * the waiting ones give up, dial again, and slow it down further.
    */
   reconnectingPerSecond: 500,
+  /** Time within which all sessions begin to leave a stopping node: it does not wait much longer. */
+  dismissalMaxMs: 2_500,
   /** How long operations may fail with NO_QUORUM before the session looks for a node that has one. */
   noQuorumPatienceMs: 300,
   /** How long a replaced stream may still deliver answers before they are asked for again on the new one. */

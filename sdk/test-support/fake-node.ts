@@ -303,6 +303,11 @@ export class FakeNode {
     for (const call of this.#sessionCalls) call.write(reply([], endpoint));
   }
 
+  /** Tells every stream that the node is about to stop. */
+  announceStop(): void {
+    for (const call of this.#sessionCalls) call.write({ ...reply([], ""), stopping: true });
+  }
+
   #resultOf(verdict: OperationVerdict, sessionId: bigint, operation: Operation): Result | undefined {
     switch (verdict.kind) {
       case "serve":

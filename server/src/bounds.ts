@@ -207,6 +207,9 @@ const values = {
    * without a pause, since this node still serves them meanwhile.
    */
   sessionsFollowMs: 500,
+  /** Milliseconds that it waits longer for each session, and for all: a large fleet moves at this pace. */
+  sessionLeaveMs: 2,
+  sessionsLeaveMsMax: 2_500,
 
   /**
    * Milliseconds that a change unknown to older versions waits for members that have not announced their

@@ -6,7 +6,6 @@ import { exposesKeys } from "./api/console/exposure.js";
 import { isLoopback } from "./api/console/guard.js";
 import type { LogLevelSetting } from "./api/native/cluster/log-level-call.js";
 import type { Reported } from "./api/native/cluster/report-call.js";
-import { bounds } from "./bounds.js";
 import { ClientServices } from "./client-services.js";
 import { COMMAND_FORMAT } from "./codec/command-format.js";
 import type { NodeSetting } from "./node/assembly.js";
@@ -173,7 +172,7 @@ class Server implements RunningServer {
     this.#membership?.stop();
     this.#backups?.stop();
     this.#clients?.endHealth();
-    if (await this.#node?.handOver()) await this.#clients?.sessions.gone(bounds.sessionsFollowMs);
+    if (await this.#node?.handOver()) await this.#clients?.sessions.dismiss();
     this.#node?.stop();
     this.#http.close();
     this.#http.closeAllConnections();

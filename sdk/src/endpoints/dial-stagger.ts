@@ -72,6 +72,11 @@ export class DialStagger {
     return this.isCrowded ? (1 + this.#place) * this.#reconnectWindowMs : 0;
   }
 
+  /** Milliseconds before the session leaves a node that has announced that it stops. */
+  get dismissalMs(): number {
+    return this.#place * Math.min(this.#reconnectWindowMs, bounds.dismissalMaxMs);
+  }
+
   /** Milliseconds for which a keepalive relies on the stream of the session, and dials no other node. */
   keepAliveStayMs(ttlMs: number): number {
     if (this.isCrowded) return ttlMs * STAY_SHARE;

@@ -97,3 +97,27 @@ it("a session whose stream breaks during close() reconnects without a pause", as
   await Promise.all([client.close(), put]);
   expect(node.store.sessions.size).toBe(0);
 });
+
+it.each([
+  [0.1, [0, 1, 0]],
+  [0.9, [0, 0, 1]],
+])(
+  "a session leaves a stopping node for a random other one (%f), and stays connected",
+  async (random, streams) => {
+    const [own, heir] = await crowdedNodes();
+    const nodes = [own, heir, await startNode(own.store)];
+    const draw = vi.spyOn(Math, "random").mockReturnValue(0);
+    const states: string[] = [];
+    await open(
+      nodes.map(({ endpoint }) => endpoint),
+      { onStateChange: (state) => void states.push(state) },
+    );
+    expect(own.sessionStreams).toBe(1);
+    draw.mockReturnValue(random);
+    own.announceLeader(heir.endpoint);
+    own.announceStop();
+    await until(() => own.sessionStreams === 0);
+    expect(nodes.map(({ sessionStreams }) => sessionStreams)).toEqual(streams);
+    expect(states).not.toContain("suspended");
+  },
+);

@@ -110,7 +110,7 @@ export class Departure {
     }
     // If the old stream has broken meanwhile, this one saves a reconnect.
     const isWanted = !isOver && (this.#reason.isNeeded() || current() === undefined);
-    if (isWanted) {
+    if (isWanted && !dialled.stream.isStopping) {
       this.stop();
       this.#reason.onMove?.();
       adopt(dialled);

@@ -80,6 +80,11 @@ export class Mover {
     this.#depart({ endpoint, isNeeded, onMove: () => pool.hangs(endpoint) }, delayMs);
   }
 
+  /** The node of this stream stops. It still serves its sessions, so they leave one after another. */
+  dismissed({ endpoint }: SilentStream, isNeeded: () => boolean): void {
+    this.#depart({ endpoint, isNeeded }, this.#options.pool.stagger.dismissalMs);
+  }
+
   #depart(reason: DepartureReason, delayMs: number): void {
     if (this.#stopped || this.#departure?.isUnderWay) return;
     this.#departure?.stop();

@@ -62,6 +62,7 @@ export class SessionStream {
   #welcomed: ((welcome: SessionWelcome) => void) | undefined;
   #refused: ((error: QuorateError) => void) | undefined;
   #ended = false;
+  #isStopping = false;
   #writable = true;
   #heardAtMs = performance.now();
   readonly #historyId: string;
@@ -168,6 +169,11 @@ export class SessionStream {
     return this.#ended;
   }
 
+  /** Whether its node has announced that it stops. */
+  get isStopping(): boolean {
+    return this.#isStopping;
+  }
+
   /** When the node was last heard on it. */
   get heardAtMs(): number {
     return this.#heardAtMs;
@@ -237,6 +243,7 @@ export class SessionStream {
   #receive(reply: SessionReply): void {
     if (this.#ended) return;
     this.#heardAtMs = performance.now();
+    if (reply.stopping) this.#isStopping = true;
     // Later replies name the history only when that is news.
     const told = reply.historyId;
     if (reply.welcome !== undefined || told !== "") {
@@ -254,7 +261,7 @@ export class SessionStream {
     }
     const { leaderEndpoint, endpoints } = reply;
     const results = this.#keepAlives.take(reply.results);
-    if (results.length > 0 || leaderEndpoint !== "" || endpoints.length > 0)
+    if (results.length > 0 || leaderEndpoint !== "" || endpoints.length > 0 || reply.stopping)
       this.#handlers.onReply(this, results === reply.results ? reply : { ...reply, results });
   }
 

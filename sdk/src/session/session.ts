@@ -305,10 +305,13 @@ export class Session implements OperationRunner, Renewer {
     this.#keeper?.renewed(askedAtMs, Number(welcome.ttlMs));
     this.#sender.flush();
     this.#goodbye.askAgain();
-    this.#hinted(welcome.leaderEndpoint);
+    this.#hinted(stream, welcome.leaderEndpoint);
   }
 
-  #hinted(leaderEndpoint: string): void {
+  #hinted(stream: SessionStream, leaderEndpoint: string): void {
+    if (stream.isStopping && this.#pool.stagger.isCrowded) {
+      this.#mover.dismissed(stream, () => stream === this.#current && !this.#closing);
+    }
     if (this.#pool.stagger.isCrowded) this.#mover.towards(undefined);
     else if (leaderEndpoint !== "" && this.#options.followLeader) this.#mover.towards(leaderEndpoint);
   }
@@ -330,7 +333,7 @@ export class Session implements OperationRunner, Renewer {
         this.#trouble = undefined;
         this.#mover.served();
       }
-      this.#hinted(reply.leaderEndpoint);
+      this.#hinted(stream, reply.leaderEndpoint);
     }
     if (this.#queue.size === 0) this.#goodbye.drained();
   }

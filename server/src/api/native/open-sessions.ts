@@ -1,3 +1,5 @@
+import { bounds } from "../../bounds.js";
+
 /**
  * A node's session streams: how many there are, so that a node that stops can wait for their clients to
  * leave, and who is at the other end.
@@ -5,6 +7,8 @@
 export class OpenSessions {
   /** By session, the address of its client. */
   readonly #addresses = new Map<number, string>();
+  readonly #onDismissal = new Set<() => void>();
+  #isDismissed = false;
   #streams = 0;
   #whenNone: () => void = () => undefined;
 
@@ -34,6 +38,25 @@ export class OpenSessions {
   /** host:port of a session's client; "" if this node does not serve it. */
   addressOf(session: number): string {
     return this.#addresses.get(session) ?? "";
+  }
+
+  /** Whether the clients have been told to leave. */
+  get isDismissed(): boolean {
+    return this.#isDismissed;
+  }
+
+  /** Calls `listener` when the clients are to leave; the returned function unsubscribes. */
+  onDismissal(listener: () => void): () => void {
+    this.#onDismissal.add(listener);
+    return () => this.#onDismissal.delete(listener);
+  }
+
+  /** Tells the clients that the node stops, and waits a limited time for them to leave. */
+  dismiss(): Promise<void> {
+    this.#isDismissed = true;
+    for (const listener of this.#onDismissal) listener();
+    const pacedMs = Math.min(this.#streams * bounds.sessionLeaveMs, bounds.sessionsLeaveMsMax);
+    return this.gone(bounds.sessionsFollowMs + pacedMs);
   }
 
   /**

@@ -75,7 +75,7 @@ export class SessionReplies {
   }
 
   /** Sends a reply without answers. */
-  tell(about: Partial<Pick<Reply, "welcome" | "leaderEndpoint" | "endpoints">>): void {
+  tell(about: Partial<Pick<Reply, "welcome" | "leaderEndpoint" | "endpoints" | "stopping">>): void {
     this.#outflow.write({ ...this.#replyOf([]), ...about }, 0);
   }
 

@@ -103,9 +103,13 @@ class SessionCall implements Client {
       const problem = callers.problemOf(this.#caller);
       if (problem !== undefined) this.#fail(problem);
     });
+    const forgetDismissal = sessions.onDismissal(() => {
+      if (this.#state === "open") this.#replies.tell({ stopping: true });
+    });
     sessions.opened();
     this.#unsubscribe = () => {
       forgetCaller();
+      forgetDismissal();
       forgetLeadership();
       forgetStop();
       sessions.left(this.#sessionId, this.address);
@@ -226,7 +230,8 @@ class SessionCall implements Client {
       sessions: BigInt(this.#sessions.count),
       clusterSessions: BigInt(this.#operations.state.sessionCount),
     };
-    this.#replies.tell({ welcome, endpoints: [...this.#memberEndpoints] });
+    const dismissal = this.#sessions.isDismissed && { stopping: true };
+    this.#replies.tell({ welcome, endpoints: [...this.#memberEndpoints], ...dismissal });
   }
 
   /** Tells the client if the leader or the members have changed. */

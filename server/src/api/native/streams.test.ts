@@ -42,6 +42,7 @@ import {
   type Range,
 } from "../../state-machine/index.js";
 import { put, TestMachine } from "../../state-machine/machine.test-support.js";
+import type { OpenSessions } from "./open-sessions.js";
 import { addSessionService } from "./session-service.js";
 import { addWatchService } from "./watch-service.js";
 
@@ -134,6 +135,7 @@ let node: StubNode;
 let server: Server;
 let client: Client;
 let streamWatches: () => number;
+let sessions: OpenSessions;
 let callers: Callers;
 let limits: { userRequestsPerSecondMax: number; userRequestsInFlightMax: number };
 
@@ -144,7 +146,13 @@ beforeEach(async () => {
   callers = new Callers(node, limits);
   const operations = new Operations(partialNode(node));
   streamWatches = addWatchService(server, operations, new Guard(callers, node), STALLED_MS);
-  addSessionService(server, node, operations, callers, new LostRevisions(pino({ enabled: false })));
+  sessions = addSessionService(
+    server,
+    node,
+    operations,
+    callers,
+    new LostRevisions(pino({ enabled: false })),
+  );
   const port = await new Promise<number>((resolve, reject) => {
     server.bindAsync("127.0.0.1:0", ServerCredentials.createInsecure(), (error, bound) => {
       if (error === null) resolve(bound);
@@ -788,5 +796,38 @@ describe("a session stream", () => {
     call.write(gets(1, 3));
     expect((await ended).metadata.get("quorate-error")).toEqual(["TOO_LARGE"]);
     expect(node.valuesRead).toBe(0);
+  });
+});
+
+describe("the end of a session stream", () => {
+  async function welcomed() {
+    const { path, requestSerialize, responseDeserialize } = grpcServiceDefinition(SessionService).connect;
+    const call = client.makeBidiStreamRequest(path, requestSerialize, responseDeserialize);
+    const replies: SessionReply[] = [];
+    call.on("error", () => undefined).on("data", (reply: SessionReply) => replies.push(reply));
+    call.write(create(SessionRequestSchema, { hello: { ttlMs: 10_000n } }));
+    await until(() => replies.length > 0);
+    return { call, replies };
+  }
+
+  it("is announced by a stopping node, also to sessions that arrive later", async () => {
+    const early = await welcomed();
+    const gone = sessions.dismiss();
+    const late = await welcomed();
+    expect(late.replies).toMatchObject([{ stopping: true }]);
+    await until(() => early.replies.length === 2);
+    expect(early.replies.map(({ stopping }) => stopping)).toEqual([undefined, true]);
+    for (const { call } of [early, late]) call.cancel();
+    await gone;
+  });
+
+  it("is submitted once, however often the client requests it", async () => {
+    const { call, replies } = await welcomed();
+    node.grants = false;
+    for (let i = 0; i < 3; i++) call.write(create(SessionRequestSchema, { close: true }));
+    call.write(create(SessionRequestSchema, { operations: [{ sequence: 0n }] }));
+    await until(() => replies.length === 2);
+    expect(node.submitted.map(({ body }) => body.kind)).toEqual(["grant", "revoke"]);
+    call.cancel();
   });
 });

@@ -308,6 +308,9 @@ export function readOperation(r: WireReader, end: number): Operation {
 
 export function writeSessionReply(w: WireWriter, m: Written<SessionReply>): void {
   if (m.$unknown !== undefined) w.unknown(m.$unknown);
+  if (m.stopping !== undefined) {
+    w.bool(m.stopping, 48);
+  }
   if (m.historyId !== "") {
     w.string(m.historyId, 42);
   }
@@ -354,6 +357,9 @@ export function readSessionReply(r: WireReader, end: number): SessionReply {
         break;
       case 42:
         m.historyId = r.string(end);
+        break;
+      case 48:
+        m.stopping = r.bool();
         break;
       default:
         r.leave();
