@@ -85,7 +85,7 @@ describe("doctor", () => {
     await client.put("/shop/orders/workers", assignment);
     expect(await cli(["doctor"], cluster)).toMatchObject({
       code: 0,
-      stdout: expect.stringMatching(/^note {3}no worker is running for the 3 partitions of \/shop\/orders$/m),
+      stdout: expect.stringMatching(/^note {5}no worker is running for the 3 partitions of \/shop\/orders$/m),
     });
     await client.put("/shop/orders/workers/a", "{}");
     await using _lock = await client.lock("/shop/orders/partitions/1");
@@ -127,11 +127,11 @@ describe("doctor", () => {
     await client.get("/jobs/0", { timeoutMs: 60_000 });
     const down = await cli(["doctor"], cluster);
     expect(down).toMatchObject({ code: 1, stderr: "" });
-    expect(down.stdout).toMatch(/^wrong {2}n3: it does not respond/m);
-    expect(down.stdout).toMatch(/^risky {2}the cluster stops if one more voter fails: 2 of 3 are healthy/m);
+    expect(down.stdout).toMatch(/^error {4}n3: it does not respond/m);
+    expect(down.stdout).toMatch(/^warning {2}the cluster stops if one more voter fails: 2 of 3 are healthy/m);
     expect(await cli(["doctor", http(2)])).toMatchObject({
       code: 1,
-      stdout: expect.stringMatching(/^wrong /),
+      stdout: expect.stringMatching(/^error /),
     });
     expect((await cli(["doctor", cluster.node(2).dataDir])).stdout).toBe(
       "checked 1 node: no problems found\n",
@@ -139,7 +139,7 @@ describe("doctor", () => {
     const running = await cli(["doctor", cluster.node(0).dataDir]);
     expect(running).toMatchObject({
       code: 0,
-      stdout: expect.stringMatching(/^note {3}n1: a running process/),
+      stdout: expect.stringMatching(/^note {5}n1: a running process/),
     });
     await cluster.kill(1);
     await eventually(async () => (await cli(["doctor"], cluster)).code === 3, "the lack of a leader");

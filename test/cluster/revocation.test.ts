@@ -76,7 +76,7 @@ it("cuts off a node whose certificate is revoked, and has it back with another o
   const flags = Object.entries(tls).flatMap(([flag, file]) => [`--tls-${flag}`, certificates.file(file)]);
   await eventually(async () => {
     const { code, stdout } = await cli(["doctor", ...flags], { endpoints: cluster.endpoints });
-    return code === 1 && /^wrong {2}n3: it is running, but receives nothing from the leader/m.test(stdout);
+    return code === 1 && /^error {4}n3: it is running, but receives nothing from the leader/m.test(stdout);
   }, "the doctor to name n3");
   // Nor does the leader go on by a connection that it made before.
   const n3 = { tls: certificates.clientTls("bob"), session: false, followLeader: false } as const;

@@ -3,6 +3,9 @@
  */
 export type Severity = "wrong" | "risky" | "note";
 
+/** How the console and `quorate doctor` display a severity. JSON has the severity itself. */
+export const severityLabels = { wrong: "error", risky: "warning", note: "note" } as const;
+
 /** The result of a health check that did not pass. */
 export interface Finding {
   readonly severity: Severity;

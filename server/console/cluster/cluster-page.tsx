@@ -1,3 +1,4 @@
+import { severityLabels } from "@quorate/common/health/finding";
 import { useRef, useState } from "preact/hooks";
 import { type Me, type Member, numberOf, type Survey } from "../api/messages.js";
 import { call, NO_RESPONSE } from "../api/request.js";
@@ -13,8 +14,6 @@ import { type Rate, rateBetween, type Totals, totalsOf } from "./rates.js";
 /** Milliseconds between surveys, and the number of samples in a chart: five minutes. */
 const POLL_MS = 3_000;
 const RATES_KEPT = 100;
-
-const severities = { wrong: "error", risky: "warning", note: "note" } as const;
 
 /** The members, the leader, the load and the health of the cluster. */
 export function ClusterPage({ me }: { readonly me: Me }) {
@@ -95,7 +94,7 @@ export function ClusterPage({ me }: { readonly me: Me }) {
           <ul class="findings">
             {findings.map((finding) => (
               <li key={`${finding.node} ${finding.problem}`} class={finding.severity}>
-                <span class={`badge ${finding.severity}`}>{severities[finding.severity]}</span>
+                <span class={`badge ${finding.severity}`}>{severityLabels[finding.severity]}</span>
                 <div>
                   <p>
                     {finding.node !== null && <strong>{finding.node}: </strong>}

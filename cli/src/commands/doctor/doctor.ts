@@ -1,6 +1,6 @@
 import { existsSync } from "node:fs";
 import { checkHealth } from "@quorate/common/health/checks";
-import { type Finding, type Severity, worstFirst } from "@quorate/common/health/finding";
+import { type Finding, type Severity, severityLabels, worstFirst } from "@quorate/common/health/finding";
 import type { GlobalOptions } from "../../arguments/global-options.js";
 import { Surveyor } from "../../cluster/survey.js";
 import { defineCommand } from "../../command.js";
@@ -97,18 +97,21 @@ function diagnosisLines(
   colors: Colors,
 ): string[] {
   const paint = { wrong: colors.red, risky: colors.yellow, note: colors.cyan } as const;
-  const indent = "       ";
+  const indent = " ".repeat(severityLabels.risky.length + 2);
   const lines = findings.flatMap(({ severity, node, problem, advice }) => {
     const about = node === null ? problem : `${node}: ${problem}`;
     const [first = "", ...more] = wrapped(about, columns - indent.length);
     return [
-      `${paint[severity](severity.padEnd(indent.length))}${first}`,
+      `${paint[severity](severityLabels[severity].padEnd(indent.length))}${first}`,
       ...[...more, ...wrapped(advice, columns - indent.length)].map((line) => indent + line),
     ];
   });
   const number = (severity: Severity): number => findings.filter((each) => each.severity === severity).length;
   const looked = `checked ${count(nodes.length, "node")}`;
   const [wrong, risky] = [number("wrong"), number("risky")];
-  const verdict = wrong + risky === 0 ? colors.green("no problems found") : `${wrong} wrong, ${risky} risky`;
+  const verdict =
+    wrong + risky === 0
+      ? colors.green("no problems found")
+      : `${count(wrong, severityLabels.wrong)}, ${count(risky, severityLabels.risky)}`;
   return [...lines, `${looked}: ${verdict}`];
 }
