@@ -388,7 +388,7 @@ describe("cron KEY PATTERN -- command", () => {
     const never = await quorate("cron", "/jobs/never", "0 3 31 4 *", "--", "true");
     expect(never).toMatchObject({
       code: 2,
-      stderr: 'quorate: everyCron: pattern: "0 3 31 4 *" never matches\n',
+      stderr: 'quorate: cron: pattern: "0 3 31 4 *" never matches\n',
     });
   });
 });

@@ -2,6 +2,7 @@ import { withClient } from "../../client/client.js";
 import { defineCommand } from "../../command.js";
 import { CommandFailure } from "../../errors/command-failure.js";
 import { exitCode } from "../../errors/exit-code.js";
+import { hasCode } from "../../errors/has-code.js";
 import { runProgram } from "../../programs/run-program.js";
 import { untilInterrupted } from "../../signals/interruption.js";
 import { readRequiredCommand } from "./hold-options.js";
@@ -52,10 +53,16 @@ export const cron = defineCommand({
           },
           { signal, timezone: argv.timezone },
         ),
-      ),
+      ).catch(rethrowAsUsage),
     );
     // It ends by itself only if the pattern has no further times.
     if (interruptedBy === undefined)
       throw new CommandFailure(exitCode.usage, `cron: "${argv.pattern}" matches no future time`);
   },
 });
+
+/** The SDK names its own call when it rejects an argument, but the user ran this command. */
+function rethrowAsUsage(error: unknown): never {
+  if (!hasCode(error, "INVALID_ARGUMENT")) throw error;
+  throw new CommandFailure(exitCode.usage, error.message.replace(/^everyCron:/, "cron:"));
+}
