@@ -241,7 +241,7 @@ const values = {
   passwordBytesMax: 1_024,
   /**
    * Passwords checked at a time: each takes 32 MiB and one of the four pool threads for some tenths of a
-   * second, and the preparation of log segments needs those threads as well. And how many may wait: the
+   * second, and the syncs of the log need those threads as well. And how many may wait: the
    * logins of a large fleet that restarts.
    */
   passwordChecksMax: 2,
@@ -310,7 +310,16 @@ const values = {
   /** Bytes proposed and not committed at a leader; the last proposal may exceed it. */
   uncommittedBytesMax: 67_108_864,
   /** Bytes of recent log entries in memory. */
-  logCacheBytesMax: 33_554_432,
+  logCacheBytesMax: 8_388_608,
+  /**
+   * Bytes of entries after which a group of the log takes no more: some milliseconds to write to the page
+   * cache, and 80 MiB/s if a sync takes 50 ms.
+   */
+  logGroupBytes: 4_194_304,
+  /** Messages that wait for one sync before the oldest is dropped: several windows of acknowledgements. */
+  logGroupMessagesMax: 4_096,
+  /** Bytes of entries that wait for a follower's disk before it ignores further ones: two full windows. */
+  logQueueBytesMax: 67_108_864,
   /**
    * Bytes of committed entries applied before other work gets a turn, and keys that they may change or visit
    * before an entry is left half applied for a turn: some milliseconds.

@@ -173,7 +173,7 @@ class Server implements RunningServer {
     this.#backups?.stop();
     this.#clients?.endHealth();
     if (await this.#node?.handOver()) await this.#clients?.sessions.dismiss();
-    this.#node?.stop();
+    await this.#node?.stop();
     this.#http.close();
     this.#http.closeAllConnections();
     this.#parts.ports.close();

@@ -5,6 +5,8 @@ import type { DataDirectory } from "../storage/data-directory.js";
 import { KnownPeers } from "../storage/identity/known-peers.js";
 import type { LogStore } from "../storage/log/log-store.js";
 import type { NodeStorage } from "../storage/node-storage.js";
+import { DiskStall } from "./durability/disk-stall.js";
+import { LogQueue } from "./durability/log-queue.js";
 import { orderOf, type Parts } from "./event-order.js";
 import { Lessor } from "./leases/lessor.js";
 import { PendingRevocations } from "./leases/pending-revocations.js";
@@ -81,6 +83,7 @@ export interface NodeAssembly extends Parts {
   readonly logger: Logger;
   readonly turns: Turns;
   readonly log: LogStore;
+  readonly logQueue: LogQueue;
   readonly state: StateKeeper;
   readonly memberList: MemberList;
   readonly raft: Raft;
@@ -141,6 +144,8 @@ export function assemble(setting: NodeSetting): NodeAssembly {
   const roundTrips = new PeerRoundTrips();
   const watches = new WatchHub(state);
   const outbox = new PeerOutbox({ turns, room, watches, heldHistory, roundTrips, traced });
+  const logQueue = new LogQueue({ log, raft, turns, traced, send: (messages) => outbox.send(messages) });
+  const diskStall = new DiskStall({ raft, logQueue, memberList, logger, tickMs, electionTimeoutMs });
 
   // Mutations and reads.
   const proposals = new Proposals({
@@ -253,6 +258,7 @@ export function assemble(setting: NodeSetting): NodeAssembly {
     options,
     raft,
     log,
+    logQueue,
     state,
     sender,
     memory,
@@ -269,6 +275,7 @@ export function assemble(setting: NodeSetting): NodeAssembly {
     leaderlessWatches,
     decommission,
     disk,
+    diskStall,
     leadership,
     leases,
     maintenance,
@@ -288,6 +295,7 @@ export function assemble(setting: NodeSetting): NodeAssembly {
   const order = orderOf(parts);
   const inbox = new PeerInbox({
     raft,
+    logQueue,
     route,
     leases,
     agreement,
@@ -314,6 +322,7 @@ export function assemble(setting: NodeSetting): NodeAssembly {
     logger,
     turns,
     log,
+    logQueue,
     state,
     memberList,
     raft,

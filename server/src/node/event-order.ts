@@ -1,3 +1,4 @@
+import type { DiskStall } from "./durability/disk-stall.js";
 import type { Lessor } from "./leases/lessor.js";
 import type { DiskSpace } from "./maintenance/disk-space.js";
 import type { LowSpaceControl } from "./maintenance/low-space-control.js";
@@ -29,6 +30,7 @@ export interface Parts {
   readonly leaderlessWatches: LeaderlessWatches;
   readonly decommission: Decommission;
   readonly disk: DiskSpace;
+  readonly diskStall: DiskStall;
   readonly leadership: LeaderTracker;
   readonly leases: Lessor;
   readonly maintenance: Maintenance;
@@ -71,7 +73,7 @@ export function orderOf(parts: Parts): PartEvents {
     maintenance,
   } = parts;
   const { membership, memory, preference, proposals, publisher, readiness, reads, revisionWaits } = parts;
-  const { lowSpace, lowSpaceHandOver, watches, applyBarrier } = parts;
+  const { diskStall, lowSpace, lowSpaceHandOver, watches, applyBarrier } = parts;
 
   const applied = inOrder<"applied">({
     agreement,
@@ -128,6 +130,7 @@ export function orderOf(parts: Parts): PartEvents {
     watches,
     disk,
     memory,
+    diskStall,
     // Before the preference: a leader that is low on space hands over at once, to a node that has room; a
     // preferred leader can wait.
     lowSpaceHandOver,

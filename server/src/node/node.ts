@@ -1,10 +1,10 @@
 import { bounds } from "../bounds.js";
 import { decodeBatch } from "../codec/command-codec.js";
-import type { FollowerStatus, LogEntry, Outgoing, Persist, Raft, RaftStatus, Ready } from "../raft/index.js";
+import type { FollowerStatus, LogEntry, Raft, RaftStatus, Ready } from "../raft/index.js";
 import type { Command, LeaseId, StateMachine } from "../state-machine/index.js";
 import type { Peers } from "../transport/peers.js";
 import { assemble, type NodeAssembly, type NodeSetting } from "./assembly.js";
-import { Durations } from "./durations.js";
+import type { Durations } from "./durations.js";
 import { noQuorum, stopping } from "./failure.js";
 import type { Renewed } from "./leases/forwarded-keep-alives.js";
 import type { DiskSpace } from "./maintenance/disk-space.js";
@@ -37,7 +37,7 @@ export class Node {
   /** The interface that other nodes call. */
   readonly peerCalls: PeerCalls;
   /** How long writes to the log took. */
-  readonly logWrites = new Durations();
+  readonly logWrites: Durations;
   /** How long each write of the state took. */
   readonly stateWrites: Durations;
   readonly roundTrips: Pick<PeerRoundTrips, "durations">;
@@ -72,6 +72,7 @@ export class Node {
     this.watches = parts.watches;
     this.memberList = parts.memberList;
     this.heldHistory = parts.heldHistory;
+    this.logWrites = parts.logQueue.writes;
     this.stateWrites = parts.state.writes;
     this.roundTrips = parts.roundTrips;
     this.disk = parts.disk;
@@ -107,11 +108,11 @@ export class Node {
     reads.request(nowMs);
     // One Ready per turn, and the next only when this one is done: socket I/O is handled in between.
     const { isBehind } = state;
-    if (isBehind ? this.#isReadyWithoutEntries : this.#isReady) {
-      const pace = hasBacklog(this.#raft.status()) ? bounds.applyCatchUpFactor : 1;
+    if (this.#isReady) {
+      const pace = hasBacklog(this.#raft) ? bounds.applyCatchUpFactor : 1;
       this.#goOn(this.#work(this.#raft.ready(isBehind ? 0 : pace * bounds.applyBytesMax), pace));
     }
-    if (isBehind) this.#renewAhead();
+    if (isBehind || this.#raft.awaitsDisk) this.#renewAhead();
     outbox.flush();
     if (!applyBarrier.isWhole) return;
     this.#noticeLeader();
@@ -133,10 +134,7 @@ export class Node {
     // A snapshot replaces the state that the entry is applied to.
     if (raft.hasReadyWithoutEntries && !raft.hasSnapshotToInstall) {
       const ready = raft.ready(0);
-      this.#send(ready.messages);
-      if (ready.persist !== undefined) this.#persist(ready.persist);
-      this.#send(ready.afterPersist);
-      reads.announce(ready.reads);
+      this.#dispatch(ready);
       // Only these: a Ready also holds the entries that it wrote.
       if (ready.reads.length > 0 || ready.snapshotsTo.length > 0) this.#unanswered.push(ready);
     }
@@ -151,28 +149,20 @@ export class Node {
 
   /** Whether the next Ready may be taken: there is one, and the one before is done. */
   get #isReady(): boolean {
-    return this.#unfinished === undefined && this.#raft.hasReady;
-  }
-
-  get #isReadyWithoutEntries(): boolean {
-    return this.#unfinished === undefined && this.#raft.hasReadyWithoutEntries;
+    const raft = this.#raft;
+    const { state, logQueue } = this.#parts;
+    if (this.#unfinished !== undefined) return false;
+    // A snapshot resets the log, after all earlier changes of it.
+    if (raft.hasSnapshotToInstall) return logQueue.isEmpty;
+    return state.isBehind ? raft.hasReadyWithoutEntries : raft.hasReady;
   }
 
   /**
-   * Processes a Ready: persist, then send the messages that promise persistence, then apply, then answer.
-   * Raft's safety depends on this order: a vote or an acknowledgement is sent only once the disk holds what
-   * it promises, and nothing is applied, and therefore answered, that this node could still forget.
-   *
-   * It yields where the rest belongs to the next turn: sockets are written to at the end of a turn, so a
-   * leader's entries need not wait for its own disk, nor a follower's acknowledgement for its state machine.
+   * Processes a Ready. Its committed entries are durable already, so nothing is applied, and therefore
+   * answered, that this node could still forget.
    */
   *#work(ready: Ready, pace: number): Generator<void, void> {
-    this.#send(ready.messages);
-    if (ready.messages.length > 0 && ready.persist !== undefined) yield;
-    if (ready.persist !== undefined) this.#persist(ready.persist);
-    this.#send(ready.afterPersist);
-    this.#parts.reads.announce(ready.reads);
-    if (ready.afterPersist.length > 0 && ready.committed.length > 0) yield;
+    this.#dispatch(ready);
     this.machine.beginStep(pace * bounds.applyStepKeysMax);
     for (const entry of ready.committed) yield* this.#applying(entry);
     this.#answer(ready);
@@ -191,25 +181,17 @@ export class Node {
     if (this.#unfinished !== undefined) this.#turns.defer(() => this.#goOn(work));
   }
 
-  #send(messages: readonly Outgoing[]): void {
-    const { membership, outbox } = this.#parts;
+  /**
+   * Sends the messages of a Ready, and queues its changes of the log. The queue holds back the votes and
+   * acknowledgements until the disk has what they promise.
+   */
+  #dispatch(ready: Ready): void {
+    const { membership, outbox, snapshotInstallation, logQueue, reads } = this.#parts;
+    if (ready.persist?.snapshot !== undefined) snapshotInstallation.install(ready.persist.snapshot);
     membership.link();
-    outbox.send(messages);
-  }
-
-  #persist({ snapshot, hardState, entries }: Persist): void {
-    if (snapshot !== undefined) this.#parts.snapshotInstallation.install(snapshot);
-    if (hardState !== undefined || entries.length > 0) {
-      const written = this.#parts.traced?.writing(entries);
-      const beganMs = performance.now();
-      during("log", () => {
-        this.#parts.log.write(hardState, entries);
-      });
-      this.logWrites.add(performance.now() - beganMs);
-      written?.();
-    }
-    const last = entries[entries.length - 1];
-    if (last !== undefined) this.#raft.persisted({ index: last.index, term: last.term });
+    outbox.send(ready.messages);
+    logQueue.add(ready.persist, ready.afterPersist);
+    reads.announce(ready.reads);
   }
 
   /** Applies an entry, in steps if it changes much, and then tells the parts. */
@@ -251,7 +233,8 @@ export class Node {
 
   /** Advances Raft's clock, notifies the parts, and does the resulting work at once. */
   #tick(): void {
-    this.#raft.tick();
+    // An election needs a sync at the candidate and one at the voters: a node does not time its own.
+    if (this.#raft.leader !== 0 || this.#parts.logQueue.isTermDurable) this.#raft.tick();
     if (this.#parts.applyBarrier.isWhole) this.#parts.order.tick(performance.now());
     this.#turn();
   }
@@ -295,11 +278,12 @@ export class Node {
   }
 
   /** Stops taking part, answers all callers that still wait, and writes the state to disk. */
-  stop(): void {
+  async stop(): Promise<void> {
     if (!this.#turns.end()) return;
     this.#parts.order.stop();
     for (const listener of this.#stopListeners) listener();
     this.#parts.outbox.close();
+    await this.#parts.log.committing;
     this.#parts.state.close();
     this.#parts.log.close();
   }
@@ -362,7 +346,8 @@ export class Node {
    */
   renewLeases(ids: readonly LeaseId[], peek: boolean, done: Renewed): void {
     if (this.#turns.over) done(stopping);
-    else if (!this.#raft.isLed) done(noQuorum);
+    // Forwarding a keepalive needs no disk.
+    else if (this.#raft.isUnheard || this.#raft.isStalled || this.leader === 0) done(noQuorum);
     else this.#parts.leases.renew(ids, peek, done);
   }
 
@@ -433,6 +418,7 @@ export class Node {
   get readiness(): ReadinessState {
     if (this.#turns.over) return { ready: false, reason: "stopping" };
     if (this.#absence !== undefined) return { ready: false, reason: this.#absence };
+    if (this.#raft.isDiskStalled) return { ready: false, reason: "a sync of this node's log has stalled" };
     const { state } = this.#parts.readiness;
     const { disk, memory } = this;
     const trouble = disk.trouble ?? memory.trouble;

@@ -3,6 +3,7 @@ import type { Logger } from "pino";
 import type { Raft } from "../raft/index.js";
 import { toRaftMessage } from "../transport/peer-codec.js";
 import type { CommitNotices } from "./commit-notices.js";
+import type { LogQueue } from "./durability/log-queue.js";
 import type { Lessor } from "./leases/lessor.js";
 import type { HeldHistory } from "./maintenance/held-history.js";
 import type { LowSpaceControl } from "./maintenance/low-space-control.js";
@@ -15,6 +16,7 @@ import type { TracedEntries } from "./traces/traced-entries.js";
 /** The receivers of incoming messages. */
 export interface PeerInboxParts {
   readonly raft: Raft;
+  readonly logQueue: Pick<LogQueue, "isFull">;
   readonly route: ProposalRoute;
   readonly leases: Lessor;
   readonly agreement: StateAgreement;
@@ -38,6 +40,8 @@ export class PeerInbox {
   receive(from: number, messages: readonly PeerMessage[]): void {
     for (const each of messages) {
       const { message } = each;
+      // The leader sends the entries again, as after any lost message.
+      if (message.case === "appendEntries" && this.#parts.logQueue.isFull) continue;
       this.#parts.traced?.received(each);
       this.#hearTold(from, message);
       if (message.case === "propose" || message.case === "readIndex")

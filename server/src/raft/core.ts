@@ -92,6 +92,8 @@ export class RaftCore {
   readonly early: EarlyCampaigns;
   /** Follower: the tick before which it does not campaign, after it stepped down because of a stall. */
   standsBackUntilTick = 0;
+  /** Whether the driver reported that this node's disk does not finish a write that a majority has. */
+  isDiskStalled = false;
   /** Scratch array for majorityReached(). */
   readonly tally: number[] = [];
 

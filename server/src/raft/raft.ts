@@ -122,9 +122,28 @@ export class Raft {
     return this.#core.isStalled;
   }
 
+  /** Whether this node follows a leader whose committed entries its own disk does not finish writing. */
+  get isDiskStalled(): boolean {
+    return this.#core.isDiskStalled && this.leader !== 0 && !this.isLeader;
+  }
+
   /** Whether this node is unheard or stalled: it has a leader, but cannot serve requests that need one. */
   get isDetached(): boolean {
-    return this.#core.isUnheard || this.#core.isStalled;
+    return this.#core.isUnheard || this.#core.isStalled || this.isDiskStalled;
+  }
+
+  /** Whether committed entries cannot be applied yet, because they are not durable on this node. */
+  get awaitsDisk(): boolean {
+    return this.#core.log.persisted < this.#core.log.committed;
+  }
+
+  /** The index up to which entries can be applied: they are committed, and durable on this node. */
+  get applicableIndex(): number {
+    return Math.min(this.#core.log.persisted, this.#core.log.committed);
+  }
+
+  get appliedIndex(): number {
+    return this.#core.log.applied;
   }
 
   /** Whether this node leads, or follows a leader and, as far as it knows, is not detached from it. */
@@ -297,6 +316,11 @@ export class Raft {
   /** The connection that carries entries to `peer` broke. */
   reportBroken(peer: number): void {
     this.#core.progress.get(peer)?.stall.failed();
+  }
+
+  /** The state of this node's disk. It affects only which requests a follower accepts. */
+  reportDisk(state: "working" | "stalled"): void {
+    this.#core.isDiskStalled = state === "stalled";
   }
 
   /** `peer` acknowledged a piece of a snapshot. */

@@ -7,6 +7,6 @@ import { MemoryState } from "./state/memory-state.js";
  * nobody else uses; the state is not.
  */
 export const memoryStorage: NodeStorage = {
-  openLog: ({ logFolder }) => new LogStore(logFolder),
+  openLog: ({ logFolder }) => new LogStore(logFolder, { blocks: true }),
   openState: () => new MemoryState(),
 };

@@ -117,9 +117,7 @@ export class FaultSource {
 
   #drawFate(quiet: Fate, syncs: boolean, waited: boolean): Fate {
     const { faults } = this;
-    if (syncs && waited && this.#happens(faults.slow)) {
-      this.#latencyMs += faults.slowMsMin + this.#random() * (faults.slowMsMax - faults.slowMsMin);
-    }
+    if (syncs && waited) this.#latencyMs += this.syncMs();
     if (this.#fullWrites > 0) {
       this.#fullWrites -= 1;
       return full;
@@ -152,6 +150,12 @@ export class FaultSource {
    */
   survivors(count: number): number {
     return Math.floor(this.#random() * (count + 1));
+  }
+
+  /** Duration of a sync, in milliseconds. */
+  syncMs(): number {
+    const { slow, slowMsMin, slowMsMax } = this.#faults;
+    return this.#happens(slow) ? slowMsMin + this.#random() * (slowMsMax - slowMsMin) : 0;
   }
 
   /** Duration of a copy of the state, in milliseconds. */

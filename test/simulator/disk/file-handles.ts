@@ -44,13 +44,12 @@ export class FileHandle {
   }
 
   async sync(): Promise<void> {
-    await turn();
-    this.#file.sync();
+    await new Promise<void>((resolved) => currentDisk().afterLatency(resolved));
+    this.#file.sync("backgroundSync");
   }
 
   async datasync(): Promise<void> {
-    await turn();
-    this.#file.sync();
+    await this.sync();
   }
 
   async truncate(length = 0): Promise<void> {

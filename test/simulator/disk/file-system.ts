@@ -92,6 +92,20 @@ export function fdatasyncSync(descriptor: number): void {
   opened(descriptor).sync();
 }
 
+/** Takes effect only when it ends, so that the process runs, and may crash, between a write and its sync. */
+export function fdatasync(descriptor: number, done: (error: unknown) => void): void {
+  const file = opened(descriptor);
+  currentDisk().afterLatency(() => {
+    try {
+      file.sync("backgroundSync");
+    } catch (error) {
+      done(error);
+      return;
+    }
+    done(null);
+  });
+}
+
 export function ftruncateSync(descriptor: number, length = 0): void {
   opened(descriptor).truncate(length);
 }

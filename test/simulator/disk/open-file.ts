@@ -67,10 +67,10 @@ export class OpenFile {
     this.#disk.write("file", () => inode.plain.truncate(length));
   }
 
-  sync(): void {
+  sync(kind: "sync" | "backgroundSync" = "sync"): void {
     this.#enter();
     const target = this.#target;
-    this.#disk.write("sync", (durability) => {
+    this.#disk.write(kind, (durability) => {
       if (target.kind === "directory") return this.#disk.volume.syncDirectory(this.path, durability);
       for (const written of target.inode.syncable?.sync(durability) ?? []) {
         this.#disk.becameDurable(this.path, written);

@@ -16,13 +16,13 @@ import { Volume } from "./volume.js";
 
 /**
  * Kinds of writes: `sqlite` is a transaction synced at once, `commit` one synced later, and `background` that
- * sync, which nobody waits for; `sync` syncs a file, `file` is a write that the operating system buffers
+ * sync, which nobody waits for; `sync` syncs a file, and `backgroundSync` does so on another thread; `file` is a write that the operating system buffers
  * until then; `names` changes names, which needs no space, cannot fail, and is not durable by itself.
  */
-export type WriteKind = "sqlite" | "commit" | "background" | "sync" | "file" | "names";
+export type WriteKind = "sqlite" | "commit" | "background" | "sync" | "backgroundSync" | "file" | "names";
 
 const ofSqlite: ReadonlySet<WriteKind> = new Set(["sqlite", "commit", "background"]);
-const syncing: ReadonlySet<WriteKind> = new Set(["sqlite", "background", "sync"]);
+const syncing: ReadonlySet<WriteKind> = new Set(["sqlite", "background", "sync", "backgroundSync"]);
 
 /** How a process dies: alone, so that the operating system's cache survives, or with the machine. */
 export interface Crash {
@@ -58,6 +58,9 @@ const LAST_STREAM = 2;
 
 /** Size of a disk in bytes: runs use so little that all of it counts as free. */
 const CAPACITY_BYTES = 2 ** 40;
+
+/** Milliseconds within which a stalled sync notices that its fault has ended. */
+const STALL_POLL_MS = 50;
 
 /** Options of a disk. */
 export interface DiskOptions {
@@ -191,7 +194,7 @@ export class SimulatedDisk implements LogObserver {
 
   /** Makes one atomic write, subject to faults: `apply` is called with its durability, or not at all. */
   write(kind: WriteKind, apply: (durability: Durability) => void): void {
-    const fate = this.#source.fate(syncing.has(kind), kind !== "background");
+    const fate = this.#source.fate(syncing.has(kind), !kind.startsWith("background"));
     switch (fate.kind) {
       case "done":
         apply(fate.durability);
@@ -236,6 +239,18 @@ export class SimulatedDisk implements LogObserver {
   /** Total duration of the writes since the last call, in milliseconds. */
   takeLatencyMs(): number {
     return this.#source.takeLatencyMs();
+  }
+
+  /** Calls `then` after as long as a sync takes, without blocking the process. A stall ends with its fault. */
+  afterLatency(then: () => void): void {
+    const wait = (leftMs: number): void => {
+      if (leftMs <= STALL_POLL_MS) setTimeout(then, leftMs);
+      else setTimeout(() => wait(Math.min(leftMs - STALL_POLL_MS, this.faults.slowMsMax)), STALL_POLL_MS);
+    };
+    const latencyMs = this.#source.syncMs();
+    // Timers have a resolution of one millisecond.
+    if (latencyMs < 1) setImmediate(then);
+    else wait(latencyMs);
   }
 
   /** Waits for as long as a copy of the state takes. */

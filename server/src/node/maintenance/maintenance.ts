@@ -4,6 +4,7 @@ import type { Raft } from "../../raft/index.js";
 import { type CommandBody, GROWTH_STOPPED_BYTES, type Limits } from "../../state-machine/index.js";
 import type { LogStore } from "../../storage/log/log-store.js";
 import { freshHistoryId } from "../bootstrap/incarnation.js";
+import type { LogQueue } from "../durability/log-queue.js";
 import type { NodeOptions } from "../node-options.js";
 import type { Part } from "../part.js";
 import type { SnapshotSender } from "../snapshots/snapshot-sender.js";
@@ -18,8 +19,9 @@ import { RepeatedProposal } from "./repeated-proposal.js";
 export interface MaintenanceParts {
   readonly options: Pick<NodeOptions, "spaceBytesMax" | keyof HistoryRetention | keyof LogRetention> &
     Partial<Pick<NodeOptions, "txnOperationsMax" | "valueBytesMax">>;
-  readonly raft: Pick<Raft, "leadsUpToDate" | "cut">;
-  readonly log: Pick<LogStore, "start" | "startKeeping" | "cutTo">;
+  readonly raft: Pick<Raft, "leadsUpToDate">;
+  readonly log: Pick<LogStore, "start" | "startKeeping" | "term">;
+  readonly logQueue: Pick<LogQueue, "cut">;
   readonly state: Pick<StateKeeper, "machine" | "durableIndex" | "flush" | "flushDue" | "rests" | "sync">;
   readonly sender: Pick<SnapshotSender, "heldIndex" | "logStartsAt" | "tick">;
   readonly memory: Pick<MemorySpace, "isLow">;
@@ -38,6 +40,8 @@ export interface MaintenanceParts {
 export class Maintenance implements Part {
   readonly #parts: MaintenanceParts;
   #nextFlushMs = 0;
+  /** Where the log starts once the queued cuts are durable. */
+  #cutIndex = 0;
   readonly #compaction: HistoryCompaction;
   /**
    * Replicates the leader's limits to all nodes: what a node applies must not depend on its own options.
@@ -125,10 +129,12 @@ export class Maintenance implements Part {
   }
 
   #cutLog(): void {
-    const { state, log, raft, sender, options } = this.#parts;
+    const { state, log, logQueue, sender, options } = this.#parts;
     const cut = cutIndex(log, { durableIndex: state.durableIndex, heldIndex: sender.heldIndex }, options);
-    if (cut > log.start().index) raft.cut(log.cutTo(cut));
-    sender.logStartsAt(log.start().index);
+    const start = Math.max(this.#cutIndex, log.start().index);
+    this.#cutIndex = Math.max(start, cut);
+    if (cut > start) logQueue.cut({ index: cut, term: log.term(cut) });
+    sender.logStartsAt(this.#cutIndex);
   }
 
   get #growthStopped(): boolean {

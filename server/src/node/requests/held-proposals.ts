@@ -1,18 +1,18 @@
 import { bounds } from "../../bounds.js";
-import type { RaftStatus } from "../../raft/index.js";
+import type { Raft } from "../../raft/index.js";
 
-type Progress = Pick<RaftStatus, "role" | "commitIndex" | "appliedIndex">;
+type Progress = Pick<Raft, "isLeader" | "applicableIndex" | "appliedIndex">;
 
 interface Held {
-  /** The commit index when it arrived. */
+  /** The applicable index when it arrived. */
   readonly index: number;
   readonly bytes: number;
   readonly propose: () => void;
 }
 
 /** Whether a node applies entries more slowly than they are committed. */
-export function hasBacklog({ commitIndex, appliedIndex }: Progress): boolean {
-  return commitIndex - appliedIndex > bounds.applyBacklogEntries;
+export function hasBacklog({ applicableIndex, appliedIndex }: Omit<Progress, "isLeader">): boolean {
+  return applicableIndex - appliedIndex > bounds.applyBacklogEntries;
 }
 
 /**
@@ -24,17 +24,17 @@ export function hasBacklog({ commitIndex, appliedIndex }: Progress): boolean {
  * arrived. To its sender, that is a network delay.
  */
 export class HeldProposals {
-  readonly #progress: () => Progress;
+  readonly #progress: Progress;
   readonly #held: Held[] = [];
   #bytes = 0;
 
-  constructor(progress: () => Progress) {
+  constructor(progress: Progress) {
     this.#progress = progress;
   }
 
   /** Calls `propose` now, or once this node has worked off its present backlog. */
   add(bytes: number, propose: () => void): void {
-    this.#held.push({ index: this.#progress().commitIndex, bytes, propose });
+    this.#held.push({ index: this.#progress.applicableIndex, bytes, propose });
     this.#bytes += bytes;
     this.release();
   }
@@ -43,10 +43,10 @@ export class HeldProposals {
   release(): boolean {
     const before = this.#held.length;
     for (let [first] = this.#held; first !== undefined; [first] = this.#held) {
-      const progress = { ...this.#progress(), commitIndex: first.index };
+      const { isLeader, appliedIndex } = this.#progress;
       // Followers of older versions do not limit their writes.
       const isFull = this.#bytes > bounds.uncommittedBytesMax;
-      if (progress.role === "leader" && hasBacklog(progress) && !isFull) break;
+      if (isLeader && hasBacklog({ applicableIndex: first.index, appliedIndex }) && !isFull) break;
       this.#held.shift();
       this.#bytes -= first.bytes;
       first.propose();

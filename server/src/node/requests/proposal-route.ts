@@ -31,7 +31,7 @@ export interface ProposalRouteParts {
  * refuse them.
  */
 export class ProposalRoute {
-  readonly #held = new HeldProposals(() => this.#raft.status());
+  readonly #held: HeldProposals;
   readonly #self: number;
   readonly #raft: Raft;
   readonly #proposals: Proposals;
@@ -44,6 +44,7 @@ export class ProposalRoute {
     this.#traced = traced;
     this.#self = self;
     this.#raft = raft;
+    this.#held = new HeldProposals(raft);
     this.#proposals = proposals;
     this.#outbox = outbox;
   }

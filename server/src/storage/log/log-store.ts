@@ -4,32 +4,33 @@ import { bounds } from "../../bounds.js";
 import type { HardState, LogEntry, LogPosition, LogStorage } from "../../raft/index.js";
 import { syncDirectory } from "../durable-file.js";
 import { CorruptData } from "../errors.js";
+import { type DiskWork, runBlocking, runInBackground } from "./disk-work.js";
 import { isAt } from "./entry-index.js";
 import type { LogImage } from "./log-image.js";
 import { readEntry } from "./log-record.js";
 import { applyMask } from "./mask.js";
 import { SegmentFolder } from "./segment-file.js";
 import { SegmentReader } from "./segment-reader.js";
-import { SegmentWriter } from "./segment-writer.js";
+import { type LogChange, SegmentWriter } from "./segment-writer.js";
 
 /** How a log is opened. */
 export interface LogStoreOptions {
   /** Bytes of a segment, unless a single write needs a larger one. */
   readonly segmentBytes?: number;
+  /** Whether `commit` blocks as well: a virtual clock would not wait for a sync in the background. */
+  readonly blocks?: boolean;
   /** Called when the log is closed. */
   readonly onClose?: () => void;
 }
 
 /**
  * The Raft log and hard state, in a folder of preallocated segment files; README.md beside this file
- * describes their format. Every write is one group, durable when it returns.
+ * describes their format. Every write is one group. A running node uses `commit`, which syncs in the
+ * background; the other changes block until they are durable. Only one change may be in progress.
  *
  * Invariant: only synced data is read, and synced data is either read as it was written or the log is
  * refused. After a failed write nothing is written or read any more: only the next process that opens the log
  * can find out what the disk holds.
- *
- * It writes on the event loop: on a thread of its own it had 0.7 to 0.9 of the throughput, at a fifth more
- * processor time.
  */
 export class LogStore implements LogStorage {
   readonly #folder: SegmentFolder;
@@ -37,6 +38,9 @@ export class LogStore implements LogStorage {
   readonly #reader: SegmentReader;
   readonly #image: LogImage;
   readonly #onClose: () => void;
+  readonly #blocks: boolean;
+  /** Resolves when the commit in progress has ended; undefined when there is none. */
+  #committing: Promise<void> | undefined;
   #open = true;
   #failure: { readonly cause: unknown } | undefined;
 
@@ -53,6 +57,7 @@ export class LogStore implements LogStorage {
     this.#image = this.#writer.image;
     this.#reader = new SegmentReader(this.#folder);
     this.#onClose = onClose;
+    this.#blocks = options.blocks === true;
   }
 
   /**
@@ -65,12 +70,12 @@ export class LogStore implements LogStorage {
     if (owner === incarnation) return;
     if (owner !== "") throw new CorruptData("the log belongs to another data directory");
     if (tookPart) throw new CorruptData("the log was emptied: it has no owner record");
-    this.#change(() => this.#writer.remark({ kind: "owner", owner: incarnation }));
+    this.#change(this.#writer.remarking({ kind: "owner", owner: incarnation }));
   }
 
   /** Records durably that a snapshot at this position is about to replace the state, and then this log. */
   announceInstall({ index, term }: LogPosition): void {
-    this.#change(() => this.#writer.remark({ kind: "announced", position: { index, term } }));
+    this.#change(this.#writer.remarking({ kind: "announced", position: { index, term } }));
   }
 
   /** The snapshot that was announced, if no reset has followed. */
@@ -139,7 +144,41 @@ export class LogStore implements LogStorage {
     if (hardState === undefined && entries.length === 0) return;
     this.#enter();
     this.#writer.checkOrder(entries);
-    this.#change(() => this.#writer.write(hardState, entries));
+    this.#change(this.#writing({ hardState, entries }));
+  }
+
+  /**
+   * Makes a change durable in the background, and then calls `done` with null, or with the error of the disk.
+   * Until then, reads return the log as it was.
+   */
+  commit(change: LogChange, done: (error: unknown) => void): void {
+    this.#enterAlone();
+    this.#writer.checkOrder(change.entries);
+    if (this.#blocks) {
+      this.#change(this.#writing(change));
+      done(null);
+      return;
+    }
+    let ended = (): void => undefined;
+    this.#committing = new Promise((resolve) => {
+      ended = resolve;
+    });
+    runInBackground(this.#writing(change), (error) => {
+      if (error !== null) this.#failure = { cause: error };
+      this.#committing = undefined;
+      ended();
+      done(error);
+    });
+  }
+
+  /** Resolves when the commit in progress has ended; undefined when there is none. */
+  get committing(): Promise<void> | undefined {
+    return this.#committing;
+  }
+
+  *#writing(change: LogChange): DiskWork {
+    yield* this.#writer.writing(change);
+    if (change.cut !== undefined) this.#drop();
   }
 
   /** Bytes of data of all entries in the log. */
@@ -166,14 +205,13 @@ export class LogStore implements LogStorage {
     const to = Math.min(index, last);
     if (to <= start.index) return start;
     const position = { index: to, term: entries.term(to) };
-    this.#change(() => this.#writer.remark({ kind: "cut", start: position }));
-    this.#drop();
+    this.#change(this.#writing({ entries: [], cut: position }));
     return position;
   }
 
   /** Drops every entry: the log starts over after a snapshot at this position. */
   reset({ index, term }: LogPosition): void {
-    this.#change(() => this.#writer.reset({ index, term }));
+    this.#change(this.#writer.resetting({ index, term }));
     this.#drop();
   }
 
@@ -181,7 +219,7 @@ export class LogStore implements LogStorage {
   #drop(): void {
     const { needed } = this.#writer;
     this.#reader.forget(needed);
-    this.#change(() => this.#writer.drop());
+    this.#writer.drop();
   }
 
   /**
@@ -194,7 +232,7 @@ export class LogStore implements LogStorage {
   close(): void {
     if (!this.#open) return;
     try {
-      if (this.#failure === undefined) this.#change(() => this.#writer.remark({ kind: "closed" }));
+      if (this.#failure === undefined) this.#change(this.#writer.remarking({ kind: "closed" }));
     } finally {
       this.#open = false;
       this.#writer.close();
@@ -207,14 +245,19 @@ export class LogStore implements LogStorage {
    * After an error nothing may be written any more: the operating system may have dropped the data that it
    * could not write.
    */
-  #change(work: () => void): void {
-    this.#enter();
+  #change(work: DiskWork): void {
+    this.#enterAlone();
     try {
-      work();
+      runBlocking(work);
     } catch (cause) {
       this.#failure = { cause };
       throw cause;
     }
+  }
+
+  #enterAlone(): void {
+    this.#enter();
+    if (this.#committing !== undefined) throw new TypeError("a commit of the log is in progress");
   }
 
   #enter(): void {

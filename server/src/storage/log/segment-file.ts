@@ -1,5 +1,6 @@
 import {
   closeSync,
+  fdatasync,
   fdatasyncSync,
   fsyncSync,
   openSync,
@@ -14,6 +15,7 @@ import { open } from "node:fs/promises";
 import { join } from "node:path";
 import { freeingInBackground } from "../background-freeing.js";
 import { syncDirectory } from "../durable-file.js";
+import type { DiskWork } from "./disk-work.js";
 import type { Segments } from "./log-scan.js";
 
 /** Bytes of zeros written at once: few enough that other writes get their turn in between. */
@@ -22,6 +24,9 @@ const zeros = Buffer.alloc(ZEROS_BYTES);
 
 const NAME = /^(\d{12})\.log$/;
 const TEMPORARY = /^\d{12}\.[0-9a-f]+\.new$/;
+
+/** When a segment that is being made is needed. */
+export type Need = "later" | "now" | "none";
 
 /** The files of a log. */
 export class SegmentFolder {
@@ -94,17 +99,18 @@ export class SegmentFolder {
   }
 
   /**
-   * The same in the background. If `wanted` returns false before the file is renamed, it is removed instead.
+   * The same in the background. If the segment is no longer needed before the file is renamed, the file is
+   * removed instead.
    */
-  async makeLater(number: number, bytes: number, unique: string, wanted: () => boolean): Promise<void> {
+  async makeLater(number: number, bytes: number, unique: string, need: () => Need): Promise<void> {
     const temporary = this.temporaryFile(number, unique);
     try {
-      await fillLater(temporary, bytes, wanted);
+      await fillLater(temporary, bytes, need);
     } catch (error) {
       rmSync(temporary, { force: true });
       throw error;
     }
-    if (!wanted()) {
+    if (need() === "none") {
       rmSync(temporary, { force: true });
       return;
     }
@@ -118,16 +124,16 @@ export class SegmentFolder {
   }
 }
 
-async function fillLater(file: string, bytes: number, wanted: () => boolean): Promise<void> {
+async function fillLater(file: string, bytes: number, need: () => Need): Promise<void> {
   const handle = await open(file, "wx", 0o600);
   try {
-    for (let at = 0; at < bytes && wanted(); at += ZEROS_BYTES) {
+    for (let at = 0; at < bytes && need() !== "none"; at += ZEROS_BYTES) {
       const length = Math.min(ZEROS_BYTES, bytes - at);
       const { bytesWritten } = await handle.write(zeros, 0, length, at);
       if (bytesWritten !== length)
         throw new Error(`short write to ${file}: ${bytesWritten} of ${length} bytes`);
       // Each by itself: one large sync would delay those that somebody waits for.
-      await handle.datasync();
+      if (need() === "later") await handle.datasync();
     }
     await handle.sync();
   } finally {
@@ -145,10 +151,13 @@ export class SegmentFile {
     this.#descriptor = openSync(folder.file(number), mode);
   }
 
-  /** Durable when it returns. */
-  write(bytes: Buffer, offset: number): void {
+  /** Writes to the page cache, and waits until the bytes are durable. */
+  *writing(bytes: Buffer, offset: number): DiskWork {
     writeFully(this.#descriptor, bytes, offset);
-    fdatasyncSync(this.#descriptor);
+    yield {
+      block: () => fdatasyncSync(this.#descriptor),
+      start: (done) => fdatasync(this.#descriptor, done),
+    };
   }
 
   /** Returns fewer bytes if the file ends before that. */

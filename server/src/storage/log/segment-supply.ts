@@ -1,5 +1,6 @@
 import { randomBytes } from "node:crypto";
-import type { SegmentFolder } from "./segment-file.js";
+import type { DiskWork } from "./disk-work.js";
+import type { Need, SegmentFolder } from "./segment-file.js";
 
 /**
  * Prepares the next segment before it is needed: making one takes some ten milliseconds, in which nothing
@@ -12,6 +13,8 @@ export class SegmentSupply {
   #making: number | undefined;
   /** Number of the one that is ready. */
   #ready: number | undefined;
+  /** Whether a write waits for the segment that is being made. */
+  #isAwaited = false;
   /** Resolves when nothing is under way in the background. */
   idle: Promise<void> = Promise.resolve();
 
@@ -20,12 +23,13 @@ export class SegmentSupply {
     this.#segmentBytes = segmentBytes;
   }
 
-  /** Begins to make a segment, unless that was done before. If it fails, `take` tries again. */
+  /** Begins to make a segment, unless that was done before. If it fails, `taking` tries again. */
   prepare(number: number): void {
     if (this.#making === number || this.#ready === number) return;
     this.#making = number;
     const wanted = (): boolean => this.#making === number;
-    const made = this.#folder.makeLater(number, this.#segmentBytes, unique(), wanted).then(
+    const need = (): Need => (!wanted() ? "none" : this.#isAwaited ? "now" : "later");
+    const made = this.#folder.makeLater(number, this.#segmentBytes, unique(), need).then(
       () => {
         if (!wanted()) return;
         this.#making = undefined;
@@ -39,11 +43,22 @@ export class SegmentSupply {
   }
 
   /** Makes sure that a segment of at least `bytesMin` bytes exists durably. Returns its size. */
-  take(number: number, bytesMin: number): number {
-    const isReady = this.#ready === number && bytesMin <= this.#segmentBytes;
+  *taking(number: number, bytesMin: number): DiskWork<number> {
+    const fits = bytesMin <= this.#segmentBytes;
+    if (fits && this.#making === number) {
+      this.#isAwaited = true;
+      // A blocked thread cannot wait for the event loop, so it makes the segment itself.
+      yield { block: () => undefined, start: (done) => void this.idle.then(() => done(null)) };
+    }
+    const isReady = fits && this.#ready === number;
     this.stop();
     const bytes = Math.max(this.#segmentBytes, bytesMin);
-    if (!isReady) this.#folder.make(number, bytes, unique());
+    if (isReady) return bytes;
+    const folder = this.#folder;
+    yield {
+      block: () => folder.make(number, bytes, unique()),
+      start: (done) => void folder.makeLater(number, bytes, unique(), () => "now").then(() => done(null), done),
+    };
     return bytes;
   }
 
@@ -51,6 +66,7 @@ export class SegmentSupply {
   stop(): void {
     this.#making = undefined;
     this.#ready = undefined;
+    this.#isAwaited = false;
   }
 }
 

@@ -1,6 +1,7 @@
 import { randomBytes } from "node:crypto";
 import type { HardState, LogEntry, LogPosition } from "../../raft/index.js";
 import { syncDirectory } from "../durable-file.js";
+import { type DiskWork, runBlocking } from "./disk-work.js";
 import { GroupWriter } from "./group.js";
 import { SALT_BYTES, SECTOR_BYTES } from "./group-header.js";
 import { LogImage } from "./log-image.js";
@@ -13,6 +14,15 @@ import { SegmentSupply, unique } from "./segment-supply.js";
 const END_BYTES = SECTOR_BYTES;
 /** Bytes of the group that a segment begins with. */
 const CHECKPOINT_BYTES = SECTOR_BYTES;
+
+/** What one sync makes durable. */
+export interface LogChange {
+  readonly hardState?: HardState | undefined;
+  /** They replace whatever the log holds from the first one on. */
+  readonly entries: readonly LogEntry[];
+  /** The new start of the log: an entry that is durable already. */
+  readonly cut?: LogPosition | undefined;
+}
 
 /** Where a log ends. */
 interface End {
@@ -60,7 +70,7 @@ export class SegmentWriter {
     if (isNew) begin(folder, segmentBytes);
     const end = findEnd(folder);
     const writer = new SegmentWriter(folder, segmentBytes, end);
-    writer.#tidy(end.isDirty);
+    runBlocking(writer.#tidying(end.isDirty));
     return writer;
   }
 
@@ -83,26 +93,28 @@ export class SegmentWriter {
    * memory while the disk still has the remains, and a power failure would bring them back behind a later
    * group.
    */
-  #tidy(isDirty: boolean): void {
+  *#tidying(isDirty: boolean): DiskWork {
     for (const number of this.#folder.numbers) {
       if (number < this.#first || number > this.#file.number) this.#folder.remove(number);
     }
-    if (this.#offset === 0) this.#begin(this.image.checkpoint, false);
-    if (isDirty) this.#goOn(0, this.image.checkpoint, false);
+    if (this.#offset === 0) yield* this.#beginning(this.image.checkpoint, false);
+    if (isDirty) yield* this.#switchingSegment(0, this.image.checkpoint, false);
     this.drop();
   }
 
-  /** Makes hard state and entries durable together. */
-  write(hardState: HardState | undefined, entries: readonly LogEntry[]): void {
+  /** Makes a change durable, as one group. */
+  *writing({ hardState, entries, cut }: LogChange): DiskWork {
     const group = this.#group;
     group.begin();
     if (hardState !== undefined) group.add({ kind: "hardState", hardState });
+    if (cut !== undefined) group.add({ kind: "cut", start: cut });
     const places = entries.map((entry) => group.addEntry(entry));
-    this.#makeRoom(group.extent);
+    yield* this.#reserving(group.extent);
     const segment = this.#file.number;
     const begin = this.#offset;
-    const mask = this.#put(group);
+    const mask = yield* this.#putting(group);
     if (hardState !== undefined) this.image.hardState = hardState;
+    if (cut !== undefined) this.image.cut(cut);
     for (const [at, entry] of entries.entries()) {
       const bytes = ENTRY_HEADER_BYTES + entry.data.length;
       this.image.entries.put(entry, { segment, offset: begin + (places[at] ?? 0), bytes, mask });
@@ -125,19 +137,19 @@ export class SegmentWriter {
   }
 
   /** Makes any other record durable. */
-  remark(remark: Remark): void {
+  *remarking(remark: Remark): DiskWork {
     this.#group.begin();
     this.#group.add(remark);
-    this.#makeRoom(this.#group.extent);
-    this.#put(this.#group);
+    yield* this.#reserving(this.#group.extent);
+    yield* this.#putting(this.#group);
     this.#follow(remark);
   }
 
   /** Starts the log over after a position, in a new segment: earlier ones are no longer needed. */
-  reset(start: LogPosition): void {
+  *resetting(start: LogPosition): DiskWork {
     const { hardState, owner } = this.image;
     const checkpoint = { hardState, owner, start, last: start.index, announced: undefined };
-    this.#goOn(0, checkpoint, true);
+    yield* this.#switchingSegment(0, checkpoint, true);
   }
 
   #follow(remark: Remark): void {
@@ -146,39 +158,39 @@ export class SegmentWriter {
     });
   }
 
-  #makeRoom(extent: number): void {
-    if (this.#offset + extent + END_BYTES > this.#bytes) this.#goOn(extent, this.image.checkpoint, false);
+  *#reserving(extent: number): DiskWork {
+    if (this.#offset + extent + END_BYTES > this.#bytes) yield* this.#switchingSegment(extent, this.image.checkpoint, false);
     else if (this.#offset > this.#bytes / 2) this.#supply.prepare(this.#file.number + 1);
   }
 
   /** Ends this segment, and begins the next one, with room for a group of `extent` bytes. */
-  #goOn(extent: number, checkpoint: Checkpoint, isReset: boolean): void {
+  *#switchingSegment(extent: number, checkpoint: Checkpoint, isReset: boolean): DiskWork {
     const number = this.#file.number + 1;
-    const nextBytes = this.#supply.take(number, CHECKPOINT_BYTES + extent + END_BYTES);
-    this.#putSmall({ kind: "end", nextBytes });
+    const nextBytes = yield* this.#supply.taking(number, CHECKPOINT_BYTES + extent + END_BYTES);
+    yield* this.#puttingSmall({ kind: "end", nextBytes });
     this.#file.close();
     this.#file = new SegmentFile(this.#folder, number, "r+");
     this.#bytes = nextBytes;
     this.#offset = 0;
-    this.#begin(checkpoint, isReset);
+    yield* this.#beginning(checkpoint, isReset);
   }
 
-  #begin(checkpoint: Checkpoint, isReset: boolean): void {
+  *#beginning(checkpoint: Checkpoint, isReset: boolean): DiskWork {
     const remark = { kind: "checkpoint", checkpoint, isReset, segmentBytes: this.#bytes } as const;
-    this.#putSmall(remark);
+    yield* this.#puttingSmall(remark);
     this.#follow(remark);
   }
 
-  #putSmall(remark: Remark): void {
+  *#puttingSmall(remark: Remark): DiskWork {
     this.#small.begin();
     this.#small.add(remark);
-    this.#put(this.#small);
+    yield* this.#putting(this.#small);
   }
 
   /** Returns the mask of the group. */
-  #put(group: GroupWriter): number {
+  *#putting(group: GroupWriter): DiskWork<number> {
     const { bytes, mask } = group.finish(this.#salt, this.#sequence + 1);
-    this.#file.write(bytes, this.#offset);
+    yield* this.#file.writing(bytes, this.#offset);
     this.#sequence += 1;
     this.#offset += bytes.length;
     return mask;
@@ -243,10 +255,10 @@ function writeAgain(
   newest: SegmentFile,
   { segment, offset, bytes }: StoredGroup,
 ): void {
-  if (segment === newest.number) return newest.write(bytes, offset);
+  if (segment === newest.number) return runBlocking(newest.writing(bytes, offset));
   const file = new SegmentFile(folder, segment, "r+");
   try {
-    file.write(bytes, offset);
+    runBlocking(file.writing(bytes, offset));
   } finally {
     file.close();
   }

@@ -1,0 +1,149 @@
+import { bounds } from "../../bounds.js";
+import type { HardState, LogEntry, LogPosition, Outgoing, Persist, Raft } from "../../raft/index.js";
+import type { LogStore } from "../../storage/log/log-store.js";
+import { Durations } from "../durations.js";
+import type { TracedEntries } from "../traces/traced-entries.js";
+import { during } from "../turn-shares.js";
+import type { Turns } from "../turns.js";
+
+/** What the queue of the log needs. */
+export interface LogQueueParts {
+  readonly log: Pick<LogStore, "commit">;
+  readonly raft: Pick<Raft, "persisted" | "cut">;
+  readonly turns: Pick<Turns, "guardAndSchedule">;
+  readonly send: (messages: readonly Outgoing[]) => void;
+  /** Undefined when tracing is off. */
+  readonly traced?: Pick<TracedEntries, "writing"> | undefined;
+}
+
+/** The changes that one sync makes durable, and what waits for them. */
+class Group {
+  readonly queuedMs = performance.now();
+  hardState: HardState | undefined;
+  readonly entries: LogEntry[] = [];
+  cut: LogPosition | undefined;
+  /** The last entry of each Persist, in order. */
+  readonly ends: LogPosition[] = [];
+  readonly messages: Outgoing[] = [];
+  bytes = 0;
+}
+
+/**
+ * Group commit: one sync of the log runs in the background, and the next group collects changes meanwhile.
+ *
+ * Invariants:
+ * - Changes reach the log in the order in which Raft handed them out.
+ * - Raft learns that entries are durable only after their sync has succeeded.
+ * - A message is sent only when every change that was queued before it is durable. The exception is a
+ *   heartbeat response, which promises only the term, and so waits only for the hard state.
+ */
+export class LogQueue {
+  /** How long each group took to write and sync. */
+  readonly writes = new Durations();
+  readonly #parts: LogQueueParts;
+  /** Oldest first. */
+  readonly #groups: Group[] = [];
+  /** The first group, once it is being written. */
+  #syncing: Group | undefined;
+
+  constructor(parts: LogQueueParts) {
+    this.#parts = parts;
+  }
+
+  /** Whether everything is durable. */
+  get isEmpty(): boolean {
+    return this.#groups.length === 0;
+  }
+
+  /** Whether so much waits for the disk that a follower must not accept more entries. */
+  get isFull(): boolean {
+    return this.#groups.reduce((sum, { bytes }) => sum + bytes, 0) >= bounds.logQueueBytesMax;
+  }
+
+  /** Whether the current term and vote are durable. */
+  get isTermDurable(): boolean {
+    return this.#groups.every(({ hardState }) => hardState === undefined);
+  }
+
+  /** When the oldest change that is not durable was queued; undefined if there is none. */
+  get waitingSinceMs(): number | undefined {
+    return this.#groups[0]?.queuedMs;
+  }
+
+  /** Queues what a Ready persists, and the messages that depend on it. */
+  add(persist: Pick<Persist, "hardState" | "entries"> | undefined, messages: readonly Outgoing[]): void {
+    if (persist !== undefined) this.#collect(persist);
+    if (messages.length > 0) this.#sendWhenDurable(messages);
+    this.#startSync();
+  }
+
+  /** Queues the removal of the entries up to `position`, which are applied. */
+  cut(position: LogPosition): void {
+    this.#openGroup().cut = position;
+    this.#startSync();
+  }
+
+  #collect({ hardState, entries }: Pick<Persist, "hardState" | "entries">): void {
+    const [first, last] = [entries[0], entries.at(-1)];
+    if (hardState === undefined && first === undefined) return;
+    const group = this.#openGroup();
+    group.hardState = hardState ?? group.hardState;
+    if (first === undefined || last === undefined) return;
+    // A new leader may have replaced entries that are still queued.
+    while ((group.entries.at(-1)?.index ?? 0) >= first.index) group.entries.pop();
+    for (const entry of entries) {
+      group.entries.push(entry);
+      group.bytes += entry.data.length;
+    }
+    group.ends.push({ index: last.index, term: last.term });
+  }
+
+  #openGroup(): Group {
+    const last = this.#groups.at(-1);
+    if (last !== undefined && last !== this.#syncing && last.bytes < bounds.logGroupBytes) return last;
+    const group = new Group();
+    this.#groups.push(group);
+    return group;
+  }
+
+  #sendWhenDurable(messages: readonly Outgoing[]): void {
+    const due: Outgoing[] = [];
+    for (const outgoing of messages) {
+      const awaited =
+        outgoing.message.kind === "heartbeatResult"
+          ? this.#groups.findLast(({ hardState }) => hardState !== undefined)
+          : this.#groups.at(-1);
+      if (awaited === undefined) due.push(outgoing);
+      // To Raft, a dropped message is one that the network lost.
+      else if (awaited.messages.push(outgoing) > bounds.logGroupMessagesMax) awaited.messages.shift();
+    }
+    this.#parts.send(due);
+  }
+
+  #startSync(): void {
+    const [group] = this.#groups;
+    if (group === undefined || this.#syncing !== undefined) return;
+    this.#syncing = group;
+    const { log, turns, traced } = this.#parts;
+    const written = traced?.writing(group.entries);
+    const beganMs = performance.now();
+    const done = (error: unknown): void =>
+      turns.guardAndSchedule(() => {
+        if (error !== null) throw error;
+        this.writes.add(performance.now() - beganMs);
+        written?.();
+        this.#synced(group);
+      });
+    during("log", () => log.commit(group, done));
+  }
+
+  #synced({ cut, ends, messages }: Group): void {
+    const { raft, send } = this.#parts;
+    this.#groups.shift();
+    this.#syncing = undefined;
+    if (cut !== undefined) raft.cut(cut);
+    for (const end of ends) raft.persisted(end);
+    send(messages);
+    this.#startSync();
+  }
+}

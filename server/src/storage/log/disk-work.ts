@@ -1,0 +1,29 @@
+/** A call that waits for the disk, in its two forms. */
+export interface DiskWait {
+  block(): void;
+  /** Runs on another thread, and calls `done` with the error, or with null. */
+  start(done: (error: unknown) => void): void;
+}
+
+/** A change of the log. It yields wherever it must wait for the disk, and is abandoned if a wait fails. */
+export type DiskWork<Result = void> = Generator<DiskWait, Result, void>;
+
+/** Does the work on this thread, as a starting node and offline tools do. */
+export function runBlocking(work: DiskWork): void {
+  for (const wait of work) wait.block();
+}
+
+/** Does the work without blocking on the disk, and calls `done` with the error, or with null. */
+export function runInBackground(work: DiskWork, done: (error: unknown) => void): void {
+  try {
+    const step = work.next();
+    if (!step.done) {
+      step.value.start((error) => (error === null ? runInBackground(work, done) : done(error)));
+      return;
+    }
+  } catch (error) {
+    done(error);
+    return;
+  }
+  done(null);
+}
