@@ -48,11 +48,12 @@ const server = {
   input: {
     main: "main.js",
     repair: "repair/index.js",
-    // Started as a thread, from the folder of the file that starts it.
+    // Started as threads, from the folder of the file that starts them.
     "config-check-worker": "api/console/config-check-worker.js",
+    "state-worker": "storage/state/state-worker.js",
   },
   /** Entry points that are one file: their chunks would replace those of `main` with the same names. */
-  unsplit: ["config-check-worker"],
+  unsplit: ["config-check-worker", "state-worker"],
   // Native code, installed as a dependency.
   external: ["better-sqlite3"],
   plugins: [],

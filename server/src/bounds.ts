@@ -383,34 +383,44 @@ const values = {
 
   /**
    * Milliseconds between two writes of the state to disk, each followed by a background sync, and changes
-   * after which a write comes earlier: few enough that it blocks the event loop for about 3 ms.
+   * or bytes after which a write comes earlier: a millisecond or two to encode.
    */
   flushIntervalMs: 500,
-  flushChangesMax: 1_024,
+  flushChangesMax: 2_048,
+  flushBytesMax: 2_097_152,
+  /** Rows of such a write that are encoded before other work gets a turn. */
+  stateStepRowsMax: 4_096,
   /**
-   * Rows of such a write after which other work gets a turn: some milliseconds. The transaction stays open
-   * meanwhile.
+   * Changes, and bytes of them, that may wait for the thread that writes the state. Further entries are not
+   * applied until it has caught up.
    */
-  stateStepRowsMax: 2_048,
-  /** Changes that may pile up during a write of the state before the next entries wait for its end. */
-  unwrittenChangesMax: 16_384,
+  unwrittenChangesMax: 65_536,
+  unwrittenBytesMax: 16_777_216,
   /**
-   * Changes after which the state is written even during a sync: on a healthy disk, a sync ends before there
-   * are so many.
+   * Bytes of a value that is kept in memory. A larger one stays in `state.db`, from where reading it costs
+   * about as much as sending it. `valueCacheBytesMax` is for those that were read recently.
    */
-  unflushedChangesMax: 8_192,
+  inlineValueBytesMax: 1_024,
+  valueCacheBytesMax: 16_777_216,
+  /** Bytes of SQLite's page cache, for each connection: enough for the inner pages of its trees. */
+  sqliteCacheBytes: 2_097_152,
   /**
-   * Pages of 8 KiB, 256 MiB in all, beyond which the write-ahead log of the state's SQLite file is forced to
-   * start over, while the event loop waits for the disk. It starts over by itself after each sync that ends
-   * before the next write: on a healthy disk it has some MB.
+   * Bytes to which the write-ahead log of `state.db` shrinks after a burst: half a second of heavy writes.
    */
-  stateLogPagesMax: 32_768,
+  stateLogBytesKept: 33_554_432,
   /**
-   * Pages, 64 MiB in all, from which nothing is written during a sync, so that the log can start over; but
-   * never more than so many changes wait for that, since they take memory.
+   * Bytes that the scrub verifies after each periodic write of the state, which makes 8 MiB/s; and
+   * milliseconds between two of its passes.
    */
-  stateLogPagesLong: 8_192,
-  restingChangesMax: 262_144,
+  scrubRoundBytes: 4_194_304,
+  scrubIntervalMs: 21_600_000,
+  /**
+   * `state.db` shrinks when its free pages exceed both these bytes and this share of the used ones, by
+   * `vacuumRoundBytes` after each periodic write.
+   */
+  stateFreeBytesKept: 8_388_608,
+  stateFreeShareKept: 0.25,
+  vacuumRoundBytes: 8_388_608,
   /**
    * Minimum number of entries kept while a snapshot is being sent, as far as their bytes allow: ten times the
    * default of `--log-entries-kept`, some minutes of a busy cluster, in which the largest state can be sent

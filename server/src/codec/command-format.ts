@@ -85,6 +85,9 @@ export const IMPORT_FORMAT = 13;
 /** From this format on, members reject a transaction that reads too many bytes at past revisions. */
 export const PAST_READS_FORMAT = 13;
 
+/** Members of this format open a state, and a snapshot, whose large values have their own table. */
+export const LARGE_VALUES_FORMAT = 13;
+
 /**
  * From this format on, a value may be larger than 1 MiB. An older member would store such a value, but could
  * not restore it from its own backup.

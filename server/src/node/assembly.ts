@@ -132,6 +132,8 @@ export function assemble(setting: NodeSetting): NodeAssembly {
     storage,
     heap: options.heap,
     onDamage: (error) => turns.fail(error),
+    onIdle: () => turns.schedule(),
+    report: (message) => logger.info(message),
   });
   alignLog(log, state.machine);
   const memberList = new MemberList({ identity, state, addressBook, knownPeers });

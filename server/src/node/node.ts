@@ -107,7 +107,7 @@ export class Node {
     route.propose(nowMs);
     reads.request(nowMs);
     // One Ready per turn, and the next only when this one is done: socket I/O is handled in between.
-    const { isBehind } = state;
+    const { isBehind } = state.flusher;
     if (this.#isReady) {
       const pace = hasBacklog(this.#raft) ? bounds.applyCatchUpFactor : 1;
       this.#goOn(this.#work(this.#raft.ready(isBehind ? 0 : pace * bounds.applyBytesMax), pace));
@@ -117,7 +117,7 @@ export class Node {
     if (!applyBarrier.isWhole) return;
     this.#noticeLeader();
     if (route.resume() || this.#isReady) this.#turns.schedule();
-    maintenance.flushIfDue();
+    state.flusher.flushIfDue();
     maintenance.makeRoomIfDue(nowMs);
   }
 
@@ -154,7 +154,7 @@ export class Node {
     if (this.#unfinished !== undefined) return false;
     // A snapshot resets the log, after all earlier changes of it.
     if (raft.hasSnapshotToInstall) return logQueue.isEmpty;
-    return state.isBehind ? raft.hasReadyWithoutEntries : raft.hasReady;
+    return state.flusher.isBehind ? raft.hasReadyWithoutEntries : raft.hasReady;
   }
 
   /**

@@ -80,7 +80,7 @@ function applyAll(
   const apply = ({ index, term, kind, data }: LogEntry): void => {
     const commands = kind === "commands" ? decodeBatch(data).commands : [];
     state.machine.apply(index, term, commands, kind === "configuration" ? data : undefined);
-    if (state.flushDue) state.flush();
+    state.flusher.flushIfDue();
   };
   if (log !== null) {
     const stands = { index: state.machine.appliedIndex, term: state.machine.appliedTerm };

@@ -25,7 +25,7 @@ export interface InspectedState {
 }
 
 /**
- * Reads and checks the whole state in a file, as a start would, but from a copy in a temporary folder: after
+ * Reads and checks the whole state in a file, values included, from a copy in a temporary folder: after
  * a kill, SQLite would write to the file or beside it. `found` is undefined when nothing was written to it
  * yet, and when it is damaged: then `damage` says how.
  * @throws UnusableDataDirectory when there is no place or no room for the copy; errors of the operating
@@ -81,6 +81,7 @@ export function readState(file: string): InspectedState | undefined {
   try {
     const image = store.load();
     if (image === undefined) return undefined;
+    store.verify();
     const machine = StateMachine.restore(image, store);
     const { appliedIndex, appliedTerm, revision, compactedRevision, historyId } = machine;
     return {

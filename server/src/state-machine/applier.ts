@@ -31,6 +31,7 @@ import { measuringSubtree } from "./reads/subtree-measure.js";
 import { refuse } from "./results/refusal.js";
 import type { DoneResult, Result } from "./results/result.js";
 import { boundedResult } from "./results/result-bytes.js";
+import { ResultLoader, storedBytes } from "./results/result-loading.js";
 import type { AgreedLimits } from "./space/agreed-limits.js";
 import { refusalOfAlarm, withAlarm } from "./space/alarms.js";
 import type { QuotaTable } from "./space/quota.js";
@@ -71,6 +72,7 @@ export class Applier {
   // Of the entry being applied.
   #index = 0;
   #term = 0;
+  #loader: ResultLoader | undefined;
   readonly #budget: StepBudget;
   /** Ids of the leases granted by the current entry. */
   leasesGranted: LeaseId[] = [];
@@ -103,6 +105,11 @@ export class Applier {
     this.hasImported = false;
   }
 
+  /** Releases the values that the results of the entry have loaded. */
+  endEntry(): void {
+    this.#loader = undefined;
+  }
+
   /**
    * Applies a command of the current entry: checks the exactly-once rules, the user's rights and the fence,
    * then executes it. Where that takes steps, they must all be taken before the next command.
@@ -110,7 +117,7 @@ export class Applier {
   apply(command: Command): Outcome {
     this.#mvcc.beginCommand(command.attributed === true && this.#auth.isOn ? command.user : "");
     const { sessionId, sequence } = command;
-    if (sessionId === 0) return this.#applyAllowed(command);
+    if (sessionId === 0) return this.#loadBounded(this.#applyAllowed(command));
     const lease = this.#leases.get(sessionId);
     const session = lease?.session;
     if (lease === undefined || session === undefined) {
@@ -150,18 +157,33 @@ export class Applier {
       );
     }
     const outcome = this.#applyAllowed(command);
-    return "kind" in outcome
-      ? this.#keep(lease, session, sequence, outcome)
+    return "kind" in outcome && storedBytes(outcome) === 0
+      ? this.#keep(lease, session, sequence, boundedResult(outcome))
       : this.#keeping(lease, session, sequence, outcome);
   }
 
-  *#keeping(lease: Lease, session: Session, sequence: number, steps: Steps<Result>): Steps<Result> {
-    return this.#keep(lease, session, sequence, yield* steps);
+  #loadBounded(outcome: Outcome): Outcome {
+    return "kind" in outcome && storedBytes(outcome) === 0 ? outcome : this.#loadingBounded(outcome);
   }
 
-  /** Keeps the result of a session's mutation, and returns it as it is kept. */
-  #keep(lease: Lease, session: Session, sequence: number, whole: Result): Result {
-    const result = boundedResult(whole);
+  *#loadingBounded(outcome: Outcome): Steps<Result> {
+    const result = "kind" in outcome ? outcome : yield* outcome;
+    return storedBytes(result) === 0 ? result : yield* this.#resultLoader.loadingBounded(result);
+  }
+
+  *#keeping(lease: Lease, session: Session, sequence: number, outcome: Outcome): Steps<Result> {
+    const bounded = boundedResult("kind" in outcome ? outcome : yield* outcome);
+    const result = storedBytes(bounded) === 0 ? bounded : yield* this.#resultLoader.loadingAll(bounded);
+    return this.#keep(lease, session, sequence, result);
+  }
+
+  get #resultLoader(): ResultLoader {
+    this.#loader ??= new ResultLoader(this.#budget);
+    return this.#loader;
+  }
+
+  /** Keeps the result of a session's mutation, and returns it. */
+  #keep(lease: Lease, session: Session, sequence: number, result: Result): Result {
     // Unless the command ended the very session it came on.
     if (this.#leases.get(lease.id) === lease) this.#leases.keep(lease, session, sequence, result);
     return result;

@@ -122,7 +122,8 @@ export interface Range extends KeyRange {
   /** Set by the state machine on a read of children that is not part of a log entry. */
   readonly isUnlogged?: true;
   /**
-   * End the page after the entry with which its keys and values exceed this many bytes. Never in the log.
+   * End the page after the entry with which its keys and values exceed this many bytes, or earlier if values
+   * come from the storage. Never in the log.
    */
   readonly bytesMax?: number;
   /**

@@ -50,12 +50,9 @@ export class Digest {
     let a = this.a;
     let b = this.b;
     let i = 0;
+    const words = new DataView(value.buffer, value.byteOffset, length);
     for (; i + 4 <= length; i += 4) {
-      const word =
-        (value[i] ?? 0) |
-        ((value[i + 1] ?? 0) << 8) |
-        ((value[i + 2] ?? 0) << 16) |
-        ((value[i + 3] ?? 0) << 24);
+      const word = words.getInt32(i, true);
       a = Math.imul(a ^ word, 0x85ebca6b);
       a ^= a >>> 15;
       b = Math.imul((b ^ word) + 0x165667b1, 0xc2b2ae35);

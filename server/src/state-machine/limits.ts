@@ -10,6 +10,15 @@ export const SESSION_RESULTS_MAX = 65_536;
  */
 export const RESULT_BYTES_MAX = 4 * 1024 * 1024;
 
+/**
+ * Bytes of stored values that the writes of one log entry return to callers without a session: as much as a
+ * node has for large responses. Further values are omitted.
+ */
+export const SESSIONLESS_LOADED_BYTES_MAX = 256 * 1024 * 1024;
+
+/** Reads from the storage for one page of a paced range: some ten milliseconds on a network volume. */
+export const PAGE_STORAGE_READS_MAX = 16;
+
 /** Limits on all leases and sessions together. */
 export interface LeaseBounds {
   /** Maximum number of leases, sessions included. */
@@ -93,7 +102,7 @@ export const CHANGE_LOG_COUNT_MAX = 16_384;
  * Bytes of keys and values the change log keeps once they are on disk: bounds the window when values are
  * large.
  */
-export const CHANGE_LOG_BYTES_MAX = 32 * 1024 * 1024;
+export const CHANGE_LOG_BYTES_MAX = 8 * 1024 * 1024;
 
 /**
  * Keys in a chunk of the ordered index: an insertion moves at most this many references, a fraction of 1 µs.

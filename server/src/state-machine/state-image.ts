@@ -48,11 +48,24 @@ export interface SessionImage {
   readonly results: readonly (readonly [number, Result])[];
 }
 
+/** What the state machine must know about a value that stays in the storage. */
+export interface ValueSummary {
+  readonly length: number;
+  /** The digest of the entry, value included. */
+  readonly a: number;
+  readonly b: number;
+}
+
+/** A retained change. With a summary, its entry has an empty value in place of the real one. */
+export interface ImageChange extends Change {
+  readonly summary?: ValueSummary;
+}
+
 /** A complete state, as stored on disk or in a snapshot. */
 export interface StateImage {
   readonly meta: StateMeta;
   /** Every retained change, in seq order. Iterated once. */
-  readonly changes: Iterable<Change>;
+  readonly changes: Iterable<ImageChange>;
   readonly leases: Iterable<LeaseImage>;
   readonly members: Iterable<SetMember>;
   readonly quotas: Iterable<Quota>;

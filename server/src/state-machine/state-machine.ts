@@ -12,10 +12,11 @@ import { ChangeLog } from "./keys/change-log.js";
 import type { Change, Entry, HistoryReader } from "./keys/entry.js";
 import type { Key } from "./keys/key.js";
 import { Mvcc } from "./keys/mvcc.js";
+import { loaded, valueLength } from "./keys/stored-entry.js";
 import { type KeylessLease, type LeaseInfo, LeaseTable } from "./leases/lease.js";
 import type { LeaseId } from "./leases/lease-id.js";
 import { SharedEntries } from "./leases/shared-entries.js";
-import { type LeaseBounds, leaseBounds } from "./limits.js";
+import { CHANGE_LOG_COUNT_MAX, type LeaseBounds, leaseBounds } from "./limits.js";
 import { MemberTable } from "./members.js";
 import { type ChildCount, countChildren } from "./reads/child-count.js";
 import { type HistoryRange, readHistory } from "./reads/history-read.js";
@@ -79,7 +80,7 @@ export interface Applied {
 export class StateMachine {
   /** The users and their rights. */
   readonly auth: Auth;
-  readonly #changeLog = new ChangeLog();
+  readonly #changeLog: ChangeLog;
   readonly #hash = new StateHash();
   readonly #mvcc: Mvcc;
   readonly #leases: LeaseTable;
@@ -97,10 +98,12 @@ export class StateMachine {
   #appliedIndex = 0;
   #appliedTerm = 0;
   #takenSeq = 0;
+  #takenBytes = 0;
 
   constructor(history: HistoryReader, bounds: LeaseBounds = leaseBounds) {
+    this.#changeLog = new ChangeLog(CHANGE_LOG_COUNT_MAX, history.changeLogBytesMax);
     this.#leases = new LeaseTable(this.#hash, bounds);
-    this.#mvcc = new Mvcc(this.#changeLog, history, this.#hash);
+    this.#mvcc = new Mvcc(this.#changeLog, history, this.#hash, this.#budget);
     this.#spaceGuard = new SpaceGuard(this.#mvcc, this.#quotas, this.#limits);
     this.auth = new Auth(this.#mvcc, this.#leases);
     this.#applier = new Applier(
@@ -278,6 +281,7 @@ export class StateMachine {
       const outcome = applier.apply(command);
       results.push("kind" in outcome ? outcome : yield* outcome);
     }
+    applier.endEntry();
     if (configuration !== undefined) this.#configuration.set(index, configuration);
     this.#appliedIndex = index;
     this.#appliedTerm = term;
@@ -297,12 +301,18 @@ export class StateMachine {
       mvcc,
       range.childrenOf === undefined ? range : { ...range, isUnlogged: true },
       atOnce,
+      "outsideLog",
     );
     return "kind" in outcome ? outcome : finish(outcome);
   }
 
+  /** Whether reading one key may have to wait for the disk. An estimate, which may be made at any time. */
+  mayReadStorage({ key, revision }: Range): boolean {
+    return revision !== 0 || this.#mvcc.isStored(key);
+  }
+
   /** The entry that holds the lock or election at `key`, whichever API created it. */
-  lockHolder(key: Key): Entry | undefined {
+  lockHolder(key: Key): Omit<Entry, "value"> | undefined {
     return firstContender(this.#whole(this.#mvcc), key);
   }
 
@@ -327,7 +337,8 @@ export class StateMachine {
    */
   previousOf(key: Key, revision: number): Entry | undefined {
     const mvcc = this.#whole(this.#mvcc);
-    return revision < mvcc.compactedRevision ? undefined : mvcc.getAt(key, revision - 1);
+    const entry = revision < mvcc.compactedRevision ? undefined : mvcc.getAt(key, revision - 1);
+    return entry && loaded(entry);
   }
 
   /**
@@ -460,10 +471,16 @@ export class StateMachine {
     return this.#mvcc.lastSeq - this.#takenSeq + this.#leases.deltaSize;
   }
 
+  /** Bytes of memory that the changes of the next delta take. */
+  get deltaBytes(): number {
+    return this.#changeLog.pushedBytes - this.#takenBytes;
+  }
+
   /** Everything that changed since the last call, for the disk. */
   takeDelta(): StateDelta {
     const changes = this.changeLog.since(this.#takenSeq + 1);
     this.#takenSeq = this.#mvcc.lastSeq;
+    this.#takenBytes = this.#changeLog.pushedBytes;
     const { changed, removed } = this.#leases.takeDelta();
     return {
       changes,
@@ -516,6 +533,7 @@ export class StateMachine {
     this.#appliedTerm = meta.appliedTerm;
     if (meta.configurationIndex > 0) this.#configuration.set(meta.configurationIndex, meta.configuration);
     this.#takenSeq = meta.lastSeq;
+    this.#takenBytes = this.#changeLog.pushedBytes;
     invariant(this.hash === meta.hash, `the restored state has hash ${this.hash}, not ${meta.hash}`);
   }
 
@@ -525,7 +543,7 @@ export class StateMachine {
     const cursor = this.#mvcc.live.seek("");
     for (let key = cursor.key; key !== undefined; key = cursor.key) {
       if (budget.ends(1)) yield;
-      this.#quotas.changed(key, 1, key.length + (this.#mvcc.get(key)?.value.length ?? 0));
+      this.#quotas.changed(key, 1, key.length + valueLength(this.#mvcc.get(key)));
       cursor.next();
     }
   }

@@ -12,30 +12,35 @@ export interface StateStorage extends HistoryReader {
   meta(): StateMeta | undefined;
 
   /**
-   * The whole state; undefined when nothing was written yet. It may be read lazily, and nothing may be
-   * written meanwhile.
+   * The state, with or without its large values; undefined when nothing was written yet. It may be read
+   * lazily, and nothing may be written meanwhile.
    */
   load(): StateImage | undefined;
 
   /**
-   * Writes a delta and its applied index, in steps, and all of it or nothing. Between them the state may be
-   * read, synced and copied, but nothing else may be written; what is read may be of the delta already. It
-   * survives the end of the process, but until a later `sync` has ended, a power failure may undo it and
-   * everything written after it.
+   * Hands over a delta and its applied index in steps, between which the state may only be read and copied.
+   * The promise resolves when all of it is written; if it is rejected, nothing of it or of any later delta
+   * is. Until a later `sync` has ended, a power failure may undo it and everything written after it.
    */
-  writing(delta: StateDelta): Steps<void>;
-
-  /** Whether a sync is under way. */
-  readonly isSyncing: boolean;
-
-  /** Whether nothing should be written before the present sync has ended. */
-  readonly needsRest: boolean;
+  writing(delta: StateDelta): Steps<Promise<void>>;
 
   /**
-   * Makes durable what was written, in the background; to be called only while no other sync is under way.
-   * Resolves with whether everything written before the call is durable; if not, a later sync makes it so.
+   * Makes durable what was written, in the background. Resolves with whether everything written before the
+   * call is durable; if not, a later sync makes it so.
    */
   sync(): Promise<boolean>;
+
+  /** Does a bounded amount of background work: looks for damage, and returns free space. */
+  maintain(): Promise<void>;
+
+  /** Switches to the format in which `load` need not read large values. Older versions cannot open it. */
+  separateValues(): Promise<void>;
+
+  /**
+   * Checks every change and value, in the background. Resolves with the bytes of the changes without their
+   * large values.
+   */
+  verify(): Promise<number>;
 
   /**
    * Up to `limit` changes from `revision` on, in order and without `previous`, and none before `seq`. The
@@ -43,9 +48,12 @@ export interface StateStorage extends HistoryReader {
    */
   changesFrom(revision: number, limit: number, seq?: number): Change[];
 
-  /** Copies the state into `file`, in the background; the copy includes all that is written meanwhile. */
-  backup(file: string): Promise<void>;
+  /**
+   * Copies the state into a new file, in the background, and resolves with the numbers of the copy. It
+   * includes at least what was written before the call.
+   */
+  backup(file: string): Promise<StateMeta | undefined>;
 
-  /** Ends its use, with everything written durable. */
+  /** Ends its use, with every delta that was handed over completely durable. */
   close(): void;
 }

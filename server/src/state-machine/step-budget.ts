@@ -35,8 +35,13 @@ export class StepBudget {
     return ended;
   }
 
+  /** Counts work that cannot yield: the step ends at the next opportunity. */
+  spend(units: number): void {
+    this.#left -= units;
+  }
+
   /**
-   * The same before sorting `count` keys. Each takes a fraction of a unit, so they are charged by the
+   * Like `ends`, before sorting `count` keys. Each takes a fraction of a unit, so they are charged by the
    * thousand.
    */
   endsBeforeKeys(count: number): boolean {

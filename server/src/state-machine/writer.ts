@@ -5,6 +5,7 @@ import { checkNoEtcdContender } from "./fence.js";
 import type { Entry } from "./keys/entry.js";
 import { type Key, sequentialKey, shownKey, subtreeEnd, subtreeStart } from "./keys/key.js";
 import type { Mvcc } from "./keys/mvcc.js";
+import { valueLength } from "./keys/stored-entry.js";
 import type { Value } from "./keys/value.js";
 import type { LeaseTable } from "./leases/lease.js";
 import type { LeaseId } from "./leases/lease-id.js";
@@ -88,7 +89,7 @@ export class Writer {
     if (isAuthKey(key)) this.#auth.changed();
     if (!this.#quotas.isEmpty) {
       if (previous === undefined) this.#quotas.changed(key, 1, key.length + value.length);
-      else this.#quotas.changed(key, 0, value.length - previous.value.length);
+      else this.#quotas.changed(key, 0, value.length - valueLength(previous));
     }
   }
 
@@ -127,7 +128,7 @@ export class Writer {
     if (previous === undefined) return undefined;
     this.#leases.move(key, previous.lease, 0);
     if (isAuthKey(key)) this.#auth.changed();
-    if (!this.#quotas.isEmpty) this.#quotas.changed(key, -1, -key.length - previous.value.length);
+    if (!this.#quotas.isEmpty) this.#quotas.changed(key, -1, -key.length - valueLength(previous));
     return previous;
   }
 }

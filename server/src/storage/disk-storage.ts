@@ -1,6 +1,11 @@
 import { openLog } from "./log/open-log.js";
 import type { NodeStorage } from "./node-storage.js";
-import { StateFile } from "./state/state-file.js";
+import { rebuildIfOld } from "./state/state-rebuild.js";
+import { ThreadedState } from "./state/threaded-state.js";
 
 /** What servers use: a log of segments, and the state in SQLite. */
-export const diskStorage: NodeStorage = { openLog, openState: (file) => StateFile.open(file) };
+export const diskStorage: NodeStorage = {
+  openLog,
+  openState: (file) => ThreadedState.open(file),
+  upgradeState: rebuildIfOld,
+};

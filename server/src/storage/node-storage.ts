@@ -16,4 +16,7 @@ export interface NodeStorage {
    * @throws UnusableDataDirectory when it was written in another format, CorruptData when it is damaged.
    */
   openState(file: string): StateStorage;
+
+  /** Converts the state that an older version left, before a starting node opens it. */
+  upgradeState?(directory: DataDirectory, report: (message: string) => void): void;
 }

@@ -4,12 +4,12 @@ import { SqliteMissing } from "./errors.js";
 let isLoaded = false;
 
 /**
- * Every connection must run this. A write larger than SQLite's cache, 16 MB, would else need a temporary file
+ * Every connection must run this. A write larger than SQLite's cache would else need a temporary file
  * outside the data directory, which a container with a read-only root has no place for: the node would end,
  * and again at each start. And on macOS a sync would leave data in the cache of the drive; Node.js itself
  * syncs files to the end there.
  */
-export const EVERY_CONNECTION = "PRAGMA temp_store = MEMORY; PRAGMA fullfsync = ON";
+const EVERY_CONNECTION = "PRAGMA temp_store = MEMORY; PRAGMA fullfsync = ON";
 
 /**
  * Opens a SQLite file.

@@ -8,6 +8,8 @@ import { openSqlite } from "./sqlite-driver.js";
  * them.
  */
 const PAGE_SIZE_BYTES = 8192;
+/** The settings that a file gets when it is created, and keeps. */
+export const NEW_FILE = `PRAGMA page_size = ${PAGE_SIZE_BYTES}; PRAGMA auto_vacuum = INCREMENTAL`;
 /**
  * How long a statement waits for a lock of another process, such as a tool that looks at the file, in
  * milliseconds.
@@ -27,9 +29,9 @@ const BUSY_TIMEOUT_MS = 5_000;
 export function openDatabase(file: string): Database {
   // For its owner only; SQLite gives the files beside it the same permissions.
   createPrivately(file);
-  const db = openSqlite(file, { timeout: BUSY_TIMEOUT_MS });
+  const db = connect(file);
   try {
-    db.pragma(`page_size = ${PAGE_SIZE_BYTES}`);
+    if (db.pragma("page_count", { simple: true }) === 0) db.exec(NEW_FILE);
     db.pragma("journal_mode = WAL");
     db.pragma("synchronous = FULL");
     checkpoint(db, file);
@@ -38,6 +40,11 @@ export function openDatabase(file: string): Database {
     throw damageOf(file, error);
   }
   return db;
+}
+
+/** A connection without further settings. */
+export function connect(file: string): Database {
+  return openSqlite(file, { timeout: BUSY_TIMEOUT_MS });
 }
 
 /** Copies the write-ahead log into the file, each synced before it is relied upon. */

@@ -1,6 +1,6 @@
 import { StateKeeper } from "../../../server/src/node/state/state-keeper.js";
 import { InvariantViolation } from "../../../server/src/raft/invariant.js";
-import { type Applied, type Command, StateMachine } from "../../../server/src/state-machine/index.js";
+import { type Applied, type Command, loaded, StateMachine } from "../../../server/src/state-machine/index.js";
 import type { Process } from "../world/process.js";
 import { currentProcess } from "../world/world.js";
 
@@ -61,7 +61,12 @@ export function observeApply(told: ApplyTold): void {
       if (outcome === undefined) return undefined;
       if (reader !== undefined) throw reader;
       revisions.set(currentProcess(), this.revision);
-      told(currentProcess(), index, commands, outcome, this);
+      // The checks keep the changes for longer than this node keeps their previous values.
+      const changes = outcome.changes.map((change) => ({
+        ...change,
+        previous: change.previous && loaded(change.previous),
+      }));
+      told(currentProcess(), index, commands, { ...outcome, changes }, this);
       return outcome;
     };
     return entry;

@@ -16,8 +16,9 @@ import { Volume } from "./volume.js";
 
 /**
  * Kinds of writes: `sqlite` is a transaction synced at once, `commit` one synced later, and `background` that
- * sync, which nobody waits for; `sync` syncs a file, and `backgroundSync` does so on another thread; `file` is a write that the operating system buffers
- * until then; `names` changes names, which needs no space, cannot fail, and is not durable by itself.
+ * sync, which nobody waits for; `sync` syncs a file, and `backgroundSync` does so on another thread; `file`
+ * is a write that the operating system buffers until then; `names` changes names, which needs no space,
+ * cannot fail, and is not durable by itself.
  */
 export type WriteKind = "sqlite" | "commit" | "background" | "sync" | "backgroundSync" | "file" | "names";
 
@@ -224,6 +225,11 @@ export class SimulatedDisk implements LogObserver {
     return this.faults.crowded ? 0 : CAPACITY_BYTES;
   }
 
+  /** Draws a setting that may differ between nodes. */
+  pick(choices: readonly [number, ...number[]]): number {
+    return choices[this.#source.survivors(choices.length - 1)] ?? choices[0];
+  }
+
   /** Whether a sync really makes writes durable. */
   get syncs(): boolean {
     return !this.faults.liesAboutSync;
@@ -241,7 +247,9 @@ export class SimulatedDisk implements LogObserver {
     return this.#source.takeLatencyMs();
   }
 
-  /** Calls `then` after as long as a sync takes, without blocking the process. A stall ends with its fault. */
+  /**
+   * Calls `then` after as long as a sync takes, without blocking the process. A stall ends with its fault.
+   */
   afterLatency(then: () => void): void {
     const wait = (leftMs: number): void => {
       if (leftMs <= STALL_POLL_MS) setTimeout(then, leftMs);

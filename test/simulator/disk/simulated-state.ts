@@ -1,7 +1,9 @@
 import { dirname, resolve } from "node:path";
 import { bounds } from "../../../server/src/bounds.js";
+import { Digest } from "../../../server/src/state-machine/hash.js";
 import type {
   Change,
+  ImageChange,
   LeaseImage,
   SetMember,
   StateDelta,
@@ -9,10 +11,13 @@ import type {
   StateMeta,
   StateStorage,
 } from "../../../server/src/state-machine/index.js";
+import { digestEntry } from "../../../server/src/state-machine/keys/entry-digest.js";
+import { staysInStorage } from "../../../server/src/state-machine/keys/stored-entry.js";
 import type { Steps } from "../../../server/src/state-machine/steps.js";
+import { checkRoom } from "../../../server/src/storage/disk-room.js";
 import { CorruptData } from "../../../server/src/storage/errors.js";
 import type { Inode } from "./inode.js";
-import { currentDisk, type SimulatedDisk } from "./simulated-disk.js";
+import { currentDisk, type SimulatedDisk, turn } from "./simulated-disk.js";
 import type { StateDatabase } from "./state-database.js";
 
 /** Behaves as the state in SQLite does, on the current process's disk. */
@@ -22,7 +27,11 @@ export class SimulatedState implements StateStorage {
   readonly #inode: Inode;
   readonly #database: StateDatabase;
   #closed = false;
-  #syncing = false;
+  /** Deltas that the writing thread has not committed yet. */
+  readonly #unwritten: StateDelta[] = [];
+  /** These differ between nodes and their starts, so HASH shows that they do not matter. */
+  readonly changeLogBytesMax: number;
+  readonly inlineValueBytesMax: number;
 
   static open(file: string): SimulatedState {
     const disk = currentDisk();
@@ -40,6 +49,8 @@ export class SimulatedState implements StateStorage {
   private constructor(disk: SimulatedDisk, inode: Inode, database: StateDatabase) {
     this.#disk = disk;
     this.#boot = disk.bootNumber;
+    this.inlineValueBytesMax = disk.pick([0, 8, bounds.inlineValueBytesMax]);
+    this.changeLogBytesMax = disk.pick([0, 2_000, 1_000_000]);
     this.#inode = inode;
     this.#database = database;
   }
@@ -72,31 +83,36 @@ export class SimulatedState implements StateStorage {
     });
   }
 
-  /** In as many steps as the real one takes, but with all of its effect in the last. */
-  *writing(delta: StateDelta): Steps<void> {
+  /** In as many steps as the real one takes, and with its effect some time after the last. */
+  *writing(delta: StateDelta): Steps<Promise<void>> {
     const rows =
       delta.changes.length + delta.forgotten.length + delta.leases.length + delta.leasesRemoved.length;
     for (let written = bounds.stateStepRowsMax; written < rows; written += bounds.stateStepRowsMax) {
       yield;
       this.#enter();
     }
-    this.write(delta);
+    this.#unwritten.push(delta);
+    return new Promise<void>((resolved) => this.#disk.afterLatency(resolved)).then(() => this.#writeQueued());
   }
 
-  get isSyncing(): boolean {
-    return this.#syncing;
+  #writeQueued(): void {
+    for (const delta of this.#unwritten.splice(0)) this.write(delta);
   }
 
-  /** It has no log of its own. */
-  readonly needsRest = false;
+  async maintain(): Promise<void> {}
+
+  async separateValues(): Promise<void> {}
+
+  async verify(): Promise<number> {
+    await turn();
+    return this.#inode.bytes.length;
+  }
 
   async sync(): Promise<boolean> {
     this.#enter();
-    this.#syncing = true;
     const { pending, meta } = this.#database;
     await this.#disk.pass();
     this.#enter();
-    this.#syncing = false;
     this.#disk.write("background", (durability) => {
       const durable = this.#database.synced(pending, durability);
       if (durable && meta !== undefined) this.#disk.onStateWrite?.(meta.appliedIndex);
@@ -122,10 +138,11 @@ export class SimulatedState implements StateStorage {
   /**
    * The copy reflects one moment during the time it takes: it fully includes everything written before that.
    */
-  async backup(file: string): Promise<void> {
+  async backup(file: string): Promise<StateMeta | undefined> {
     this.#enter();
     const path = resolve(file);
     const disk = this.#disk;
+    checkRoom(dirname(path), "a copy of the state", 0);
     const target = disk.volume.find(path) ?? disk.volume.create(path);
     await disk.pass();
     this.#enter();
@@ -136,11 +153,13 @@ export class SimulatedState implements StateStorage {
       plain.sync(durability);
       disk.volume.syncDirectory(dirname(path), durability);
     });
+    return this.#database.meta;
   }
 
   close(): void {
     if (this.#closed) return;
     this.#enter();
+    this.#writeQueued();
     this.#closed = true;
     if (this.#disk.syncs) this.#database.checkpoint();
   }
@@ -150,9 +169,19 @@ export class SimulatedState implements StateStorage {
     if (this.#closed) throw new TypeError("The database connection is not open");
   }
 
-  *#changes(): Generator<Change> {
+  *#changes(): Generator<ImageChange> {
     this.#enter();
-    yield* this.#database.changes.all();
+    const digest = new Digest();
+    for (const change of this.#database.changes.all()) {
+      const { entry } = change;
+      if (entry === undefined || !staysInStorage(entry.key, entry.value.length, this.inlineValueBytesMax)) {
+        yield change;
+        continue;
+      }
+      digestEntry(digest, entry);
+      const summary = { length: entry.value.length, a: digest.a, b: digest.b };
+      yield { ...change, entry: { ...entry, value: "" }, summary };
+    }
   }
 
   *#leases(): Generator<LeaseImage> {

@@ -21,6 +21,9 @@ export interface DrawnBounds extends Partial<ReaderBounds> {
   readonly requestsPerTurnMax: number;
   readonly proposedCostMax: number;
   readonly awaitedLocksMax: number;
+  readonly valueCacheBytesMax: number;
+  readonly logGroupBytes: number;
+  readonly logQueueBytesMax: number;
 }
 
 /** Bounds for data waiting for slow clients, and for how their watches catch up. */
@@ -64,6 +67,9 @@ export function drawBounds(random: Random): DrawnBounds {
     proposedCostMax: steps.pick([32, productionBounds.proposedCostMax]),
     // With 0, contenders read the queue as they do with an older server.
     awaitedLocksMax: steps.pick([0, productionBounds.awaitedLocksMax]),
+    valueCacheBytesMax: steps.pick([0, productionBounds.valueCacheBytesMax]),
+    logGroupBytes: steps.pick([2_000, productionBounds.logGroupBytes]),
+    logQueueBytesMax: steps.pick([10_000, productionBounds.logQueueBytesMax]),
     uncommittedBytesMax: random.pick([1_000, uncommittedBytesMax, uncommittedBytesMax]),
     snapshotCatchUpMs: random.pick([500, snapshotCatchUpMs]),
     snapshotVerifiedChangesMax: random.pick([1, snapshotVerifiedChangesMax]),

@@ -1,5 +1,5 @@
 import { bounds } from "../../bounds.js";
-import { formatOf, REQUEST_LIMITS_FORMAT } from "../../codec/command-format.js";
+import { formatOf, LARGE_VALUES_FORMAT, REQUEST_LIMITS_FORMAT } from "../../codec/command-format.js";
 import type { Raft } from "../../raft/index.js";
 import { type CommandBody, GROWTH_STOPPED_BYTES, type Limits } from "../../state-machine/index.js";
 import type { LogStore } from "../../storage/log/log-store.js";
@@ -22,7 +22,7 @@ export interface MaintenanceParts {
   readonly raft: Pick<Raft, "leadsUpToDate">;
   readonly log: Pick<LogStore, "start" | "startKeeping" | "term">;
   readonly logQueue: Pick<LogQueue, "cut">;
-  readonly state: Pick<StateKeeper, "machine" | "durableIndex" | "flush" | "flushDue" | "rests" | "sync">;
+  readonly state: Pick<StateKeeper, "machine" | "flusher">;
   readonly sender: Pick<SnapshotSender, "heldIndex" | "logStartsAt" | "tick">;
   readonly memory: Pick<MemorySpace, "isLow">;
   readonly heldHistory: Pick<HeldHistory, "oldest">;
@@ -87,15 +87,12 @@ export class Maintenance implements Part {
     }
     if (nowMs >= this.#nextFlushMs) {
       this.#nextFlushMs = nowMs + bounds.flushIntervalMs;
-      if (!this.#parts.state.rests) this.#flush();
-      void this.#parts.state.sync();
+      const { flusher } = this.#parts.state;
+      if (this.#parts.understood(LARGE_VALUES_FORMAT)) flusher.separateValues();
+      flusher.requestSync();
+      this.#cutLog();
       if (this.#parts.raft.leadsUpToDate) this.#compact(nowMs);
     }
-  }
-
-  /** Flushes early if much has changed since the last flush. */
-  flushIfDue(): void {
-    if (this.#parts.state.flushDue) this.#flush();
   }
 
   /** Compacts early if history takes much of the space and a few more puts could use up the rest. */
@@ -122,15 +119,13 @@ export class Maintenance implements Part {
     this.#historyId.leaderChanged();
   }
 
-  /** Writes the state to disk and cuts the log behind it. */
-  #flush(): void {
-    this.#parts.state.flush();
-    this.#cutLog();
-  }
-
   #cutLog(): void {
     const { state, log, logQueue, sender, options } = this.#parts;
-    const cut = cutIndex(log, { durableIndex: state.durableIndex, heldIndex: sender.heldIndex }, options);
+    const cut = cutIndex(
+      log,
+      { durableIndex: state.flusher.durableIndex, heldIndex: sender.heldIndex },
+      options,
+    );
     const start = Math.max(this.#cutIndex, log.start().index);
     this.#cutIndex = Math.max(start, cut);
     if (cut > start) logQueue.cut({ index: cut, term: log.term(cut) });

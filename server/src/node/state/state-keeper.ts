@@ -1,8 +1,7 @@
-import { renameSync, rmSync, statSync } from "node:fs";
+import { renameSync, rmSync } from "node:fs";
 import { bounds } from "../../bounds.js";
 import {
   type Change,
-  type ChangeLog,
   type HistoryReader,
   type Key,
   type StateImage,
@@ -14,17 +13,19 @@ import {
 } from "../../state-machine/index.js";
 import { freeingInBackground } from "../../storage/background-freeing.js";
 import type { DataDirectory } from "../../storage/data-directory.js";
-import { checkRoom } from "../../storage/disk-room.js";
 import { syncDirectory } from "../../storage/durable-file.js";
+import { CorruptData } from "../../storage/errors.js";
 import type { NodeStorage } from "../../storage/node-storage.js";
 import { Durations } from "../durations.js";
 import { nextTurn } from "../next-turn.js";
 import type { WatchedHeap } from "../node-options.js";
 import { during } from "../turn-shares.js";
+import { ChangeCache } from "./change-cache.js";
+import { StateFlusher } from "./state-flusher.js";
 
 /**
- * Bytes of memory that must be free for each byte of a received file, to build its state beside the current
- * one: small keys take three, and the rest is left for the node's work.
+ * Bytes of memory that must be free for each byte of a received file except for its large values, to build
+ * its state beside the current one: small keys take three, and the rest is left for the node's work.
  */
 const MEMORY_PER_FILE_BYTE = 5;
 
@@ -40,20 +41,15 @@ export interface ReceivedState {
 /** What keeping the state needs. */
 export interface StateKeeperParts {
   readonly directory: DataDirectory;
-  readonly storage: Pick<NodeStorage, "openState">;
+  readonly storage: Pick<NodeStorage, "openState" | "upgradeState">;
   /** Undefined when memory is not watched. */
   readonly heap?: Pick<WatchedHeap, "freeBytes" | "collect"> | undefined;
-  /** Called when data on the disk cannot be read; the reader gets the error as well. */
+  /** Called when data on the disk cannot be read or written; a reader gets the error as well. */
   readonly onDamage: (error: unknown) => void;
-}
-
-/** A write of the state, in steps, and what is on disk after it. */
-interface Write {
-  readonly steps: Steps<void>;
-  readonly changeLog: ChangeLog;
-  readonly lastSeq: number;
-  readonly appliedIndex: number;
-  tookMs: number;
+  /** Called when a write has ended, so that more can be applied. */
+  readonly onIdle?: () => void;
+  /** Gets messages about long work at the start. */
+  readonly report?: (message: string) => void;
 }
 
 /**
@@ -70,24 +66,36 @@ export class StateKeeper implements HistoryReader {
   readonly #onDamage: (error: unknown) => void;
   #store: StateStorage;
   #current: StateMachine;
-  #written: number;
-  #durable: number;
-  #isClosed = false;
-  /** The write of the state that is under way. */
-  #write: Write | undefined;
-  /** Why the copy on disk can no longer be updated. */
-  #failure: { readonly error: unknown } | undefined;
+  #flusher: StateFlusher;
+  readonly #onIdle: () => void;
+  readonly #cache = new ChangeCache(bounds.valueCacheBytesMax);
 
-  constructor({ directory, storage, heap, onDamage }: StateKeeperParts) {
+  constructor({ directory, storage, heap, onDamage, onIdle, report }: StateKeeperParts) {
     this.#heap = heap;
     this.#directory = directory;
     this.#storage = storage;
     this.#onDamage = onDamage;
+    this.#onIdle = onIdle ?? (() => undefined);
     for (const file of [directory.incomingFile, directory.outgoingFile]) removeDatabase(file);
+    storage.upgradeState?.(directory, report ?? (() => undefined));
     this.#store = storage.openState(directory.stateFile);
-    this.#current = this.#load();
-    this.#written = this.#current.appliedIndex;
-    this.#durable = this.#written;
+    try {
+      this.#current = this.#load();
+    } catch (error) {
+      this.#store.close();
+      throw error;
+    }
+    this.#flusher = this.#newFlusher();
+  }
+
+  #newFlusher(): StateFlusher {
+    return new StateFlusher({
+      store: this.#store,
+      machine: () => this.#current,
+      writes: this.writes,
+      onIdle: this.#onIdle,
+      onFailure: this.#onDamage,
+    });
   }
 
   #load(): StateMachine {
@@ -99,11 +107,20 @@ export class StateKeeper implements HistoryReader {
     return this.#current;
   }
 
-  /**
-   * The index up to which the copy on disk survives a crash of the machine: the log is needed from there on.
-   */
-  get durableIndex(): number {
-    return this.#durable;
+  /** Updates the copy on disk. A snapshot replaces it, as it does the machine. */
+  get flusher(): Pick<
+    StateFlusher,
+    "durableIndex" | "isBehind" | "requestSync" | "separateValues" | "flushIfDue"
+  > {
+    return this.#flusher;
+  }
+
+  get inlineValueBytesMax(): number | undefined {
+    return this.#store.inlineValueBytesMax;
+  }
+
+  get changeLogBytesMax(): number | undefined {
+    return this.#store.changeLogBytesMax;
   }
 
   get appliedIndex(): number {
@@ -126,8 +143,15 @@ export class StateKeeper implements HistoryReader {
     return this.#current.compactedRevision;
   }
 
-  change(seq: number): Change | undefined {
-    return this.#stored(() => this.#store.change(seq));
+  /** The state machine asks only for changes that it retains, so a missing one is damage. */
+  change(seq: number): Change {
+    return this.#cache.get(seq, () =>
+      this.#stored(() => {
+        const change = this.#store.change(seq);
+        if (change !== undefined) return change;
+        throw new CorruptData(`${this.#directory.stateFile}: change ${seq} is missing`);
+      }),
+    );
   }
 
   #stored<Found>(read: () => Found): Found {
@@ -153,108 +177,15 @@ export class StateKeeper implements HistoryReader {
   }
 
   /**
-   * Writes the changes since the last flush, in one transaction, and a large one in steps: while one is under
-   * way, this does nothing. Once that has failed, every later flush fails, too: those changes have left the
-   * state machine's delta without reaching the disk, so nothing may be written after them, even if the first
-   * error was caught.
+   * Copies the state into a file without free pages, in the background, and resolves with the numbers of the
+   * copy. It may include changes made after the call.
    */
-  flush(): void {
-    if (this.#failure !== undefined) throw this.#failure.error;
-    if (this.#write !== undefined || this.#written === this.#current.appliedIndex) return;
-    const { changeLog, lastSeq, appliedIndex } = this.#current;
-    const steps = this.#store.writing(this.#current.takeDelta());
-    this.#write = { steps, changeLog, lastSeq, appliedIndex, tookMs: 0 };
-    this.#writeOn(this.#write);
-  }
-
-  /** Takes the next step of a write, and leaves the others to later turns. */
-  #writeOn(write: Write): void {
-    // A snapshot may have replaced the file, or the node have stopped.
-    if (this.#write !== write) return;
-    const beganMs = performance.now();
-    let isDone: boolean | undefined;
-    try {
-      isDone = during("state", () => write.steps.next().done);
-    } catch (error) {
-      this.#write = undefined;
-      this.#failure = { error };
-      throw error;
-    }
-    write.tookMs += performance.now() - beganMs;
-    if (isDone === true) this.#finished(write);
-    else setImmediate(() => this.#writeLater(write));
-  }
-
-  /** Nobody is there to catch an error: the next flush throws it. */
-  #writeLater(write: Write): void {
-    try {
-      this.#writeOn(write);
-    } catch (error) {
-      this.#failure ??= { error };
-    }
-  }
-
-  #finished({ changeLog, lastSeq, appliedIndex, tookMs }: Write): void {
-    this.#write = undefined;
-    this.writes.add(tookMs);
-    this.#written = appliedIndex;
-    changeLog.trim(lastSeq);
-  }
-
-  /**
-   * Makes what was flushed durable in the background, unless a sync is under way already. The durable index
-   * advances when the sync has ended; if it fails, the next flush throws its error.
-   */
-  async sync(): Promise<void> {
-    if (this.#durable === this.#written || this.#store.isSyncing) return;
-    const store = this.#store;
-    const written = this.#written;
-    try {
-      const complete = await store.sync();
-      if (complete && store === this.#store) this.#durable = written;
-    } catch (error) {
-      if (store === this.#store) this.#failure ??= { error };
-    }
-  }
-
-  /**
-   * Whether so much has changed since the last flush that the next one should not wait for its interval.
-   * During a sync more may pile up, since writes made then keep SQLite's write-ahead log from starting over.
-   */
-  get flushDue(): boolean {
-    if (this.#write !== undefined || this.rests) return false;
-    const changesMax = this.#store.isSyncing ? bounds.unflushedChangesMax : bounds.flushChangesMax;
-    return this.#current.deltaSize >= changesMax;
-  }
-
-  /**
-   * Whether so much has changed during a write that nothing more should be applied before it has ended: else
-   * the next write would be larger, and take longer, than this one.
-   */
-  get isBehind(): boolean {
-    return this.#write !== undefined && this.#current.deltaSize >= bounds.unwrittenChangesMax;
-  }
-
-  /** Whether the copy on disk is better left alone until the sync under way has ended. */
-  get rests(): boolean {
-    return this.#store.needsRest && this.#current.deltaSize < bounds.restingChangesMax;
-  }
-
-  /**
-   * Copies the state on disk into a file, in the background. The copy may include changes made after the
-   * call.
-   */
-  async copyTo(file: string): Promise<void> {
+  async copyTo(file: string): Promise<StateMeta> {
     removeDatabase(file);
-    checkRoom(this.#directory.path, "a copy of the state", statSync(this.#directory.stateFile).size);
-    // Entries are applied and written in steps. What is applied meanwhile is not waited for: under load, that
-    // might never end.
-    const { appliedIndex } = this.#current;
-    while (this.#written < appliedIndex && !this.#isClosed) {
-      if (this.isWhole) this.flush();
-      if (this.#written < appliedIndex) await nextTurn();
-    }
-    await this.#store.backup(file);
+    await this.#flusher.flushed();
+    const meta = await this.#store.backup(file);
+    if (meta === undefined) throw new Error(`${file} holds no state`);
+    return meta;
   }
 
   /**
@@ -268,8 +199,8 @@ export class StateKeeper implements HistoryReader {
     try {
       const image = store.load();
       if (image === undefined) throw new Error(`${file} holds no state`);
-      const fits =
-        this.#heap === undefined || MEMORY_PER_FILE_BYTE * statSync(file).size < this.#heap.freeBytes;
+      const indexBytes = await store.verify();
+      const fits = this.#heap === undefined || MEMORY_PER_FILE_BYTE * indexBytes < this.#heap.freeBytes;
       const steps: Steps<StateMachine | undefined> = fits
         ? StateMachine.restoring(image, this, bounds.snapshotVerifiedChangesMax)
         : readingRecords(image);
@@ -295,21 +226,6 @@ export class StateKeeper implements HistoryReader {
       const image = store.load();
       if (image === undefined) throw new Error(`${file} holds no state`);
       return StateMachine.restore(image, this);
-    } catch (error) {
-      this.#failure = { error };
-      throw error;
-    } finally {
-      store.close();
-    }
-  }
-
-  /** The numbers of the state in a file that is not open elsewhere. */
-  metaOf(file: string): StateMeta {
-    const store = this.#storage.openState(file);
-    try {
-      const meta = store.meta();
-      if (meta === undefined) throw new Error(`${file} holds no state`);
-      return meta;
     } finally {
       store.close();
     }
@@ -317,7 +233,7 @@ export class StateKeeper implements HistoryReader {
 
   /** Replaces the copy on disk with a received one, and the state machine with the one read from it. */
   install(file: string, received: ReceivedState): void {
-    this.#write = undefined;
+    this.#flusher.abandon();
     const verified = received.machine ?? this.#loadInstead(file);
     const { stateFile, path } = this.#directory;
     freeingInBackground([stateFile, `${stateFile}-wal`], () => {
@@ -330,26 +246,18 @@ export class StateKeeper implements HistoryReader {
     syncDirectory(path);
     this.#store = this.#storage.openState(stateFile);
     this.#current = verified;
-    this.#written = this.#current.appliedIndex;
-    this.#durable = this.#written;
+    this.#flusher = this.#newFlusher();
   }
 
   close(): void {
-    this.#isClosed = true;
-    // An entry that is applied in part is not flushed: the log still has it.
-    while (this.#write !== undefined && this.#failure === undefined) this.#writeOn(this.#write);
-    if (this.#failure === undefined && this.isWhole) {
-      this.flush();
-      while (this.#write !== undefined) this.#writeOn(this.#write);
-    }
+    this.#flusher.stop();
     this.#store.close();
   }
 }
 
-/** Reads the changes and leases of an image without keeping them: the storage throws for a damaged one. */
-function* readingRecords({ changes, leases }: StateImage): Steps<undefined> {
+/** Reads the leases of an image without keeping them: the storage throws for a damaged one. */
+function* readingRecords({ leases }: StateImage): Steps<undefined> {
   const budget = new StepBudget(bounds.snapshotVerifiedChangesMax);
-  for (const { entry } of changes) if (budget.ends(1 + ((entry?.value.length ?? 0) >>> 10))) yield;
   for (const _ of leases) if (budget.ends(1)) yield;
   return undefined;
 }

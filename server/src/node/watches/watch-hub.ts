@@ -45,7 +45,8 @@ export class WatchHub implements Part {
   #closed = false;
   #nextProgressMs = 0;
 
-  readonly #previousOf: PreviousOf = (key, revision) => this.#history.previousOf(key, revision);
+  readonly #previousOf: PreviousOf = (key, revision) =>
+    revision < this.#history.compactedRevision ? "compacted" : this.#history.previousOf(key, revision);
 
   constructor(history: WatchHistory) {
     this.#history = history;

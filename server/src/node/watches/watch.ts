@@ -1,5 +1,5 @@
 import { bounds } from "../../bounds.js";
-import type { Change, Key } from "../../state-machine/index.js";
+import { type Change, type Key, StoredEntry } from "../../state-machine/index.js";
 import { inRange, type KeyRange } from "./range-watches.js";
 
 /** Which changes are delivered, and how. */
@@ -47,8 +47,8 @@ export interface WatchSink {
   end(code: WatchEndCode, message: string, revision: number): void;
 }
 
-/** Finds the entry before a change that does not include it, if history still holds it. */
-export type PreviousOf = (key: Key, revision: number) => Change["previous"];
+/** Finds the entry before a change that does not include it. */
+export type PreviousOf = (key: Key, revision: number) => Change["previous"] | "compacted";
 
 /** The size of an event on the wire, in bytes, without values and keys, which may be included twice. */
 const EVENT_OVERHEAD_BYTES = 128;
@@ -139,12 +139,15 @@ export class Watch {
     const batch = this.#batch;
     let start = 0;
     let part: Part | undefined;
+    const untilMs = this.spec.previous ? performance.now() + bounds.readsTurnMs : undefined;
     while (start < batch.length && !this.#sink.blocked) {
-      part = this.#partFrom(start);
+      part = this.#partFrom(start, untilMs);
+      if (part === undefined) return this.#rewindTo(start);
       start = part.end;
       this.#lastSentMs = 0;
       this.#sink.events(part.changes, part.revision, part.more);
       if (part.more && start >= bounds.watchReplyChangesMax) break;
+      if (part.isLate) break;
     }
     const first = batch[start];
     if (first === undefined) {
@@ -161,8 +164,19 @@ export class Watch {
     return !this.#sink.blocked && first === undefined;
   }
 
-  /** The next delivery: whole revisions up to the limits, or a part of one that is larger. */
-  #partFrom(start: number): Part {
+  /** Goes back to a change whose revision was compacted, so that the hub ends the watch. */
+  #rewindTo(start: number): false {
+    this.#next = this.#batch[start]?.revision ?? this.#next;
+    this.#seenRevision = this.#next - 1;
+    this.#batch = [];
+    return false;
+  }
+
+  /**
+   * The next delivery: whole revisions up to the limits, or a part of one that is larger. Undefined if a
+   * previous value that it needs was compacted while the client was slow.
+   */
+  #partFrom(start: number, untilMs: number | undefined): Part | undefined {
     const batch = this.#batch;
     const changes: Change[] = [];
     let boundary = start;
@@ -174,9 +188,12 @@ export class Watch {
       }
       if (end > start && change.revision !== batch[end - 1]?.revision) boundary = end;
       const full = this.#withPrevious(change);
+      if (full === undefined) return undefined;
       bytes += weight(full, this.spec.previous);
       const isFull = bytes > bounds.watchReplyBytesMax || end - start >= bounds.watchReplyChangesMax;
-      if (isFull && end > start) return this.#cut(changes, start, boundary, end);
+      // Previous values may come from a slow disk.
+      const isLate = full !== change && untilMs !== undefined && performance.now() > untilMs;
+      if ((isFull || isLate) && end > start) return { ...this.#cut(changes, start, boundary, end), isLate };
       changes.push(full);
     }
   }
@@ -192,10 +209,12 @@ export class Watch {
     };
   }
 
-  /** Adds the previous entry, which live changes include but history read from disk does not. */
-  #withPrevious(change: Change): Change {
-    if (!this.spec.previous || change.previous !== undefined || change.entry?.version === 1) return change;
-    return { ...change, previous: this.#previousOf(change.key, change.revision) };
+  /** Adds the previous entry, unless the change has it in memory. Undefined if it was compacted. */
+  #withPrevious(change: Change): Change | undefined {
+    if (!this.spec.previous || change.entry?.version === 1) return change;
+    if (change.previous !== undefined && !(change.previous instanceof StoredEntry)) return change;
+    const previous = this.#previousOf(change.key, change.revision);
+    return previous === "compacted" ? undefined : { ...change, previous };
   }
 
   progress(revision: number, nowMs: number): void {
@@ -239,6 +258,8 @@ interface Part {
   readonly revision: number;
   /** The revision of the last change continues in the next part. */
   readonly more: boolean;
+  /** The time for this turn is used up. */
+  readonly isLate?: boolean;
 }
 
 function restOfRevision(batch: readonly Change[], start: number): readonly Change[] {

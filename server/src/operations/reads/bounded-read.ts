@@ -11,13 +11,12 @@ import {
 } from "../../state-machine/index.js";
 import type { Problem } from "../errors.js";
 import { ENTRY_OVERHEAD_BYTES } from "./answer-room.js";
+import { ReadStep, STEP_ENTRIES } from "./read-step.js";
 
 /** Entries fetched first: even if all have the maximum size, they fit in memory. */
 const FIRST_FETCH = 16;
 /** Growth factor of the fetches, as long as the ones before did not use up the bytes. */
 const FETCH_GROWTH = 4;
-/** Entries read in one step: some milliseconds, and for old versions, which are on disk, ten or more. */
-export const STEP_ENTRIES = 1_024;
 /** Keys that may be visited for the price of an entry, to count the children of a directory. */
 const VISITS_PER_ENTRY = 4;
 
@@ -41,7 +40,7 @@ export function readBounded(machine: Read, range: Range, bytesMax: number): Rang
  * the call. If that revision is compacted meanwhile, the read begins anew.
  */
 export function* readingBounded(machine: () => Read, range: Range, bytesMax: number): Reading<RangeResult> {
-  const step = { left: STEP_ENTRIES };
+  const step = new ReadStep();
   return yield* readingAnew(range, () => readingAt(machine, range, bytesMax, step));
 }
 
@@ -59,12 +58,12 @@ export function* readingAnew<Result extends RangeResult | Problem>(
 
 type Reading<Result> = Steps<Result | ErrorResult>;
 
-/** What may still be done in a step, in entries. */
-interface Step {
-  left: number;
-}
-
-function* readingAt(machine: () => Read, range: Range, bytesMax: number, step: Step): Reading<RangeResult> {
+function* readingAt(
+  machine: () => Read,
+  range: Range,
+  bytesMax: number,
+  step: ReadStep,
+): Reading<RangeResult> {
   const entries: RangeEntry[] = [];
   let bytes = 0;
   let { key, revision } = range;
@@ -93,31 +92,23 @@ function* readingAt(machine: () => Read, range: Range, bytesMax: number, step: S
       entries.push(childCount === entry.childCount ? entry : { ...entry, childCount });
     }
     // Also after the last page: what is made of so many entries takes a turn of its own.
-    yield* spent(step, page.entries.length);
+    yield* step.spending(page.entries.length);
     const last = entries[entries.length - 1];
     if (!page.more || last === undefined || entries.length >= range.limit) return result;
     key = `${last.key}\0`;
   }
 }
 
-function* countingChildren(machine: () => Read, key: Key, revision: number, step: Step): Reading<number> {
+function* countingChildren(machine: () => Read, key: Key, revision: number, step: ReadStep): Reading<number> {
   let children = 0;
   for (let from: Key | undefined; ; ) {
     const part = machine().countChildren(key, revision, from, Math.ceil(step.left * VISITS_PER_ENTRY));
     if ("kind" in part) return part;
     children += part.children;
-    yield* spent(step, part.visits / VISITS_PER_ENTRY);
+    yield* step.spending(part.visits / VISITS_PER_ENTRY);
     if (part.next === undefined) return children;
     from = part.next;
   }
-}
-
-/** So much was done: ends the step if that was the rest of it. */
-function* spent(step: Step, entries: number): Generator<undefined, void> {
-  step.left -= entries;
-  if (step.left > 0) return;
-  yield;
-  step.left = STEP_ENTRIES;
 }
 
 /** Bytes of an entry or child in a message. */

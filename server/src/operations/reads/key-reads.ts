@@ -47,12 +47,20 @@ export class KeyReads {
       const { machine } = this.#parts.node;
       operation.end(machine.auth.refusalOf(client.user, range) ?? advised(machine.read(range), freshness));
     };
-    this.#whenFresh(operation, freshness, () =>
+    this.#whenFresh(operation, freshness, () => {
+      if (this.#parts.node.machine.mayReadStorage(range)) {
+        this.#parts.pace.make(
+          () => this.#afterApply(operation, get),
+          (failure) => operation.end(failure),
+          client,
+        );
+        return;
+      }
       client.whenRoom(() => {
         if (client.isGone) operation.end(unawaited);
         else this.#afterApply(operation, get);
-      }),
-    );
+      });
+    });
   }
 
   /** Reads a list in steps: as much as fits in one response, unless it is to be `whole`. */

@@ -18,13 +18,11 @@ import {
   type TxnResult,
 } from "../../state-machine/index.js";
 import { isProblem, type Problem, RequestError } from "../errors.js";
-import { readingBounded, STEP_ENTRIES } from "./bounded-read.js";
+import { readingBounded } from "./bounded-read.js";
+import { ReadStep, STEP_ENTRIES } from "./read-step.js";
 import { ResponseTooLarge, readingWhole } from "./whole-read.js";
 
 type Read = Pick<StateMachine, "read" | "revision" | "countChildren">;
-
-/** Bytes that count as much towards a step as one entry. */
-const ENTRY_BYTES = bounds.unreservedBytesMax / STEP_ENTRIES;
 
 /** The most bytes that a read-only transaction returns, in a protocol without pages or with them. */
 export function txnBytesMax(readsWhole: boolean): number {
@@ -55,8 +53,7 @@ class TxnRead {
   readonly #machine: () => Read;
   readonly #readsWhole: boolean;
   readonly #room: Room;
-  /** The entries that this step may still read. */
-  #stepLeft = STEP_ENTRIES;
+  readonly #step = new ReadStep();
 
   constructor(machine: () => Read, readsWhole: boolean) {
     this.revision = machine().revision;
@@ -106,7 +103,7 @@ class TxnRead {
         const last = page.entries.at(-1);
         isFound ||= last !== undefined;
         key = page.more && last !== undefined ? `${last.key}\0` : undefined;
-        if (this.#endsStep(page)) yield;
+        yield* this.#counting(page);
         if (!holds) return false;
       }
     }
@@ -122,7 +119,7 @@ class TxnRead {
     const outcome = yield* this.#fetching(asked.revision === 0 ? { ...asked, revision } : asked);
     if (isProblem(outcome)) return outcome;
     const found = { ...outcome, revision };
-    if (this.#endsStep(found)) yield;
+    yield* this.#counting(found);
     if (!this.#readsWhole) return cut(found, this.#room);
     this.#room.leftBytes -= resultBytes(found);
     return this.#room.leftBytes < 0 ? new ResponseTooLarge(txnBytesMax(true)) : found;
@@ -139,14 +136,10 @@ class TxnRead {
     );
   }
 
-  /** Counts what was read; true if the step ends with it. */
-  #endsStep(read: RangeResult): boolean {
+  /** Counts what was read towards the step. */
+  *#counting(read: RangeResult): Steps<void> {
     // Revision 0 stands for the current one in a read, so an empty store is read in a single step.
-    if (this.revision === 0) return false;
-    this.#stepLeft -= Math.max(1, read.entries.length, resultBytes(read) / ENTRY_BYTES);
-    if (this.#stepLeft > 0) return false;
-    this.#stepLeft = STEP_ENTRIES;
-    return true;
+    if (this.revision > 0) yield* this.#step.spending(Math.max(1, read.entries.length), resultBytes(read));
   }
 }
 

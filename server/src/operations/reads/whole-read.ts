@@ -10,7 +10,8 @@ import type {
 } from "../../state-machine/index.js";
 import { type Problem, RequestError } from "../errors.js";
 import { keyRange } from "../ranges.js";
-import { bytesOf, readingAnew, STEP_ENTRIES } from "./bounded-read.js";
+import { bytesOf, readingAnew } from "./bounded-read.js";
+import { ReadStep, STEP_ENTRIES } from "./read-step.js";
 
 /** Keys counted in one step. */
 const STEP_KEYS = 8_192;
@@ -40,7 +41,8 @@ type Reading<Result> = Steps<Result | Problem>;
  * call. If that revision is compacted meanwhile, the read begins anew.
  *
  * Returns a problem if the result needs more than `bytesMax` bytes of memory: nobody could catch an error
- * that is thrown in a later turn. Current values need none, since the result shares them with the state.
+ * that is thrown in a later turn. Small current values need none, since the result shares them with the
+ * state.
  */
 export function* readingWhole(
   machine: () => Read,
@@ -72,7 +74,7 @@ function* readingAt(
     count = counted.count;
   }
   let bytes = 0;
-  let readBytes = 0;
+  const step = new ReadStep();
   let readCount = 0;
   let key: Key = range.key;
   let more = true;
@@ -88,10 +90,11 @@ function* readingAt(
     });
     if (page.kind === "error") return page;
     readCount += page.entries.length;
+    let readBytes = 0;
     for (const found of page.entries) {
       readBytes += bytesOf(found);
       if (found.entry !== undefined && selection?.matches(found.entry) === false) continue;
-      if (revision !== page.revision && isCopy(machine(), found)) copies.add(found);
+      if (isCopy(machine(), found, revision !== page.revision)) copies.add(found);
       bytes += memoryOf(found);
       entries.push(found);
     }
@@ -104,7 +107,7 @@ function* readingAt(
     const last = page.entries.at(-1);
     if (last !== undefined) key = `${last.key}\0`;
     // Only a small result is complete after the first step.
-    if ((more && readCount < limit) || readBytes > bounds.unreservedBytesMax) yield;
+    yield* step.spending(page.entries.length, readBytes);
   }
   if (count === undefined) {
     const rest = more ? yield* counting(machine, { ...range, key, revision }) : 0;
@@ -120,11 +123,13 @@ function* readingAt(
   };
 }
 
-/** Whether an entry of a past revision has a value of its own, because its key has changed since. */
-function isCopy(machine: Read, { key, entry }: RangeEntry): boolean {
+/** Whether an entry has a value of its own, because it is large or its key has changed since. */
+function isCopy(machine: Read, { key, entry }: RangeEntry, isPast: boolean): boolean {
   if (entry === undefined || entry.value.length === 0) return false;
+  if (entry.value.length > bounds.inlineValueBytesMax) return true;
+  if (!isPast) return false;
   if (entry.value.length <= SHORT_VALUE_BYTES) return true;
-  const now = machine.read(keyRange(key));
+  const now = machine.read({ ...keyRange(key), keysOnly: true });
   return now.kind === "error" || now.entries[0]?.entry?.modRevision !== entry.modRevision;
 }
 

@@ -1,6 +1,7 @@
 import { invariant } from "../invariant.js";
 import { CHANGE_LOG_BYTES_MAX, CHANGE_LOG_COUNT_MAX } from "../limits.js";
 import type { Change } from "./entry.js";
+import { StoredEntry } from "./stored-entry.js";
 
 /** What a change takes besides its key and values, in bytes: the objects that hold it. */
 const OVERHEAD_BYTES = 200;
@@ -18,6 +19,7 @@ export class ChangeLog {
   #sizes: number[] = [];
   #head = 0;
   #bytes = 0;
+  #pushedBytes = 0;
   #flushedSeq = 0;
   #firstRevision = 1;
 
@@ -29,6 +31,11 @@ export class ChangeLog {
   /** Every change of this revision and of all later ones is in the window. */
   get firstRevision(): number {
     return this.#firstRevision;
+  }
+
+  /** Bytes of all changes that were ever appended. */
+  get pushedBytes(): number {
+    return this.#pushedBytes;
   }
 
   /** How many changes the window holds. */
@@ -48,6 +55,7 @@ export class ChangeLog {
     const bytes = bytesOf(change);
     this.#sizes.push(bytes);
     this.#bytes += bytes;
+    this.#pushedBytes += bytes;
     this.#enforce();
   }
 
@@ -123,7 +131,7 @@ export class ChangeLog {
     this.#firstRevision = Math.max(this.#firstRevision, dropped.revision + 1);
     // Cut the array when half of it is dropped: each change is moved at most once on average. Until then the
     // dropped ones stay referenced, which is at most another window's worth.
-    if (this.#head > 64 && this.#head > this.#changes.length / 2) {
+    if (this.#head > this.#changes.length / 2) {
       this.#changes = this.#changes.slice(this.#head);
       this.#sizes = this.#sizes.slice(this.#head);
       this.#head = 0;
@@ -133,6 +141,6 @@ export class ChangeLog {
 
 function bytesOf(change: Change): number {
   const entry = change.entry === undefined ? 0 : change.entry.value.length;
-  const previous = change.previous === undefined ? 0 : change.previous.value.length;
+  const previous = change.previous instanceof StoredEntry ? 0 : (change.previous?.value.length ?? 0);
   return change.key.length + entry + previous + OVERHEAD_BYTES;
 }

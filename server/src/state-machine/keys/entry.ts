@@ -42,7 +42,10 @@ export interface Change {
   readonly entry: Entry | undefined;
   /** Name of the user who deleted the key, where that is known; never of a put. */
   readonly deletedBy?: string;
-  /** The entry before the change; undefined when there was none, or when read back from disk. */
+  /**
+   * The entry before the change; undefined when there was none, or when read back from disk. It may be a
+   * `StoredEntry`.
+   */
   readonly previous: Entry | undefined;
 }
 
@@ -50,4 +53,8 @@ export interface Change {
 export interface HistoryReader {
   /** The change of that number; undefined when it was compacted. */
   change(seq: number): Change | undefined;
+  /** Current values above this many bytes are read from here as well; by default, none are. */
+  readonly inlineValueBytesMax?: number | undefined;
+  /** Bytes of written changes that also stay in memory; by default `CHANGE_LOG_BYTES_MAX`. */
+  readonly changeLogBytesMax?: number | undefined;
 }

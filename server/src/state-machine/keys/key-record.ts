@@ -2,6 +2,7 @@ import type { LeaseId } from "../leases/lease-id.js";
 import { attributed, type Entry } from "./entry.js";
 import type { Key } from "./key.js";
 import { OlderVersions } from "./older-versions.js";
+import { StoredEntry, type ValueSource } from "./stored-entry.js";
 import type { Value } from "./value.js";
 
 /**
@@ -31,8 +32,8 @@ const LARGE_LEASE = -1;
 export class RecordBlock {
   readonly numbers = new Array<number>(BLOCK_RECORDS * NUMBERS).fill(0);
   readonly keys = new Array<Key>(BLOCK_RECORDS).fill("");
-  /** Undefined for a deleted key. */
-  readonly values = new Array<Value | undefined>(BLOCK_RECORDS).fill(undefined);
+  /** Undefined for a deleted key; the length for a value that stays in the storage. */
+  readonly values = new Array<Value | number | undefined>(BLOCK_RECORDS).fill(undefined);
   // These grow only as needed: they hold nothing for most keys.
   /** The lease ids that are not numbers. */
   readonly largeLeases: (LeaseId | undefined)[] = [];
@@ -41,7 +42,7 @@ export class RecordBlock {
 }
 
 /**
- * What the store holds for a key: its current version in full, and where its retained older versions are.
+ * What the store holds for a key: its current version, and where its retained older versions are.
  * This is a view of a block, created on every lookup.
  */
 export class KeyRecord {
@@ -69,18 +70,29 @@ export class KeyRecord {
   }
 
   /** The current version; undefined when the key is deleted. */
-  get current(): Entry | undefined {
+  current(source: ValueSource): Entry | undefined {
     const value = this.#block.values[this.#row];
     if (value === undefined) return undefined;
     const entry = {
       key: this.key,
-      value,
+      value: typeof value === "number" ? "" : value,
       createRevision: this.#number(CREATE_REVISION),
       modRevision: this.revision,
       version: this.#number(VERSION),
       lease: this.lease,
     };
-    return attributed(entry, this.#block.users[this.#row] ?? "");
+    const full = attributed(entry, this.#block.users[this.#row] ?? "");
+    return typeof value === "number" ? new StoredEntry(full, this.seq, value, source) : full;
+  }
+
+  /** Whether the current value is not in the record. */
+  get isStored(): boolean {
+    return typeof this.#block.values[this.#row] === "number";
+  }
+
+  /** Keeps only the length of the current value. */
+  dropValue(length: number): void {
+    this.#block.values[this.#row] = length;
   }
 
   /** Seq of the last change. */

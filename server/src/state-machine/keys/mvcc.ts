@@ -1,24 +1,27 @@
-import { Digest, ENTRY_TAG, type StateHash } from "../hash.js";
+import { Digest, type StateHash } from "../hash.js";
 import { invariant } from "../invariant.js";
 import type { LeaseId } from "../leases/lease-id.js";
 import { CHANGE_LOG_COUNT_MAX, VERSION_OVERHEAD_BYTES } from "../limits.js";
-import type { StateMeta } from "../state-image.js";
+import type { ImageChange, StateMeta, ValueSummary } from "../state-image.js";
 import type { StepBudget } from "../step-budget.js";
 import type { Steps } from "../steps.js";
 import type { ChangeLog } from "./change-log.js";
 import { attributed, type Change, type Entry, type HistoryReader } from "./entry.js";
+import { digestEntry } from "./entry-digest.js";
 import { EtcdContenders } from "./etcd-contenders.js";
 import type { Key } from "./key.js";
 import type { KeyRecord } from "./key-record.js";
 import { KeyRecords } from "./key-records.js";
 import { OrderedKeys } from "./ordered-keys.js";
+import { loaded, staysInStorage, valueLength } from "./stored-entry.js";
 import { SupersededVersions } from "./superseded-versions.js";
 import { UserNames } from "./user-names.js";
 import type { Value } from "./value.js";
+import { Versions } from "./versions.js";
 
 /** Bytes that a retained version counts towards the store's space; a delete is a version without a value. */
-export function versionBytes(key: Key, value?: Value): number {
-  return key.length + (value === undefined ? 0 : value.length) + VERSION_OVERHEAD_BYTES;
+export function versionBytes(key: Key, valueBytes = 0): number {
+  return key.length + valueBytes + VERSION_OVERHEAD_BYTES;
 }
 
 /** A key and the lease that it is attached to. */
@@ -28,9 +31,10 @@ interface KeyOnLease {
 }
 
 /**
- * The flat multi-version store. Current versions are in memory; an older one is found by its seq, in the
- * change log or through the history reader. Two indexes are kept in key order, of the keys that exist and of
- * the deleted ones whose history is retained, so that current reads never wade through deleted keys.
+ * The flat multi-version store. Current versions are in memory, except for large values; these and older
+ * versions are found by their seq, in the change log or through the history reader. Two indexes are kept in
+ * key order, of the keys that exist and of the deleted ones whose history is retained, so that current reads
+ * never wade through deleted keys.
  *
  * Retained are the current versions, and every version or delete that was superseded, or made, at or after
  * the compacted revision. So a read at the compacted revision works, and every change from it on can still be
@@ -40,10 +44,10 @@ export class Mvcc {
   readonly live = new OrderedKeys();
   readonly deleted = new OrderedKeys();
   readonly etcdContenders = new EtcdContenders();
+  readonly versions: Versions;
   readonly #records = new KeyRecords();
   readonly #superseded = new SupersededVersions();
   readonly #changeLog: ChangeLog;
-  readonly #history: HistoryReader;
   readonly #hash: StateHash;
   readonly #digest = new Digest();
   #revision = 0;
@@ -63,9 +67,9 @@ export class Mvcc {
   #endedBytes = 0;
   #endedRevision = 0;
 
-  constructor(changeLog: ChangeLog, history: HistoryReader, hash: StateHash) {
+  constructor(changeLog: ChangeLog, history: HistoryReader, hash: StateHash, budget?: StepBudget) {
     this.#changeLog = changeLog;
-    this.#history = history;
+    this.versions = new Versions(changeLog, history, budget);
     this.#hash = hash;
   }
 
@@ -120,7 +124,12 @@ export class Mvcc {
 
   /** The current entry of `key`. */
   get(key: Key): Entry | undefined {
-    return this.#records.get(key)?.current;
+    return this.#records.get(key)?.current(this.versions);
+  }
+
+  /** Whether the current value of `key` may have to be read from the storage. */
+  isStored(key: Key): boolean {
+    return this.#records.get(key)?.isStored === true;
   }
 
   /** Whether `key` exists as of `revision`, which must be readable. */
@@ -135,15 +144,9 @@ export class Mvcc {
   getAt(key: Key, revision: number): Entry | undefined {
     const record = this.#records.get(key);
     if (record === undefined) return undefined;
-    if (record.revision <= revision) return record.current;
+    if (record.revision <= revision) return record.current(this.versions);
     const seq = record.older?.seqAt(revision) ?? 0;
-    if (seq <= 0) return undefined;
-    const change = this.#changeLog.bySeq(seq) ?? this.#history.change(seq);
-    invariant(
-      change?.entry !== undefined,
-      `change ${seq} of revision ${revision} is missing from the history`,
-    );
-    return change.entry;
+    return seq <= 0 ? undefined : this.versions.change(seq).entry;
   }
 
   /**
@@ -154,27 +157,26 @@ export class Mvcc {
   *changesOf(key: Key, from: number, to: number): Generator<Change> {
     const record = this.#records.get(key);
     if (record === undefined) return;
-    for (const [revision, seq] of record.older?.between(from, to) ?? []) {
-      yield this.#past(Math.abs(seq), revision);
+    for (const [, seq] of record.older?.between(from, to) ?? []) {
+      yield this.#past(Math.abs(seq));
     }
-    const { revision, seq, current } = record;
+    const { revision, seq } = record;
+    const current = record.current(this.versions);
     if (revision < from || revision > to) return;
-    if (current === undefined) yield this.#past(seq, revision);
-    else yield { seq, revision, key, entry: current, previous: undefined };
+    if (current === undefined) yield this.#past(seq);
+    else yield { seq, revision, key, entry: loaded(current), previous: undefined };
   }
 
   /** A change that is not a current version, such as a delete: only the history knows who made it. */
-  #past(seq: number, revision: number): Change {
-    const change = this.#changeLog.bySeq(seq) ?? this.#history.change(seq);
-    invariant(change !== undefined, `change ${seq} of revision ${revision} is missing`);
-    return { ...change, previous: undefined };
+  #past(seq: number): Change {
+    return { ...this.versions.change(seq), previous: undefined };
   }
 
   /** Writes a key; returns the entry before. At most one change of a key in one command. */
   put(key: Key, value: Value, lease: LeaseId): Entry | undefined {
     const revision = this.#raise();
     const known = this.#records.get(key);
-    const previous = known?.current;
+    const previous = known?.current(this.versions);
     this.#replace(key, value, known, previous);
     const entry: Entry = {
       key,
@@ -202,7 +204,7 @@ export class Mvcc {
   /** Writes an entry of another store as it is; returns the entry before. */
   import(entry: Entry): Entry | undefined {
     const known = this.#records.get(entry.key);
-    const previous = known?.current;
+    const previous = known?.current(this.versions);
     this.#replace(entry.key, entry.value, known, previous);
     this.#change(known ?? this.#records.add(entry.key), entry.modRevision, entry, previous);
     return previous;
@@ -218,13 +220,13 @@ export class Mvcc {
       else this.#supersede(revision, known, previous);
     }
     if (previous === undefined) this.live.add(key);
-    this.#liveBytes += versionBytes(key, value);
+    this.#liveBytes += versionBytes(key, value.length);
   }
 
   /** Deletes a key; returns the entry before, undefined when there was none: then nothing changes. */
   delete(key: Key): Entry | undefined {
     const record = this.#records.get(key);
-    const previous = record?.current;
+    const previous = record?.current(this.versions);
     if (record === undefined || previous === undefined) return undefined;
     const revision = this.#raise();
     invariant(record.revision < revision, "two changes of one key in one revision");
@@ -284,7 +286,7 @@ export class Mvcc {
    * are on leases.
    */
   *restoring(
-    changes: Iterable<Change>,
+    changes: Iterable<ImageChange>,
     { revision, compactedRevision, lastSeq }: StateMeta,
     budget: StepBudget,
   ): Generator<undefined, Iterable<KeyOnLease>> {
@@ -304,8 +306,9 @@ export class Mvcc {
       const previous = this.#restoreChange(change, onLease);
       if (change.revision < compactedRevision) continue;
       // The change log would drop anything further from the end; from the compacted revision on, seqs have no
-      // gaps.
-      if (change.seq <= lastSeq - CHANGE_LOG_COUNT_MAX) {
+      // gaps. It holds only changes with their values.
+      if (change.seq <= lastSeq - CHANGE_LOG_COUNT_MAX || change.summary !== undefined) {
+        logging = false;
         firstRevision = change.revision + 1;
         continue;
       }
@@ -347,23 +350,26 @@ export class Mvcc {
    * Restores one change, except in the indexes. Adds its record's id to `onLease` if the key is attached to a
    * lease. Returns the entry before.
    */
-  #restoreChange({ key, seq, revision, entry }: Change, onLease: Set<number>): Entry | undefined {
+  #restoreChange(
+    { key, seq, revision, entry, summary }: ImageChange,
+    onLease: Set<number>,
+  ): Entry | undefined {
     const known = this.#records.get(key);
-    const previous = known?.current;
+    const previous = known?.current(this.versions);
     known?.supersede();
     if (known !== undefined && previous !== undefined) this.#supersede(revision, known, previous);
     const record = known ?? this.#records.add(key);
     if (entry === undefined) this.#bury(revision, record);
-    else this.#liveBytes += versionBytes(key, entry.value);
+    else this.#liveBytes += versionBytes(key, (summary ?? entry.value).length);
     if (entry !== undefined && entry.lease !== 0) onLease.add(record.id);
-    this.#setCurrent(record, seq, revision, entry);
+    this.#setCurrent(record, seq, revision, entry, summary);
     this.etcdContenders.changed(previous, entry);
     return previous;
   }
 
   /** The current version of a key becomes history at `revision`. */
   #supersede(revision: number, record: KeyRecord, version: Entry): void {
-    const bytes = versionBytes(record.key, version.value);
+    const bytes = versionBytes(record.key, valueLength(version));
     this.#liveBytes -= bytes;
     this.#hash.remove(record.hashA, record.hashB);
     this.#end(revision, record, bytes);
@@ -403,20 +409,22 @@ export class Mvcc {
     this.#changeLog.push(isDelete && this.#user !== "" ? { ...change, deletedBy: this.#user } : change);
   }
 
-  #setCurrent(record: KeyRecord, seq: number, revision: number, entry: Entry | undefined): void {
-    const digest = this.#digest;
-    if (entry !== undefined) {
-      digest.start(ENTRY_TAG);
-      digest.text(entry.key);
-      digest.value(entry.value);
-      digest.number(entry.createRevision);
-      digest.number(entry.modRevision);
-      digest.number(entry.version);
-      digest.leaseId(entry.lease);
-      if (entry.user !== undefined) digest.text(entry.user);
-      digest.finish();
-      this.#hash.add(digest.a, digest.b);
+  #setCurrent(
+    record: KeyRecord,
+    seq: number,
+    revision: number,
+    entry: Entry | undefined,
+    summary?: ValueSummary,
+  ): void {
+    if (entry !== undefined && summary === undefined) digestEntry(this.#digest, entry);
+    const { a, b } = summary ?? this.#digest;
+    record.change(seq, revision, entry, a, b);
+    if (entry === undefined) return;
+    this.#hash.add(a, b);
+    const { length } = summary ?? entry.value;
+    // The change log has the value until the storage does.
+    if (summary !== undefined || staysInStorage(entry.key, length, this.versions.inlineBytesMax)) {
+      record.dropValue(length);
     }
-    record.change(seq, revision, entry, digest.a, digest.b);
   }
 }

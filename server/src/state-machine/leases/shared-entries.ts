@@ -1,5 +1,6 @@
 import type { Entry } from "../keys/entry.js";
 import type { Key } from "../keys/key.js";
+import { StoredEntry } from "../keys/stored-entry.js";
 import type { RangeEntry, Result } from "../results/result.js";
 
 /**
@@ -45,7 +46,8 @@ export class SharedEntries {
     const seen = this.#seen.get(entry.key);
     if (seen !== undefined && areSame(seen, entry)) return seen;
     const current = this.#current(entry.key);
-    const kept = current !== undefined && areSame(current, entry) ? current : entry;
+    const isInMemory = current !== undefined && !(current instanceof StoredEntry);
+    const kept = isInMemory && areSame(current, entry) ? current : entry;
     this.#seen.set(kept.key, kept);
     return kept;
   }

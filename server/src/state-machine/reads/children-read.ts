@@ -1,14 +1,13 @@
 import type { Range } from "../command.js";
-import { listed } from "../keys/entry.js";
 import type { Key } from "../keys/key.js";
 import { subtreeEnd, subtreeStart } from "../keys/key.js";
 import { cursorAt, type KeyCursor } from "../keys/key-cursor.js";
 import type { Mvcc } from "../keys/mvcc.js";
-import type { RangeEntry, RangeResult } from "../results/result.js";
-import { nodeBytes } from "../results/result-bytes.js";
+import type { RangeResult } from "../results/result.js";
 import type { StepBudget } from "../step-budget.js";
 import type { Steps } from "../steps.js";
 import { countChildren } from "./child-count.js";
+import { Page, type ReadPlace, returned } from "./page.js";
 
 const SLASH = 0x2f;
 /** Keys visited at a time to count children: a fraction of a millisecond. */
@@ -25,6 +24,7 @@ export function* readingChildren(
   directory: Key,
   revision: number,
   budget: StepBudget,
+  place: ReadPlace,
 ): Steps<RangeResult> {
   const cursor = cursorAt(mvcc, revision);
   const children = new Children(
@@ -33,12 +33,11 @@ export function* readingChildren(
     range.key.slice(directory.length),
     range.isUnlogged ? 0 : 1,
   );
-  const entries: RangeEntry[] = [];
+  const page = new Page(mvcc.versions, range, place);
   let count = 0;
   let more = false;
-  let leftBytes = range.bytesMax ?? Number.POSITIVE_INFINITY;
   for (let key = children.next(); key !== undefined; key = children.next()) {
-    if (leftBytes < 0 || (range.limit !== 0 && count === range.limit)) {
+    if (page.isFull || (range.limit !== 0 && count === range.limit)) {
       more = !range.countOnly;
       break;
     }
@@ -51,11 +50,9 @@ export function* readingChildren(
     const isCounted = !isLeaf && range.uncounted !== true;
     const uncounted = isLeaf ? 0 : undefined;
     const childCount = isCounted ? yield* countingChildren(mvcc, key, revision, budget) : uncounted;
-    const found = { key, entry: entry === undefined || !range.keysOnly ? entry : listed(entry), childCount };
-    entries.push(found);
-    leftBytes -= nodeBytes(found);
+    page.add({ key, entry: entry && returned(entry, range, place), childCount });
   }
-  return { kind: "range", revision: mvcc.revision, entries, more, count };
+  return { kind: "range", revision: mvcc.revision, entries: page.entries, more, count };
 }
 
 /**

@@ -1,14 +1,14 @@
 import type { KeyRange, Range } from "../command.js";
-import { type Entry, listed } from "../keys/entry.js";
+import type { Entry } from "../keys/entry.js";
 import type { Key } from "../keys/key.js";
 import { cursorAt } from "../keys/key-cursor.js";
 import type { Mvcc } from "../keys/mvcc.js";
 import { refuse } from "../results/refusal.js";
 import type { ErrorResult, RangeEntry, RangeResult } from "../results/result.js";
-import { nodeBytes } from "../results/result-bytes.js";
 import type { StepBudget } from "../step-budget.js";
 import type { Steps } from "../steps.js";
 import { readingChildren } from "./children-read.js";
+import { Page, type ReadPlace, returned } from "./page.js";
 
 /**
  * Whether `revision` can be read: INVALID_ARGUMENT below 0, COMPACTED below the compacted revision,
@@ -27,17 +27,23 @@ export function checkRevision(mvcc: Mvcc, revision: number): ErrorResult | undef
 }
 
 /** Reads a range whose revision was checked: a single key at once, all others in steps. */
-export function readRange(mvcc: Mvcc, range: Range, budget: StepBudget): RangeResult | Steps<RangeResult> {
+export function readRange(
+  mvcc: Mvcc,
+  range: Range,
+  budget: StepBudget,
+  place: ReadPlace = "inLog",
+): RangeResult | Steps<RangeResult> {
   const revision = range.revision === 0 ? mvcc.revision : range.revision;
-  if (range.childrenOf !== undefined) return readingChildren(mvcc, range, range.childrenOf, revision, budget);
-  if (range.end === undefined) return readKey(mvcc, range, revision);
-  return readingFlat(mvcc, range, range.end, revision, budget);
+  if (range.childrenOf !== undefined)
+    return readingChildren(mvcc, range, range.childrenOf, revision, budget, place);
+  if (range.end === undefined) return readKey(mvcc, range, revision, place);
+  return readingFlat(mvcc, range, range.end, revision, budget, place);
 }
 
-function readKey(mvcc: Mvcc, range: Range, revision: number): RangeResult {
+function readKey(mvcc: Mvcc, range: Range, revision: number, place: ReadPlace): RangeResult {
   const entry = revision === mvcc.revision ? mvcc.get(range.key) : mvcc.getAt(range.key, revision);
   const count = entry === undefined ? 0 : 1;
-  const entries = entry === undefined || range.countOnly ? [] : [rangeEntry(entry, range.keysOnly)];
+  const entries = entry === undefined || range.countOnly ? [] : [rangeEntry(entry, range, place)];
   return { kind: "range", revision: mvcc.revision, entries, more: false, count };
 }
 
@@ -47,12 +53,13 @@ function* readingFlat(
   end: Key,
   revision: number,
   budget: StepBudget,
+  place: ReadPlace,
 ): Steps<RangeResult> {
   const current = revision === mvcc.revision;
-  const entries: RangeEntry[] = [];
+  const page = new Page(mvcc.versions, range, place);
+  const { entries } = page;
   let count = 0;
   let cut = false;
-  let leftBytes = range.bytesMax ?? Number.POSITIVE_INFINITY;
   if (current && range.countOnly) {
     count = mvcc.live.count(range.key, end);
   } else {
@@ -60,15 +67,9 @@ function* readingFlat(
     cursor.seek(range.key);
     for (let key = cursor.key; key !== undefined && (end === "" || key < end); key = cursor.key) {
       if (budget.ends(1)) yield;
-      if (!range.countOnly && leftBytes >= 0 && (range.limit === 0 || count < range.limit)) {
+      if (!range.countOnly && !page.isFull && (range.limit === 0 || count < range.limit)) {
         const entry = cursor.entry(key);
-        if (entry !== undefined) {
-          const found = rangeEntry(entry, range.keysOnly);
-          entries.push(found);
-          leftBytes -= nodeBytes(found);
-          // An old version is copied from disk: every KiB takes as long as a small key.
-          if (!current && budget.ends(entry.value.length >>> 10)) yield;
-        }
+        if (entry !== undefined) page.add(rangeEntry(entry, range, place));
       } else if (range.uncounted === true && !range.countOnly) {
         cut = true;
         break;
@@ -86,8 +87,8 @@ function* readingFlat(
 }
 
 /** An entry as a flat range returns it. */
-function rangeEntry(entry: Entry, keysOnly: boolean): RangeEntry {
-  return { key: entry.key, entry: keysOnly ? listed(entry) : entry, childCount: 0 };
+function rangeEntry(entry: Entry, range: Range, place: ReadPlace): RangeEntry {
+  return { key: entry.key, entry: returned(entry, range, place), childCount: 0 };
 }
 
 /** The keys that exist now in a range, in order, up to `max`. */

@@ -1,6 +1,7 @@
 import { type Key, subtreeEnd, subtreeStart } from "../keys/key.js";
 import { cursorAt } from "../keys/key-cursor.js";
 import type { Mvcc } from "../keys/mvcc.js";
+import { valueLength } from "../keys/stored-entry.js";
 import type { Usage } from "../space/quota.js";
 import type { StepBudget } from "../step-budget.js";
 import type { Steps } from "../steps.js";
@@ -47,12 +48,12 @@ export function measureSubtree(
   const cursor = cursorAt(mvcc, revision);
   const own = from === undefined ? cursor.entry(root) : undefined;
   let keys = own === undefined ? 0 : 1;
-  let bytes = own === undefined ? 0 : root.length + own.value.length;
+  let bytes = own === undefined ? 0 : root.length + valueLength(own);
   cursor.seek(from ?? subtreeStart(root));
   for (let key = cursor.key; key !== undefined && key < end; key = cursor.key) {
     if (keys >= keysMax) return { keys, bytes, next: key };
     keys += 1;
-    bytes += key.length + (cursor.entry(key)?.value.length ?? 0);
+    bytes += key.length + valueLength(cursor.entry(key));
     cursor.next();
   }
   return { keys, bytes, next: undefined };

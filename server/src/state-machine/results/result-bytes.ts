@@ -1,4 +1,5 @@
 import type { Entry } from "../keys/entry.js";
+import { valueLength, withValue } from "../keys/stored-entry.js";
 import { RESULT_BYTES_MAX } from "../limits.js";
 import type { DeleteResult, RangeEntry, Result } from "./result.js";
 
@@ -84,8 +85,9 @@ function cutEntry(entry: Entry, room: Room): Entry {
   return take(room, entryBytes(entry)) ? entry : omitted(entry);
 }
 
-function omitted(entry: Entry): Entry {
-  return entry.value.length === 0 ? entry : { ...entry, value: "", valueOmitted: true };
+/** The entry without its value, and marked as such. */
+export function omitted(entry: Entry): Entry {
+  return valueLength(entry) === 0 ? entry : { ...withValue(entry, ""), valueOmitted: true };
 }
 
 function take(room: Room, bytes: number): boolean {
@@ -95,10 +97,10 @@ function take(room: Room, bytes: number): boolean {
 }
 
 function entryBytes(entry: Entry | undefined): number {
-  return entry === undefined ? 0 : OVERHEAD_BYTES + entry.key.length + entry.value.length;
+  return entry === undefined ? 0 : OVERHEAD_BYTES + entry.key.length + valueLength(entry);
 }
 
 /** The key counts twice: it is sent with the node and in its entry. */
 export function nodeBytes({ key, entry }: RangeEntry): number {
-  return OVERHEAD_BYTES + 2 * key.length + (entry === undefined ? 0 : entry.value.length);
+  return OVERHEAD_BYTES + 2 * key.length + valueLength(entry);
 }

@@ -2,6 +2,7 @@ import type { DeleteRange, Put } from "../command.js";
 import { type Key, sequentialKey, shownKey } from "../keys/key.js";
 import { KeyTable } from "../keys/key-table.js";
 import { type Mvcc, versionBytes } from "../keys/mvcc.js";
+import { valueLength } from "../keys/stored-entry.js";
 import { GROWTH_STOPPED_BYTES, RESERVE } from "../limits.js";
 import { walkKeys } from "../reads/range-read.js";
 import { refuse } from "../results/refusal.js";
@@ -135,13 +136,13 @@ export class SpaceGuard {
     const key = this.#keyOf(put);
     const before = this.#mvcc.get(key);
     if (before === undefined) return { key, keys: 1, bytes: key.length + put.value.length };
-    return { key, keys: 0, bytes: put.ignoreValue ? 0 : put.value.length - before.value.length };
+    return { key, keys: 0, bytes: put.ignoreValue ? 0 : put.value.length - valueLength(before) };
   }
 
   #versionOf(put: Put): number {
     const key = this.#keyOf(put);
-    const value = put.ignoreValue ? (this.#mvcc.get(key)?.value ?? put.value) : put.value;
-    return versionBytes(key, value);
+    const kept = put.ignoreValue ? this.#mvcc.get(key) : undefined;
+    return versionBytes(key, kept === undefined ? put.value.length : valueLength(kept));
   }
 
   #keyOf(put: Put): Key {
@@ -149,7 +150,7 @@ export class SpaceGuard {
   }
 
   #bytesOf(key: Key): number {
-    return key.length + (this.#mvcc.get(key)?.value.length ?? 0);
+    return key.length + valueLength(this.#mvcc.get(key));
   }
 }
 

@@ -45,6 +45,8 @@ export function* applyingTxn(
 function* deciding(mvcc: Mvcc, txn: Txn, path: boolean[], budget: StepBudget): Steps<void> {
   let succeeded = true;
   for (const compare of txn.compares) {
+    // Comparing a value may read it from the storage.
+    if (budget.ends(0)) yield;
     const held = holds(mvcc, compare, budget);
     succeeded = typeof held === "boolean" ? held : yield* held;
     if (!succeeded) break;
@@ -121,6 +123,7 @@ class TxnRun {
     const succeeded = this.#decision();
     const results: Result[] = [];
     for (const operation of this.#branch(succeeded, txn)) {
+      if (this.#budget.ends(0)) yield;
       const outcome = this.#applyOne(operation);
       results.push("kind" in outcome ? outcome : yield* outcome);
     }

@@ -57,7 +57,8 @@ export class SegmentSupply {
     const folder = this.#folder;
     yield {
       block: () => folder.make(number, bytes, unique()),
-      start: (done) => void folder.makeLater(number, bytes, unique(), () => "now").then(() => done(null), done),
+      start: (done) =>
+        void folder.makeLater(number, bytes, unique(), () => "now").then(() => done(null), done),
     };
     return bytes;
   }

@@ -159,7 +159,8 @@ export class SegmentWriter {
   }
 
   *#reserving(extent: number): DiskWork {
-    if (this.#offset + extent + END_BYTES > this.#bytes) yield* this.#switchingSegment(extent, this.image.checkpoint, false);
+    if (this.#offset + extent + END_BYTES > this.#bytes)
+      yield* this.#switchingSegment(extent, this.image.checkpoint, false);
     else if (this.#offset > this.#bytes / 2) this.#supply.prepare(this.#file.number + 1);
   }
 

@@ -2,9 +2,11 @@ import type { Database } from "better-sqlite3";
 import { valueFromBytes } from "../../codec/bytes.js";
 import { attributed, type Change } from "../../state-machine/keys/entry.js";
 import type { UserNames } from "../../state-machine/keys/user-names.js";
+import type { ImageChange } from "../../state-machine/state-image.js";
 import { checksumOf } from "../checksum.js";
 import { CorruptData } from "../errors.js";
-import { type ChangeNumbers, damagedChange, deletion, noBytes } from "./change-row.js";
+import { type ChangeNumbers, DELETE, damagedChange, deletion, LARGE_PUT, noBytes } from "./change-row.js";
+import { summaryAt } from "./large-values.js";
 import { leaseIdIn } from "./state-tables.js";
 
 /**
@@ -35,7 +37,7 @@ export function* readChanges(
   names: UserNames,
   hasUsers: boolean,
   changeOf: (seq: number) => Change | undefined,
-): Generator<Change> {
+): Generator<ImageChange> {
   // Both aggregates see the rows in the same order; if it were not by number, the state machine would refuse
   // them. Of a row with a large value, no column behind that is asked for, and no subquery passes it on:
   // either would read the whole value.
@@ -71,8 +73,8 @@ function changesOf(
   bytes: Buffer,
   file: string,
   names: UserNames,
-): (Change | number)[] {
-  const changes: (Change | number)[] = [];
+): (ImageChange | number)[] {
+  const changes: (ImageChange | number)[] = [];
   let at = 0;
   for (const row of rows) {
     const [seq, revision, put, createRevision, version, lease, keyBytes, valueBytes, checksum, user = ""] =
@@ -90,15 +92,20 @@ function changesOf(
     const ofUser = user === "" ? noBytes : Buffer.from(user);
     if (checksumOf(numbers, bytes.subarray(keyAt, at), ofUser) !== checksum) throw damagedChange(seq, file);
     const key = bytes.toString("latin1", keyAt, valueAt);
-    if (put === 0) {
+    if (put === DELETE) {
       changes.push(deletion(seq, revision, key, user, names));
       continue;
     }
     if (valueBytes < 0) throw new CorruptData(`${file}: change ${seq} is a put without a value`);
     // A copy: a view would keep the whole page in memory.
-    const value = valueFromBytes(bytes, valueAt, at);
+    const value = put === LARGE_PUT ? "" : valueFromBytes(bytes, valueAt, at);
     const entry = { key, value, createRevision, modRevision: revision, version, lease };
-    changes.push({ seq, revision, key, entry: attributed(entry, names.shared(user)), previous: undefined });
+    const full = attributed(entry, names.shared(user));
+    changes.push(
+      put === LARGE_PUT
+        ? { seq, revision, key, entry: full, previous: undefined, summary: summaryAt(bytes, valueAt) }
+        : { seq, revision, key, entry: full, previous: undefined },
+    );
   }
   if (at !== bytes.length)
     throw new CorruptData(`${file}: a page of changes does not have its declared size`);

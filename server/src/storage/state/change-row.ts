@@ -9,20 +9,27 @@ import { CorruptData } from "../errors.js";
 /** The bytes of a missing value or user. */
 export const noBytes = new Uint8Array(0);
 
+/** The values of the column `put`. The row of a `LARGE_PUT` has a reference in place of the value. */
+export const DELETE = 0;
+export const PUT = 1;
+export const LARGE_PUT = 2;
+
 /** A change as its row holds it. */
-export interface ChangeRow {
+export interface RowContent {
   readonly seq: number;
   readonly revision: number;
-  readonly key: Buffer;
+  readonly key: Uint8Array;
   readonly put: number;
-  readonly value: Buffer | null;
-  readonly create_revision: number;
+  readonly value: Uint8Array | null;
+  readonly createRevision: number;
   readonly version: number;
   readonly lease: LeaseId;
-  /** Of all columns before it, and of `user`. */
-  readonly checksum: number;
   /** The user who made the change, "" for none; undefined in a table without this column. */
   readonly user?: string;
+}
+
+export interface ChangeRow extends RowContent {
+  readonly checksum: number;
 }
 
 /**
@@ -45,19 +52,18 @@ export function damagedChange(seq: number, file: string): CorruptData {
   return new CorruptData(`${file}: change ${seq} does not match its checksum`);
 }
 
-/**
- * The change in a row, without `previous`.
- * @throws CorruptData when the row is not what was written.
- */
-export function toChange(row: ChangeRow, file: string, names: UserNames): Change {
-  const { seq, revision, put, create_revision: createRevision, version, lease, user = "" } = row;
-  const numbers: ChangeNumbers = [seq, revision, put, createRevision, version, lease, row.key.length];
-  const checksum = checksumOf(numbers, row.key, row.value ?? noBytes, Buffer.from(user));
-  if (checksum !== row.checksum) throw damagedChange(seq, file);
+export function rowChecksum(row: RowContent): number {
+  const { seq, revision, key, put, createRevision, version, lease, user = "" } = row;
+  const numbers: ChangeNumbers = [seq, revision, put, createRevision, version, lease, key.length];
+  return checksumOf(numbers, key, row.value ?? noBytes, user === "" ? noBytes : Buffer.from(user));
+}
+
+/** The change in a verified row, without `previous`. A `LARGE_PUT` needs its value. */
+export function toChange(row: RowContent, names: UserNames, largeValue: Uint8Array | undefined): Change {
+  const { seq, revision, put, createRevision, version, lease, user = "" } = row;
   const key = keyFromBytes(row.key);
-  if (put === 0) return deletion(seq, revision, key, user, names);
-  if (row.value === null) throw new CorruptData(`${file}: change ${seq} is a put without a value`);
-  const value = valueFromBytes(row.value);
+  if (put === DELETE) return deletion(seq, revision, key, user, names);
+  const value = largeValue ?? valueFromBytes(row.value ?? noBytes);
   const entry = { key, value, createRevision, modRevision: revision, version, lease };
   return { seq, revision, key, entry: attributed(entry, names.shared(user)), previous: undefined };
 }

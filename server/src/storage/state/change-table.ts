@@ -1,10 +1,40 @@
 import type { Database, Statement } from "better-sqlite3";
+import { bounds } from "../../bounds.js";
 import type { Change } from "../../state-machine/keys/entry.js";
 import { UserNames } from "../../state-machine/keys/user-names.js";
+import type { ImageChange } from "../../state-machine/state-image.js";
 import { ChangeInsert } from "./change-insert.js";
 import { readChanges } from "./change-pages.js";
-import { type ChangeRow, toChange } from "./change-row.js";
-import { leaseIdIn } from "./state-tables.js";
+import {
+  type ChangeRow,
+  damagedChange,
+  LARGE_PUT,
+  type RowContent,
+  rowChecksum,
+  toChange,
+} from "./change-row.js";
+import { hasLargeValue, LargeValues } from "./large-values.js";
+import { formatOf, LARGE_VALUES_STATE_FORMAT, leaseIdIn } from "./state-tables.js";
+
+/** Bytes of a value that take as long to verify as a row does, and bytes of the numbers in a row. */
+const ROW_COST_BYTES = 1_024;
+const ROW_NUMBERS_BYTES = 24;
+
+/** The outcome of verifying a part of the history. */
+export interface Verified {
+  /** Undefined at the end. */
+  readonly nextSeq: number | undefined;
+  /** Rows that still hold a large value, although the file has a table for those. */
+  readonly misplaced: readonly RowContent[];
+  /** Bytes of the rows without their large values. */
+  readonly indexBytes: number;
+}
+
+export function hasUsersColumn(db: Database): boolean {
+  // Reading a table makes SQLite notice a schema that another connection has changed.
+  const sql = db.prepare<[], string>("SELECT sql FROM sqlite_schema WHERE name = 'change'").pluck().get();
+  return sql?.includes("user TEXT") === true;
+}
 
 /**
  * The history on disk, by change number. The constructor finds out whether the table has a column for users:
@@ -13,6 +43,8 @@ import { leaseIdIn } from "./state-tables.js";
 export class ChangeTable {
   /** Whether the table has a column for users. */
   readonly hasUsers: boolean;
+  readonly #separatesValues: boolean;
+  #preparedValues: LargeValues | undefined;
   readonly #db: Database;
   readonly #file: string;
   readonly #names = new UserNames();
@@ -26,9 +58,9 @@ export class ChangeTable {
   constructor(db: Database, file: string) {
     this.#db = db;
     this.#file = file;
-    this.hasUsers =
-      db.prepare("SELECT 1 FROM pragma_table_info('change') WHERE name = 'user'").get() !== undefined;
-    const columns = `seq, revision, key, put, value, create_revision, version, ${leaseIdIn("lease")} AS lease,
+    this.hasUsers = hasUsersColumn(db);
+    this.#separatesValues = formatOf(db) >= LARGE_VALUES_STATE_FORMAT;
+    const columns = `seq, revision, key, put, value, create_revision AS createRevision, version, ${leaseIdIn("lease")} AS lease,
       checksum${this.hasUsers ? ", user" : ""}`;
     this.#select = db.prepare(`SELECT ${columns} FROM change WHERE seq = ?`);
     this.#selectFrom = db.prepare(`SELECT ${columns} FROM change WHERE seq >= ? ORDER BY seq`);
@@ -38,25 +70,35 @@ export class ChangeTable {
     this.#delete = db.prepare("DELETE FROM change WHERE seq BETWEEN ? AND ?");
   }
 
-  /** Appends changes, in order. To be called within a transaction. */
-  append(changes: readonly Change[]): void {
-    this.#insert.run(changes);
+  /** Prepared on first use: another connection may add the table at any time. */
+  get #largeValues(): LargeValues {
+    this.#preparedValues ??= new LargeValues(this.#db, this.#file);
+    return this.#preparedValues;
   }
 
-  /**
-   * Deletes the changes of these numbers, in any order: those that follow each other by one statement.
-   * Returns how many statements that took.
-   */
-  delete(seqs: readonly number[]): number {
+  /** The number of the last row; 0 for none. */
+  get lastSeq(): number {
+    return this.#db.prepare<[], number | null>("SELECT max(seq) FROM change").pluck().get() ?? 0;
+  }
+
+  /** Inserts rows, in order. To be called within a transaction. */
+  append(rows: Iterable<RowContent>): void {
+    for (const row of rows) {
+      this.#insert.add(this.#separatesValues && hasLargeValue(row) ? this.#largeValues.store(row) : row);
+    }
+    this.#insert.finish();
+  }
+
+  /** Deletes the changes of these numbers, in any order: those that follow each other by one statement. */
+  delete(seqs: readonly number[]): void {
     const sorted = Float64Array.from(seqs).sort();
-    let statements = 0;
-    for (let at = 0; at < sorted.length; statements += 1) {
+    for (let at = 0; at < sorted.length; ) {
       const first = sorted[at] ?? 0;
       let last = first;
       for (at += 1; sorted[at] === last + 1; at += 1) last += 1;
       this.#delete.run(first, last);
+      if (this.#separatesValues) this.#largeValues.delete(first, last);
     }
-    return statements;
   }
 
   /**
@@ -69,30 +111,72 @@ export class ChangeTable {
   }
 
   /** Every change, in order and without `previous`, read lazily. */
-  all(): Generator<Change> {
+  all(): Generator<ImageChange> {
     return readChanges(this.#db, this.#file, this.#names, this.hasUsers, (seq) => this.get(seq));
   }
 
   /**
    * Up to `limit` changes from `revision` on, in order and without `previous`, and none before `seq`.
-   * `lastSeq` is the number of the last change.
+   * None are after `lastSeq`, and they are fewer if their values are large.
    * @throws CorruptData when one is not what was written.
    */
   from(revision: number, limit: number, seq: number, lastSeq: number): Change[] {
     const first = this.#firstSeqOf(revision, lastSeq);
     // The search trusts what it reads. That this row is sound shows that it ended in the right place.
     const before = this.#selectBefore.get(first);
-    if (before !== undefined) this.#changeOf(before);
+    if (before !== undefined) this.#checkRow(before);
     const changes: Change[] = [];
+    let bytes = 0;
     for (const row of this.#selectFrom.iterate(Math.max(first, seq))) {
-      if (changes.length >= limit) break;
-      changes.push(this.#changeOf(row));
+      if (changes.length >= limit || row.seq > lastSeq || bytes >= bounds.watchCatchUpBytesMax) break;
+      const change = this.#changeOf(row);
+      bytes += change.entry?.value.length ?? 0;
+      changes.push(change);
     }
     return changes;
   }
 
+  /**
+   * Reads and checks about `bytesMax` of changes and values, from `seq` on.
+   * @throws CorruptData when one is not what was written.
+   */
+  verify(seq: number, bytesMax: number): Verified {
+    const misplaced: RowContent[] = [];
+    let [bytes, indexBytes] = [0, 0];
+    for (const row of this.#selectFrom.iterate(seq)) {
+      if (bytes >= bytesMax) return { nextSeq: row.seq, misplaced, indexBytes };
+      bytes += ROW_COST_BYTES + ((this.#checked(row) ?? row.value)?.length ?? 0);
+      const isLarge = hasLargeValue(row);
+      indexBytes += ROW_NUMBERS_BYTES + row.key.length + (isLarge ? 0 : (row.value?.length ?? 0));
+      if (isLarge && this.#separatesValues) misplaced.push(row);
+    }
+    return { nextSeq: undefined, misplaced, indexBytes };
+  }
+
+  /** Verifies everything, and returns the bytes of the index. `checkWanted` may throw to end that. */
+  verifyAll(checkWanted: () => void = () => undefined): number {
+    let total = 0;
+    for (let seq: number | undefined = 0; seq !== undefined; ) {
+      checkWanted();
+      const { nextSeq, indexBytes }: Verified = this.verify(seq, bounds.scrubRoundBytes);
+      total += indexBytes;
+      seq = nextSeq;
+    }
+    return total;
+  }
+
   #changeOf(row: ChangeRow): Change {
-    return toChange(row, this.#file, this.#names);
+    return toChange(row, this.#names, this.#checked(row));
+  }
+
+  /** Checks a row, and returns the large value that it refers to, if any. */
+  #checked(row: ChangeRow): Uint8Array | undefined {
+    this.#checkRow(row);
+    return row.put === LARGE_PUT ? this.#largeValues.load(row) : undefined;
+  }
+
+  #checkRow(row: ChangeRow): void {
+    if (rowChecksum(row) !== row.checksum) throw damagedChange(row.seq, this.#file);
   }
 
   /**

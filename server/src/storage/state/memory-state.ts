@@ -18,9 +18,6 @@ export class MemoryState implements StateStorage {
   #members: readonly SetMember[] = [];
   #last: StateDelta | undefined;
 
-  readonly isSyncing = false;
-  readonly needsRest = false;
-
   meta(): StateMeta | undefined {
     return this.#last?.meta;
   }
@@ -40,7 +37,7 @@ export class MemoryState implements StateStorage {
     };
   }
 
-  *writing(delta: StateDelta): Steps<void> {
+  *writing(delta: StateDelta): Steps<Promise<void>> {
     const budget = new StepBudget(bounds.stateStepRowsMax);
     for (const change of delta.changes) {
       if (budget.ends(1)) yield;
@@ -61,6 +58,7 @@ export class MemoryState implements StateStorage {
       limits: delta.limits ?? before?.limits,
       historyId: delta.historyId ?? before?.historyId,
     };
+    return Promise.resolve();
   }
 
   async sync(): Promise<boolean> {
@@ -81,9 +79,17 @@ export class MemoryState implements StateStorage {
     return found;
   }
 
-  async backup(file: string): Promise<void> {
+  async backup(file: string): Promise<never> {
     throw new Error(`${file}: a state in memory cannot be copied into a file`);
   }
+
+  async verify(): Promise<number> {
+    return 0;
+  }
+
+  async maintain(): Promise<void> {}
+
+  async separateValues(): Promise<void> {}
 
   close(): void {}
 }

@@ -1,5 +1,7 @@
 import type { Database } from "better-sqlite3";
+import { bounds } from "../../bounds.js";
 import { UnusableDataDirectory } from "../errors.js";
+import { connect, openDatabase } from "../sqlite.js";
 
 /** Format of the tables and of the records in them, in a state whose history has no id. */
 export const STATE_FORMAT = 4;
@@ -23,6 +25,36 @@ export const SECRETS_STATE_FORMAT = 7;
  * alarms. Used from the first one on, once all members read this format.
  */
 export const LEVEL_13_STATE_FORMAT = 8;
+/** Adds the table of large values. Used once all members read this format. */
+export const LARGE_VALUES_STATE_FORMAT = 9;
+
+/**
+ * A commit only reaches the operating system: a checkpoint makes it durable, which SQLite must not make
+ * itself. The operating system caches the file, so SQLite's own cache is small.
+ */
+const SETTINGS = `PRAGMA synchronous = NORMAL; PRAGMA wal_autocheckpoint = 0;
+  PRAGMA journal_size_limit = ${bounds.stateLogBytesKept}; PRAGMA cache_size = ${-bounds.sqliteCacheBytes / 1_024}`;
+
+/**
+ * Opens the state in `file`, creating an empty one when there is none.
+ * @throws UnusableDataDirectory when it was written in another format.
+ */
+export function openStateDatabase(file: string): Database {
+  const db = openDatabase(file);
+  try {
+    db.exec(SETTINGS);
+    prepareTables(db, file);
+    return db;
+  } catch (error) {
+    db.close();
+    throw error;
+  }
+}
+
+/** Another connection to a state that this process has opened. */
+export function connectWriter(file: string): Database {
+  return connect(file).exec(SETTINGS);
+}
 
 /**
  * SQL that reads a column as a `LeaseId`. Writing needs nothing of the kind: SQLite converts the text of an
@@ -67,9 +99,9 @@ export function prepareTables(db: Database, file: string): void {
     })();
   }
   const format = formatOf(db);
-  if (format < STATE_FORMAT || format > LEVEL_13_STATE_FORMAT) {
+  if (format < STATE_FORMAT || format > LARGE_VALUES_STATE_FORMAT) {
     throw new UnusableDataDirectory(
-      `${file} has state format ${format}, but this version of Quorate reads formats ${STATE_FORMAT} to ${LEVEL_13_STATE_FORMAT}`,
+      `${file} has state format ${format}, but this version of Quorate reads formats ${STATE_FORMAT} to ${LARGE_VALUES_STATE_FORMAT}`,
     );
   }
 }
@@ -123,14 +155,13 @@ export function addUsers(db: Database): void {
 }
 
 /**
- * Raises the format: an older version would skip the fields that it does not know, and take the state for
- * damaged.
+ * Raises the format, in the transaction of a delta: an older version would skip the fields that it does not
+ * know, and take the state for damaged.
  */
 export function addSecrets(db: Database): void {
-  db.transaction(() => {
-    db.exec(historyTable);
-    raiseFormat(db, SECRETS_STATE_FORMAT);
-  })();
+  if (formatOf(db) >= SECRETS_STATE_FORMAT) return;
+  db.exec(historyTable);
+  raiseFormat(db, SECRETS_STATE_FORMAT);
 }
 
 /**
@@ -141,6 +172,16 @@ export function raiseToLevel13(db: Database): void {
   if (formatOf(db) >= LEVEL_13_STATE_FORMAT) return;
   db.exec(historyTable);
   raiseFormat(db, LEVEL_13_STATE_FORMAT);
+}
+
+/** Adds the table of large values, unless the file has it. */
+export function addLargeValues(db: Database): void {
+  if (formatOf(db) >= LARGE_VALUES_STATE_FORMAT) return;
+  db.transaction(() => {
+    db.exec(historyTable);
+    db.exec("CREATE TABLE large_value (seq INTEGER PRIMARY KEY, bytes BLOB NOT NULL) STRICT");
+    raiseFormat(db, LARGE_VALUES_STATE_FORMAT);
+  })();
 }
 
 function raiseFormat(db: Database, format: number): void {

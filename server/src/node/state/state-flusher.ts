@@ -1,0 +1,155 @@
+import { bounds } from "../../bounds.js";
+import { finish, type StateMachine, type StateStorage, type Steps } from "../../state-machine/index.js";
+import type { Durations } from "../durations.js";
+import { nextTurn } from "../next-turn.js";
+import { during } from "../turn-shares.js";
+
+/** What flushing needs. */
+export interface StateFlusherParts {
+  readonly store: StateStorage;
+  /** The state in `store`, and what was applied to it since. */
+  readonly machine: () => StateMachine;
+  /** Gets the duration of each write. */
+  readonly writes: Durations;
+  /** Called when the storage can take the next delta. */
+  readonly onIdle: () => void;
+  /** Called when the storage has failed, or found damage. */
+  readonly onFailure: (error: unknown) => void;
+}
+
+/**
+ * Writes what a state machine has applied to its storage, one delta at a time, and syncs it periodically.
+ *
+ * Invariants:
+ * - The change log keeps a change until the storage has it, so every retained value can always be read.
+ * - After a failure nothing is written any more: the changes of the failed delta would be missing.
+ */
+export class StateFlusher {
+  readonly #parts: StateFlusherParts;
+  #written: number;
+  #durable: number;
+  /** The work in progress; it is never rejected. */
+  #busy: Promise<void> | undefined;
+  /** The remaining steps of the delta that is being handed over. */
+  #steps: Steps<Promise<void>> | undefined;
+  #isSyncDue = false;
+  #separation: "unwanted" | "due" | "done" = "unwanted";
+  #isStopped = false;
+
+  constructor(parts: StateFlusherParts) {
+    this.#parts = parts;
+    this.#written = parts.machine().appliedIndex;
+    this.#durable = this.#written;
+  }
+
+  /** The index up to which the storage survives a power failure: the log is needed from there on. */
+  get durableIndex(): number {
+    return this.#durable;
+  }
+
+  /** Whether so much waits for the storage that nothing more should be applied. */
+  get isBehind(): boolean {
+    return this.#busy !== undefined && this.#exceeds(bounds.unwrittenChangesMax, bounds.unwrittenBytesMax);
+  }
+
+  /** Makes the next flush due, and has a sync and a round of maintenance follow it. */
+  requestSync(): void {
+    this.#isSyncDue = true;
+  }
+
+  /** Lets the next flush switch to the format with a table of large values. */
+  separateValues(): void {
+    if (this.#separation === "unwanted") this.#separation = "due";
+  }
+
+  /** Begins a flush if a sync was requested or much has changed. No entry may be partly applied. */
+  flushIfDue(): void {
+    if (this.#isSyncDue || this.#exceeds(bounds.flushChangesMax, bounds.flushBytesMax)) this.#flush();
+  }
+
+  /**
+   * Resolves when the storage has what is applied now. Later entries are not awaited: under load, that might
+   * never end.
+   * @throws Error when the storage was closed or has failed.
+   */
+  async flushed(): Promise<void> {
+    const { appliedIndex } = this.#parts.machine();
+    while (this.#written < appliedIndex && !this.#isStopped) {
+      if (this.#parts.machine().isWhole) this.#flush();
+      await (this.#busy ?? nextTurn());
+    }
+    if (this.#isStopped) throw new Error("the state is no longer written to this file");
+  }
+
+  /** Stops without writing any more. */
+  abandon(): void {
+    this.#isStopped = true;
+    this.#steps = undefined;
+  }
+
+  /**
+   * Hands over all that is left. If writing it fails, or an entry is partly applied, the log still has it.
+   */
+  stop(): void {
+    if (this.#isStopped) return;
+    const machine = this.#parts.machine();
+    const handOver = (steps: Steps<Promise<void>>): void => void finish(steps).catch(() => undefined);
+    if (this.#steps !== undefined) handOver(this.#steps);
+    if (machine.isWhole && this.#written < machine.appliedIndex)
+      handOver(this.#parts.store.writing(machine.takeDelta()));
+    this.abandon();
+  }
+
+  #exceeds(changesMax: number, bytesMax: number): boolean {
+    const { deltaSize, deltaBytes } = this.#parts.machine();
+    return deltaSize >= changesMax || deltaBytes >= bytesMax;
+  }
+
+  #flush(): void {
+    if (this.#busy !== undefined || this.#isStopped) return;
+    this.#busy = this.#work().then(
+      () => {
+        this.#busy = undefined;
+        this.#parts.onIdle();
+      },
+      (error: unknown) => {
+        if (this.#isStopped) return;
+        this.abandon();
+        this.#parts.onFailure(error);
+      },
+    );
+  }
+
+  async #work(): Promise<void> {
+    const { store, machine } = this.#parts;
+    const syncs = this.#isSyncDue;
+    this.#isSyncDue = false;
+    if (this.#written < machine().appliedIndex) await this.#write();
+    if (this.#separation === "due" && !this.#isStopped) {
+      this.#separation = "done";
+      await store.separateValues();
+    }
+    if (!syncs || this.#isStopped) return;
+    if (this.#durable < this.#written && (await store.sync())) this.#durable = this.#written;
+    if (!this.#isStopped) await store.maintain();
+  }
+
+  async #write(): Promise<void> {
+    const { store, machine, writes } = this.#parts;
+    const { changeLog, lastSeq, appliedIndex } = machine();
+    const beganMs = performance.now();
+    const steps = store.writing(machine().takeDelta());
+    this.#steps = steps;
+    let step = during("state", () => steps.next());
+    while (!step.done) {
+      await nextTurn();
+      if (this.#isStopped) return;
+      step = during("state", () => steps.next());
+    }
+    this.#steps = undefined;
+    await step.value;
+    writes.add(performance.now() - beganMs);
+    this.#written = appliedIndex;
+    changeLog.trim(lastSeq);
+  }
+}

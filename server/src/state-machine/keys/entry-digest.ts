@@ -1,0 +1,15 @@
+import { type Digest, ENTRY_TAG } from "../hash.js";
+import type { Entry } from "./entry.js";
+
+/** Computes what a current version adds to the state hash. */
+export function digestEntry(digest: Digest, entry: Entry): void {
+  digest.start(ENTRY_TAG);
+  digest.text(entry.key);
+  digest.value(entry.value);
+  digest.number(entry.createRevision);
+  digest.number(entry.modRevision);
+  digest.number(entry.version);
+  digest.leaseId(entry.lease);
+  if (entry.user !== undefined) digest.text(entry.user);
+  digest.finish();
+}

@@ -1,0 +1,66 @@
+import { isAuthKey } from "../auth/auth-records.js";
+import type { LeaseId } from "../leases/lease-id.js";
+import { attributed, type Entry } from "./entry.js";
+import type { Key } from "./key.js";
+import type { Value } from "./value.js";
+
+/** Reads the value that a change put. */
+export interface ValueSource {
+  value(seq: number): Value;
+}
+
+/**
+ * A version whose value is in the storage, and is read on each use of `value`. Code that needs only the size
+ * uses `valueLength`.
+ *
+ * Invariant: it is valid only until its version is compacted, so reads and results contain `loaded` entries.
+ * It leaves the state machine only as `Change.previous`.
+ */
+export class StoredEntry implements Entry {
+  readonly key: Key;
+  readonly createRevision: number;
+  readonly modRevision: number;
+  readonly version: number;
+  readonly lease: LeaseId;
+  declare readonly user?: string;
+  readonly seq: number;
+  readonly valueLength: number;
+  readonly #source: ValueSource;
+
+  constructor(head: Omit<Entry, "value">, seq: number, valueLength: number, source: ValueSource) {
+    this.key = head.key;
+    this.createRevision = head.createRevision;
+    this.modRevision = head.modRevision;
+    this.version = head.version;
+    this.lease = head.lease;
+    if (head.user !== undefined) this.user = head.user;
+    this.seq = seq;
+    this.valueLength = valueLength;
+    this.#source = source;
+  }
+
+  get value(): Value {
+    return this.#source.value(this.seq);
+  }
+}
+
+/** Whether a value stays in the storage. Permissions are checked on every request, so theirs never do. */
+export function staysInStorage(key: Key, length: number, inlineBytesMax: number): boolean {
+  return length > inlineBytesMax && !isAuthKey(key);
+}
+
+/** Bytes of an entry's value, without reading it; 0 for no entry. */
+export function valueLength(entry: Entry | undefined): number {
+  return entry instanceof StoredEntry ? entry.valueLength : (entry?.value.length ?? 0);
+}
+
+/** The entry with its value in memory. */
+export function loaded(entry: Entry): Entry {
+  return entry instanceof StoredEntry ? withValue(entry, entry.value) : entry;
+}
+
+/** A plain copy of an entry, with another value. */
+export function withValue(entry: Entry, value: Value): Entry {
+  const { key, createRevision, modRevision, version, lease, user = "" } = entry;
+  return attributed({ key, value, createRevision, modRevision, version, lease }, user);
+}

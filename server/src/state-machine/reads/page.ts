@@ -1,0 +1,45 @@
+import type { Range } from "../command.js";
+import { type Entry, listed } from "../keys/entry.js";
+import { loaded } from "../keys/stored-entry.js";
+import type { Versions } from "../keys/versions.js";
+import { PAGE_STORAGE_READS_MAX } from "../limits.js";
+import type { RangeEntry } from "../results/result.js";
+import { nodeBytes } from "../results/result-bytes.js";
+
+/** Where a read takes place: its values are loaded at once, or, in a log entry, after its result is cut. */
+export type ReadPlace = "outsideLog" | "inLog";
+
+/** An entry as a range returns it. */
+export function returned(entry: Entry, { keysOnly }: Range, place: ReadPlace): Entry {
+  if (keysOnly) return listed(entry);
+  return place === "outsideLog" ? loaded(entry) : entry;
+}
+
+/**
+ * The entries that a range returns. Outside the log, a page with `bytesMax` also ends after a few reads from
+ * the storage, so that its caller can yield if the disk is slow.
+ */
+export class Page {
+  readonly entries: RangeEntry[] = [];
+  readonly #versions: Pick<Versions, "storageReads">;
+  readonly #storageReadsEnd: number;
+  #leftBytes: number;
+
+  constructor(versions: Pick<Versions, "storageReads">, { bytesMax }: Range, place: ReadPlace) {
+    this.#versions = versions;
+    this.#leftBytes = bytesMax ?? Number.POSITIVE_INFINITY;
+    const isPaced = place === "outsideLog" && bytesMax !== undefined;
+    this.#storageReadsEnd = isPaced
+      ? versions.storageReads + PAGE_STORAGE_READS_MAX
+      : Number.POSITIVE_INFINITY;
+  }
+
+  get isFull(): boolean {
+    return this.#leftBytes < 0 || this.#versions.storageReads >= this.#storageReadsEnd;
+  }
+
+  add(found: RangeEntry): void {
+    this.entries.push(found);
+    this.#leftBytes -= nodeBytes(found);
+  }
+}

@@ -1,0 +1,106 @@
+import type { Entry } from "../keys/entry.js";
+import { loaded, StoredEntry } from "../keys/stored-entry.js";
+import { RESULT_BYTES_MAX, SESSIONLESS_LOADED_BYTES_MAX } from "../limits.js";
+import type { StepBudget } from "../step-budget.js";
+import type { Steps } from "../steps.js";
+import type { RangeEntry, Result } from "./result.js";
+import { omitted, type Room } from "./result-bytes.js";
+
+/** Bytes of the values in a result that are still in the storage. */
+export function storedBytes(result: Result): number {
+  switch (result.kind) {
+    case "put":
+      return storedBytesOf(result.previous);
+    case "delete":
+      return result.previous.reduce((sum, entry) => sum + storedBytesOf(entry), 0);
+    case "range":
+      return result.entries.reduce((sum, { entry }) => sum + storedBytesOf(entry), 0);
+    case "txn":
+      return result.results.reduce((sum, part) => sum + storedBytes(part), 0);
+    case "error":
+    case "grant":
+    case "done":
+      return 0;
+  }
+}
+
+function storedBytesOf(entry: Entry | undefined): number {
+  return entry instanceof StoredEntry ? entry.valueLength : 0;
+}
+
+/**
+ * Reads the stored values that the results of one log entry return. A write can return more than the memory
+ * of a node holds, and every node applies it, again after each restart.
+ *
+ * Invariant: a result that a session keeps is replicated state, so it is cut first, by sizes alone, and then
+ * loaded completely. Only other results, which just their caller sees, may lose values here.
+ */
+export class ResultLoader {
+  readonly #budget: StepBudget;
+  /** By seq: results share the versions that they have in common. */
+  readonly #entries = new Map<number, Entry>();
+  #leftBytes: number;
+
+  constructor(budget: StepBudget, bytesMax: number = SESSIONLESS_LOADED_BYTES_MAX) {
+    this.#budget = budget;
+    this.#leftBytes = bytesMax;
+  }
+
+  loadingAll(result: Result): Steps<Result> {
+    return this.#loading(result, { leftBytes: Number.POSITIVE_INFINITY });
+  }
+
+  /** A result that does not fit gets the values of one response, and leaves the rest to later results. */
+  *loadingBounded(result: Result): Steps<Result> {
+    const fits = storedBytes(result) <= this.#leftBytes;
+    const allowed = fits ? this.#leftBytes : Math.min(this.#leftBytes, RESULT_BYTES_MAX);
+    const room = { leftBytes: allowed };
+    const filled = yield* this.#loading(result, room);
+    this.#leftBytes -= allowed - room.leftBytes;
+    return filled;
+  }
+
+  *#loading(result: Result, room: Room): Steps<Result> {
+    switch (result.kind) {
+      case "put":
+        if (this.#budget.ends(1)) yield;
+        return { ...result, previous: result.previous && this.#load(result.previous, room) };
+      case "delete": {
+        const previous: Entry[] = [];
+        for (const entry of result.previous) {
+          if (this.#budget.ends(1)) yield;
+          previous.push(this.#load(entry, room));
+        }
+        return { ...result, previous };
+      }
+      case "range": {
+        const entries: RangeEntry[] = [];
+        for (const node of result.entries) {
+          if (this.#budget.ends(1)) yield;
+          entries.push({ ...node, entry: node.entry && this.#load(node.entry, room) });
+        }
+        return { ...result, entries };
+      }
+      case "txn": {
+        const results: Result[] = [];
+        for (const part of result.results) results.push(yield* this.#loading(part, room));
+        return { ...result, results };
+      }
+      case "error":
+      case "grant":
+      case "done":
+        return result;
+    }
+  }
+
+  #load(entry: Entry, room: Room): Entry {
+    if (!(entry instanceof StoredEntry)) return entry;
+    const known = this.#entries.get(entry.seq);
+    if (known !== undefined) return known;
+    if (entry.valueLength > room.leftBytes) return omitted(entry);
+    room.leftBytes -= entry.valueLength;
+    const full = loaded(entry);
+    this.#entries.set(entry.seq, full);
+    return full;
+  }
+}

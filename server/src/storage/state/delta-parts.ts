@@ -1,0 +1,97 @@
+import { bounds } from "../../bounds.js";
+import type { Change } from "../../state-machine/keys/entry.js";
+import type { LeaseId } from "../../state-machine/leases/lease-id.js";
+import type { LeaseImage, StateDelta } from "../../state-machine/state-image.js";
+import { packChanges } from "./packed-changes.js";
+import { encodeLease, encodeMember } from "./state-records.js";
+import type { DeltaPart } from "./state-writer.js";
+
+/** Changes that are examined in one step, before any is written: some milliseconds. */
+const EXAMINED_CHANGES = 32_768;
+/** Seqs and lease ids that are copied in the time that one change takes. */
+const IDS_PER_ROW = 8;
+/** Changes that are encoded in the time that one lease takes. */
+const ROWS_PER_LEASE = 4;
+
+/**
+ * Encodes a delta for the writer, in parts that are cheap to pass to another thread. Yields undefined where a
+ * step should end: after about `bounds.stateStepRowsMax` rows.
+ */
+export function* partsOf(delta: StateDelta): Generator<DeltaPart | undefined, void> {
+  const hasUsers = yield* findingUser(delta.changes);
+  yield { kind: "begin", hasUsers, hasSecrets: hasSecrets(delta), isOfLevel13: isOfLevel13(delta) };
+  yield* slices(delta.changes, rowsOfChange, (changes) => ({ kind: "changes", ...packChanges(changes) }));
+  yield* slices(delta.forgotten, rowsOfId, (seqs) => ({ kind: "forgotten", seqs }));
+  yield* slices(delta.leasesRemoved, rowsOfId, (ids) => ({ kind: "leasesRemoved", ids }));
+  yield* slices(delta.leases, rowsOfLease, packLeases);
+  const { quotas, limits, historyId, meta } = delta;
+  const members = delta.members?.map((member) => ({
+    id: member.memberId,
+    record: Uint8Array.from(encodeMember(member)),
+  }));
+  // A view would take its whole buffer to the other thread.
+  const configuration = new Uint8Array(meta.configuration);
+  yield { kind: "commit", members, quotas, limits, historyId, meta: { ...meta, configuration } };
+}
+
+function* slices<Item>(
+  items: readonly Item[],
+  rowsOf: (item: Item) => number,
+  pack: (slice: readonly Item[]) => DeltaPart,
+): Generator<DeltaPart | undefined, void> {
+  let [start, end, rows] = [0, 0, 0];
+  for (const item of items) {
+    end += 1;
+    rows += rowsOf(item);
+    if (rows < bounds.stateStepRowsMax) continue;
+    yield pack(items.slice(start, end));
+    yield undefined;
+    [start, rows] = [end, 0];
+  }
+  if (start < end) yield pack(items.slice(start));
+}
+
+/** Every KiB of a value counts as a row. */
+const rowsOfChange = ({ entry }: Change): number => 1 + ((entry?.value.length ?? 0) >>> 10);
+const rowsOfId = (): number => 1 / IDS_PER_ROW;
+const rowsOfLease = ({ session }: LeaseImage): number => ROWS_PER_LEASE + (session?.results.length ?? 0);
+
+function packLeases(leases: readonly LeaseImage[]): DeltaPart {
+  const records = leases.map(encodeLease);
+  const bytes = new Uint8Array(records.reduce((sum, { length }) => sum + length, 0));
+  let end = 0;
+  const ends = records.map((record) => {
+    bytes.set(record, end);
+    end += record.length;
+    return end;
+  });
+  return { kind: "leases", ids: leases.map(({ id }) => id), ends, buffer: bytes.buffer };
+}
+
+function* findingUser(changes: readonly Change[]): Generator<undefined, boolean> {
+  for (let at = 0; at < changes.length; at += EXAMINED_CHANGES) {
+    if (at > 0) yield;
+    if (changes.slice(at, at + EXAMINED_CHANGES).some(namesUser)) return true;
+  }
+  return false;
+}
+
+function namesUser({ entry, deletedBy }: Change): boolean {
+  return deletedBy !== undefined || entry?.user !== undefined;
+}
+
+function hasSecrets({ leases, members = [] }: StateDelta): boolean {
+  return (
+    leases.some(({ secretHash }) => secretHash !== "") ||
+    members.some(({ placement }) => placement !== undefined)
+  );
+}
+
+function isOfLevel13({ leases, leasesRemoved }: StateDelta): boolean {
+  // A lease that ended within this delta may still be named in the history.
+  const isLarge = (id: LeaseId): boolean => typeof id !== "number";
+  return (
+    leasesRemoved.some(isLarge) ||
+    leases.some(({ id, isShared, client }) => isLarge(id) || isShared === true || client !== undefined)
+  );
+}

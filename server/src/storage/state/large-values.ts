@@ -1,0 +1,85 @@
+import { crc32 } from "node:zlib";
+import type { Database, Statement } from "better-sqlite3";
+import { bounds } from "../../bounds.js";
+import { asBuffer, keyFromBytes } from "../../codec/bytes.js";
+import { Digest } from "../../state-machine/hash.js";
+import { attributed } from "../../state-machine/keys/entry.js";
+import { digestEntry } from "../../state-machine/keys/entry-digest.js";
+import { staysInStorage } from "../../state-machine/keys/stored-entry.js";
+import type { ValueSummary } from "../../state-machine/state-image.js";
+import { CorruptData } from "../errors.js";
+import { LARGE_PUT, noBytes, PUT, type RowContent } from "./change-row.js";
+
+// A reference takes the place of a large value in the row of its change: four little-endian 32-bit numbers.
+const LENGTH_AT = 0;
+const DIGEST_A_AT = 4;
+const DIGEST_B_AT = 8;
+const CRC_AT = 12;
+const REFERENCE_BYTES = 16;
+
+/** The summary in the reference at `at`. */
+export function summaryAt(bytes: Buffer, at: number): ValueSummary {
+  return {
+    length: bytes.readUInt32LE(at + LENGTH_AT),
+    a: bytes.readInt32LE(at + DIGEST_A_AT),
+    b: bytes.readInt32LE(at + DIGEST_B_AT),
+  };
+}
+
+/** Whether a row holds a value that belongs in the table of large values. */
+export function hasLargeValue({ put, key, value }: RowContent): boolean {
+  const { inlineValueBytesMax } = bounds;
+  // The length comes first, because it decides for most rows without decoding the key.
+  if (put !== PUT || value === null || value.length <= inlineValueBytesMax) return false;
+  return staysInStorage(keyFromBytes(key), value.length, inlineValueBytesMax);
+}
+
+/**
+ * The table of large values, by the seq of their change. Without them, the table of changes is a compact
+ * index, which is all that a starting node reads.
+ */
+export class LargeValues {
+  readonly #file: string;
+  readonly #digest = new Digest();
+  readonly #select: Statement<[number], Buffer>;
+  readonly #insert: Statement<[number, Uint8Array]>;
+  readonly #delete: Statement<[number, number]>;
+
+  constructor(db: Database, file: string) {
+    this.#file = file;
+    this.#select = db.prepare<[number], Buffer>("SELECT bytes FROM large_value WHERE seq = ?").pluck();
+    this.#insert = db.prepare("INSERT INTO large_value VALUES (?, ?)");
+    this.#delete = db.prepare("DELETE FROM large_value WHERE seq BETWEEN ? AND ?");
+  }
+
+  /** Stores the value of a row, and returns the row with a reference in its place. */
+  store(row: RowContent): RowContent {
+    const { seq, revision: modRevision, createRevision, version, lease, user = "" } = row;
+    const value = row.value ?? noBytes;
+    const entry = { key: keyFromBytes(row.key), value, createRevision, modRevision, version, lease };
+    digestEntry(this.#digest, attributed(entry, user));
+    const reference = Buffer.allocUnsafe(REFERENCE_BYTES);
+    reference.writeUInt32LE(value.length, LENGTH_AT);
+    reference.writeInt32LE(this.#digest.a, DIGEST_A_AT);
+    reference.writeInt32LE(this.#digest.b, DIGEST_B_AT);
+    reference.writeUInt32LE(crc32(value), CRC_AT);
+    this.#insert.run(seq, value);
+    return { ...row, put: LARGE_PUT, value: reference };
+  }
+
+  /**
+   * The value that a verified row refers to.
+   * @throws CorruptData when it is missing, or not what was written.
+   */
+  load({ seq, value: reference }: RowContent): Uint8Array {
+    const value = this.#select.get(seq);
+    if (!(value instanceof Buffer) || crc32(value) !== asBuffer(reference ?? noBytes).readUInt32LE(CRC_AT)) {
+      throw new CorruptData(`${this.#file}: the value of change ${seq} does not match its checksum`);
+    }
+    return new Uint8Array(value.buffer, value.byteOffset, value.length);
+  }
+
+  delete(firstSeq: number, lastSeq: number): void {
+    this.#delete.run(firstSeq, lastSeq);
+  }
+}

@@ -1,0 +1,78 @@
+import type { Change } from "../../state-machine/keys/entry.js";
+import type { LeaseId } from "../../state-machine/leases/lease-id.js";
+import { DELETE, PUT, type RowContent } from "./change-row.js";
+
+/** Changes in one buffer, which moves to another thread without a copy. */
+export interface PackedChanges {
+  readonly count: number;
+  /** The numbers of all changes, and then their keys and values. */
+  readonly buffer: ArrayBuffer;
+  /** By position, for the changes that have them. */
+  readonly users: readonly (string | undefined)[];
+  readonly largeLeases: readonly (LeaseId | undefined)[];
+}
+
+/** Seq, revision, create revision, version, lease, bytes of the key, and bytes of the value or -1. */
+const NUMBERS = 7;
+
+export function packChanges(changes: readonly Change[]): PackedChanges {
+  const count = changes.length;
+  let end = count * NUMBERS * Float64Array.BYTES_PER_ELEMENT;
+  const size = changes.reduce((sum, { key, entry }) => sum + key.length + (entry?.value.length ?? 0), end);
+  const bytes = Buffer.allocUnsafeSlow(size);
+  const numbers = new Float64Array(bytes.buffer, 0, count * NUMBERS);
+  const users: string[] = [];
+  const largeLeases: LeaseId[] = [];
+  changes.forEach(({ seq, revision, key, entry, deletedBy }, row) => {
+    const lease = entry?.lease ?? 0;
+    let at = row * NUMBERS;
+    numbers[at++] = seq;
+    numbers[at++] = revision;
+    numbers[at++] = entry?.createRevision ?? 0;
+    numbers[at++] = entry?.version ?? 0;
+    numbers[at++] = typeof lease === "number" ? lease : 0;
+    numbers[at++] = key.length;
+    numbers[at] = entry?.value.length ?? -1;
+    if (typeof lease !== "number") largeLeases[row] = lease;
+    const user = entry === undefined ? deletedBy : entry.user;
+    if (user !== undefined) users[row] = user;
+    end += bytes.write(key, end, "latin1");
+    const value = entry?.value ?? "";
+    if (typeof value === "string") bytes.write(value, end, "latin1");
+    else bytes.set(value, end);
+    end += value.length;
+  });
+  return { count, buffer: bytes.buffer, users, largeLeases };
+}
+
+/** The rows of packed changes. Their keys and values are views of the buffer. */
+export function* unpackChanges({ count, buffer, users, largeLeases }: PackedChanges): Generator<RowContent> {
+  const numbers = new Float64Array(buffer, 0, count * NUMBERS);
+  let at = 0;
+  let end = numbers.byteLength;
+  const number = (): number => numbers[at++] ?? 0;
+  const bytes = (length: number): Uint8Array => {
+    end += length;
+    return new Uint8Array(buffer, end - length, length);
+  };
+  for (let row = 0; row < count; row += 1) {
+    const seq = number();
+    const revision = number();
+    const createRevision = number();
+    const version = number();
+    const lease = number();
+    const key = bytes(number());
+    const valueBytes = number();
+    yield {
+      seq,
+      revision,
+      key,
+      put: valueBytes < 0 ? DELETE : PUT,
+      value: valueBytes < 0 ? null : bytes(valueBytes),
+      createRevision,
+      version,
+      lease: largeLeases[row] ?? lease,
+      user: users[row] ?? "",
+    };
+  }
+}

@@ -1,0 +1,77 @@
+import type { Database } from "better-sqlite3";
+import { bounds } from "../../bounds.js";
+import type { StateWriter } from "./state-writer.js";
+
+/** The value of `PRAGMA auto_vacuum` for a file that can shrink. */
+const INCREMENTAL = 2;
+
+/** Whether free pages can be returned to the file system. That is decided when a file is created. */
+export function canShrink(db: Database): boolean {
+  return db.pragma("auto_vacuum", { simple: true }) === INCREMENTAL;
+}
+
+/** The size of a database. */
+export function sizeOf(db: Database): { usedBytes: number; freeBytes: number; pageBytes: number } {
+  const read = (name: string): number => Number(db.pragma(name, { simple: true }));
+  const [pageBytes, free] = [read("page_size"), read("freelist_count")];
+  return { usedBytes: (read("page_count") - free) * pageBytes, freeBytes: free * pageBytes, pageBytes };
+}
+
+/**
+ * Background work on `state.db`, in rounds of bounded size between two deltas. The scrub verifies every
+ * change and value, and moves the large values that older versions wrote to their own table. The vacuum
+ * returns free pages to the file system.
+ */
+export class StateUpkeep {
+  readonly #db: Database;
+  readonly #writer: StateWriter;
+  /** The changes that the current pass has yet to verify; undefined between two passes. */
+  #pass: { nextSeq: number; readonly lastSeq: number } | undefined;
+  #nextPassMs = 0;
+  #isShrinking = false;
+
+  constructor(db: Database, writer: StateWriter) {
+    this.#db = db;
+    this.#writer = writer;
+  }
+
+  /** Begins another pass with the next round. */
+  restartScrub(): void {
+    this.#pass = undefined;
+    this.#nextPassMs = 0;
+  }
+
+  /** @throws CorruptData when the scrub finds damage. */
+  round(nowMs: number): void {
+    const hasMoved = this.#scrub(nowMs);
+    if (this.#vacuum() || hasMoved) this.#writer.sync();
+  }
+
+  /** Returns whether it wrote anything. */
+  #scrub(nowMs: number): boolean {
+    if (this.#pass === undefined && nowMs < this.#nextPassMs) return false;
+    const { changes } = this.#writer;
+    this.#pass ??= { nextSeq: 0, lastSeq: changes.lastSeq };
+    const { nextSeq, misplaced } = changes.verify(this.#pass.nextSeq, bounds.scrubRoundBytes);
+    if (nextSeq !== undefined && nextSeq <= this.#pass.lastSeq) this.#pass.nextSeq = nextSeq;
+    else {
+      this.#pass = undefined;
+      this.#nextPassMs = nowMs + bounds.scrubIntervalMs;
+    }
+    if (misplaced.length === 0) return false;
+    this.#db.transaction(() => {
+      changes.delete(misplaced.map(({ seq }) => seq));
+      changes.append(misplaced);
+    })();
+    return true;
+  }
+
+  /** Returns whether it wrote anything. Some free pages stay, because new changes soon need them. */
+  #vacuum(): boolean {
+    const { usedBytes, freeBytes, pageBytes } = sizeOf(this.#db);
+    const keptBytes = Math.max(bounds.stateFreeBytesKept, usedBytes * bounds.stateFreeShareKept);
+    this.#isShrinking = freeBytes > (this.#isShrinking ? keptBytes / 2 : keptBytes) && canShrink(this.#db);
+    if (this.#isShrinking) this.#db.exec(`PRAGMA incremental_vacuum(${bounds.vacuumRoundBytes / pageBytes})`);
+    return this.#isShrinking;
+  }
+}

@@ -1,0 +1,145 @@
+import type { Database, Statement } from "better-sqlite3";
+import { keyToBytes } from "../../codec/bytes.js";
+import type { LeaseId } from "../../state-machine/leases/lease-id.js";
+import type { StateDelta } from "../../state-machine/state-image.js";
+import { checksumOf } from "../checksum.js";
+import { ChangeTable } from "./change-table.js";
+import { writeLimits } from "./limits-table.js";
+import { MetaTable } from "./meta-table.js";
+import { type PackedChanges, unpackChanges } from "./packed-changes.js";
+import { addHistoryId, addLargeValues, addSecrets, addUsers, raiseToLevel13 } from "./state-tables.js";
+
+/** The first part of a delta: the formats that it needs. */
+interface Begin {
+  readonly kind: "begin";
+  readonly hasUsers: boolean;
+  readonly hasSecrets: boolean;
+  readonly isOfLevel13: boolean;
+}
+
+/** Records of leases, one after the other. */
+interface Leases {
+  readonly kind: "leases";
+  readonly ids: readonly LeaseId[];
+  readonly ends: readonly number[];
+  readonly buffer: ArrayBuffer;
+}
+
+/** The last part of a delta: the tables that are small whatever has changed. */
+interface Commit extends Pick<StateDelta, "quotas" | "limits" | "historyId" | "meta"> {
+  readonly kind: "commit";
+  readonly members: readonly { readonly id: number; readonly record: Uint8Array }[] | undefined;
+}
+
+/** A piece of an encoded delta. */
+export type DeltaPart =
+  | Begin
+  | ({ readonly kind: "changes" } & PackedChanges)
+  | { readonly kind: "forgotten"; readonly seqs: readonly number[] }
+  | { readonly kind: "leasesRemoved"; readonly ids: readonly LeaseId[] }
+  | Leases
+  | Commit;
+
+/** Writes deltas to `state.db`, each in one transaction. Every call may block on the disk. */
+export class StateWriter {
+  readonly #db: Database;
+  readonly #file: string;
+  #changes: ChangeTable;
+  readonly #meta: MetaTable;
+  readonly #putLease: Statement<[LeaseId, Uint8Array, number]>;
+  readonly #deleteLease: Statement<[LeaseId]>;
+
+  constructor(db: Database, file: string) {
+    this.#db = db;
+    this.#file = file;
+    this.#changes = new ChangeTable(db, file);
+    this.#meta = new MetaTable(db, file);
+    this.#putLease = db.prepare("INSERT OR REPLACE INTO lease VALUES (?, ?, ?)");
+    this.#deleteLease = db.prepare("DELETE FROM lease WHERE id = ?");
+  }
+
+  get changes(): ChangeTable {
+    return this.#changes;
+  }
+
+  /** Raises the format, so that large values get their own table. Only between two deltas. */
+  separateValues(): void {
+    addLargeValues(this.#db);
+    this.#changes = new ChangeTable(this.#db, this.#file);
+  }
+
+  /** Writes the next part of a delta. After an error, nothing of that delta is written. */
+  write(part: DeltaPart): void {
+    try {
+      this.#write(part);
+    } catch (error) {
+      if (this.#db.inTransaction) this.#db.exec("ROLLBACK");
+      throw error;
+    }
+  }
+
+  /**
+   * Makes the committed deltas durable, by a checkpoint. Returns false if a reader of an older version of the
+   * file kept it from finishing.
+   */
+  sync(): boolean {
+    const row = this.#db
+      .prepare<[], { busy: number; log: number; checkpointed: number }>("PRAGMA wal_checkpoint(PASSIVE)")
+      .get();
+    return row?.busy === 0 && row.log === row.checkpointed;
+  }
+
+  #write(part: DeltaPart): void {
+    switch (part.kind) {
+      case "begin":
+        return this.#begin(part);
+      case "changes":
+        return this.#changes.append(unpackChanges(part));
+      case "forgotten":
+        return this.#changes.delete(part.seqs);
+      case "leasesRemoved":
+        for (const id of part.ids) this.#deleteLease.run(id);
+        return;
+      case "leases":
+        return this.#writeLeases(part);
+      case "commit":
+        return this.#commit(part);
+    }
+  }
+
+  #begin({ hasUsers, hasSecrets, isOfLevel13 }: Begin): void {
+    if (hasUsers && !this.#changes.hasUsers) {
+      addUsers(this.#db);
+      this.#changes = new ChangeTable(this.#db, this.#file);
+    }
+    this.#db.exec("BEGIN IMMEDIATE");
+    if (hasSecrets) addSecrets(this.#db);
+    if (isOfLevel13) raiseToLevel13(this.#db);
+  }
+
+  #writeLeases({ ids, ends, buffer }: Leases): void {
+    const bytes = new Uint8Array(buffer);
+    for (const [at, id] of ids.entries()) {
+      const record = bytes.subarray(at === 0 ? 0 : ends[at - 1], ends[at]);
+      this.#putLease.run(id, record, checksumOf([id], record));
+    }
+  }
+
+  #commit({ members, quotas, limits, historyId, meta }: Commit): void {
+    const db = this.#db;
+    if (members !== undefined) {
+      db.exec("DELETE FROM member");
+      const insert = db.prepare("INSERT INTO member VALUES (?, ?)");
+      for (const { id, record } of members) insert.run(id, record);
+    }
+    if (quotas !== undefined) {
+      db.exec("DELETE FROM quota");
+      const insert = db.prepare("INSERT INTO quota VALUES (?, ?, ?)");
+      for (const { key, keysMax, bytesMax } of quotas) insert.run(keyToBytes(key), keysMax, bytesMax);
+    }
+    if (limits !== undefined) writeLimits(db, limits);
+    if (historyId !== undefined) addHistoryId(db, historyId);
+    this.#meta.write(meta);
+    db.exec("COMMIT");
+  }
+}
