@@ -1,5 +1,5 @@
-// npm run bench -- [checker | console | leases | operations | recipes | start | turns | --micro | --profile |
-// document] [options]; --help with any of them
+// npm run bench -- [checker | console | leases | operations | recipes | start | storage | turns | --micro |
+// --profile | document] [options]; --help with any of them
 import { benchChecker } from "./checker/checker.js";
 import { compare } from "./comparison/compare.js";
 import { documentResults } from "./comparison/document.js";
@@ -11,6 +11,7 @@ import { benchOperations } from "./operations/operations.js";
 import { benchProfile } from "./profile/profile.js";
 import { benchRecipes } from "./recipes/recipes.js";
 import { benchStart } from "./start.js";
+import { benchStorage } from "./storage/storage.js";
 import { benchTurns } from "./turns/turns.js";
 
 const benchmarks = new Map<string, (args: string[]) => void | Promise<void>>([
@@ -20,6 +21,7 @@ const benchmarks = new Map<string, (args: string[]) => void | Promise<void>>([
   ["operations", benchOperations],
   ["recipes", benchRecipes],
   ["start", benchStart],
+  ["storage", benchStorage],
   ["turns", benchTurns],
   ["--micro", benchMicro],
   ["--profile", benchProfile],

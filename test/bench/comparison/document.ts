@@ -89,7 +89,8 @@ function aboutTrials(results: Results): string {
   ].join("\n\n");
 }
 
-function measuredOn({ date, machine }: Results): string {
+/** The date and the machine of a run, as the start of a sentence. */
+export function measuredOn({ date, machine }: Pick<Results, "date" | "machine">): string {
   return `Measured on ${date.slice(0, 10)}, on ${machine.processors} processors (${machine.model}), with Node ${machine.node}`;
 }
 

@@ -34,7 +34,7 @@ ZooKeeper's jars are taken from the directory in ZOOKEEPER_JARS, or else from /u
 The report ends with the project's targets, and whether this run met them.
 What --output wrote goes into docs/performance.md: npm run bench -- document FILE
 
-Others, each with --help: checker, console, leases, operations, recipes, start, turns, --micro, --profile`;
+Others, each with --help: checker, console, leases, operations, recipes, start, storage, turns, --micro, --profile`;
 
 /** The options of a comparison. */
 export interface Options {
@@ -86,7 +86,8 @@ export function readOptions(args: string[]): Options | undefined {
   };
 }
 
-function oneOf<Name extends string>(known: readonly Name[], list: string): Name[] {
+/** The names in a comma-separated list. Throws for an unknown one. */
+export function oneOf<Name extends string>(known: readonly Name[], list: string): Name[] {
   return list
     .split(",")
     .filter((text) => text !== "")
@@ -97,7 +98,8 @@ function oneOf<Name extends string>(known: readonly Name[], list: string): Name[
     });
 }
 
-function positive(option: string, text: string): number {
+/** The value of an option that takes a number above 0. */
+export function positive(option: string, text: string): number {
   const number = Number(text);
   if (!(number > 0)) throw new Error(`--${option} takes numbers above 0, not "${text}"`);
   return number;

@@ -1,4 +1,5 @@
 import { median } from "../statistics.js";
+import type { Figures } from "../storage/figures.js";
 import type { SystemName } from "../systems/system.js";
 import { type TrialName, trials } from "../trials/trials.js";
 import { type CaseName, cases } from "./cases.js";
@@ -127,3 +128,17 @@ export const targets: readonly Target[] = [
   found("growth", "restartMs", 3_000),
   found("large-values", "leaderMissed", 0),
 ];
+
+/** The targets of `bench storage` at its default size: the highest ratio of Quorate's figure to etcd's. */
+export const storageTargets: Readonly<Figures> = {
+  slowPutMs: 0.8,
+  slowGetMs: 0.2,
+  slowKeepAliveMs: 1,
+  stallGapMs: 0.4,
+  peakMiB: 0.8,
+  startedMiB: 1.1,
+  restartSeconds: 1,
+  backupCpuSeconds: 1.5,
+  restoreCpuSeconds: 2,
+  memberCpuSeconds: 2,
+};

@@ -13,12 +13,24 @@ const RESET_PEAK = "5";
  * only.
  */
 export function processorSeconds(pids: readonly number[]): number {
-  return sum(pids, (pid) => {
-    // The name, in parentheses, may hold anything. The state follows; the times are fields 14 and 15 of the
-    // line.
-    const fields = readFileSync(`/proc/${pid}/stat`, "utf8").split(") ").at(-1)?.split(" ") ?? [];
-    return (Number(fields[11]) + Number(fields[12])) / TICKS_PER_SECOND;
-  });
+  return sum(pids, (pid) => statSeconds(pid, 14));
+}
+
+/** The same for all children of this process that have ended. */
+export function endedChildrenSeconds(): number {
+  return statSeconds(process.pid, 16);
+}
+
+/** The user time in a field of /proc/PID/stat, plus the system time in the next. */
+function statSeconds(pid: number, field: number): number {
+  // The name, in parentheses, may hold anything. Field 3 follows it.
+  const fields = readFileSync(`/proc/${pid}/stat`, "utf8").split(") ").at(-1)?.split(" ") ?? [];
+  return (Number(fields[field - 3]) + Number(fields[field - 2])) / TICKS_PER_SECOND;
+}
+
+/** Resident memory of a process that no file backs, and that the system therefore cannot take back. */
+export function anonymousBytes(pid: number): number {
+  return memory(pid, "RssAnon");
 }
 
 /** Resets the peak that {@link peakBytes} reads. */

@@ -1,0 +1,54 @@
+import { randomBytes } from "node:crypto";
+import { forEach } from "../load/loop.js";
+import type { StoreClient } from "./store-client.js";
+
+/** Values have 2 to 20 kB, log-uniformly, as Kubernetes objects do: 7.8 kB on average. */
+export const OBJECTS_PER_MB = 128;
+/** The range of all objects. */
+export const OBJECTS_START = "/registry/";
+export const OBJECTS_END = Buffer.from("/registry0");
+/** A key with a small value, which is written last. */
+export const SMALL_KEY = "/small";
+
+const IN_FLIGHT = 64;
+const TEXT_BYTES = 4_194_304;
+
+const mixed = (number: number): number => Math.imul(number + 1, 2_654_435_761) >>> 0;
+
+/** The key of an object. Keys sort in another order than they are written in. */
+export function objectKey(number: number): string {
+  return `${OBJECTS_START}pods/space-${number % 100}/worker-${mixed(number).toString(16).padStart(8, "0")}`;
+}
+
+/** Writes the objects by single puts, then overwrites two quarters of them, each followed by a compaction. */
+export async function fillAndChurn(client: StoreClient, objects: number): Promise<void> {
+  const text = Buffer.from(randomBytes(TEXT_BYTES).toString("hex"));
+  const write = (from: number, length: number, round: number): Promise<void> =>
+    forEach(
+      Array.from({ length }, (_, i) => from + i),
+      IN_FLIGHT,
+      (number) => {
+        const start = mixed(number + round) % TEXT_BYTES;
+        const bytes = Math.round(2_000 * 10 ** (mixed(number) / 2 ** 32));
+        return client.put(objectKey(number), text.subarray(start, start + bytes));
+      },
+    );
+  await write(0, objects, 0);
+  const quarter = Math.floor(objects / 4);
+  for (const from of [0, quarter]) {
+    const revision = await client.put("/churn", Buffer.from("1"));
+    await write(from, quarter, 1);
+    await client.compact(revision);
+  }
+  await client.put(SMALL_KEY, Buffer.from("1"));
+}
+
+/** @throws Error unless the node has that many objects. */
+export async function checkObjects(client: StoreClient, objects: number): Promise<void> {
+  const { count } = await client.range(OBJECTS_START, {
+    rangeEnd: OBJECTS_END,
+    countOnly: true,
+    serializable: true,
+  });
+  if (Number(count) !== objects) throw new Error(`the node has ${count} of ${objects} keys`);
+}

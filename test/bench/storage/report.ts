@@ -1,0 +1,58 @@
+import { markdownTable } from "../../docs/markdown-table.js";
+import { measuredOn } from "../comparison/document.js";
+import type { Results } from "../comparison/results.js";
+import { storageTargets } from "../comparison/targets.js";
+import { verdict } from "../comparison/verdicts.js";
+import { inDigits } from "../statistics.js";
+import type { Table } from "../table.js";
+import { type Figure, type Figures, figures, type StorageCase } from "./figures.js";
+
+/** A run of the storage benchmark, as written with `--output`. */
+export interface StorageResults extends Pick<Results, "date" | "machine"> {
+  readonly megabytes: number;
+  readonly cases: readonly StorageCase[];
+  /** Quorate, then etcd if it was measured. */
+  readonly systems: readonly { readonly title: string; readonly figures: Figures }[];
+  /** What could not be measured, and why. */
+  readonly notes: readonly string[];
+}
+
+/** A row for each figure of the chosen cases; beside etcd, with its ratio, target and verdict. */
+export function storageTable({ cases, systems }: StorageResults): Table {
+  const isCompared = systems.length > 1;
+  const names = (Object.keys(figures) as Figure[]).filter((name) => cases.includes(figures[name][0]));
+  return [
+    ["", ...systems.map(({ title }) => title), ...(isCompared ? ["× etcd", "Target", "Verdict"] : [])],
+    ...names.map((name) => {
+      const values = systems.map((system) => system.figures[name]);
+      return [figures[name][1], ...values.map(shown), ...(isCompared ? compared(name, values) : [])];
+    }),
+  ];
+}
+
+function compared(name: Figure, [own, other]: readonly (number | undefined)[]): string[] {
+  const ratio = own === undefined || other === undefined ? undefined : own / other;
+  const limit = storageTargets[name];
+  if (limit === undefined) return [shown(ratio), "", ""];
+  const outcome = ratio === undefined ? "not measured" : verdict({ bound: "at most", limit }, ratio);
+  return [shown(ratio), `at most ${limit}`, outcome];
+}
+
+function shown(value: number | undefined): string {
+  return value === undefined ? "–" : inDigits(value);
+}
+
+/** The heading and the text of a run's section in docs/benchmark-results.md. */
+export function storageSection(results: StorageResults): readonly [heading: string, text: string] {
+  const isCompared = results.systems.length > 1;
+  const command = `npm run bench -- storage${isCompared ? " --peers etcd" : ""} --megabytes ${results.megabytes}`;
+  const text = [
+    `${measuredOn(results)}, by\n\`${command}\` ([method](performance.md#storage-benchmark)). Lower is better.`,
+    markdownTable(storageTable(results)),
+    ...results.notes,
+  ];
+  return [
+    isCompared ? "## Slow disks and a large store" : "## A large store, Quorate alone",
+    text.join("\n\n"),
+  ];
+}

@@ -1,0 +1,90 @@
+import { readFileSync, writeFileSync } from "node:fs";
+import { cpus } from "node:os";
+import { join } from "node:path";
+import { parseArgs } from "node:util";
+import { root } from "../../cli/cli-run.js";
+import { withSection } from "../comparison/document.js";
+import { oneOf, positive } from "../comparison/options.js";
+import { installedEtcd } from "../systems/etcd.js";
+import { table } from "../table.js";
+import { type Figures, type Measure, type StorageCase, storageCases } from "./figures.js";
+import { largeStoreCases } from "./large-store.js";
+import { etcd, quorate } from "./products.js";
+import { type StorageResults, storageSection, storageTable } from "./report.js";
+import { slowDiskCases } from "./slow-disk.js";
+
+const DOCUMENT = join(root, "docs/benchmark-results.md");
+const caseNames = Object.keys(storageCases) as StorageCase[];
+
+const USAGE = `npm run bench -- storage [options]
+  --peers etcd        compare Quorate with etcd; by default it is measured alone
+  --cases a,b         only these cases of those below
+  --megabytes 1000    size of the large store's values; TMPDIR needs five times as much
+  --output FILE       also write the results as JSON
+  --from FILE         take the results from such a file instead of measuring
+  --write             put the results into docs/benchmark-results.md; a run without etcd has its own table
+
+Cases:
+${caseNames.map((name) => `  ${name.padEnd(20)}${storageCases[name]}`).join("\n")}
+
+etcd, etcdctl, etcdutl and cc are taken from PATH.`;
+
+/** Measures slow disks and a large store. A case that fails leaves a note, and does not stop the others. */
+export async function benchStorage(args: string[]): Promise<void> {
+  const { values } = parseArgs({
+    args,
+    options: {
+      peers: { type: "string", default: "" },
+      cases: { type: "string", default: caseNames.join(",") },
+      megabytes: { type: "string", default: "1000" },
+      output: { type: "string" },
+      from: { type: "string" },
+      write: { type: "boolean", default: false },
+      help: { type: "boolean", default: false },
+    },
+  });
+  if (values.help) {
+    process.stdout.write(`${USAGE}\n`);
+    return;
+  }
+  const withEtcd = oneOf(["etcd"], values.peers).length > 0;
+  const results: StorageResults =
+    values.from === undefined
+      ? await measured(oneOf(caseNames, values.cases), positive("megabytes", values.megabytes), withEtcd)
+      : JSON.parse(readFileSync(values.from, "utf8"));
+  process.stdout.write(`${[table(storageTable(results)), ...results.notes].join("\n")}\n`);
+  if (values.output !== undefined) writeFileSync(values.output, `${JSON.stringify(results, undefined, 2)}\n`);
+  if (values.write) {
+    const [heading, text] = storageSection(results);
+    const old = readFileSync(DOCUMENT, "utf8");
+    const headed = old.includes(`\n${heading}\n`) ? old : `${old}\n${heading}\n`;
+    writeFileSync(DOCUMENT, withSection(headed, heading, text));
+  }
+}
+
+async function measured(cases: StorageCase[], megabytes: number, withEtcd: boolean): Promise<StorageResults> {
+  const products = [{ title: "Quorate", product: quorate }];
+  if (withEtcd) products.push({ title: (await installedEtcd()).title, product: etcd });
+  const systems: StorageResults["systems"][number][] = [];
+  const notes: string[] = [];
+  for (const { title, product } of products) {
+    const figures: Figures = {};
+    const measure: Measure = async (of, measurement) => {
+      const chosen = of.filter((name) => cases.includes(name)).join(", ");
+      if (chosen === "") return;
+      process.stderr.write(`${title}: ${chosen} …\n`);
+      try {
+        Object.assign(figures, await measurement());
+      } catch (error) {
+        const why = error instanceof Error ? error.message : String(error);
+        notes.push(`Not measured for ${title}: ${chosen}: ${why.replace(/\s+/g, " ")}`);
+        process.stderr.write(`${notes.at(-1)}\n`);
+      }
+    };
+    await slowDiskCases(product, measure);
+    await largeStoreCases(product, megabytes, measure);
+    systems.push({ title, figures });
+  }
+  const machine = { processors: cpus().length, model: cpus()[0]?.model ?? "", node: process.version };
+  return { date: new Date().toISOString(), machine, megabytes, cases, systems, notes };
+}

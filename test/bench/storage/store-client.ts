@@ -1,0 +1,83 @@
+import { once } from "node:events";
+import { create, type MessageInitShape } from "@bufbuild/protobuf";
+import { grpcServiceDefinition } from "@quorate/proto";
+import {
+  CompactionRequestSchema,
+  KV,
+  Lease,
+  LeaseGrantRequestSchema,
+  LeaseKeepAliveRequestSchema,
+  Maintenance,
+  PutRequestSchema,
+  RangeRequestSchema,
+  type RangeResponse,
+  StatusRequestSchema,
+} from "@quorate/proto/etcd";
+import { GrpcClient } from "../load/grpc-client.js";
+
+const kv = grpcServiceDefinition(KV);
+const leases = grpcServiceDefinition(Lease);
+const maintenance = grpcServiceDefinition(Maintenance);
+/** Milliseconds after which a call fails, so that a hung server does not hang the benchmark. */
+const PATIENCE_MS = 120_000;
+const LEASE_TTL_SECONDS = 600n;
+
+/** One connection to etcd's API: both systems get their load through it. */
+export class StoreClient implements Disposable {
+  readonly #grpc: GrpcClient;
+
+  constructor(endpoint: string) {
+    this.#grpc = new GrpcClient(endpoint);
+  }
+
+  /** Returns the revision. */
+  async put(key: string, value: Uint8Array, patienceMs = PATIENCE_MS): Promise<bigint> {
+    const request = create(PutRequestSchema, { key: Buffer.from(key), value });
+    return (await this.#grpc.call(kv.put, request, patienceMs)).header?.revision ?? 0n;
+  }
+
+  range(key: string, more: MessageInitShape<typeof RangeRequestSchema> = {}): Promise<RangeResponse> {
+    const request = { ...create(RangeRequestSchema, more), key: Buffer.from(key) };
+    return this.#grpc.call(kv.range, request, PATIENCE_MS);
+  }
+
+  async compact(revision: bigint): Promise<void> {
+    await this.#grpc.call(
+      kv.compact,
+      create(CompactionRequestSchema, { revision, physical: true }),
+      PATIENCE_MS,
+    );
+  }
+
+  async grant(): Promise<bigint> {
+    const request = create(LeaseGrantRequestSchema, { TTL: LEASE_TTL_SECONDS });
+    return (await this.#grpc.call(leases.leaseGrant, request, PATIENCE_MS)).ID;
+  }
+
+  async keepAlive(lease: bigint): Promise<void> {
+    const stream = this.#grpc.stream(leases.leaseKeepAlive).on("error", () => undefined);
+    stream.write(create(LeaseKeepAliveRequestSchema, { ID: lease }));
+    await once(stream, "data", { signal: AbortSignal.timeout(PATIENCE_MS) });
+    stream.end();
+  }
+
+  async leads(): Promise<boolean> {
+    const { leader, header } = await this.#grpc.call(
+      maintenance.status,
+      create(StatusRequestSchema),
+      PATIENCE_MS,
+    );
+    return leader === header?.memberId;
+  }
+
+  [Symbol.dispose](): void {
+    this.#grpc.close();
+  }
+}
+
+/** Milliseconds that a call takes. */
+export async function elapsedMs(call: () => Promise<unknown>): Promise<number> {
+  const beganMs = performance.now();
+  await call();
+  return performance.now() - beganMs;
+}
