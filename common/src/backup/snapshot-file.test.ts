@@ -1,0 +1,41 @@
+import { randomBytes } from "node:crypto";
+import { buffer } from "node:stream/consumers";
+import { expect, it } from "vitest";
+import { InvalidSnapshot, SnapshotReader, snapshotBytes, snapshotPieces } from "./snapshot-file.js";
+
+const state = randomBytes(100);
+const header = {
+  created: "2026-01-01",
+  revision: 7,
+  history: "ab",
+  member: "n1",
+  serverVersion: "1",
+  stateBytes: 100,
+};
+const file = await buffer(snapshotPieces(header, [state]));
+
+function read(bytes: Buffer, pieceBytes = 1_000): object {
+  const reader = new SnapshotReader();
+  const parts: Uint8Array[] = [];
+  for (let at = 0; at < bytes.length; at += pieceBytes)
+    parts.push(reader.add(bytes.subarray(at, at + pieceBytes)));
+  return { header: reader.end(), state: Buffer.concat(parts) };
+}
+
+it.each([1, 7, 4_096, 4_200, 10_000])("reads what was written, in pieces of %i bytes", (pieceBytes) => {
+  expect(file.length).toBe(snapshotBytes(header));
+  expect(read(file, pieceBytes)).toEqual({ header, state });
+});
+
+it("rejects every truncation, every changed byte, and trailing data", () => {
+  for (const [at, byte] of file.entries()) {
+    expect(() => read(file.subarray(0, at))).toThrow(InvalidSnapshot);
+    expect(() => read(Buffer.from(file).fill(byte ^ 1, at, at + 1))).toThrow(InvalidSnapshot);
+  }
+  expect(() => read(Buffer.concat([file, Buffer.alloc(1)]))).toThrow("trailing data");
+});
+
+it("asks for a newer version for a newer format", () => {
+  const newer = Buffer.from(file.toString("latin1").replace('"format":1', '"format":2'), "latin1");
+  expect(() => read(newer)).toThrow("newer version");
+});

@@ -1,0 +1,128 @@
+// A snapshot file is a physical backup. It has a header of fixed size (a signature line, then JSON padded
+// with spaces), a copy of `state.db`, and the SHA-256 of both.
+import { createHash } from "node:crypto";
+import { parseObject } from "../json.js";
+
+const SIGNATURE = Buffer.from("quorate snapshot\n");
+const GZIP_SIGNATURE = Buffer.from([0x1f, 0x8b]);
+const FORMAT_VERSION = 1;
+const HEADER_BYTES = 4_096;
+const CHECKSUM_BYTES = 32;
+
+/** What a snapshot file says about its state. */
+export interface SnapshotHeader {
+  /** The creation time, in ISO 8601. */
+  readonly created: string;
+  readonly revision: number;
+  readonly history: string | null;
+  /** The name and the version of the node that made it. */
+  readonly member: string;
+  readonly serverVersion: string;
+  readonly stateBytes: number;
+}
+
+/** A file is not a complete and intact snapshot. The message gives the reason, without the file's name. */
+export class InvalidSnapshot extends Error {
+  override readonly name = "InvalidSnapshot";
+}
+
+/** Whether these first bytes of a file are those of a snapshot. */
+export function isSnapshotStart(bytes: Uint8Array): boolean {
+  return SIGNATURE.equals(bytes.subarray(0, SIGNATURE.length));
+}
+
+/** The size of the whole file. */
+export function snapshotBytes({ stateBytes }: SnapshotHeader): number {
+  return HEADER_BYTES + stateBytes + CHECKSUM_BYTES;
+}
+
+/** The pieces of a snapshot file, hashed on the way. */
+export async function* snapshotPieces(
+  header: SnapshotHeader,
+  state: AsyncIterable<Uint8Array> | Iterable<Uint8Array>,
+): AsyncGenerator<Uint8Array> {
+  const head = Buffer.alloc(HEADER_BYTES, " ");
+  head.write(`${SIGNATURE}${JSON.stringify({ format: FORMAT_VERSION, ...header })}\n`);
+  const hash = createHash("sha256").update(head);
+  yield head;
+  for await (const piece of state) {
+    hash.update(piece);
+    yield piece;
+  }
+  yield hash.digest();
+}
+
+/** Checks a snapshot file in one pass, in pieces of any size. Its methods throw InvalidSnapshot. */
+export class SnapshotReader {
+  readonly #hash = createHash("sha256");
+  #head = Buffer.alloc(0);
+  #header: SnapshotHeader | undefined;
+  #stateBytes = 0;
+  #checksum = Buffer.alloc(0);
+
+  /** Undefined until it has been read. Only `end` confirms it. */
+  get header(): SnapshotHeader | undefined {
+    return this.#header;
+  }
+
+  /** Takes the next piece of the file, and returns the part of it that belongs to the state. */
+  add(piece: Uint8Array): Uint8Array {
+    const headBytes = HEADER_BYTES - this.#head.length;
+    const rest = piece.subarray(headBytes);
+    if (this.#header === undefined) {
+      this.#head = Buffer.concat([this.#head, piece.subarray(0, headBytes)]);
+      if (this.#head.length < HEADER_BYTES) return rest;
+      this.#header = parseHeader(this.#head);
+      this.#hash.update(this.#head);
+    }
+    const state = rest.subarray(0, this.#header.stateBytes - this.#stateBytes);
+    this.#stateBytes += state.length;
+    this.#hash.update(state);
+    this.#checksum = Buffer.concat([this.#checksum, rest.subarray(state.length)]);
+    if (this.#checksum.length > CHECKSUM_BYTES) throw new InvalidSnapshot("it has unexpected trailing data");
+    return state;
+  }
+
+  /** Checks that the file was complete and intact. */
+  end(): SnapshotHeader {
+    checkSignature(this.#head);
+    if (this.#header === undefined || this.#checksum.length < CHECKSUM_BYTES) {
+      throw new InvalidSnapshot("it is truncated");
+    }
+    if (!this.#hash.digest().equals(this.#checksum)) throw new InvalidSnapshot("its checksum is wrong");
+    return this.#header;
+  }
+}
+
+function checkSignature(head: Buffer): void {
+  if (isSnapshotStart(head)) return;
+  throw new InvalidSnapshot(
+    GZIP_SIGNATURE.equals(head.subarray(0, GZIP_SIGNATURE.length))
+      ? "it is a gzip file, like a logical backup; use `quorate backup verify` or `quorate backup restore` for that, or decompress a compressed snapshot first"
+      : "unrecognised header; `quorate snapshot save` makes snapshots, and `quorate import etcd` copies a running etcd",
+  );
+}
+
+function parseHeader(head: Buffer): SnapshotHeader {
+  checkSignature(head);
+  const fields = parseObject(head.toString("utf8", SIGNATURE.length));
+  const { format, created, revision, history, member, serverVersion, stateBytes } = fields;
+  if (isCount(format) && format > FORMAT_VERSION) {
+    throw new InvalidSnapshot(`it has format ${format}, which needs a newer version of Quorate`);
+  }
+  if (format !== FORMAT_VERSION || !isCount(revision) || !isCount(stateBytes)) {
+    throw new InvalidSnapshot("its header is damaged");
+  }
+  return {
+    created: String(created),
+    revision,
+    history: typeof history === "string" ? history : null,
+    member: String(member),
+    serverVersion: String(serverVersion),
+    stateBytes,
+  };
+}
+
+function isCount(value: unknown): value is number {
+  return typeof value === "number" && Number.isSafeInteger(value) && value >= 0;
+}
