@@ -581,6 +581,14 @@ const values = {
   backupPieceLength: 65_536,
   /** Pieces of a backup between two checks of the free space on its disk: some MB. */
   backupRoomPieces: 64,
+  /** Bytes of a physical backup that are read, hashed and sent at once: a millisecond or two. */
+  physicalBackupPieceBytes: 1_048_576,
+  /** Milliseconds between the empty responses that keep its client from timing out during the copy. */
+  physicalBackupHeartbeatMs: 250,
+  /** Milliseconds for which its client may read nothing: it holds disk space, and blocks other backups. */
+  physicalBackupStalledMs: 60_000,
+  /** Milliseconds after which a client should retry while the node sends another one. */
+  physicalBackupRetryMs: 1_000,
 
   /**
    * The latest changes in which a report looks for the busiest subtrees, and how many of these it names: a

@@ -20,6 +20,7 @@ import { quorateProtocol } from "./api/native/protocol.js";
 import { addSessionService } from "./api/native/session-service.js";
 import { addSpaceService } from "./api/native/space-service.js";
 import { addWatchService } from "./api/native/watch-service.js";
+import { PhysicalBackups } from "./backup/physical-backups.js";
 import { bounds } from "./bounds.js";
 import type { Node } from "./node/node.js";
 import type { Tracer } from "./node/traces/tracer.js";
@@ -88,12 +89,17 @@ export class ClientServices {
     const server = guardedServer(this.#grpc, guard, quorateProtocol);
     this.sessions = addSessionService(server, node, operations, callers, new LostRevisions(logger));
     this.streamWatches = addWatchService(server, operations, guard);
+    const backups = new PhysicalBackups({
+      node,
+      directory: options.dataDir,
+      serverVersion: identity.version,
+    });
     const methods = new Map([
       ...addAuthService(server, operations.state, callers, this.#accounts),
       ...addKvService(server, operations),
       ...addLeaseService(server, operations, this.sessions),
       ...addSpaceService(server, operations),
-      ...addClusterService(server, node, operations, identity, callers),
+      ...addClusterService(server, node, operations, identity, callers, backups),
     ]);
     addReflectionService(this.#grpc, [...services, Health]);
     this.endHealth = addHealthService(this.#grpc, {

@@ -103,6 +103,7 @@ const cluster: Rows<typeof ClusterService> = {
   transferLeadership: { request: {}, letIn: administrators, refusal: "MEMBERSHIP_REFUSED" },
   import: { request: {}, letIn: administrators, refusal: "COMPACTED" },
   raiseRevision: { request: {}, letIn: administrators },
+  saveSnapshot: "stream",
   report: { request: {}, letIn: administrators },
   logLevel: { request: {}, letIn: administrators },
   timeline: { request: {}, letIn: users },

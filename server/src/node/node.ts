@@ -45,6 +45,8 @@ export class Node {
   readonly memberList: MemberList;
   /** The history that is kept because somebody is still reading it. */
   readonly heldHistory: Pick<HeldHistory, "hold" | "readOn">;
+  /** Copies of the state, for physical backups. */
+  readonly stateCopies: Pick<NodeAssembly["state"], "copyTo" | "metaOf">;
   /** The free space on the disk of the data directory. */
   readonly disk: DiskSpace;
   /** The memory left for the state. */
@@ -76,6 +78,7 @@ export class Node {
     this.roundTrips = parts.roundTrips;
     this.disk = parts.disk;
     this.memory = parts.memory;
+    this.stateCopies = parts.state;
     this.leadership = parts.leadership;
     this.preference = parts.preference;
     this.autopilot = parts.autopilot;

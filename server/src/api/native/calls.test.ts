@@ -25,7 +25,7 @@ it("the audit log has whatever changes something or gives somebody a secret", ()
         "SetRole",
         "DeleteRole",
       ],
-      ...["CreateToken", "DeleteToken", "Login", "SetPassword", "Save", "Restore"],
+      ...["CreateToken", "DeleteToken", "Login", "SetPassword", "Save", "SaveSnapshot", "Restore"],
     ].sort(),
   );
 });

@@ -66,6 +66,8 @@ const cluster: Calls<typeof ClusterService> = {
   transferLeadership: changes("administrator"),
   raiseRevision: changes("administrator"),
   import: changes("administrator"),
+  // It contains hashes of secrets, so it is audited like a change.
+  saveSnapshot: changes("administrator"),
   // It contains paths.
   report: reads("administrator"),
   logLevel: changes("administrator"),

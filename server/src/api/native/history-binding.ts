@@ -63,6 +63,7 @@ export function allBound<Calls extends object>(state: History, calls: Calls): Ca
   return Object.fromEntries(bound);
 }
 
-function expectedBy(metadata: Metadata): string {
+/** The history that a request names; "" for none. */
+export function expectedBy(metadata: Metadata): string {
   return metadata.get(HISTORY_HEADER)[0]?.toString() ?? "";
 }

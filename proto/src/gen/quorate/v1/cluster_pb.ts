@@ -12,7 +12,48 @@ import type { Message } from "@bufbuild/protobuf";
  * Describes the file quorate/v1/cluster.proto.
  */
 export const file_quorate_v1_cluster: GenFile = /*@__PURE__*/
-  fileDesc("ChhxdW9yYXRlL3YxL2NsdXN0ZXIucHJvdG8SCnF1b3JhdGUudjEiEQoPVGltZWxpbmVSZXF1ZXN0IjsKEFRpbWVsaW5lUmVzcG9uc2USJwoFbWFya3MYASADKAsyGC5xdW9yYXRlLnYxLlRpbWVsaW5lTWFyayJECgxUaW1lbGluZU1hcmsSEAoIcmV2aXNpb24YASABKAMSDwoHdGltZV9tcxgCIAEoAxIRCglhZnRlcl9nYXAYAyABKAgiDwoNU3RhdHVzUmVxdWVzdCLbAwoOU3RhdHVzUmVzcG9uc2USDAoEbmFtZRgBIAEoCRIRCgltZW1iZXJfaWQYAiABKAQSEgoKY2x1c3Rlcl9pZBgDIAEoBBIQCghlbmRwb2ludBgEIAEoCRIeCgRyb2xlGAUgASgOMhAucXVvcmF0ZS52MS5Sb2xlEgwKBHRlcm0YBiABKAQSEQoJbGVhZGVyX2lkGAcgASgEEhAKCHJldmlzaW9uGAggASgDEhoKEmNvbXBhY3RlZF9yZXZpc2lvbhgJIAEoAxIVCg1hcHBsaWVkX2luZGV4GAogASgEEhQKDGNvbW1pdF9pbmRleBgLIAEoBBISCgpzdGF0ZV9oYXNoGAwgASgJEg8KB3ZlcnNpb24YDSABKAkSEQoJa2V5X2NvdW50GA4gASgDEhMKC2xlYXNlX2NvdW50GA8gASgDEhcKD2xvZ19maXJzdF9pbmRleBgQIAEoBBITCgt3YXRjaF9jb3VudBgRIAEoAxIPCgd1bmhlYXJkGBIgASgIEhIKCmhpc3RvcnlfaWQYEyABKAkSEAoIZGlza19sb3cYFCABKAgSEgoKbWVtb3J5X2xvdxgVIAEoCBIPCgd0aW1lX21zGBYgASgDEg8KB3N0YWxsZWQYFyABKAgiEAoOTWVtYmVyc1JlcXVlc3QiNgoPTWVtYmVyc1Jlc3BvbnNlEiMKB21lbWJlcnMYASADKAsyEi5xdW9yYXRlLnYxLk1lbWJlciLJAQoGTWVtYmVyEhEKCW1lbWJlcl9pZBgBIAEoBBIMCgRuYW1lGAIgASgJEhQKDHBlZXJfYWRkcmVzcxgDIAEoCRIXCg9jbGllbnRfZW5kcG9pbnQYBCABKAkSDwoHbGVhcm5lchgFIAEoCBIOCgZsZWFkZXIYBiABKAgSDgoGZm9ybWF0GAcgASgNEgwKBHpvbmUYCCABKAkSHAoPbGVhZGVyX3ByaW9yaXR5GAkgASgNSACIAQFCEgoQX2xlYWRlcl9wcmlvcml0eSI2ChBBZGRNZW1iZXJSZXF1ZXN0EgwKBG5hbWUYASABKAkSFAoMcGVlcl9hZGRyZXNzGAIgASgJIjcKEUFkZE1lbWJlclJlc3BvbnNlEiIKBm1lbWJlchgBIAEoCzISLnF1b3JhdGUudjEuTWVtYmVyIiYKFFByb21vdGVNZW1iZXJSZXF1ZXN0Eg4KBm1lbWJlchgBIAEoCSI7ChVQcm9tb3RlTWVtYmVyUmVzcG9uc2USIgoGbWVtYmVyGAEgASgLMhIucXVvcmF0ZS52MS5NZW1iZXIiOwoTVXBkYXRlTWVtYmVyUmVxdWVzdBIOCgZtZW1iZXIYASABKAkSFAoMcGVlcl9hZGRyZXNzGAIgASgJIjoKFFVwZGF0ZU1lbWJlclJlc3BvbnNlEiIKBm1lbWJlchgBIAEoCzISLnF1b3JhdGUudjEuTWVtYmVyIiUKE1JlbW92ZU1lbWJlclJlcXVlc3QSDgoGbWVtYmVyGAEgASgJIikKFFJlbW92ZU1lbWJlclJlc3BvbnNlEhEKCW1lbWJlcl9pZBgBIAEoBCIrChlUcmFuc2ZlckxlYWRlcnNoaXBSZXF1ZXN0Eg4KBm1lbWJlchgBIAEoCSJOChpUcmFuc2ZlckxlYWRlcnNoaXBSZXNwb25zZRIiCgZsZWFkZXIYASABKAsyEi5xdW9yYXRlLnYxLk1lbWJlchIMCgR0ZXJtGAIgASgEIigKFFJhaXNlUmV2aXNpb25SZXF1ZXN0EhAKCHJldmlzaW9uGAEgASgDIikKFVJhaXNlUmV2aXNpb25SZXNwb25zZRIQCghyZXZpc2lvbhgBIAEoAyIPCg1SZXBvcnRSZXF1ZXN0Iu4GCg5SZXBvcnRSZXNwb25zZRIPCgd0aW1lX21zGAEgASgDEhEKCXVwdGltZV9tcxgCIAEoAxIOCgZjcHVfbXMYAyABKAMSFAoMbWVtb3J5X2J5dGVzGAQgASgDEhcKCmhlYXBfc2hhcmUYBSABKA1IAIgBARIXCg9kaXNrX2ZyZWVfYnl0ZXMYBiABKAMSFgoOZGlza19taW5fYnl0ZXMYByABKAMSEwoLc3BhY2VfYnl0ZXMYCCABKAMSFwoPc3BhY2VfYnl0ZXNfbWF4GAkgASgDEhIKCmxlYXNlc19tYXgYCiABKAMSFwoPc2Vzc2lvbl9zdHJlYW1zGAsgASgDEjMKDGNlcnRpZmljYXRlcxgMIAMoCzIdLnF1b3JhdGUudjEuQ2VydGlmaWNhdGVSZXBvcnQSKgoHYmFja3VwcxgNIAEoCzIZLnF1b3JhdGUudjEuQmFja3Vwc1JlcG9ydBIvCgpvcGVyYXRpb25zGA4gAygLMhsucXVvcmF0ZS52MS5PcGVyYXRpb25SZXBvcnQSKwoIZmFpbHVyZXMYDyADKAsyGS5xdW9yYXRlLnYxLkZhaWx1cmVSZXBvcnQSLwoKbG9nX3dyaXRlcxgQIAEoCzIbLnF1b3JhdGUudjEuRHVyYXRpb25zUmVwb3J0EisKCHN1YnRyZWVzGBEgAygLMhkucXVvcmF0ZS52MS5TdWJ0cmVlUmVwb3J0EhYKDnJlY2VudF9jaGFuZ2VzGBIgASgDEjEKC2xlYWRlcnNoaXBzGBMgAygLMhwucXVvcmF0ZS52MS5MZWFkZXJzaGlwUmVwb3J0EhYKDmNsaWVudF93YXRjaGVzGBQgASgDEhoKEmNsaWVudF93YXRjaGVzX21heBgVIAEoAxIlCgV0dXJucxgWIAMoCzIWLnF1b3JhdGUudjEuVHVyblJlcG9ydBIUCgxoZWFydGJlYXRfbXMYFyABKA0SGwoTZWxlY3Rpb25fdGltZW91dF9tcxgYIAEoDRIfChJhdWRpdF9yZWNvcmRzX2xvc3QYGSABKANIAYgBARIcCg9jb25zb2xlX2V4cG9zZWQYGiABKAhIAogBAUINCgtfaGVhcF9zaGFyZUIVChNfYXVkaXRfcmVjb3Jkc19sb3N0QhIKEF9jb25zb2xlX2V4cG9zZWQiKwoKVHVyblJlcG9ydBINCgVjYXVzZRgBIAEoCRIOCgZjcHVfdXMYAiABKAMiyQEKEUNlcnRpZmljYXRlUmVwb3J0EgwKBHBvcnQYASABKAkSEgoKZXhwaXJlc19tcxgCIAEoAxIlChhmb3JlaWduX3Jldm9jYXRpb25fbGlzdHMYAyABKAhIAIgBARIUCgdyZXZva2VkGAQgASgNSAGIAQESGgoNZmlsZXNfcHJvYmxlbRgFIAEoCUgCiAEBQhsKGV9mb3JlaWduX3Jldm9jYXRpb25fbGlzdHNCCgoIX3Jldm9rZWRCEAoOX2ZpbGVzX3Byb2JsZW0iZAoNQmFja3Vwc1JlcG9ydBIQCghldmVyeV9tcxgBIAEoAxITCgZhZ2VfbXMYAiABKANIAIgBARIQCghmYWlsdXJlcxgDIAEoAxIPCgdmYWlsaW5nGAQgASgIQgkKB19hZ2VfbXMiXgoPT3BlcmF0aW9uUmVwb3J0EgwKBG5hbWUYASABKAkSDQoFY291bnQYAiABKAMSLgoJZHVyYXRpb25zGAMgASgLMhsucXVvcmF0ZS52MS5EdXJhdGlvbnNSZXBvcnQiLAoNRmFpbHVyZVJlcG9ydBIMCgRjb2RlGAEgASgJEg0KBWNvdW50GAIgASgDIjQKD0R1cmF0aW9uc1JlcG9ydBIRCglib3VuZHNfdXMYASADKAMSDgoGY291bnRzGAIgAygDIi4KDVN1YnRyZWVSZXBvcnQSDAoEcGF0aBgBIAEoCRIPCgdjaGFuZ2VzGAIgASgDImAKEExlYWRlcnNoaXBSZXBvcnQSDwoHdGltZV9tcxgBIAEoAxIMCgR0ZXJtGAIgASgEEg4KBmxlYWRlchgDIAEoCRIOCgZyZWFzb24YBCABKAkSDQoFY2F1c2UYBSABKAkiIAoPTG9nTGV2ZWxSZXF1ZXN0Eg0KBWxldmVsGAEgASgJIiEKEExvZ0xldmVsUmVzcG9uc2USDQoFbGV2ZWwYASABKAkiSQoLSm9pblJlcXVlc3QSDAoEbmFtZRgBIAEoCRITCgtpbmNhcm5hdGlvbhgCIAEoCRIXCg9jbGllbnRfZW5kcG9pbnQYAyABKAkiRgoMSm9pblJlc3BvbnNlEhIKCmNsdXN0ZXJfaWQYASABKAQSIgoGbWVtYmVyGAIgASgLMhIucXVvcmF0ZS52MS5NZW1iZXIqZgoEUm9sZRIUChBST0xFX1VOU1BFQ0lGSUVEEAASEQoNUk9MRV9GT0xMT1dFUhABEhIKDlJPTEVfQ0FORElEQVRFEAISDwoLUk9MRV9MRUFERVIQAxIQCgxST0xFX0xFQVJORVIQBDLhBwoOQ2x1c3RlclNlcnZpY2USPwoGU3RhdHVzEhkucXVvcmF0ZS52MS5TdGF0dXNSZXF1ZXN0GhoucXVvcmF0ZS52MS5TdGF0dXNSZXNwb25zZRJCCgdNZW1iZXJzEhoucXVvcmF0ZS52MS5NZW1iZXJzUmVxdWVzdBobLnF1b3JhdGUudjEuTWVtYmVyc1Jlc3BvbnNlEkgKCUFkZE1lbWJlchIcLnF1b3JhdGUudjEuQWRkTWVtYmVyUmVxdWVzdBodLnF1b3JhdGUudjEuQWRkTWVtYmVyUmVzcG9uc2USVAoNUHJvbW90ZU1lbWJlchIgLnF1b3JhdGUudjEuUHJvbW90ZU1lbWJlclJlcXVlc3QaIS5xdW9yYXRlLnYxLlByb21vdGVNZW1iZXJSZXNwb25zZRJRCgxVcGRhdGVNZW1iZXISHy5xdW9yYXRlLnYxLlVwZGF0ZU1lbWJlclJlcXVlc3QaIC5xdW9yYXRlLnYxLlVwZGF0ZU1lbWJlclJlc3BvbnNlElEKDFJlbW92ZU1lbWJlchIfLnF1b3JhdGUudjEuUmVtb3ZlTWVtYmVyUmVxdWVzdBogLnF1b3JhdGUudjEuUmVtb3ZlTWVtYmVyUmVzcG9uc2USYwoSVHJhbnNmZXJMZWFkZXJzaGlwEiUucXVvcmF0ZS52MS5UcmFuc2ZlckxlYWRlcnNoaXBSZXF1ZXN0GiYucXVvcmF0ZS52MS5UcmFuc2ZlckxlYWRlcnNoaXBSZXNwb25zZRJUCg1SYWlzZVJldmlzaW9uEiAucXVvcmF0ZS52MS5SYWlzZVJldmlzaW9uUmVxdWVzdBohLnF1b3JhdGUudjEuUmFpc2VSZXZpc2lvblJlc3BvbnNlEj8KBkltcG9ydBIZLnF1b3JhdGUudjEuSW1wb3J0UmVxdWVzdBoaLnF1b3JhdGUudjEuSW1wb3J0UmVzcG9uc2USPwoGUmVwb3J0EhkucXVvcmF0ZS52MS5SZXBvcnRSZXF1ZXN0GhoucXVvcmF0ZS52MS5SZXBvcnRSZXNwb25zZRJFCghMb2dMZXZlbBIbLnF1b3JhdGUudjEuTG9nTGV2ZWxSZXF1ZXN0GhwucXVvcmF0ZS52MS5Mb2dMZXZlbFJlc3BvbnNlEkUKCFRpbWVsaW5lEhsucXVvcmF0ZS52MS5UaW1lbGluZVJlcXVlc3QaHC5xdW9yYXRlLnYxLlRpbWVsaW5lUmVzcG9uc2USOQoESm9pbhIXLnF1b3JhdGUudjEuSm9pblJlcXVlc3QaGC5xdW9yYXRlLnYxLkpvaW5SZXNwb25zZWIGcHJvdG8z", [file_quorate_v1_import]);
+  fileDesc("ChhxdW9yYXRlL3YxL2NsdXN0ZXIucHJvdG8SCnF1b3JhdGUudjEiFQoTU2F2ZVNuYXBzaG90UmVxdWVzdCJcChRTYXZlU25hcHNob3RSZXNwb25zZRIRCgRkYXRhGAEgASgMSACIAQESGAoLdG90YWxfYnl0ZXMYAiABKARIAYgBAUIHCgVfZGF0YUIOCgxfdG90YWxfYnl0ZXMiEQoPVGltZWxpbmVSZXF1ZXN0IjsKEFRpbWVsaW5lUmVzcG9uc2USJwoFbWFya3MYASADKAsyGC5xdW9yYXRlLnYxLlRpbWVsaW5lTWFyayJECgxUaW1lbGluZU1hcmsSEAoIcmV2aXNpb24YASABKAMSDwoHdGltZV9tcxgCIAEoAxIRCglhZnRlcl9nYXAYAyABKAgiDwoNU3RhdHVzUmVxdWVzdCLbAwoOU3RhdHVzUmVzcG9uc2USDAoEbmFtZRgBIAEoCRIRCgltZW1iZXJfaWQYAiABKAQSEgoKY2x1c3Rlcl9pZBgDIAEoBBIQCghlbmRwb2ludBgEIAEoCRIeCgRyb2xlGAUgASgOMhAucXVvcmF0ZS52MS5Sb2xlEgwKBHRlcm0YBiABKAQSEQoJbGVhZGVyX2lkGAcgASgEEhAKCHJldmlzaW9uGAggASgDEhoKEmNvbXBhY3RlZF9yZXZpc2lvbhgJIAEoAxIVCg1hcHBsaWVkX2luZGV4GAogASgEEhQKDGNvbW1pdF9pbmRleBgLIAEoBBISCgpzdGF0ZV9oYXNoGAwgASgJEg8KB3ZlcnNpb24YDSABKAkSEQoJa2V5X2NvdW50GA4gASgDEhMKC2xlYXNlX2NvdW50GA8gASgDEhcKD2xvZ19maXJzdF9pbmRleBgQIAEoBBITCgt3YXRjaF9jb3VudBgRIAEoAxIPCgd1bmhlYXJkGBIgASgIEhIKCmhpc3RvcnlfaWQYEyABKAkSEAoIZGlza19sb3cYFCABKAgSEgoKbWVtb3J5X2xvdxgVIAEoCBIPCgd0aW1lX21zGBYgASgDEg8KB3N0YWxsZWQYFyABKAgiEAoOTWVtYmVyc1JlcXVlc3QiNgoPTWVtYmVyc1Jlc3BvbnNlEiMKB21lbWJlcnMYASADKAsyEi5xdW9yYXRlLnYxLk1lbWJlciLJAQoGTWVtYmVyEhEKCW1lbWJlcl9pZBgBIAEoBBIMCgRuYW1lGAIgASgJEhQKDHBlZXJfYWRkcmVzcxgDIAEoCRIXCg9jbGllbnRfZW5kcG9pbnQYBCABKAkSDwoHbGVhcm5lchgFIAEoCBIOCgZsZWFkZXIYBiABKAgSDgoGZm9ybWF0GAcgASgNEgwKBHpvbmUYCCABKAkSHAoPbGVhZGVyX3ByaW9yaXR5GAkgASgNSACIAQFCEgoQX2xlYWRlcl9wcmlvcml0eSI2ChBBZGRNZW1iZXJSZXF1ZXN0EgwKBG5hbWUYASABKAkSFAoMcGVlcl9hZGRyZXNzGAIgASgJIjcKEUFkZE1lbWJlclJlc3BvbnNlEiIKBm1lbWJlchgBIAEoCzISLnF1b3JhdGUudjEuTWVtYmVyIiYKFFByb21vdGVNZW1iZXJSZXF1ZXN0Eg4KBm1lbWJlchgBIAEoCSI7ChVQcm9tb3RlTWVtYmVyUmVzcG9uc2USIgoGbWVtYmVyGAEgASgLMhIucXVvcmF0ZS52MS5NZW1iZXIiOwoTVXBkYXRlTWVtYmVyUmVxdWVzdBIOCgZtZW1iZXIYASABKAkSFAoMcGVlcl9hZGRyZXNzGAIgASgJIjoKFFVwZGF0ZU1lbWJlclJlc3BvbnNlEiIKBm1lbWJlchgBIAEoCzISLnF1b3JhdGUudjEuTWVtYmVyIiUKE1JlbW92ZU1lbWJlclJlcXVlc3QSDgoGbWVtYmVyGAEgASgJIikKFFJlbW92ZU1lbWJlclJlc3BvbnNlEhEKCW1lbWJlcl9pZBgBIAEoBCIrChlUcmFuc2ZlckxlYWRlcnNoaXBSZXF1ZXN0Eg4KBm1lbWJlchgBIAEoCSJOChpUcmFuc2ZlckxlYWRlcnNoaXBSZXNwb25zZRIiCgZsZWFkZXIYASABKAsyEi5xdW9yYXRlLnYxLk1lbWJlchIMCgR0ZXJtGAIgASgEIigKFFJhaXNlUmV2aXNpb25SZXF1ZXN0EhAKCHJldmlzaW9uGAEgASgDIikKFVJhaXNlUmV2aXNpb25SZXNwb25zZRIQCghyZXZpc2lvbhgBIAEoAyIPCg1SZXBvcnRSZXF1ZXN0Iu4GCg5SZXBvcnRSZXNwb25zZRIPCgd0aW1lX21zGAEgASgDEhEKCXVwdGltZV9tcxgCIAEoAxIOCgZjcHVfbXMYAyABKAMSFAoMbWVtb3J5X2J5dGVzGAQgASgDEhcKCmhlYXBfc2hhcmUYBSABKA1IAIgBARIXCg9kaXNrX2ZyZWVfYnl0ZXMYBiABKAMSFgoOZGlza19taW5fYnl0ZXMYByABKAMSEwoLc3BhY2VfYnl0ZXMYCCABKAMSFwoPc3BhY2VfYnl0ZXNfbWF4GAkgASgDEhIKCmxlYXNlc19tYXgYCiABKAMSFwoPc2Vzc2lvbl9zdHJlYW1zGAsgASgDEjMKDGNlcnRpZmljYXRlcxgMIAMoCzIdLnF1b3JhdGUudjEuQ2VydGlmaWNhdGVSZXBvcnQSKgoHYmFja3VwcxgNIAEoCzIZLnF1b3JhdGUudjEuQmFja3Vwc1JlcG9ydBIvCgpvcGVyYXRpb25zGA4gAygLMhsucXVvcmF0ZS52MS5PcGVyYXRpb25SZXBvcnQSKwoIZmFpbHVyZXMYDyADKAsyGS5xdW9yYXRlLnYxLkZhaWx1cmVSZXBvcnQSLwoKbG9nX3dyaXRlcxgQIAEoCzIbLnF1b3JhdGUudjEuRHVyYXRpb25zUmVwb3J0EisKCHN1YnRyZWVzGBEgAygLMhkucXVvcmF0ZS52MS5TdWJ0cmVlUmVwb3J0EhYKDnJlY2VudF9jaGFuZ2VzGBIgASgDEjEKC2xlYWRlcnNoaXBzGBMgAygLMhwucXVvcmF0ZS52MS5MZWFkZXJzaGlwUmVwb3J0EhYKDmNsaWVudF93YXRjaGVzGBQgASgDEhoKEmNsaWVudF93YXRjaGVzX21heBgVIAEoAxIlCgV0dXJucxgWIAMoCzIWLnF1b3JhdGUudjEuVHVyblJlcG9ydBIUCgxoZWFydGJlYXRfbXMYFyABKA0SGwoTZWxlY3Rpb25fdGltZW91dF9tcxgYIAEoDRIfChJhdWRpdF9yZWNvcmRzX2xvc3QYGSABKANIAYgBARIcCg9jb25zb2xlX2V4cG9zZWQYGiABKAhIAogBAUINCgtfaGVhcF9zaGFyZUIVChNfYXVkaXRfcmVjb3Jkc19sb3N0QhIKEF9jb25zb2xlX2V4cG9zZWQiKwoKVHVyblJlcG9ydBINCgVjYXVzZRgBIAEoCRIOCgZjcHVfdXMYAiABKAMiyQEKEUNlcnRpZmljYXRlUmVwb3J0EgwKBHBvcnQYASABKAkSEgoKZXhwaXJlc19tcxgCIAEoAxIlChhmb3JlaWduX3Jldm9jYXRpb25fbGlzdHMYAyABKAhIAIgBARIUCgdyZXZva2VkGAQgASgNSAGIAQESGgoNZmlsZXNfcHJvYmxlbRgFIAEoCUgCiAEBQhsKGV9mb3JlaWduX3Jldm9jYXRpb25fbGlzdHNCCgoIX3Jldm9rZWRCEAoOX2ZpbGVzX3Byb2JsZW0iZAoNQmFja3Vwc1JlcG9ydBIQCghldmVyeV9tcxgBIAEoAxITCgZhZ2VfbXMYAiABKANIAIgBARIQCghmYWlsdXJlcxgDIAEoAxIPCgdmYWlsaW5nGAQgASgIQgkKB19hZ2VfbXMiXgoPT3BlcmF0aW9uUmVwb3J0EgwKBG5hbWUYASABKAkSDQoFY291bnQYAiABKAMSLgoJZHVyYXRpb25zGAMgASgLMhsucXVvcmF0ZS52MS5EdXJhdGlvbnNSZXBvcnQiLAoNRmFpbHVyZVJlcG9ydBIMCgRjb2RlGAEgASgJEg0KBWNvdW50GAIgASgDIjQKD0R1cmF0aW9uc1JlcG9ydBIRCglib3VuZHNfdXMYASADKAMSDgoGY291bnRzGAIgAygDIi4KDVN1YnRyZWVSZXBvcnQSDAoEcGF0aBgBIAEoCRIPCgdjaGFuZ2VzGAIgASgDImAKEExlYWRlcnNoaXBSZXBvcnQSDwoHdGltZV9tcxgBIAEoAxIMCgR0ZXJtGAIgASgEEg4KBmxlYWRlchgDIAEoCRIOCgZyZWFzb24YBCABKAkSDQoFY2F1c2UYBSABKAkiIAoPTG9nTGV2ZWxSZXF1ZXN0Eg0KBWxldmVsGAEgASgJIiEKEExvZ0xldmVsUmVzcG9uc2USDQoFbGV2ZWwYASABKAkiSQoLSm9pblJlcXVlc3QSDAoEbmFtZRgBIAEoCRITCgtpbmNhcm5hdGlvbhgCIAEoCRIXCg9jbGllbnRfZW5kcG9pbnQYAyABKAkiRgoMSm9pblJlc3BvbnNlEhIKCmNsdXN0ZXJfaWQYASABKAQSIgoGbWVtYmVyGAIgASgLMhIucXVvcmF0ZS52MS5NZW1iZXIqZgoEUm9sZRIUChBST0xFX1VOU1BFQ0lGSUVEEAASEQoNUk9MRV9GT0xMT1dFUhABEhIKDlJPTEVfQ0FORElEQVRFEAISDwoLUk9MRV9MRUFERVIQAxIQCgxST0xFX0xFQVJORVIQBDK2CAoOQ2x1c3RlclNlcnZpY2USPwoGU3RhdHVzEhkucXVvcmF0ZS52MS5TdGF0dXNSZXF1ZXN0GhoucXVvcmF0ZS52MS5TdGF0dXNSZXNwb25zZRJCCgdNZW1iZXJzEhoucXVvcmF0ZS52MS5NZW1iZXJzUmVxdWVzdBobLnF1b3JhdGUudjEuTWVtYmVyc1Jlc3BvbnNlEkgKCUFkZE1lbWJlchIcLnF1b3JhdGUudjEuQWRkTWVtYmVyUmVxdWVzdBodLnF1b3JhdGUudjEuQWRkTWVtYmVyUmVzcG9uc2USVAoNUHJvbW90ZU1lbWJlchIgLnF1b3JhdGUudjEuUHJvbW90ZU1lbWJlclJlcXVlc3QaIS5xdW9yYXRlLnYxLlByb21vdGVNZW1iZXJSZXNwb25zZRJRCgxVcGRhdGVNZW1iZXISHy5xdW9yYXRlLnYxLlVwZGF0ZU1lbWJlclJlcXVlc3QaIC5xdW9yYXRlLnYxLlVwZGF0ZU1lbWJlclJlc3BvbnNlElEKDFJlbW92ZU1lbWJlchIfLnF1b3JhdGUudjEuUmVtb3ZlTWVtYmVyUmVxdWVzdBogLnF1b3JhdGUudjEuUmVtb3ZlTWVtYmVyUmVzcG9uc2USYwoSVHJhbnNmZXJMZWFkZXJzaGlwEiUucXVvcmF0ZS52MS5UcmFuc2ZlckxlYWRlcnNoaXBSZXF1ZXN0GiYucXVvcmF0ZS52MS5UcmFuc2ZlckxlYWRlcnNoaXBSZXNwb25zZRJUCg1SYWlzZVJldmlzaW9uEiAucXVvcmF0ZS52MS5SYWlzZVJldmlzaW9uUmVxdWVzdBohLnF1b3JhdGUudjEuUmFpc2VSZXZpc2lvblJlc3BvbnNlEj8KBkltcG9ydBIZLnF1b3JhdGUudjEuSW1wb3J0UmVxdWVzdBoaLnF1b3JhdGUudjEuSW1wb3J0UmVzcG9uc2USPwoGUmVwb3J0EhkucXVvcmF0ZS52MS5SZXBvcnRSZXF1ZXN0GhoucXVvcmF0ZS52MS5SZXBvcnRSZXNwb25zZRJFCghMb2dMZXZlbBIbLnF1b3JhdGUudjEuTG9nTGV2ZWxSZXF1ZXN0GhwucXVvcmF0ZS52MS5Mb2dMZXZlbFJlc3BvbnNlEkUKCFRpbWVsaW5lEhsucXVvcmF0ZS52MS5UaW1lbGluZVJlcXVlc3QaHC5xdW9yYXRlLnYxLlRpbWVsaW5lUmVzcG9uc2USOQoESm9pbhIXLnF1b3JhdGUudjEuSm9pblJlcXVlc3QaGC5xdW9yYXRlLnYxLkpvaW5SZXNwb25zZRJTCgxTYXZlU25hcHNob3QSHy5xdW9yYXRlLnYxLlNhdmVTbmFwc2hvdFJlcXVlc3QaIC5xdW9yYXRlLnYxLlNhdmVTbmFwc2hvdFJlc3BvbnNlMAFiBnByb3RvMw", [file_quorate_v1_import]);
+
+/**
+ * @generated from message quorate.v1.SaveSnapshotRequest
+ */
+export type SaveSnapshotRequest = Message<"quorate.v1.SaveSnapshotRequest"> & {
+};
+
+/**
+ * Describes the message quorate.v1.SaveSnapshotRequest.
+ * Use `create(SaveSnapshotRequestSchema)` to create a new message.
+ */
+export const SaveSnapshotRequestSchema: GenMessage<SaveSnapshotRequest> = /*@__PURE__*/
+  messageDesc(file_quorate_v1_cluster, 0);
+
+/**
+ * While the node copies its state, it sends responses without fields, to show that it is alive.
+ *
+ * @generated from message quorate.v1.SaveSnapshotResponse
+ */
+export type SaveSnapshotResponse = Message<"quorate.v1.SaveSnapshotResponse"> & {
+  /**
+   * The next bytes of the file.
+   *
+   * @generated from field: optional bytes data = 1;
+   */
+  data?: Uint8Array | undefined;
+
+  /**
+   * The size of the whole file. Set together with `data`.
+   *
+   * @generated from field: optional uint64 total_bytes = 2;
+   */
+  totalBytes?: bigint | undefined;
+};
+
+/**
+ * Describes the message quorate.v1.SaveSnapshotResponse.
+ * Use `create(SaveSnapshotResponseSchema)` to create a new message.
+ */
+export const SaveSnapshotResponseSchema: GenMessage<SaveSnapshotResponse> = /*@__PURE__*/
+  messageDesc(file_quorate_v1_cluster, 1);
 
 /**
  * @generated from message quorate.v1.TimelineRequest
@@ -25,7 +66,7 @@ export type TimelineRequest = Message<"quorate.v1.TimelineRequest"> & {
  * Use `create(TimelineRequestSchema)` to create a new message.
  */
 export const TimelineRequestSchema: GenMessage<TimelineRequest> = /*@__PURE__*/
-  messageDesc(file_quorate_v1_cluster, 0);
+  messageDesc(file_quorate_v1_cluster, 2);
 
 /**
  * @generated from message quorate.v1.TimelineResponse
@@ -44,7 +85,7 @@ export type TimelineResponse = Message<"quorate.v1.TimelineResponse"> & {
  * Use `create(TimelineResponseSchema)` to create a new message.
  */
 export const TimelineResponseSchema: GenMessage<TimelineResponse> = /*@__PURE__*/
-  messageDesc(file_quorate_v1_cluster, 1);
+  messageDesc(file_quorate_v1_cluster, 3);
 
 /**
  * A revision and the time by which a node had applied it.
@@ -79,7 +120,7 @@ export type TimelineMark = Message<"quorate.v1.TimelineMark"> & {
  * Use `create(TimelineMarkSchema)` to create a new message.
  */
 export const TimelineMarkSchema: GenMessage<TimelineMark> = /*@__PURE__*/
-  messageDesc(file_quorate_v1_cluster, 2);
+  messageDesc(file_quorate_v1_cluster, 4);
 
 /**
  * @generated from message quorate.v1.StatusRequest
@@ -92,7 +133,7 @@ export type StatusRequest = Message<"quorate.v1.StatusRequest"> & {
  * Use `create(StatusRequestSchema)` to create a new message.
  */
 export const StatusRequestSchema: GenMessage<StatusRequest> = /*@__PURE__*/
-  messageDesc(file_quorate_v1_cluster, 3);
+  messageDesc(file_quorate_v1_cluster, 5);
 
 /**
  * @generated from message quorate.v1.StatusResponse
@@ -268,7 +309,7 @@ export type StatusResponse = Message<"quorate.v1.StatusResponse"> & {
  * Use `create(StatusResponseSchema)` to create a new message.
  */
 export const StatusResponseSchema: GenMessage<StatusResponse> = /*@__PURE__*/
-  messageDesc(file_quorate_v1_cluster, 4);
+  messageDesc(file_quorate_v1_cluster, 6);
 
 /**
  * @generated from message quorate.v1.MembersRequest
@@ -281,7 +322,7 @@ export type MembersRequest = Message<"quorate.v1.MembersRequest"> & {
  * Use `create(MembersRequestSchema)` to create a new message.
  */
 export const MembersRequestSchema: GenMessage<MembersRequest> = /*@__PURE__*/
-  messageDesc(file_quorate_v1_cluster, 5);
+  messageDesc(file_quorate_v1_cluster, 7);
 
 /**
  * @generated from message quorate.v1.MembersResponse
@@ -300,7 +341,7 @@ export type MembersResponse = Message<"quorate.v1.MembersResponse"> & {
  * Use `create(MembersResponseSchema)` to create a new message.
  */
 export const MembersResponseSchema: GenMessage<MembersResponse> = /*@__PURE__*/
-  messageDesc(file_quorate_v1_cluster, 6);
+  messageDesc(file_quorate_v1_cluster, 8);
 
 /**
  * @generated from message quorate.v1.Member
@@ -375,7 +416,7 @@ export type Member = Message<"quorate.v1.Member"> & {
  * Use `create(MemberSchema)` to create a new message.
  */
 export const MemberSchema: GenMessage<Member> = /*@__PURE__*/
-  messageDesc(file_quorate_v1_cluster, 7);
+  messageDesc(file_quorate_v1_cluster, 9);
 
 /**
  * @generated from message quorate.v1.AddMemberRequest
@@ -401,7 +442,7 @@ export type AddMemberRequest = Message<"quorate.v1.AddMemberRequest"> & {
  * Use `create(AddMemberRequestSchema)` to create a new message.
  */
 export const AddMemberRequestSchema: GenMessage<AddMemberRequest> = /*@__PURE__*/
-  messageDesc(file_quorate_v1_cluster, 8);
+  messageDesc(file_quorate_v1_cluster, 10);
 
 /**
  * @generated from message quorate.v1.AddMemberResponse
@@ -420,7 +461,7 @@ export type AddMemberResponse = Message<"quorate.v1.AddMemberResponse"> & {
  * Use `create(AddMemberResponseSchema)` to create a new message.
  */
 export const AddMemberResponseSchema: GenMessage<AddMemberResponse> = /*@__PURE__*/
-  messageDesc(file_quorate_v1_cluster, 9);
+  messageDesc(file_quorate_v1_cluster, 11);
 
 /**
  * @generated from message quorate.v1.PromoteMemberRequest
@@ -439,7 +480,7 @@ export type PromoteMemberRequest = Message<"quorate.v1.PromoteMemberRequest"> & 
  * Use `create(PromoteMemberRequestSchema)` to create a new message.
  */
 export const PromoteMemberRequestSchema: GenMessage<PromoteMemberRequest> = /*@__PURE__*/
-  messageDesc(file_quorate_v1_cluster, 10);
+  messageDesc(file_quorate_v1_cluster, 12);
 
 /**
  * @generated from message quorate.v1.PromoteMemberResponse
@@ -458,7 +499,7 @@ export type PromoteMemberResponse = Message<"quorate.v1.PromoteMemberResponse"> 
  * Use `create(PromoteMemberResponseSchema)` to create a new message.
  */
 export const PromoteMemberResponseSchema: GenMessage<PromoteMemberResponse> = /*@__PURE__*/
-  messageDesc(file_quorate_v1_cluster, 11);
+  messageDesc(file_quorate_v1_cluster, 13);
 
 /**
  * @generated from message quorate.v1.UpdateMemberRequest
@@ -484,7 +525,7 @@ export type UpdateMemberRequest = Message<"quorate.v1.UpdateMemberRequest"> & {
  * Use `create(UpdateMemberRequestSchema)` to create a new message.
  */
 export const UpdateMemberRequestSchema: GenMessage<UpdateMemberRequest> = /*@__PURE__*/
-  messageDesc(file_quorate_v1_cluster, 12);
+  messageDesc(file_quorate_v1_cluster, 14);
 
 /**
  * @generated from message quorate.v1.UpdateMemberResponse
@@ -503,7 +544,7 @@ export type UpdateMemberResponse = Message<"quorate.v1.UpdateMemberResponse"> & 
  * Use `create(UpdateMemberResponseSchema)` to create a new message.
  */
 export const UpdateMemberResponseSchema: GenMessage<UpdateMemberResponse> = /*@__PURE__*/
-  messageDesc(file_quorate_v1_cluster, 13);
+  messageDesc(file_quorate_v1_cluster, 15);
 
 /**
  * @generated from message quorate.v1.RemoveMemberRequest
@@ -522,7 +563,7 @@ export type RemoveMemberRequest = Message<"quorate.v1.RemoveMemberRequest"> & {
  * Use `create(RemoveMemberRequestSchema)` to create a new message.
  */
 export const RemoveMemberRequestSchema: GenMessage<RemoveMemberRequest> = /*@__PURE__*/
-  messageDesc(file_quorate_v1_cluster, 14);
+  messageDesc(file_quorate_v1_cluster, 16);
 
 /**
  * @generated from message quorate.v1.RemoveMemberResponse
@@ -541,7 +582,7 @@ export type RemoveMemberResponse = Message<"quorate.v1.RemoveMemberResponse"> & 
  * Use `create(RemoveMemberResponseSchema)` to create a new message.
  */
 export const RemoveMemberResponseSchema: GenMessage<RemoveMemberResponse> = /*@__PURE__*/
-  messageDesc(file_quorate_v1_cluster, 15);
+  messageDesc(file_quorate_v1_cluster, 17);
 
 /**
  * @generated from message quorate.v1.TransferLeadershipRequest
@@ -560,7 +601,7 @@ export type TransferLeadershipRequest = Message<"quorate.v1.TransferLeadershipRe
  * Use `create(TransferLeadershipRequestSchema)` to create a new message.
  */
 export const TransferLeadershipRequestSchema: GenMessage<TransferLeadershipRequest> = /*@__PURE__*/
-  messageDesc(file_quorate_v1_cluster, 16);
+  messageDesc(file_quorate_v1_cluster, 18);
 
 /**
  * @generated from message quorate.v1.TransferLeadershipResponse
@@ -586,7 +627,7 @@ export type TransferLeadershipResponse = Message<"quorate.v1.TransferLeadershipR
  * Use `create(TransferLeadershipResponseSchema)` to create a new message.
  */
 export const TransferLeadershipResponseSchema: GenMessage<TransferLeadershipResponse> = /*@__PURE__*/
-  messageDesc(file_quorate_v1_cluster, 17);
+  messageDesc(file_quorate_v1_cluster, 19);
 
 /**
  * @generated from message quorate.v1.RaiseRevisionRequest
@@ -605,7 +646,7 @@ export type RaiseRevisionRequest = Message<"quorate.v1.RaiseRevisionRequest"> & 
  * Use `create(RaiseRevisionRequestSchema)` to create a new message.
  */
 export const RaiseRevisionRequestSchema: GenMessage<RaiseRevisionRequest> = /*@__PURE__*/
-  messageDesc(file_quorate_v1_cluster, 18);
+  messageDesc(file_quorate_v1_cluster, 20);
 
 /**
  * @generated from message quorate.v1.RaiseRevisionResponse
@@ -624,7 +665,7 @@ export type RaiseRevisionResponse = Message<"quorate.v1.RaiseRevisionResponse"> 
  * Use `create(RaiseRevisionResponseSchema)` to create a new message.
  */
 export const RaiseRevisionResponseSchema: GenMessage<RaiseRevisionResponse> = /*@__PURE__*/
-  messageDesc(file_quorate_v1_cluster, 19);
+  messageDesc(file_quorate_v1_cluster, 21);
 
 /**
  * @generated from message quorate.v1.ReportRequest
@@ -637,7 +678,7 @@ export type ReportRequest = Message<"quorate.v1.ReportRequest"> & {
  * Use `create(ReportRequestSchema)` to create a new message.
  */
 export const ReportRequestSchema: GenMessage<ReportRequest> = /*@__PURE__*/
-  messageDesc(file_quorate_v1_cluster, 20);
+  messageDesc(file_quorate_v1_cluster, 22);
 
 /**
  * @generated from message quorate.v1.ReportResponse
@@ -832,7 +873,7 @@ export type ReportResponse = Message<"quorate.v1.ReportResponse"> & {
  * Use `create(ReportResponseSchema)` to create a new message.
  */
 export const ReportResponseSchema: GenMessage<ReportResponse> = /*@__PURE__*/
-  messageDesc(file_quorate_v1_cluster, 21);
+  messageDesc(file_quorate_v1_cluster, 23);
 
 /**
  * @generated from message quorate.v1.TurnReport
@@ -858,7 +899,7 @@ export type TurnReport = Message<"quorate.v1.TurnReport"> & {
  * Use `create(TurnReportSchema)` to create a new message.
  */
 export const TurnReportSchema: GenMessage<TurnReport> = /*@__PURE__*/
-  messageDesc(file_quorate_v1_cluster, 22);
+  messageDesc(file_quorate_v1_cluster, 24);
 
 /**
  * @generated from message quorate.v1.CertificateReport
@@ -905,7 +946,7 @@ export type CertificateReport = Message<"quorate.v1.CertificateReport"> & {
  * Use `create(CertificateReportSchema)` to create a new message.
  */
 export const CertificateReportSchema: GenMessage<CertificateReport> = /*@__PURE__*/
-  messageDesc(file_quorate_v1_cluster, 23);
+  messageDesc(file_quorate_v1_cluster, 25);
 
 /**
  * @generated from message quorate.v1.BackupsReport
@@ -946,7 +987,7 @@ export type BackupsReport = Message<"quorate.v1.BackupsReport"> & {
  * Use `create(BackupsReportSchema)` to create a new message.
  */
 export const BackupsReportSchema: GenMessage<BackupsReport> = /*@__PURE__*/
-  messageDesc(file_quorate_v1_cluster, 24);
+  messageDesc(file_quorate_v1_cluster, 26);
 
 /**
  * @generated from message quorate.v1.OperationReport
@@ -979,7 +1020,7 @@ export type OperationReport = Message<"quorate.v1.OperationReport"> & {
  * Use `create(OperationReportSchema)` to create a new message.
  */
 export const OperationReportSchema: GenMessage<OperationReport> = /*@__PURE__*/
-  messageDesc(file_quorate_v1_cluster, 25);
+  messageDesc(file_quorate_v1_cluster, 27);
 
 /**
  * @generated from message quorate.v1.FailureReport
@@ -1005,7 +1046,7 @@ export type FailureReport = Message<"quorate.v1.FailureReport"> & {
  * Use `create(FailureReportSchema)` to create a new message.
  */
 export const FailureReportSchema: GenMessage<FailureReport> = /*@__PURE__*/
-  messageDesc(file_quorate_v1_cluster, 26);
+  messageDesc(file_quorate_v1_cluster, 28);
 
 /**
  * A latency histogram.
@@ -1033,7 +1074,7 @@ export type DurationsReport = Message<"quorate.v1.DurationsReport"> & {
  * Use `create(DurationsReportSchema)` to create a new message.
  */
 export const DurationsReportSchema: GenMessage<DurationsReport> = /*@__PURE__*/
-  messageDesc(file_quorate_v1_cluster, 27);
+  messageDesc(file_quorate_v1_cluster, 29);
 
 /**
  * @generated from message quorate.v1.SubtreeReport
@@ -1059,7 +1100,7 @@ export type SubtreeReport = Message<"quorate.v1.SubtreeReport"> & {
  * Use `create(SubtreeReportSchema)` to create a new message.
  */
 export const SubtreeReportSchema: GenMessage<SubtreeReport> = /*@__PURE__*/
-  messageDesc(file_quorate_v1_cluster, 28);
+  messageDesc(file_quorate_v1_cluster, 30);
 
 /**
  * @generated from message quorate.v1.LeadershipReport
@@ -1106,7 +1147,7 @@ export type LeadershipReport = Message<"quorate.v1.LeadershipReport"> & {
  * Use `create(LeadershipReportSchema)` to create a new message.
  */
 export const LeadershipReportSchema: GenMessage<LeadershipReport> = /*@__PURE__*/
-  messageDesc(file_quorate_v1_cluster, 29);
+  messageDesc(file_quorate_v1_cluster, 31);
 
 /**
  * @generated from message quorate.v1.LogLevelRequest
@@ -1125,7 +1166,7 @@ export type LogLevelRequest = Message<"quorate.v1.LogLevelRequest"> & {
  * Use `create(LogLevelRequestSchema)` to create a new message.
  */
 export const LogLevelRequestSchema: GenMessage<LogLevelRequest> = /*@__PURE__*/
-  messageDesc(file_quorate_v1_cluster, 30);
+  messageDesc(file_quorate_v1_cluster, 32);
 
 /**
  * @generated from message quorate.v1.LogLevelResponse
@@ -1144,7 +1185,7 @@ export type LogLevelResponse = Message<"quorate.v1.LogLevelResponse"> & {
  * Use `create(LogLevelResponseSchema)` to create a new message.
  */
 export const LogLevelResponseSchema: GenMessage<LogLevelResponse> = /*@__PURE__*/
-  messageDesc(file_quorate_v1_cluster, 31);
+  messageDesc(file_quorate_v1_cluster, 33);
 
 /**
  * @generated from message quorate.v1.JoinRequest
@@ -1177,7 +1218,7 @@ export type JoinRequest = Message<"quorate.v1.JoinRequest"> & {
  * Use `create(JoinRequestSchema)` to create a new message.
  */
 export const JoinRequestSchema: GenMessage<JoinRequest> = /*@__PURE__*/
-  messageDesc(file_quorate_v1_cluster, 32);
+  messageDesc(file_quorate_v1_cluster, 34);
 
 /**
  * @generated from message quorate.v1.JoinResponse
@@ -1203,7 +1244,7 @@ export type JoinResponse = Message<"quorate.v1.JoinResponse"> & {
  * Use `create(JoinResponseSchema)` to create a new message.
  */
 export const JoinResponseSchema: GenMessage<JoinResponse> = /*@__PURE__*/
-  messageDesc(file_quorate_v1_cluster, 33);
+  messageDesc(file_quorate_v1_cluster, 35);
 
 /**
  * Roles of a node.
@@ -1395,6 +1436,17 @@ export const ClusterService: GenService<{
     methodKind: "unary";
     input: typeof JoinRequestSchema;
     output: typeof JoinResponseSchema;
+  },
+  /**
+   * Streams a snapshot file: a physical backup that includes every write acknowledged before the call. Requires a quorum,
+   * and an administrator if the cluster has users. A node sends one at a time, and rejects others with ERROR_CODE_OVERLOADED.
+   *
+   * @generated from rpc quorate.v1.ClusterService.SaveSnapshot
+   */
+  saveSnapshot: {
+    methodKind: "server_streaming";
+    input: typeof SaveSnapshotRequestSchema;
+    output: typeof SaveSnapshotResponseSchema;
   },
 }> = /*@__PURE__*/
   serviceDesc(file_quorate_v1_cluster, 0);

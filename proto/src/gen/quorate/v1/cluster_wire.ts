@@ -4,8 +4,56 @@
 
 import type { WireWriter } from "../../../wire/writer.js";
 import type { Written } from "../../../wire/written.js";
-import type { AddMemberRequest, AddMemberResponse, BackupsReport, CertificateReport, DurationsReport, FailureReport, JoinRequest, JoinResponse, LeadershipReport, LogLevelRequest, LogLevelResponse, Member, MembersRequest, MembersResponse, OperationReport, PromoteMemberRequest, PromoteMemberResponse, RaiseRevisionRequest, RaiseRevisionResponse, RemoveMemberRequest, RemoveMemberResponse, ReportRequest, ReportResponse, StatusRequest, StatusResponse, SubtreeReport, TimelineMark, TimelineRequest, TimelineResponse, TransferLeadershipRequest, TransferLeadershipResponse, TurnReport, UpdateMemberRequest, UpdateMemberResponse } from "./cluster_pb.js";
+import type { AddMemberRequest, AddMemberResponse, BackupsReport, CertificateReport, DurationsReport, FailureReport, JoinRequest, JoinResponse, LeadershipReport, LogLevelRequest, LogLevelResponse, Member, MembersRequest, MembersResponse, OperationReport, PromoteMemberRequest, PromoteMemberResponse, RaiseRevisionRequest, RaiseRevisionResponse, RemoveMemberRequest, RemoveMemberResponse, ReportRequest, ReportResponse, SaveSnapshotRequest, SaveSnapshotResponse, StatusRequest, StatusResponse, SubtreeReport, TimelineMark, TimelineRequest, TimelineResponse, TransferLeadershipRequest, TransferLeadershipResponse, TurnReport, UpdateMemberRequest, UpdateMemberResponse } from "./cluster_pb.js";
 import type { WireReader } from "../../../wire/reader.js";
+
+export function writeSaveSnapshotRequest(w: WireWriter, m: Written<SaveSnapshotRequest>): void {
+  if (m.$unknown !== undefined) w.unknown(m.$unknown);
+}
+
+export function readSaveSnapshotRequest(r: WireReader, end: number): SaveSnapshotRequest {
+  const m: SaveSnapshotRequest = {
+    $typeName: "quorate.v1.SaveSnapshotRequest",
+  };
+  while (r.at < end) {
+    switch (r.tag()) {
+      default:
+        r.leave();
+    }
+  }
+  r.expect(end);
+  return m;
+}
+
+export function writeSaveSnapshotResponse(w: WireWriter, m: Written<SaveSnapshotResponse>): void {
+  if (m.$unknown !== undefined) w.unknown(m.$unknown);
+  if (m.totalBytes !== undefined) {
+    w.uint64(m.totalBytes, 16);
+  }
+  if (m.data !== undefined) {
+    w.bytes(m.data, 10);
+  }
+}
+
+export function readSaveSnapshotResponse(r: WireReader, end: number): SaveSnapshotResponse {
+  const m: SaveSnapshotResponse = {
+    $typeName: "quorate.v1.SaveSnapshotResponse",
+  };
+  while (r.at < end) {
+    switch (r.tag()) {
+      case 10:
+        m.data = r.bytes(end);
+        break;
+      case 16:
+        m.totalBytes = r.uint64();
+        break;
+      default:
+        r.leave();
+    }
+  }
+  r.expect(end);
+  return m;
+}
 
 export function writeTimelineRequest(w: WireWriter, m: Written<TimelineRequest>): void {
   if (m.$unknown !== undefined) w.unknown(m.$unknown);

@@ -11,6 +11,7 @@ import {
   StatusResponseSchema,
   TimelineResponseSchema,
 } from "@quorate/proto";
+import type { PhysicalBackups } from "../../../backup/physical-backups.js";
 import type { Callers } from "../../../operations/auth/callers.js";
 import type { NodeInfo } from "../../../operations/node-info.js";
 import type { Operations } from "../../../operations/operations.js";
@@ -24,6 +25,7 @@ import { toImport } from "./import-request.js";
 import { type LogLevelSetting, logLevelCall } from "./log-level-call.js";
 import { toMember } from "./member-response.js";
 import { type Reported, reportCall } from "./report-call.js";
+import { snapshotCall } from "./snapshot-call.js";
 
 /** What the cluster service reports besides the state of the node. */
 export interface ClusterIdentity {
@@ -43,6 +45,7 @@ export function addClusterService(
   { state, cluster, times }: Pick<Operations, "state" | "cluster" | "times">,
   identity: ClusterIdentity,
   callers: Callers,
+  backups: Pick<PhysicalBackups, "send">,
 ): MethodList {
   /** Whoever knows all keys and values but one could use the hash to find that one by trying. */
   const mayHaveHash = async (call: UnaryCall<unknown>): Promise<boolean> => {
@@ -101,7 +104,11 @@ export function addClusterService(
   };
   server.addService(
     { ...grpcServiceDefinition(ClusterService) },
-    { ...grpcHandlers(unbound), ...allBound(state, grpcHandlers(bound)) },
+    {
+      ...grpcHandlers(unbound),
+      ...allBound(state, grpcHandlers(bound)),
+      saveSnapshot: snapshotCall(state, backups),
+    },
   );
   return methodList(ClusterService, { ...unbound, ...bound });
 }

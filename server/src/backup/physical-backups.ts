@@ -1,0 +1,134 @@
+import { existsSync, statSync } from "node:fs";
+import { open } from "node:fs/promises";
+import { join } from "node:path";
+import { snapshotBytes, snapshotPieces } from "@quorate/common/backup/snapshot-file";
+import { bounds } from "../bounds.js";
+import type { Node } from "../node/node.js";
+import { removeDatabase } from "../node/state/state-keeper.js";
+import { RequestError } from "../operations/errors.js";
+import { StateReader, type StateView } from "../operations/state-reader.js";
+import { authRange } from "../state-machine/index.js";
+import { freeBytesOf } from "../storage/disk-room.js";
+
+/** What physical backups need. */
+export interface PhysicalBackupsParts {
+  readonly node: Pick<Node, "machine" | "read" | "afterApply" | "stateCopies" | "disk" | "name">;
+  /** The data directory, which this process has locked. */
+  readonly directory: string;
+  readonly serverVersion: string;
+}
+
+/** The client of a physical backup. Either method ends the backup by throwing. */
+export interface BackupReceiver {
+  /** The request is accepted, and the state is about to be copied. */
+  accepted(): void;
+  /** Resolves when the next piece may follow. The memory of `piece` is reused from then on. */
+  write(piece: Uint8Array, totalBytes: number): Promise<void>;
+}
+
+/**
+ * Sends snapshot files. They are read from a temporary copy of the state, so a slow client holds up neither
+ * compaction nor SQLite's checkpoints. A node sends one at a time, since each takes the state's disk space.
+ */
+export class PhysicalBackups {
+  readonly #parts: PhysicalBackupsParts;
+  readonly #state: StateReader;
+  readonly #file: string;
+  #isBusy = false;
+
+  /** Removes the copy that a crash may have left. */
+  constructor(parts: PhysicalBackupsParts) {
+    this.#parts = parts;
+    this.#state = new StateReader(parts.node);
+    this.#file = join(parts.directory, "backup.db");
+    if (existsSync(this.#file)) removeDatabase(this.#file);
+  }
+
+  /**
+   * Sends a snapshot that includes every write acknowledged before this call.
+   * @throws RequestError without a quorum, permission or disk space, and while another one is being sent.
+   */
+  async send(user: string, receiver: BackupReceiver): Promise<void> {
+    await this.#state.linearizableRead((view) => this.#checkPermission(user, view));
+    if (this.#isBusy) {
+      const message = `${this.#parts.node.name} is already sending a snapshot: retry later, or use another node`;
+      throw new RequestError("OVERLOADED", message, 0, bounds.physicalBackupRetryMs);
+    }
+    this.#isBusy = true;
+    try {
+      this.#checkRoom();
+      receiver.accepted();
+      await this.#parts.node.stateCopies.copyTo(this.#file);
+      // The copy may include users that were added after the first check.
+      await this.#state.afterApply((view) => this.#checkPermission(user, view));
+      await this.#sendCopy(receiver);
+    } finally {
+      this.#isBusy = false;
+      removeDatabase(this.#file);
+    }
+  }
+
+  async #sendCopy(receiver: BackupReceiver): Promise<void> {
+    const { node, serverVersion } = this.#parts;
+    const header = {
+      created: new Date().toISOString(),
+      revision: node.stateCopies.metaOf(this.#file).revision,
+      history: this.#state.historyId || null,
+      member: node.name,
+      serverVersion,
+      stateBytes: statSync(this.#file).size,
+    };
+    for await (const piece of snapshotPieces(header, piecesOf(this.#file))) {
+      await receiver.write(piece, snapshotBytes(header));
+    }
+  }
+
+  /** Hashes of passwords are only for administrators, even while authentication is off. */
+  #checkPermission(user: string, view: StateView): void {
+    if (this.#state.auth.person(user)?.isAdministrator === true) return;
+    const plain = { keysOnly: true, countOnly: false, uncounted: true, childrenOf: undefined } as const;
+    const found = view.read({ kind: "range", ...authRange, ...plain, limit: 1, revision: 0 });
+    if (found.kind !== "error" && found.entries.length === 0) return;
+    throw new RequestError(
+      "PERMISSION_DENIED",
+      "a snapshot contains users, so it requires an administrator's token, even while authentication is off",
+    );
+  }
+
+  /** A copy that left less than the minimum free would make the node reject puts. */
+  #checkRoom(): void {
+    const { node, directory } = this.#parts;
+    const [stateBytes, walBytes = 0] = ["state.db", "state.db-wal"].map(
+      (name) => statSync(join(directory, name), { throwIfNoEntry: false })?.size,
+    );
+    const instead = "use `quorate backup create`";
+    if (stateBytes === undefined) {
+      throw new RequestError(
+        "INVALID_ARGUMENT",
+        `${node.name} keeps its state in memory, so it has no file to send: ${instead}`,
+      );
+    }
+    const neededBytes = stateBytes + walBytes + Math.max(node.disk.minBytes, bounds.logSegmentBytes);
+    const freeBytes = freeBytesOf(directory) ?? neededBytes;
+    if (freeBytes >= neededBytes) return;
+    throw new RequestError(
+      "UNAVAILABLE",
+      `${node.name} has ${freeBytes} bytes of free disk space, but a snapshot needs ${neededBytes}, including --disk-space-min-bytes: free some space, or ${instead}`,
+    );
+  }
+}
+
+/** Reads a file through one buffer: each piece is valid until the next is requested. */
+async function* piecesOf(file: string): AsyncGenerator<Uint8Array> {
+  const handle = await open(file, "r");
+  const buffer = Buffer.allocUnsafe(bounds.physicalBackupPieceBytes);
+  try {
+    for (;;) {
+      const { bytesRead } = await handle.read(buffer, 0, buffer.length);
+      if (bytesRead === 0) return;
+      yield buffer.subarray(0, bytesRead);
+    }
+  } finally {
+    await handle.close();
+  }
+}
