@@ -24,7 +24,7 @@ export type {
 } from "./auth/auth.js";
 export { connect } from "./client/connect.js";
 export type { Quorate } from "./client/quorate.js";
-export type { Cluster, LogLevel, TimelineMark } from "./cluster/cluster.js";
+export type { Cluster, LogLevel, SnapshotPiece, TimelineMark } from "./cluster/cluster.js";
 export type { ImportBatch, ImportedChange, ImportedLease, ImportedPut } from "./cluster/import-batch.js";
 export type { Member } from "./cluster/member.js";
 export type {

@@ -31,6 +31,7 @@ import {
   type OperationRunner,
   operationBytes,
 } from "./operation.js";
+import { ResponseStream } from "./response-stream.js";
 import { presentTrace } from "./trace-context.js";
 import { type FailedAttempt, sendUnary, type UnaryAttempt } from "./unary-attempt.js";
 
@@ -51,6 +52,8 @@ export interface UnaryCall<Request extends Message, Response extends Message> {
    * tried.
    */
   readonly laborious?: boolean;
+  /** Makes each attempt, if the call is not unary. */
+  readonly send?: typeof sendUnary<Request, Response>;
 }
 
 /** Options of a call that may continue from a history. */
@@ -68,6 +71,7 @@ export class UnaryRunner implements OperationRunner {
   readonly #channels: ChannelCache;
   readonly #options: ClientOptions;
   readonly #served: (endpoint: string) => void;
+  readonly #streams = new Set<{ cancel(error: QuorateError): void }>();
   #closed = false;
   /** The endpoint that answered last, tried first. */
   #preferred: string | undefined;
@@ -87,6 +91,7 @@ export class UnaryRunner implements OperationRunner {
 
   close(): void {
     this.#closed = true;
+    for (const stream of this.#streams) stream.cancel(new Closed("the client is closed"));
   }
 
   async run<T>(
@@ -171,6 +176,36 @@ export class UnaryRunner implements OperationRunner {
       throw withCallers(error);
     } finally {
       deadline.cancel();
+    }
+  }
+
+  /**
+   * Makes a read with a stream of responses. It is retried like any other until its first response, and not
+   * afterwards. The timeout applies to each response.
+   */
+  async *stream<Request extends Message, Response extends Message>(
+    call: Pick<UnaryCall<Request, Response>, "method" | "request">,
+    options: CallOptions,
+  ): AsyncGenerator<Response> {
+    let stream: ResponseStream<Request, Response> | undefined;
+    const drop = (): void => {
+      if (stream !== undefined) this.#streams.delete(stream);
+      stream?.cancel();
+    };
+    const send: typeof sendUnary<Request, Response> = (channel, endpoint, request) => {
+      drop();
+      stream = new ResponseStream(channel, endpoint, request);
+      this.#streams.add(stream);
+      return stream.first(request.timeoutMs);
+    };
+    try {
+      let response: Response | undefined = await this.call({ ...call, mutation: false, send }, options);
+      while (response !== undefined) {
+        yield response;
+        response = await stream?.next(options.timeoutMs ?? this.#options.requestTimeoutMs);
+      }
+    } finally {
+      drop();
     }
   }
 
@@ -262,7 +297,7 @@ export class UnaryRunner implements OperationRunner {
   }
 
   async #attempt<Request extends Message, Response extends Message>(
-    { method, request, bytes, sessionSecret }: EncodedCall<Request, Response>,
+    { method, request, bytes, sessionSecret, send = sendUnary }: EncodedCall<Request, Response>,
     endpoint: string,
     { timeoutMs, signal, hurried }: CallOptions & { readonly timeoutMs: number; readonly hurried: boolean },
     history: string,
@@ -281,7 +316,7 @@ export class UnaryRunner implements OperationRunner {
       const error = new Cancelled(`${callName(method.path)}: aborted`, { cause: signal.reason });
       return { kind: "failed", sent: false, failure: { error, fromServer: false } };
     }
-    const attempt = await sendUnary(channel, endpoint, {
+    const attempt = await send(channel, endpoint, {
       method,
       request,
       bytes,

@@ -144,6 +144,7 @@ export const clientCalls = {
     options(callOptions),
   ),
   importBatch: call("importBatch", argument("batch", importBatch), options(callOptions)),
+  saveSnapshot: call("saveSnapshot", options(callOptions)),
   raiseRevision: call("raiseRevision", argument("revision", positiveNumber), options(callOptions)),
   // `close` itself accepts any arguments, as when it is used as an event listener: refusing them would leave
   // the client open.

@@ -395,6 +395,10 @@ export class QuorateClient extends SessionRecipes implements Quorate, ConfigClie
     return attempt(() => this.#cluster.importBatch(...clientCalls.importBatch(...given)));
   }
 
+  saveSnapshot(...given: Parameters<Quorate["saveSnapshot"]>): ReturnType<Quorate["saveSnapshot"]> {
+    return this.#cluster.saveSnapshot(...clientCalls.saveSnapshot(...given));
+  }
+
   raiseRevision(...given: Parameters<Quorate["raiseRevision"]>): Promise<number> {
     return attempt(() => this.#cluster.raiseRevision(...clientCalls.raiseRevision(...given)));
   }

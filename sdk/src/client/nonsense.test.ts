@@ -391,7 +391,7 @@ describe("the calls that take their arguments in at the door", () => {
   }, 120_000);
 
   it("throw at once where they return no promise", () => {
-    const lazy = ["walk", "history", "watch", "leases", "leaseKeys", "observe", "ids"];
+    const lazy = ["walk", "history", "watch", "leases", "leaseKeys", "observe", "ids", "saveSnapshot"];
     const sync = [
       "fenceGate.",
       "compare.",

@@ -108,3 +108,7 @@ it("tells a refusal by its type, and asks nobody else", async () => {
 it("lists members", async () => {
   expect(await client.members()).toEqual([{ ...learner, memberId: "000000000000000f" }]);
 });
+
+it("says that a server without snapshots may be too old", async () => {
+  await expect(client.saveSnapshot({ timeoutMs: 1_000 }).next()).rejects.toThrow("too old");
+});

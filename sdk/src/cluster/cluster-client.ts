@@ -3,7 +3,7 @@ import { bounds } from "../bounds.js";
 import type { UnaryRunner } from "../calls/unary-runner.js";
 import type { EndpointPool } from "../endpoints/endpoint-pool.js";
 import type { CallOptions } from "../process/call-options.js";
-import type { Cluster, LogLevel, TimelineMark } from "./cluster.js";
+import type { Cluster, LogLevel, SnapshotPiece, TimelineMark } from "./cluster.js";
 import { ClusterClock } from "./cluster-clock.js";
 import { type ImportBatch, importRequest } from "./import-batch.js";
 import { type Member, memberOf } from "./member.js";
@@ -184,6 +184,14 @@ export class ClusterClient implements Cluster {
     // A batch that was applied is rejected when it is repeated.
     const call = { method: service.import, request: importRequest(batch), mutation: false };
     return Number((await this.#unary.call(call, options)).revision);
+  }
+
+  async *saveSnapshot(options: CallOptions): AsyncIterableIterator<SnapshotPiece> {
+    const request = { $typeName: "quorate.v1.SaveSnapshotRequest" as const };
+    const responses = this.#unary.stream({ method: service.saveSnapshot, request }, options);
+    for await (const { data, totalBytes } of responses) {
+      if (data !== undefined) yield { data, totalBytes: Number(totalBytes) };
+    }
   }
 
   #learn(member: Member): Member {

@@ -82,6 +82,21 @@ export interface Cluster {
    * feature level 13.
    */
   importBatch(batch: ImportBatch, options?: CallOptions): Promise<number>;
+  /**
+   * Downloads a physical backup, which includes every write acknowledged before the iteration starts. The
+   * pieces, in order, are the file that `quorate snapshot verify` and `restore` read. `timeoutMs` limits each
+   * wait for the node, not the whole download. Leaving the loop cancels it, and so does reading nothing for a
+   * minute. Requires an administrator if the cluster has users.
+   */
+  saveSnapshot(options?: CallOptions): AsyncIterableIterator<SnapshotPiece>;
+}
+
+/** A part of a snapshot file. */
+export interface SnapshotPiece {
+  /** The next bytes of the file. */
+  readonly data: Uint8Array;
+  /** The size of the whole file. */
+  readonly totalBytes: number;
 }
 
 /** A revision and the time by which a node had applied it. */

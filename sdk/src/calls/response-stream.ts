@@ -1,0 +1,80 @@
+import type { Message } from "@bufbuild/protobuf";
+import { type Client, type ClientReadableStream, Metadata, type ServiceError } from "@grpc/grpc-js";
+import { historyHeader } from "../endpoints/history-binding.js";
+import { callName } from "../errors/call-name.js";
+import { duration } from "../errors/duration.js";
+import { Cancelled, DeadlineExceeded, type QuorateError, Unavailable } from "../errors/quorate-error.js";
+import { type CallFailure, failureOfStatus } from "../errors/wire-error.js";
+import { onAbort } from "../process/abort-listeners.js";
+import { Deadline } from "../process/deadline.js";
+import type { UnaryAttempt, UnaryRequest } from "./unary-attempt.js";
+
+/** The responses to one request, on a connected channel. They are received only as fast as they are read. */
+export class ResponseStream<Request extends Message, Response extends Message> {
+  readonly #endpoint: string;
+  readonly #call: ClientReadableStream<Response>;
+  readonly #responses: AsyncIterator<Response>;
+  readonly #forget: (() => void) | undefined;
+  #history = "";
+  #failure: CallFailure | undefined;
+
+  constructor(
+    channel: Client,
+    endpoint: string,
+    { method, request, bytes, history, signal }: UnaryRequest<Request, Response>,
+  ) {
+    const metadata = new Metadata();
+    if (history !== "") metadata.set(historyHeader, history);
+    this.#endpoint = endpoint;
+    this.#call = channel.makeServerStreamRequest(
+      method.path,
+      () => bytes,
+      method.responseDeserialize,
+      request,
+      metadata,
+    );
+    this.#call.on("metadata", (headers: Metadata) => {
+      this.#history = headers.get(historyHeader)[0]?.toString() ?? "";
+    });
+    this.#call.on("error", (error: ServiceError) => {
+      this.#failure ??= failureOfStatus(error, endpoint);
+    });
+    this.#responses = this.#call[Symbol.asyncIterator]();
+    this.#forget =
+      signal &&
+      onAbort(signal, () =>
+        this.cancel(new Cancelled(`${callName(method.path)}: aborted`, { cause: signal.reason })),
+      );
+  }
+
+  /** The first response, as the result of an attempt. Never rejects. */
+  async first(timeoutMs: number): Promise<UnaryAttempt<Response>> {
+    const response = await this.next(timeoutMs).catch(() => undefined);
+    if (response !== undefined) return { kind: "answered", response, history: this.#history };
+    const failure = this.#failure ?? {
+      error: new Unavailable(`${this.#endpoint}: no response`),
+      fromServer: false,
+    };
+    return { kind: "failed", sent: true, failure };
+  }
+
+  /** The next response; undefined after the last. Rejects with a QuorateError. */
+  async next(timeoutMs: number): Promise<Response | undefined> {
+    const deadline = new Deadline(timeoutMs, () =>
+      this.cancel(new DeadlineExceeded(`${this.#endpoint}: no response within ${duration(timeoutMs)}`)),
+    );
+    const next = await this.#responses.next().catch((cause: unknown) => {
+      this.cancel(new Unavailable(`${this.#endpoint}: the stream was interrupted`, { cause }));
+    });
+    deadline.cancel();
+    if (this.#failure !== undefined) throw this.#failure.error;
+    return next?.value;
+  }
+
+  /** Ends the call; `next` then rejects with `error`. Must be called, also after the last response. */
+  cancel(error?: QuorateError): void {
+    if (error !== undefined) this.#failure ??= { error, fromServer: false };
+    this.#forget?.();
+    this.#call.cancel();
+  }
+}

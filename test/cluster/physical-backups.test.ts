@@ -1,0 +1,99 @@
+import { readdirSync } from "node:fs";
+import {
+  Cancelled,
+  Closed,
+  DeadlineExceeded,
+  type Quorate,
+  type SnapshotPiece,
+  Unavailable,
+} from "@quorate/sdk";
+import { afterAll, afterEach, beforeAll, beforeEach, expect, it } from "vitest";
+import { eventually } from "./eventually.js";
+import { LocalCluster } from "./local-cluster.js";
+
+/** More than the buffers between a node and a client that does not read. */
+const MEGABYTES = 30;
+
+let cluster: LocalCluster;
+let client: Quorate;
+
+const hasCopy = (): boolean =>
+  readdirSync(cluster.node(0).dataDir).some((name) => name.startsWith("backup.db"));
+
+async function begun(
+  ...options: Parameters<Quorate["saveSnapshot"]>
+): Promise<AsyncIterableIterator<SnapshotPiece>> {
+  const pieces = client.saveSnapshot(...options);
+  await pieces.next();
+  expect(hasCopy()).toBe(true);
+  return pieces;
+}
+
+async function bytesOf(pieces: AsyncIterable<SnapshotPiece>): Promise<number> {
+  let bytes = 0;
+  for await (const { data } of pieces) bytes += data.length;
+  return bytes;
+}
+
+beforeAll(async () => {
+  cluster = await LocalCluster.start({ nodes: 1 });
+  await using writer = await cluster.connect();
+  for (let i = 0; i < MEGABYTES; i++) await writer.put(`/large/${i}`, new Uint8Array(1_000_000));
+});
+beforeEach(async () => {
+  client = await cluster.connect({ session: false });
+});
+afterEach(async () => {
+  // Sooner than the node gives up on a client that does not read.
+  await eventually(() => !hasCopy(), "the copy to be removed", 30_000);
+  await client.close();
+});
+afterAll(() => cluster?.[Symbol.asyncDispose]());
+
+it("waits for a slow reader, and meanwhile serves writes but no second snapshot", async () => {
+  const pieces = await begun();
+  await client.put("/meanwhile", "x");
+  await expect(client.saveSnapshot({ timeoutMs: 2_000 }).next()).rejects.toThrow("already sending");
+  expect(await bytesOf(pieces)).toBeGreaterThan(MEGABYTES * 1_000_000);
+});
+
+it("ends when the reader leaves its loop", async () => {
+  await (await begun()).return?.();
+});
+
+it("ends when it is aborted", async () => {
+  const stop = new AbortController();
+  const pieces = await begun({ signal: stop.signal });
+  stop.abort();
+  await expect(bytesOf(pieces)).rejects.toThrow(Cancelled);
+});
+
+it("ends when the client is closed", async () => {
+  const pieces = await begun();
+  await client.close();
+  await expect(bytesOf(pieces)).rejects.toThrow(Closed);
+});
+
+it("times out when the node freezes", async () => {
+  const pieces = await begun({ timeoutMs: 3_000 });
+  cluster.signal(0, "SIGSTOP");
+  await expect(bytesOf(pieces).finally(() => cluster.signal(0, "SIGCONT"))).rejects.toThrow(DeadlineExceeded);
+});
+
+it.each(["kill", "shutDown"] as const)(
+  "fails when the node ends by %s, and leaves no copy after its restart",
+  async (end) => {
+    const pieces = await begun();
+    await cluster[end](0);
+    await expect(bytesOf(pieces)).rejects.toThrow(Unavailable);
+    cluster.launch(0);
+    await cluster.waitForLeader();
+  },
+);
+
+it("is rejected if the copy would leave too little disk space", async () => {
+  await cluster.shutDown(0);
+  cluster.launch(0, ["--disk-space-min-bytes", String(2 ** 50)]);
+  await cluster.waitForLeader();
+  await expect(client.saveSnapshot({ timeoutMs: 3_000 }).next()).rejects.toThrow("free disk space");
+});
