@@ -3,3 +3,4 @@ export { inspect } from "./inspection.js";
 export { recover } from "./recovery.js";
 export { regain } from "./regain.js";
 export type * from "./report.js";
+export { restoreSnapshot } from "./snapshot-restore.js";

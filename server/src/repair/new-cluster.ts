@@ -6,7 +6,9 @@ import { clusterIdOf, freshMemberId } from "../node/members/first-members.js";
 import { freshFirstLeaseId } from "../node/requests/first-lease-id.js";
 import { sessionless } from "../node/requests/proposals.js";
 import { StateKeeper } from "../node/state/state-keeper.js";
+import { ConfigurationError } from "../options/configuration-error.js";
 import { encodeConfiguration, idText, type LogEntry, type LogPosition } from "../raft/index.js";
+import type { StateMachine } from "../state-machine/index.js";
 import type { DataDirectory } from "../storage/data-directory.js";
 import { diskStorage } from "../storage/disk-storage.js";
 import { syncDirectory, writeDurably } from "../storage/durable-file.js";
@@ -20,16 +22,46 @@ import { copyDatabase, readState } from "./state-inspection.js";
  * How far above the survivor's revision the new cluster goes on: more changes than the lost members may have
  * made that the survivor lacks. `quorate backup restore` goes as far by default.
  */
-const RAISED_BY = 1_000_000_000;
+export const RAISED_BY = 1_000_000_000;
 
 /**
- * Fills an empty directory with the state of a survivor, every entry of its log applied, and an empty log
- * that continues from there. The identity is written last, when all else is durable.
+ * Turns a state into that of the new cluster: the new configuration, at the next index and in a term after
+ * `lastTerm`, a `revision` that the old cluster never had, and the new history. Returns that position.
  */
-export async function makeDirectory(
-  { name, peerAddress }: RecoveryOptions,
+type Renew = (
+  machine: StateMachine,
+  from: { readonly lastTerm: number; readonly revision: number },
+) => LogPosition;
+
+/** The durable state of a new cluster, and its origin. */
+interface FirstState extends Pick<Recovered, "revision" | "keys" | "leases"> {
+  readonly begin: LogPosition;
+  readonly record: RecoveryRecord;
+}
+
+/** Fills an empty directory with the state of a survivor, every entry of its log applied. */
+export function makeDirectory(
+  options: RecoveryOptions,
   survivor: Inspection,
   directory: DataDirectory,
+): Promise<Recovered> {
+  return foundCluster(options, directory, async (renew) => {
+    const begin = applyAll(survivor, directory, renew);
+    // Read back as the node will: an error should show now, not when somebody relies on it.
+    const state = readState(directory.stateFile);
+    if (state === undefined) throw new Error(`${directory.stateFile} holds no state`);
+    return { ...state.report, begin, record: recordOf(survivor) };
+  });
+}
+
+/**
+ * Fills an empty directory with the state that `makeState` writes, and an empty log that continues from
+ * there. The identity is written last, when all else is durable.
+ */
+export async function foundCluster(
+  { name, peerAddress }: Pick<RecoveryOptions, "name" | "peerAddress">,
+  directory: DataDirectory,
+  makeState: (renew: Renew) => Promise<FirstState>,
 ): Promise<Recovered> {
   // A log without an identity: if this is interrupted, no node starts on what is left.
   mkdirSync(directory.logFolder, { mode: 0o700 });
@@ -40,17 +72,12 @@ export async function makeDirectory(
     members: [{ id: memberId, name, address: peerAddress, role: "voter" }],
   });
   const history = freshHistoryId();
-  const begin = applyAll(survivor, directory, encoded, history);
+  const { begin, record, revision, keys, leases } = await makeState(renewal(encoded, history));
   await beginLog(directory.logFolder, incarnation, begin);
-  // Read back as the node will: an error should show now, not when somebody relies on it.
-  const state = readState(directory.stateFile);
-  if (state === undefined) throw new Error(`${directory.stateFile} holds no state`);
-  const record = recordOf(survivor);
   writeDurably(join(directory.path, RECOVERY_FILE), `${JSON.stringify(record, undefined, 2)}\n`);
   const identity = { clusterId, memberId, name, incarnation, standing: "formed", founders: [] } as const;
   directory.identityFile.write({ ...identity, starts: 0, nonces: [] });
   syncDirectory(dirname(directory.path));
-  const { revision, keys, leases } = state.report;
   return {
     directory: directory.path,
     name,
@@ -66,14 +93,12 @@ export async function makeDirectory(
 
 /**
  * Makes the state from a copy of the survivor's, if that can be read, and applies every later entry of the
- * log to it. Then come the new configuration, at an index and in a term that the old cluster never had,
- * revisions that it never had either, and the new history. Returns that position.
+ * log to it. Returns the position at which the new cluster begins.
  */
 function applyAll(
   { directory: from, state: found, log }: Inspection,
   directory: DataDirectory,
-  configuration: Uint8Array,
-  history: string,
+  renew: Renew,
 ): LogPosition {
   if (found !== null) copyDatabase(join(from, "state.db"), directory.stateFile);
   const state = new StateKeeper({ directory, storage: diskStorage, onDamage: () => undefined });
@@ -86,14 +111,23 @@ function applyAll(
     const stands = { index: state.machine.appliedIndex, term: state.machine.appliedTerm };
     for (const entry of entriesAfter(join(from, "log"), stands)) apply(entry);
   }
-  const { appliedIndex, appliedTerm, revision } = state.machine;
-  const begin = { index: appliedIndex + 1, term: Math.max(appliedTerm, log?.term ?? 0) + 1 };
-  const body = { kind: "raise", revision: revision + RAISED_BY } as const;
-  const raise = { ...sessionless(body, undefined, ""), byOperator: true } as const;
-  state.machine.apply(begin.index, begin.term, [raise], configuration);
-  state.machine.renewHistory(history, freshFirstLeaseId());
+  const { revision } = state.machine;
+  const begin = renew(state.machine, { lastTerm: log?.term ?? 0, revision: revision + RAISED_BY });
   state.close();
   return begin;
+}
+
+function renewal(configuration: Uint8Array, history: string): Renew {
+  return (machine, { lastTerm, revision }) => {
+    const begin = { index: machine.appliedIndex + 1, term: Math.max(machine.appliedTerm, lastTerm) + 1 };
+    const raise = { ...sessionless({ kind: "raise", revision }, undefined, ""), byOperator: true } as const;
+    machine.apply(begin.index, begin.term, [raise], configuration);
+    if (machine.revision < revision) {
+      throw new ConfigurationError(`cannot raise the revision to ${revision}: the limit is 2^52`);
+    }
+    machine.renewHistory(history, freshFirstLeaseId());
+    return begin;
+  };
 }
 
 /** An empty log that begins after everything in the state. */

@@ -2,7 +2,7 @@ import { existsSync, readdirSync, realpathSync, rmSync } from "node:fs";
 import { join, relative, resolve } from "node:path";
 import { isMemberName, parseListenAddress } from "../options/addresses.js";
 import { ConfigurationError } from "../options/configuration-error.js";
-import { openDataDirectory } from "../storage/data-directory.js";
+import { type DataDirectory, openDataDirectory } from "../storage/data-directory.js";
 import { UnusableDataDirectory } from "../storage/errors.js";
 import { inspectLocked } from "./inspection.js";
 import { makeDirectory } from "./new-cluster.js";
@@ -41,19 +41,32 @@ export async function recover(
   options: RecoveryOptions,
   agree: (survivor: Inspection) => Promise<boolean>,
 ): Promise<Recovered | undefined> {
-  const { from, to, name, peerAddress } = options;
-  if (!isMemberName(name)) {
-    throw new ConfigurationError(`--name must be 1 to 64 letters, digits, "_", "." or "-"; got "${name}"`);
-  }
-  parseListenAddress(peerAddress, "--peer-address");
+  const { from, to } = options;
+  checkMember(options);
   using lock = lockForReading(from);
   const survivor = inspectLocked(from, lock.inUse);
   checkSurvivor(survivor, options.force);
   checkTarget(from, to);
   if (!(await agree(survivor))) return undefined;
+  return await filling(to, (target) => makeDirectory(options, survivor, target));
+}
+
+/** @throws ConfigurationError for an invalid name or address of the new member. */
+export function checkMember({ name, peerAddress }: Pick<RecoveryOptions, "name" | "peerAddress">): void {
+  if (!isMemberName(name)) {
+    throw new ConfigurationError(`--name must be 1 to 64 letters, digits, "_", "." or "-"; got "${name}"`);
+  }
+  parseListenAddress(peerAddress, "--peer-address");
+}
+
+/** Opens an empty directory for `fill`, and empties it again if that fails. */
+export async function filling(
+  to: string,
+  fill: (target: DataDirectory) => Promise<Recovered>,
+): Promise<Recovered> {
   const target = openDataDirectory(to);
   try {
-    return await makeDirectory(options, survivor, target);
+    return await fill(target);
   } catch (error) {
     for (const each of contentOf(to)) rmSync(join(to, each), { recursive: true, force: true });
     throw error;
@@ -86,6 +99,11 @@ function checkTarget(from: string, to: string): void {
       `${to} is inside ${from}, which must stay unchanged: choose another directory`,
     );
   }
+  checkEmpty(to);
+}
+
+/** @throws UnusableDataDirectory unless the directory is empty or does not exist. */
+export function checkEmpty(to: string): void {
   if (contentOf(to).length > 0) {
     throw new UnusableDataDirectory(`${to} is not empty: choose a new directory, or empty this one`);
   }

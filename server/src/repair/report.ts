@@ -77,7 +77,7 @@ export interface StateReport {
 export interface RecoveryRecord {
   /** When, in ISO 8601. */
   readonly time: string;
-  /** The directory that was recovered from. */
+  /** The directory or the snapshot file that was recovered from. For a file, the two ids below are "". */
   readonly from: string;
   /** Name of the member that it belonged to. */
   readonly member: string;
@@ -126,7 +126,15 @@ export interface RecoveryOptions {
   readonly force: boolean;
 }
 
-/** What `quorate recover` made. */
+/** Where a snapshot is restored, and the new cluster's only member. */
+export interface RestoreOptions extends Pick<RecoveryOptions, "to" | "name" | "peerAddress"> {
+  /** The name of the snapshot file, for the record. */
+  readonly from: string;
+  /** Revisions to skip after the snapshot's; a billion by default. */
+  readonly raisedBy: number | undefined;
+}
+
+/** What `quorate recover` or `quorate snapshot restore` made. */
 export interface Recovered {
   readonly directory: string;
   readonly name: string;

@@ -1,0 +1,79 @@
+import { writeFileSync } from "node:fs";
+import { open } from "node:fs/promises";
+import { type SnapshotHeader, SnapshotReader } from "@quorate/common/backup/snapshot-file";
+import { bounds } from "../bounds.js";
+import { decodeConfiguration } from "../raft/index.js";
+import { StateMachine } from "../state-machine/index.js";
+import type { DataDirectory } from "../storage/data-directory.js";
+import { freeBytesOf } from "../storage/disk-room.js";
+import { CorruptData, UnusableDataDirectory } from "../storage/errors.js";
+import { StateFile } from "../storage/state/state-file.js";
+import { foundCluster, RAISED_BY } from "./new-cluster.js";
+import { checkEmpty, checkMember, filling } from "./recovery.js";
+import type { Recovered, RestoreOptions } from "./report.js";
+
+/**
+ * Makes the data directory of a new cluster of one member from the pieces of a snapshot file, with invariants
+ * 3 to 5 of `recover`. The state is written once and loaded once, and SQLite opens it only after its checksum
+ * has been verified. A failure leaves the directory empty.
+ * @throws InvalidSnapshot; UnusableDataDirectory when the directory is not empty or has too little space.
+ */
+export async function restoreSnapshot(
+  options: RestoreOptions,
+  pieces: AsyncIterable<Uint8Array>,
+): Promise<Recovered> {
+  checkMember(options);
+  checkEmpty(options.to);
+  return await filling(options.to, (directory) =>
+    foundCluster(options, directory, async (renew) => {
+      const { member, history } = await extract(pieces, directory);
+      const store = StateFile.open(directory.stateFile);
+      try {
+        const image = store.load();
+        if (image === undefined) throw new CorruptData(`${options.from} holds no state`);
+        const { appliedTerm: term, appliedIndex: index, configuration } = image.meta;
+        const members = configuration.length === 0 ? [] : decodeConfiguration(configuration).members;
+        const machine = StateMachine.restore(image, store);
+        const revision = machine.revision + (options.raisedBy ?? RAISED_BY);
+        const begin = renew(machine, { lastTerm: term, revision });
+        store.write(machine.takeDelta());
+        const record = {
+          ...{ time: new Date().toISOString(), from: options.from, member, memberId: "", clusterId: "" },
+          ...{ history, last: { term, index }, members: members.map(({ name }) => name) },
+        };
+        return {
+          begin,
+          record,
+          revision,
+          keys: machine.keyCount,
+          leases: machine.leaseCount,
+        };
+      } finally {
+        store.close();
+      }
+    }),
+  );
+}
+
+/** Writes the snapshot's state into the directory, durably. */
+async function extract(
+  pieces: AsyncIterable<Uint8Array>,
+  { path, stateFile }: DataDirectory,
+): Promise<SnapshotHeader> {
+  const freeBytes = freeBytesOf(path) ?? Number.POSITIVE_INFINITY;
+  const reader = new SnapshotReader();
+  await using file = await open(stateFile, "wx", 0o600);
+  for await (const piece of pieces) {
+    const state = reader.add(piece);
+    const neededBytes = (reader.header?.stateBytes ?? 0) + bounds.logSegmentBytes;
+    if (neededBytes > freeBytes) {
+      throw new UnusableDataDirectory(
+        `the snapshot needs ${neededBytes} bytes in ${path}, but ${freeBytes} are free: choose a larger disk`,
+      );
+    }
+    writeFileSync(file.fd, state);
+  }
+  const header = reader.end();
+  await file.sync();
+  return header;
+}
