@@ -11,7 +11,7 @@ import { CommandFailure } from "../../errors/command-failure.js";
 import { exitCode } from "../../errors/exit-code.js";
 import { hasCode } from "../../errors/has-code.js";
 import { writeWhole } from "../../files/whole-file.js";
-import { keyProgress } from "../../output/key-progress.js";
+import { keyProgress } from "../../output/progress.js";
 import { count } from "../../output/quantity.js";
 import type { Terminal } from "../../terminal.js";
 import { hasFeature } from "../cluster/feature-level.js";

@@ -1,7 +1,7 @@
 import { op, type Quorate } from "@quorate/sdk";
 import { CommandFailure } from "../../errors/command-failure.js";
 import { exitCode } from "../../errors/exit-code.js";
-import { keyProgress } from "../../output/key-progress.js";
+import { keyProgress } from "../../output/progress.js";
 import { count } from "../../output/quantity.js";
 import { untilInterrupted } from "../../signals/interruption.js";
 import type { Terminal } from "../../terminal.js";

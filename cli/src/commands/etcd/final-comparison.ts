@@ -1,6 +1,6 @@
 import type { Quorate } from "@quorate/sdk";
 import type { CommandContext } from "../../command.js";
-import { keyProgress } from "../../output/key-progress.js";
+import { keyProgress } from "../../output/progress.js";
 import { count } from "../../output/quantity.js";
 import { type Comparison, type ComparisonScope, compareWithEtcd, EXAMPLES_MAX } from "./comparison.js";
 import type { EtcdClient } from "./etcd-client.js";

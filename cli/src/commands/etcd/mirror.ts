@@ -5,7 +5,7 @@ import { type CommandContext, defineCommand } from "../../command.js";
 import { CommandFailure } from "../../errors/command-failure.js";
 import { exitCode } from "../../errors/exit-code.js";
 import { hasCode } from "../../errors/has-code.js";
-import { keyProgress } from "../../output/key-progress.js";
+import { keyProgress } from "../../output/progress.js";
 import { count } from "../../output/quantity.js";
 import { untilInterrupted } from "../../signals/interruption.js";
 import { nameOfBytes } from "../keys/foreign-names.js";

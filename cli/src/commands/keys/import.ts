@@ -6,7 +6,7 @@ import { type CommandContext, defineCommand } from "../../command.js";
 import { CommandFailure } from "../../errors/command-failure.js";
 import { exitCode } from "../../errors/exit-code.js";
 import { linesIn } from "../../files/text.js";
-import { keyProgress } from "../../output/key-progress.js";
+import { keyProgress } from "../../output/progress.js";
 import { count } from "../../output/quantity.js";
 import { batches } from "./batches.js";
 import { differenceLine, differences } from "./differences.js";

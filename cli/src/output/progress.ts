@@ -1,0 +1,34 @@
+import type { Terminal } from "../terminal.js";
+import { bytes, count } from "./quantity.js";
+
+const INTERVAL_MS = 1_000;
+
+/**
+ * Reports progress to a person every second. Call the result after each key, with the number of keys so far.
+ */
+export function keyProgress(terminal: Terminal, verb: string): (keys: number) => void {
+  const report = everySecond(terminal);
+  return (keys) => report(() => `${verb} ${count(keys, "key")}`);
+}
+
+/** The same for a file. Call the result with the size of each piece, and that of the file; 0 if unknown. */
+export function byteProgress(
+  terminal: Terminal,
+  verb: string,
+): (pieceBytes: number, totalBytes: number) => void {
+  const report = everySecond(terminal);
+  let doneBytes = 0;
+  return (pieceBytes, totalBytes) => {
+    doneBytes += pieceBytes;
+    report(() => `${verb} ${bytes(doneBytes)}${totalBytes === 0 ? "" : ` of ${bytes(totalBytes)}`}`);
+  };
+}
+
+function everySecond(terminal: Terminal): (text: () => string) => void {
+  let nextMs = performance.now() + INTERVAL_MS;
+  return (text) => {
+    if (!terminal.tells || performance.now() < nextMs) return;
+    nextMs = performance.now() + INTERVAL_MS;
+    terminal.error(`quorate: ${text()} …`);
+  };
+}
