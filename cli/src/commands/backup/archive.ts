@@ -8,12 +8,18 @@ import {
   parseBackupHeader,
   parseBackupTrailer,
 } from "@quorate/common/backup/archive";
+import { isSnapshotStart } from "@quorate/common/backup/snapshot-file";
 import type { Entry, LeaseId } from "@quorate/sdk";
 import { CommandFailure } from "../../errors/command-failure.js";
 import { exitCode } from "../../errors/exit-code.js";
 import { entryJson } from "../../output/entry.js";
 import type { Terminal } from "../../terminal.js";
 import { type ExportedKey, exportedRecord, parsedLine } from "../keys/exported-key.js";
+
+/** Characters that are hashed and compressed at once: each call of zlib is a trip to another thread. */
+export const PIECE_LENGTH = 65_536;
+
+const FOR_SNAPSHOTS = "use `quorate snapshot verify` or `quorate snapshot restore`";
 
 /**
  * The lines of a backup: the head, users and the like as the cluster saves them, one line per key as in
@@ -30,11 +36,16 @@ export async function* backupLines(
   yield checksum.add(`${JSON.stringify(backupHeader(head, auth))}\n`);
   for (const record of records ?? []) yield checksum.add(`${record}\n`);
   let keys = 0;
+  let piece = "";
   for await (const entry of entries) {
-    yield checksum.add(`${JSON.stringify(entryJson(entry))}\n`);
+    piece += `${JSON.stringify(entryJson(entry))}\n`;
     keys += 1;
     onKey();
+    if (piece.length < PIECE_LENGTH) continue;
+    yield checksum.add(piece);
+    piece = "";
   }
+  yield checksum.add(piece);
   yield checksum.trailerLine(keys);
 }
 
@@ -66,25 +77,14 @@ export interface SavedKey extends ExportedKey {
 export async function openBackup(file: string, terminal: Terminal): Promise<OpenBackup> {
   const broken = (why: string, cause?: unknown): CommandFailure =>
     new CommandFailure(exitCode.failed, `${file} is not a valid backup: ${why}`, { cause });
-  const unpacked = createGunzip();
-  const source = file === "-" ? Readable.from(terminal.input()) : createReadStream(file);
-  source.on("error", (error: Error) => unpacked.destroy(error));
-  const failed = new Promise<never>((_, reject) => {
-    unpacked.once("error", (error: Error) => {
-      // What zlib says of anything that is not in gzip.
-      const isOther = error.message === "incorrect header check";
-      const why =
-        "unrecognised header; use `quorate import` for the output of `quorate export`, and `quorate import etcd` to copy a running etcd";
-      reject(broken(isOther ? why : error.message, error));
-    });
-  });
-  failed.catch(() => undefined);
-  const lines = linesOf(source.pipe(unpacked).setEncoding("utf8"));
-  const next = async (): Promise<string | undefined> => {
-    const { done, value } = await Promise.race([lines.next(), failed]);
-    return done === true ? undefined : value;
-  };
+  const lines = linesOf(
+    textOf(file === "-" ? Readable.from(terminal.input()) : createReadStream(file), broken),
+  );
+  const next = async (): Promise<string | undefined> => (await lines.next()).value;
   const first = (await next()) ?? "";
+  if (isSnapshotStart(Buffer.from(`${first}\n`))) {
+    throw broken(`it is a compressed snapshot; decompress it, and ${FOR_SNAPSHOTS}`);
+  }
   const head = parseBackupHeader(first);
   if (head === undefined) throw broken("unrecognised header, or made by a newer version");
   const begin = [first];
@@ -95,6 +95,27 @@ export async function openBackup(file: string, terminal: Terminal): Promise<Open
     for (; line !== undefined; line = await next()) yield line;
   };
   return { head, authRecords, keys: keysOf(begin, rest(), broken) };
+}
+
+/** Decompresses a backup. */
+async function* textOf(
+  source: Readable,
+  broken: (why: string, cause: unknown) => CommandFailure,
+): AsyncGenerator<string> {
+  const unpacked = createGunzip({ chunkSize: PIECE_LENGTH });
+  let otherKind =
+    "unrecognised header; use `quorate import` for the output of `quorate export`, and `quorate import etcd` to copy a running etcd";
+  source.on("error", (error: Error) => unpacked.destroy(error));
+  source.once("data", (start: Uint8Array) => {
+    if (isSnapshotStart(start)) otherKind = `it is a snapshot; ${FOR_SNAPSHOTS}`;
+  });
+  try {
+    yield* source.pipe(unpacked).setEncoding("utf8");
+  } catch (error) {
+    const why = error instanceof Error ? error.message : String(error);
+    // What zlib says of anything that is not in gzip.
+    throw broken(why === "incorrect header check" ? otherKind : why, error);
+  }
 }
 
 /**
@@ -123,7 +144,8 @@ async function* keysOf(
   for (const line of begin) checksum.add(`${line}\n`);
   let keys = 0;
   for await (const line of lines) {
-    const trailer = parseBackupTrailer(line);
+    // The lines of keys are parsed only once.
+    const trailer = line.startsWith('{"key":') ? undefined : parseBackupTrailer(line);
     if (trailer !== undefined) {
       if (!checksum.matches(trailer, keys)) throw broken("its checksum is wrong");
       // Reads to the last byte: truncation there shows only now.

@@ -1,7 +1,7 @@
 import { createWriteStream } from "node:fs";
 import { Readable, Writable } from "node:stream";
 import { pipeline } from "node:stream/promises";
-import { createGzip } from "node:zlib";
+import { constants, createGzip } from "node:zlib";
 import type { Entry, Quorate } from "@quorate/sdk";
 import { wholeNumber } from "../../arguments/whole-number.js";
 import { withClient } from "../../client/client.js";
@@ -16,7 +16,7 @@ import { count } from "../../output/quantity.js";
 import type { Terminal } from "../../terminal.js";
 import { hasFeature } from "../cluster/feature-level.js";
 import { allKeys } from "../keys/all-keys.js";
-import { backupLines } from "./archive.js";
+import { backupLines, PIECE_LENGTH } from "./archive.js";
 import { usersIn, withUsers } from "./users.js";
 
 /** `quorate backup create FILE`: saves every key as of one revision, and who may do what. */
@@ -111,11 +111,9 @@ async function saveAll(
     told(keys);
   };
   const lines = Readable.from(backupLines(head, auth, entries, onKey));
-  if (file === "-") await pipeline(lines, createGzip(), printed(terminal));
-  else
-    await writeWhole(file, (draft) =>
-      pipeline(lines, createGzip(), createWriteStream(draft, { mode: 0o600 })),
-    );
+  const gzip = createGzip({ level: constants.Z_BEST_SPEED, chunkSize: PIECE_LENGTH });
+  if (file === "-") await pipeline(lines, gzip, printed(terminal));
+  else await writeWhole(file, (draft) => pipeline(lines, gzip, createWriteStream(draft, { mode: 0o600 })));
   return { revision, keys, users: auth.records === undefined ? null : usersIn(auth.records) };
 }
 

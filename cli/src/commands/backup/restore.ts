@@ -12,6 +12,7 @@ import type { Terminal } from "../../terminal.js";
 import { hasFeature } from "../cluster/feature-level.js";
 import { allKeys } from "../keys/all-keys.js";
 import { batches } from "../keys/batches.js";
+import { RESTORE_BYTES_MAX, RESTORE_TXNS_MAX } from "../keys/bounds.js";
 import type { ExportedKey } from "../keys/exported-key.js";
 import { type OpenBackup, openBackup } from "./archive.js";
 import { checkBackup } from "./checks.js";
@@ -121,7 +122,6 @@ async function write(
   readonly revision: number;
   readonly leases: number;
 }> {
-  const { op } = await import("@quorate/sdk");
   const leases = leased ? [] : await restorableLeases(client, head, terminal);
   const leaseIds = new Set(leases.map(({ id }) => id));
   const onLeases: LeasedKey[] = [];
@@ -142,9 +142,7 @@ async function write(
   // A cluster accepts a new quota only for a subtree that is still small, and a subtree may exceed its quota.
   // So the quotas come before the keys, and their limits after them.
   for (const { path } of head.quotas) await client.quota.set(path, { keysMax: Number.MAX_SAFE_INTEGER });
-  for await (const batch of batches(lasting())) {
-    await client.txn({ then: batch.map(({ key, value }) => op.put(key, value)) });
-  }
+  await putAll(client, lasting());
   // Last, because their time runs from now on.
   const restored = await restoreLeases(client, leases, onLeases);
   if (restored.leases < leases.length) {
@@ -155,6 +153,28 @@ async function write(
   for (const { path, keysMax, bytesMax } of head.quotas) await client.quota.set(path, { keysMax, bytesMax });
   written += restored.keys;
   return { keys: written, leftOut: read - written, revision: head.revision, leases: restored.leases };
+}
+
+/** Writes keys with several transactions in flight. The client's session applies them in order. */
+async function putAll(client: Quorate, keys: AsyncIterable<ExportedKey>): Promise<void> {
+  const { op } = await import("@quorate/sdk");
+  const inFlight: { readonly done: Promise<unknown>; readonly bytes: number }[] = [];
+  const hasRoomFor = (bytes: number): boolean =>
+    inFlight.length < RESTORE_TXNS_MAX &&
+    inFlight.reduce((sum, txn) => sum + txn.bytes, bytes) <= RESTORE_BYTES_MAX;
+  try {
+    for await (const batch of batches(keys)) {
+      const bytes = batch.reduce((sum, { key, value }) => sum + key.length + value.length, 0);
+      while (inFlight.length > 0 && !hasRoomFor(bytes)) await inFlight.shift()?.done;
+      const done = client.txn({ then: batch.map(({ key, value }) => op.put(key, value)) });
+      // A failure is thrown when its turn comes.
+      done.catch(() => undefined);
+      inFlight.push({ done, bytes });
+    }
+    for (const { done } of inFlight) await done;
+  } finally {
+    await Promise.allSettled(inFlight.map(({ done }) => done));
+  }
 }
 
 async function restorableLeases(

@@ -1,0 +1,32 @@
+import { join } from "node:path";
+import { expect, it } from "vitest";
+import { LocalCluster } from "../cluster/local-cluster.js";
+import { cli } from "./cli-run.js";
+
+/** More than the transactions in flight hold, and than a store of 1 MiB. */
+const KEYS = 3_000;
+
+it("restores many transactions in order, and fails if one of them does", async () => {
+  await using source = await LocalCluster.start({ nodes: 1 });
+  const keys = Array.from({ length: KEYS }, (_, i) => ({
+    key: `/k/${KEYS + i}`,
+    value: `ü${i}`.repeat(100),
+  }));
+  const input = keys.map((key) => JSON.stringify(key)).join("\n");
+  await cli(["import", "-"], { endpoints: source.endpoints, input });
+  const file = join(source.dir, "backup");
+  await cli(["backup", "create", file], { endpoints: source.endpoints });
+
+  await using target = await LocalCluster.start({ nodes: 1 });
+  expect((await cli(["backup", "restore", file], { endpoints: target.endpoints })).code).toBe(0);
+  const { stdout } = await cli(["export", "/k"], { endpoints: target.endpoints });
+  const restored = stdout
+    .trim()
+    .split("\n")
+    .map((line): { createRevision: number } => JSON.parse(line));
+  expect(restored.sort((a, b) => a.createRevision - b.createRevision)).toMatchObject(keys);
+
+  await using small = await LocalCluster.start({ nodes: 1, flags: ["--space-bytes-max", "1048576"] });
+  const failed = await cli(["backup", "restore", file], { endpoints: small.endpoints });
+  expect(failed).toMatchObject({ stdout: "", stderr: expect.stringContaining("space") });
+});
