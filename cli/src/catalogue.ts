@@ -23,6 +23,7 @@ const loaders: Readonly<Record<string, () => Promise<Command | CommandGroup>>> =
   "import etcd": async () => (await import("./commands/etcd/import-etcd.js")).importEtcd,
   mirror: async () => (await import("./commands/etcd/mirror.js")).mirror,
   backup: async () => (await import("./commands/backup/backup.js")).backup,
+  snapshot: async () => (await import("./commands/snapshot/snapshot.js")).snapshot,
   lock: async () => (await import("./commands/lock/lock.js")).lock,
   semaphore: async () => (await import("./commands/lock/semaphore.js")).semaphore,
   barrier: async () => (await import("./commands/lock/barrier.js")).barrier,

@@ -78,7 +78,7 @@ describe("a command line", () => {
   });
 
   it.each([
-    [["snapshot", "save", "x.db"], "`quorate backup create FILE`"],
+    [["snapshot", "status", "x.db"], "`quorate snapshot verify FILE`"],
     [["endpoint", "health"], "`quorate doctor`"],
     [["user", "add", "ann"], "`quorate user set NAME --role ROLE`"],
     [["kv", "get", "a"], "`quorate get KEY`"],

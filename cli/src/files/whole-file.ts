@@ -20,10 +20,10 @@ import { endingSignals } from "../signals/signals.js";
  *
  * @throws CommandFailure when the path is a folder, or in none.
  */
-export async function writeWhole(
+export async function writeWhole<Result>(
   path: string,
-  write: (draft: string) => Promise<void> | void,
-): Promise<void> {
+  write: (draft: string) => Promise<Result> | Result,
+): Promise<Result> {
   const file = fileBehind(path);
   if (file === undefined) {
     if (!statSync(path).isDirectory()) return write(path);
@@ -44,11 +44,12 @@ export async function writeWhole(
   };
   for (const signal of endingSignals) process.once(signal, end);
   try {
-    await write(draft);
+    const result = await write(draft);
     const opened = openSync(draft, "r+");
     fsyncSync(opened);
     closeSync(opened);
     renameSync(draft, file);
+    return result;
   } catch (error) {
     rmSync(draft, { force: true });
     throw error;

@@ -2,10 +2,9 @@ import type { Inspection } from "@quorate/server/repair";
 import { defineCommand } from "../../command.js";
 import { CommandFailure } from "../../errors/command-failure.js";
 import { exitCode } from "../../errors/exit-code.js";
-import { count } from "../../output/quantity.js";
-import { shellWord } from "../../output/shell-word.js";
 import { loadRepair } from "../../server-main.js";
 import type { Terminal } from "../../terminal.js";
+import { missingFlags, newClusterOptions, newClusterText } from "./new-cluster.js";
 import { telling } from "./refusal.js";
 
 /** `quorate recover`: makes a new cluster from the data of one survivor of an old one. */
@@ -22,18 +21,7 @@ export const recover = defineCommand({
       describe: "The survivor's --data-dir; its node must be stopped",
       completes: "file",
     },
-    to: {
-      type: "string",
-      value: "DIR",
-      describe: "The new node's --data-dir, which must be empty or not exist yet",
-      completes: "file",
-    },
-    name: { type: "string", value: "NAME", describe: "The new node's name" },
-    peerAddress: {
-      type: "string",
-      value: "HOST:PORT",
-      describe: "Peer address at which other nodes will connect to the new node",
-    },
+    ...newClusterOptions,
     force: {
       type: "boolean",
       describe: "Recover the readable part of a corrupt directory",
@@ -47,28 +35,15 @@ export const recover = defineCommand({
     ],
   ],
   async run({ from, to, name, peerAddress, force, yes }, { terminal, output }) {
-    const given = { from, to, name, "peer-address": peerAddress };
-    const missing = Object.entries(given).flatMap(([flag, value]) =>
-      value === undefined ? [`--${flag}`] : [],
-    );
     if (from === undefined || to === undefined || name === undefined || peerAddress === undefined) {
-      throw new CommandFailure(exitCode.usage, `recover: give ${missing.join(", ")}`);
+      throw missingFlags("recover", { from, to, name, "peer-address": peerAddress });
     }
     const repair = await loadRepair();
     const made = await telling(() =>
       repair.recover({ from, to, name, peerAddress, force }, (survivor) => consent(survivor, yes, terminal)),
     );
     if (made === undefined) throw new CommandFailure(exitCode.failed, "nothing was created");
-    const { keys, leases, revision, history } = made;
-    output.document(
-      made,
-      () => `created ${to}: a new cluster of ${name}, with ${count(keys, "key")} and ${count(leases, "lease")} at revision ${revision}, in history ${history}
-Start its node, without --initial-cluster and --join:
-quorate server --name ${name} --data-dir ${shellWord(to)} …
-Add the other members one at a time, each with an empty --data-dir:
-quorate member add NAME HOST:PORT
-`,
-    );
+    output.document(made, () => newClusterText(made));
   },
 });
 

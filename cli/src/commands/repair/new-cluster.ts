@@ -1,0 +1,40 @@
+import type { Recovered } from "@quorate/server/repair";
+import { CommandFailure } from "../../errors/command-failure.js";
+import { exitCode } from "../../errors/exit-code.js";
+import { count } from "../../output/quantity.js";
+import { shellWord } from "../../output/shell-word.js";
+
+/** The options of a command that creates the data directory of a new cluster. */
+export const newClusterOptions = {
+  to: {
+    type: "string",
+    value: "DIR",
+    describe: "The new node's --data-dir, which must be empty or not exist yet",
+    completes: "file",
+  },
+  name: { type: "string", value: "NAME", describe: "The new node's name" },
+  peerAddress: {
+    type: "string",
+    value: "HOST:PORT",
+    describe: "Peer address at which other nodes will connect to the new node",
+  },
+} as const;
+
+/** The usage error that names the flags without a value. */
+export function missingFlags(
+  command: string,
+  given: Readonly<Record<string, string | undefined>>,
+): CommandFailure {
+  const missing = Object.keys(given).filter((flag) => given[flag] === undefined);
+  return new CommandFailure(exitCode.usage, `${command}: give --${missing.join(", --")}`);
+}
+
+/** What was created, and the next steps. */
+export function newClusterText({ directory: to, name, keys, leases, revision, history }: Recovered): string {
+  return `created ${to}: a new cluster of ${name}, with ${count(keys, "key")} and ${count(leases, "lease")} at revision ${revision}, in history ${history}
+Start its node, without --initial-cluster and --join:
+quorate server --name ${name} --data-dir ${shellWord(to)} …
+Add the other members one at a time, each with an empty --data-dir:
+quorate member add NAME HOST:PORT
+`;
+}

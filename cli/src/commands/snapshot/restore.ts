@@ -1,0 +1,43 @@
+import { wholeNumber } from "../../arguments/whole-number.js";
+import { defineCommand } from "../../command.js";
+import { loadRepair } from "../../server-main.js";
+import { missingFlags, newClusterOptions, newClusterText } from "../repair/new-cluster.js";
+import { telling } from "../repair/refusal.js";
+import { checking, piecesOf } from "./snapshot-input.js";
+
+/** `quorate snapshot restore FILE`: makes the data directory of a new cluster from a snapshot. */
+export const snapshotRestore = defineCommand({
+  name: "snapshot restore",
+  summary: "Create the data directory of a one-member cluster from a snapshot",
+  details:
+    "Works offline. Run it for one node only, start that node, and then add the other members. Keys keep their versions and revisions, and leases, quotas, users and tokens are restored: credentials that were revoked after the snapshot become valid again. The cluster gets a new history ID, and fencing tokens higher than all earlier ones; earlier revisions count as compacted. Needs @quorate/server.",
+  local: "prints",
+  positionals: { file: { describe: "The snapshot; - for stdin", required: true, completes: "file" } },
+  options: {
+    ...newClusterOptions,
+    raiseBy: {
+      type: "string",
+      value: "REVISIONS",
+      default: "1000000000",
+      describe:
+        "Number of revisions to skip after the snapshot's revision; must exceed the number of changes made since the snapshot",
+    },
+  },
+  examples: [
+    [
+      "quorate snapshot restore nightly.snapshot --to /var/lib/quorate --name n1 --peer-address 10.0.0.1:7401",
+      "Create the first node's directory",
+    ],
+  ],
+  async run({ file, to, name, peerAddress, raiseBy }, { terminal, output }) {
+    if (to === undefined || name === undefined || peerAddress === undefined) {
+      throw missingFlags("snapshot restore", { to, name, "peer-address": peerAddress });
+    }
+    const options = { from: file, to, name, peerAddress, raisedBy: wholeNumber("raise-by", raiseBy, 1) };
+    const repair = await loadRepair();
+    const made = await checking(file, () =>
+      telling(() => repair.restoreSnapshot(options, piecesOf(file, terminal))),
+    );
+    output.document(made, () => newClusterText(made));
+  },
+});

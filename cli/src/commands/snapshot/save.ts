@@ -1,0 +1,61 @@
+import { writeFileSync } from "node:fs";
+import { open } from "node:fs/promises";
+import { type SnapshotHeader, SnapshotReader, snapshotBytes } from "@quorate/common/backup/snapshot-file";
+import { withClient } from "../../client/client.js";
+import { type CommandContext, defineCommand } from "../../command.js";
+import { writeWhole } from "../../files/whole-file.js";
+import { byteProgress } from "../../output/progress.js";
+import { bytes } from "../../output/quantity.js";
+import { checking } from "./snapshot-input.js";
+
+/** `quorate snapshot save FILE`: downloads a copy of a node's state. */
+export const snapshotSave = defineCommand({
+  name: "snapshot save",
+  summary: "Save a copy of a node's state file",
+  details:
+    "Much faster than `backup create` for a large store. The cluster keeps serving, and the snapshot includes every write acknowledged before the command. The node needs disk space for a temporary copy of its state. The file is not compressed, and appears under its name only after its checksum has been verified. It contains the history of all keys, and hashes of passwords and tokens: keep it secret. Requires an administrator if the cluster has users. --timeout limits each wait for the node, not the whole transfer.",
+  positionals: { file: { describe: "The file to create; - for stdout", required: true, completes: "file" } },
+  examples: [
+    ["quorate snapshot save nightly.snapshot", "Save to a file"],
+    ["quorate snapshot save - | gzip > nightly.snapshot.gz", "Compress it on the way"],
+  ],
+  async run({ file }, context) {
+    const { terminal, output } = context;
+    if (file === "-") {
+      await download(context, (piece) => {
+        terminal.out(piece);
+        return terminal.flush();
+      });
+      return;
+    }
+    const header = await writeWhole(file, async (draft) => {
+      await using opened = await open(draft, "w", 0o600);
+      return await download(context, (piece) => writeFileSync(opened.fd, piece));
+    });
+    output.document(
+      { file, ...header },
+      () =>
+        `${file}: ${bytes(snapshotBytes(header))} as of revision ${header.revision}, from ${header.member}\n`,
+    );
+  },
+});
+
+function download(
+  context: CommandContext,
+  write: (piece: Uint8Array) => Promise<void> | void,
+): Promise<SnapshotHeader> {
+  const { terminal } = context;
+  return withClient(context, { session: "none" }, (client) =>
+    checking("the download", async () => {
+      const reader = new SnapshotReader();
+      const told = byteProgress(terminal, "saved");
+      if (terminal.tells) terminal.error("quorate: waiting for a node to copy its state …");
+      for await (const { data, totalBytes } of client.saveSnapshot()) {
+        reader.add(data);
+        await write(data);
+        told(data.length, totalBytes);
+      }
+      return reader.end();
+    }),
+  );
+}

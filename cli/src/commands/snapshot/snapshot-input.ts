@@ -1,0 +1,48 @@
+import { closeSync, fstatSync, openSync, readSync } from "node:fs";
+import { CommandFailure } from "../../errors/command-failure.js";
+import { exitCode } from "../../errors/exit-code.js";
+import { byteProgress } from "../../output/progress.js";
+import type { Terminal } from "../../terminal.js";
+
+/** Bytes that are read at once: few system calls, and still within the processor's cache. */
+const PIECE_BYTES = 262_144;
+
+/** Reads a file, or stdin for -, and shows the progress. Each piece is valid until the next is requested. */
+export async function* piecesOf(file: string, terminal: Terminal): AsyncGenerator<Uint8Array> {
+  const told = byteProgress(terminal, "read");
+  if (file === "-") {
+    for await (const piece of terminal.input()) {
+      told(piece.length, 0);
+      yield piece;
+    }
+    return;
+  }
+  let opened: number | undefined;
+  try {
+    opened = openSync(file, "r");
+    const { size } = fstatSync(opened);
+    const buffer = Buffer.allocUnsafe(PIECE_BYTES);
+    for (let length = readSync(opened, buffer); length > 0; length = readSync(opened, buffer)) {
+      told(length, size);
+      yield buffer.subarray(0, length);
+    }
+  } catch (cause) {
+    const why = cause instanceof Error ? cause.message : String(cause);
+    throw new CommandFailure(exitCode.failed, `cannot read ${file}: ${why}`, { cause });
+  } finally {
+    if (opened !== undefined) closeSync(opened);
+  }
+}
+
+/** Runs work that reads a snapshot, and names the source if the snapshot is invalid. */
+export async function checking<Result>(source: string, work: () => Promise<Result>): Promise<Result> {
+  try {
+    return await work();
+  } catch (cause) {
+    // By name: the server's bundle has its own copy of the class.
+    if (!(cause instanceof Error && cause.name === "InvalidSnapshot")) throw cause;
+    throw new CommandFailure(exitCode.failed, `${source} is not a valid snapshot: ${cause.message}`, {
+      cause,
+    });
+  }
+}

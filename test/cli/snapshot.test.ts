@@ -1,0 +1,147 @@
+import { randomBytes } from "node:crypto";
+import { mkdtempSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { gzipSync } from "node:zlib";
+import { Compacted, PermissionDenied, type Quorate, Unauthenticated } from "@quorate/sdk";
+import { afterAll, beforeAll, expect, it } from "vitest";
+import { eventually } from "../cluster/eventually.js";
+import { LocalCluster } from "../cluster/local-cluster.js";
+import { type CliEnd, CliProcess, cli } from "./cli-run.js";
+
+const dir = mkdtempSync(join(tmpdir(), "quorate-snapshot-"));
+const file = join(dir, "saved.snapshot");
+const auditLog = join(dir, "audit.log");
+const paths = ["/orders/1", "/large", "/leased", "/deleted"];
+let cluster: LocalCluster;
+let root: Quorate;
+let rootToken: string;
+let readerToken: string;
+let revision: number;
+
+const as = (token: string) => ({ endpoints: cluster.endpoints, env: { QUORATE_TOKEN: token } });
+const restoring = (from: string, to: string, peer = "127.0.0.1:1"): string[] => [
+  ...["snapshot", "restore", from, "--to", to, "--name", "n1", "--peer-address", peer],
+];
+const failure = (code: number, text: string): CliEnd => ({
+  code,
+  stdout: "",
+  stderr: expect.stringContaining(text),
+});
+
+beforeAll(async () => {
+  cluster = await LocalCluster.start({ flags: ["--audit-log", auditLog] });
+  await using anybody = await cluster.connect();
+  rootToken = (await anybody.auth.enable()).token;
+  root = await cluster.connect({ token: rootToken });
+  await root.auth.setRole("reader", { rules: [{ path: "/", recursive: true, rights: ["read"] }] });
+  await root.auth.setUser("reader", ["reader"]);
+  readerToken = (await root.auth.createToken("reader")).secret;
+  await root.quota.set("/orders", { keysMax: 5 });
+  for (const value of ["a", "b", "c"]) await root.put("/orders/1", value);
+  await root.put("/deleted", "x");
+  await root.delete("/deleted");
+  await root.put("/leased", "x", { lease: (await root.grantLease(600_000)).id });
+  ({ revision } = await root.put("/large", randomBytes(300_000)));
+  const follower = ((await cluster.waitForLeader()) + 1) % cluster.size;
+  const endpoints = cluster.endpoints.slice(follower, follower + 1);
+  expect(await cli(["snapshot", "save", file], { ...as(rootToken), endpoints })).toMatchObject({
+    code: 0,
+    stderr: "",
+  });
+});
+
+afterAll(async () => {
+  await root?.close();
+  await cluster?.[Symbol.asyncDispose]();
+  rmSync(dir, { recursive: true, force: true });
+});
+
+it("saves a private file with the last acknowledged write, and audits that", async () => {
+  expect(statSync(file).mode & 0o777).toBe(0o600);
+  const { stdout } = await cli(["snapshot", "verify", file, "--output", "json"]);
+  expect(JSON.parse(stdout)).toMatchObject({ revision, history: root.historyId });
+  await eventually(() => /SaveSnapshot/i.test(readFileSync(auditLog, "utf8")), "the audit record");
+});
+
+it("restores keys, leases, quotas and users into a new cluster, which can grow", async () => {
+  await using fresh = await LocalCluster.start({ nodes: 1 });
+  await fresh.kill(0);
+  const to = join(fresh.dir, "restored");
+  expect(await cli(restoring(file, to, fresh.peerAddress(0)))).toMatchObject({ code: 0, stderr: "" });
+  expect(await cli(["inspect", to])).toMatchObject({ code: 0, stdout: expect.stringContaining("recovered") });
+  fresh.launch(0, ["--data-dir", to]);
+  await fresh.waitForLeader();
+  await using client = await fresh.connect({ token: rootToken });
+  for (const path of paths) expect(await client.get(path)).toEqual(await root.get(path));
+  expect(await client.quota.list()).toMatchObject([{ path: "/orders", keysMax: 5 }]);
+  await client.revokeLease((await client.get("/leased"))?.lease ?? 0);
+  expect(await client.get("/leased")).toBeUndefined();
+
+  expect(client.historyId).not.toBe(root.historyId);
+  expect((await client.status()).clusterId).not.toBe((await root.status()).clusterId);
+  expect((await client.put("/new", "x")).revision).toBeGreaterThan(revision + 1_000_000_000);
+  await expect(client.get("/orders/1", { revision })).rejects.toThrow(Compacted);
+
+  await using reader = await fresh.connect({ token: readerToken });
+  await expect(reader.put("/new", "y")).rejects.toThrow(PermissionDenied);
+  await expect(fresh.connect()).rejects.toThrow(Unauthenticated);
+
+  const added = await fresh.newNode();
+  await client.addMember("n2", fresh.peerAddress(added));
+  fresh.launch(added);
+  await eventually(async () => ((await fresh.status(added))?.revision ?? 0) > revision, "the new member");
+});
+
+it("saves to stdout, and restores from stdin", async () => {
+  await using saving = new CliProcess(["snapshot", "save", "-"], as(rootToken));
+  expect((await saving.end()).code).toBe(0);
+  const args = [...restoring("-", join(dir, "piped")), "--raise-by", "5", "--output", "json"];
+  expect(JSON.parse((await cli(args, { input: saving.bytes })).stdout)).toMatchObject({
+    revision: revision + 5,
+  });
+});
+
+it.each([
+  ["it is truncated", (bytes: Buffer) => bytes.subarray(0, -1_000)],
+  ["its checksum is wrong", (bytes: Buffer) => bytes.fill("damage", 100_000, 100_006)],
+  ["unrecognised header", () => ""],
+])("rejects a file, and leaves the directory empty: %s", async (why, damage) => {
+  const [damaged, to] = [join(dir, "damaged"), join(dir, why)];
+  writeFileSync(damaged, damage(readFileSync(file)));
+  expect(await cli(["snapshot", "verify", damaged])).toEqual(failure(1, why));
+  expect(await cli(restoring(damaged, to))).toEqual(failure(1, why));
+  expect(readdirSync(to)).toEqual([]);
+});
+
+it("rejects a directory that is not empty, a missing file, and an impossible revision", async () => {
+  expect(await cli(restoring(file, dir))).toEqual(failure(2, "is not empty"));
+  const to = join(dir, "unused");
+  expect(await cli(restoring(join(dir, "none"), to))).toEqual(failure(1, "cannot read"));
+  expect(await cli([...restoring(file, to), "--raise-by", String(2 ** 52)])).toEqual(
+    failure(2, "cannot raise"),
+  );
+});
+
+it("names the right command for a backup of the other kind", async () => {
+  const logical = join(dir, "logical.quorate");
+  await cli(["backup", "create", logical], as(rootToken));
+  expect(await cli(restoring(logical, join(dir, "other")))).toEqual(failure(1, "`quorate backup restore`"));
+  expect(await cli(["backup", "restore", file], as(rootToken))).toEqual(
+    failure(1, "`quorate snapshot restore`"),
+  );
+  const input = gzipSync(readFileSync(file));
+  expect(await cli(["backup", "verify", "-"], { input })).toEqual(failure(1, "compressed snapshot"));
+});
+
+it("is only for administrators, even after authentication is turned off", async () => {
+  const saving = ["snapshot", "save", join(dir, "denied")];
+  expect((await cli(saving, as(readerToken))).stderr).toContain("administrator");
+  await using nobody = await cluster.connect({ session: false });
+  await expect(nobody.saveSnapshot().next()).rejects.toThrow(Unauthenticated);
+  await root.auth.disable();
+  await cluster.waitForAgreement();
+  await expect(nobody.saveSnapshot().next()).rejects.toThrow(PermissionDenied);
+  expect(readdirSync(dir).filter((name) => name.startsWith("denied"))).toEqual([]);
+  expect((await cli(saving, as(rootToken))).code).toBe(0);
+});
