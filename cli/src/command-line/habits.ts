@@ -11,7 +11,7 @@ export const habits: readonly (readonly [service: string, typed: string, here: s
   ["etcdctl", "move-leader", "quorate member lead NAME"],
   ["etcdctl", "snapshot status", "quorate snapshot verify FILE"],
   ["etcdctl", "compaction", "none: the leader compacts automatically, see --history-revisions-kept"],
-  ["etcdctl", "defrag", "none: state.db reuses its free space, but does not shrink"],
+  ["etcdctl", "defrag", "none: state.db returns its free space automatically"],
   ["etcdctl", "alarm", "quorate doctor; puts are accepted again once there is space"],
   ["etcdctl", "make-mirror", "quorate mirror --from HOST:PORT"],
   ["etcdctl", "user add", "quorate user set NAME --role ROLE"],

@@ -58,21 +58,21 @@ export class PhysicalBackups {
     try {
       this.#checkRoom();
       receiver.accepted();
-      await this.#parts.node.stateCopies.copyTo(this.#file);
+      const { revision } = await this.#parts.node.stateCopies.copyTo(this.#file);
       // The copy may include users that were added after the first check.
       await this.#state.afterApply((view) => this.#checkPermission(user, view));
-      await this.#sendCopy(receiver);
+      await this.#sendCopy(revision, receiver);
     } finally {
       this.#isBusy = false;
       removeDatabase(this.#file);
     }
   }
 
-  async #sendCopy(receiver: BackupReceiver): Promise<void> {
+  async #sendCopy(revision: number, receiver: BackupReceiver): Promise<void> {
     const { node, serverVersion } = this.#parts;
     const header = {
       created: new Date().toISOString(),
-      revision: node.stateCopies.metaOf(this.#file).revision,
+      revision,
       history: this.#state.historyId || null,
       member: node.name,
       serverVersion,

@@ -46,7 +46,7 @@ export class Node {
   /** The history that is kept because somebody is still reading it. */
   readonly heldHistory: Pick<HeldHistory, "hold" | "readOn">;
   /** Copies of the state, for physical backups. */
-  readonly stateCopies: Pick<NodeAssembly["state"], "copyTo" | "metaOf">;
+  readonly stateCopies: Pick<NodeAssembly["state"], "copyTo">;
   /** The free space on the disk of the data directory. */
   readonly disk: DiskSpace;
   /** The memory left for the state. */
