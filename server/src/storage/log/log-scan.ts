@@ -11,7 +11,8 @@ export interface Segments {
   readonly numbers: readonly number[];
   /** Its name in messages. */
   name(number: number): string;
-  read(number: number): Buffer;
+  /** May overwrite and return `spare`, an earlier result that is no longer needed. */
+  read(number: number, spare?: Buffer): Buffer;
 }
 
 /** A group as it is stored. */
@@ -50,13 +51,13 @@ export type RecordTold = (record: LogRecord, sequence: number) => void;
  * fails verification is damage.
  * @throws CorruptData for damage, with the file and the place in it.
  */
-export function scanLog(segments: Segments, told: RecordTold = () => undefined): Scanned {
+export function scanLog(segments: Segments, told?: RecordTold): Scanned {
   return new LogScan(segments, told).run();
 }
 
 class LogScan {
   readonly #segments: Segments;
-  readonly #told: RecordTold;
+  readonly #told: RecordTold | undefined;
   readonly #image = new LogImage();
   readonly #first: number;
   #salt: string | undefined;
@@ -66,7 +67,7 @@ class LogScan {
   #at = 0;
   #lastGroup: StoredGroup | undefined;
 
-  constructor(segments: Segments, told: RecordTold) {
+  constructor(segments: Segments, told: RecordTold | undefined) {
     this.#segments = segments;
     this.#told = told;
     this.#first = firstOf(segments.numbers);
@@ -116,6 +117,7 @@ class LogScan {
     this.#lastGroup = { segment, offset, bytes: this.#bytes.subarray(offset, offset + extent) };
     this.#at += extent;
     let begins = false;
+    let nextBytes: number | undefined;
     for (const record of this.#recordsOf(body, offset)) {
       this.#image.follow(record, (at, bytes) => ({
         segment,
@@ -123,11 +125,15 @@ class LogScan {
         mask: header.mask,
         offset: offset + HEADER_BYTES + at,
       }));
-      this.#told(record, header.sequence);
+      this.#told?.(record, header.sequence);
       if (record.kind === "checkpoint") begins = this.#checkLength(record.segmentBytes);
-      if (record.kind === "end") this.#enter(segment + 1, record.nextBytes);
+      if (record.kind === "end") nextBytes = record.nextBytes;
     }
     if (isFirst && !begins) throw this.#damage(offset, "begins with a group that is not a segment header");
+    if (nextBytes === undefined) return;
+    // The next segment is read into the same memory.
+    this.#lastGroup = { segment, offset, bytes: Buffer.from(this.#lastGroup.bytes) };
+    this.#enter(segment + 1, nextBytes);
   }
 
   *#recordsOf(body: Buffer, offset: number): Generator<LogRecord> {
@@ -152,7 +158,8 @@ class LogScan {
     }
     this.#number = number;
     this.#at = 0;
-    this.#bytes = this.#segments.read(number);
+    // A listener may keep the data of entries.
+    this.#bytes = this.#segments.read(number, this.#told === undefined ? this.#bytes : undefined);
     this.#checkLength(bytes);
   }
 

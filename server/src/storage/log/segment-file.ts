@@ -9,6 +9,7 @@ import {
   readSync,
   renameSync,
   rmSync,
+  statSync,
   writeSync,
 } from "node:fs";
 import { open } from "node:fs/promises";
@@ -58,8 +59,18 @@ export class SegmentFolder {
     return {
       numbers: this.numbers,
       name: (number) => this.file(number),
-      read: (number) => readFileSync(this.file(number)),
+      read: (number, spare) => this.#read(number, spare),
     };
+  }
+
+  #read(number: number, spare: Buffer | undefined): Buffer {
+    if (spare?.length !== statSync(this.file(number)).size) return readFileSync(this.file(number));
+    const file = new SegmentFile(this, number, "r");
+    try {
+      return file.read(0, spare.length, spare);
+    } finally {
+      file.close();
+    }
   }
 
   /** Removes unfinished files that never became segments. */
@@ -161,8 +172,7 @@ export class SegmentFile {
   }
 
   /** Returns fewer bytes if the file ends before that. */
-  read(offset: number, length: number): Buffer {
-    const bytes = Buffer.allocUnsafeSlow(length);
+  read(offset: number, length: number, bytes: Buffer = Buffer.allocUnsafeSlow(length)): Buffer {
     let read = 0;
     while (read < length) {
       const more = readSync(this.#descriptor, bytes, read, length - read, offset + read);
