@@ -362,10 +362,12 @@ const values = {
    */
   snapshotPieceTimeoutMs: 10_000,
   /**
-   * The same for the last piece: before it answers, the follower syncs a large file and reads the state in
-   * it.
+   * The same for the last piece, per GiB of the snapshot: before it responds, the follower syncs the file
+   * and verifies the state in it.
    */
   snapshotInstallTimeoutMs: 60_000,
+  /** Milliseconds between two log messages about the progress of a transfer. */
+  snapshotProgressMs: 5_000,
   /**
    * Changes, leases or keys of a received state checked before other work gets a turn: some ten milliseconds.
    */

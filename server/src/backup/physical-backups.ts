@@ -1,5 +1,4 @@
 import { existsSync, statSync } from "node:fs";
-import { open } from "node:fs/promises";
 import { join } from "node:path";
 import { snapshotBytes, snapshotPieces } from "@quorate/common/backup/snapshot-file";
 import { bounds } from "../bounds.js";
@@ -9,6 +8,7 @@ import { RequestError } from "../operations/errors.js";
 import { StateReader, type StateView } from "../operations/state-reader.js";
 import { authRange } from "../state-machine/index.js";
 import { freeBytesOf } from "../storage/disk-room.js";
+import { piecesOf } from "../storage/file-pieces.js";
 
 /** What physical backups need. */
 export interface PhysicalBackupsParts {
@@ -78,7 +78,7 @@ export class PhysicalBackups {
       serverVersion,
       stateBytes: statSync(this.#file).size,
     };
-    for await (const piece of snapshotPieces(header, piecesOf(this.#file))) {
+    for await (const piece of snapshotPieces(header, piecesOf(this.#file, bounds.physicalBackupPieceBytes))) {
       await receiver.write(piece, snapshotBytes(header));
     }
   }
@@ -115,20 +115,5 @@ export class PhysicalBackups {
       "UNAVAILABLE",
       `${node.name} has ${freeBytes} bytes of free disk space, but a snapshot needs ${neededBytes}, including --disk-space-min-bytes: free some space, or ${instead}`,
     );
-  }
-}
-
-/** Reads a file through one buffer: each piece is valid until the next is requested. */
-async function* piecesOf(file: string): AsyncGenerator<Uint8Array> {
-  const handle = await open(file, "r");
-  const buffer = Buffer.allocUnsafe(bounds.physicalBackupPieceBytes);
-  try {
-    for (;;) {
-      const { bytesRead } = await handle.read(buffer, 0, buffer.length);
-      if (bytesRead === 0) return;
-      yield buffer.subarray(0, bytesRead);
-    }
-  } finally {
-    await handle.close();
   }
 }

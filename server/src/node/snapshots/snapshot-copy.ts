@@ -1,10 +1,10 @@
 import { createHash } from "node:crypto";
-import { open } from "node:fs/promises";
 import { create } from "@bufbuild/protobuf";
 import { type Snapshot, SnapshotSchema } from "@quorate/proto";
+import { piecesOf } from "../../storage/file-pieces.js";
 import { removeDatabase, type StateKeeper } from "../state/state-keeper.js";
 
-/** A copy of the state in its own file, made to be sent. The file is not kept open between calls. */
+/** A copy of the state in its own file, made to be sent. */
 export class SnapshotCopy {
   /** How it is described to its receivers. */
   readonly snapshot: Snapshot;
@@ -28,9 +28,7 @@ export class SnapshotCopy {
       const { appliedIndex, appliedTerm } = await state.copyTo(file);
       const hash = createHash("sha256");
       let size = 0;
-      for (;;) {
-        const data = await read(file, size, pieceBytesMax);
-        if (data.length === 0) break;
+      for await (const data of piecesOf(file, pieceBytesMax)) {
         hash.update(data);
         size += data.length;
       }
@@ -47,24 +45,12 @@ export class SnapshotCopy {
     }
   }
 
-  /** The piece at `offset`, which is never empty. */
-  async piece(offset: number): Promise<Uint8Array> {
-    const data = await read(this.#file, offset, this.#pieceBytesMax);
-    if (data.length === 0) throw new Error(`the copy of the state ends at ${offset} of ${this.size} bytes`);
-    return data;
+  /** The pieces from `offset` on. Each is valid until the next is requested. */
+  pieces(offset: number): AsyncGenerator<Uint8Array> {
+    return piecesOf(this.#file, this.#pieceBytesMax, offset);
   }
 
   remove(): void {
     removeDatabase(this.#file);
-  }
-}
-
-async function read(file: string, offset: number, bytesMax: number): Promise<Uint8Array> {
-  const handle = await open(file, "r");
-  try {
-    const { buffer, bytesRead } = await handle.read(Buffer.allocUnsafe(bytesMax), 0, bytesMax, offset);
-    return buffer.subarray(0, bytesRead);
-  } finally {
-    await handle.close();
   }
 }

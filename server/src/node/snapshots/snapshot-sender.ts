@@ -14,15 +14,17 @@ import { handshakeMetadata } from "../../transport/handshake.js";
 import type { PeerLink } from "../../transport/peer-link.js";
 import { DAMAGED_SNAPSHOT_STATUS } from "../../transport/snapshot-service.js";
 import type { StateKeeper } from "../state/state-keeper.js";
+import { pieceEncoder } from "./piece-encoder.js";
 import { SnapshotCopy } from "./snapshot-copy.js";
 
 const { sendSnapshot } = grpcServiceDefinition(PeerService);
+const GIB = 2 ** 30;
 const NOTHING = new Uint8Array(0);
 /** If it recurs, the follower never catches up; so it names the options that help. */
 const OVERTAKEN =
   "the log entries that follow the snapshot were discarded: writes during the transfer exceeded --log-bytes-kept or --log-entries-kept";
 
-/** The bounds of a transfer, by their names in config.ts. */
+/** The bounds of a transfer, by their names in bounds.ts. */
 export type SnapshotLimits = Readonly<
   Record<
     | "snapshotChunkBytesMax"
@@ -42,7 +44,7 @@ export interface SnapshotSenderParts {
   readonly logger: Logger;
   /** Called whenever a follower has acknowledged a piece. */
   readonly onProgress?: (peer: number) => void;
-  /** By default, those in config.ts. */
+  /** By default, those in bounds.ts. */
   readonly limits?: SnapshotLimits;
 }
 
@@ -54,6 +56,7 @@ interface Job {
   readonly link: SnapshotLink;
   /** The newest term in which Raft requested it. */
   term: number;
+  readonly encode: (piece: SendSnapshotRequest) => Buffer;
   readonly ended: Promise<number>;
   readonly succeed: (index: number) => void;
   readonly fail: (error: unknown) => void;
@@ -116,7 +119,7 @@ export class SnapshotSender {
       succeed = resolve;
       fail = reject;
     });
-    this.#jobs.push({ link, term, ended, succeed, fail });
+    this.#jobs.push({ link, term, encode: pieceEncoder(), ended, succeed, fail });
     if (this.#jobs.length === 1) void this.#run();
     return ended;
   }
@@ -215,33 +218,35 @@ export class SnapshotSender {
         `snapshot cancelled: requested in term ${job.term}, but the state is from term ${lastTerm}`,
       );
     }
-    let { nextOffset, installed } = await this.#call(job, copy, 0, NOTHING);
-    this.#logger.info(
-      {
-        peer: job.link.peer,
-        index: copy.index,
-        bytes: copy.size,
-        offset: Number(nextOffset),
-        reason: "the log no longer holds the entries that the member lacks",
-      },
-      "sending a snapshot",
-    );
-    while (!installed) {
+    const { peer } = job.link;
+    const first = await this.#call(job, copy, 0, NOTHING);
+    let offset = Number(first.nextOffset);
+    const facts = { peer, index: copy.index, bytes: copy.size };
+    const reason = "the log no longer holds the entries that the member lacks";
+    this.#logger.info({ ...facts, offset, reason }, "sending a snapshot");
+    if (first.installed) return;
+    let loggedMs = performance.now();
+    for await (const data of copy.pieces(offset)) {
       if (this.#copyIsStale) throw new Error(OVERTAKEN);
-      const offset = Number(nextOffset);
-      if (offset >= copy.size) throw new Error("the peer received the snapshot but did not install it");
-      const data = await copy.piece(offset);
-      ({ nextOffset, installed } = await this.#call(job, copy, offset, data));
-      if (!installed && Number(nextOffset) !== offset + data.length) {
-        throw new Error(`the peer requested offset ${nextOffset} after ${offset + data.length}`);
+      const { nextOffset, installed } = await this.#call(job, copy, offset, data);
+      offset += data.length;
+      if (!installed && Number(nextOffset) !== offset) {
+        throw new Error(`the peer requested offset ${nextOffset} after ${offset}`);
       }
-      this.#onProgress?.(job.link.peer);
+      this.#onProgress?.(peer);
+      if (installed) return;
+      if (performance.now() - loggedMs < bounds.snapshotProgressMs) continue;
+      loggedMs = performance.now();
+      const percent = Math.floor((100 * offset) / copy.size);
+      this.#logger.info({ ...facts, offset, percent }, "snapshot transfer in progress");
     }
+    if (offset < copy.size) throw new Error(`the copy of the state ends at ${offset} of ${copy.size} bytes`);
+    throw new Error("the peer received the snapshot but did not install it");
   }
 
   /** Sends a piece, or without data the question where to resume. Fails when there is no answer in time. */
   #call(
-    { link, term }: Job,
+    { link, term, encode }: Job,
     copy: SnapshotCopy,
     offset: number,
     data: Uint8Array,
@@ -254,11 +259,12 @@ export class SnapshotSender {
       crc32: crc32(data),
     });
     const last = offset + data.length === copy.size;
-    const timeoutMs = last ? this.#limits.snapshotInstallTimeoutMs : this.#limits.snapshotPieceTimeoutMs;
+    const installMs = this.#limits.snapshotInstallTimeoutMs * Math.ceil(copy.size / GIB);
+    const timeoutMs = last ? installMs : this.#limits.snapshotPieceTimeoutMs;
     return new Promise((resolve, reject) => {
       link.client.makeUnaryRequest<SendSnapshotRequest, SendSnapshotResponse>(
         sendSnapshot.path,
-        sendSnapshot.requestSerialize,
+        encode,
         sendSnapshot.responseDeserialize,
         request,
         handshakeMetadata(link.handshake),

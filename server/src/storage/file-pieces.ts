@@ -1,0 +1,17 @@
+import { open } from "node:fs/promises";
+
+/** Reads a file from `offset` on through one buffer: each piece is valid until the next is requested. */
+export async function* piecesOf(file: string, bytesMax: number, offset = 0): AsyncGenerator<Uint8Array> {
+  const handle = await open(file, "r");
+  const buffer = Buffer.allocUnsafe(bytesMax);
+  try {
+    for (let at = offset; ; ) {
+      const { bytesRead } = await handle.read(buffer, 0, buffer.length, at);
+      if (bytesRead === 0) return;
+      at += bytesRead;
+      yield buffer.subarray(0, bytesRead);
+    }
+  } finally {
+    await handle.close();
+  }
+}
