@@ -12,7 +12,7 @@ import type {
   Txn,
   TxnOperation,
 } from "./command.js";
-import type { Change } from "./keys/entry.js";
+import type { Change, HistoryReader } from "./keys/entry.js";
 import type { Key } from "./keys/key.js";
 import type { Value } from "./keys/value.js";
 import { type LeaseBounds, leaseBounds } from "./limits.js";
@@ -22,13 +22,14 @@ import { type Applied, StateMachine } from "./state-machine.js";
 
 /** A state machine for tests, with a disk in memory. Each command is a log entry of its own. */
 export class TestMachine {
-  readonly disk = new MemoryDisk();
+  readonly disk: MemoryDisk;
   machine: StateMachine;
   term = 1;
   applied: Applied = { results: [], changes: [], leasesGranted: [], leasesEnded: [] };
   readonly #bounds: LeaseBounds;
 
-  constructor(bounds: Partial<LeaseBounds> = {}) {
+  constructor(bounds: Partial<LeaseBounds> = {}, inMemory: Omit<HistoryReader, "change"> = {}) {
+    this.disk = Object.assign(new MemoryDisk(), inMemory);
     this.#bounds = { ...leaseBounds, ...bounds };
     this.machine = new StateMachine(this.disk, this.#bounds);
   }

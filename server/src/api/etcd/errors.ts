@@ -112,6 +112,15 @@ export function answerTooLarge({ message }: { readonly message: string }): EtcdE
   return new EtcdError(RESOURCE_EXHAUSTED, `etcdserver: ${message}`, "TOO_LARGE");
 }
 
+/** The same after a write. gRPC gives etcd's clients this status for a response that is too large. */
+export function appliedButTooLarge(): EtcdError {
+  return new EtcdError(
+    RESOURCE_EXHAUSTED,
+    "etcdserver: the request was applied, but its response is too large to send: read the values in pages instead of returning them from a write",
+    "OUTCOME_UNKNOWN",
+  );
+}
+
 /** With the status of a wrong password: after UNAUTHENTICATED, clients would log in again and again. */
 export function tooManyPasswords({ message }: { readonly message: string }): EtcdError {
   return new EtcdError(INVALID_ARGUMENT, `etcdserver: authentication failed, ${message}`, "UNAUTHENTICATED");

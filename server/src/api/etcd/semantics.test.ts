@@ -11,8 +11,10 @@ import { HeldHistory } from "../../node/maintenance/held-history.js";
 import { unlimited } from "../../operations/limits/limiters.js";
 import { Operations } from "../../operations/operations.js";
 import { RequestClient } from "../../operations/origin.js";
-import { TestMachine } from "../../state-machine/machine.test-support.js";
+import { SESSIONLESS_LOADED_BYTES_MAX } from "../../state-machine/limits.js";
+import { put as putCommand, TestMachine } from "../../state-machine/machine.test-support.js";
 import { Headers } from "./header.js";
+import { keyFromEtcd } from "./keys.js";
 import { kvMethods } from "./kv/kv-methods.js";
 import { leaseMethods } from "./lease/lease-methods.js";
 import type { UnaryMethod } from "./method.js";
@@ -25,7 +27,7 @@ let state: TestMachine;
 let methods: UnaryMethod[];
 
 beforeEach(() => {
-  state = new TestMachine();
+  state = new TestMachine({}, { inlineValueBytesMax: 1_024 });
   const node = {
     machine: state.machine,
     status: { id: 2, term: 3 },
@@ -159,5 +161,26 @@ describe("a lease", () => {
   it("that is not there has a TTL of -1, and holds no key", async () => {
     expect(await ask("leaseTimeToLive", { ID: 9n })).toMatchObject({ TTL: -1, grantedTTL: 0 });
     await expect(put("a", "1", { lease: 9n })).rejects.toThrow("etcdserver: requested lease not found");
+  });
+});
+
+describe("a write that returns more stored values than its log entry may load", () => {
+  const key = bytes("large");
+  const write = { request: { case: "requestPut", value: { key: bytes("other") } } } as const;
+  const read = { request: { case: "requestRange", value: { key } } } as const;
+
+  it.each([
+    ["put", () => put("large", "new", { prevKv: true })],
+    ["deleteRange", () => ask("deleteRange", { key, prevKv: true })],
+    ["txn", () => ask("txn", { success: [write, read] })],
+  ])("is applied, and fails instead of returning empty values: %s", async (_, call) => {
+    await put("large", "v".repeat(5_000));
+    await call();
+    state.run(putCommand(keyFromEtcd(key), new Uint8Array(SESSIONLESS_LOADED_BYTES_MAX + 1)));
+    const { revision } = state.machine;
+    await expect(call().then(() => "a response")).rejects.toThrow(
+      "the request was applied, but its response is too large",
+    );
+    expect(state.machine.revision).toBe(revision + 1);
   });
 });

@@ -24,6 +24,24 @@ export function storedBytes(result: Result): number {
   }
 }
 
+/** Whether a result has an entry without its value. */
+export function omitsValues(result: Result): boolean {
+  switch (result.kind) {
+    case "put":
+      return result.previous?.valueOmitted === true;
+    case "delete":
+      return result.previous.some((entry) => entry.valueOmitted);
+    case "range":
+      return result.entries.some(({ entry }) => entry?.valueOmitted);
+    case "txn":
+      return result.results.some(omitsValues);
+    case "error":
+    case "grant":
+    case "done":
+      return false;
+  }
+}
+
 function storedBytesOf(entry: Entry | undefined): number {
   return entry instanceof StoredEntry ? entry.valueLength : 0;
 }

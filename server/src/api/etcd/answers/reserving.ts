@@ -1,7 +1,7 @@
 import { bounds } from "../../../bounds.js";
-import { RequestError } from "../../../operations/errors.js";
 import type { Client } from "../../../operations/origin.js";
-import { type Result, resultBytes } from "../../../state-machine/index.js";
+import { omitsValues, type Result, resultBytes } from "../../../state-machine/index.js";
+import { appliedButTooLarge } from "../errors.js";
 
 /** Resolves once `bytes` are reserved for the response to a call, or the call has ended. */
 export async function reserved({ memory }: Client, bytes: number): Promise<void> {
@@ -10,12 +10,11 @@ export async function reserved({ memory }: Client, bytes: number): Promise<void>
 
 /**
  * Waits for the memory that the response with this result takes, unless it is small.
- * @throws RequestError if a node never has that much. Only a write returns such a result, and it was applied.
+ * @throws EtcdError if a node never has that much, or if values were omitted, which etcd's protocol cannot
+ * express. Only a write returns such a result, and it was applied.
  */
 export async function reservedFor(client: Client, result: Result): Promise<void> {
   const bytes = resultBytes(result);
-  if (bytes > bounds.largeResponsesBytesMax) {
-    throw new RequestError("OUTCOME_UNKNOWN", "the change was made, but its response is too large to send");
-  }
+  if (bytes > bounds.largeResponsesBytesMax || omitsValues(result)) throw appliedButTooLarge();
   if (bytes > bounds.unreservedBytesMax || client.memory?.isReserved === true) await reserved(client, bytes);
 }

@@ -9,6 +9,7 @@ import { ResponseTooLarge } from "../../../operations/reads/whole-read.js";
 import {
   type DeleteResult,
   isReadOnly,
+  omitsValues,
   type PutResult,
   type RangeResult,
   readsPast,
@@ -18,7 +19,7 @@ import {
 } from "../../../state-machine/index.js";
 import { LongAnswer, StreamedAnswer } from "../answers/long-answer.js";
 import { reserved, reservedFor } from "../answers/reserving.js";
-import { answerTooLarge } from "../errors.js";
+import { answerTooLarge, appliedButTooLarge } from "../errors.js";
 import type { Headers } from "../header.js";
 import { originOf } from "../limits.js";
 import { type UnaryMethod, unary } from "../method.js";
@@ -53,6 +54,7 @@ export function kvMethods(operations: Operations, headers: Headers): UnaryMethod
     unary(KV.method.put, operationCalls.put, async (request, client) => {
       const put = translated(operations, "put", client, request, toPut);
       const result = await outcomeOf<PutResult>((done) => operations.change(originOf(client), put, done));
+      if (omitsValues(result)) throw appliedButTooLarge();
       return toPutResponse(result, headers.at(result.revision));
     }),
     unary(KV.method.deleteRange, operationCalls.delete, async (request, client) => {
