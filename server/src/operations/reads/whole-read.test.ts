@@ -84,11 +84,23 @@ it("is refused if it has more bytes than one answer can", () => {
 it("counts only values that it does not share with the state", () => {
   const test = new TestMachine();
   const keys = keysOf(20);
-  for (const key of keys) test.run(put(key, "x".repeat(10_000)));
+  for (const key of keys) test.run(put(key, "x".repeat(1_000)));
   const past = { ...all, revision: test.machine.revision };
   test.run(put("/other"));
-  expect(read(test, past, () => undefined, 50_000)).toMatchObject({ count: 20 });
-  for (const key of keys) test.run(put(key, "y".repeat(10_000)));
-  expect(read(test, all, () => undefined, 50_000)).toMatchObject({ count: 20 });
-  expect(read(test, past, () => undefined, 50_000)).toMatchObject({ code: "TOO_LARGE" });
+  expect(read(test, past, () => undefined, 10_000)).toMatchObject({ count: 20 });
+  for (const key of keys) test.run(put(key, "y".repeat(1_000)));
+  expect(read(test, all, () => undefined, 10_000)).toMatchObject({ count: 20 });
+  expect(read(test, past, () => undefined, 10_000)).toMatchObject({ code: "TOO_LARGE" });
+});
+
+it("counts large values, which are copies from the storage, and advises pages", () => {
+  const test = new TestMachine();
+  for (const key of keysOf(20)) test.run(put(key, "x".repeat(10_000)));
+  expect(read(test, all, () => undefined, 50_000)).toMatchObject({
+    code: "TOO_LARGE",
+    message: expect.stringContaining("in pages with a limit"),
+  });
+  for (const smaller of [{ limit: 4 }, { keysOnly: true }]) {
+    expect(read(test, { ...all, ...smaller }, () => undefined, 50_000)).toMatchObject({ count: 20 });
+  }
 });

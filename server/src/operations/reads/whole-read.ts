@@ -153,7 +153,7 @@ export class ResponseTooLarge extends RequestError {
   constructor(bytesMax: number) {
     super(
       "TOO_LARGE",
-      `the response would exceed the memory limit of ${bytesMax} bytes: read fewer keys at a time`,
+      `the response would exceed the memory limit of ${bytesMax} bytes: read fewer keys at a time, in pages with a limit`,
     );
   }
 }
