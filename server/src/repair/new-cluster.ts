@@ -1,18 +1,18 @@
 import { mkdirSync } from "node:fs";
 import { dirname, join } from "node:path";
+import { bounds } from "../bounds.js";
 import { decodeBatch } from "../codec/command-codec.js";
 import { freshHistoryId, freshIncarnation } from "../node/bootstrap/incarnation.js";
 import { clusterIdOf, freshMemberId } from "../node/members/first-members.js";
 import { freshFirstLeaseId } from "../node/requests/first-lease-id.js";
 import { sessionless } from "../node/requests/proposals.js";
-import { StateKeeper } from "../node/state/state-keeper.js";
 import { ConfigurationError } from "../options/configuration-error.js";
-import { encodeConfiguration, idText, type LogEntry, type LogPosition } from "../raft/index.js";
-import type { StateMachine } from "../state-machine/index.js";
+import { encodeConfiguration, idText, type LogPosition } from "../raft/index.js";
+import { StateMachine } from "../state-machine/index.js";
 import type { DataDirectory } from "../storage/data-directory.js";
-import { diskStorage } from "../storage/disk-storage.js";
 import { syncDirectory, writeDurably } from "../storage/durable-file.js";
 import { LogStore } from "../storage/log/log-store.js";
+import { StateFile } from "../storage/state/state-file.js";
 import { RECOVERY_FILE } from "./inspection.js";
 import { entriesAfter } from "./log-tail.js";
 import type { Inspection, Recovered, RecoveryOptions, RecoveryRecord } from "./report.js";
@@ -101,20 +101,28 @@ function applyAll(
   renew: Renew,
 ): LogPosition {
   if (found !== null) copyDatabase(join(from, "state.db"), directory.stateFile);
-  const state = new StateKeeper({ directory, storage: diskStorage, onDamage: () => undefined });
-  const apply = ({ index, term, kind, data }: LogEntry): void => {
-    const commands = kind === "commands" ? decodeBatch(data).commands : [];
-    state.machine.apply(index, term, commands, kind === "configuration" ? data : undefined);
-    state.flusher.flushIfDue();
-  };
-  if (log !== null) {
-    const stands = { index: state.machine.appliedIndex, term: state.machine.appliedTerm };
-    for (const entry of entriesAfter(join(from, "log"), stands)) apply(entry);
+  const store = StateFile.open(directory.stateFile);
+  try {
+    const image = store.load();
+    const machine = image === undefined ? new StateMachine(store) : StateMachine.restore(image, store);
+    const flush = (): void => {
+      store.write(machine.takeDelta());
+      store.sync();
+      machine.changeLog.trim(machine.lastSeq);
+    };
+    const applied = { index: machine.appliedIndex, term: machine.appliedTerm };
+    for (const { index, term, kind, data } of log === null ? [] : entriesAfter(join(from, "log"), applied)) {
+      const commands = kind === "commands" ? decodeBatch(data).commands : [];
+      machine.apply(index, term, commands, kind === "configuration" ? data : undefined);
+      const { deltaSize, deltaBytes } = machine;
+      if (deltaSize >= bounds.unwrittenChangesMax || deltaBytes >= bounds.unwrittenBytesMax) flush();
+    }
+    const begin = renew(machine, { lastTerm: log?.term ?? 0, revision: machine.revision + RAISED_BY });
+    flush();
+    return begin;
+  } finally {
+    store.close();
   }
-  const { revision } = state.machine;
-  const begin = renew(state.machine, { lastTerm: log?.term ?? 0, revision: revision + RAISED_BY });
-  state.close();
-  return begin;
 }
 
 function renewal(configuration: Uint8Array, history: string): Renew {

@@ -1,10 +1,12 @@
 import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { expect, it } from "vitest";
+import { expect, it, vi } from "vitest";
+import { bounds } from "../bounds.js";
 import { sessionless } from "../node/requests/proposals.js";
 import { authKey, authOnKey, FIRST_LEASE_ID_MIN } from "../state-machine/index.js";
 import { lockDirectory } from "../storage/directory-lock.js";
 import { LogStore } from "../storage/log/log-store.js";
+import { StateFile } from "../storage/state/state-file.js";
 import { inspect } from "./inspection.js";
 import { recover } from "./recovery.js";
 import type { Recovered } from "./report.js";
@@ -187,4 +189,22 @@ it("leaves nothing of what it could not finish", async () => {
   mkdirSync(join(to, "lost+found"), { recursive: true });
   await expect(recovered(survivor)).rejects.toThrow("the log contains command format 99");
   expect(readdirSync(to)).toEqual(["lost+found"]);
+});
+
+it("writes a long log to the state in deltas of bounded size", async () => {
+  const puts = Array.from({ length: 30 }, (_, at) => put(`/k${at}`, "v".repeat(4_000)));
+  using survivor = await Survivor.make([], puts);
+  vi.spyOn(bounds, "unwrittenBytesMax", "get").mockReturnValue(20_000);
+  const write = vi.spyOn(StateFile.prototype, "write");
+  expect(await recovered(survivor)).toMatchObject({ keys: 30 });
+  expect(Math.max(...write.mock.calls.map(([{ changes }]) => changes.length))).toBe(5);
+});
+
+it.each(["write", "sync"] as const)("fails and leaves nothing if a %s of the state fails", async (call) => {
+  using survivor = await Survivor.make(everything, [put("/late", "value")]);
+  vi.spyOn(StateFile.prototype, call).mockImplementation(() => {
+    throw new Error("disk is full");
+  });
+  await expect(recovered(survivor)).rejects.toThrow("disk is full");
+  expect(readdirSync(join(survivor.folder, "new"))).toEqual([]);
 });

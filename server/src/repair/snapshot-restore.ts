@@ -16,7 +16,8 @@ import type { Recovered, RestoreOptions } from "./report.js";
  * Makes the data directory of a new cluster of one member from the pieces of a snapshot file, with invariants
  * 3 to 5 of `recover`. The state is written once and loaded once, and SQLite opens it only after its checksum
  * has been verified. A failure leaves the directory empty.
- * @throws InvalidSnapshot; UnusableDataDirectory when the directory is not empty or has too little space.
+ * @throws InvalidSnapshot; CorruptData when the state in it is damaged.
+ * @throws UnusableDataDirectory when the directory is not empty or has too little space.
  */
 export async function restoreSnapshot(
   options: RestoreOptions,
@@ -31,12 +32,15 @@ export async function restoreSnapshot(
       try {
         const image = store.load();
         if (image === undefined) throw new CorruptData(`${options.from} holds no state`);
+        // Loading skips large values, and the file's checksum does not cover damage on the member's disk.
+        store.verify();
         const { appliedTerm: term, appliedIndex: index, configuration } = image.meta;
         const members = configuration.length === 0 ? [] : decodeConfiguration(configuration).members;
         const machine = StateMachine.restore(image, store);
         const revision = machine.revision + (options.raisedBy ?? RAISED_BY);
         const begin = renew(machine, { lastTerm: term, revision });
         store.write(machine.takeDelta());
+        store.sync();
         const record = {
           ...{ time: new Date().toISOString(), from: options.from, member, memberId: "", clusterId: "" },
           ...{ history, last: { term, index }, members: members.map(({ name }) => name) },

@@ -21,6 +21,7 @@ export function copyDatabase(from: string, to: string): void {
 /** The state in a file. */
 export interface InspectedState {
   readonly report: StateReport;
+  /** Its file is closed, so large values and older versions cannot be read. */
   readonly machine: StateMachine;
 }
 

@@ -1,4 +1,5 @@
 import type { StateDelta } from "../../state-machine/state-image.js";
+import { UnusableDataDirectory } from "../errors.js";
 import { damageOf } from "../sqlite.js";
 import { partsOf } from "./delta-parts.js";
 import { StateReader } from "./state-reader.js";
@@ -17,10 +18,19 @@ export class StateFile extends StateReader {
     return new StateFile(openStateDatabase(file), file);
   }
 
-  /** Writes a delta and its applied index in one transaction. It is durable once the file is closed. */
+  /** Writes a delta and its applied index in one transaction. It is durable after `sync`. */
   write(delta: StateDelta): void {
     for (const part of partsOf(delta)) if (part !== undefined) this.#writer.write(part);
     this.written(delta.meta);
+  }
+
+  /**
+   * Makes what was written durable, and lets the write-ahead log start over. Closing does that too, but
+   * SQLite ignores errors there.
+   * @throws UnusableDataDirectory when another process is reading the file.
+   */
+  sync(): void {
+    if (!this.#writer.sync()) throw new UnusableDataDirectory(`${this.file} is in use by another process`);
   }
 
   /**
