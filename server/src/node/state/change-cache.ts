@@ -4,7 +4,7 @@ import type { Change } from "../../state-machine/index.js";
 const OVERHEAD_BYTES = 400;
 
 /**
- * The changes that were recently read from the storage, by seq. A change is immutable, so nothing here is
+ * The changes that were recently read from one state file, by seq. A change is immutable, so nothing here is
  * ever stale. Two generations approximate LRU order without reordering on each hit.
  */
 export class ChangeCache {

@@ -68,7 +68,7 @@ export class StateKeeper implements HistoryReader {
   #current: StateMachine;
   #flusher: StateFlusher;
   readonly #onIdle: () => void;
-  readonly #cache = new ChangeCache(bounds.valueCacheBytesMax);
+  #cache = new ChangeCache(bounds.valueCacheBytesMax);
 
   constructor({ directory, storage, heap, onDamage, onIdle, report }: StateKeeperParts) {
     this.#heap = heap;
@@ -245,6 +245,7 @@ export class StateKeeper implements HistoryReader {
     });
     syncDirectory(path);
     this.#store = this.#storage.openState(stateFile);
+    this.#cache = new ChangeCache(bounds.valueCacheBytesMax);
     this.#current = verified;
     this.#flusher = this.#newFlusher();
   }

@@ -1,0 +1,126 @@
+import { afterEach, beforeEach, expect, it, vi } from "vitest";
+import { bounds } from "../../bounds.js";
+import type { Change, CommandBody } from "../../state-machine/index.js";
+import {
+  compareValue,
+  del,
+  put,
+  range,
+  TestMachine,
+  textOf,
+  txn,
+} from "../../state-machine/machine.test-support.js";
+import type { DataDirectory } from "../../storage/data-directory.js";
+import { diskStorage } from "../../storage/disk-storage.js";
+import { CorruptData } from "../../storage/errors.js";
+import {
+  contentOf,
+  createSeparated,
+  largeValue,
+  save,
+  sql,
+  temporaryDirectory,
+  withLargeValues,
+} from "../../storage/state/state.test-support.js";
+import { StateReader } from "../../storage/state/state-reader.js";
+import { sessionless } from "../requests/proposals.js";
+import { WatchHub } from "../watches/watch-hub.js";
+import { madeDurable } from "./flush.test-support.js";
+import { StateKeeper } from "./state-keeper.js";
+
+const KEYS = 20;
+const DAMAGE = "UPDATE large_value SET bytes = zeroblob(10000) WHERE seq = 1";
+
+let directory: DataDirectory;
+let state: StateKeeper;
+let damage: unknown[];
+
+beforeEach(() => {
+  directory = temporaryDirectory();
+  createSeparated(directory.stateFile);
+  save(withLargeValues(KEYS), directory.stateFile);
+  damage = [];
+  state = new StateKeeper({ directory, storage: diskStorage, onDamage: (error) => damage.push(error) });
+});
+
+afterEach(() => {
+  vi.restoreAllMocks();
+  state.close();
+});
+
+const apply = (body: CommandBody) => state.machine.apply(state.appliedIndex + 1, 1, [sessionless(body)]);
+
+it("reads a value from the file only when it is needed, and then from the cache", () => {
+  const read = vi.spyOn(StateReader.prototype, "change");
+  state.machine.read(range("/", { end: "", keysOnly: true }));
+  apply(put("/k/2"));
+  apply(del("/k/3"));
+  state.machine.read(range("/k/1"));
+  state.machine.read(range("/k/1"));
+  expect(read.mock.calls).toEqual([[1]]);
+});
+
+it.each([
+  ["a get", () => state.machine.read(range("/k/1"))],
+  ["a list", () => state.machine.read(range("/", { end: "" }))],
+  ["a watch", () => state.changesFrom(1, 10, 0)],
+  ["a previous value", () => apply(put("/k/1", "", { returnPrevious: true }))],
+  ["a put that keeps the value", () => apply(put("/k/1", "", { ignoreValue: true }))],
+  ["a compare", () => apply(txn([compareValue("/k/1", "equal", largeValue(1))], [put("/a")]))],
+])("reports a damaged value instead of using it for %s", (_, use) => {
+  sql(directory.stateFile, DAMAGE);
+  expect(use).toThrow(CorruptData);
+  expect(damage).toHaveLength(1);
+});
+
+it("rejects a snapshot with a damaged value, and keeps running", async () => {
+  await state.copyTo(directory.incomingFile);
+  sql(directory.incomingFile, DAMAGE);
+  await expect(state.verify(directory.incomingFile)).rejects.toThrow(CorruptData);
+  expect(damage).toEqual([]);
+});
+
+it("reads values only from the new file after a snapshot", async () => {
+  state.machine.read(range("/k/1"));
+  const leader = new TestMachine();
+  leader.run(put("/k/1", largeValue(0)));
+  leader.run({ kind: "quota", key: "/k", keysMax: 9, bytesMax: 0 });
+  leader.on(leader.session(), 1, txn([], [range("/k/1")]));
+  createSeparated(directory.incomingFile);
+  save(leader, directory.incomingFile);
+  state.install(directory.incomingFile, await state.verify(directory.incomingFile));
+  expect(contentOf(state.machine)).toEqual(contentOf(leader.machine));
+});
+
+it.each([false, true])(
+  "gives a slow watch its previous values, or ends it (compacted: %s)",
+  async (compacts) => {
+    vi.spyOn(bounds, "watchReplyBytesMax", "get").mockReturnValue(50_000);
+    const events: Change[] = [];
+    const sink = {
+      blocked: false,
+      events: (changes: readonly Change[]) => {
+        sink.blocked = events.length === 0;
+        events.push(...changes);
+      },
+      progress: () => undefined,
+      end: vi.fn(),
+    };
+    const hub = new WatchHub(state);
+    const wanted = { recursive: true, previous: true, puts: true, deletes: true, progress: false };
+    hub.add({ kind: "path", key: "/k", ...wanted }, KEYS + 1, sink);
+    Array.from(hub.changed(apply(del("/k", { subtree: true })).changes));
+    expect(events.length).toBeLessThan(KEYS);
+    apply(put("/other"));
+    if (compacts) apply({ kind: "compact", revision: state.revision });
+    await madeDurable(state);
+    sink.blocked = false;
+    hub.drained();
+    await vi.waitUntil(() => hub.count === 0 || events.length === KEYS, 20_000);
+    expect(sink.end.mock.calls.map(([code]) => code)).toEqual(compacts ? ["COMPACTED"] : []);
+    for (const { key, previous } of events)
+      expect(textOf(previous?.value ?? "")).toBe(largeValue(Number(key.slice(3))));
+    expect(damage).toEqual([]);
+    hub.stop();
+  },
+);
