@@ -162,9 +162,10 @@ describe("a running node serves no older version that is altered meanwhile, and 
     cluster = await LocalCluster.start({ nodes: 1 });
     await using client = await cluster.connect({ session: false });
     first = (await client.put("/big", "first")).revision;
+    dataDir = cluster.node(0).dataDir;
+    await eventually(() => stateFormatIn(dataDir) >= 9, "a table of large values");
     for (const value of values) await client.put("/big", value);
     await cluster.shutDown(0);
-    dataDir = cluster.node(0).dataDir;
     soundDir = keepAside(cluster, dataDir);
   });
 
@@ -189,7 +190,8 @@ describe("a running node serves no older version that is altered meanwhile, and 
     ["history", async (client) => await client.history("/big").next()],
   ])("to a %s", async (_, ask) => {
     await using client = await cluster.connect({ session: false });
-    expect((await client.get("/big", { revision: first }))?.text()).toBe("first");
+    // Not the version that is altered: the node would then serve its intact copy from the cache.
+    expect((await client.get("/big", { revision: first + 1 }))?.value[0]).toBe(1);
 
     const logged = cluster.log(0).length;
     const altered = alterOldest(join(dataDir, "state.db"), "/big");
@@ -198,6 +200,23 @@ describe("a running node serves no older version that is altered meanwhile, and 
     await eventually(() => told.test(cluster.log(0).slice(logged)), "the node to say so");
     await eventually(() => !cluster.isRunning(0), "the node to end");
     expectOneLine(await runServer(cluster.flags(0)), 1, /state\.db: change \d+ does not match its checksum/);
+  });
+
+  it("nor a current large value, which the scrub finds again after a restart", async () => {
+    await using client = await cluster.connect({ session: false });
+    const db = new Database(join(dataDir, "state.db"));
+    try {
+      const alter = "UPDATE large_value SET bytes = x'00' WHERE seq = (SELECT max(seq) FROM change)";
+      expect(db.prepare(alter).run().changes).toBe(1);
+    } finally {
+      db.close();
+    }
+    await expect(client.get("/big", { timeoutMs: 5_000 })).rejects.toThrow();
+    await eventually(() => !cluster.isRunning(0), "the node to end");
+    const logged = cluster.log(0).length;
+    cluster.launch(0);
+    expect(await cluster.waitForEnd(0)).toBe(1);
+    expect(cluster.log(0).slice(logged)).toMatch(/state\.db: the value of change \d+ does not match/);
   });
 });
 
@@ -234,6 +253,15 @@ it("does not start anew with an empty directory; a new member gets everything fr
   expect((await client.get("/damage/0"))?.text()).toBe("value 0 of some length");
   await expectOthersToGoOn(cluster);
 });
+
+function stateFormatIn(dataDir: string): number {
+  const db = new Database(join(dataDir, "state.db"));
+  try {
+    return Number(db.pragma("user_version", { simple: true }));
+  } finally {
+    db.close();
+  }
+}
 
 /** Flips a bit in the data of an entry in the middle of the log. */
 function flipInEntry(file: string): void {

@@ -3,6 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { type CommandBody, StateMachine } from "../../../server/src/state-machine/index.js";
+import { copyState } from "../../../server/src/storage/state/state-copy.js";
 import { StateFile } from "../../../server/src/storage/state/state-file.js";
 import { Random } from "../world/random.js";
 import { del, isNewerThan, put, readFrom } from "./commands.test-support.js";
@@ -130,7 +131,9 @@ describe.each(SEEDS)("the simulated state and the one on SQLite, seed %i", (seed
     const image = store.load();
     const content = image && {
       meta: image.meta,
-      changes: [...image.changes],
+      changes: [...image.changes].map((change) =>
+        change.summary === undefined ? change : store.change(change.seq),
+      ),
       leases: [...image.leases].map((lease) => ({
         ...lease,
         session: lease.session && { ...lease.session, results: [...lease.session.results] },
@@ -174,7 +177,7 @@ describe.each(SEEDS)("the simulated state and the one on SQLite, seed %i", (seed
       }
       if (step % 25 === 24) {
         const name = `copy-${step}.db`;
-        await states.real.backup(join(directory, name));
+        copyState(join(directory, "state.db"), join(directory, name));
         await states.simulated.backup(join(ROOT, name));
         const copies = openBoth(name);
         expect(readable(copies.simulated)).toEqual(readable(copies.real));

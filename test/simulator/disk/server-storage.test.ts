@@ -1,4 +1,5 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
+import { beginFlush, madeDurable } from "../../../server/src/node/state/flush.test-support.js";
 import { StateKeeper } from "../../../server/src/node/state/state-keeper.js";
 import { type DataDirectory, openDataDirectory } from "../../../server/src/storage/data-directory.js";
 import { writeDurably } from "../../../server/src/storage/durable-file.js";
@@ -42,11 +43,11 @@ describe("the server's own storage code on a simulated disk", () => {
     }
   });
 
-  it("finds the state again that it flushed, and not what it had only applied", () => {
+  it("finds the state again that it flushed, and not what it had only applied", async () => {
     const directory = openDataDirectory(ROOT);
     const keeper = new StateKeeper({ directory, storage: simulatedStorage, onDamage: () => undefined });
     writeKeys(keeper, 5);
-    keeper.flush();
+    await madeDurable(keeper);
     const { hash } = keeper.machine;
     writeKeys(keeper, 5);
     failPower();
@@ -62,7 +63,7 @@ describe("the server's own storage code on a simulated disk", () => {
     await keeper.copyTo(directory.incomingFile);
     const { hash } = keeper.machine;
     writeKeys(keeper, 7);
-    keeper.flush();
+    await madeDurable(keeper);
     keeper.install(directory.incomingFile, await keeper.verify(directory.incomingFile));
     expect(keeper.machine.hash).toBe(hash);
     failPower();
@@ -90,14 +91,16 @@ describe("the server's own storage code on a simulated disk", () => {
   });
 
   it("writes nothing after a write of the state that failed, even if whoever asked for it went on", async () => {
+    const onDamage = vi.fn();
     const directory = openDataDirectory(ROOT);
-    const keeper = new StateKeeper({ directory, storage: simulatedStorage, onDamage: () => undefined });
+    const keeper = new StateKeeper({ directory, storage: simulatedStorage, onDamage });
     writeKeys(keeper, 3);
     disk.faults = { ...noFaults, full: 1 };
-    await expect(keeper.copyTo(directory.outgoingFile)).rejects.toThrow("disk is full");
+    await expect(keeper.copyTo(directory.outgoingFile)).rejects.toThrow("no longer written");
+    expect(String(onDamage.mock.calls)).toContain("disk is full");
     disk.faults = noFaults;
     writeKeys(keeper, 3);
-    expect(() => keeper.flush()).toThrow("disk is full");
+    beginFlush(keeper);
     keeper.close();
     expect(
       new StateKeeper({ directory, storage: simulatedStorage, onDamage: () => undefined }).machine

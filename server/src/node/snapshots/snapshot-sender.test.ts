@@ -8,6 +8,7 @@ import { afterEach, beforeEach, expect, test } from "vitest";
 import { put } from "../../state-machine/machine.test-support.js";
 import { openDataDirectory } from "../../storage/data-directory.js";
 import { diskStorage } from "../../storage/disk-storage.js";
+import { StateFile } from "../../storage/state/state-file.js";
 import { type SnapshotProgress, sendSnapshotHandler } from "../../transport/snapshot-service.js";
 import { StateKeeper } from "../state/state-keeper.js";
 import { SnapshotReceiver } from "./snapshot-receiver.js";
@@ -76,7 +77,10 @@ class Follower {
       this.receiver.receive(piece, {
         committedIndex: () => this.committed,
         install: async ({ lastIndex }) => {
-          expect(state.metaOf(this.receiver.file).appliedIndex).toBe(lastIndex);
+          const received = StateFile.open(this.receiver.file);
+          const meta = received.meta();
+          received.close();
+          expect(meta?.appliedIndex).toBe(lastIndex);
           this.committed = lastIndex;
         },
       })

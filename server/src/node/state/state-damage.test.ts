@@ -2,13 +2,12 @@ import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:f
 import { tmpdir } from "node:os";
 import { basename, join } from "node:path";
 import { afterEach, beforeEach, expect, it } from "vitest";
-import type { StateMachine } from "../../state-machine/index.js";
+import { StateMachine } from "../../state-machine/index.js";
 import { put } from "../../state-machine/machine.test-support.js";
 import { openDataDirectory } from "../../storage/data-directory.js";
-import { diskStorage } from "../../storage/disk-storage.js";
 import { LogStore } from "../../storage/log/log-store.js";
+import { StateFile } from "../../storage/state/state-file.js";
 import { alignLog } from "./log-alignment.js";
-import { StateKeeper } from "./state-keeper.js";
 
 const ENTRIES = 60;
 /** Bytes of a frame of SQLite's write-ahead log before its page, and of the file before its first frame. */
@@ -48,21 +47,23 @@ async function killedNode(): Promise<{ readonly path: string; readonly hash: Sta
   };
   directory.identityFile.write({ ...identity, standing: "formed" });
   const log = new LogStore(directory.logFolder, { segmentBytes: 8_192 });
-  const state = new StateKeeper({ directory, storage: diskStorage, onDamage: () => undefined });
+  const store = StateFile.open(directory.stateFile);
+  const machine = new StateMachine(store);
   for (let index = 1; index <= ENTRIES; index += 1) {
     log.write({ term: 1, vote: 1 }, [{ index, term: 1, kind: "commands", data: Uint8Array.of(index) }]);
-    apply(state.machine, index);
-    if (index % 10 === 5) state.flush();
-    if (index % 20 === 15) await state.sync();
+    apply(machine, index);
+    if (index % 10 === 5) store.write(machine.takeDelta());
+    if (index % 20 === 15) store.sync();
     // Up to the durable state, as maintenance does at most: the newest of it is in both files of the
     // database.
-    if (index === 58) log.cutTo(state.durableIndex);
+    if (index === 58) log.cutTo(55);
   }
   const path = join(folder, "killed");
   cpSync(live, path, { recursive: true, filter: (source) => basename(source) !== "state.db-shm" });
-  const { hash } = state.machine;
-  state.close();
+  const { hash } = machine;
+  store.close();
   log.close();
+  await log.idle;
   return { path, hash };
 }
 
@@ -71,17 +72,18 @@ function start(path: string): StateMachine {
   const directory = openDataDirectory(path);
   const log = new LogStore(directory.logFolder, { segmentBytes: 8_192 });
   try {
-    const state = new StateKeeper({ directory, storage: diskStorage, onDamage: () => undefined });
+    const store = StateFile.open(directory.stateFile);
     try {
-      alignLog(log, state.machine);
-      const { machine } = state;
+      const image = store.load();
+      const machine = image === undefined ? new StateMachine(store) : StateMachine.restore(image, store);
+      alignLog(log, machine);
       for (let index = machine.appliedIndex + 1; index <= log.lastIndex(); index += 1) {
         expect(log.entries(index, index, 1)[0]?.data[0]).toBe(index);
         apply(machine, index);
       }
       return machine;
     } finally {
-      state.close();
+      store.close();
     }
   } finally {
     log.close();

@@ -1,22 +1,29 @@
-import { mkdtempSync, rmSync } from "node:fs";
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { setTimeout as sleep } from "node:timers/promises";
 import { afterEach, beforeEach, expect, it, vi } from "vitest";
 import { bounds } from "../../bounds.js";
 import type { Command } from "../../state-machine/index.js";
 import { put } from "../../state-machine/machine.test-support.js";
 import { type DataDirectory, openDataDirectory } from "../../storage/data-directory.js";
 import { diskStorage } from "../../storage/disk-storage.js";
+import { connect } from "../../storage/sqlite.js";
+import { sql } from "../../storage/state/state.test-support.js";
+import { sessionless } from "../requests/proposals.js";
+import { beginFlush } from "./flush.test-support.js";
 import { StateKeeper } from "./state-keeper.js";
 
 let dir: string;
 let directory: DataDirectory;
 let state: StateKeeper;
+let damage: unknown[];
 
 beforeEach(() => {
   dir = mkdtempSync(join(tmpdir(), "quorate-state-"));
   directory = openDataDirectory(dir);
-  state = new StateKeeper({ directory, storage: diskStorage, onDamage: () => undefined });
+  damage = [];
+  state = new StateKeeper({ directory, storage: diskStorage, onDamage: (error) => damage.push(error) });
 });
 
 afterEach(() => {
@@ -49,63 +56,15 @@ it("gives other work its turns while it checks a large state", async () => {
   expect(verified.machine?.hash).toBe(state.machine.hash);
 });
 
-it("counts as durable what a sync that began later has made so, and nothing before", async () => {
-  const body = put("key", "v");
-  const command = { sessionId: 0, sequence: 0, lowestPending: 0, fence: undefined, body };
-  state.machine.apply(1, 1, [command]);
-  state.flush();
-  expect(state.durableIndex).toBe(0);
-  const syncing = state.sync();
-  state.machine.apply(2, 1, [command]);
-  state.flush();
-  await syncing;
-  expect(state.durableIndex).toBeLessThan(2);
-  await state.sync();
-  expect(state.durableIndex).toBe(2);
-});
-
-it("lets the copy rest during a sync once its log is long, but never while too many changes wait", async () => {
-  const write = (index: number): void => {
-    const commands = largeEntry().map((command) => ({ ...command, body: put(`${index}`, "v".repeat(100)) }));
-    state.machine.apply(index, 1, commands);
-  };
-  write(1);
-  await state.copyTo(directory.incomingFile);
-  await state.sync();
-  write(2);
-  await state.copyTo(directory.incomingFile);
-  expect(state.rests).toBe(false);
-  vi.spyOn(bounds, "stateLogPagesLong", "get").mockReturnValue(0);
-  const syncing = state.sync();
-  write(3);
-  expect([state.rests, state.flushDue]).toEqual([true, false]);
-  vi.spyOn(bounds, "restingChangesMax", "get").mockReturnValue(1);
-  expect(state.rests).toBe(false);
-  await syncing;
-  expect(state.rests).toBe(false);
-});
-
-it("is behind once too much has changed during a write, leases included, until the write has ended", async () => {
-  const grant = { kind: "grant", ttlMs: 60_000, lease: 0, session: false } as const;
-  const leases = largeEntry().map((command) => ({ ...command, body: grant }));
-  vi.spyOn(bounds, "unwrittenChangesMax", "get").mockReturnValue(leases.length);
-  state.machine.apply(1, 1, leases);
-  expect([state.isBehind, state.flushDue]).toEqual([false, true]);
-  state.flush();
-  expect([state.isBehind, state.flushDue]).toEqual([false, false]);
-  state.machine.apply(2, 1, leases);
-  expect(state.isBehind).toBe(true);
-  await state.copyTo(directory.incomingFile);
-  expect([state.isBehind, state.flushDue]).toEqual([false, false]);
-});
-
-it("fails with the next flush when a sync has failed", async () => {
-  const body = put("key", "v");
-  state.machine.apply(1, 1, [{ sessionId: 0, sequence: 0, lowestPending: 0, fence: undefined, body }]);
-  state.flush();
-  rmSync(directory.stateFile);
-  await state.sync();
-  expect(() => state.flush()).toThrow(/unable to open/);
+it("reports a write that has failed, and counts nothing of it as durable", async () => {
+  const db = connect(directory.stateFile);
+  db.exec("CREATE TRIGGER failing BEFORE INSERT ON meta BEGIN SELECT RAISE(FAIL, 'disk is full'); END");
+  db.close();
+  state.machine.apply(1, 1, [sessionless(put("key", "v"))]);
+  beginFlush(state);
+  await expect(state.copyTo(directory.outgoingFile)).rejects.toThrow("no longer written");
+  expect(damage).toMatchObject([{ message: "disk is full" }]);
+  expect(state.flusher.durableIndex).toBe(0);
 });
 
 it("refuses a file that holds no state", async () => {
@@ -125,32 +84,34 @@ function largeEntry(): Command[] {
 
 it("copies only what is written whole, while a large write is under way", async () => {
   state.machine.apply(1, 1, largeEntry());
-  state.flush();
+  beginFlush(state);
   const { hash } = state.machine;
-  expect(state.change(1)?.key).toBe("key-0");
   await state.copyTo(directory.incomingFile);
   expect((await state.verify(directory.incomingFile)).machine).toMatchObject({ appliedIndex: 1, hash });
 });
 
 it("is copied though entries come so fast that each write takes several steps", async () => {
+  vi.spyOn(bounds, "stateStepRowsMax", "get").mockReturnValue(8);
+  vi.spyOn(bounds, "flushChangesMax", "get").mockReturnValue(8);
+  vi.spyOn(bounds, "unwrittenChangesMax", "get").mockReturnValue(64);
   let index = 1;
   state.machine.apply(index, 1, largeEntry());
   let isCopied = false;
   const copying = state.copyTo(directory.incomingFile).then(() => {
     isCopied = true;
   });
-  while (!isCopied && index < 40) {
-    await new Promise((resolve) => setImmediate(resolve));
-    state.machine.apply(++index, 1, largeEntry());
+  while (!isCopied) {
+    await sleep(1);
+    if (!state.flusher.isBehind) state.machine.apply(++index, 1, largeEntry());
+    state.flusher.flushIfDue();
   }
-  expect(isCopied).toBe(true);
   await copying;
   expect((await state.verify(directory.incomingFile)).meta.appliedIndex).toBeGreaterThanOrEqual(1);
 });
 
 it("has everything after a stop in the middle of a large write", () => {
   state.machine.apply(1, 1, largeEntry());
-  state.flush();
+  beginFlush(state);
   state.machine.apply(2, 1, largeEntry().slice(0, 1));
   const { hash } = state.machine;
   state.close();
@@ -160,7 +121,7 @@ it("has everything after a stop in the middle of a large write", () => {
 
 it("leaves an entry that is applied in part to the log when the node stops", () => {
   state.machine.apply(1, 1, largeEntry().slice(0, 1));
-  state.flush();
+  beginFlush(state);
   const { hash } = state.machine;
   state.machine.beginStep(100);
   state.machine.begin(2, 1, largeEntry()).step();
@@ -193,4 +154,15 @@ it("drops its state before it builds a received one that does not fit beside it"
   } finally {
     member.close();
   }
+});
+
+it("rebuilds an old file after a crash that left a part of its copy", () => {
+  const { stateFile, outgoingFile } = directory;
+  state.machine.apply(1, 1, [sessionless(put("key", "v"))]);
+  const { hash } = state.machine;
+  state.close();
+  connect(stateFile).exec("PRAGMA auto_vacuum = NONE; VACUUM").close();
+  writeFileSync(outgoingFile, readFileSync(stateFile).subarray(0, 20_000));
+  state = new StateKeeper({ directory, storage: diskStorage, onDamage: () => undefined });
+  expect([state.machine.hash, sql(stateFile, "PRAGMA auto_vacuum")]).toEqual([hash, 2]);
 });

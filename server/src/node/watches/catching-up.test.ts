@@ -10,6 +10,7 @@ import { openDataDirectory } from "../../storage/data-directory.js";
 import { diskStorage } from "../../storage/disk-storage.js";
 import { nextTurn } from "../next-turn.js";
 import { sessionless } from "../requests/proposals.js";
+import { beginFlush, madeDurable } from "../state/flush.test-support.js";
 import { StateKeeper } from "../state/state-keeper.js";
 import { WatchHub } from "./watch-hub.js";
 
@@ -24,13 +25,6 @@ let state: StateKeeper;
 function apply(bodies: readonly CommandBody[]): void {
   const commands = bodies.map((body) => sessionless(body));
   state.machine.apply(state.machine.appliedIndex + 1, 1, commands);
-}
-
-async function written(): Promise<void> {
-  const writes = (): number => state.writes.counts.reduce((sum, count) => sum + count);
-  const before = writes();
-  state.flush();
-  while (writes() === before) await nextTurn();
 }
 
 /**
@@ -56,7 +50,7 @@ beforeEach(async () => {
     onDamage: () => undefined,
   });
   apply([...keys.map((key) => put(key)), put("/before")]);
-  await written();
+  await madeDurable(state);
   apply([del("/large", { subtree: true }), put("/after")]);
 });
 
@@ -66,14 +60,14 @@ afterEach(() => {
 });
 
 it("a watch gets all of a revision of which only a part is written yet", async () => {
-  state.flush();
+  beginFlush(state);
   const told = (await watched()).flat();
   expect(told.length).toBe(KEYS + 2);
   expect(told).toEqual(["/before", ...keys, "/after"]);
 });
 
 it("a large revision is read from disk in many turns, and delivered whole", async () => {
-  await written();
+  await madeDurable(state);
   const changesFrom = vi.spyOn(state, "changesFrom");
   let isLive = false;
   const deliveries = watched().finally(() => {

@@ -14,6 +14,8 @@ function entryOf(key: string, revision: number, user?: string): Entry {
   return user === undefined ? entry : { ...entry, user };
 }
 
+const noStorage = { value: () => expect.unreachable() };
+
 it("keeps the records of many keys apart, and gives nothing of a removed one to the key that takes its place", () => {
   const records = new KeyRecords();
   const expected = new Map<string, Entry>();
@@ -34,11 +36,11 @@ it("keeps the records of many keys apart, and gives nothing of a removed one to 
   }
   for (let at = 1; at <= 1_100; at += 1) {
     const record = records.add(`/new/${at}`);
-    expect([record.exists, record.current, record.older]).toEqual([false, undefined, undefined]);
+    expect([record.exists, record.current(noStorage), record.older]).toEqual([false, undefined, undefined]);
     const entry = entryOf(`/new/${at}`, 5_000);
     record.change(5_000, 5_000, entry, 0, 0);
     expected.set(entry.key, entry);
   }
-  for (const [key, entry] of expected) expect(records.get(key)?.current).toEqual(entry);
+  for (const [key, entry] of expected) expect(records.get(key)?.current(noStorage)).toEqual(entry);
   expect(records.at(3_099).key).toBe("/new/1100");
 });

@@ -1,8 +1,7 @@
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
-import { bounds } from "../../bounds.js";
+import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import type { SetMember } from "../../state-machine/command.js";
 import type { Change } from "../../state-machine/keys/entry.js";
 import type { Value } from "../../state-machine/keys/value.js";
@@ -19,6 +18,7 @@ import type { Result } from "../../state-machine/results/result.js";
 import { StateMachine } from "../../state-machine/state-machine.js";
 import { UnusableDataDirectory } from "../errors.js";
 import { openDatabase } from "../sqlite.js";
+import { copyState } from "./state-copy.js";
 import { StateFile } from "./state-file.js";
 import {
   HISTORY_ID_STATE_FORMAT,
@@ -83,7 +83,7 @@ describe("state store", () => {
     expect(store.changesFrom(1, 10)).toEqual([]);
   });
 
-  it("keeps every change of the compacted revision with what was before it, across restarts and copies", async () => {
+  it("keeps every change of the compacted revision with what was before it, across restarts and copies", () => {
     const t = new TestMachine();
     t.run(put("/changed", "1"));
     t.run(put("/deleted", "1"));
@@ -94,7 +94,7 @@ describe("state store", () => {
     t.run({ kind: "compact", revision: 4 });
     store.write(t.machine.takeDelta());
     const copied = join(directory, "copy.db");
-    await store.backup(copied);
+    copyState(file, copied);
     const copy = StateFile.open(copied);
     const image = copy.load();
     if (image === undefined) throw new Error("nothing was copied");
@@ -279,7 +279,7 @@ describe("state store", () => {
     expect(formatOfFile()).toBe(USERS_STATE_FORMAT);
   });
 
-  it("loads results that hold no copies of what the store or another result has, so that they take no more room than before", () => {
+  it("loads results that share the values that they have in common", () => {
     const t = new TestMachine();
     const read = txn([], [range("/", { end: "0" }), range("/a")]);
     // Long enough to be an object, whose identity can be seen.
@@ -300,8 +300,8 @@ describe("state store", () => {
       const command = { sessionId, sequence: 1, lowestPending: 1, fence: undefined, body: read };
       return valuesOf(machine.apply(machine.appliedIndex + 1, 1, [command]).results[0]);
     });
-    const [a] = valuesOf({ kind: "txn", succeeded: true, revision: 0, results: [machine.read(range("/a"))] });
-    const [, b] = kept[0] ?? [];
+    const [a, b] = kept[0] ?? [];
+    expect(a).toEqual(new Uint8Array(2_000).fill(1));
     expect(b).toEqual(new Uint8Array(2_000).fill(2));
     for (const values of kept) {
       expect(values).toHaveLength(3);
@@ -411,54 +411,6 @@ describe("state store", () => {
     expect(machine.read(range("/a", { revision: 1 }))).toMatchObject({
       entries: [{ entry: { version: 1 } }],
     });
-  });
-
-  it("is copied whole while it is in use", async () => {
-    const t = new TestMachine();
-    for (let i = 0; i < 2_000; i += 1) t.run(put(`/k${i}`, "x".repeat(500)));
-    store.write(t.machine.takeDelta());
-    const copyFile = join(directory, "copy.db");
-    const copying = store.backup(copyFile);
-    t.run(put("/meanwhile", "x"));
-    store.write(t.machine.takeDelta());
-    await copying;
-    const copy = StateFile.open(copyFile);
-    try {
-      const image = copy.load();
-      if (image === undefined) throw new Error("the copy is empty");
-      const restored = StateMachine.restore(image, copy);
-      expect(restored.keyCount).toBeGreaterThanOrEqual(2_000);
-      expect(restored.hash).toBe(image.meta.hash);
-    } finally {
-      copy.close();
-    }
-  });
-
-  it("keeps its write-ahead log small though no sync comes to an end of it", async () => {
-    vi.spyOn(bounds, "stateLogPagesMax", "get").mockReturnValue(20);
-    const t = new TestMachine();
-    const write = (): void => {
-      t.run(put("/a", "v".repeat(8_000)));
-      store.write(t.machine.takeDelta());
-    };
-    write();
-    const other = openDatabase(file);
-    try {
-      for (let round = 0; round < 30; round += 1) {
-        other.exec("BEGIN; SELECT count(*) FROM change");
-        write();
-        // As where something is written before it has ended.
-        expect(await store.sync()).toBe(false);
-        other.exec("COMMIT");
-        write();
-      }
-      expect(other.pragma("wal_checkpoint(PASSIVE)")).toEqual([
-        expect.objectContaining({ log: expect.toSatisfy((pages: number) => pages < 60) }),
-      ]);
-    } finally {
-      other.close();
-    }
-    expect(reopen().hash).toBe(t.machine.hash);
   });
 
   it("commits with an fsync, in write-ahead mode", () => {

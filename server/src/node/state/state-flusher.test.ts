@@ -1,0 +1,100 @@
+import { expect, it, vi } from "vitest";
+import { bounds } from "../../bounds.js";
+import { type CommandBody, StateMachine } from "../../state-machine/index.js";
+import { put } from "../../state-machine/machine.test-support.js";
+import { MemoryState } from "../../storage/state/memory-state.js";
+import { Durations } from "../durations.js";
+import { nextTurn } from "../next-turn.js";
+import { sessionless } from "../requests/proposals.js";
+import { StateFlusher } from "./state-flusher.js";
+
+/** A flusher whose writes end when the test calls `endWrite`. */
+function slowFlusher() {
+  const store = Object.assign(new MemoryState(), { changeLogBytesMax: 0 });
+  const machine = new StateMachine(store);
+  const pending: (() => void)[] = [];
+  const writing = store.writing.bind(store);
+  store.writing = function* (delta) {
+    yield* writing(delta);
+    return new Promise((resolve) => pending.push(resolve));
+  };
+  const [onIdle, onFailure] = [vi.fn(), vi.fn()];
+  const flusher = new StateFlusher({
+    store,
+    machine: () => machine,
+    writes: new Durations(),
+    onIdle,
+    onFailure,
+  });
+  const apply = (body: CommandBody = put("/a")): void => {
+    machine.apply(machine.appliedIndex + 1, 1, [sessionless(body)]);
+    flusher.flushIfDue();
+  };
+  const endWrite = async (): Promise<void> => {
+    pending.shift()?.();
+    await nextTurn();
+  };
+  return { store, machine, flusher, apply, endWrite, onIdle, onFailure };
+}
+
+it("counts as durable only what was written before a complete sync", async () => {
+  const { store, flusher, apply, endWrite } = slowFlusher();
+  flusher.requestSync();
+  apply();
+  apply();
+  expect(flusher.durableIndex).toBe(0);
+  await endWrite();
+  expect(flusher.durableIndex).toBe(1);
+  vi.spyOn(store, "sync").mockResolvedValueOnce(false);
+  for (const durableIndex of [1, 2]) {
+    flusher.requestSync();
+    flusher.flushIfDue();
+    await endWrite();
+    expect(flusher.durableIndex).toBe(durableIndex);
+  }
+});
+
+it.each([
+  ["changes", put("/a"), 4],
+  ["leases", { kind: "grant", ttlMs: 60_000, lease: 0, session: false }, 4],
+  ["bytes", put("/b", "v".repeat(10_000)), 1],
+] as const)("is behind while too many %s wait for a write to end", async (_, body, count) => {
+  vi.spyOn(bounds, "unwrittenChangesMax", "get").mockReturnValue(4);
+  vi.spyOn(bounds, "unwrittenBytesMax", "get").mockReturnValue(10_000);
+  const { flusher, apply, endWrite, onIdle } = slowFlusher();
+  flusher.requestSync();
+  apply();
+  for (let at = 0; at < count; at += 1) {
+    expect(flusher.isBehind).toBe(false);
+    apply(body);
+  }
+  expect(flusher.isBehind).toBe(true);
+  await endWrite();
+  expect(flusher.isBehind).toBe(false);
+  expect(onIdle).toHaveBeenCalledOnce();
+});
+
+it("writes many bytes early, and keeps them in memory until the write has ended", async () => {
+  const { machine, flusher, apply, endWrite } = slowFlusher();
+  apply(put("/large", new Uint8Array(bounds.flushBytesMax)));
+  apply();
+  await nextTurn();
+  expect(machine.changeLog.length).toBe(2);
+  await endWrite();
+  expect(machine.changeLog.since(0).map(({ key }) => key)).toEqual(["/a"]);
+  expect(flusher.durableIndex).toBe(0);
+});
+
+it.each(["sync", "maintain"] as const)("reports a failure to %s, and writes nothing more", async (call) => {
+  const { store, flusher, apply, endWrite, onFailure } = slowFlusher();
+  const error = new Error("I/O error");
+  vi.spyOn(store, call).mockRejectedValueOnce(error);
+  for (let round = 0; round < 2; round += 1) {
+    flusher.requestSync();
+    apply();
+    await endWrite();
+  }
+  flusher.stop();
+  expect(onFailure.mock.calls).toEqual([[error]]);
+  expect(store.meta()?.appliedIndex).toBe(1);
+});

@@ -1,0 +1,113 @@
+import { statSync } from "node:fs";
+import { beforeEach, describe, expect, it, onTestFinished, vi } from "vitest";
+import { bounds } from "../../bounds.js";
+import { authKey, leaseIdOf } from "../../state-machine/index.js";
+import { del, put } from "../../state-machine/machine.test-support.js";
+import { CorruptData } from "../errors.js";
+import {
+  contentIn,
+  contentOf,
+  createSeparated,
+  largeValue,
+  save,
+  sql,
+  temporaryDirectory,
+  withLargeValues,
+} from "./state.test-support.js";
+import { openStateDatabase } from "./state-tables.js";
+import { StateUpkeep } from "./state-upkeep.js";
+import { StateWriter } from "./state-writer.js";
+
+let file: string;
+
+beforeEach(() => {
+  file = temporaryDirectory().stateFile;
+  // Five values.
+  vi.spyOn(bounds, "scrubRoundBytes", "get").mockReturnValue(50_000);
+});
+
+function open() {
+  const db = openStateDatabase(file);
+  onTestFinished(() => void db.close());
+  const writer = new StateWriter(db, file);
+  return { writer, upkeep: new StateUpkeep(db, writer) };
+}
+
+describe("the scrub", () => {
+  it.each([
+    "UPDATE large_value SET bytes = zeroblob(10000) WHERE seq = 8",
+    "UPDATE large_value SET bytes = (SELECT bytes FROM large_value WHERE seq = 7) WHERE seq = 8",
+    "DELETE FROM large_value WHERE seq = 8",
+    "UPDATE change SET value = zeroblob(16) WHERE seq = 8",
+  ])("finds damage in the round that reaches it: %s", (damage) => {
+    createSeparated(file);
+    save(withLargeValues(10), file);
+    sql(file, damage);
+    const { upkeep } = open();
+    upkeep.round(0);
+    expect(() => upkeep.round(0)).toThrow("change 8 does not match its checksum");
+  });
+
+  it("begins another pass after its interval", () => {
+    save(withLargeValues(3), file);
+    const { upkeep } = open();
+    upkeep.round(0);
+    sql(file, "UPDATE change SET value = zeroblob(10000) WHERE seq = 1");
+    upkeep.round(bounds.scrubIntervalMs - 1);
+    expect(() => upkeep.round(bounds.scrubIntervalMs)).toThrow(CorruptData);
+  });
+});
+
+describe("the migration to format 9", () => {
+  it("keeps the state after every round, and continues after a restart", () => {
+    const t = withLargeValues(12);
+    const lease = leaseIdOf(2n ** 60n + 1n);
+    t.lease({ lease, allowsAnyId: true });
+    t.run(put(authKey("role", "large"), "{}".padEnd(2_000)));
+    t.turnOn("anna").by("anna", put("/k/1", largeValue(0), { lease }));
+    t.by("anna", put("/small", "v".repeat(bounds.inlineValueBytesMax)));
+    save(t, file);
+    open().upkeep.round(0);
+    expect(sql(file, "PRAGMA user_version")).toBe(8);
+    const first = open();
+    first.writer.separateValues();
+    first.upkeep.round(0);
+    expect(sql(file, "PRAGMA user_version")).toBe(9);
+    const { upkeep } = open();
+    for (const moved of [5, 10, 13]) {
+      upkeep.round(0);
+      expect(sql(file, "SELECT count(*) FROM large_value")).toBe(moved);
+      expect(contentIn(file)).toEqual(contentOf(t.machine));
+    }
+  });
+
+  it("does not give a damaged value a new checksum", () => {
+    save(withLargeValues(1), file);
+    sql(file, "UPDATE change SET value = zeroblob(10000)");
+    const { writer, upkeep } = open();
+    writer.separateValues();
+    expect(() => upkeep.round(0)).toThrow(CorruptData);
+    expect(sql(file, "SELECT count(*) FROM large_value")).toBe(0);
+  });
+});
+
+it("returns the space of compacted values in bounded rounds, unless it is little", () => {
+  const t = withLargeValues(200);
+  createSeparated(file);
+  save(t, file);
+  t.run(del("/k", { subtree: true }));
+  t.run(put("/kept", largeValue(0)));
+  t.run({ kind: "compact", revision: t.machine.revision });
+  save(t, file);
+  const { size } = statSync(file);
+  const { upkeep } = open();
+  upkeep.round(0);
+  expect(statSync(file).size).toBe(size);
+  vi.spyOn(bounds, "stateFreeBytesKept", "get").mockReturnValue(65_536);
+  vi.spyOn(bounds, "vacuumRoundBytes", "get").mockReturnValue(524_288);
+  upkeep.round(0);
+  expect(statSync(file).size).toBe(size - 524_288);
+  for (let round = 0; round < 5; round += 1) upkeep.round(0);
+  expect(statSync(file).size).toBeLessThan(size / 10);
+  expect(contentIn(file)).toEqual(contentOf(t.machine));
+});

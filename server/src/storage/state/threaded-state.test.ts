@@ -1,0 +1,95 @@
+import { statSync } from "node:fs";
+import { afterEach, beforeEach, expect, it } from "vitest";
+import { del, put, type TestMachine } from "../../state-machine/machine.test-support.js";
+import { finish } from "../../state-machine/steps.js";
+import { CorruptData } from "../errors.js";
+import { connect } from "../sqlite.js";
+import {
+  contentIn,
+  contentOf,
+  largeValue,
+  sql,
+  temporaryDirectory,
+  withLargeValues,
+} from "./state.test-support.js";
+import { STATE_FORMAT } from "./state-tables.js";
+import { ThreadedState } from "./threaded-state.js";
+
+let file: string;
+let copy: string;
+let store: ThreadedState;
+
+beforeEach(() => {
+  ({ stateFile: file, outgoingFile: copy } = temporaryDirectory());
+  store = ThreadedState.open(file);
+});
+
+afterEach(() => store.close());
+
+const write = ({ machine }: TestMachine): Promise<void> => finish(store.writing(machine.takeDelta()));
+
+it("reads the tables and columns that its thread has added", async () => {
+  const t = withLargeValues(2);
+  await store.separateValues();
+  t.turnOn("anna").by("anna", put("/a", largeValue(0)));
+  await write(t);
+  expect(store.changesFrom(1, 100)).toEqual(t.machine.changeLog.from(1, 100));
+});
+
+it("is copied as of one delta while it is written, in the format that older members read", async () => {
+  const t = withLargeValues(20);
+  await write(t);
+  const before = contentOf(t.machine);
+  const copying = store.backup(copy);
+  t.run(put("/meanwhile", "x"));
+  await write(t);
+  const meta = await copying;
+  expect(contentIn(copy)).toEqual(meta?.revision === 20 ? before : contentOf(t.machine));
+  expect(sql(copy, "PRAGMA user_version")).toBe(STATE_FORMAT);
+  expect(sql(copy, "SELECT min(length(value)) FROM change WHERE seq <= 20")).toBe(10_000);
+});
+
+it("is copied without its free pages", async () => {
+  const t = withLargeValues(200);
+  await store.separateValues();
+  await write(t);
+  t.run(del("/k", { subtree: true }));
+  t.run(put("/kept", largeValue(0)));
+  t.run({ kind: "compact", revision: t.machine.revision });
+  await write(t);
+  await store.backup(copy);
+  expect(sql(file, "PRAGMA freelist_count")).toBeGreaterThan(200);
+  expect(sql(copy, "PRAGMA freelist_count")).toBe(0);
+  expect(statSync(copy).size).toBeLessThan(200_000);
+  expect(contentIn(copy)).toEqual(contentOf(t.machine));
+});
+
+it("is not durable while a reader holds an older version, and reuses its write-ahead log afterwards", async () => {
+  const t = withLargeValues(0);
+  const other = connect(file);
+  try {
+    for (let round = 0; round < 30; round += 1) {
+      t.run(put("/a", largeValue(round)));
+      await write(t);
+      other.exec("BEGIN; SELECT count(*) FROM change");
+      t.run(put("/b"));
+      await write(t);
+      expect(await store.sync()).toBe(false);
+      other.exec("COMMIT");
+      expect(await store.sync()).toBe(true);
+    }
+    expect(statSync(`${file}-wal`).size).toBeLessThan(60 * 8_192);
+  } finally {
+    other.close();
+  }
+});
+
+it("writes nothing after its scrub has found damage", async () => {
+  const t = withLargeValues(1);
+  await write(t);
+  sql(file, "UPDATE change SET version = 2");
+  await expect(store.maintain()).rejects.toThrow(CorruptData);
+  t.run(put("/later"));
+  await expect(write(t)).rejects.toThrow(CorruptData);
+  expect(store.meta()?.revision).toBe(1);
+});
