@@ -183,7 +183,10 @@ export class StateKeeper implements HistoryReader {
   async copyTo(file: string): Promise<StateMeta> {
     removeDatabase(file);
     await this.#flusher.flushed();
-    const meta = await this.#store.backup(file);
+    const meta = await this.#store.backup(file).catch((error: unknown) => {
+      if (error instanceof CorruptData) this.#onDamage(error);
+      throw error;
+    });
     if (meta === undefined) throw new Error(`${file} holds no state`);
     return meta;
   }

@@ -93,3 +93,10 @@ it("writes nothing after its scrub has found damage", async () => {
   await expect(write(t)).rejects.toThrow(CorruptData);
   expect(store.meta()?.revision).toBe(1);
 });
+
+it("rejects a copy that would contain a damaged value", async () => {
+  await store.separateValues();
+  await write(withLargeValues(1));
+  sql(file, "UPDATE large_value SET bytes = zeroblob(length(bytes))");
+  await expect(store.backup(copy)).rejects.toThrow(CorruptData);
+});
