@@ -1,7 +1,8 @@
-/** The cases of the storage benchmark. All but the first two share one store. */
+/** The cases of the storage benchmark. All but the first three share one store. */
 export const storageCases = {
   "slow-disk": "three nodes whose syncs take 50 ms longer, at 25 puts/s",
   "stalled-leader": "three nodes; the leader's disk stalls for 3 s",
+  sizing: "peak anonymous memory with many small values",
   memory: "anonymous memory of a large store, under churn and after a start",
   restart: "a restart with that store",
   backup: "its physical backup and restore",
@@ -17,6 +18,8 @@ export const figures = {
   slowGetMs: ["slow-disk", "50 ms fsync: median linearizable get, ms"],
   slowKeepAliveMs: ["slow-disk", "50 ms fsync: median keepalive, ms"],
   stallGapMs: ["stalled-leader", "Leader's disk stalls for 3 s: write gap at a follower, ms"],
+  manyKeysMiB: ["sizing", "1,000,000 keys of 39 B with values of 8 B: peak anonymous memory, MiB"],
+  inlineValuesMiB: ["sizing", "250,000 such keys with values of 1,000 B: peak anonymous memory, MiB"],
   peakMiB: ["memory", "Peak anonymous memory under churn, MiB"],
   startedMiB: ["memory", "Anonymous memory after a start, MiB"],
   restartSeconds: ["restart", "Restart until the first linearizable get, s"],

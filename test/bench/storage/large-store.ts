@@ -83,7 +83,7 @@ async function cpuSeconds(pids: readonly number[], work: () => Promise<unknown>)
 }
 
 /** The most anonymous memory that one of the nodes has. It is sampled: the kernel's peak includes files. */
-async function peakMiBDuring(work: Promise<void>, nodes: readonly StoreNode[]): Promise<number> {
+export async function peakMiBDuring(work: Promise<void>, nodes: readonly StoreNode[]): Promise<number> {
   const ended = work.then(() => true);
   let peak = 0;
   for (let isOver = false; !isOver; ) {

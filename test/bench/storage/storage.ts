@@ -12,6 +12,7 @@ import { largeStoreCases } from "./large-store.js";
 import { etcd, quorate } from "./products.js";
 import { type StorageResults, storageSection, storageTable } from "./report.js";
 import { slowDiskCases } from "./slow-disk.js";
+import { smallValueCases } from "./small-values.js";
 
 const DOCUMENT = join(root, "docs/benchmark-results.md");
 const caseNames = Object.keys(storageCases) as StorageCase[];
@@ -82,6 +83,7 @@ async function measured(cases: StorageCase[], megabytes: number, withEtcd: boole
       }
     };
     await slowDiskCases(product, measure);
+    await smallValueCases(product, measure);
     await largeStoreCases(product, megabytes, measure);
     systems.push({ title, figures });
   }

@@ -12,6 +12,7 @@ import {
   RangeRequestSchema,
   type RangeResponse,
   StatusRequestSchema,
+  TxnRequestSchema,
 } from "@quorate/proto/etcd";
 import { GrpcClient } from "../load/grpc-client.js";
 
@@ -34,6 +35,14 @@ export class StoreClient implements Disposable {
   async put(key: string, value: Uint8Array, patienceMs = PATIENCE_MS): Promise<bigint> {
     const request = create(PutRequestSchema, { key: Buffer.from(key), value });
     return (await this.#grpc.call(kv.put, request, patienceMs)).header?.revision ?? 0n;
+  }
+
+  /** Puts the keys in one transaction. */
+  async putAll(keys: readonly string[], value: Uint8Array): Promise<void> {
+    const success = keys.map((key) => ({
+      request: { case: "requestPut" as const, value: { key: Buffer.from(key), value } },
+    }));
+    await this.#grpc.call(kv.txn, create(TxnRequestSchema, { success }), PATIENCE_MS);
   }
 
   range(key: string, more: MessageInitShape<typeof RangeRequestSchema> = {}): Promise<RangeResponse> {

@@ -1,0 +1,33 @@
+import { randomBytes } from "node:crypto";
+import { forEach } from "../load/loop.js";
+import type { Measure } from "./figures.js";
+import { peakMiBDuring } from "./large-store.js";
+import { objectKey } from "./objects.js";
+import type { Product } from "./products.js";
+import { StoreNode } from "./store-node.js";
+
+const KEYS_PER_TRANSACTION = 100;
+const IN_FLIGHT = 8;
+
+/** The memory of stores whose values Quorate keeps in memory: the sizing formula rests on these figures. */
+export function smallValueCases(product: Product, measure: Measure): Promise<void> {
+  return measure(["sizing"], async () => ({
+    manyKeysMiB: await peakMiB(product, 1_000_000, 8),
+    inlineValuesMiB: await peakMiB(product, 250_000, 1_000),
+  }));
+}
+
+/** The peak while a node is filled, and while it restarts. */
+async function peakMiB(product: Product, keys: number, valueBytes: number): Promise<number> {
+  await using node = await StoreNode.named("n1");
+  const serve = product.serve(node.place, { kind: "founded", founders: [node.place] });
+  await node.start(serve);
+  const firsts = Array.from({ length: keys / KEYS_PER_TRANSACTION }, (_, i) => i * KEYS_PER_TRANSACTION);
+  const filled = forEach(firsts, IN_FLIGHT, (first) => {
+    const names = Array.from({ length: KEYS_PER_TRANSACTION }, (_, i) => objectKey(first + i));
+    return node.client.putAll(names, randomBytes(valueBytes));
+  });
+  const filling = await peakMiBDuring(filled, [node]);
+  await node.stop("SIGTERM");
+  return Math.max(filling, await peakMiBDuring(node.start(serve), [node]));
+}
