@@ -32,7 +32,9 @@ it("a session lives through the moment in which its client has no good token", a
   const registration = await client.register("/services/a", "a:80");
   node.refuseHello = ErrorCode.UNAUTHENTICATED;
   node.breakSessions();
-  await until(() => client.state === "suspended");
+  // The second attempt to resume shows that the client has received the refusal of the first.
+  await until(() => node.requests.filter(({ hello }) => hello?.sessionId === BigInt(sessionId)).length >= 2);
+  expect(client.state).toBe("suspended");
   await expect(client.put("/a", "1", { timeoutMs: 100 })).rejects.toMatchObject({ code: "UNAUTHENTICATED" });
   node.refuseHello = undefined;
   await client.put("/a", "1");
