@@ -17,6 +17,7 @@ class Store {
   readonly t = new TestMachine();
   readonly pending: (() => void)[] = [];
   isOverloaded = false;
+  shedsWrites = false;
   readonly #operations: Operations;
   readonly #queue: OwnerQueue;
   #watches: { readonly key: string; readonly wake: () => void }[] = [];
@@ -26,7 +27,7 @@ class Store {
     this.t.run(put("/l/a00", "", { lease: HOLDER }));
     this.#operations = {
       change: (_origin: unknown, body: CommandBody, done: (result: object) => void) =>
-        this.pending.push(() => done(this.isOverloaded ? shed : this.t.run(body))),
+        this.pending.push(() => done(this.isOverloaded || this.shedsWrites ? shed : this.t.run(body))),
       readWhole: (_origin: unknown, range: Range, done: (result: unknown) => void) =>
         this.pending.push(() => {
           const result = this.isOverloaded ? shed : this.t.run(txn([], [range]));
@@ -125,7 +126,7 @@ describe("a Lock call", () => {
   });
 });
 
-describe("a Lock call whose turn comes during an overload", () => {
+describe("a Lock call during an overload", () => {
   beforeEach(() => void vi.useFakeTimers({ toFake: ["setTimeout"] }));
   afterEach(() => void vi.useRealTimers());
 
@@ -151,6 +152,41 @@ describe("a Lock call whose turn comes during an overload", () => {
     store.isOverloaded = false;
     await pass(store, 1);
     expect(call.outcome).toMatchObject({ key: "/l/b00" });
+  });
+
+  it.each([WAITER, 0])("enters the queue with lease %i once writes are accepted again", async (lease) => {
+    const store = new Store();
+    store.t.run(del("/l/a00"));
+    store.shedsWrites = true;
+    const call = store.lock(lease);
+    await pass(store, 5);
+    store.shedsWrites = false;
+    await pass(store, 1);
+    expect(call.outcome).toHaveProperty("createRevision");
+  });
+
+  it("never enters the queue if it is cancelled while its write is shed", async () => {
+    const store = new Store();
+    store.shedsWrites = true;
+    const call = store.lock(WAITER);
+    await pass(store, 5);
+    call.isGone = true;
+    store.shedsWrites = false;
+    await pass(store, 1);
+    expect([call.outcome, store.has("/l/b00")]).toMatchObject([{ code: "CANCELLED" }, false]);
+  });
+
+  it("reclaims its entry from another call of its lease once writes are accepted again", async () => {
+    const store = new Store();
+    const [first] = [store.lock(WAITER), store.lock(WAITER)];
+    await store.settle();
+    store.shedsWrites = true;
+    store.t.run(del("/l/a00"));
+    await pass(store, 5);
+    expect(first.outcome).toBeUndefined();
+    store.shedsWrites = false;
+    await pass(store, 1);
+    expect(first.outcome).toMatchObject({ key: "/l/b00" });
   });
 
   it("leaves the queue if it is cancelled, however long the overload lasts", async () => {

@@ -23,7 +23,7 @@ const DEFAULT_LEASE_TTL_MS = 60_000;
 const CLEANUP_ATTEMPTS_MAX = 20;
 const CLEANUP_PAUSE_MS = 500;
 
-/** Mean pause before a waiter repeats a read that was rejected for load. */
+/** Mean pause before a waiter repeats a request that was rejected for load. */
 const OVERLOAD_PAUSE_MS = 250;
 
 /** A `Lock` or `Campaign` call. */
@@ -61,7 +61,9 @@ export async function acquire(
     isShared: true,
   } as const;
   const { client } = request;
-  const { lease } = await outcomeOf<GrantResult>((done) => operations.change(originOf(client), grant, done));
+  const { lease } = await despiteOverload(client, () =>
+    outcomeOf<GrantResult>((done) => operations.change(originOf(client), grant, done)),
+  );
   try {
     return await new Acquisition(queue, { ...request, lease }).run();
   } catch (thrown) {
@@ -123,11 +125,8 @@ class Acquisition {
     const { client } = this.#request;
     if (client.isGone) throw cancelled();
     const isNew = createdAt(this.#key, 0);
-    const { succeeded, revision } = await this.#queue.transact(
-      client,
-      [isNew],
-      [this.#create],
-      [this.#rewrite],
+    const { succeeded, revision } = await despiteOverload(client, () =>
+      this.#queue.transact(client, [isNew], [this.#create], [this.#rewrite]),
     );
     this.#claim = revision;
     this.#wasWaiting = succeeded;
@@ -154,7 +153,9 @@ class Acquisition {
     const { client } = this.#request;
     if (client.isGone) throw cancelled();
     const isSame = createdAt(this.#key, createRevision);
-    const { succeeded, revision } = await this.#queue.transact(client, [isSame], [this.#rewrite]);
+    const { succeeded, revision } = await despiteOverload(client, () =>
+      this.#queue.transact(client, [isSame], [this.#rewrite]),
+    );
     if (!succeeded) return false;
     this.#claim = revision;
     this.#wasWaiting = false;
@@ -187,11 +188,14 @@ function rethrowAsExpired(thrown: unknown): never {
   throw isExpired ? new RequestError("SESSION_EXPIRED", "the lease has expired or was revoked") : thrown;
 }
 
-/** Repeats a read while it is rejected for load: a waiter that failed would lose its place in the queue. */
-async function despiteOverload<Result>(client: Client, read: () => Promise<Result>): Promise<Result> {
+/**
+ * Repeats a request while it is rejected for load, and so was not applied: a waiter that failed would lose
+ * its place in the queue.
+ */
+async function despiteOverload<Result>(client: Client, request: () => Promise<Result>): Promise<Result> {
   for (;;) {
     try {
-      return await read();
+      return await request();
     } catch (thrown) {
       if (!(thrown instanceof RequestError && thrown.code === "OVERLOADED")) throw thrown;
     }
