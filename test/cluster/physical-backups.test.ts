@@ -2,11 +2,14 @@ import { readdirSync } from "node:fs";
 import {
   Cancelled,
   Closed,
+  connect,
   DeadlineExceeded,
+  PermissionDenied,
   type Quorate,
   type SnapshotPiece,
   Unavailable,
 } from "@quorate/sdk";
+import { startCluster } from "@quorate/testing";
 import { afterAll, afterEach, beforeAll, beforeEach, expect, it } from "vitest";
 import { eventually } from "./eventually.js";
 import { LocalCluster } from "./local-cluster.js";
@@ -90,6 +93,35 @@ it.each(["kill", "shutDown"] as const)(
     await cluster.waitForLeader();
   },
 );
+
+it("is only for administrators until deleted users have left the history", async () => {
+  await using own = await LocalCluster.start({ nodes: 1 });
+  await using anyone = await own.connect({ session: false });
+  await anyone.auth.setUser("former", []);
+  await anyone.auth.setPassword("former", "a password that is used elsewhere");
+  await anyone.auth.deleteUser("former");
+  await expect(bytesOf(anyone.saveSnapshot())).rejects.toThrow(PermissionDenied);
+
+  await own.shutDown(0);
+  own.launch(0);
+  await own.waitForLeader();
+  await expect(bytesOf(anyone.saveSnapshot())).rejects.toThrow(PermissionDenied);
+
+  // This compacts all earlier revisions.
+  await anyone.raiseRevision(1_000);
+  const pieces: Uint8Array[] = [];
+  for await (const { data } of anyone.saveSnapshot()) pieces.push(data);
+  expect(Buffer.concat(pieces).includes("former")).toBe(false);
+});
+
+it("is rejected by a server that keeps its state in memory", async () => {
+  await using inMemory = await startCluster();
+  await using other = await connect(inMemory.endpoints, { session: false });
+  await expect(other.saveSnapshot().next()).rejects.toMatchObject({
+    code: "INVALID_ARGUMENT",
+    message: expect.stringContaining("keeps its state in memory"),
+  });
+});
 
 it("is rejected if the copy would leave too little disk space", async () => {
   await cluster.shutDown(0);

@@ -6,7 +6,6 @@ import type { Node } from "../node/node.js";
 import { removeDatabase } from "../node/state/state-keeper.js";
 import { RequestError } from "../operations/errors.js";
 import { StateReader, type StateView } from "../operations/state-reader.js";
-import { authRange } from "../state-machine/index.js";
 import { freeBytesOf } from "../storage/disk-room.js";
 import { piecesOf } from "../storage/file-pieces.js";
 
@@ -83,15 +82,13 @@ export class PhysicalBackups {
     }
   }
 
-  /** Hashes of passwords are only for administrators, even while authentication is off. */
+  /** Hashes of passwords, deleted ones too, are only for administrators, even while authentication is off. */
   #checkPermission(user: string, view: StateView): void {
     if (this.#state.auth.person(user)?.isAdministrator === true) return;
-    const plain = { keysOnly: true, countOnly: false, uncounted: true, childrenOf: undefined } as const;
-    const found = view.read({ kind: "range", ...authRange, ...plain, limit: 1, revision: 0 });
-    if (found.kind !== "error" && found.entries.length === 0) return;
+    if (!view.retainsAuthRecords) return;
     throw new RequestError(
       "PERMISSION_DENIED",
-      "a snapshot contains users, so it requires an administrator's token, even while authentication is off",
+      "a snapshot contains current or deleted users, so it requires an administrator's token, even while authentication is off: pass one, or use `quorate backup create`",
     );
   }
 

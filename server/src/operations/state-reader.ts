@@ -29,6 +29,7 @@ export type StateView = Pick<
   | "quota"
   | "quotas"
   | "read"
+  | "retainsAuthRecords"
   | "revision"
   | "spaceBytes"
 >;

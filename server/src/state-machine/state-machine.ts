@@ -2,7 +2,7 @@ import { Application } from "./application.js";
 import { AppliedConfiguration } from "./applied-configuration.js";
 import { Applier } from "./applier.js";
 import { Auth } from "./auth/auth.js";
-import { noPath } from "./auth/auth-records.js";
+import { authRange, noPath } from "./auth/auth-records.js";
 import type { Command, Fence, Range, SetMember, Txn } from "./command.js";
 import { checkFence, firstContender } from "./fence.js";
 import { Digest, hexOf, STATE_TAG, StateHash } from "./hash.js";
@@ -169,6 +169,12 @@ export class StateMachine {
   /** The lowest readable revision, 0 when nothing was compacted. */
   get compactedRevision(): number {
     return this.#whole(this.#mvcc).compactedRevision;
+  }
+
+  /** Whether any user, role, password or token exists, or was deleted and is still in the history. */
+  get retainsAuthRecords(): boolean {
+    const { live, deleted } = this.#whole(this.#mvcc);
+    return [live, deleted].some((keys) => keys.count(authRange.key, authRange.end) > 0);
   }
 
   /** How many keys of clients exist. */
