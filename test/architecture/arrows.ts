@@ -139,7 +139,16 @@ const nodeFloor: readonly string[] = [
     "state",
   ],
   ...["requests", "snapshots", "readiness", "members", "bootstrap", "leases", "watches", "state-check"],
-  ...["maintenance", "event-order", "peer-inbox", "assembly", "peer-calls", "node", "node-startup"],
+  ...[
+    "durability",
+    "maintenance",
+    "event-order",
+    "peer-inbox",
+    "assembly",
+    "peer-calls",
+    "node",
+    "node-startup",
+  ],
 ];
 const nodeFolder = "server/src/node/";
 
