@@ -146,6 +146,21 @@ tests:
               summary: n3 receives heartbeats but no log entries
               description: Check that large packets get from the leader to this node (MTU, proxies). The leader's log names any other cause.
 
+  - name: a sync that does not finish
+    interval: 15s
+    input_series:
+      - { series: 'quorate_log_pending_seconds{job="q", instance="n2"}', values: 0.05x10 }
+      - { series: 'quorate_log_pending_seconds{job="q", instance="n3"}', values: 0+15x10 }
+    alert_rule_test:
+      - { alertname: QuorateDiskStalled, eval_time: 1m }
+      - alertname: QuorateDiskStalled
+        eval_time: 2m
+        exp_alerts:
+          - exp_labels: { job: q, instance: n3, severity: warning }
+            exp_annotations:
+              summary: The log of n3 has waited 2m 0s for its disk
+              description: "The node is running, but acknowledges no writes: `quorate runbook slow-disk`"
+
   - name: a disk on which a tenth of the writes takes up to half a second
     interval: 15s
     input_series:

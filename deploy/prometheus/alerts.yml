@@ -55,6 +55,13 @@ groups:
         annotations:
           summary: "Writes to the log of {{ $labels.instance }} take {{ $value | humanizeDuration }}"
           description: "Every write waits for the log on a majority of the nodes: `quorate runbook slow-disk`"
+      - alert: QuorateDiskStalled
+        expr: quorate_log_pending_seconds > 10
+        for: 1m
+        labels: { severity: warning }
+        annotations:
+          summary: "The log of {{ $labels.instance }} has waited {{ $value | humanizeDuration }} for its disk"
+          description: "The node is running, but acknowledges no writes: `quorate runbook slow-disk`"
       - alert: QuorateSpace
         expr: max by (job, namespace) (quorate_space_bytes / (quorate_space_max_bytes > 0)) > 0.9
         for: 5m

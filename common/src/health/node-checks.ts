@@ -18,6 +18,8 @@ const FULL = 0.95;
 const HEAP_NEARLY_FULL = 0.7;
 /** The longest acceptable 99th percentile of log writes, in milliseconds. */
 const SLOW_WRITE_MS = 250;
+/** Milliseconds after which an unfinished log write counts as stalled: several default election timeouts. */
+const STALLED_WRITE_MS = 3_000;
 /** The CPU time of one event-loop iteration, in milliseconds, beyond which clients try another node. */
 const BLOCKED_MS = 250;
 
@@ -121,7 +123,18 @@ function certificates({ certificates: shown, time }: ReportInfo): NodeFinding[] 
   return shown.flatMap(({ port, expires }) => certificateExpiry(port, expires.getTime() - time.getTime()));
 }
 
-function slowDisk({ logWrites }: ReportInfo): NodeFinding[] {
+function slowDisk({ logWrites, logPendingMs = 0 }: ReportInfo): NodeFinding[] {
+  // The histogram has only the writes that have finished.
+  if (logPendingMs >= STALLED_WRITE_MS) {
+    return [
+      {
+        severity: "wrong",
+        check: "log writes",
+        problem: `its log has been waiting for the disk for ${span(logPendingMs)}`,
+        advice: "The node acknowledges no writes until its disk responds. See `quorate runbook slow-disk`.",
+      },
+    ];
+  }
   const ms = quantileMs(logWrites, 0.99);
   if (ms === undefined || ms < SLOW_WRITE_MS) return [];
   return [

@@ -55,6 +55,7 @@ export interface ReportInfo {
     | { readonly everyMs: number; readonly ageMs: number | undefined; readonly failing: boolean }
     | undefined;
   readonly logWrites: Histogram;
+  readonly logPendingMs?: number | undefined;
   readonly leaderships: readonly {
     readonly time: Date;
     readonly leader: string | undefined;

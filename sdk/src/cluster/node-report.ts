@@ -111,6 +111,8 @@ export interface NodeReport {
   readonly failures: readonly { readonly code: string; readonly count: number }[];
   /** The latency of log writes, including fdatasync. */
   readonly logWrites: DurationCounts;
+  /** Milliseconds for which the oldest unsynced change of the log has waited. Absent if there is none. */
+  readonly logPendingMs?: number;
   /** The subtrees that had the most of the last `recentChanges` key changes, busiest first. */
   readonly subtrees: readonly { readonly path: string; readonly changes: number }[];
   readonly recentChanges: number;
@@ -163,6 +165,7 @@ export function nodeReport(response: ReportResponse): NodeReport {
       return { name, count: Number(count), durations: durationCounts(durations) };
     }),
     failures: response.failures.map(({ code, count }) => ({ code, count: Number(count) })),
+    ...(response.logPendingMs === undefined ? {} : { logPendingMs: Number(response.logPendingMs) }),
     logWrites: durationCounts(response.logWrites),
     subtrees: response.subtrees.map(({ path, changes }) => ({ path, changes: Number(changes) })),
     recentChanges: Number(response.recentChanges),

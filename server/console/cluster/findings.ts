@@ -106,6 +106,7 @@ function reportInfo(report: Report): ReportInfo {
     clientWatches: numberOf(report.clientWatches),
     clientWatchesMax: numberOf(report.clientWatchesMax),
     auditRecordsLost: report.auditRecordsLost === undefined ? undefined : numberOf(report.auditRecordsLost),
+    logPendingMs: Number(report.logPendingMs ?? 0),
     consoleExposed: report.consoleExposed,
     certificates: certificates.map(({ port = "", expiresMs, ...files }) => {
       return { ...files, port, expires: new Date(numberOf(expiresMs)) };

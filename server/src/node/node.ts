@@ -391,6 +391,12 @@ export class Node {
     return this.#parts.leadership.leaderlessMs(performance.now());
   }
 
+  /** Milliseconds for which the oldest unsynced change of the log has waited; 0 if there is none. */
+  get logPendingMs(): number {
+    const sinceMs = this.#parts.logQueue.waitingSinceMs;
+    return sinceMs === undefined ? 0 : performance.now() - sinceMs;
+  }
+
   /** Id of the leader, 0 when unknown. */
   get leader(): number {
     return this.#raft.leader;

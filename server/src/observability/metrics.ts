@@ -272,8 +272,13 @@ export const metricDefinitions = {
   },
   state_write_duration_seconds: {
     type: "histogram",
-    help: "Duration of writes to the state file, which is synced in the background",
+    help: "Duration of background writes to the state file, without their sync",
     read: ({ node }) => [[{}, node.stateWrites]],
+  },
+  log_pending_seconds: {
+    type: "gauge",
+    help: "Seconds for which the oldest unsynced change of the log has waited for the disk; 0 if there is none",
+    read: ({ node }) => node.logPendingMs / 1_000,
   },
   log_write_duration_seconds: {
     type: "histogram",

@@ -9,6 +9,7 @@ export type NodeInfo = Pick<
   | "leaderEndpoint"
   | "leaderlessMs"
   | "leadership"
+  | "logPendingMs"
   | "logWrites"
   | "memberEndpoints"
   | "memberList"

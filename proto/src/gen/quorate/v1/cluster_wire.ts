@@ -810,6 +810,9 @@ export function readReportRequest(r: WireReader, end: number): ReportRequest {
 
 export function writeReportResponse(w: WireWriter, m: Written<ReportResponse>): void {
   if (m.$unknown !== undefined) w.unknown(m.$unknown);
+  if (m.logPendingMs !== undefined) {
+    w.int64(m.logPendingMs, 216);
+  }
   if (m.consoleExposed !== undefined) {
     w.bool(m.consoleExposed, 208);
   }
@@ -1012,6 +1015,9 @@ export function readReportResponse(r: WireReader, end: number): ReportResponse {
         break;
       case 208:
         m.consoleExposed = r.bool();
+        break;
+      case 216:
+        m.logPendingMs = r.int64();
         break;
       default:
         r.leave();

@@ -14,7 +14,7 @@ import { busySubtrees } from "./busy-subtrees.js";
 
 /** The sources of a report. */
 export interface Reported {
-  readonly node: Pick<NodeInfo, "disk" | "memory" | "logWrites" | "leadership">;
+  readonly node: Pick<NodeInfo, "disk" | "memory" | "logWrites" | "logPendingMs" | "leadership">;
   readonly timing: Pick<ServerOptions, "heartbeatMs" | "electionTimeoutMs">;
   readonly operations: {
     readonly counts: ReadonlyMap<string, number>;
@@ -101,6 +101,7 @@ export function reportOf(reported: Reported, view: StateView): MessageInitShape<
       };
     }),
     failures: [...operations.failures].map(([code, count]) => ({ code, count: whole(count) })),
+    ...(node.logPendingMs > 0 ? { logPendingMs: whole(Math.ceil(node.logPendingMs)) } : {}),
     logWrites: durationsReport(node.logWrites),
     subtrees: subtrees.map(({ key, changes }) => ({ path: pathOf(key), changes: whole(changes) })),
     recentChanges: whole(recent.length),

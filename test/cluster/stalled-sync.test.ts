@@ -1,0 +1,43 @@
+import { expect, it } from "vitest";
+import { cli } from "../cli/cli-run.js";
+import { eventually, PATIENCE_MS } from "./eventually.js";
+import { LocalCluster } from "./local-cluster.js";
+
+/** Loaded into each server: SIGURG holds back its background syncs, and the next one releases them. */
+const STALLING = `
+  import fs from "node:fs";
+  import { syncBuiltinESMExports } from "node:module";
+  const { fdatasync } = fs;
+  let held;
+  fs.fdatasync = (...args) => (held ? held.push(args) : fdatasync(...args));
+  syncBuiltinESMExports();
+  process.on("SIGURG", () => {
+    for (const args of held ?? []) fdatasync(...args);
+    held = held ? undefined : [];
+  });
+`;
+
+it("a leader whose sync stalls hands over, is reported to operators, and recovers", async () => {
+  await using cluster = await LocalCluster.start({
+    env: { NODE_OPTIONS: `--import=data:text/javascript,${encodeURIComponent(STALLING)}` },
+  });
+  await using client = await cluster.connect({ sessionTtlMs: 2 * PATIENCE_MS });
+  const stalled = await cluster.waitForLeader();
+  const page = (path: string) => fetch(`http://127.0.0.1:${cluster.node(stalled).httpPort}${path}`);
+  const pendingSeconds = async (): Promise<number> =>
+    Number(/^quorate_log_pending_seconds (.+)$/m.exec(await (await page("/metrics")).text())?.[1]);
+
+  cluster.signal(stalled, "SIGURG");
+  await eventually(async () => {
+    await client.put("/a", "1", { timeoutMs: PATIENCE_MS });
+    return (await pendingSeconds()) > 3;
+  }, "the metric");
+  await eventually(async () => (await (await page("/readyz")).text()).includes("has stalled"), "/readyz");
+  expect((await page("/livez")).status).toBe(200);
+  const doctor = await cli(["doctor", "--endpoints", cluster.endpoints.join(",")]);
+  expect(doctor.stdout).toContain("its log has been waiting for the disk");
+
+  cluster.signal(stalled, "SIGURG");
+  await eventually(async () => (await page("/readyz")).ok && (await pendingSeconds()) === 0, "the recovery");
+  await cluster.waitForAgreement();
+});
