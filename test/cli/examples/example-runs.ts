@@ -82,6 +82,17 @@ export const exampleRuns = ({
   // The token belongs to another cluster.
   "quorate token rm 5a3f0c9b21d4": { code: 1, prints: /there is no token/ },
   "quorate backup restore nightly.quorate --endpoints new:7400": { instead: [["new:7400", newEndpoints]] },
+  // The main cluster has a user, so its snapshots require an administrator.
+  "quorate snapshot save nightly.snapshot": { instead: [["save", `save --endpoints ${newEndpoints}`]] },
+  "quorate snapshot save - | gzip > nightly.snapshot.gz": {
+    instead: [
+      ["save", `save --endpoints ${newEndpoints}`],
+      [".gz", ".gz && gunzip < nightly.snapshot.gz | quorate snapshot verify -"],
+    ],
+  },
+  "quorate snapshot restore nightly.snapshot --to /var/lib/quorate --name n1 --peer-address 10.0.0.1:7401": {
+    instead: [["/var/lib/quorate", "restored"]],
+  },
   "quorate barrier /barriers/load-test --parties 5 && ./load-test": {
     beside: [barrier, barrier, barrier, barrier],
     prints: /load-test ran/,
