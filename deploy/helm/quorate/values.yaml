@@ -17,8 +17,11 @@ clusterToken: quorate
 # The console is off, because its port is open to probes and Prometheus. After `quorate auth enable`, set QUORATE_CONSOLE: "on" here.
 options: {}
 
-# Memory for each node. The store is limited to an eighth of it, because small keys take up to seven times their accounted size.
+# Memory for each node.
 memoryMebibytes: 2048
+# The store limit. 0 derives one that suits small values: a third of the memory above 512 MiB, and at least an eighth of the memory.
+# Values above 1 KiB stay on disk, so a store of those may exceed the memory: see "Memory" in docs/deployment.md, and raise storage.size.
+storeMebibytes: 0
 cpu: 500m
 
 storage:

@@ -12,7 +12,7 @@ data:
   QUORATE_CONSOLE: "off"
   # For `kubectl exec quorate-0 -- quorate status`.
   QUORATE_ENDPOINTS: quorate-0.quorate-peers:7400,quorate-1.quorate-peers:7400,quorate-2.quorate-peers:7400
-  # Keep these two in proportion to the memory limit in nodes.yaml. Small keys take up to seven times their accounted size, so the store
-  # gets an eighth of the memory. A full store then rejects puts before the node runs out of memory.
-  QUORATE_SPACE_BYTES_MAX: "268435456"
+  # These two follow from the memory limit in nodes.yaml, for small values. A store of values above 1 KiB may be much larger: see "Memory"
+  # in docs/deployment.md.
+  QUORATE_SPACE_BYTES_MAX: "536870912"
   NODE_OPTIONS: --max-old-space-size=1536

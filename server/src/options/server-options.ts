@@ -314,7 +314,7 @@ export const optionDefinitions = {
   spaceBytesMax: wholeNumber({
     help: "Storage limit in bytes of keys, values and history; puts are rejected above it",
     advice:
-      "Delete keys to free space. The leader's value applies, so use the same one on every node. Small keys take up to seven times as much memory. See [Quotas and space](operations.md#quotas-and-space)",
+      "Delete keys to free space. The leader's value applies, so use the same one on every node. The [memory](deployment.md#memory) that a store needs depends on the size of its values. See [Quotas and space](operations.md#quotas-and-space)",
     unit: "bytes",
     default: 2_147_483_648,
     min: 1_048_576,

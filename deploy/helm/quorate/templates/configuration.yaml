@@ -10,7 +10,7 @@ data:
   {{- if not (hasKey .Values.options "QUORATE_CONSOLE") }}
   QUORATE_CONSOLE: "off"
   {{- end }}
-  QUORATE_SPACE_BYTES_MAX: {{ mul .Values.memoryMebibytes 131072 | quote }}
+  QUORATE_SPACE_BYTES_MAX: {{ .Values.storeMebibytes | default (max (div (sub .Values.memoryMebibytes 512) 3) (div (add .Values.memoryMebibytes 7) 8)) | mul 1048576 | quote }}
   NODE_OPTIONS: --max-old-space-size={{ div (mul .Values.memoryMebibytes 3) 4 }}
   {{- if .Values.tlsSecret }}
   QUORATE_CLIENT_TLS_CERT: /tls/quorate.crt
