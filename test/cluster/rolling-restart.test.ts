@@ -60,30 +60,32 @@ async function goBack(cluster: LocalCluster, index: number, older: string): Prom
   return await grow(cluster, operator);
 }
 
-// QUORATE_UPGRADE_FROM names the main.js of an older server: then each restart is an upgrade to this one, and
-// the first node goes back to the older version once, while versions are mixed.
+async function restart(cluster: LocalCluster, index: number, program: string): Promise<void> {
+  expect(await cluster.shutDown(index)).toBe(0);
+  cluster.program = program;
+  cluster.launch(index);
+  await waitForReadiness(cluster, index);
+}
+
+/** QUORATE_UPGRADE_FROM names the main.js of an older server: then each restart is an upgrade to this one. */
+const before = process.env.QUORATE_UPGRADE_FROM ?? SERVER;
+
+// In an upgrade, the first node goes back to the older version once, while versions are mixed.
 it("restarts three nodes one by one under steady puts, as docs/operations.md says, and no request fails", async () => {
-  const before = process.env.QUORATE_UPGRADE_FROM ?? SERVER;
   await using cluster = await LocalCluster.start({ program: before });
   const clients = await Promise.all(
     Array.from({ length: 6 }, () => cluster.connect({ requestTimeoutMs: 30_000 })),
   );
   const puts = clients.map((client, at) => new SteadyPuts(client, `/steady/${at}`));
-  const restart = async (index: number, program: string): Promise<void> => {
-    expect(await cluster.shutDown(index)).toBe(0);
-    cluster.program = program;
-    cluster.launch(index);
-    await waitForReadiness(cluster, index);
-  };
   try {
     await sleep(500);
     const leader = await cluster.waitForLeader();
     let first = (leader + 1) % 3;
     if (before !== SERVER) {
-      await restart(first, SERVER);
+      await restart(cluster, first, SERVER);
       first = await goBack(cluster, first, before);
     }
-    for (const index of [first, (leader + 2) % 3, leader]) await restart(index, SERVER);
+    for (const index of [first, (leader + 2) % 3, leader]) await restart(cluster, index, SERVER);
     await sleep(500);
   } finally {
     for (const each of puts) each.stopped = true;
@@ -98,4 +100,42 @@ it("restarts three nodes one by one under steady puts, as docs/operations.md say
   }
   await cluster.waitForAgreement();
   await Promise.all(clients.map((client) => client.close()));
+});
+
+it("sends snapshots with large values to a restarted node, and from it to one that is not upgraded", async () => {
+  await using cluster = await LocalCluster.start({ program: before, flags: ["--log-entries-kept", "100"] });
+  await using client = await cluster.connect({ requestTimeoutMs: 30_000, sessionTtlMs: 60_000 });
+  const written = new Map<string, string>();
+  const catchUp = async (absent: number, program: string, leader: number): Promise<void> => {
+    if ((await cluster.waitForLeader()) !== leader)
+      await client.transferLeadership(cluster.node(leader).name);
+    await cluster.kill(absent);
+    const { appliedIndex } = await cluster.answer(leader);
+    for (let i = 0; i < 300; i++) {
+      const [key, value] = [`/large/${absent}/${i % 200}`, `${i},`.repeat(1_000)];
+      await client.put(key, value);
+      written.set(key, value);
+    }
+    const isCut = async (): Promise<boolean> =>
+      (await cluster.answer(leader)).logFirstIndex > appliedIndex + 50;
+    await eventually(isCut, "the leader to cut its log");
+    cluster.program = program;
+    cluster.launch(absent);
+    await eventually(
+      () => cluster.log(absent).includes("installed a snapshot"),
+      "a snapshot to be installed",
+    );
+    await cluster.waitForAgreement();
+  };
+  await catchUp(0, SERVER, 2);
+  await catchUp(1, before, 0);
+  // The second round starts each node on the state format of the upgraded cluster.
+  for (const index of [1, 2, 0, 1, 2]) {
+    await restart(cluster, index, SERVER);
+    await using local = await cluster.connectTo(index, { requestTimeoutMs: 30_000 });
+    for (const [key, value] of written) {
+      expect((await local.get(key, { consistency: "serializable" }))?.text()).toBe(value);
+    }
+  }
+  await cluster.waitForAgreement();
 });
