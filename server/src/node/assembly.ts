@@ -147,7 +147,7 @@ export function assemble(setting: NodeSetting): NodeAssembly {
   const watches = new WatchHub(state);
   const outbox = new PeerOutbox({ turns, room, watches, heldHistory, roundTrips, traced });
   const logQueue = new LogQueue({ log, raft, turns, traced, send: (messages) => outbox.send(messages) });
-  const diskStall = new DiskStall({ raft, logQueue, memberList, logger, tickMs, electionTimeoutMs });
+  const diskStall = new DiskStall({ raft, memberList, logger, tickMs, electionTimeoutMs });
 
   // Mutations and reads.
   const proposals = new Proposals({

@@ -18,7 +18,6 @@ export interface LogQueueParts {
 
 /** The changes that one sync makes durable, and what waits for them. */
 class Group {
-  readonly queuedMs = performance.now();
   hardState: HardState | undefined;
   readonly entries: LogEntry[] = [];
   cut: LogPosition | undefined;
@@ -63,11 +62,6 @@ export class LogQueue {
   /** Whether the current term and vote are durable. */
   get isTermDurable(): boolean {
     return this.#groups.every(({ hardState }) => hardState === undefined);
-  }
-
-  /** When the oldest change that is not durable was queued; undefined if there is none. */
-  get waitingSinceMs(): number | undefined {
-    return this.#groups[0]?.queuedMs;
   }
 
   /** Queues what a Ready persists, and the messages that depend on it. */
