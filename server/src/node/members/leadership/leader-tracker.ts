@@ -8,7 +8,7 @@ export interface LeaderTrackerParts {
   /** Id of this node's member. */
   readonly self: number;
   readonly raft: Raft;
-  readonly memberList: MemberList;
+  readonly memberList: Pick<MemberList, "nameOf" | "clientEndpointOf" | "clientEndpoints">;
   readonly logger: Logger;
 }
 
@@ -28,6 +28,9 @@ export interface LeadershipNote {
 /** How many changes are remembered: as many as fit on a screen. */
 const LATEST_MAX = 8;
 
+const DISK_STALLED =
+  "a sync of the log has stalled: rejecting writes and linearizable reads. See `quorate runbook slow-disk`";
+
 /** Older CLIs recognize planned changes by the words "handed over" and "has just started". */
 const reasons: Readonly<Record<ElectionCause, string>> = {
   start: "this node has just started, and did not know a leader",
@@ -46,7 +49,7 @@ const reasons: Readonly<Record<ElectionCause, string>> = {
 export class LeaderTracker implements Part {
   readonly #self: number;
   readonly #raft: Raft;
-  readonly #memberList: MemberList;
+  readonly #memberList: LeaderTrackerParts["memberList"];
   readonly #logger: Logger;
   readonly #listeners = new Set<() => void>();
   #seenTerm = 0;
@@ -123,11 +126,13 @@ export class LeaderTracker implements Part {
   }
 
   #log(): void {
-    const { term, leader, isUnheard, isStalled, electionCause } = this.#raft;
+    const { term, leader, isUnheard, isStalled, isDiskStalled, electionCause } = this.#raft;
     const name = this.#memberList.nameOf(leader);
     const reason = reasons[electionCause];
     const facts = { term, leader: name, self: leader === this.#self };
-    if (isUnheard) this.#logger.warn(facts, "this node's messages do not reach the leader");
+    // First: a node that cannot sync a new term does not respond, and so becomes unheard as well.
+    if (isDiskStalled) this.#logger.warn(facts, DISK_STALLED);
+    else if (isUnheard) this.#logger.warn(facts, "this node's messages do not reach the leader");
     else if (isStalled) this.#logger.warn(facts, "the leader's log entries do not reach this node");
     else this.#logger.info({ ...facts, reason }, "leadership changed");
     const note = { timeMs: Date.now(), term, leader: leader === 0 ? "" : name, cause: electionCause, reason };

@@ -1,0 +1,23 @@
+import { pino } from "pino";
+import { expect, it, vi } from "vitest";
+import { Network } from "../../../raft/network.test-support.js";
+import { LeaderTracker } from "./leader-tracker.js";
+
+it("names a stalled disk as the reason why a follower detaches", () => {
+  const network = new Network(3);
+  network.elect(1);
+  const { raft } = network.node(2);
+  const lines: string[] = [];
+  const tracker = new LeaderTracker({
+    self: 2,
+    raft,
+    memberList: { nameOf: (id) => `n${id}`, clientEndpointOf: () => "", clientEndpoints: () => [] },
+    logger: pino({ level: "warn" }, { write: (line) => lines.push(line) }),
+  });
+  tracker.notice(() => undefined);
+  raft.reportDisk("stalled");
+  const changed = vi.fn();
+  tracker.notice(changed);
+  expect(changed).toHaveBeenCalledTimes(1);
+  expect(lines).toEqual([expect.stringContaining("a sync of the log has stalled")]);
+});
