@@ -12,6 +12,7 @@ const names = Object.keys({
   leaderlessWatches: 0,
   decommission: 0,
   disk: 0,
+  diskStall: 0,
   leadership: 0,
   leases: 0,
   maintenance: 0,

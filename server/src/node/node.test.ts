@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { pino } from "pino";
-import { afterEach, beforeEach, expect, it } from "vitest";
+import { afterEach, beforeEach, expect, it, vi } from "vitest";
 import { bounds } from "../bounds.js";
 import { COMMAND_FORMAT } from "../codec/command-format.js";
 import { readOptions } from "../options/read-options.js";
@@ -11,6 +11,7 @@ import { del, put } from "../state-machine/machine.test-support.js";
 import { openDataDirectory } from "../storage/data-directory.js";
 import { diskStorage } from "../storage/disk-storage.js";
 import { KnownPeers } from "../storage/identity/known-peers.js";
+import { LogStore } from "../storage/log/log-store.js";
 import { plainDialling } from "../transport/dialling.js";
 import { establishIdentity, knownIdentity, noteStart, started } from "./bootstrap/identity.js";
 import type { Failure } from "./failure.js";
@@ -20,7 +21,7 @@ import { sessionless } from "./requests/proposals.js";
 
 const logger = pino({ level: "silent" });
 let folder: string;
-let running: (() => void)[];
+let running: (() => Promise<void>)[];
 let fatal: unknown[];
 
 beforeEach(() => {
@@ -29,8 +30,8 @@ beforeEach(() => {
   fatal = [];
 });
 
-afterEach(() => {
-  for (const stop of running) stop();
+afterEach(async () => {
+  for (const stop of running) await stop();
   rmSync(folder, { recursive: true, force: true });
 });
 
@@ -88,7 +89,7 @@ it("applies what it is asked for, answers with its result, and has it after a re
   await ready(node);
   expect([node.disk.isLow, node.readiness.reason]).toEqual([false, "ok"]);
   const { hash, appliedIndex } = node.machine;
-  for (const stop of running.splice(0)) stop();
+  for (const stop of running.splice(0)) await stop();
 
   const again = await start();
   expect(again.machine.appliedIndex).toBe(appliedIndex);
@@ -154,7 +155,7 @@ it("answers whoever waits when it stops, and takes nothing more", async () => {
   const node = await start();
   await ready(node);
   const waiting = [submit(node, put("/a", "1")), freshRead(node)];
-  node.stop();
+  await node.stop();
   expect(await Promise.all(waiting)).toMatchObject([{ code: "UNAVAILABLE" }, { code: "UNAVAILABLE" }]);
   expect(await submit(node, put("/a", "2"))).toMatchObject({ code: "UNAVAILABLE" });
   for (const revision of [0, 1]) {
@@ -176,4 +177,26 @@ it("does nothing more after an error that it must not survive, and tells it once
   expect(await submit(node, put("/a", "2"))).toMatchObject({ code: "UNAVAILABLE" });
   node.peerCalls.disowned("told after the end");
   expect(fatal).toEqual([broken]);
+});
+
+it("stops during a sync of the log without applying its entry, and starts again", async () => {
+  const node = await start();
+  await ready(node);
+  const { commit } = LogStore.prototype;
+  const stopped = new Promise<void>((resolve) => {
+    const spy = vi.spyOn(LogStore.prototype, "commit");
+    spy.mockImplementation(function (this: LogStore, change, done) {
+      commit.call(this, change, done);
+      if (!change.entries.some(({ data }) => Buffer.from(data).includes("/in-flight"))) return;
+      spy.mockRestore();
+      queueMicrotask(() => resolve(node.stop()));
+    });
+  });
+  expect(await submit(node, put("/in-flight", "1"))).toMatchObject({ code: "OUTCOME_UNKNOWN" });
+  await stopped;
+
+  const again = await start();
+  await ready(again);
+  expect(again.machine.revision).toBe(node.machine.revision + 1);
+  expect(fatal).toEqual([]);
 });

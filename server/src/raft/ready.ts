@@ -8,7 +8,8 @@ import type { Outgoing } from "./message.js";
  * A driver may take further Readys while the disk is still writing. For safety, it must then write each
  * `persist` in the order taken, and send the `afterPersist` of a Ready only when its own `persist` AND those
  * of ALL earlier Readys are durable, even if its own is undefined. `committed` is applied in the order taken;
- * its entries are already durable, so it need not wait.
+ * its entries are already durable, so it need not wait. A `heartbeatResult` promises only the term, so it
+ * need wait only for the hard states.
  */
 export interface Ready {
   /** May be sent before anything is persisted: a leader's appends and heartbeats, reads. */

@@ -3,10 +3,11 @@ import { bounds } from "../../bounds.js";
 import { type CommandBody, GROWTH_STOPPED_BYTES } from "../../state-machine/index.js";
 import { del, put, TestMachine } from "../../state-machine/machine.test-support.js";
 import { HeldHistory } from "./held-history.js";
-import { Maintenance } from "./maintenance.js";
+import { Maintenance, type MaintenanceParts } from "./maintenance.js";
 
 const SPACE_BYTES_MAX = 1_000;
 const position = { index: 0, term: 0 };
+const flusher = { durableIndex: 0, requestSync: () => undefined, separateValues: () => undefined };
 
 /** What a leader handed to the cluster, and how it is told that this was applied or is lost. */
 let submitted: { body: CommandBody; ended: () => void }[];
@@ -29,7 +30,7 @@ beforeEach(() => {
 let short: boolean;
 
 /** The maintenance of a node that leads. */
-function leader(): Maintenance {
+function leader(parts: Partial<MaintenanceParts> = {}): Maintenance {
   return new Maintenance({
     options: {
       spaceBytesMax: SPACE_BYTES_MAX,
@@ -38,17 +39,14 @@ function leader(): Maintenance {
       logEntriesKept: 1_000,
       logBytesKept: 1_000_000,
     },
-    raft: { leadsUpToDate: true, cut: () => undefined },
-    log: { start: () => position, startKeeping: () => 0, cutTo: () => position },
+    raft: { leadsUpToDate: true },
+    log: { start: () => position, startKeeping: () => 0, term: () => 1 },
+    logQueue: { cut: () => undefined },
     state: {
       get machine() {
         return t.machine;
       },
-      durableIndex: 0,
-      flush: () => undefined,
-      flushDue: false,
-      rests: false,
-      sync: async () => undefined,
+      flusher,
     },
     memory: { isLow: false },
     heldHistory: new HeldHistory(),
@@ -56,6 +54,7 @@ function leader(): Maintenance {
     stopsGrowth: () => short,
     understood: () => true,
     submit: (body, ended) => submitted.push({ body, ended }),
+    ...parts,
   });
 }
 
@@ -186,4 +185,17 @@ it("stops all growth while disks are short of room, keeps the history, and takes
   expect(proposed()[1]).toEqual({ kind: "limits", spaceBytesMax: SPACE_BYTES_MAX, sessionResultBytesMax });
   t.run({ kind: "limits", spaceBytesMax: SPACE_BYTES_MAX, sessionResultBytesMax });
   expect(t.run(put("/b"))).toMatchObject({ kind: "put" });
+});
+
+it("queues a cut of the log once, and tells the snapshot sender before the cut is durable", () => {
+  const [cut, logStartsAt] = [vi.fn(), vi.fn()];
+  const maintenance = leader({
+    logQueue: { cut },
+    state: { machine: t.machine, flusher: { ...flusher, durableIndex: 5_000 } },
+    sender: { heldIndex: Number.POSITIVE_INFINITY, logStartsAt, tick: () => undefined },
+  });
+  maintenance.tick(0);
+  maintenance.tick(bounds.flushIntervalMs);
+  expect(cut.mock.calls).toEqual([[{ index: 4_000, term: 1 }]]);
+  expect(logStartsAt.mock.calls).toEqual([[4_000], [4_000]]);
 });

@@ -22,7 +22,9 @@ export interface MaintenanceParts {
   readonly raft: Pick<Raft, "leadsUpToDate">;
   readonly log: Pick<LogStore, "start" | "startKeeping" | "term">;
   readonly logQueue: Pick<LogQueue, "cut">;
-  readonly state: Pick<StateKeeper, "machine" | "flusher">;
+  readonly state: Pick<StateKeeper, "machine"> & {
+    readonly flusher: Pick<StateKeeper["flusher"], "durableIndex" | "requestSync" | "separateValues">;
+  };
   readonly sender: Pick<SnapshotSender, "heldIndex" | "logStartsAt" | "tick">;
   readonly memory: Pick<MemorySpace, "isLow">;
   readonly heldHistory: Pick<HeldHistory, "oldest">;

@@ -1,11 +1,10 @@
 import { expect, it } from "vitest";
 import { bounds } from "../../bounds.js";
-import type { RaftStatus } from "../../raft/index.js";
 import { HeldProposals } from "./held-proposals.js";
 
 function leader() {
-  const progress = { role: "leader" as RaftStatus["role"], commitIndex: 100, appliedIndex: 0 };
-  const held = new HeldProposals(() => progress);
+  const progress = { isLeader: true, applicableIndex: 100, appliedIndex: 0 };
+  const held = new HeldProposals(progress);
   const proposed: string[] = [];
   return {
     progress,
@@ -18,7 +17,7 @@ function leader() {
 it("a proposal waits for the backlog that it found, and not for later entries", () => {
   const { progress, held, proposed, add } = leader();
   add("a");
-  progress.commitIndex = 200;
+  progress.applicableIndex = 200;
   add("b");
   expect(proposed).toEqual([]);
   progress.appliedIndex = 100;
@@ -34,7 +33,7 @@ it("holds a bounded number of bytes, and nothing once the leadership is lost", (
   add("a", bounds.uncommittedBytesMax);
   add("b");
   expect(proposed).toEqual(["a"]);
-  progress.role = "follower";
+  progress.isLeader = false;
   held.release();
   expect(proposed).toEqual(["a", "b"]);
 });

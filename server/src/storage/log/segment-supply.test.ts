@@ -1,7 +1,12 @@
 import { expect, it, vi } from "vitest";
+import { type DiskWork, runBlocking, runInBackground } from "./disk-work.js";
 import { SMALL_SEGMENT_BYTES, TemporaryFolder } from "./log.test-support.js";
 import { SegmentFolder } from "./segment-file.js";
 import { SegmentSupply } from "./segment-supply.js";
+
+function* taking(supply: SegmentSupply, number: number): DiskWork {
+  expect(yield* supply.taking(number, 0)).toBe(SMALL_SEGMENT_BYTES);
+}
 
 it("tries once to have a segment ready, and makes it when it is needed", async () => {
   await using temporary = new TemporaryFolder();
@@ -14,8 +19,19 @@ it("tries once to have a segment ready, and makes it when it is needed", async (
     await supply.idle;
   }
   expect(tried).toHaveBeenCalledTimes(1);
-  expect(supply.take(2, 0)).toBe(SMALL_SEGMENT_BYTES);
+  runBlocking(taking(supply, 2));
   expect(folder.numbers).toEqual([2]);
   supply.prepare(3);
   expect(tried).toHaveBeenCalledTimes(2);
+});
+
+it("waits in the background for the segment that is being made, and makes no second one", async () => {
+  await using temporary = new TemporaryFolder();
+  const folder = new SegmentFolder(temporary.path);
+  const made = vi.spyOn(folder, "temporaryFile");
+  const supply = new SegmentSupply(folder, SMALL_SEGMENT_BYTES);
+  supply.prepare(2);
+  expect(await new Promise((done) => runInBackground(taking(supply, 2), done))).toBeNull();
+  expect(folder.numbers).toEqual([2]);
+  expect(made).toHaveBeenCalledTimes(1);
 });
