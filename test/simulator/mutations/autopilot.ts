@@ -33,7 +33,7 @@ export const autopilotMutations: readonly Mutation[] = [
     wrong: "a node tells its zone and priority before every member understands that",
     trips: ["LIVE"],
     court: "unit tests",
-    tests: ["server/src/node/members/member-publisher"],
+    tests: ["server/src/node/members/member-publisher.test.ts"],
     edits: [
       {
         file: "server/src/node/members/member-publisher.ts",

@@ -2,7 +2,7 @@ import type { Mutation } from "./mutation.js";
 
 const node = "server/src/node/node.ts";
 const lowSpaceControl = "server/src/node/maintenance/low-space-control.ts";
-const tests = ["server/src/node/maintenance/low-space-control"];
+const tests = ["server/src/node/maintenance/low-space-control.test.ts"];
 
 /** What is done wrong about disks that are almost full. */
 export const diskSpaceMutations: readonly Mutation[] = [

@@ -1,7 +1,6 @@
 import type { Mutation } from "./mutation.js";
 
 const core = "server/src/raft/core.ts";
-const node = "server/src/node/node.ts";
 const stateMachine = "server/src/state-machine/state-machine.ts";
 
 /** Data that are not, or not yet, where they should be. */
@@ -49,11 +48,9 @@ export const durabilityMutations: readonly Mutation[] = [
     nemesis: "failing-disk,power-loss",
     edits: [
       {
-        file: node,
-        find: "this.#parts.log.write(hardState, entries);",
-        replace: `try {
-        this.#parts.log.write(hardState, entries);
-      } catch {}`,
+        file: "server/src/node/durability/log-queue.ts",
+        find: "if (error !== null) throw error;",
+        replace: "",
       },
     ],
   },
@@ -65,13 +62,8 @@ export const durabilityMutations: readonly Mutation[] = [
     edits: [
       {
         file: "server/src/node/maintenance/maintenance.ts",
-        find: "{ durableIndex: state.durableIndex, heldIndex: sender.heldIndex }",
-        replace: "{ durableIndex: state.machine.appliedIndex, heldIndex: sender.heldIndex }",
-      },
-      {
-        file: "server/src/node/maintenance/maintenance.ts",
-        find: "    this.#parts.state.flush();\n    this.#cutLog();",
-        replace: "    this.#cutLog();\n    this.#parts.state.flush();",
+        find: "durableIndex: state.flusher.durableIndex",
+        replace: "durableIndex: state.machine.appliedIndex",
       },
     ],
   },
@@ -82,7 +74,7 @@ export const durabilityMutations: readonly Mutation[] = [
     court: "simulator",
     edits: [
       {
-        file: "server/src/node/state/state-keeper.ts",
+        file: "server/src/node/state/state-flusher.ts",
         find: "    return this.#durable;",
         replace: "    return this.#written;",
       },

@@ -4,7 +4,6 @@ const core = "server/src/raft/core.ts";
 const earlyCampaigns = "server/src/raft/early-campaigns.ts";
 const election = "server/src/raft/election.ts";
 const log = "server/src/raft/log.ts";
-const node = "server/src/node/node.ts";
 const step = "server/src/raft/step.ts";
 
 /** Wrong votes and terms. */
@@ -32,9 +31,9 @@ export const electionMutations: readonly Mutation[] = [
     court: "simulator",
     edits: [
       {
-        file: node,
-        find: "this.#parts.log.write(hardState, entries);",
-        replace: "this.#parts.log.write(undefined, entries);",
+        file: "server/src/node/durability/log-queue.ts",
+        find: "log.commit(group, done)",
+        replace: "log.commit({ ...group, hardState: undefined }, done)",
       },
     ],
   },

@@ -40,8 +40,8 @@ export const loadMutations: readonly Mutation[] = [
     "server/src/node/requests/held-proposals.test.ts",
     {
       file: "server/src/node/requests/held-proposals.ts",
-      find: "hasBacklog(progress) &&",
-      replace: "false &&",
+      find: "if (isLeader &&",
+      replace: "if (false &&",
     },
   ),
   tested("crowd-follows-leader", "every session of a large fleet moves to the leader", CROWD_TESTS, {

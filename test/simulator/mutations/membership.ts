@@ -67,7 +67,8 @@ export const membershipMutations: readonly Mutation[] = [
     name: "change-of-address-not-told",
     wrong: "a node that missed a change of its leader's address looks for it at the old one for ever",
     trips: ["LIVE"],
-    court: "simulator",
+    court: "unit tests",
+    tests: ["server/src/transport/peers.test.ts"],
     edits: [
       {
         file: "server/src/transport/peers.ts",

@@ -1,4 +1,4 @@
-import { readFileSync } from "node:fs";
+import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { applyEdits, root } from "../build/bundle.js";
@@ -10,6 +10,11 @@ describe("the registry of mutations", () => {
     expect(new Set(names).size).toBe(names.length);
     expect(names.length).toBeGreaterThanOrEqual(55);
     expect(() => findMutation("no-such-mutation")).toThrow("no mutation");
+  });
+
+  it("names only tests that exist", () => {
+    const paths = mutations.flatMap(({ tests }) => tests ?? []);
+    expect(paths.filter((path) => !existsSync(join(root, path)))).toEqual([]);
   });
 
   it.each(mutations.map((mutation) => [mutation.name, mutation] as const))(

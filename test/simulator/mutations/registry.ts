@@ -9,6 +9,7 @@ import { electionMutations } from "./elections.js";
 import { etcdMutations } from "./etcd.js";
 import { etcdGuaranteeMutations } from "./etcd-guarantees.js";
 import { frameMutations } from "./frames.js";
+import { groupCommitMutations } from "./group-commit.js";
 import { hearingMutations } from "./hearing.js";
 import { historyMutations } from "./histories.js";
 import { jobMutations } from "./jobs.js";
@@ -40,6 +41,7 @@ export const mutations: readonly Mutation[] = [
   ...membershipMutations,
   ...readMutations,
   ...durabilityMutations,
+  ...groupCommitMutations,
   ...stateMutations,
   ...stepMutations,
   ...leaseMutations,

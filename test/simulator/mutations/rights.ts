@@ -103,7 +103,7 @@ export const rightMutations: readonly Mutation[] = [
       find: 'key.lastIndexOf("/", end - 1)',
       replace: "end - 1",
     },
-    ["server/src/state-machine/auth/person.test.ts"],
+    ["server/src/state-machine/auth/user-permissions.test.ts"],
   ),
   wrongRight(
     "expired-token-is-good",

@@ -159,7 +159,8 @@ export const stateMutations: readonly Mutation[] = [
     name: "checkpoint-outlives-renewal",
     wrong: "a renewal is answered though the log still says that the lease has less than its TTL left",
     trips: ["LEASE"],
-    court: "simulator",
+    court: "unit tests",
+    tests: ["server/src/node/leases/lessor.test.ts"],
     edits: [
       {
         file: leaseKeeper,
@@ -300,8 +301,8 @@ export const stateMutations: readonly Mutation[] = [
     edits: [
       {
         file: "server/src/state-machine/keys/mvcc.ts",
-        find: "if (record.revision <= revision) return record.current;",
-        replace: "if (record.revision <= revision + 1) return record.current;",
+        find: "if (record.revision <= revision) return record.current(",
+        replace: "if (record.revision <= revision + 1) return record.current(",
       },
     ],
   },

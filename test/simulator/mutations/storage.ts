@@ -88,8 +88,8 @@ export const storageMutations: readonly Mutation[] = [
     edits: [
       {
         file: segmentFile,
-        find: "    writeFully(this.#descriptor, bytes, offset);\n    fdatasyncSync(this.#descriptor);\n",
-        replace: "    writeFully(this.#descriptor, bytes, offset);\n",
+        find: "start: (done) => fdatasync(this.#descriptor, done),",
+        replace: "start: (done) => void setImmediate(() => done(null)),",
       },
     ],
   },
@@ -104,14 +104,9 @@ export const storageMutations: readonly Mutation[] = [
     edits: [
       {
         file: segmentFile,
-        find: "    writeFully(this.#descriptor, bytes, offset);\n    fdatasyncSync(this.#descriptor);\n",
-        replace: `    writeFully(this.#descriptor, bytes, offset);
-    try {
-      fdatasyncSync(this.#descriptor);
-    } catch {
-      fdatasyncSync(this.#descriptor);
-    }
-`,
+        find: "start: (done) => fdatasync(this.#descriptor, done),",
+        replace:
+          "start: (done) => fdatasync(this.#descriptor, (error) => (error ? fdatasync(this.#descriptor, done) : done(null))),",
       },
     ],
   },
@@ -120,7 +115,7 @@ export const storageMutations: readonly Mutation[] = [
     wrong: "what a killed process left in the log is acted upon before it is synced",
     trips: ["DUR", "ES", "LC", "MONO"],
     court: "storage tests",
-    tests: ["test/simulator/disk/log-store"],
+    tests: ["test/simulator/disk/log-store.test.ts"],
     edits: [{ file: segmentWriter, find: "    writeAgain(folder, file, lastGroup);\n", replace: "" }],
   },
   {

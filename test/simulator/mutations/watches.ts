@@ -211,7 +211,7 @@ export const watchMutations: readonly Mutation[] = [
     edits: [
       {
         file: watch,
-        find: "if (isFull && end > start) return",
+        find: "if ((isFull || isLate) && end > start) return",
         replace: "if (end > start && change.revision === batch[end - 1]?.revision) return",
       },
       {

@@ -1,0 +1,91 @@
+import type { Edit, Mutation, Promised } from "./mutation.js";
+
+const QUEUE = "server/src/node/durability/log-queue.ts";
+const STALL = "server/src/node/durability/disk-stall.ts";
+const LOG = "server/src/raft/log.ts";
+
+function simulated(name: string, wrong: string, trips: readonly Promised[], ...edits: Edit[]): Mutation {
+  return { name, wrong, trips, court: "simulator", edits };
+}
+
+/** A mutation that the tests beside the edited file catch. */
+function tested(name: string, wrong: string, edit: Edit): Mutation {
+  const tests = [edit.file.replace(/\.ts$/, ".test.ts")];
+  return { name, wrong, trips: ["ASSERT"], court: "unit tests", tests, edits: [edit] };
+}
+
+/** Sends the messages of one kind when their group is written, but not yet synced. */
+function sentAfterWrite(kind: string): Edit {
+  const find = 'during("log", () => log.commit(group, done));';
+  const send = `this.#parts.send(group.messages.filter(({ message }) => message.kind === "${kind}"));`;
+  return { file: QUEUE, find, replace: `${find}\n${send}` };
+}
+
+/** Bugs between a write of the log and the end of its sync. */
+export const groupCommitMutations: readonly Mutation[] = [
+  simulated(
+    "acknowledged-during-sync",
+    "a follower acknowledges entries that are written, but not synced",
+    ["DUR", "LC"],
+    sentAfterWrite("appendEntriesResult"),
+  ),
+  simulated(
+    "vote-granted-during-sync",
+    "a node grants a vote that is written, but not synced",
+    ["ES", "MONO"],
+    sentAfterWrite("requestVoteResult"),
+  ),
+  simulated(
+    "own-vote-counted-during-sync",
+    "a candidate requests votes, and so can win, before its own vote is synced",
+    ["ES", "MONO"],
+    sentAfterWrite("requestVote"),
+  ),
+  simulated(
+    "committed-during-sync",
+    "Raft is told that entries are durable when their sync begins",
+    ["DUR", "LC"],
+    {
+      file: QUEUE,
+      find: "this.#syncing = group;",
+      replace: "this.#syncing = group;\nfor (const end of group.ends) this.#parts.raft.persisted(end);",
+    },
+  ),
+  simulated(
+    "applied-during-sync",
+    "a node applies committed entries that its own log may still lose",
+    ["DUR"],
+    { file: LOG, find: "< Math.min(this.committed, this.persisted)", replace: "< this.committed" },
+    {
+      file: LOG,
+      find: "Math.min(this.committed, this.persisted), bytesMax",
+      replace: "this.committed, bytesMax",
+    },
+  ),
+  simulated(
+    "acknowledged-with-earlier-group",
+    "a message waits for the running sync, and not for that of its own entries",
+    ["DUR", "LC", "MONO"],
+    { file: QUEUE, find: ": this.#groups.at(-1);", replace: ": this.#groups[0];" },
+  ),
+  tested("heartbeat-response-before-term", "a heartbeat response names a term that is not synced", {
+    file: QUEUE,
+    find: "this.#groups.findLast(({ hardState }) => hardState !== undefined)",
+    replace: "undefined",
+  }),
+  tested("replaced-entries-stay-queued", "a group keeps the entries that a new leader has replaced", {
+    file: QUEUE,
+    find: ">= first.index) group.entries.pop();",
+    replace: "> last.index) group.entries.pop();",
+  }),
+  tested("slow-disks-move-leadership", "a leader hands over although all disks are equally slow", {
+    file: STALL,
+    find: "SLOWER_FACTOR = 2",
+    replace: "SLOWER_FACTOR = 0",
+  }),
+  tested("stalled-disk-inherits", "a leader with a stalled disk hands over to another such node", {
+    file: STALL,
+    find: " && matchIndex >= commitIndex",
+    replace: "",
+  }),
+];
