@@ -36,6 +36,8 @@ export interface NodeView {
 
 /** What a message from one node to another promises about the sender's disk. */
 export type NodePromise =
+  /** It has entered this term. */
+  | { readonly kind: "term"; readonly term: number }
   | { readonly kind: "vote"; readonly term: number; readonly candidate: number }
   /**
    * It is a candidate or the leader in this term, and so has voted for itself. Says nothing about its

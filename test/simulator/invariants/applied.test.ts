@@ -61,6 +61,7 @@ describe("EO", () => {
     const again = onSession(session, 1, put("/s", "1"));
     const entry = run.entry(3, 1);
     const [node] = run.nodes;
+    run.persist(node, undefined, entry);
     const outcome = node.machine.apply(3, 1, [command(put("/s", "1"))]);
     const apply = () =>
       run.observer.applied(node, entry, [again], outcome, undefined, node.machine, run.trueMs);
@@ -147,6 +148,7 @@ describe("FENCE", () => {
     run.delete(`/lock/${String(token).padStart(16, "0")}`);
     const stale = command(put("/f", "1"), { key: "/lock", token, owner: "firstQueued" });
     const [node] = run.nodes;
+    run.persist(node, undefined, run.entry(3, 1));
     const outcome = node.machine.apply(3, 1, [command(put("/f", "1"))]);
     const apply = () =>
       run.observer.applied(node, run.entry(3, 1), [stale], outcome, undefined, node.machine, run.trueMs);

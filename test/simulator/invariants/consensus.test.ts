@@ -104,6 +104,7 @@ describe("SMS", () => {
     const run = committedRun();
     const [one, two] = run.nodes;
     const first = run.entry(3, 1, "x");
+    for (const node of [one, two]) run.persist(node, undefined, first);
     run.apply(one, first, [command(put("/x", "x"))]);
     expect(tripped(() => run.apply(two, run.entry(3, 1, "y"), [command(put("/x", "y"))]))).toBe("SMS");
   });
@@ -262,10 +263,13 @@ describe("DUR", () => {
     const members = [1, 2].map((id) => ({ id, name: `n${id}`, address: `h:${id}`, role: "voter" as const }));
     const other = committedRun();
     const data = encodeConfiguration({ members });
-    other.apply(other.nodes[0], { index: 3, term: 1, kind: "configuration", data }, []);
+    const removal = { index: 3, term: 1, kind: "configuration", data } as const;
+    other.persist(other.nodes[0], undefined, removal);
+    other.apply(other.nodes[0], removal, []);
     expect(tripped(() => other.observer.removalTold(2, other.trueMs))).toBe("DUR");
     const third = committedRun();
-    third.apply(third.nodes[0], { index: 3, term: 1, kind: "configuration", data }, []);
+    third.persist(third.nodes[0], undefined, removal);
+    third.apply(third.nodes[0], removal, []);
     expect(tripped(() => third.observer.removalTold(3, third.trueMs))).toBeUndefined();
   });
 
@@ -300,10 +304,22 @@ describe("DUR", () => {
     expect(boots.map((boot) => restarted({ ...elected, ...boot }))).toEqual([undefined, "DUR", "DUR"]);
   });
 
+  it("trips when a node applies an entry that its disk lacks", () => {
+    const run = committedRun();
+    expect(tripped(() => run.apply(run.nodes[0], run.entry(3, 1), []))).toBe("DUR");
+  });
+
+  it("trips when a node responds in a term that its disk lacks", () => {
+    const { observer, trueMs } = committedRun();
+    observer.promised(2, { kind: "term", term: 1 }, trueMs);
+    expect(tripped(() => observer.promised(2, { kind: "term", term: 2 }, trueMs))).toBe("DUR");
+  });
+
   it("trips when a node ends in another state than the changes make", () => {
     const run = committedRun();
     const [one, two] = run.nodes;
     const commands = [command(put("/x", "x"))];
+    for (const node of [one, two]) run.persist(node, undefined, run.entry(3, 1));
     const outcome = run.apply(one, run.entry(3, 1), commands);
     two.machine.apply(3, 1, []);
     run.observer.applied(two, run.entry(3, 1), commands, outcome, undefined, two.machine, run.trueMs);

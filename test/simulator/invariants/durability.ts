@@ -72,6 +72,16 @@ export class Durability {
     });
   }
 
+  /** A node may apply only entries that its own disk holds: its state must not get ahead of its log. */
+  checkApplied(disk: DurableDisk, { index, term }: LogPosition): void {
+    if (disk.held(index, term)) return;
+    violated("DUR", `node ${disk.nodeId} applies entry ${index} before it is on its disk`, {
+      node: disk.nodeId,
+      index,
+      durableIndex: disk.lastIndex,
+    });
+  }
+
   /** The log may only drop entries that the state on disk covers. */
   checkCut(disk: DurableDisk, start: LogPosition): void {
     if (start.index <= disk.stateIndex) return;

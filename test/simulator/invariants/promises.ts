@@ -15,6 +15,8 @@ export function checkPromise(disk: DurableDisk, promise: NodePromise): void {
     });
   }
   switch (promise.kind) {
+    case "term":
+      return checkTerm(disk, promise.term);
     case "vote":
       return checkVote(disk, promise.term, promise.candidate);
     case "ownVote":
@@ -37,6 +39,14 @@ export function checkPromise(disk: DurableDisk, promise: NodePromise): void {
       });
     }
   }
+}
+
+function checkTerm(disk: DurableDisk, term: number): void {
+  if (disk.term >= term) return;
+  violated("DUR", `node ${disk.nodeId} responds in term ${term} before that is on its disk`, {
+    term,
+    durableTerm: disk.term,
+  });
 }
 
 function checkVote(disk: DurableDisk, term: number, candidate: number): void {

@@ -258,6 +258,7 @@ export class RunObserver implements Observer {
       if (entry.kind === "configuration") this.#configurations.applied(entry);
       const track = this.#trackOf(node.id);
       checkApplied(track, entry.index);
+      this.#durability.checkApplied(this.#diskOf(node.id), entry);
       track.machineIndex = entry.index;
       track.machineIndexMax = Math.max(track.machineIndexMax, entry.index);
       track.machine = machine;

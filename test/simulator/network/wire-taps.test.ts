@@ -51,7 +51,7 @@ describe("promises on the wire", () => {
   metadata.set("quorate-to", "2");
   const view = { term: 4, termAt: (index: number) => (index === 7 ? 3 : undefined) };
 
-  it("are votes, own votes and acknowledgements, and no pre-votes or refusals", () => {
+  it("are votes, own votes, acknowledgements and the terms of responses, and no pre-votes", () => {
     const messages = [
       { case: "requestVote", value: { term: 4n, preVote: true } },
       { case: "requestVote", value: { term: 4n } },
@@ -63,6 +63,7 @@ describe("promises on the wire", () => {
       { case: "appendEntriesResult", value: { term: 4n, index: 7n } },
       { case: "appendEntriesResult", value: { term: 3n, index: 7n } },
       { case: "appendEntriesResult", value: { term: 4n, index: 7n, rejected: true } },
+      { case: "heartbeatResult", value: { term: 5n } },
     ] as const;
     const sent = messages.map((message) => create(PeerMessageSchema, { message }));
     expect(promisesIn(sent, metadata, view)).toEqual([
@@ -70,8 +71,12 @@ describe("promises on the wire", () => {
       { kind: "ownVote", term: 4 },
       { kind: "ownVote", term: 4 },
       { kind: "vote", term: 4, candidate: 2 },
+      { kind: "term", term: 4 },
       { kind: "append", term: 4, index: 7, entryTerm: 3 },
+      { kind: "term", term: 3 },
       { kind: "append", term: 3, index: 7, entryTerm: undefined },
+      { kind: "term", term: 4 },
+      { kind: "term", term: 5 },
     ]);
   });
 });

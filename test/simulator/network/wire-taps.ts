@@ -11,6 +11,8 @@ export function promisesIn(
 ): NodePromise[] {
   const promises: NodePromise[] = [];
   for (const { message } of messages) {
+    if (message.case === "appendEntriesResult" || message.case === "heartbeatResult")
+      promises.push({ kind: "term", term: Number(message.value.term) });
     if (message.case === "requestVoteResult") {
       const { term, preVote, granted } = message.value;
       if (!granted || preVote) continue;
