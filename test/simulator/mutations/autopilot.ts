@@ -60,8 +60,8 @@ export const autopilotMutations: readonly Mutation[] = [
     name: "dead-voter-removed-without-another",
     wrong: "a voter that is silent is removed before another one has taken its place",
     trips: ["SPARE"],
-    court: "simulator",
-    theme: "members",
+    court: "unit tests",
+    tests: ["server/src/node/members/autopilot.test.ts"],
     edits: [
       { file: autopilot, find: "return voters.length % 2 === 0;", replace: "return voters.length > 0;" },
     ],

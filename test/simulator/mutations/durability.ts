@@ -46,6 +46,8 @@ export const durabilityMutations: readonly Mutation[] = [
     trips: ["DUR", "LC", "MONO"],
     court: "simulator",
     nemesis: "failing-disk,power-loss",
+    theme: "everything",
+    options: { faults: { diskError: 1_000 }, workloads: ["registers"] },
     edits: [
       {
         file: "server/src/node/durability/log-queue.ts",
@@ -72,6 +74,8 @@ export const durabilityMutations: readonly Mutation[] = [
     wrong: "the log is cut behind a state that was written and not yet synced",
     trips: ["DUR"],
     court: "simulator",
+    // The sync of the state must still be running at the next cut.
+    options: { copyMs: 1_500, logEntriesKept: [5] },
     edits: [
       {
         file: "server/src/node/state/state-flusher.ts",

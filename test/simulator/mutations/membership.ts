@@ -18,8 +18,8 @@ export const membershipMutations: readonly Mutation[] = [
     name: "membership-change-before-term-commit",
     wrong: "a leader changes the membership before it has committed an entry of its term",
     trips: ["ES", "LC", "DUR"],
-    court: "simulator",
-    theme: "members",
+    court: "unit tests",
+    tests: ["server/src/raft/scenarios.test.ts"],
     edits: [
       ...withoutAdministrativeChecks,
       {

@@ -152,8 +152,8 @@ export const ownershipMutations: readonly Mutation[] = [
     name: "stray-key-waited-for",
     wrong: "who waits for a lock waits for keys in its queue that no contender put there",
     trips: ["MUTEX"],
-    court: "simulator",
-    theme: "queues",
+    court: "unit tests",
+    tests: ["sdk/src/recipes/ownership/queue.test.ts"],
     edits: [
       {
         file: "sdk/src/recipes/ownership/queue.ts",

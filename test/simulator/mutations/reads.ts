@@ -93,9 +93,8 @@ export const readMutations: readonly Mutation[] = [
     name: "read-confirmed-by-its-asker-alone",
     wrong: "a follower's request for a read needs no heartbeats even where it and the leader are no majority",
     trips: ["READ", "LIN"],
-    court: "simulator",
-    theme: "staleLeaders",
-    options: { nodes: 5 },
+    court: "unit tests",
+    tests: ["server/src/raft/read-index.test.ts"],
     edits: [{ file: readIndex, find: "Number(progress === asker)) === 1;", replace: "1) === 1;" }],
   },
   {

@@ -8,14 +8,16 @@ export const roundMutations: readonly Mutation[] = [
     name: "barrier-counts-too-many",
     wrong: "a round of a barrier begins with everybody who waits, however many they are",
     trips: ["BARRIER"],
-    court: "simulator",
+    court: "unit tests",
+    tests: ["sdk/src/recipes/barriers/barriers.test.ts"],
     edits: [{ file: barrier, find: "return waiting.slice(0, this.#parties);", replace: "return waiting;" }],
   },
   {
     name: "barrier-opens-for-who-left",
     wrong: "who gave up waiting comes into the round all the same, and the others go on without it",
     trips: ["BARRIER"],
-    court: "simulator",
+    court: "unit tests",
+    tests: ["sdk/src/recipes/barriers/barriers.test.ts"],
     edits: [
       {
         file: barrier,

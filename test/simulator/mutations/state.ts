@@ -240,7 +240,8 @@ export const stateMutations: readonly Mutation[] = [
     name: "lapsed-lease-kept-alive",
     wrong: "a client keeps a lease alive of which it was told that it may have ended",
     trips: ["LEASE"],
-    court: "simulator",
+    court: "unit tests",
+    tests: ["sdk/src/lease/lease.test.ts"],
     edits: [
       {
         file: "sdk/src/lease/lease.ts",

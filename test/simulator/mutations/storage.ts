@@ -25,8 +25,8 @@ export const storageMutations: readonly Mutation[] = [
     name: "log-keeps-what-was-replaced",
     wrong: "the entries after one that a new leader replaced are there again after a restart",
     trips: ["DUR"],
-    court: "simulator",
-    theme: "elections",
+    court: "unit tests",
+    tests: ["server/src/storage/log/log-commit.test.ts"],
     edits: [
       {
         file: "server/src/storage/log/entry-index.ts",

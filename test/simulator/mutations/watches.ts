@@ -154,8 +154,8 @@ export const watchMutations: readonly Mutation[] = [
     name: "watch-from-future-gets-old-events",
     wrong: "a watch that asks for a revision yet to come is given what is current",
     trips: ["WATCH"],
-    court: "simulator",
-    theme: "watchers",
+    court: "unit tests",
+    tests: ["server/src/node/watches/watch-hub.test.ts"],
     edits: [
       {
         file: "server/src/operations/watches/watch-start.ts",

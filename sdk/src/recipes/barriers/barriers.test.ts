@@ -161,6 +161,40 @@ describe("a barrier", () => {
     await Promise.all([waiting, third?.barrier("/b", 2)]);
   });
 
+  it("begins a round with the given number of parties when more are waiting", async () => {
+    const [blocker, opener] = [await one(), await one()];
+    // Parties that wait for a larger number never begin a round.
+    state(blocker.barrier("/b", 9));
+    await until(() => entries("/b").length === 1);
+    const entering = opener.barrier("/b", 2);
+    await until(() => entries("/b").length === 2);
+    for (const other of await open(2)) state(other.barrier("/b", 9));
+    await until(() => entries("/b").length === 4);
+    await blocker.close();
+    const { round } = await entering;
+    const waiting = await Promise.all(entries("/b").map((path) => opener.get(path)));
+    expect(waiting.map((entry) => Number(entry?.text()))).toEqual([round, round, 0]);
+  });
+
+  it("begins no round with a party that leaves while the round is being opened", async () => {
+    const [opener, leaver] = [await one(), await one()];
+    state(opener.barrier("/b", 2));
+    await until(() => entries("/b").length === 1);
+    let hasLeft = false;
+    node.onOperation = ({ operation }) => {
+      const [, path] = entries("/b");
+      if (operation.case === "txn" && path !== undefined && !hasLeft) {
+        node.store.apply({ case: "delete", value: create(DeleteRequestSchema, { path }) });
+        hasLeft = true;
+      }
+      return { kind: "serve" };
+    };
+    state(leaver.barrier("/b", 2));
+    await until(() => hasLeft);
+    const waiting = await Promise.all(entries("/b").map((path) => opener.get(path)));
+    expect(waiting.map((entry) => entry?.text())).toEqual([""]);
+  });
+
   it("opens though the first who came died before it could", async () => {
     const [first, second, third] = await open(3);
     const given = first?.barrier("/b", 2);

@@ -1,0 +1,23 @@
+import { expect, it } from "vitest";
+import { fakeCluster, until } from "../../test-support/fake-cluster.js";
+
+const { startNode, open } = fakeCluster();
+const TTL_MS = 300;
+
+it("stops renewing a lease once it has reported that the lease may have expired", async () => {
+  const node = await startNode();
+  node.onOperation = ({ operation }) => ({ kind: operation.case === "keepAlive" ? "ignore" : "serve" });
+  const client = await open(node);
+  const lease = await client.lease(TTL_MS);
+  await until(() => lease.signal.aborted);
+  node.onOperation = () => ({ kind: "serve" });
+
+  // The keepalives of another lease serve as the clock.
+  const other = await client.lease(10 * TTL_MS);
+  const renewals = (id: number): number =>
+    node.keepAlives.filter(({ leaseIds }) => leaseIds.includes(BigInt(id))).length;
+  await until(() => renewals(other.id) >= 1);
+  const before = renewals(lease.id);
+  await until(() => renewals(other.id) >= 2);
+  expect(renewals(lease.id)).toBe(before);
+});
