@@ -235,6 +235,8 @@ export const durabilityMutations: readonly Mutation[] = [
     wrong: "of two processes on copies of one directory, both are heeded where one is known already",
     trips: ["ID"],
     court: "simulator",
+    theme: "everything",
+    options: { faults: { copy: 1_000 }, workloads: ["registers"] },
     edits: [
       {
         file: "server/src/transport/life.ts",
@@ -248,6 +250,8 @@ export const durabilityMutations: readonly Mutation[] = [
     wrong: "a copy of a directory that was started more often than the original is taken for its next start",
     trips: ["ID"],
     court: "simulator",
+    theme: "everything",
+    options: { faults: { copy: 1_000 }, workloads: ["registers"] },
     edits: [
       {
         file: "server/src/transport/life.ts",
