@@ -24,6 +24,7 @@ class Group {
   /** The last entry of each Persist, in order. */
   readonly ends: LogPosition[] = [];
   readonly messages: Outgoing[] = [];
+  readonly openedMs = performance.now();
   bytes = 0;
 }
 
@@ -52,6 +53,11 @@ export class LogQueue {
   /** Whether everything is durable. */
   get isEmpty(): boolean {
     return this.#groups.length === 0;
+  }
+
+  /** When the oldest change that is not durable was queued, in monotonic milliseconds. */
+  get waitingSinceMs(): number | undefined {
+    return this.#groups[0]?.openedMs;
   }
 
   /** Whether so much waits for the disk that a follower must not accept more entries. */
