@@ -320,6 +320,8 @@ const values = {
   logGroupMessagesMax: 4_096,
   /** Bytes of entries that wait for a follower's disk before it ignores further ones: two full windows. */
   logQueueBytesMax: 67_108_864,
+  /** Milliseconds by which a slow sync of a node's vote may extend its election timeout. */
+  voteSyncMsMax: 5_000,
   /**
    * Bytes of committed entries applied before other work gets a turn, and keys that they may change or visit
    * before an entry is left half applied for a turn: some milliseconds.

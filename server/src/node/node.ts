@@ -236,8 +236,7 @@ export class Node {
 
   /** Advances Raft's clock, notifies the parts, and does the resulting work at once. */
   #tick(): void {
-    // An election needs a sync at the candidate and one at the voters: a node does not time its own.
-    if (this.#raft.leader !== 0 || this.#parts.logQueue.isTermDurable) this.#raft.tick();
+    if (this.#raft.leader !== 0 || !this.#parts.logQueue.areVotesSyncing) this.#raft.tick();
     if (this.#parts.applyBarrier.isWhole) this.#parts.order.tick(performance.now());
     this.#turn();
   }

@@ -68,9 +68,9 @@ it("holds a heartbeat response for the term, but not for entries", () => {
   queue.add(voted, []);
   endSync();
   queue.add(appended(entry(2, 2)), [heartbeat]);
-  expect([sent, queue.isTermDurable]).toEqual([[], false]);
+  expect([sent, queue.areVotesSyncing]).toEqual([[], true]);
   endSync();
-  expect([sent, queue.isTermDurable, queue.isEmpty]).toEqual([[heartbeat], true, false]);
+  expect([sent, queue.isEmpty]).toEqual([[heartbeat], false]);
 });
 
 it.each([
@@ -121,4 +121,19 @@ it("drops the oldest messages when too many wait for one sync", () => {
   queue.add(voted, messages);
   endSync();
   expect(sent).toEqual(messages.slice(1));
+});
+
+it.each([
+  [2_000, 2_000],
+  [60_000, bounds.voteSyncMsMax],
+])("after a vote that took %i ms to sync, gives the other voters %i ms", (syncMs, givenMs) => {
+  using now = vi.spyOn(performance, "now").mockReturnValue(0);
+  const { queue, endSync } = manual();
+  queue.add(voted, [vote]);
+  now.mockReturnValue(syncMs);
+  endSync();
+  now.mockReturnValue(syncMs + givenMs - 1);
+  expect(queue.areVotesSyncing).toBe(true);
+  now.mockReturnValue(syncMs + givenMs);
+  expect(queue.areVotesSyncing).toBe(false);
 });

@@ -45,6 +45,7 @@ export class LogQueue {
   readonly #groups: Group[] = [];
   /** The first group, once it is being written. */
   #syncing: Group | undefined;
+  #votesDueMs = 0;
 
   constructor(parts: LogQueueParts) {
     this.#parts = parts;
@@ -65,9 +66,14 @@ export class LogQueue {
     return this.#groups.reduce((sum, { bytes }) => sum + bytes, 0) >= bounds.logQueueBytesMax;
   }
 
-  /** Whether the current term and vote are durable. */
-  get isTermDurable(): boolean {
-    return this.#groups.every(({ hardState }) => hardState === undefined);
+  /**
+   * Whether this node's term and vote are not durable, or an equally slow voter could still be syncing its
+   * response. An election must not time out meanwhile, or disks slower than the timeout would never end one.
+   */
+  get areVotesSyncing(): boolean {
+    return (
+      this.#groups.some(({ hardState }) => hardState !== undefined) || performance.now() < this.#votesDueMs
+    );
   }
 
   /** Queues what a Ready persists, and the messages that depend on it. */
@@ -130,7 +136,10 @@ export class LogQueue {
     const done = (error: unknown): void =>
       turns.guardAndSchedule(() => {
         if (error !== null) throw error;
-        this.writes.add(performance.now() - beganMs);
+        const nowMs = performance.now();
+        const tookMs = nowMs - beganMs;
+        this.writes.add(tookMs);
+        if (group.hardState !== undefined) this.#votesDueMs = nowMs + Math.min(tookMs, bounds.voteSyncMsMax);
         written?.();
         this.#synced(group);
       });
