@@ -29,7 +29,10 @@ const seeds = ["test/simulator/simulation.test.ts"];
  * They put modules in place of those of Node.js, which a file of `unit` must not, since it shares its process
  * with other files.
  */
-const simulator = ["test/simulator/disk/{log-store,server-storage,simulated-disk}.test.ts"];
+const simulator = [
+  "server/src/storage/log/log-commit.test.ts",
+  "test/simulator/disk/{log-store,server-storage,simulated-disk}.test.ts",
+];
 /** They run after the other servers: they keep both cores busy, or must have done enough within a time. */
 const alone = ["test/cluster/sessions.test.ts", "test/day/day.test.ts", "test/jepsen/**/*.test.ts"];
 const inProcess = [

@@ -85,9 +85,10 @@ describe("a mutation that was given up", () => {
     const client = await open(node.endpoint);
     const { mutation } = await giveUp(client, "/a");
     if (mutation === undefined) throw new Error("no id");
-    node.store.endLease(BigInt(client.sessionId));
+    const { sessionId } = client;
+    node.store.endLease(BigInt(sessionId));
     node.breakSessions();
-    await until(() => client.state === "expired");
+    await until(() => client.sessionId !== sessionId);
     expect(await client.outcome(mutation)).toEqual({ kind: "forgotten" });
   });
 

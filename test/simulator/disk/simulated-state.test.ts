@@ -75,6 +75,7 @@ describe("the state on a simulated disk", () => {
     expect(existsSync(`${ROOT}/incoming.db`)).toBe(false);
     run(machine, put("/later"));
     installed.write(machine.takeDelta());
+    await installed.sync();
     failPower(disk);
     expect(SimulatedState.open(STATE).meta()?.hash).toBe(machine.hash);
   });

@@ -264,8 +264,8 @@ export const historyMutations: readonly Mutation[] = [
     edits: [
       {
         file: "server/src/repair/new-cluster.ts",
-        find: "revision: revision + RAISED_BY",
-        replace: "revision",
+        find: "revision: machine.revision + RAISED_BY",
+        replace: "revision: machine.revision",
       },
     ],
   },

@@ -294,7 +294,7 @@ it("reads nothing more once its node stops, and tells that whoever waits for his
   const { t, operations, answers, stop } = standing();
   const read = vi.spyOn(t.machine, "read");
   // Each list takes what a turn has for all of them.
-  vi.spyOn(performance, "now").mockImplementation(() => read.mock.calls.length * bounds.readsTurnMs);
+  vi.spyOn(performance, "now").mockImplementation(() => answers.length * bounds.readsTurnMs);
   const list = (): void =>
     execute(
       operations,
