@@ -56,7 +56,7 @@ describe.runIf(program !== undefined)("the page of the cluster", () => {
     await page.getByLabel("Name").fill("n4");
     await page.getByLabel("Peer address").fill(site.cluster.peerAddress(index));
     await page.getByRole("button", { name: "Add", exact: true }).click();
-    await member("n4").getByText("has never joined").waitFor();
+    await member("n4").getByText("has not finished joining").waitFor();
     site.cluster.launch(index);
     await member("n4").getByText("learner").waitFor();
     await eventually(async () => {

@@ -97,7 +97,7 @@ function strangers(members: readonly Member[], answers: ReadonlyMap<string, Answ
  * endpoint may lead to another node.
  */
 export function whyUnreachable(answer: Answer | undefined): string {
-  if (answer === undefined) return "it has never joined";
+  if (answer === undefined) return "it has never joined, or is still receiving the data";
   return isStatus(answer) ? `its address leads to ${answer.name} from here` : answer.problem;
 }
 

@@ -156,8 +156,8 @@ function unreachable(node: NodeSurvey, isLed: boolean): Finding {
   if (node.endpoint === "") {
     return {
       ...about,
-      problem: "it has never joined",
-      advice: `Start it with --join, using the command that \`quorate member add\` printed${isLed ? ", or remove it: `quorate member remove`" : ""}.`,
+      problem: "it has never joined, or is still receiving the data",
+      advice: `If it is running, wait: the leader's log shows the progress of a snapshot. Otherwise start it with --join, using the command that \`quorate member add\` printed${isLed ? ", or remove it: `quorate member remove`" : ""}.`,
     };
   }
   const why = node.problem === null ? "" : `: ${node.problem}`;

@@ -42,7 +42,7 @@ function MemberCard({ member, members, mayChange, act }: MembersProps & { readon
         <h2>{name}</h2>
         <span class={`badge ${role}`}>{role}</span>
       </header>
-      <p class="endpoint">{clientEndpoint || "has never joined"}</p>
+      <p class="endpoint">{clientEndpoint || "has not finished joining"}</p>
       <dl class="facts">
         {facts.map(([title, fact]) => (
           <div key={title}>

@@ -341,7 +341,7 @@ export const optionDefinitions = {
   diskSpaceMinBytes: wholeNumber({
     help: "Bytes that must stay free on the disk of the data directory",
     advice:
-      "A node with less gives up leadership, and puts are rejected while too few nodes have this much. The default is the maximum size of the log. See [Low disk space](operations.md#low-disk-space)",
+      "A node with less gives up leadership, and puts are rejected while too few nodes have this much. The default equals that of `--log-bytes-kept`. See [Low disk space](operations.md#low-disk-space)",
     unit: "bytes",
     default: 268_435_456,
     min: 1,
@@ -357,7 +357,7 @@ export const optionDefinitions = {
   logBytesKept: wholeNumber({
     help: "Maximum bytes of log entries kept",
     advice:
-      "The log is trimmed when it reaches either this limit or `--log-entries-kept`. This option also limits the size of `log/`, not counting entries that are not yet in `state.db`. It must be at least the size of the largest batch",
+      "The log is trimmed when it reaches either this limit or `--log-entries-kept`. This option also limits the size of `log/`, not counting three partly used or spare segments of 16 MiB, and entries that are not yet in `state.db`. It must be at least the size of the largest batch",
     unit: "bytes",
     default: 268_435_456,
     min: 1_048_576,

@@ -49,7 +49,7 @@ export function openDataDirectory(path: string): DataDirectory {
   const stateFile = join(path, "state.db");
   if (!identityFile.exists && hasLog) {
     throw new UnusableDataDirectory(
-      `${path} holds a log but no identity.json: files were removed. Restore the whole directory, or replace its member (\`quorate member remove\`, \`quorate member add\`, then --join with an empty --data-dir)`,
+      `${path} holds a log but no identity.json. If a restore or recovery into it was interrupted, empty it and repeat that command. Otherwise files were removed: restore the whole directory, or replace its member (\`quorate member remove\`, \`quorate member add\`, then --join with an empty --data-dir)`,
     );
   }
   if (identityFile.exists && existsSync(stateFile) && !hasLog) {

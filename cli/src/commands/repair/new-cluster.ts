@@ -30,10 +30,13 @@ export function missingFlags(
 }
 
 /** What was created, and the next steps. */
-export function newClusterText({ directory: to, name, keys, leases, revision, history }: Recovered): string {
+export function newClusterText(
+  { directory: to, name, keys, leases, revision, history }: Recovered,
+  peerAddress: string,
+): string {
   return `created ${to}: a new cluster of ${name}, with ${count(keys, "key")} and ${count(leases, "lease")} at revision ${revision}, in history ${history}
-Start its node, without --initial-cluster and --join:
-quorate server --name ${name} --data-dir ${shellWord(to)} …
+Start its node with your usual options, but without --initial-cluster and --join:
+quorate server --name ${name} --data-dir ${shellWord(to)} --peer-listen ${peerAddress} …
 Add the other members one at a time, each with an empty --data-dir:
 quorate member add NAME HOST:PORT
 `;

@@ -43,7 +43,7 @@ export const recover = defineCommand({
       repair.recover({ from, to, name, peerAddress, force }, (survivor) => consent(survivor, yes, terminal)),
     );
     if (made === undefined) throw new CommandFailure(exitCode.failed, "nothing was created");
-    output.document(made, () => newClusterText(made));
+    output.document(made, () => newClusterText(made, peerAddress));
   },
 });
 

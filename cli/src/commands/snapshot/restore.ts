@@ -38,6 +38,6 @@ export const snapshotRestore = defineCommand({
     const made = await checking(file, () =>
       telling(() => repair.restoreSnapshot(options, piecesOf(file, terminal))),
     );
-    output.document(made, () => newClusterText(made));
+    output.document(made, () => newClusterText(made, peerAddress));
   },
 });

@@ -54,7 +54,10 @@ export class SnapshotInstallation {
    * wanted.
    */
   receive(from: number, piece: SendSnapshotRequest): Promise<SnapshotProgress> {
-    const { receiver, raft } = this.#parts;
+    const { receiver, raft, logger } = this.#parts;
+    // Every attempt begins with a request that has no data.
+    if (piece.data.length === 0)
+      logger.info({ peer: from, bytes: Number(piece.snapshot?.size) }, "receiving a snapshot");
     return receiver.receive(piece, {
       committedIndex: () => raft.status().commitIndex,
       install: (snapshot) => this.#offer(from, snapshot),

@@ -21,7 +21,11 @@ export function checkRevision(mvcc: Mvcc, revision: number): ErrorResult | undef
     return refuse("FUTURE_REVISION", `revision ${revision} has not happened yet`, mvcc.revision);
   }
   if (revision < mvcc.compactedRevision) {
-    return refuse("COMPACTED", `revision ${revision} was compacted`, mvcc.compactedRevision);
+    return refuse(
+      "COMPACTED",
+      `revision ${revision} was compacted; the oldest that can be read is ${mvcc.compactedRevision}`,
+      mvcc.compactedRevision,
+    );
   }
   return undefined;
 }
