@@ -14,13 +14,23 @@ const SAMPLE_MS = 50;
 /** Milliseconds for the background work that a load or a start leaves behind. */
 const SETTLE_MS = 1_000;
 
+/** The size of the large store, and the puts in each call that fills it. */
+export interface Filling {
+  readonly megabytes: number;
+  readonly batch: number;
+}
+
 /** Fills one node once, restarts it, and runs the cases that need a large store. */
-export async function largeStoreCases(product: Product, megabytes: number, measure: Measure): Promise<void> {
+export async function largeStoreCases(
+  product: Product,
+  { megabytes, batch }: Filling,
+  measure: Measure,
+): Promise<void> {
   const objects = Math.ceil(megabytes * OBJECTS_PER_MB);
   await using node = await StoreNode.named("n1");
   let isFilled = false;
   await measure(["memory", "restart", "backup", "cold-reads", "new-member"], async () => {
-    const found = await fillAndRestart(product, node, objects);
+    const found = await fillAndRestart(product, node, objects, batch);
     isFilled = true;
     return found;
   });
@@ -31,10 +41,15 @@ export async function largeStoreCases(product: Product, megabytes: number, measu
   await measure(["cold-reads"], () => coldReads(node, join(node.place.dir, product.database), objects));
 }
 
-async function fillAndRestart(product: Product, node: StoreNode, objects: number): Promise<Figures> {
+async function fillAndRestart(
+  product: Product,
+  node: StoreNode,
+  objects: number,
+  batch: number,
+): Promise<Figures> {
   const serve = product.serve(node.place, { kind: "founded", founders: [node.place] });
   await node.start(serve);
-  const churn = fillAndChurn(node.client, objects).then(() => sleep(SETTLE_MS));
+  const churn = fillAndChurn(node.client, objects, batch).then(() => sleep(SETTLE_MS));
   const peakMiB = await peakMiBDuring(churn, [node]);
   await node.stop("SIGTERM");
   const restartSeconds = (await elapsedMs(() => node.start(serve))) / 1_000;

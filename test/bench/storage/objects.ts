@@ -20,17 +20,25 @@ export function objectKey(number: number): string {
   return `${OBJECTS_START}pods/space-${number % 100}/worker-${mixed(number).toString(16).padStart(8, "0")}`;
 }
 
-/** Writes the objects by single puts, then overwrites two quarters of them, each followed by a compaction. */
-export async function fillAndChurn(client: StoreClient, objects: number): Promise<void> {
+/**
+ * Writes the objects, `batch` of them in each call, then overwrites two quarters of them, each followed by a
+ * compaction.
+ */
+export async function fillAndChurn(client: StoreClient, objects: number, batch: number): Promise<void> {
   const text = Buffer.from(randomBytes(TEXT_BYTES).toString("hex"));
-  const write = (from: number, length: number, round: number): Promise<void> =>
+  const object = (number: number, round: number): [key: string, value: Uint8Array] => {
+    const start = mixed(number + round) % TEXT_BYTES;
+    const bytes = Math.round(2_000 * 10 ** (mixed(number) / 2 ** 32));
+    return [objectKey(number), text.subarray(start, start + bytes)];
+  };
+  const write = (from: number, count: number, round: number): Promise<void> =>
     forEach(
-      Array.from({ length }, (_, i) => from + i),
+      Array.from({ length: Math.ceil(count / batch) }, (_, i) => from + i * batch),
       IN_FLIGHT,
-      (number) => {
-        const start = mixed(number + round) % TEXT_BYTES;
-        const bytes = Math.round(2_000 * 10 ** (mixed(number) / 2 ** 32));
-        return client.put(objectKey(number), text.subarray(start, start + bytes));
+      async (first) => {
+        const length = Math.min(batch, from + count - first);
+        if (batch === 1) await client.put(...object(first, round));
+        else await client.putAll(Array.from({ length }, (_, i) => object(first + i, round)));
       },
     );
   await write(0, objects, 0);

@@ -10,6 +10,7 @@ import { type Figure, type Figures, figures, type StorageCase } from "./figures.
 /** A run of the storage benchmark, as written with `--output`. */
 export interface StorageResults extends Pick<Results, "date" | "machine"> {
   readonly megabytes: number;
+  readonly batch?: number;
   readonly cases: readonly StorageCase[];
   /** Quorate, then etcd if it was measured. */
   readonly systems: readonly { readonly title: string; readonly figures: Figures }[];
@@ -45,7 +46,8 @@ function shown(value: number | undefined): string {
 /** The heading and the text of a run's section in docs/benchmark-results.md. */
 export function storageSection(results: StorageResults): readonly [heading: string, text: string] {
   const isCompared = results.systems.length > 1;
-  const command = `npm run bench -- storage${isCompared ? " --peers etcd" : ""} --megabytes ${results.megabytes}`;
+  const batch = (results.batch ?? 1) > 1 ? ` --batch ${results.batch}` : "";
+  const command = `npm run bench -- storage${isCompared ? " --peers etcd" : ""} --megabytes ${results.megabytes}${batch}`;
   const text = [
     `${measuredOn(results)}, by\n\`${command}\` ([method](performance.md#storage-benchmark)). Lower is better.`,
     markdownTable(storageTable(results)),

@@ -25,7 +25,8 @@ async function peakMiB(product: Product, keys: number, valueBytes: number): Prom
   const firsts = Array.from({ length: keys / KEYS_PER_TRANSACTION }, (_, i) => i * KEYS_PER_TRANSACTION);
   const filled = forEach(firsts, IN_FLIGHT, (first) => {
     const names = Array.from({ length: KEYS_PER_TRANSACTION }, (_, i) => objectKey(first + i));
-    return node.client.putAll(names, randomBytes(valueBytes));
+    const value = randomBytes(valueBytes);
+    return node.client.putAll(names.map((name) => [name, value]));
   });
   const filling = await peakMiBDuring(filled, [node]);
   await node.stop("SIGTERM");

@@ -8,7 +8,7 @@ import { oneOf, positive } from "../comparison/options.js";
 import { installedEtcd } from "../systems/etcd.js";
 import { table } from "../table.js";
 import { type Figures, type Measure, type StorageCase, storageCases } from "./figures.js";
-import { largeStoreCases } from "./large-store.js";
+import { type Filling, largeStoreCases } from "./large-store.js";
 import { etcd, quorate } from "./products.js";
 import { type StorageResults, storageSection, storageTable } from "./report.js";
 import { slowDiskCases } from "./slow-disk.js";
@@ -21,6 +21,7 @@ const USAGE = `npm run bench -- storage [options]
   --peers etcd        compare Quorate with etcd; by default it is measured alone
   --cases a,b         only these cases of those below
   --megabytes 1000    size of the large store's values; TMPDIR needs five times as much
+  --batch 1           puts in each call that fills it, up to 64; transactions fill it faster
   --output FILE       also write the results as JSON
   --from FILE         take the results from such a file instead of measuring
   --write             put the results into docs/benchmark-results.md; a run without etcd has its own table
@@ -38,6 +39,7 @@ export async function benchStorage(args: string[]): Promise<void> {
       peers: { type: "string", default: "" },
       cases: { type: "string", default: caseNames.join(",") },
       megabytes: { type: "string", default: "1000" },
+      batch: { type: "string", default: "1" },
       output: { type: "string" },
       from: { type: "string" },
       write: { type: "boolean", default: false },
@@ -49,9 +51,13 @@ export async function benchStorage(args: string[]): Promise<void> {
     return;
   }
   const withEtcd = oneOf(["etcd"], values.peers).length > 0;
+  const filling = {
+    megabytes: positive("megabytes", values.megabytes),
+    batch: positive("batch", values.batch),
+  };
   const results: StorageResults =
     values.from === undefined
-      ? await measured(oneOf(caseNames, values.cases), positive("megabytes", values.megabytes), withEtcd)
+      ? await measured(oneOf(caseNames, values.cases), filling, withEtcd)
       : JSON.parse(readFileSync(values.from, "utf8"));
   process.stdout.write(`${[table(storageTable(results)), ...results.notes].join("\n")}\n`);
   if (values.output !== undefined) writeFileSync(values.output, `${JSON.stringify(results, undefined, 2)}\n`);
@@ -63,7 +69,7 @@ export async function benchStorage(args: string[]): Promise<void> {
   }
 }
 
-async function measured(cases: StorageCase[], megabytes: number, withEtcd: boolean): Promise<StorageResults> {
+async function measured(cases: StorageCase[], filling: Filling, withEtcd: boolean): Promise<StorageResults> {
   const products = [{ title: "Quorate", product: quorate }];
   if (withEtcd) products.push({ title: (await installedEtcd()).title, product: etcd });
   const systems: StorageResults["systems"][number][] = [];
@@ -84,9 +90,9 @@ async function measured(cases: StorageCase[], megabytes: number, withEtcd: boole
     };
     await slowDiskCases(product, measure);
     await smallValueCases(product, measure);
-    await largeStoreCases(product, megabytes, measure);
+    await largeStoreCases(product, filling, measure);
     systems.push({ title, figures });
   }
   const machine = { processors: cpus().length, model: cpus()[0]?.model ?? "", node: process.version };
-  return { date: new Date().toISOString(), machine, megabytes, cases, systems, notes };
+  return { date: new Date().toISOString(), machine, ...filling, cases, systems, notes };
 }

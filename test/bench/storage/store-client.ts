@@ -38,8 +38,8 @@ export class StoreClient implements Disposable {
   }
 
   /** Puts the keys in one transaction. */
-  async putAll(keys: readonly string[], value: Uint8Array): Promise<void> {
-    const success = keys.map((key) => ({
+  async putAll(pairs: readonly (readonly [key: string, value: Uint8Array])[]): Promise<void> {
+    const success = pairs.map(([key, value]) => ({
       request: { case: "requestPut" as const, value: { key: Buffer.from(key), value } },
     }));
     await this.#grpc.call(kv.txn, create(TxnRequestSchema, { success }), PATIENCE_MS);
@@ -51,11 +51,12 @@ export class StoreClient implements Disposable {
   }
 
   async compact(revision: bigint): Promise<void> {
-    await this.#grpc.call(
-      kv.compact,
-      create(CompactionRequestSchema, { revision, physical: true }),
-      PATIENCE_MS,
-    );
+    await this.#grpc
+      .call(kv.compact, create(CompactionRequestSchema, { revision, physical: true }), PATIENCE_MS)
+      .catch((error: unknown) => {
+        // Quorate also compacts by itself, and may be ahead.
+        if (!String(error).includes("has been compacted")) throw error;
+      });
   }
 
   async grant(): Promise<bigint> {
