@@ -45,7 +45,7 @@ it("has as many blocks as this test knows of", () => {
     shell: shellBlocks.length,
     program: programBlocks.length,
     tour: tour.length,
-  }).toEqual({ shell: 2, program: 1, tour: 9 });
+  }).toEqual({ shell: 2, program: 1, tour: 10 });
 });
 
 it("README's commands work, from top to bottom", async () => {
@@ -92,6 +92,8 @@ it("the programs of README and of the SDK's tour compile and work, from top to b
     "put /config/db postgres://db2",
     "put /config/previous postgres://db1",
     "[ '/services/api/1' ]",
+    "/services/api/1",
+    "hello",
     "no work under the lock from here on",
     expect.stringMatching(/^worker-1 \d+$/),
     "refused: the lock is not held under that token",
