@@ -62,7 +62,10 @@ it.concurrent("has the node lead that is to, and tells which zone must not be lo
 
   const told = () => cli(["member", "list"], { endpoints: cluster.endpoints });
   // It may lead from the beginning, before every node has told what it is.
-  await eventually(async () => !/ - +\d+$/m.test((await told()).stdout), "every node to tell its zone");
+  await eventually(
+    async () => /east.*east.*west/s.test((await told()).stdout),
+    "every node to tell its zone",
+  );
   const list = await told();
   expect(list.stdout).toMatch(
     /FORMAT +ZONE +PRIORITY\nn1 .* east +0\nn2 .* east +50\nn3 .* leader .* west +100\n$/,
