@@ -17,12 +17,15 @@ const SEEDS = 20;
  * them written twice.
  */
 const WRITER = `
-  import { fdatasyncSync, openSync, writeSync } from "node:fs";
+  import { fdatasync, fdatasyncSync, openSync, writeSync } from "node:fs";
   const log = openSync(process.argv[2], "r+");
   const write = (text, sectors, from) => writeSync(log, Buffer.alloc(sectors * 512, text), 0, sectors * 512, from * 512);
-  write("a", 2, 0);
+  write("a", 1, 0);
   fdatasyncSync(log);
+  write("a", 1, 1);
+  const synced = new Promise((resolve) => fdatasync(log, resolve));
   write("b", 4, 2);
+  await synced;
   write("c", 1, 3);
   process.kill(process.pid, "SIGKILL");
 `;

@@ -7,7 +7,7 @@ import { basename, join } from "node:path";
 import { JOURNAL_FOLDER, type ReplacedBytes } from "./unsynced-writes.js";
 
 const folder = process.env[JOURNAL_FOLDER] ?? "";
-const { openSync, closeSync, readSync, writeSync, fsyncSync, fdatasyncSync } = fs;
+const { openSync, closeSync, readSync, writeSync, fsyncSync, fdatasync, fdatasyncSync } = fs;
 
 /** The journals of the open segments of the log, by descriptor. */
 const journals = new Map<number, string>();
@@ -50,6 +50,17 @@ Object.assign(fs, {
   fdatasyncSync(descriptor: number): void {
     fdatasyncSync(descriptor);
     forgetReplaced(descriptor);
+  },
+  /** Covers only the writes that came before the call. A log has one sync in progress at a time. */
+  fdatasync(descriptor: number, done: fs.NoParamCallback): void {
+    const journal = journals.get(descriptor);
+    const coveredBytes = journal === undefined ? 0 : fs.statSync(journal, { throwIfNoEntry: false })?.size;
+    fdatasync(descriptor, (error) => {
+      if (error === null && journal !== undefined && coveredBytes !== undefined) {
+        fs.writeFileSync(journal, fs.readFileSync(journal).subarray(coveredBytes));
+      }
+      done(error);
+    });
   },
 });
 syncBuiltinESMExports();
