@@ -9,6 +9,25 @@ permissions:
   contents: read
 
 jobs:
+  tests:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 120
+    container:
+      # The same environment as in ci.yml.
+      image: node:24-bookworm
+      options: --init --privileged
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          fetch-depth: 0
+          persist-credentials: false
+      - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
+      - uses: mamba-org/setup-micromamba@v2
+        with:
+          init-shell: none
+      - run: .ci/tools
+      - run: .ci/nightly tests --require-tools --except image
+
   nightly:
     name: ${{ matrix.job }}
     runs-on: ubuntu-24.04

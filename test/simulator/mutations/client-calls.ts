@@ -10,7 +10,7 @@ export const clientCallMutations: readonly Mutation[] = [
     wrong: "an option in a place where it is not read is silently not obeyed, a fence for example",
     trips: ["FENCE"],
     court: "unit tests",
-    tests: ["sdk/src/client/nonsense.test.ts"],
+    tests: ["sdk/src/client/nonsense.ci.test.ts"],
     edits: [
       {
         file: "sdk/src/arguments/call.ts",

@@ -26,7 +26,7 @@ export const storageMutations: readonly Mutation[] = [
     wrong: "the entries after one that a new leader replaced are there again after a restart",
     trips: ["DUR"],
     court: "unit tests",
-    tests: ["server/src/storage/log/log-commit.test.ts"],
+    tests: ["server/src/storage/log/log-commit.isolated.test.ts"],
     edits: [
       {
         file: "server/src/storage/log/entry-index.ts",
@@ -115,7 +115,7 @@ export const storageMutations: readonly Mutation[] = [
     wrong: "what a killed process left in the log is acted upon before it is synced",
     trips: ["DUR", "ES", "LC", "MONO"],
     court: "storage tests",
-    tests: ["test/simulator/disk/log-store.test.ts"],
+    tests: ["test/simulator/disk/log-store.isolated.test.ts"],
     edits: [{ file: segmentWriter, find: "    writeAgain(folder, file, lastGroup);\n", replace: "" }],
   },
   {

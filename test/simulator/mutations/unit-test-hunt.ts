@@ -34,13 +34,7 @@ export function judgeTests(results: readonly TestResult[]): Caught | undefined {
 export async function huntInTests(mutation: Mutation): Promise<Caught | undefined> {
   const child = spawn(
     process.execPath,
-    [
-      join(root, "node_modules", "vitest", "vitest.mjs"),
-      "run",
-      ...["unit", "thorough", "simulator"].flatMap((name) => ["--project", name]),
-      "--reporter=json",
-      ...(mutation.tests ?? []),
-    ],
+    [join(root, "node_modules", "vitest", "vitest.mjs"), "run", "--reporter=json", ...(mutation.tests ?? [])],
     {
       cwd: root,
       env: { ...process.env, QUORATE_MUTATION: JSON.stringify(mutation.edits) },

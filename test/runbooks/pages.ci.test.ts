@@ -20,6 +20,7 @@ it("every page is rehearsed, and found from docs/troubleshooting.md", () => {
   const troubleshooting = readFileSync(join(root, "docs/troubleshooting.md"), "utf8");
   expect(pages.length).toBeGreaterThan(5);
   expect(pages.filter((page) => !troubleshooting.includes(`(runbooks/${page})`))).toEqual([]);
-  const rehearsal = (page: string): string => join(root, "test/runbooks", page.replace(/\.md$/, ".test.ts"));
+  const rehearsal = (page: string): string =>
+    join(root, "test/runbooks", page.replace(/\.md$/, ".nightly.test.ts"));
   expect(pages.filter((page) => !existsSync(rehearsal(page)))).toEqual([]);
 });

@@ -2,23 +2,20 @@ import { expect, it } from "vitest";
 import { huntInSimulation } from "./mutations/hunt.js";
 import { judgeSeeds, simulated } from "./run/judged-seeds.js";
 
-/**
- * Those after the ones of `first-seeds.test.ts`. What is rare must have happened in 300 or more: `npm run
- * simulate -- --seeds 300`.
- */
-const FIRST = 61;
-const SEEDS = 140;
-/** The canary needs some ten of them. */
+/** Continues after the seeds of `more-seeds.ci.test.ts`. Rare events are required only of 300 seeds or more. */
+const FIRST = 41;
+const SEEDS = 160;
+/** About ten seeds are enough to catch the known bug. */
 const CANARY_SEEDS_MAX = 200;
-const PATIENCE_MS = 900_000;
+const TIMEOUT_MS = 3_600_000;
 
 it(
-  `no invariant is violated in ${SEEDS} more runs, in which enough happens`,
+  `${SEEDS} more seeds violate no invariant and reach the coverage floors`,
   async () => {
     const judgement = await simulated((pool) => judgeSeeds(pool, FIRST, SEEDS));
     expect(judgement).toMatchObject({ violations: [], tooLittle: [], runs: SEEDS });
   },
-  PATIENCE_MS,
+  TIMEOUT_MS,
 );
 
 it(
@@ -30,5 +27,5 @@ it(
     );
     expect(caught?.by).toMatch(/^(LC|DUR|SMS|ES|ASSERT|LIN)$/);
   },
-  PATIENCE_MS,
+  TIMEOUT_MS,
 );
