@@ -1,13 +1,13 @@
 import { existsSync, readdirSync, rmdirSync } from "node:fs";
 import type { Server as HttpServer } from "node:http";
 import { Server as GrpcServer, setLogger } from "@grpc/grpc-js";
+import { NEWEST_LEVEL } from "@quorate/common/feature-levels";
 import type { Logger } from "pino";
 import { exposesKeys } from "./api/console/exposure.js";
 import { isLoopback } from "./api/console/guard.js";
 import type { LogLevelSetting } from "./api/native/cluster/log-level-call.js";
 import type { Reported } from "./api/native/cluster/report-call.js";
 import { ClientServices } from "./client-services.js";
-import { COMMAND_FORMAT } from "./codec/command-format.js";
 import type { NodeSetting } from "./node/assembly.js";
 import type { BackupReport } from "./node/backup-report.js";
 import { establishIdentity, knownIdentity, noteStart, started } from "./node/bootstrap/identity.js";
@@ -303,7 +303,7 @@ function nodeOptions(options: ServerOptions, identity: Identity): NodeOptions {
     identity,
     addressBook: new Map(options.initialCluster.map(({ name, address }) => [name, address])),
     clientEndpoint: options.clientAdvertise,
-    commandFormat: options.commandFormat ?? COMMAND_FORMAT,
+    commandFormat: options.commandFormat ?? NEWEST_LEVEL,
   };
 }
 

@@ -1,22 +1,19 @@
-import { readFileSync } from "node:fs";
-import { join } from "node:path";
+import { NEWEST_LEVEL } from "@quorate/common/feature-levels";
 import { expect, it } from "vitest";
 import { LocalCluster } from "../cluster/local-cluster.js";
-import { cli, root } from "./cli-run.js";
+import { cli } from "./cli-run.js";
 
-/** The command line knows by itself what each level of the servers brought. */
-const described = readFileSync(join(root, "cli/src/commands/cluster/feature-level.ts"), "utf8");
-
-it("tells the level that the servers have, and knows what each brought", async () => {
+it("reports the level of the servers, and ignores a learner that has not joined", async () => {
   await using cluster = await LocalCluster.start({ nodes: 1 });
-  const newest = Math.max(
-    ...[...described.matchAll(/\{\s+level: (\d+),\s+feature/g)].map(([, level]) => Number(level)),
-  );
   expect((await cli(["cluster", "level"], cluster)).stdout).toBe(
-    `level ${newest}, supported by all members (1)\n`,
+    `level ${NEWEST_LEVEL}, supported by all members (1)\n`,
   );
   await using client = await cluster.connect();
   await client.addMember("n2", "127.0.0.1:1");
   const { stdout } = await cli(["cluster", "level", "--output", "json"], cluster);
-  expect(JSON.parse(stdout)).toMatchObject({ level: newest, heldBackBy: [], members: [{}, { level: 0 }] });
+  expect(JSON.parse(stdout)).toMatchObject({
+    level: NEWEST_LEVEL,
+    heldBackBy: [],
+    members: [{}, { level: 0 }],
+  });
 });

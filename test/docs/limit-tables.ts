@@ -1,12 +1,8 @@
+import { levelOf } from "@quorate/common/feature-levels";
 import { configBounds } from "@quorate/common/recipes/configurations";
 import { bounds as sdk } from "../../sdk/src/bounds.js";
 import { bounds as server } from "../../server/src/bounds.js";
-import {
-  LARGE_VALUE_FORMAT,
-  LEASE_IDS_FORMAT,
-  PAST_READS_FORMAT,
-  SMALL_VALUE_BYTES_MAX,
-} from "../../server/src/codec/command-format.js";
+import { SMALL_VALUE_BYTES_MAX } from "../../server/src/codec/command-format.js";
 import type { Option } from "../../server/src/options/option.js";
 import { optionDefinitions as options } from "../../server/src/options/server-options.js";
 import {
@@ -86,7 +82,7 @@ export const limitTables: Readonly<Record<string, readonly (readonly [string, st
       TOO_LARGE,
     ],
     [
-      `Value, below [feature level](compatibility.md#feature-levels) ${LARGE_VALUE_FORMAT}`,
+      `Value, below [feature level](compatibility.md#feature-levels) ${levelOf("valuesOver1MiB")}`,
       bytes(SMALL_VALUE_BYTES_MAX),
       "`MEMBERSHIP_REFUSED`",
     ],
@@ -126,7 +122,7 @@ export const limitTables: Readonly<Record<string, readonly (readonly [string, st
       `${OVERLOADED}; the SDK retries`,
     ],
     [
-      `Data that a write transaction reads at past revisions, from feature level ${PAST_READS_FORMAT}`,
+      `Data that a write transaction reads at past revisions, from feature level ${levelOf("pastReadLimit")}`,
       bytes(TXN_PAST_BYTES_MAX),
       `${TOO_LARGE}; nothing is written`,
     ],
@@ -181,7 +177,7 @@ export const limitTables: Readonly<Record<string, readonly (readonly [string, st
     ["Leases and sessions together", count(leaseBounds.countMax), "`LEASES_EXCEEDED` until some expire"],
     [
       "Lease ID chosen by the caller",
-      `any 64-bit integer; 1 to 2^${Math.log2(LEASE_ID_MAX)} below feature level ${LEASE_IDS_FORMAT}`,
+      `any 64-bit integer; 1 to 2^${Math.log2(LEASE_ID_MAX)} below feature level ${levelOf("leaseIds")}`,
       "`MEMBERSHIP_REFUSED`",
     ],
     ["Leases in one keepalive call", count(server.keepAliveLeasesMax), TOO_LARGE],

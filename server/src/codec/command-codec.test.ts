@@ -1,4 +1,5 @@
 import { create, fromBinary, toBinary } from "@bufbuild/protobuf";
+import { NEWEST_LEVEL } from "@quorate/common/feature-levels";
 import { CommandBatchSchema } from "@quorate/proto";
 import { describe, expect, it } from "vitest";
 import type { CommandBody } from "../state-machine/command.js";
@@ -12,7 +13,7 @@ import {
   txn,
 } from "../state-machine/machine.test-support.js";
 import { decodeBatch, encodeBatch } from "./command-codec.js";
-import { asUnderstood, COMMAND_FORMAT, formatOfCommand, UnknownFormat } from "./command-format.js";
+import { asUnderstood, formatOfCommand, UnknownFormat } from "./command-format.js";
 
 function roundTrip(body: CommandBody): CommandBody | undefined {
   const command = { sessionId: 0, sequence: 0, lowestPending: 0, fence: undefined, body };
@@ -224,9 +225,9 @@ describe("command codec", () => {
   });
 
   it("refuses a format it does not know", () => {
-    const newer = toBinary(CommandBatchSchema, create(CommandBatchSchema, { format: COMMAND_FORMAT + 1 }));
+    const newer = toBinary(CommandBatchSchema, create(CommandBatchSchema, { format: NEWEST_LEVEL + 1 }));
     expect(() => decodeBatch(newer)).toThrow(UnknownFormat);
-    expect(() => decodeBatch(newer)).toThrow(`command format ${COMMAND_FORMAT + 1}`);
+    expect(() => decodeBatch(newer)).toThrow(`command format ${NEWEST_LEVEL + 1}`);
     expect(() => decodeBatch(new Uint8Array(0))).toThrow(UnknownFormat);
     const present = toBinary(CommandBatchSchema, create(CommandBatchSchema, { format: 2 }));
     expect(decodeBatch(present).commands).toEqual([]);

@@ -1,3 +1,4 @@
+import { NEWEST_LEVEL } from "@quorate/common/feature-levels";
 import {
   type CommandBatch,
   CommandBatchSchema,
@@ -8,7 +9,7 @@ import type { Command, CommandBody } from "../state-machine/command.js";
 import { leaseIdOf } from "../state-machine/leases/lease-id.js";
 import { asBuffer, keyFromBytes, keyToBytes } from "./bytes.js";
 import { clientFromMessage, clientToMessage } from "./client-codec.js";
-import { COMMAND_FORMAT, formatOfCommand, UnknownFormat } from "./command-format.js";
+import { formatOfCommand, UnknownFormat } from "./command-format.js";
 import { importFromMessage, importToMessage } from "./import-codec.js";
 import { memberFromMessage, memberToMessage } from "./member-codec.js";
 import {
@@ -49,7 +50,7 @@ export function encodeBatch(batch: CommandBatchData): Uint8Array {
  * view would pin the whole entry.
  * @throws UnknownFormat when a newer version wrote it: the node must stop, not guess.
  */
-export function decodeBatch(bytes: Uint8Array, known = COMMAND_FORMAT): CommandBatchData {
+export function decodeBatch(bytes: Uint8Array, known = NEWEST_LEVEL): CommandBatchData {
   const { format, origin, batchId, commands } = wire.decode(asBuffer(bytes));
   if (format > known || format === 0) throw new UnknownFormat(`command format ${format}`, known);
   return { origin, batchId: Number(batchId), commands: commands.map(commandFromMessage) };

@@ -1,10 +1,10 @@
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { NEWEST_LEVEL } from "@quorate/common/feature-levels";
 import { pino } from "pino";
 import { afterEach, beforeEach, expect, it, vi } from "vitest";
 import { bounds } from "../bounds.js";
-import { COMMAND_FORMAT } from "../codec/command-format.js";
 import { readOptions } from "../options/read-options.js";
 import type { CommandBody, Result } from "../state-machine/index.js";
 import { del, put } from "../state-machine/machine.test-support.js";
@@ -53,7 +53,7 @@ async function start(flags: readonly string[] = [], directory = openDataDirector
       identity,
       addressBook: new Map(),
       clientEndpoint: "127.0.0.1:2",
-      commandFormat: COMMAND_FORMAT,
+      commandFormat: NEWEST_LEVEL,
     },
     directory,
     storage: diskStorage,

@@ -1,4 +1,5 @@
-import { formatOf, OPERATOR_FORMAT } from "../codec/command-format.js";
+import { levelOf } from "@quorate/common/feature-levels";
+import { formatOf } from "../codec/command-format.js";
 import type { AdministeredChange } from "../node/members/administration.js";
 import type { KnownMember } from "../node/members/member-list.js";
 import type { Node } from "../node/node.js";
@@ -93,7 +94,7 @@ export class ClusterOperations {
    */
   async putInternal(put: Put): Promise<boolean> {
     const { isOn } = this.#node.machine.auth;
-    if (isOn && !this.#node.memberList.understands(OPERATOR_FORMAT)) return false;
+    if (isOn && !this.#node.memberList.understands(levelOf("operatorAccess"))) return false;
     const command = isOn ? { ...sessionless(put), byOperator: true as const } : sessionless(put);
     return await new Promise((resolve) =>
       this.#node.submit(command, (outcome) => resolve(outcome.kind === "put")),

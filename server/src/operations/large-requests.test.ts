@@ -1,8 +1,9 @@
 import { setImmediate as nextTurn } from "node:timers/promises";
+import { levelOf } from "@quorate/common/feature-levels";
 import { beforeEach, describe, expect, it } from "vitest";
 import { bounds } from "../bounds.js";
 import { decodeBatch, encodeBatch } from "../codec/command-codec.js";
-import { asUnderstood, PAST_READS_FORMAT } from "../codec/command-format.js";
+import { asUnderstood } from "../codec/command-format.js";
 import { HeldHistory } from "../node/maintenance/held-history.js";
 import { Proposals, sessionless } from "../node/requests/proposals.js";
 import type { Command, Range, Txn, TxnOperation } from "../state-machine/index.js";
@@ -165,15 +166,15 @@ describe("a transaction that writes and reads past revisions", () => {
   it("is rejected before it writes if it reads too much, once every member does so", () => {
     const old = overwritten();
     const reading = (count: number): Txn => txn([], [put("/w", "1"), txn([], times(count, old))]);
-    expect(state.command(logged(reading(33), PAST_READS_FORMAT))).toMatchObject({ code: "TOO_LARGE" });
+    expect(state.command(logged(reading(33), levelOf("pastReadLimit")))).toMatchObject({ code: "TOO_LARGE" });
     expect(state.text("/w")).toBeUndefined();
-    expect(state.command(logged(reading(31), PAST_READS_FORMAT)).kind).toBe("txn");
-    expect(state.command(logged(reading(33), PAST_READS_FORMAT - 1)).kind).toBe("txn");
+    expect(state.command(logged(reading(31), levelOf("pastReadLimit"))).kind).toBe("txn");
+    expect(state.command(logged(reading(33), levelOf("pastReadLimit") - 1)).kind).toBe("txn");
   });
 
   it("has a log entry of its own", () => {
     const proposals = new Proposals({ origin: 1n, firstBatchId: 1, patienceMs: 1 });
-    const command = logged(txn([], [put("/w"), range("/a", { revision: 1 })]), PAST_READS_FORMAT);
+    const command = logged(txn([], [put("/w"), range("/a", { revision: 1 })]), levelOf("pastReadLimit"));
     for (const each of [sessionless(put("/a")), command, command]) proposals.collect(each, () => undefined);
     expect(proposals.takeBatches(0)).toHaveLength(3);
   });

@@ -1,4 +1,4 @@
-import { READDRESSING_FORMAT } from "../../../server/src/codec/command-format.js";
+import { levelOf } from "@quorate/common/feature-levels";
 import type { ServerOptions } from "../../../server/src/options/server-options.js";
 import type { RunningServer } from "../../../server/src/server.js";
 import type { SimulatedDisk } from "../disk/simulated-disk.js";
@@ -45,7 +45,7 @@ export function isOlder({ version }: SimulatedNode): boolean {
 
 /** Whether a version can read the newest configuration in its log. */
 export function canRead(version: number, view: RaftView): boolean {
-  return version >= READDRESSING_FORMAT || !view.isReaddressed;
+  return version >= levelOf("addressChanges") || !view.isReaddressed;
 }
 
 /** Data directory of every node. */

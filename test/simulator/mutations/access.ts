@@ -118,8 +118,8 @@ export const accessMutations: readonly Mutation[] = [
   {
     ...shown("names-kept-before-all-know", "who makes a change is kept before all members know how", {
       file: "server/src/codec/command-format.ts",
-      find: "if (understands(ATTRIBUTION_FORMAT)) return",
-      replace: "if (understands(USER_FORMAT)) return",
+      find: 'if (understands(levelOf("authors"))) return',
+      replace: 'if (understands(levelOf("users"))) return',
     }),
     trips: ["LIVE"],
   },

@@ -37,7 +37,7 @@ export const autopilotMutations: readonly Mutation[] = [
     edits: [
       {
         file: "server/src/node/members/member-publisher.ts",
-        find: "memberList.understands(PLACEMENT_FORMAT) ? about.placement : known?.placement",
+        find: 'memberList.understands(levelOf("placement")) ? about.placement : known?.placement',
         replace: "memberList.understands(1) ? about.placement : known?.placement",
       },
     ],

@@ -1,4 +1,4 @@
-import { USER_FORMAT } from "../../../server/src/codec/command-format.js";
+import { levelOf } from "@quorate/common/feature-levels";
 import type { Random } from "../world/random.js";
 import type { SimulationOptions } from "./options.js";
 import { allNewest, NEWEST_VERSION } from "./versions.js";
@@ -87,7 +87,7 @@ export function usersAndRights(random: Random): Partial<SimulationOptions> {
     historyRevisionsKept: random.pick([20, 1_000]),
     spaceBytesMax: 0,
     leadershipMs: 0,
-    versions: isMixed ? { ...allNewest, founders: [USER_FORMAT, NEWEST_VERSION] } : allNewest,
+    versions: isMixed ? { ...allNewest, founders: [levelOf("users"), NEWEST_VERSION] } : allNewest,
     faults: {
       ...(isMixed ? { upgrade: allNewest.upgradeMs } : {}),
       kill: random.pick([2_000, 5_000]),

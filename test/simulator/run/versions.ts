@@ -1,4 +1,4 @@
-import { COMMAND_FORMAT } from "../../../server/src/codec/command-format.js";
+import { NEWEST_LEVEL } from "@quorate/common/feature-levels";
 import type { Random } from "../world/random.js";
 import type { SimulationOptions } from "./options.js";
 
@@ -18,7 +18,7 @@ export interface Versions {
 const MIXED_SHARE = 0.08;
 
 /** The newest version: the default for every node, and the target of upgrades. */
-export const NEWEST_VERSION = COMMAND_FORMAT;
+export const NEWEST_VERSION = NEWEST_LEVEL;
 
 const newest = [NEWEST_VERSION];
 

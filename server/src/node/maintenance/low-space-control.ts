@@ -1,5 +1,5 @@
+import { levelOf } from "@quorate/common/feature-levels";
 import type { Logger } from "pino";
-import { DISK_TELLING_FORMAT } from "../../codec/command-format.js";
 import type { Raft } from "../../raft/index.js";
 import type { MemberList } from "../members/member-list.js";
 import type { Part } from "../part.js";
@@ -43,7 +43,7 @@ export class LowSpaceControl implements Part {
    * Whether a follower has reported room to this leader. One whose version does not report it counts as low.
    */
   hasRoom(id: number): boolean {
-    return this.#told.get(id) === false && this.#parts.memberList.formatOf(id) >= DISK_TELLING_FORMAT;
+    return this.#told.get(id) === false && this.#parts.memberList.formatOf(id) >= levelOf("lowSpaceReports");
   }
 
   /** Leader or term changed: earlier reports may be out of date. */

@@ -1,5 +1,6 @@
+import { levelOf } from "@quorate/common/feature-levels";
 import { bounds } from "../../bounds.js";
-import { formatOf, LARGE_VALUES_FORMAT, REQUEST_LIMITS_FORMAT } from "../../codec/command-format.js";
+import { formatOf } from "../../codec/command-format.js";
 import type { Raft } from "../../raft/index.js";
 import { type CommandBody, GROWTH_STOPPED_BYTES, type Limits } from "../../state-machine/index.js";
 import type { LogStore } from "../../storage/log/log-store.js";
@@ -90,7 +91,7 @@ export class Maintenance implements Part {
     if (nowMs >= this.#nextFlushMs) {
       this.#nextFlushMs = nowMs + bounds.flushIntervalMs;
       const { flusher } = this.#parts.state;
-      if (this.#parts.understood(LARGE_VALUES_FORMAT)) flusher.separateValues();
+      if (this.#parts.understood(levelOf("valueTable"))) flusher.separateValues();
       flusher.requestSync();
       this.#cutLog();
       if (this.#parts.raft.leadsUpToDate) this.#compact(nowMs);
@@ -140,7 +141,7 @@ export class Maintenance implements Part {
 
   get #wantedLimits(): Limits {
     const { options, stopsGrowth, understood } = this.#parts;
-    const { txnOperationsMax = 0, valueBytesMax = 0 } = understood(REQUEST_LIMITS_FORMAT) ? options : {};
+    const { txnOperationsMax = 0, valueBytesMax = 0 } = understood(levelOf("requestLimits")) ? options : {};
     return {
       spaceBytesMax: stopsGrowth(this.#growthStopped) ? GROWTH_STOPPED_BYTES : options.spaceBytesMax,
       sessionResultBytesMax: bounds.sessionResultBytesMax,

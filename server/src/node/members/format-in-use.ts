@@ -1,4 +1,5 @@
-import { formatOf, PLACEMENT_FORMAT, USER_FORMAT } from "../../codec/command-format.js";
+import { levelOf } from "@quorate/common/feature-levels";
+import { formatOf } from "../../codec/command-format.js";
 import type { Member } from "../../raft/index.js";
 import type { StateMachine } from "../../state-machine/index.js";
 
@@ -16,7 +17,7 @@ export function formatInUse(
   machine: Pick<StateMachine, "member" | "auth" | "historyId">,
   members: readonly Member[],
 ): number {
-  if (members.some(({ id }) => machine.member(id)?.placement !== undefined)) return PLACEMENT_FORMAT;
-  if (machine.auth.isOn) return USER_FORMAT;
+  if (members.some(({ id }) => machine.member(id)?.placement !== undefined)) return levelOf("placement");
+  if (machine.auth.isOn) return levelOf("users");
   return machine.historyId === "" ? 1 : HISTORY_ID_FORMAT;
 }

@@ -1,4 +1,4 @@
-import { PLACEMENT_FORMAT } from "../../codec/command-format.js";
+import { levelOf } from "@quorate/common/feature-levels";
 import type { Raft } from "../../raft/index.js";
 import type { SetMember } from "../../state-machine/index.js";
 import type { Part } from "../part.js";
@@ -74,7 +74,7 @@ export class MemberPublisher implements Part {
   #placement(): Pick<SetMember, "placement"> {
     const { about, memberList, state } = this.#parts;
     const known = state.machine.member(about.memberId);
-    const placement = memberList.understands(PLACEMENT_FORMAT) ? about.placement : known?.placement;
+    const placement = memberList.understands(levelOf("placement")) ? about.placement : known?.placement;
     return { placement };
   }
 

@@ -1,4 +1,4 @@
-import { READDRESSING_FORMAT } from "../../codec/command-format.js";
+import { levelOf } from "@quorate/common/feature-levels";
 import type { Raft } from "../../raft/index.js";
 import type { AdministeredChange } from "../../transport/administration.js";
 import { type Failure, membershipRefused } from "../failure.js";
@@ -29,7 +29,7 @@ export function versionProblem(
 function unreadable(raft: Raft, memberList: MemberList, named: string): Failure | undefined {
   const moved = findMember(raft.configuration, named)?.id;
   const isSilent = moved !== undefined && raft.isSilent(moved);
-  const older = memberList.lacking(READDRESSING_FORMAT, isSilent ? moved : undefined);
+  const older = memberList.lacking(levelOf("addressChanges"), isSilent ? moved : undefined);
   if (older === undefined) return undefined;
   return membershipRefused(
     memberList.formatOf(older.id) === 0

@@ -1,15 +1,10 @@
+import { levelOf } from "@quorate/common/feature-levels";
 import type { PeerMessage } from "@quorate/proto";
 import type { Raft } from "../../raft/index.js";
 import type { MemberList } from "../members/member-list.js";
 import type { NodeOptions } from "../node-options.js";
 import type { PeerMessageContent, PeerOutbox } from "../peer-outbox.js";
 import { type AgreementMessage, StateAgreement } from "./state-agreement.js";
-
-/**
- * Nodes that understand commands of this format also compare their states; older ones would not understand
- * the request.
- */
-const COMPARING_FORMAT = 2;
 
 type Wire = PeerMessage["message"];
 type AgreementWire = Extract<Wire, { case: "stateSample" | "stateAnswer" | "stateVerdict" }>;
@@ -33,7 +28,8 @@ export function agreementOf({ options, raft, memberList, outbox }: StateAgreemen
     others: () =>
       raft.configuration.members
         .filter(
-          ({ id }) => id !== self && Math.min(commandFormat, memberList.formatOf(id)) >= COMPARING_FORMAT,
+          ({ id }) =>
+            id !== self && Math.min(commandFormat, memberList.formatOf(id)) >= levelOf("stateComparison"),
         )
         .map(({ id }) => id),
     send: (to, message) => outbox.queue(to, toWire(message)),

@@ -1,6 +1,6 @@
 import { randomBytes } from "node:crypto";
+import { levelOf } from "@quorate/common/feature-levels";
 import { bounds } from "../../bounds.js";
-import { ETCD_AUTH_FORMAT, OPERATOR_FORMAT, USER_FORMAT } from "../../codec/command-format.js";
 import type { Failure } from "../../node/failure.js";
 import { nextTurn } from "../../node/next-turn.js";
 import type { Node } from "../../node/node.js";
@@ -75,9 +75,9 @@ export class AuthStore {
     return this.#node.machine.auth.isOn;
   }
 
-  /** Whether every member supports range rules and the other features of `ETCD_AUTH_FORMAT`. */
+  /** Whether every member supports range rules and the rest of the feature `etcdAuth`. */
   get hasEtcdAuthFormat(): boolean {
-    return this.#node.memberList.understands(ETCD_AUTH_FORMAT);
+    return this.#node.memberList.understands(levelOf("etcdAuth"));
   }
 
   isAdministrator(user: string): boolean {
@@ -202,11 +202,11 @@ export class AuthStore {
     compares: readonly Compare[],
     writes: readonly (Put | DeleteRange)[],
   ): Promise<boolean> {
-    await requireClusterVersion(this.#node, USER_FORMAT, "users");
+    await requireClusterVersion(this.#node, levelOf("users"), "users");
     if (writes.some(needsEtcdAuthFormat)) {
       await requireClusterVersion(
         this.#node,
-        ETCD_AUTH_FORMAT,
+        levelOf("etcdAuth"),
         "range rules, arbitrary user and role names, or the built-in role root",
       );
     }
@@ -216,7 +216,7 @@ export class AuthStore {
 
   /** Resolves when every member understands the commands of `writeByOperator`. */
   async understoodByAll(what: string): Promise<void> {
-    await requireClusterVersion(this.#node, OPERATOR_FORMAT, what);
+    await requireClusterVersion(this.#node, levelOf("operatorAccess"), what);
     await this.#node.whole();
   }
 
