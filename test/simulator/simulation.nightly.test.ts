@@ -2,7 +2,7 @@ import { expect, it } from "vitest";
 import { huntInSimulation } from "./mutations/hunt.js";
 import { judgeSeeds, simulated } from "./run/judged-seeds.js";
 
-/** Continues after the seeds of `more-seeds.ci.test.ts`. Rare events are required only of 300 seeds or more. */
+/** Continues after the seeds of `more-seeds.ci.test.ts`. */
 const FIRST = 41;
 const SEEDS = 160;
 /** About ten seeds are enough to catch the known bug. */
