@@ -35,6 +35,10 @@ const features = {
     level: 14,
     enables: "lock queue entries that keep their place when their lease changes",
   },
+  writeOrder: {
+    level: 14,
+    enables: "the writes of a session keep their order through rejections, reconnects and leader changes",
+  },
 } as const;
 
 /** A feature that requires a feature level. */

@@ -6,6 +6,12 @@ export type WireErrorCode = Exclude<keyof typeof ErrorCode, "UNSPECIFIED">;
 /** The codes that only clients create. They have no number on the wire. */
 type ClientErrorCode = "COMPARE_FAILED" | "INVALID_DOCUMENT" | "CLOSED";
 
+/**
+ * Marks a HISTORY_CHANGED error of a cluster that kept its history ID. Released servers distinguish that case
+ * only by this text, so it must not change.
+ */
+export const rollbackMessage = "the cluster has lost acknowledged writes";
+
 /** What an error code means, and what to do about it. */
 export interface ErrorDefinition {
   /**

@@ -5,6 +5,7 @@ export {
   type ErrorDefinition,
   errorDefinitions,
   isWireErrorCode,
+  rollbackMessage,
   type WireErrorCode,
   wireErrorCode,
 } from "./error-definitions.js";

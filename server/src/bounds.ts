@@ -128,6 +128,8 @@ const values = {
   outcomeAheadMax: 2 ** 32,
   /** Operations of one session stream that wait for an answer. */
   sessionInFlightMax: 65_536,
+  /** Bytes of queued writes at which a session stream is paused: more than the SDK's window of small puts. */
+  sessionQueuedBytesMax: 16_777_216,
   /**
    * Bytes of answers in one message of a session stream before another is begun; a single answer may be
    * larger.

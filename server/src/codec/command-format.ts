@@ -61,9 +61,10 @@ export function formatOf(body: CommandBody): number {
 }
 
 /** The oldest format that has the command with its fence, user and flags. */
-export function formatOfCommand({ body, fence, user, attributed, byOperator }: Command): number {
+export function formatOfCommand({ body, fence, user, attributed, byOperator, after }: Command): number {
   return Math.max(
     formatOf(body),
+    after === undefined ? 1 : levelOf("writeOrder"),
     attributed === true ? levelOf("authors") : 1,
     byOperator === true ? levelOf("operatorAccess") : 1,
     user !== undefined && user !== ""
@@ -90,6 +91,10 @@ export function asUnderstood(
   understands: (format: number) => boolean,
 ): Command | undefined {
   const { user, fence, body } = command;
+  // Older members apply writes in log order. The guarantee of call order begins with this level.
+  if (command.after !== undefined && !understands(levelOf("writeOrder"))) {
+    return asUnderstood({ ...command, after: undefined }, understands);
+  }
   // Older members would not store it, and their state would differ.
   if (body.kind === "grant" && body.client !== undefined && !understands(levelOf("clientInfo"))) {
     const { client: _, ...grant } = body;

@@ -2,6 +2,7 @@ import type { WireErrorCode } from "@quorate/proto";
 import type { Failure } from "../node/failure.js";
 import type { ErrorResult } from "../state-machine/index.js";
 
+export { rollbackMessage } from "@quorate/proto";
 export type { WireErrorCode };
 
 /** Why a request failed. Its code tells whether something may have changed. */

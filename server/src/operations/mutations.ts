@@ -44,12 +44,10 @@ const resultKinds: { readonly [Kind in Mutation["kind"]]: MutationResults[Kind][
   revoke: "done",
 };
 
-/**
- * The mutation's outcome was asked for before it was applied, so it will never be applied under this number.
- */
+/** The mutation will never be applied under this sequence number. */
 const withdrawn = new RequestError(
   "CANCELLED",
-  "the mutation was not applied, because its client had already queried the outcome: send it again with a new sequence number",
+  "the mutation was not applied, because its client had already queried the outcome, or a later write was applied first: send it again with a new sequence number",
 );
 
 /** Submits clients' mutations to the cluster, and serves read-only transactions itself. */
@@ -135,7 +133,7 @@ export class Mutations {
    * the node.
    */
   #submit(operation: InFlightOperation<Result>, { body, fence, bytes }: CheckedMutation, keys: number): void {
-    const { client, sessionId = 0, sequence = 0, lowestPending: sent = 0 } = operation.origin;
+    const { client, sessionId = 0, sequence = 0, lowestPending: sent = 0, after } = operation.origin;
     // The client may have acknowledged more results while this mutation was queued.
     const lowestPending = Math.max(sent, Math.min(sequence, client.lowestPending ?? 0));
     const { user } = client;
@@ -162,7 +160,7 @@ export class Mutations {
     // number: it returns the earlier result or, if there is none, takes the mutation's place.
     const command: WeighedCommand =
       tooMuch === undefined
-        ? { user, sessionId, sequence, lowestPending, fence, body, bytes }
+        ? { user, sessionId, sequence, lowestPending, after, fence, body, bytes }
         : { user, sessionId, sequence, lowestPending, fence: undefined, body: withdrawal };
     this.#node.submit(command, done, operation.trace);
   }

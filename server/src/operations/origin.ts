@@ -4,6 +4,13 @@ import type { Limiter } from "./limits/limiters.js";
 import type { MutationLimits } from "./limits/mutation-limits.js";
 import type { ShownSecret } from "./session-secret.js";
 
+/** Tracks the queued writes of a stream that can slow its client down. */
+export interface WriteBacklog {
+  /** `isNodeBusy`: the node's queues are so long that the stream should add no more. */
+  added(bytes: number, isNodeBusy: boolean): void;
+  removed(bytes: number): void;
+}
+
 /** Whoever waits for the answers of some operations: the client of one call, or of a stream. */
 export interface Client {
   /** Name of the user; "" for none. */
@@ -20,6 +27,8 @@ export interface Client {
   whenRoom(read: () => void): void;
   /** On a session stream: the lowest pending sequence that the client reported last. */
   readonly lowestPending?: number;
+  /** Present on a session stream, whose writes wait under load instead of being shed. */
+  readonly backlog?: WriteBacklog;
   /** Absent for a stream, whose flow control limits its responses. */
   readonly memory?: CallMemory | undefined;
 }
@@ -30,6 +39,8 @@ export interface Origin {
   /** 0 or absent for none. */
   readonly sessionId?: number;
   readonly sequence?: number;
+  /** See `Command.after`. */
+  readonly after?: number | undefined;
   readonly lowestPending?: number;
   /**
    * What the client showed as the session's secret. Absent on a session stream, which showed it when it was

@@ -24,6 +24,7 @@ import type { Lease, LeaseTable } from "./leases/lease.js";
 import { endingLease } from "./leases/lease-end.js";
 import type { LeaseId } from "./leases/lease-id.js";
 import type { Session } from "./leases/session.js";
+import { isOvertaken, refusalOfGap } from "./leases/write-order.js";
 import { type LeaseBounds, QUOTA_COUNTED_KEYS_MAX, RAISED_REVISION_MAX } from "./limits.js";
 import type { MemberTable } from "./members.js";
 import { withdrawnResult } from "./mutation-withdrawal.js";
@@ -155,6 +156,11 @@ export class Applier {
         "SESSION_FULL",
         `the cluster has reached its limit of ${this.#leaseBounds.resultBytesMax} bytes of results retained for retries: acknowledge results, or close sessions that retain many`,
       );
+    }
+    if (command.after !== undefined) {
+      if (isOvertaken(session, sequence)) return this.#keep(lease, session, sequence, withdrawnResult());
+      const gap = refusalOfGap(session, command.after);
+      if (gap !== undefined) return gap;
     }
     const outcome = this.#applyAllowed(command);
     return "kind" in outcome && storedBytes(outcome) === 0

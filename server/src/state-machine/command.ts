@@ -28,6 +28,8 @@ export interface Command {
   readonly sequence: number;
   /** The session no longer waits for results below this sequence. */
   readonly lowestPending: number;
+  /** The sequence that must be executed first, or 0; undefined if unordered. See `leases/write-order.ts`. */
+  readonly after?: number | undefined;
   /** Ownership to check before anything is applied. */
   readonly fence: Fence | undefined;
   readonly body: CommandBody;

@@ -75,7 +75,11 @@ export class SessionReplies {
   }
 
   /** Sends a reply without answers. */
-  tell(about: Partial<Pick<Reply, "welcome" | "leaderEndpoint" | "endpoints" | "stopping">>): void {
+  tell(
+    about: Partial<
+      Pick<Reply, "welcome" | "leaderEndpoint" | "endpoints" | "stopping" | "sessions" | "clusterSessions">
+    >,
+  ): void {
     this.#outflow.write({ ...this.#replyOf([]), ...about }, 0);
   }
 

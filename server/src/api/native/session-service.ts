@@ -23,6 +23,7 @@ import { OpenSessions } from "./open-sessions.js";
 import { carryOut } from "./operation-call.js";
 import { outcomeCall } from "./outcome-call.js";
 import { toSessionId } from "./requests.js";
+import { SessionIntake } from "./session-intake.js";
 import { type Reply, SessionReplies } from "./session-replies.js";
 
 type Call = ServerDuplexStream<SessionRequest, Reply>;
@@ -66,6 +67,7 @@ class SessionCall implements Client {
   readonly user: string;
   readonly address: string;
   readonly limiter: Limiter;
+  readonly backlog: SessionIntake;
   lowestPending = 0;
   readonly #unsubscribe: () => void;
   #sessionId = 0;
@@ -74,6 +76,8 @@ class SessionCall implements Client {
   #inFlight = 0;
   #isClosing = false;
   readonly #replies: SessionReplies;
+  #reportedSessions = 0;
+  #reportedClusterSessions = 0;
   #leaderEndpoint = "";
   #memberEndpoints: readonly string[] = [];
 
@@ -94,7 +98,13 @@ class SessionCall implements Client {
     this.limiter = callers.limiters.of(this.user, this.address);
     this.#node = node;
     this.#operations = operations;
-    this.#replies = new SessionReplies(call, operations.state, () => {
+    this.backlog = new SessionIntake(call);
+    const stream = {
+      write: (reply: Reply, sent: () => void) => call.write(reply, sent),
+      pause: () => this.backlog.pause(),
+      resume: () => this.backlog.resume(),
+    };
+    this.#replies = new SessionReplies(stream, operations.state, () => {
       if (this.#state === "draining" && this.#inFlight === 0) this.#end();
     });
     const forgetLeadership = node.onLeadershipChange(() => this.#tellEndpoints());
@@ -156,10 +166,14 @@ class SessionCall implements Client {
       return;
     }
     this.lowestPending = lowestPending;
-    for (const { sequence, operation, trace } of request.operations) {
+    for (const { sequence, operation, trace, after } of request.operations) {
       const number = Number(sequence);
       if (!(number >= 1 && Number.isSafeInteger(number))) {
         this.#replies.answer(sequence, badSequence);
+        continue;
+      }
+      if (after !== undefined && after >= sequence) {
+        this.#replies.answer(sequence, badPredecessor);
         continue;
       }
       // Keepalives are never refused for load.
@@ -171,7 +185,14 @@ class SessionCall implements Client {
       carryOut(
         this.#operations,
         operation,
-        { client: this, sessionId: this.#sessionId, sequence: number, lowestPending, parent: trace },
+        {
+          client: this,
+          sessionId: this.#sessionId,
+          sequence: number,
+          lowestPending,
+          after: after === undefined ? undefined : Number(after),
+          parent: trace,
+        },
         (answer) => {
           this.#inFlight--;
           this.#replies.answer(sequence, answer);
@@ -179,6 +200,24 @@ class SessionCall implements Client {
       );
     }
     if (request.close) this.#close();
+    else this.#updateCounts();
+  }
+
+  /** Clients pace their reconnects by the session counts, so early ones must learn that a fleet has grown. */
+  #updateCounts(): void {
+    const isStale =
+      hasDrifted(this.#reportedSessions, this.#sessions.count) ||
+      hasDrifted(this.#reportedClusterSessions, this.#operations.state.sessionCount);
+    if (isStale && this.#state === "open") this.#replies.tell(this.#reportCounts());
+  }
+
+  #reportCounts(): { readonly sessions: bigint; readonly clusterSessions: bigint } {
+    this.#reportedSessions = this.#sessions.count;
+    this.#reportedClusterSessions = this.#operations.state.sessionCount;
+    return {
+      sessions: BigInt(this.#reportedSessions),
+      clusterSessions: BigInt(this.#reportedClusterSessions),
+    };
   }
 
   // ---- Opening and closing ----
@@ -227,8 +266,7 @@ class SessionCall implements Client {
       ttlMs: BigInt(ttlMs),
       node: this.#node.name,
       leaderEndpoint: this.#leaderEndpoint,
-      sessions: BigInt(this.#sessions.count),
-      clusterSessions: BigInt(this.#operations.state.sessionCount),
+      ...this.#reportCounts(),
     };
     const dismissal = this.#sessions.isDismissed && { stopping: true };
     this.#replies.tell({ welcome, endpoints: [...this.#memberEndpoints], ...dismissal });
@@ -287,8 +325,14 @@ class SessionCall implements Client {
   }
 }
 
+/** Whether a count has changed by more than an eighth, and by more than a few sessions. */
+function hasDrifted(reported: number, current: number): boolean {
+  return Math.abs(current - reported) > Math.max(8, reported / 8);
+}
+
 const streamFull = overloaded("operations in flight on this stream", bounds.sessionInFlightMax);
 const badLowestPending = new RequestError("INVALID_ARGUMENT", "lowest_pending must be below 2^53");
+const badPredecessor = new RequestError("INVALID_ARGUMENT", "after must be below the sequence number");
 const badSequence = new RequestError(
   "INVALID_ARGUMENT",
   "a sequence number must be at least 1 and below 2^53",

@@ -91,3 +91,22 @@ it.each([
   }
   expect(turns).toBe(expectedTurns);
 });
+
+it.each([
+  [false, ["first", "second"]],
+  [true, ["OVERLOADED", "second"]],
+])("sheds the late writes of a session stream only if it has ended (%s)", async (isGone, expected) => {
+  const backlog = { added: vi.fn(), removed: vi.fn() };
+  const write = (name: string): void =>
+    scheduler.queue("write", { address: "a", isGone, backlog }, 0, (failure) =>
+      outcomes.push(failure?.code ?? name),
+    );
+  scheduler.proposed(bounds.proposedCostMax);
+  write("first");
+  vi.advanceTimersByTime(bounds.queuedMsMax);
+  write("second");
+  scheduler.settled(1);
+  await turn();
+  expect(outcomes).toEqual(expected);
+  expect(backlog.removed).toHaveBeenCalledTimes(2);
+});

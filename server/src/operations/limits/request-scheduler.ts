@@ -1,6 +1,6 @@
 import { bounds } from "../../bounds.js";
 import { type Failure, stopping, unawaited } from "../../node/failure.js";
-import type { Client } from "../origin.js";
+import type { Client, WriteBacklog } from "../origin.js";
 import { FairQueue } from "./fair-queue.js";
 
 /** Reads do not wait for the log, so they queue apart from writes. */
@@ -9,17 +9,21 @@ export type RequestKind = "read" | "write";
 /** Starts a request, or ends it with a failure. Called once, and must not throw. */
 export type Start = (failure?: Failure) => void;
 
-type QueuedClient = Pick<Client, "address" | "isGone">;
+type QueuedClient = Pick<Client, "address" | "isGone" | "backlog">;
 
 interface Queued {
   readonly client: QueuedClient;
   readonly bytes: number;
   readonly sinceMs: number;
+  readonly backlog: WriteBacklog | undefined;
   readonly start: Start;
 }
 
 /** The work of rejecting a request, relative to serving it. */
 const REJECTION_COST = 1 / 8;
+
+/** Share of `queuedBytesMax` at which session streams pause. The rest is for requests that cannot wait. */
+const BACKPRESSURE_SHARE = 1 / 4;
 
 const shedding: Failure = {
   kind: "failure",
@@ -34,7 +38,8 @@ const shedding: Failure = {
  * turn of the event loop, and behind about `proposedCostMax` writes of each node in the log. The rest waits
  * here, where connections are served round-robin, and is rejected after `queuedMsMax`.
  *
- * Invariant: the writes of one connection start in the order of their arrival.
+ * Invariant: the writes of one connection start in the order of their arrival. Shedding one write of a
+ * session stream would let later ones overtake its retry, so such a stream is slowed down instead.
  */
 export class RequestScheduler {
   readonly #queues = { read: new FairQueue<Queued>(), write: new FairQueue<Queued>() };
@@ -69,7 +74,8 @@ export class RequestScheduler {
   queue(kind: RequestKind, client: QueuedClient, bytes: number, start: Start): void {
     const nowMs = performance.now();
     const waitedMs = nowMs - (this.#queues[kind].oldestOf(client.address)?.sinceMs ?? nowMs);
-    if (waitedMs >= bounds.queuedMsMax / 2 || this.#queuedBytes >= bounds.queuedBytesMax) {
+    const isLate = waitedMs >= bounds.queuedMsMax / 2 && backlogOf(kind, client) === undefined;
+    if (isLate || this.#queuedBytes >= bounds.queuedBytesMax) {
       this.#schedule();
       this.#shed += 1;
       start(shedding);
@@ -87,7 +93,9 @@ export class RequestScheduler {
     this.#schedule();
     const held = bytes + bounds.queuedOverheadBytes;
     this.#queuedBytes += held;
-    this.#queues[kind].add(client.address, { client, bytes: held, sinceMs, start });
+    const backlog = backlogOf(kind, client);
+    this.#queues[kind].add(client.address, { client, bytes: held, sinceMs, backlog, start });
+    backlog?.added(held, this.#queuedBytes >= bounds.queuedBytesMax * BACKPRESSURE_SHARE);
   }
 
   /** A write was submitted to the log. `settled` must follow. */
@@ -152,7 +160,8 @@ export class RequestScheduler {
     const queue = this.#queues[kind];
     const { next } = queue;
     if (next === undefined || this.#allowance <= 0) return false;
-    const isLate = nowMs - next.sinceMs >= bounds.queuedMsMax;
+    const canShed = next.backlog === undefined || next.client.isGone;
+    const isLate = canShed && nowMs - next.sinceMs >= bounds.queuedMsMax;
     if (!isLate && !this.#canStart(kind)) return false;
     this.#allowance -= isLate ? REJECTION_COST : 1;
     if (isLate) this.#shed += 1;
@@ -166,5 +175,10 @@ export class RequestScheduler {
     const request = queue.take();
     this.#queuedBytes -= request?.bytes ?? 0;
     request?.start(failure);
+    request?.backlog?.removed(request.bytes);
   }
+}
+
+function backlogOf(kind: RequestKind, client: QueuedClient): WriteBacklog | undefined {
+  return kind === "write" ? client.backlog : undefined;
 }

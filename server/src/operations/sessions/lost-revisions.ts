@@ -1,6 +1,6 @@
 import type { Logger } from "pino";
 import type { StateMachine } from "../../state-machine/index.js";
-import { RequestError } from "../errors.js";
+import { RequestError, rollbackMessage } from "../errors.js";
 
 /** Milliseconds between two log lines about it: every client may tell the same. */
 const TOLD_MS = 60_000;
@@ -28,7 +28,7 @@ export class LostRevisions {
     seen: number,
   ): RequestError | undefined {
     if (seen <= revision) return undefined;
-    const what = `the cluster has lost acknowledged writes: its data ends at revision ${revision} of history ${historyId}, but a client has seen revision ${seen}`;
+    const what = `${rollbackMessage}: its data ends at revision ${revision} of history ${historyId}, but a client has seen revision ${seen}`;
     const nowMs = performance.now();
     if (nowMs - this.#toldMs >= TOLD_MS) {
       this.#toldMs = nowMs;

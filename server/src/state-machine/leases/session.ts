@@ -1,4 +1,5 @@
 import { SESSION_RESULTS_MAX } from "../limits.js";
+import { isWithdrawn } from "../mutation-withdrawal.js";
 import type { Result } from "../results/result.js";
 import { resultBytes } from "../results/result-bytes.js";
 
@@ -10,12 +11,21 @@ export class Session {
   /** Results of mutations by sequence; all at or above `lowestPending`. */
   readonly results = new Map<number, Result>();
   #lowestPending = 1;
+  #highestExecuted = 0;
   // Invariant: the sum of resultBytes over the results kept.
   #resultBytes = 0;
 
   /** The lowest sequence whose result is kept. Never falls. */
   get lowestPending(): number {
     return this.#lowestPending;
+  }
+
+  /**
+   * The highest sequence that was executed. It is derived from the kept results, so members agree on it only
+   * if it is at least `lowestPending`.
+   */
+  get highestExecuted(): number {
+    return this.#highestExecuted;
   }
 
   /** Bytes of the results kept. */
@@ -37,6 +47,7 @@ export class Session {
   /** Keeps a result. */
   keep(sequence: number, result: Result): void {
     this.results.set(sequence, result);
+    if (sequence > this.#highestExecuted && !isWithdrawn(result)) this.#highestExecuted = sequence;
     this.#resultBytes += resultBytes(result);
   }
 

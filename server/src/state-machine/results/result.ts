@@ -30,6 +30,7 @@ export const refusalCodes = [
   "KEY_NOT_FOUND",
   "PERMISSION_DENIED",
   "TOO_LARGE",
+  "OVERLOADED",
 ] as const;
 
 /** Why the state machine refused. */

@@ -61,6 +61,9 @@ export function readCommandBatch(r: WireReader, end: number): CommandBatch {
 
 export function writeCommand(w: WireWriter, m: Written<Command>): void {
   if (m.$unknown !== undefined) w.unknown(m.$unknown);
+  if (m.after !== undefined) {
+    w.uint64(m.after, 240);
+  }
   if (m.command.case === "import") {
     const end = w.length;
     writeImportCommand(w, m.command.value);
@@ -255,6 +258,9 @@ export function readCommand(r: WireReader, end: number): Command {
       case 194:
         if (m.command.case !== undefined) r.leave();
         m.command = { case: "import", value: readImportCommand(r, r.end(end)) };
+        break;
+      case 240:
+        m.after = r.uint64();
         break;
       default:
         r.leave();

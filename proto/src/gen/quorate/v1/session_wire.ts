@@ -192,6 +192,9 @@ export function readSessionHello(r: WireReader, end: number): SessionHello {
 
 export function writeOperation(w: WireWriter, m: Written<Operation>): void {
   if (m.$unknown !== undefined) w.unknown(m.$unknown);
+  if (m.after !== undefined) {
+    w.uint64(m.after, 96);
+  }
   if (m.trace !== undefined) {
     const end = w.length;
     writeTraceContext(w, m.trace);
@@ -298,6 +301,9 @@ export function readOperation(r: WireReader, end: number): Operation {
         if (m.trace !== undefined) r.leave();
         m.trace = readTraceContext(r, r.end(end));
         break;
+      case 96:
+        m.after = r.uint64();
+        break;
       default:
         r.leave();
     }
@@ -308,6 +314,12 @@ export function readOperation(r: WireReader, end: number): Operation {
 
 export function writeSessionReply(w: WireWriter, m: Written<SessionReply>): void {
   if (m.$unknown !== undefined) w.unknown(m.$unknown);
+  if (m.clusterSessions !== undefined) {
+    w.uint64(m.clusterSessions, 64);
+  }
+  if (m.sessions !== undefined) {
+    w.uint64(m.sessions, 56);
+  }
   if (m.stopping !== undefined) {
     w.bool(m.stopping, 48);
   }
@@ -360,6 +372,12 @@ export function readSessionReply(r: WireReader, end: number): SessionReply {
         break;
       case 48:
         m.stopping = r.bool();
+        break;
+      case 56:
+        m.sessions = r.uint64();
+        break;
+      case 64:
+        m.clusterSessions = r.uint64();
         break;
       default:
         r.leave();

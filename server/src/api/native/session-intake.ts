@@ -1,0 +1,47 @@
+import { bounds } from "../../bounds.js";
+import type { WriteBacklog } from "../../operations/origin.js";
+
+/** The readable side of a stream. */
+interface Pausable {
+  pause(): void;
+  resume(): void;
+}
+
+/**
+ * Stops reading a session stream while too many of its writes wait to start, or while `pause` is in effect.
+ * HTTP/2 flow control then holds further requests in the client.
+ */
+export class SessionIntake implements WriteBacklog, Pausable {
+  readonly #stream: Pausable;
+  #queuedBytes = 0;
+  /** Reading resumes when the backlog has shrunk to this; undefined if the backlog has not paused it. */
+  #resumeBytes: number | undefined;
+  #pauses = 0;
+
+  constructor(stream: Pausable) {
+    this.#stream = stream;
+  }
+
+  added(bytes: number, isNodeBusy: boolean): void {
+    this.#queuedBytes += bytes;
+    if (this.#resumeBytes !== undefined) return;
+    if (!isNodeBusy && this.#queuedBytes < bounds.sessionQueuedBytesMax) return;
+    this.#resumeBytes = this.#queuedBytes / 2;
+    this.pause();
+  }
+
+  removed(bytes: number): void {
+    this.#queuedBytes -= bytes;
+    if (this.#resumeBytes === undefined || this.#queuedBytes > this.#resumeBytes) return;
+    this.#resumeBytes = undefined;
+    this.resume();
+  }
+
+  pause(): void {
+    if (this.#pauses++ === 0) this.#stream.pause();
+  }
+
+  resume(): void {
+    if (--this.#pauses === 0) this.#stream.resume();
+  }
+}

@@ -1,0 +1,27 @@
+import { isWithdrawn } from "../mutation-withdrawal.js";
+import { refuse } from "../results/refusal.js";
+import type { ErrorResult } from "../results/result.js";
+import type { Session } from "./session.js";
+
+// Invariant: the ordered mutations of a session are executed in the order of their sequence numbers.
+//
+// `isOvertaken` alone ensures that. `refusalOfGap` ensures that only a mutation that its client has abandoned
+// is overtaken: each mutation names the last earlier one that the client was waiting for, and is executed
+// only after that one.
+
+/** Whether a later mutation of the session has been executed, so that this one must never be. */
+export function isOvertaken(session: Session, sequence: number): boolean {
+  return sequence < session.highestExecuted;
+}
+
+/**
+ * Rejects a mutation whose predecessor `after` has not been executed. The session does not store the
+ * rejection, and the client sends both again.
+ */
+export function refusalOfGap(session: Session, after: number): ErrorResult | undefined {
+  if (after < session.lowestPending) return undefined;
+  const result = session.results.get(after);
+  // A withdrawal does not wait for its own predecessor, so it says nothing about earlier mutations.
+  if (result !== undefined && !isWithdrawn(result)) return undefined;
+  return refuse("OVERLOADED", "an earlier write of the session has not been applied: retry both in order");
+}
