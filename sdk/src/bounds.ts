@@ -10,6 +10,12 @@ const values = {
    * operation is refused because of it.
    */
   doubtSpanMax: 32_768,
+  /** Writes in flight, at most: a few times what a node proposes at once. */
+  writeWindowMax: 8_192,
+  /** The same after a rejection, and the least under overload. */
+  writeWindowMin: 32,
+  /** Slower writes shrink that window: well below the default timeout. */
+  writeLatencyTargetMs: 1_000,
   /** Operations in one message: larger ones gain nothing and delay the first answer. */
   batchOperationsMax: 512,
   /** Bytes in one message, about: stays far below gRPC's limit whatever the last operation adds. */
@@ -36,22 +42,34 @@ const values = {
   keepAlivePatienceMaxMs: 2_000,
   /** How long to wait for a connection to one endpoint before trying the next. */
   dialTimeoutMs: 1_000,
+  /** How long a dial waits for DNS before it uses the name's last known addresses. */
+  lookupWaitMs: 100,
+  /** Minimum interval between the lookups of a channel that cannot connect. */
+  lookupIntervalMs: 1_000,
+  /** Host names whose addresses a process remembers: far more than its clusters have. */
+  knownHostsMax: 1_024,
   /**
    * The largest factor by which a session that found no node lengthens its wait for each: it doubles after
    * every round. An overloaded machine answers late, and clients that give up just before its answer would
    * only add to its load.
    */
-  dialPatienceMax: 4,
+  dialTimeoutFactorMax: 4,
   /**
-   * Sessions in a cluster above which they are a crowd: they stay on their nodes instead of following the
+   * Sessions in a cluster above which they stay on their nodes instead of following the
    * leader. This many can reconnect within half a second.
    */
-  crowdSessions: 256,
-  /** `dialTimeoutMs` and `welcomeTimeoutMs` in a crowd, where a second attempt only lengthens the queue. */
-  crowdDialTimeoutMs: 2_500,
-  crowdWelcomeTimeoutMs: 5_000,
+  largeFleetSessions: 256,
+  /** `dialTimeoutMs` and `welcomeTimeoutMs` in a large fleet, where a retry only lengthens the queue. */
+  largeFleetDialTimeoutMs: 2_500,
+  largeFleetWelcomeTimeoutMs: 5_000,
   /** Overlapping attempts to resume a session: enough to get past a hung node, and few for busy ones. */
   racingDialsMax: 2,
+  /** How long a dial runs alone, at least: longer than a healthy node takes, however short the TTL. */
+  dialHeadStartMinMs: 200,
+  /** Responses of another cluster after which a client with fewer endpoints considers its own replaced. */
+  foreignResponsesMin: 3,
+  /** Mean interval at which such a client checks whether its own cluster has returned. */
+  historyRecheckMs: 2_000,
   /**
    * How long a dial shared by several calls may last. Each call waits no longer than for a dial of its own.
    */
@@ -72,9 +90,9 @@ const values = {
    * longer than a write takes, and short enough that the other is asked once it is elected. Doubles each time
    * there is none, up to the second bound, so that a merely slow cluster is not asked over and over.
    */
-  silencePatienceMs: 500,
-  silencePatienceMaxMs: 8_000,
-  /** Sessions of a silent node that may turn to another one per second: see `DialStagger`. */
+  silenceTimeoutMs: 500,
+  silenceTimeoutMaxMs: 8_000,
+  /** Sessions of a silent node that may turn to another one per second: see `FleetPacing`. */
   suspectingPerSecond: 20,
   /**
    * Sessions of a stopped node that move to another one per second: as many as the new one can welcome before
@@ -82,9 +100,9 @@ const values = {
    */
   reconnectingPerSecond: 500,
   /** Time within which all sessions begin to leave a stopping node: it does not wait much longer. */
-  dismissalMaxMs: 2_500,
+  leaveMaxMs: 2_500,
   /** How long operations may fail with NO_QUORUM before the session looks for a node that has one. */
-  noQuorumPatienceMs: 300,
+  noQuorumTimeoutMs: 300,
   /** How long a replaced stream may still deliver answers before they are asked for again on the new one. */
   drainTimeoutMs: 1_000,
   /** Minimum pause between the last attempts of a call whose time is running out. */

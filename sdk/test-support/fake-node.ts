@@ -308,6 +308,11 @@ export class FakeNode {
     for (const call of this.#sessionCalls) call.write({ ...reply([], ""), stopping: true });
   }
 
+  announceSessions(sessions: bigint): void {
+    for (const call of this.#sessionCalls)
+      call.write({ ...reply([], ""), sessions, clusterSessions: sessions });
+  }
+
   #resultOf(verdict: OperationVerdict, sessionId: bigint, operation: Operation): Result | undefined {
     switch (verdict.kind) {
       case "serve":

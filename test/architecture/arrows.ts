@@ -90,7 +90,7 @@ export const floors: ReadonlyMap<string, readonly string[]> = new Map([
     "sdk",
     [
       ...["bounds", "errors", "process", "arguments", "endpoints", "options", "calls"],
-      ...["kv", "auth", "space", "cluster", "watch", "lease", "session"],
+      ...["kv", "auth", "space", "cluster", "watch", "lease", "connection", "session"],
       ...["cache", "ownership", "locks", "election", "barriers", "stm"].map(inRecipes),
       ...["config", "discovery", "partitions", "queues", "schedule"].map(inRecipes),
       ...["client", "flags", "grpc", "telemetry", "index"],
@@ -164,7 +164,7 @@ const errorNames = "server/src/operations/errors.ts";
 const ofProtocols = /^@(?:grpc|bufbuild)\//;
 
 /** Folders whose code takes time, randomness and effects as arguments. */
-const pureFolders = ["server/src/raft/", "server/src/state-machine/"];
+const pureFolders = ["server/src/raft/", "server/src/state-machine/", "sdk/src/connection/"];
 
 /**
  * The parts of `test` that may import internals of server, SDK and command line: the simulator runs them in
@@ -205,7 +205,7 @@ function packageProblem(
   { specifier, kind }: Import,
 ): string | undefined {
   if (isPure(path)) {
-    return `imports "${specifier}": raft and state-machine are pure; take what you need as an argument instead`;
+    return `imports "${specifier}": this directory is pure; take what you need as an argument instead`;
   }
   if (path.startsWith(protocolFree) && !isTestFile(path)) {
     if (ofProtocols.test(specifier) || (specifier === "@quorate/proto" && path !== errorNames)) {

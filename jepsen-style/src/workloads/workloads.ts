@@ -7,6 +7,7 @@ import { guestsWorkload } from "./guests.js";
 import { leaseWorkload } from "./lease.js";
 import { listAppendWorkload } from "./list-append.js";
 import { lockWorkload } from "./lock.js";
+import { orderWorkload } from "./order.js";
 import { partitionWorkload } from "./partition.js";
 import { queueWorkload } from "./queue.js";
 import { registerWorkload } from "./register.js";
@@ -24,6 +25,7 @@ export const WORKLOADS: readonly Workload[] = [
   listAppendWorkload,
   setWorkload,
   counterWorkload,
+  orderWorkload,
   lockWorkload,
   semaphoreWorkload,
   electionWorkload,

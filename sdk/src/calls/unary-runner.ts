@@ -328,6 +328,9 @@ export class UnaryRunner implements OperationRunner {
     });
     if (attempt.kind === "answered" || attempt.failure.fromServer) this.#pool.succeeded(endpoint);
     else if (!signal?.aborted) this.#pool.failed(endpoint, performance.now());
+    if (attempt.kind === "failed" && this.#pool.needsRedial(endpoint, attempt.failure.error)) {
+      this.#channels.retire(endpoint, channel);
+    }
     return attempt;
   }
 }

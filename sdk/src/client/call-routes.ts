@@ -127,7 +127,7 @@ export class CallRoutes implements SessionSource, TransactionClient {
     elsewhere: (left: Options) => Promise<Result>,
   ): Promise<Result> {
     const timeoutMs = options.timeoutMs ?? this.requestTimeoutMs;
-    const patienceMs = bounds.silencePatienceMs;
+    const patienceMs = bounds.silenceTimeoutMs;
     if (timeoutMs <= patienceMs) return read;
     return new Promise((resolve, reject) => {
       let last = read;
@@ -221,8 +221,9 @@ export class CallRoutes implements SessionSource, TransactionClient {
   ): Promise<Result> {
     const deadline = new Deadline(options.timeoutMs ?? this.requestTimeoutMs);
     try {
-      const session = await sessions.ready(action, options);
-      return await begin(this.#boundTo(session), { ...options, timeoutMs: deadline.leftMs });
+      return await sessions.whenReady(action, options, (session) =>
+        begin(this.#boundTo(session), { ...options, timeoutMs: deadline.leftMs }),
+      );
     } finally {
       deadline.cancel();
     }

@@ -167,6 +167,7 @@ describe("a session", () => {
     const strangers = nodes.filter((node) => node !== own);
     for (const node of strangers) node.historyId = b;
     const before = strangers.flatMap(({ keepAlives }) => keepAlives).length;
+    own.welcomeAfter = new Promise(() => undefined);
     own.onOperation = () => ({ kind: "ignore" });
     await until(() => client.sessionSignal.aborted);
     expect(strangers.flatMap(({ keepAlives }) => keepAlives)).toHaveLength(before);
@@ -177,6 +178,16 @@ describe("a session", () => {
     own.onOperation = () => ({ kind: "serve" });
     await client.put("/a", "1");
     expect(client.state).toBe("connected");
+  });
+
+  it("is followed by a new session when the client's own cluster returns", async () => {
+    const client = await open({ onStateChange: () => undefined });
+    await formAnew();
+    await until(() => client.state === "expired");
+    await expect(client.get("/a")).rejects.toBeInstanceOf(HistoryChanged);
+    await formAnew(a);
+    await until(() => client.state === "connected");
+    expect(await client.get("/a")).toBeUndefined();
   });
 
   it("takes its leases with it", async () => {

@@ -94,6 +94,7 @@ describe("after a standstill beyond the session's TTL", () => {
     const client = await connect(node.endpoint);
     node.onOperation = ({ operation }) =>
       operation.case === "keepAlive" ? { kind: "answer", code: ErrorCode.NO_QUORUM } : { kind: "serve" };
+    node.welcomeAfter = new Promise(() => undefined);
     standStillFor(11_000);
     await expect(client.put("/undone", "1", { timeoutMs: 200 })).rejects.toMatchObject({ code: "NO_QUORUM" });
     expect(node.store.entries.has("/undone")).toBe(false);

@@ -1,11 +1,11 @@
-import { isIP } from "node:net";
 import { Client, connectivityState, Metadata } from "@grpc/grpc-js";
-import { connectionProblem, endingSilentConnections, hostOf } from "@quorate/proto";
+import { connectionProblem, endingSilentConnections } from "@quorate/proto";
 import { duration } from "../errors/duration.js";
 import { Unavailable } from "../errors/quorate-error.js";
 import { Deadline } from "../process/deadline.js";
 import type { ChannelSecurity } from "./channel-security.js";
 import { nextDial } from "./dials.js";
+import { isUnresolved, targetOf } from "./name-resolver.js";
 
 /** Largest message either way, in bytes: twice the server's own limit. */
 const MESSAGE_BYTES_MAX = 32 * 1024 * 1024;
@@ -30,9 +30,6 @@ export function openChannel(endpoint: string, security: ChannelSecurity): Client
   return new Client(targetOf(endpoint), endingSilentConnections(credentials, nextDial), {
     ...options,
     "grpc.use_local_subchannel_pool": 1,
-    // A restarted container may have a new address under its old name: by default, gRPC looks it up only
-    // after 30 s.
-    "grpc.dns_min_time_between_resolutions_ms": 1_000,
     "grpc.enable_channelz": 0,
     // Retrying is this SDK's business: only it knows what is safe to send again.
     "grpc.enable_retries": 0,
@@ -50,15 +47,6 @@ export function openChannel(endpoint: string, security: ChannelSecurity): Client
 }
 
 /**
- * The gRPC target of an endpoint. IP addresses are marked as such: for a name, gRPC would set up a DNS
- * resolver, which takes time.
- */
-function targetOf(endpoint: string): string {
-  const version = isIP(hostOf(endpoint));
-  return version === 0 ? endpoint : `ipv${version}:${endpoint}`;
-}
-
-/**
  * Resolves once the channel is connected. Rejects with Unavailable when connecting failed once, or took
  * longer than `timeoutMs`: unlike grpc-js's own waitForReady, which goes on trying an endpoint that refuses.
  */
@@ -66,7 +54,8 @@ export function channelReady(client: Client, endpoint: string, timeoutMs: number
   const channel = client.getChannel();
   return new Promise((resolve, reject) => {
     const deadline = new Deadline(timeoutMs, () => {
-      reject(new Unavailable(`${endpoint}: no connection within ${duration(timeoutMs)}`));
+      const missing = isUnresolved(endpoint) ? "no response from DNS" : "no connection";
+      reject(new Unavailable(`${endpoint}: ${missing} within ${duration(timeoutMs)}`));
     });
     const check = (): void => {
       if (deadline.passed) return;
@@ -171,6 +160,14 @@ export class ChannelCache {
       if (isDialled(channel) && lastedMs >= this.#dialTimeoutMs) this.#drop(endpoint, cached);
       throw error;
     }
+  }
+
+  /** Makes later calls dial again, since the endpoint may lead to another node by now. */
+  retire(endpoint: string, channel: Client): void {
+    if (this.#cached.get(endpoint)?.channel !== channel) return;
+    this.#cached.delete(endpoint);
+    // Closing lets calls in flight finish, but would fail those that are about to start.
+    setTimeout(() => channel.close(), this.#dialTimeoutMs).unref();
   }
 
   #get(endpoint: string): Cached {

@@ -1,7 +1,7 @@
-import { InvalidArgument } from "../errors/quorate-error.js";
+import { InvalidArgument, type QuorateError } from "../errors/quorate-error.js";
 import { type ChannelSecurity, channelSecurity } from "./channel-security.js";
 import { type BreakerOptions, CircuitBreaker } from "./circuit-breaker.js";
-import { DialStagger } from "./dial-stagger.js";
+import { FleetPacing } from "./fleet-pacing.js";
 import { HistoryBinding } from "./history-binding.js";
 
 /** Most endpoints remembered, given and learned together: a cluster has far fewer. */
@@ -27,6 +27,12 @@ export function parseEndpoints(endpoints: string | readonly string[]): string[] 
   return unique;
 }
 
+/** Where the client's session is connected; undefined without a session. */
+export type SessionPlace =
+  | { readonly endpoint: string; readonly isLeader: boolean }
+  | "reconnecting"
+  | undefined;
+
 /**
  * The endpoints a client knows, with a circuit breaker for each, and the history that their nodes must have.
  * All connections of the client share one pool, so that what a server says about the members on any of them
@@ -37,12 +43,16 @@ export class EndpointPool {
   /** How connections to any of them are secured. */
   readonly security: ChannelSecurity;
   /** Paces the connections of the session, the keepalives and the watches. */
-  readonly stagger = new DialStagger();
+  readonly pacing = new FleetPacing();
   readonly #breakers = new Map<string, CircuitBreaker>();
   readonly #breakerOptions: BreakerOptions;
   readonly #random: () => number;
   /** Those that the application gave: they are never forgotten. */
-  readonly #given: ReadonlySet<string>;
+  readonly given: readonly string[];
+  /** The endpoints that the members advertise; empty until a server has listed them. */
+  #members: readonly string[] = [];
+  #session: SessionPlace;
+  readonly #onSession = new Set<() => void>();
   readonly #learns: boolean;
   #rotation: number;
   readonly #onHang = new Set<(endpoint: string) => void>();
@@ -61,7 +71,7 @@ export class EndpointPool {
     this.#learns = learns;
     this.#breakerOptions = breaker;
     this.#random = random;
-    this.#given = new Set(endpoints);
+    this.given = endpoints;
     for (const endpoint of endpoints) this.#add(endpoint);
     // Clients that start together should not all begin with the same node.
     this.#rotation = Math.floor(random() * endpoints.length);
@@ -76,6 +86,33 @@ export class EndpointPool {
     return [...this.#breakers.keys()];
   }
 
+  /** Whether an endpoint appears to be in front of all members, as a Kubernetes Service is. */
+  isBalancer(endpoint: string): boolean {
+    const isOnlyGiven = this.given.length === 1 && this.given[0] === endpoint;
+    return isOnlyGiven && this.#members.length > 1 && !this.#members.includes(endpoint);
+  }
+
+  /** Whether a new connection to the endpoint may reach a better node than the one that failed like this. */
+  needsRedial(endpoint: string, { code }: QuorateError): boolean {
+    if (code === "HISTORY_CHANGED" || code === "UNAUTHENTICATED") return true;
+    return (code === "NO_QUORUM" || code === "DEADLINE_EXCEEDED") && this.isBalancer(endpoint);
+  }
+
+  get session(): SessionPlace {
+    return this.#session;
+  }
+
+  setSession(place: SessionPlace): void {
+    this.#session = place;
+    for (const listener of [...this.#onSession]) listener();
+  }
+
+  /** Calls `listener` after each change of `session`; the returned function unsubscribes it. */
+  onSession(listener: () => void): () => void {
+    this.#onSession.add(listener);
+    return () => this.#onSession.delete(listener);
+  }
+
   /** Adds the endpoint of a member that a server named, if it named one. Ignored once the pool is full. */
   learn(endpoint: string): void {
     if (this.#learns && endpoint !== "") this.#add(endpoint);
@@ -88,9 +125,11 @@ export class EndpointPool {
 
   /** Takes the members as a server listed them, and forgets learned endpoints that are not among them. */
   learnMembers(endpoints: readonly string[]): void {
-    if (!this.#learns || endpoints.length === 0) return;
+    if (endpoints.length === 0) return;
+    this.#members = endpoints;
+    if (!this.#learns) return;
     for (const known of this.endpoints) {
-      if (!this.#given.has(known) && !endpoints.includes(known)) this.#breakers.delete(known);
+      if (!this.given.includes(known) && !endpoints.includes(known)) this.#breakers.delete(known);
     }
     for (const endpoint of endpoints) this.learn(endpoint);
   }

@@ -1,9 +1,10 @@
 import { describe, expect, it } from "vitest";
+import { HistoryChanged, Unauthenticated } from "../errors/quorate-error.js";
 import { EndpointPool } from "./endpoint-pool.js";
 import { NodeSearch, type Order, type Seeker } from "./node-search.js";
 
 const backoff = { baseMs: 10, maxMs: 1_000 };
-const changed = { code: "HISTORY_CHANGED" } as const;
+const changed = new HistoryChanged("another cluster");
 
 /** A pool whose breakers open at the second failure, for the bound of their pause. */
 function poolOf(...endpoints: string[]): EndpointPool {
@@ -69,7 +70,7 @@ describe("a search for a node", () => {
     expect(search.isRefusedEverywhere("a", changed)).toBe(false);
     expect(search.isRefusedEverywhere("b", changed)).toBe(false);
     expect((await asked(search, 1)).endpoints[0]?.[0]).toBe("c");
-    expect(search.isRefusedEverywhere("c", { code: "UNAUTHENTICATED" })).toBe(false);
+    expect(search.isRefusedEverywhere("c", new Unauthenticated("no token"))).toBe(false);
     expect(search.isRefusedEverywhere("c", changed)).toBe(true);
     pool.learn("d:1");
     expect(search.isRefusedEverywhere("c", changed)).toBe(false);
@@ -80,6 +81,6 @@ describe("a search for a node", () => {
   it("keeps to a single endpoint where it is to ask no other", async () => {
     const search = new NodeSearch(poolOf("a", "b"), backoff, "b");
     expect((await asked(search, 2)).endpoints).toEqual([["b"], ["b"]]);
-    expect(search.isRefusedEverywhere("b", changed)).toBe(true);
+    expect([1, 2, 3].map(() => search.isRefusedEverywhere("b", changed))).toEqual([false, false, true]);
   });
 });

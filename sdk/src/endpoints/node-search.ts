@@ -1,6 +1,7 @@
 import type { QuorateError } from "../errors/quorate-error.js";
 import { type BackoffOptions, backoffMs } from "../process/backoff.js";
 import type { EndpointPool } from "./endpoint-pool.js";
+import { Rejections } from "./rejections.js";
 
 /** Whom to ask first and last in a round. */
 export interface Order {
@@ -32,7 +33,7 @@ export interface Seeker<Found> {
 }
 
 /**
- * The search for a node that works: sessions, calls, watches and keepalives find theirs by it.
+ * The search for a node that works: calls, watches and keepalives use it.
  *
  * Invariant: a round asks each endpoint once that is not left alone for its failures, best first, and after
  * each round in vain there is a pause: longer each time, and until some endpoint may be asked again, except
@@ -47,8 +48,7 @@ export class NodeSearch {
   readonly #pool: EndpointPool;
   readonly #backoff: BackoffOptions;
   readonly #only: string | undefined;
-  /** Codes of the errors with which nodes refused for what they are. */
-  readonly #refusals = new Map<string, QuorateError["code"]>();
+  readonly #rejections: Rejections;
   #round = 0;
 
   /** `only` is the single endpoint to ask; without one, all that the pool has. */
@@ -56,6 +56,7 @@ export class NodeSearch {
     this.#pool = pool;
     this.#backoff = backoff;
     this.#only = only;
+    this.#rejections = new Rejections(only === undefined ? pool : { endpoints: [only], given: [only] });
   }
 
   /**
@@ -83,9 +84,7 @@ export class NodeSearch {
     const endpoints = every
       ? this.#pool.everyCandidate(nowMs, preferred, isAvoided)
       : this.#pool.candidates(nowMs, preferred, isAvoided);
-    if (this.#refusals.size === 0) return endpoints;
-    const refuses = (endpoint: string): boolean => this.#refusals.has(endpoint);
-    return [...endpoints.filter((endpoint) => !refuses(endpoint)), ...endpoints.filter(refuses)];
+    return this.#rejections.sorted(endpoints);
   }
 
   /**
@@ -100,15 +99,14 @@ export class NodeSearch {
   }
 
   /** Notes that a node refuses for what it is. Returns whether every endpoint does, with the same code. */
-  isRefusedEverywhere(endpoint: string, { code }: Pick<QuorateError, "code">): boolean {
-    this.#refusals.set(endpoint, code);
-    const endpoints = this.#only === undefined ? this.#pool.endpoints : [this.#only];
-    return endpoints.every((each) => this.#refusals.get(each) === code);
+  isRefusedEverywhere(endpoint: string, error: QuorateError): boolean {
+    this.#rejections.add(endpoint, error);
+    return this.#rejections.isUnanimous(error.code);
   }
 
   /** The node that was found does serve: the next search begins anew. */
   served(): void {
-    this.#refusals.clear();
+    this.#rejections.clear();
     this.#round = 0;
   }
 }

@@ -1,4 +1,4 @@
-import { type ErrorDefinition, errorDefinitions } from "@quorate/proto";
+import { type ErrorDefinition, errorDefinitions, rollbackMessage } from "@quorate/proto";
 import { Cancelled, OutcomeUnknown, Overloaded, QuorateError } from "./quorate-error.js";
 
 function definitionOf({ code }: QuorateError): ErrorDefinition {
@@ -51,6 +51,14 @@ export function isRefusal(error: unknown): error is QuorateError {
 /** Whether a call failed because the caller is not let in, or lacks a right. */
 export function lacksRight(error: unknown): boolean {
   return error instanceof QuorateError && refusalsOfRights.has(error.code);
+}
+
+/**
+ * Whether the client's own cluster has lost writes, as opposed to another cluster responding. That is final:
+ * the cluster will reuse the lost revisions.
+ */
+export function isRollback({ code, message }: QuorateError): boolean {
+  return code === "HISTORY_CHANGED" && message.includes(rollbackMessage);
 }
 
 /**

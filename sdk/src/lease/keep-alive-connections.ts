@@ -158,6 +158,12 @@ export class KeepAliveConnections {
     return answer;
   }
 
+  /** Makes the next keepalive to the endpoint use a new connection. */
+  retire(endpoint: string): void {
+    for (const connection of this.#connections.get(endpoint) ?? []) connection.broken = true;
+    this.#tidy(endpoint);
+  }
+
   /** Closes the connections to all other endpoints that owe no answer. */
   keepOnly(endpoints: readonly (string | undefined)[]): void {
     for (const [other, connections] of [...this.#connections]) {

@@ -1,5 +1,6 @@
 import type { EndpointPool } from "../endpoints/endpoint-pool.js";
 import { InterruptiblePause } from "../endpoints/interruptible-pause.js";
+import { prefetchNames } from "../endpoints/name-resolver.js";
 import { NodeSearch, type Order } from "../endpoints/node-search.js";
 import { duration } from "../errors/duration.js";
 import { gaveUp } from "../errors/give-up.js";
@@ -126,11 +127,13 @@ export class KeepAlives implements Renewer {
       this.#pool.succeeded(endpoint);
       const strange = history.strange(answer.history, named, endpoint);
       if (strange !== undefined) return strange;
+      prefetchNames(this.#pool.endpoints);
       this.#answered = endpoint;
       this.#connections.keepOnly([endpoint, this.#preferred()]);
       return { ttlsMs: answer.ttlsMs, sentAtMs };
     }
     const { error, fromServer } = answer.failure;
+    if (this.#pool.needsRedial(endpoint, error)) this.#connections.retire(endpoint);
     if (fromServer) this.#pool.succeeded(endpoint);
     else if (error.code === "UNAVAILABLE" && !this.#closed) this.#pool.failed(endpoint, performance.now());
     return error;

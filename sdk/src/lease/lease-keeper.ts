@@ -31,6 +31,8 @@ export interface LeaseKeeperOptions {
    * late renewal. `trouble` is the cause, if known.
    */
   readonly onLapse: (trouble: QuorateError | undefined) => void;
+  /** A request that was sent at `sentAtMs` renewed the lease. */
+  readonly onRenewed?: ((sentAtMs: number) => void) | undefined;
   /** The lease was renewed after it had lapsed. */
   readonly onRevival?: (() => void) | undefined;
   /** A server said that the lease does not exist, or all servers have another history than the lease. */
@@ -51,7 +53,6 @@ export class LeaseKeeper {
   readonly #timer: NodeJS.Timeout;
   readonly #letGo = new AbortController();
   #stopped = false;
-  #renewedAtMs: number;
   /**
    * Whether a keepalive is under way. It tries one node after another, so a second one would only double the
    * calls.
@@ -63,7 +64,6 @@ export class LeaseKeeper {
   constructor(options: LeaseKeeperOptions) {
     this.#options = options;
     const { sentAtMs, ttlMs, shared } = options;
-    this.#renewedAtMs = sentAtMs;
     shared?.lookAfter();
     this.#clock = new LeaseClock(sentAtMs, ttlMs, () => options.onLapse(this.#trouble), undefined, shared);
     this.#timer = setInterval(() => this.renew(), Math.max(1, options.ttlMs / KEEP_ALIVES_PER_TTL));
@@ -74,19 +74,6 @@ export class LeaseKeeper {
     return this.#clock.lapsed;
   }
 
-  /** Milliseconds until a TTL has passed since the last renewal. For pacing: only `lapsed` is safe. */
-  get validMs(): number {
-    return this.#renewedAtMs + this.#options.ttlMs - performance.now();
-  }
-
-  /** 1 just after a renewal, falling to 0 when the next keepalive is due. */
-  get freshness(): number {
-    return Math.max(
-      0,
-      1 - ((performance.now() - this.#renewedAtMs) * KEEP_ALIVES_PER_TTL) / this.#options.ttlMs,
-    );
-  }
-
   /** Why no keepalive has been answered since the last one that was, if that is known. */
   get trouble(): QuorateError | undefined {
     return this.#trouble;
@@ -95,7 +82,7 @@ export class LeaseKeeper {
   /** The lease was renewed for `ttlMs` by a keepalive or another request, sent at `sentAtMs`. */
   renewed(sentAtMs: number, ttlMs: number): void {
     if (this.#stopped) return;
-    this.#renewedAtMs = Math.max(this.#renewedAtMs, sentAtMs);
+    this.#options.onRenewed?.(sentAtMs);
     const hadLapsed = this.#clock.lapsed;
     this.#clock.renew(sentAtMs, ttlMs);
     this.#trouble = undefined;

@@ -1,7 +1,8 @@
 import { callName } from "../errors/call-name.js";
 import { Cancelled } from "../errors/quorate-error.js";
 import { onAbort } from "../process/abort-listeners.js";
-import type { OperationQueue, PendingOperation } from "./operation-queue.js";
+import type { OperationQueue } from "./operation-queue.js";
+import type { PendingOperation } from "./pending-operation.js";
 
 /** Gives an operation up when its caller's signal is aborted. */
 export function giveUpOnAbort(queue: OperationQueue, operation: PendingOperation, signal: AbortSignal): void {

@@ -1,10 +1,12 @@
 import { ErrorCode, type OperationResult, type Error as WireError } from "@quorate/proto";
 import { describe, expect, it } from "vitest";
 import { wireError } from "../../test-support/fake-store.js";
+import { bounds } from "../bounds.js";
 import type { OperationRequest } from "../calls/operation.js";
 import { Cancelled, NoQuorum, type QuorateError } from "../errors/quorate-error.js";
 import { deleteRequest, getRequest, putRequest } from "../kv/request.js";
-import { OperationQueue, type PendingOperation } from "./operation-queue.js";
+import { OperationQueue } from "./operation-queue.js";
+import type { PendingOperation } from "./pending-operation.js";
 
 const put: OperationRequest = { case: "put", value: putRequest("/a", "1", {}, undefined, 0) };
 const get: OperationRequest = { case: "get", value: getRequest("/a", {}) };
@@ -56,10 +58,10 @@ const errorCodes = Object.values(ErrorCode).filter(
 );
 
 describe("the operation queue", () => {
-  it("gives an operation another number when somebody took the place of its own, and settles it once", () => {
+  it("resends the last write under a new sequence if it was withdrawn, and settles it once", () => {
     const harness = new Harness();
     const stream = {};
-    const [first, second] = [harness.add(put), harness.add(put)];
+    const [first, second] = [harness.add(put), harness.add(get)];
     expect(harness.take(stream)).toEqual([1, 2]);
     harness.queue.streamEnded(stream);
     harness.take(stream);
@@ -84,9 +86,10 @@ describe("the operation queue", () => {
   it("cuts batches by number and by bytes, but never to nothing", () => {
     const harness = new Harness();
     for (let i = 0; i < 5; i++) harness.add(put);
-    expect(harness.queue.take({}, 2, 10_000, 0)).toHaveLength(2);
-    expect(harness.queue.take({}, 10, 250, 0)).toHaveLength(2);
-    expect(harness.queue.take({}, 10, 1, 0)).toHaveLength(1);
+    const stream = {};
+    expect(harness.queue.take(stream, 2, 10_000, 0)).toHaveLength(2);
+    expect(harness.queue.take(stream, 10, 250, 0)).toHaveLength(2);
+    expect(harness.queue.take(stream, 10, 1, 0)).toHaveLength(1);
   });
 
   it("states the lowest sequence still waited for, past those answered or given up and settled", () => {
@@ -326,5 +329,74 @@ describe("the operation queue", () => {
     expect(harness.take(present)).toEqual([]);
     harness.succeed(old, operation);
     expect(harness.done).toEqual(["put"]);
+  });
+});
+
+describe("write order", () => {
+  const stream = {};
+  const overloaded = wireError(ErrorCode.OVERLOADED);
+  const predecessors = ({ queue }: Harness) => queue.take(stream, 100, 1e6, 0).map(({ after }) => after);
+
+  it("names the last pending write as each write's predecessor", () => {
+    const harness = new Harness();
+    for (const request of [put, get, put]) harness.add(request);
+    harness.queue.giveUp(harness.add(put), new Cancelled("aborted"));
+    harness.add(put);
+    expect(predecessors(harness)).toEqual([0n, undefined, 1n, 3n]);
+  });
+
+  it("holds later writes, but not reads, until a rejected write has been sent again", () => {
+    const harness = new Harness();
+    const [first, second] = [harness.add(put), harness.add(put)];
+    harness.take(stream);
+    harness.answer(stream, first, overloaded);
+    harness.add(put);
+    harness.add(get);
+    expect(harness.take(stream)).toEqual([4]);
+    harness.queue.releaseRetries(100);
+    // The first attempt of the second write is still in flight, and will be rejected.
+    expect(harness.take(stream)).toEqual([1]);
+    harness.answer(stream, second, overloaded);
+    expect(harness.take(stream)).toEqual([2, 3]);
+  });
+
+  it("sends the next write at once when a rejected write is cancelled", () => {
+    const harness = new Harness();
+    const first = harness.add(put);
+    harness.take(stream);
+    harness.answer(stream, first, overloaded);
+    harness.add(put);
+    harness.queue.giveUp(first, new Cancelled("aborted"));
+    expect(predecessors(harness)).toEqual([0n]);
+  });
+
+  it("sends no write on a new stream while the old one has writes in flight", () => {
+    const harness = new Harness();
+    harness.add(put);
+    harness.take(stream);
+    harness.add(put);
+    const next = {};
+    expect(harness.take(next)).toEqual([]);
+    harness.queue.streamEnded(stream);
+    expect(harness.take(next)).toEqual([1, 2]);
+  });
+
+  it("fails a withdrawn write instead of retrying it after a later one", () => {
+    const harness = new Harness();
+    const [first] = [harness.add(put), harness.add(put)];
+    harness.take(stream);
+    harness.answer(stream, first, wireError(ErrorCode.CANCELLED));
+    expect(harness.errors).toMatchObject([{ code: "UNAVAILABLE", outcome: "did-not-happen" }]);
+  });
+
+  it("restarts with a small window after a rejection, and reports that rejection for held writes", () => {
+    const harness = new Harness();
+    const writes = Array.from({ length: bounds.writeWindowMin + 1 }, () => harness.add(put));
+    harness.take(stream);
+    for (const write of writes) harness.answer(stream, write, overloaded);
+    harness.queue.releaseRetries(100);
+    expect(harness.take(stream)).toHaveLength(bounds.writeWindowMin);
+    harness.queue.expire(1_000, undefined);
+    expect(harness.errors.at(-1)?.code).toBe("OVERLOADED");
   });
 });

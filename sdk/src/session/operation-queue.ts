@@ -1,48 +1,20 @@
-import type { Operation, OperationResult, TraceContext } from "@quorate/proto";
+import type { Operation, OperationResult } from "@quorate/proto";
 import { isMutation, type OperationRequest, type OperationResponse, responseOf } from "../calls/operation.js";
 import { presentTrace } from "../calls/trace-context.js";
 import { callName } from "../errors/call-name.js";
 import { askedPauseMs, isDecided, isTransient, leavesOpen } from "../errors/classification.js";
 import { duration } from "../errors/duration.js";
 import { gaveUp } from "../errors/give-up.js";
-import { type MutationId, OutcomeUnknown, Overloaded, QuorateError } from "../errors/quorate-error.js";
+import {
+  type MutationId,
+  OutcomeUnknown,
+  Overloaded,
+  QuorateError,
+  Unavailable,
+} from "../errors/quorate-error.js";
 import { type BackoffOptions, backoffMs } from "../process/backoff.js";
-
-/** Identity of a stream operations are sent on. */
-export type StreamId = object;
-
-/** One operation that has no final answer yet. */
-export interface PendingOperation {
-  /**
-   * Changes if somebody asked for the outcome of this sequence before the mutation was applied; see
-   * `#renumber`.
-   */
-  sequence: number;
-  readonly request: OperationRequest;
-  /** The span that it belongs to; undefined for none. */
-  readonly trace: TraceContext | undefined;
-  readonly bytes: number;
-  /** When its caller gives up, on the queue's clock. */
-  readonly deadlineMs: number;
-  /** Deadline minus start, for messages. */
-  readonly timeoutMs: number;
-  succeed: (response: OperationResponse) => void;
-  fail: (error: QuorateError) => void;
-  /** The stream that owes an answer; undefined when none does. */
-  stream: StreamId | undefined;
-  /** Whether some attempt may have been applied though no answer said so. Once true it stays true. */
-  uncertain: boolean;
-  /** When it was last handed to a stream. */
-  sentAtMs: number;
-  /** Answers that asked to retry. */
-  retries: number;
-  /** When to send it again; 0 if no retry is scheduled. */
-  retryAtMs: number;
-  /** The error in the last such answer. */
-  trouble: QuorateError | undefined;
-  /** Whether it left the queue. */
-  settled: boolean;
-}
+import type { PendingOperation, StreamId } from "./pending-operation.js";
+import { predecessorOf, WritePipeline } from "./write-pipeline.js";
 
 /** Margin before its deadline that a mutation needs for another attempt, in milliseconds. */
 const LAST_RETRY_MARGIN_MS = 100;
@@ -81,9 +53,9 @@ export interface Answered {
  * The operations of a session: numbers them, hands them out in batches, and keeps each until its final
  * answer. It knows no stream and no clock; both arrive as arguments.
  *
- * An operation is in one of three places: waiting to be sent (in `#ready`), owed by a stream (`stream` set),
- * or waiting for its retry (`retryAtMs` set). One whose caller gave up leaves for good and is never sent
- * again.
+ * An operation waits to be sent, is in flight (`stream` set), or waits for its retry (`retryAtMs` set). Reads
+ * are retried independently, and writes in the order of the `WritePipeline`. An abandoned operation is never
+ * sent again.
  *
  * Invariant: `lowestPending` never exceeds a pending sequence, nor one in doubt: that of a mutation that was
  * given up and may have been applied, until somebody settles the doubt or `doubtSpanMax` operations have
@@ -96,6 +68,14 @@ export class OperationQueue {
   readonly #pending = new Map<number, PendingOperation>();
   /** Sequences of mutations that were given up, or answered unreadably, and may have been applied. */
   readonly #doubts = new Set<number>();
+  readonly #writes = new WritePipeline();
+  /** The sequence of the newest mutation. */
+  #lastMutation = 0;
+  /** Why the pipeline restarted; undefined once it has caught up. */
+  #writeRejection: QuorateError | undefined;
+  /** Latency of the last write that ended while others waited in the pipeline. */
+  #writeLatencyMs: number | undefined;
+  /** Reads that wait to be sent, from `#readyHead` on. */
   #ready: PendingOperation[] = [];
   #readyHead = 0;
   #nextSequence = 1;
@@ -115,7 +95,7 @@ export class OperationQueue {
 
   /** Whether operations wait to be sent. */
   get hasReady(): boolean {
-    return this.#readyHead < this.#ready.length;
+    return this.#readyHead < this.#ready.length || this.#writes.next?.retryAtMs === 0;
   }
 
   /** The sequence that the next operation gets. */
@@ -186,25 +166,35 @@ export class OperationQueue {
       retryAtMs: 0,
       trouble: undefined,
       settled: false,
+      isPipelined: spec.request.case === "txn" || isMutation(spec.request),
+      earlier: undefined,
+      later: undefined,
     };
-    this.#pending.set(operation.sequence, operation);
-    this.#ready.push(operation);
+    this.#enqueue(operation);
     if (deadlineMs < this.#earliestDeadlineMs) this.#earliestDeadlineMs = deadlineMs;
     return operation;
   }
 
-  /**
-   * The next batch for a stream, which owes the answers from now on. If `hasReady`, it is empty only when all
-   * ready operations were given up.
-   */
+  #enqueue(operation: PendingOperation): void {
+    this.#pending.set(operation.sequence, operation);
+    if (isMutation(operation.request)) this.#lastMutation = operation.sequence;
+    if (operation.isPipelined) this.#writes.add(operation);
+    else this.#ready.push(operation);
+  }
+
+  /** The next batch for a stream, in flight from now on; empty if nothing may be sent now. */
   take(stream: StreamId, operationsMax: number, bytesMax: number, nowMs: number): Operation[] {
     const batch: Operation[] = [];
     let bytes = 0;
-    while (this.#readyHead < this.#ready.length && batch.length < operationsMax) {
-      const operation = this.#ready[this.#readyHead];
+    while (batch.length < operationsMax) {
+      const read = this.#ready[this.#readyHead];
+      const write = this.#nextWrite(stream, nowMs);
+      const operation =
+        read === undefined || (write !== undefined && write.sequence < read.sequence) ? write : read;
       if (operation === undefined) break;
       if (batch.length > 0 && bytes + operation.bytes > bytesMax) break;
-      this.#readyHead += 1;
+      if (operation === write) this.#writes.sent(operation);
+      else this.#readyHead += 1;
       if (operation.settled) continue;
       operation.stream = stream;
       operation.sentAtMs = nowMs;
@@ -214,6 +204,7 @@ export class OperationQueue {
         sequence: BigInt(operation.sequence),
         operation: operation.request,
       };
+      if (isMutation(operation.request)) sent.after = BigInt(predecessorOf(operation));
       if (operation.trace !== undefined) sent.trace = operation.trace;
       batch.push(sent);
     }
@@ -224,7 +215,22 @@ export class OperationQueue {
       this.#ready = this.#ready.slice(this.#readyHead);
       this.#readyHead = 0;
     }
+    if (this.#writes.next === undefined) {
+      this.#writeRejection = undefined;
+      this.#writeLatencyMs = undefined;
+    }
     return batch;
+  }
+
+  /** The next write to send. Fails backlogged writes whose response would arrive after their deadline. */
+  #nextWrite(stream: StreamId, nowMs: number): PendingOperation | undefined {
+    for (;;) {
+      const write = this.#writes.sendable(stream);
+      if (write === undefined || this.#writeLatencyMs === undefined) return write;
+      const isBacklogged = write.deadlineMs - nowMs < write.timeoutMs / 2;
+      if (!isBacklogged || !isTooLate(write, nowMs, this.#writeLatencyMs)) return write;
+      this.giveUp(write, deadlineError(write, this.#writeRejection ?? this.overloaded()));
+    }
   }
 
   /**
@@ -239,12 +245,15 @@ export class OperationQueue {
       const operation = this.#pending.get(Number(sequence));
       if (operation === undefined) continue;
       const response = responseOf(result);
+      const latencyMs = nowMs - operation.sentAtMs;
+      if (operation.isPipelined && this.#writes.next !== undefined) this.#writeLatencyMs = latencyMs;
       if (!(response instanceof QuorateError)) {
+        if (operation.isPipelined) this.#writes.succeeded(latencyMs);
         this.#settle(operation);
         operation.succeed(response);
         settled += 1;
       } else if (response.code === "CANCELLED") {
-        this.#renumber(operation);
+        this.#renumber(operation, response);
       } else if (isTransient(response)) {
         if (response.code === "NO_QUORUM" || response.code === "UNAVAILABLE") trouble = response;
         // Drop results that are kept only in case somebody asks for them, rather than let them block the
@@ -261,17 +270,20 @@ export class OperationQueue {
   }
 
   /**
-   * Somebody asked for the outcome of a mutation whose caller is still waiting: by mistake, since nobody was
-   * told its sequence. Under that sequence it was not applied and never will be, so it is sent again under a
-   * new one.
+   * The operation was not applied under its sequence and never will be, for example because its outcome was
+   * queried too early. It is sent again under a new sequence, unless that would put it behind a later write.
    */
-  #renumber(operation: PendingOperation): void {
-    this.#pending.delete(operation.sequence);
+  #renumber(operation: PendingOperation, cause: QuorateError): void {
+    if (isMutation(operation.request) && operation.sequence < this.#lastMutation) {
+      const message = `${callName(operation.request.case)}: not applied, and a retry would follow later writes`;
+      this.#fail(operation, new Unavailable(message, { cause }));
+      return;
+    }
+    this.#remove(operation);
     operation.sequence = this.#nextSequence++;
     operation.stream = undefined;
     operation.uncertain = false;
-    this.#pending.set(operation.sequence, operation);
-    this.#ready.push(operation);
+    this.#enqueue(operation);
   }
 
   #retryLater(operation: PendingOperation, stream: StreamId, error: QuorateError, nowMs: number): void {
@@ -279,21 +291,19 @@ export class OperationQueue {
     // Another stream owes the answer by now: this one's refusal changes nothing.
     if (operation.stream !== stream) return;
     operation.stream = undefined;
+    if (operation.isPipelined) {
+      if (!this.#writes.returned(operation)) return;
+      this.#writeRejection = error;
+    }
     operation.trouble = error;
     const pauseMs =
       askedPauseMs(error) + backoffMs(operation.retries, this.#options.backoff, this.#options.random);
     // At least 1 ms, so that `retryAtMs` is never the 0 that means none.
     operation.retryAtMs = nowMs + Math.max(1, pauseMs);
     operation.retries += 1;
-    if (!operation.uncertain && isMutation(operation.request)) {
-      // So far the mutation has certainly not been applied. Another attempt whose answer is unlikely to come
-      // in time would only make its outcome unknown.
-      const answerMs =
-        2 * (nowMs - operation.sentAtMs) + Math.min(LAST_RETRY_MARGIN_MS, operation.timeoutMs / 4);
-      if (operation.retryAtMs + answerMs > operation.deadlineMs) {
-        this.giveUp(operation, deadlineError(operation, error));
-        return;
-      }
+    if (isTooLate(operation, operation.retryAtMs, nowMs - operation.sentAtMs)) {
+      this.giveUp(operation, deadlineError(operation, error));
+      return;
     }
     if (operation.retryAtMs < this.#earliestRetryMs) this.#earliestRetryMs = operation.retryAtMs;
   }
@@ -308,9 +318,13 @@ export class OperationQueue {
       if (operation.stream === stream) {
         operation.stream = undefined;
         operation.uncertain = true;
+        if (operation.isPipelined) this.#writes.returned(operation);
       }
-      if (operation.stream === undefined && operation.retryAtMs === 0) ready.push(operation);
+      // The backoff was for this stream's node, and would delay all later writes.
+      if (operation.isPipelined) operation.retryAtMs = 0;
+      else if (operation.stream === undefined && operation.retryAtMs === 0) ready.push(operation);
     }
+    this.#writeLatencyMs = undefined;
     this.#ready = ready;
     this.#readyHead = 0;
   }
@@ -332,7 +346,7 @@ export class OperationQueue {
       if (operation.retryAtMs === 0) continue;
       if (operation.retryAtMs <= nowMs) {
         operation.retryAtMs = 0;
-        this.#ready.push(operation);
+        if (!operation.isPipelined) this.#ready.push(operation);
       } else if (operation.retryAtMs < this.#earliestRetryMs) {
         this.#earliestRetryMs = operation.retryAtMs;
       }
@@ -347,8 +361,13 @@ export class OperationQueue {
     if (nowMs < this.#earliestDeadlineMs) return;
     this.#earliestDeadlineMs = Number.POSITIVE_INFINITY;
     for (const operation of this.#pending.values()) {
-      if (operation.deadlineMs <= nowMs) this.giveUp(operation, deadlineError(operation, trouble));
-      else if (operation.deadlineMs < this.#earliestDeadlineMs) {
+      if (operation.deadlineMs <= nowMs) {
+        const isHeld = operation.isPipelined && operation.stream === undefined;
+        this.giveUp(
+          operation,
+          deadlineError(operation, trouble ?? (isHeld ? this.#writeRejection : undefined)),
+        );
+      } else if (operation.deadlineMs < this.#earliestDeadlineMs) {
         this.#earliestDeadlineMs = operation.deadlineMs;
       }
     }
@@ -358,6 +377,7 @@ export class OperationQueue {
   unsendable(sequence: number, reason: QuorateError): void {
     const operation = this.#pending.get(sequence);
     if (operation === undefined) return;
+    if (operation.isPipelined && operation.stream !== undefined) this.#writes.returned(operation);
     operation.stream = undefined;
     this.giveUp(operation, reason);
   }
@@ -389,7 +409,12 @@ export class OperationQueue {
 
   #settle(operation: PendingOperation): void {
     operation.settled = true;
+    this.#remove(operation);
+  }
+
+  #remove(operation: PendingOperation): void {
     this.#pending.delete(operation.sequence);
+    if (operation.isPipelined) this.#writes.remove(operation);
   }
 
   #givenUpError(operation: PendingOperation, reason: QuorateError): QuorateError {
@@ -415,6 +440,16 @@ export class OperationQueue {
     const mutation = this.#options.mutationId(sequence);
     return new OutcomeUnknown(`${callName(request.case)}: ${why}: ${cause.message}`, { cause, mutation });
   }
+}
+
+/**
+ * Whether a mutation has certainly not been applied, and an attempt at `atMs` is unlikely to get a response
+ * in time. Such an attempt would only make the outcome unknown.
+ */
+function isTooLate(operation: PendingOperation, atMs: number, latencyMs: number): boolean {
+  if (operation.uncertain || !isMutation(operation.request)) return false;
+  const marginMs = Math.min(LAST_RETRY_MARGIN_MS, operation.timeoutMs / 4);
+  return atMs + 2 * latencyMs + marginMs > operation.deadlineMs;
 }
 
 function deadlineError(operation: PendingOperation, trouble: QuorateError | undefined): QuorateError {

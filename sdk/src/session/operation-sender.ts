@@ -33,7 +33,7 @@ export interface SenderOptions extends Pick<ClientOptions, "backoff" | "requestT
   /** Nothing waits for an answer any more. */
   readonly onDrained: () => void;
   /** The stream has owed an answer for `silentMs` and said nothing. Called again while that lasts. */
-  readonly onSilent: (stream: SessionStream, silentMs: number) => void;
+  readonly onSilent: (silentMs: number) => void;
 }
 
 /**
@@ -130,7 +130,8 @@ export class OperationSender {
     const nowMs = performance.now();
     while (queue.hasReady && stream.writable) {
       const batch = queue.take(stream, bounds.batchOperationsMax, bounds.batchBytesMax, nowMs);
-      if (batch.length > 0) stream.send(batch, queue.lowestPending);
+      if (batch.length === 0) return;
+      stream.send(batch, queue.lowestPending);
     }
   }
 
@@ -140,13 +141,13 @@ export class OperationSender {
    */
   expectsOf(stream: SessionStream): boolean {
     const owes = this.queue.owedSinceMs(stream) !== undefined;
-    return owes && this.#silentMs(stream, performance.now()) < bounds.silencePatienceMs;
+    return owes && this.#silentMs(stream, performance.now()) < bounds.silenceTimeoutMs;
   }
 
   /** How long a stream has owed an answer and said nothing, in milliseconds; 0 if not for long. */
   #silentMs(stream: SessionStream, nowMs: number): number {
     const unheardMs = nowMs - stream.heardAtMs;
-    if (unheardMs < bounds.silencePatienceMs) return 0;
+    if (unheardMs < bounds.silenceTimeoutMs) return 0;
     return Math.min(unheardMs, nowMs - (this.queue.owedSinceMs(stream) ?? nowMs));
   }
 
@@ -185,7 +186,7 @@ export class OperationSender {
       queue.expire(judgedMs, this.#options.trouble());
       const stream = this.#options.stream();
       const silentMs = stream === undefined ? 0 : this.#silentMs(stream, judgedMs);
-      if (stream !== undefined && silentMs > 0) this.#options.onSilent(stream, silentMs);
+      if (silentMs > 0) this.#options.onSilent(silentMs);
     });
     queue.releaseRetries(nowMs);
     if (queue.hasReady) this.flush();

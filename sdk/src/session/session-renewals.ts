@@ -1,3 +1,4 @@
+import { bounds } from "../bounds.js";
 import type { EndpointPool } from "../endpoints/endpoint-pool.js";
 import { duration } from "../errors/duration.js";
 import { Unavailable } from "../errors/quorate-error.js";
@@ -6,7 +7,6 @@ import type { SendOnStream } from "../lease/keep-alive-connections.js";
 import { KeepAlives } from "../lease/keep-alives.js";
 import type { Renewal, Renewer, RenewOptions } from "../lease/renewer.js";
 import type { ClientOptions } from "../options/options.js";
-import { Deadline } from "../process/deadline.js";
 import type { OperationQueue } from "./operation-queue.js";
 import type { SessionStream } from "./session-stream.js";
 
@@ -17,8 +17,11 @@ const FEW_OPERATIONS = 8;
  * never exact.
  */
 const SILENT_SHARE = 0.75;
-/** Share of the TTL after which a keepalive in a crowd moves its session. As much is left for the move. */
-const STUCK_SHARE = 1 / 3;
+/**
+ * Share of a lease's TTL for which its keepalive uses only the session's node, in a large fleet. It begins
+ * with two thirds left, so it can still dial another node afterwards.
+ */
+const STAY_SHARE = 1 / 6;
 
 /** What {@link SessionRenewals} needs from its session. */
 export interface RenewalsOptions extends Pick<ClientOptions, "backoff"> {
@@ -31,8 +34,6 @@ export interface RenewalsOptions extends Pick<ClientOptions, "backoff"> {
   /** Whether the client is closing: then it waits for the answers that its node owes, even if that hangs. */
   readonly isClosing: () => boolean;
   readonly sessionId: () => number;
-  /** Moves the session away from a stream, and retries with backoff for as long as that is needed. */
-  readonly move: (stream: SessionStream, isNeeded: () => boolean) => void;
 }
 
 /**
@@ -57,42 +58,19 @@ export class SessionRenewals implements Renewer {
   }
 
   async renew(leaseId: LeaseId, options: RenewOptions): Promise<Renewal> {
-    const { stagger } = this.#options.pool;
-    if (stagger.isCrowded && leaseId === this.#options.sessionId())
-      return this.#renewInCrowd(leaseId, options);
-    // However many sessions the node has, a second node is asked in the last quarter of the TTL at the
-    // latest.
-    const turnMs = Math.min(stagger.suspicionMs, options.timeoutMs / 4);
-    const patienceMs = options.patienceMs + turnMs;
-    const stayMs = stagger.keepAliveStayMs(options.timeoutMs);
+    const { pool, stream, sessionId } = this.#options;
+    const { pacing } = pool;
+    const { timeoutMs } = options;
+    // However many sessions the node has, a second node is tried in the last quarter of the TTL.
+    const staggerMs = Math.min(pacing.suspicionMs, timeoutMs / 4);
+    const resumeMs = stream() === undefined && staggerMs > bounds.tickMs ? staggerMs : 0;
+    // A migration renews the session itself. Relying on that costs a large fleet one dial for each client.
+    const isOwn = leaseId === sessionId();
+    const stayMs = pacing.scaled(resumeMs, isOwn ? timeoutMs : timeoutMs * STAY_SHARE);
+    const patienceMs = Math.max(options.patienceMs + staggerMs, isOwn ? stayMs : 0);
     const renewal = await this.#keepAlives.renew(leaseId, { ...options, patienceMs, stayMs });
     this.#leaveIfSilent(patienceMs);
     return renewal;
-  }
-
-  /**
-   * Renews the session only at its own node. If that fails, the session moves, which also renews it. So the
-   * loss of a node costs one connection per client.
-   */
-  async #renewInCrowd(leaseId: LeaseId, options: RenewOptions): Promise<Renewal> {
-    const { timeoutMs } = options;
-    let suspect = this.#options.stream();
-    let isPending = true;
-    const move = (): void => {
-      const stream = this.#options.stream();
-      const isStuck = stream !== undefined && stream === suspect;
-      if (isStuck) this.#options.move(stream, () => isPending && this.#options.stream() === stream);
-      deadline = new Deadline(timeoutMs * STUCK_SHARE, move);
-      // A new stream has renewed the session, and gets the full time.
-      suspect = stream;
-    };
-    let deadline = new Deadline(timeoutMs * STUCK_SHARE, move);
-    try {
-      return await this.#keepAlives.renew(leaseId, { ...options, patienceMs: timeoutMs, stayMs: timeoutMs });
-    } finally {
-      isPending = false;
-      deadline.cancel();
-    }
   }
 
   close(): void {

@@ -15,6 +15,7 @@ import { DeadlineExceeded, type QuorateError, Unavailable } from "../errors/quor
 import { type CallFailure, failureOfStatus } from "../errors/wire-error.js";
 import type { StreamAnswer } from "../lease/keep-alive-connections.js";
 import type { ClientInfo } from "../options/client-info.js";
+import { onAbort } from "../process/abort-listeners.js";
 import { Deadline } from "../process/deadline.js";
 import { immediately } from "../process/immediate.js";
 import { encodeRequest } from "./request-encoder.js";
@@ -35,6 +36,14 @@ export interface Hello {
   readonly seenRevision: bigint;
   /** For a new session: the description of this process. */
   readonly client?: ClientInfo | undefined;
+}
+
+/** A stream with its welcome. */
+export interface Dialled {
+  readonly stream: SessionStream;
+  readonly welcome: SessionWelcome;
+  /** When the hello was sent. The session's TTL runs from no earlier than this. */
+  readonly sentAtMs: number;
 }
 
 /** What a stream reports to its session. */
@@ -66,11 +75,13 @@ export class SessionStream {
   #writable = true;
   #heardAtMs = performance.now();
   readonly #historyId: string;
+  /** Whether its hello creates the session. */
+  readonly #isNew: boolean;
   readonly #keepAlives = new StreamKeepAlives();
 
   private constructor(
     endpoint: string,
-    { historyId, secret }: Hello,
+    { historyId, secret, sessionId }: Hello,
     channel: Client,
     handlers: StreamHandlers,
     onWelcome: (welcome: SessionWelcome) => void,
@@ -78,6 +89,7 @@ export class SessionStream {
   ) {
     this.endpoint = endpoint;
     this.#historyId = historyId;
+    this.#isNew = sessionId === 0;
     this.#channel = channel;
     this.#handlers = handlers;
     this.#welcomed = onWelcome;
@@ -106,23 +118,26 @@ export class SessionStream {
 
   /**
    * Dials the endpoint, says hello, and resolves with the stream once it is welcome. Rejects with the
-   * server's refusal (SessionExpired, NoQuorum …) or Unavailable. `patience`: how many times as long as usual
-   * to wait.
+   * server's refusal (SessionExpired, NoQuorum …) or Unavailable.
    */
   static async open(
     endpoint: string,
     hello: Hello,
     handlers: StreamHandlers,
-    { security, stagger }: Pick<EndpointPool, "security" | "stagger">,
-    patience = 1,
-  ): Promise<{ stream: SessionStream; welcome: SessionWelcome }> {
+    { security, pacing }: Pick<EndpointPool, "security" | "pacing">,
+    { timeoutFactor, signal }: { readonly timeoutFactor: number; readonly signal: AbortSignal },
+  ): Promise<Dialled> {
     const channel = openChannel(endpoint, security);
+    let cancel = (): void => channel.close();
+    onAbort(signal, () => cancel());
     try {
-      await channelReady(channel, endpoint, stagger.dialTimeoutMs(patience));
+      await channelReady(channel, endpoint, pacing.dialTimeoutMs(timeoutFactor));
+      if (signal.aborted) throw abandoned;
     } catch (error) {
       channel.close();
       throw error;
     }
+    const sentAtMs = performance.now();
     return new Promise((resolve, reject) => {
       const stream = new SessionStream(
         endpoint,
@@ -131,14 +146,18 @@ export class SessionStream {
         handlers,
         (welcome) => {
           deadline.cancel();
-          resolve({ stream, welcome });
+          resolve({ stream, welcome, sentAtMs });
         },
         (error) => {
           deadline.cancel();
           reject(error);
         },
       );
-      const welcomeTimeoutMs = stagger.welcomeTimeoutMs(patience);
+      cancel = () => {
+        // A new session can be closed only after its welcome.
+        if (!stream.#isNew) stream.destroy(abandoned);
+      };
+      const welcomeTimeoutMs = pacing.welcomeTimeoutMs(timeoutFactor);
       const deadline = new Deadline(welcomeTimeoutMs, () => {
         const error = new DeadlineExceeded(`${endpoint}: no session within ${duration(welcomeTimeoutMs)}`);
         stream.#finish({ error, fromServer: false });
@@ -212,8 +231,9 @@ export class SessionStream {
     });
   }
 
-  /** Ends the session, which nobody wants any more, and then the stream. */
-  abandon(): void {
+  /** Ends a stream that was never used. If it created its session, it closes that first. */
+  discard(): void {
+    if (!this.#isNew) this.destroy(abandoned);
     if (this.#ended) return;
     this.sendClose(0);
     const deadline = new Deadline(bounds.closeTimeoutMs, () => this.destroy(abandoned));
@@ -259,10 +279,8 @@ export class SessionStream {
       this.#refused = undefined;
       welcomed(reply.welcome);
     }
-    const { leaderEndpoint, endpoints } = reply;
     const results = this.#keepAlives.take(reply.results);
-    if (results.length > 0 || leaderEndpoint !== "" || endpoints.length > 0 || reply.stopping)
-      this.#handlers.onReply(this, results === reply.results ? reply : { ...reply, results });
+    this.#handlers.onReply(this, results === reply.results ? reply : { ...reply, results });
   }
 
   #finish(failure: CallFailure): void {

@@ -42,6 +42,20 @@ it("a session lives through the moment in which its client has no good token", a
 });
 
 describe("a client that opens its session again", () => {
+  it("applies the writes that waited for it before those of a state listener", async () => {
+    const node = await startNode();
+    const writes: Promise<unknown>[] = [];
+    const client: Quorate = await open(node, {
+      onStateChange: (change) => {
+        if (change === "expired" || writes.length === 1) writes.push(client.put("/a", change));
+      },
+    });
+    await expire(node, client);
+    await until(() => writes.length === 2);
+    await Promise.all(writes);
+    expect((await client.get("/a"))?.text()).toBe("connected");
+  });
+
   it("goes on under a new one, and tells so", async () => {
     const node = await startNode();
     const told: [StateChange, number][] = [];

@@ -1,5 +1,6 @@
+import { bounds } from "../bounds.js";
 import type { EndpointPool } from "../endpoints/endpoint-pool.js";
-import { isFinal } from "../errors/classification.js";
+import { isFinal, isRollback } from "../errors/classification.js";
 import { Closed, HistoryChanged, QuorateError } from "../errors/quorate-error.js";
 import type { ClientOptions, StateChange } from "../options/options.js";
 import type { CallOptions } from "../process/call-options.js";
@@ -21,8 +22,8 @@ interface Opened {
 /**
  * The sessions of a client, one after the other.
  *
- * Invariant: a client has one session at a time. Another one is opened only after the servers have said that
- * the last is over, so that everything that lived on it is gone, and only in the same history. Nothing
+ * Invariant: a client has one session at a time. Another one is opened only after the last has ended for the
+ * client, which has then given up everything that lived on it, and only in the same history. Nothing
  * carries over by itself: no operation, since its outcome may be unknown, no key, and no ownership, since
  * others may have held it in between. Whatever must exist again has to re-create itself.
  */
@@ -31,6 +32,9 @@ export class SessionSuccession {
   readonly #options: ClientOptions;
   readonly #closing = new AbortController();
   readonly #calls = new WaitingCalls(() => this.#settled());
+  /** Calls that had to wait, and have not begun yet. */
+  #waiting = 0;
+  #recheck: NodeJS.Timeout | undefined;
   #current: Session;
   /** Pending while the next session is being opened; stays rejected if there can be no other. */
   #next: Promise<void> | undefined;
@@ -68,7 +72,7 @@ export class SessionSuccession {
    * After a process stood still for longer than the TTL, what it sent at once would be refused.
    */
   get isUnsettled(): boolean {
-    return this.#next !== undefined || this.#current.isInDoubt;
+    return this.#waiting > 0 || this.isReopening || this.#current.isInDoubt;
   }
 
   /** What keeps the session from working now, or the next one from being opened, if anything. */
@@ -80,25 +84,40 @@ export class SessionSuccession {
    * The session to start something on, once there is one. Rejects with the reason why there will be no
    * further session; on timeout, with what keeps the next one from being opened; or with Cancelled.
    */
-  async ready(action: string, options: CallOptions): Promise<Session> {
+  ready(action: string, options: CallOptions): Promise<Session> {
+    return this.whenReady(action, options, async (session) => session);
+  }
+
+  /** Calls `begin` with that session. Calls that had to wait begin in their order, ahead of new ones. */
+  async whenReady<Result>(
+    action: string,
+    options: CallOptions,
+    begin: (session: Session) => Promise<Result>,
+  ): Promise<Result> {
     if (this.isUnsettled) {
       const missing = this.#next === undefined ? "no live session" : "no new session";
       const trouble = (): QuorateError | undefined => this.trouble;
       const { requestTimeoutMs } = this.#options;
-      await this.#calls.wait((settled) =>
-        within(settled, `${action}: ${missing}`, options, requestTimeoutMs, trouble),
-      );
+      this.#waiting += 1;
+      try {
+        await this.#calls.wait((settled) =>
+          within(settled, `${action}: ${missing}`, options, requestTimeoutMs, trouble),
+        );
+      } finally {
+        this.#waiting -= 1;
+      }
     }
-    return this.#current;
+    return begin(this.#current);
   }
 
   async #settled(): Promise<void> {
-    while (this.isUnsettled) await (this.#next ?? this.#current.decided());
+    while (this.isReopening || this.#current.isInDoubt) await (this.#next ?? this.#current.decided());
   }
 
   /** Ends the session, or the opening of one. Never rejects. */
   async close(): Promise<void> {
     this.#closing.abort(new Closed("the client was closed"));
+    clearTimeout(this.#recheck);
     await this.#next?.catch(() => undefined);
     await this.#current.close();
   }
@@ -111,11 +130,43 @@ export class SessionSuccession {
 
   #reopen(): void {
     if (!this.#options.reopenSession || this.#next !== undefined || this.#closing.signal.aborted) return;
-    // Its history is gone, and there is no session in another one.
-    if (this.#current.refusal instanceof HistoryChanged) return;
+    const { refusal } = this.#current;
+    if (refusal instanceof HistoryChanged) {
+      this.#recheckLater(refusal);
+      return;
+    }
     this.#next = this.#openNext();
-    // Avoids an unhandled rejection: whoever awaits `#next`, now or later, still gets the error.
-    this.#next.catch(() => undefined);
+    // Calls that await `#next` still get the error.
+    this.#next.catch((error: unknown) => {
+      if (error instanceof HistoryChanged) this.#recheckLater(error);
+    });
+  }
+
+  /**
+   * Another cluster is at the endpoints, perhaps only for a while. Calls fail at once, and the client keeps
+   * looking for its own history, without keeping the process alive between attempts.
+   */
+  #recheckLater(error: unknown): void {
+    if (this.#closing.signal.aborted || (error instanceof QuorateError && isRollback(error))) return;
+    this.#recheck = setTimeout(
+      () => this.#openOnce().catch((next: unknown) => this.#recheckLater(next)),
+      bounds.historyRecheckMs * (0.5 + Math.random()),
+    );
+    this.#recheck.unref();
+  }
+
+  async #openOnce(): Promise<void> {
+    const { signal } = this.#closing;
+    const { session, tell } = await open(this.#pool, this.#options, signal, (trouble) => {
+      this.#trouble = trouble;
+    });
+    if (signal.aborted) {
+      await session.close();
+      throw signal.reason;
+    }
+    this.#current = session;
+    this.#next = undefined;
+    tell(this.#report);
   }
 
   async #openNext(): Promise<void> {
@@ -123,17 +174,7 @@ export class SessionSuccession {
     const refusal = new RefusalPause();
     for (;;) {
       try {
-        const { session, tell } = await open(this.#pool, this.#options, signal, (trouble) => {
-          this.#trouble = trouble;
-        });
-        if (signal.aborted) {
-          await session.close();
-          throw signal.reason;
-        }
-        this.#current = session;
-        this.#next = undefined;
-        tell(this.#report);
-        return;
+        return await this.#openOnce();
       } catch (error) {
         if (signal.aborted) throw signal.reason;
         if (isFinal(error)) throw error;

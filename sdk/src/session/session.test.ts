@@ -426,7 +426,7 @@ describe("a session", () => {
     await until(() => silent.watches.creates.length === 1);
     other.watches.refusal = undefined;
     other.watches.creates.length = 0;
-    await new Promise((resolve) => setTimeout(resolve, bounds.silencePatienceMs));
+    await new Promise((resolve) => setTimeout(resolve, bounds.silenceTimeoutMs));
     await client.put("/b", "1");
     await until(() => other.watches.creates.length === 1);
     stop.abort();
@@ -454,7 +454,7 @@ describe("a session", () => {
     const askedMs = performance.now();
     await client.put("/a", "1");
     expect(puts(other)).toHaveLength(1);
-    expect(performance.now() - askedMs).toBeGreaterThanOrEqual(1_000 + bounds.silencePatienceMs);
+    expect(performance.now() - askedMs).toBeGreaterThanOrEqual(1_000 + bounds.silenceTimeoutMs);
     await until(() => silent.sessionStreams === 0);
   });
 

@@ -1,9 +1,7 @@
 import type { SessionReply } from "@quorate/proto";
-import { bounds } from "../bounds.js";
 import type { OperationRequest, OperationResponse, OperationRunner } from "../calls/operation.js";
 import type { EndpointPool } from "../endpoints/endpoint-pool.js";
-import { InterruptiblePause } from "../endpoints/interruptible-pause.js";
-import { isTransient, lacksRight } from "../errors/classification.js";
+import { isTransient } from "../errors/classification.js";
 import { mostInformativeError } from "../errors/most-informative-error.js";
 import {
   Closed,
@@ -22,16 +20,15 @@ import type { ClientOptions, ConnectionState } from "../options/options.js";
 import type { CallOptions } from "../process/call-options.js";
 import { lookingController } from "../process/looking-controller.js";
 import { refuseAborted } from "../process/timeout.js";
-import { type Dialled, dial } from "./dialer.js";
-import { Goodbye } from "./goodbye.js";
-import { dialNewSession } from "./opening.js";
 import type { OperationQueue } from "./operation-queue.js";
 import { OperationSender } from "./operation-sender.js";
+import { SessionCloser } from "./session-closer.js";
+import { SessionConnection } from "./session-connection.js";
 import { SessionIdentity } from "./session-identity.js";
-import { Mover } from "./session-mover.js";
+import { SessionOpening } from "./session-opening.js";
 import { SessionRenewals } from "./session-renewals.js";
 import { SessionStates } from "./session-states.js";
-import type { SessionStream, StreamHandlers } from "./session-stream.js";
+import type { Dialled, SessionStream, StreamHandlers } from "./session-stream.js";
 
 /**
  * A session: one stream at a time, replaced when it breaks, and the operations, which outlive their stream.
@@ -42,11 +39,9 @@ import type { SessionStream, StreamHandlers } from "./session-stream.js";
  */
 export class Session implements OperationRunner, Renewer {
   readonly #pool: EndpointPool;
-  readonly #options: ClientOptions;
   readonly #sender: OperationSender;
   readonly #queue: OperationQueue;
-  readonly #handlers: StreamHandlers;
-  readonly #mover: Mover;
+  readonly #connection: SessionConnection;
   readonly #renewals: SessionRenewals;
   readonly #lapseListeners = new Set<(reason: QuorateError) => void>();
   /** Told once it is known whether a session that may have expired lives on. */
@@ -54,7 +49,8 @@ export class Session implements OperationRunner, Renewer {
   /** Looks at the clock, so that a process that was paused sees a loss even before its timers run. */
   readonly #lost = lookingController(() => this.#keeper?.lapsed);
   readonly #states: SessionStates;
-  readonly #retryPause = new InterruptiblePause();
+  /** Set until the session has its first stream. */
+  #opening: SessionOpening | undefined;
   readonly #identity: SessionIdentity;
   #current: SessionStream | undefined;
   #keeper: LeaseKeeper | undefined;
@@ -66,11 +62,10 @@ export class Session implements OperationRunner, Renewer {
   #closed: Promise<void> | undefined;
   /** Why the session is over; undefined while it is not. */
   #endReason: QuorateError | undefined;
-  readonly #goodbye: Goodbye;
+  readonly #closer: SessionCloser;
 
   private constructor(pool: EndpointPool, options: ClientOptions) {
     this.#pool = pool;
-    this.#options = options;
     this.#identity = new SessionIdentity(pool.history, options.sessionTtlMs, options.clientInfo);
     this.#states = new SessionStates(options.onStateChange);
     if (options.busy !== undefined) this.#thread = new LeaseThread(pool, options.sessionTtlMs, options.busy);
@@ -80,16 +75,16 @@ export class Session implements OperationRunner, Renewer {
       mutationId: (sequence) => this.#identity.mutationId(sequence),
       stream: () => this.#current,
       trouble: () => this.#trouble,
-      onDrained: () => this.#goodbye.drained(),
-      onSilent: (stream, silentMs) => this.#mover.silent(stream, silentMs),
+      onDrained: () => this.#closer.drained(),
+      onSilent: (forMs) => this.#connection.step({ kind: "silent", forMs }),
     });
     this.#queue = this.#sender.queue;
-    this.#goodbye = new Goodbye({
+    this.#closer = new SessionCloser({
       isBusy: () => this.#queue.size > 0,
       isOver: () => this.#states.over,
-      ask: () => this.#current?.sendClose(this.#queue.lowestPending),
+      sendClose: () => this.#current?.sendClose(this.#queue.lowestPending),
     });
-    this.#handlers = {
+    const handlers: StreamHandlers = {
       onHistory: (told, named, endpoint) => pool.history.strange(told, named, endpoint),
       onReply: (stream, reply) => this.#replied(stream, reply),
       onDrain: (stream) => {
@@ -98,17 +93,16 @@ export class Session implements OperationRunner, Renewer {
       onUnsendable: (operation, cause) => this.#sender.unsendable(operation, cause),
       onEnd: (stream, failure) => this.#streamEnded(stream, failure),
     };
-    this.#mover = new Mover({
-      pool,
-      handlers: this.#handlers,
+    this.#connection = new SessionConnection(pool, options, {
+      handlers,
       hello: () => this.#identity.hello,
-      current: () => this.#current?.endpoint,
-      validMs: () => this.#keeper?.validMs ?? 0,
       adopt: (dialled) => this.#adopt(dialled),
-      expired: (error) => {
-        // A move may reach its node just after the client has closed the session.
-        if (!this.#goodbye.isAsked) this.#expire(error);
+      report: (endpoint, error) => {
+        this.#opening?.attemptFailed(endpoint, error);
+        const previous = this.#trouble;
+        this.#trouble = previous?.code === "HISTORY_CHANGED" ? mostInformativeError(previous, error) : error;
       },
+      fail: (error) => (this.#opening === undefined ? this.#expire(error) : this.#opening.end(error)),
     });
     this.#renewals = new SessionRenewals({
       pool,
@@ -118,7 +112,6 @@ export class Session implements OperationRunner, Renewer {
       stream: () => this.#current,
       isClosing: () => this.#closing,
       sessionId: () => this.sessionId,
-      move: (stream, isNeeded) => this.#mover.leave(stream, isNeeded),
     });
   }
 
@@ -133,14 +126,18 @@ export class Session implements OperationRunner, Renewer {
     signal: AbortSignal | undefined,
     onTrouble?: (error: QuorateError) => void,
   ): Promise<Session> {
+    refuseAborted("connect", signal);
     const session = new Session(pool, options);
-    const { hello } = session.#identity;
-    session.#begin(await dialNewSession(pool, options, hello, session.#handlers, signal, onTrouble));
+    const opening = new SessionOpening(options.connectTimeoutMs, signal, onTrouble);
+    session.#opening = opening;
+    session.#connection.step({ kind: "tick" });
     try {
-      await session.#thread?.start(session.sessionId, hello.secret);
+      await opening.done;
+      await session.#thread?.start(session.sessionId, session.#identity.secret);
       refuseAborted("connect", signal);
     } catch (error) {
-      await session.close();
+      if (session.#opening === undefined) await session.close();
+      else session.#connection.step({ kind: "end" });
       throw error;
     }
     return session;
@@ -156,7 +153,8 @@ export class Session implements OperationRunner, Renewer {
 
   /** Why the session does not work now: no stream, or a node that refuses. Undefined when it works. */
   get trouble(): QuorateError | undefined {
-    if (this.isInDoubt && this.#keeper?.trouble !== undefined) return this.#keeper.trouble;
+    const renewalError = this.isInDoubt ? this.#keeper?.trouble : undefined;
+    if (renewalError !== undefined) return this.#connection.reportable(renewalError);
     // A past refusal means nothing once every operation issued since has been answered.
     return this.#current !== undefined && this.#queue.size === 0 ? undefined : this.#trouble;
   }
@@ -243,10 +241,9 @@ export class Session implements OperationRunner, Renewer {
 
   async #close(): Promise<void> {
     this.#closing = true;
-    // The pause before a reconnect may last longer than `close` waits, which would leave the locks held.
-    this.#retryPause.wake();
+    this.#connection.step({ kind: "close" });
     this.#decide();
-    await this.#goodbye.say();
+    await this.#closer.close();
     this.#end("closed", new Closed("the client was closed"));
   }
 
@@ -261,59 +258,42 @@ export class Session implements OperationRunner, Renewer {
     return undefined;
   }
 
-  #begin(dialled: Dialled): void {
-    const { welcome, askedAtMs } = dialled;
+  #begin({ welcome, sentAtMs }: Dialled): void {
+    this.#opening?.end();
+    this.#opening = undefined;
     this.#identity.id = Number(welcome.sessionId);
     this.#keeper = new LeaseKeeper({
       renewer: this,
       leaseId: this.sessionId,
       ttlMs: Number(welcome.ttlMs),
-      sentAtMs: askedAtMs,
+      sentAtMs,
       shared: this.#thread?.lease,
       onLapse: () => this.#lapsed(),
+      onRenewed: (atMs) => this.#connection.step({ kind: "renewed", sentAtMs: atMs }),
       onRevival: () => this.#decide(),
       onGone: (changed) =>
         this.#expire(changed ?? new SessionExpired(`session ${this.sessionId} does not exist any more`)),
     });
-    this.#adopt(dialled);
   }
 
   /** Makes a welcomed stream the current one. The one before, if any, delivers what it still owes. */
-  #adopt({ stream, welcome, askedAtMs }: Dialled): void {
-    if (this.#states.over || (this.#closing && this.#current !== undefined)) {
-      stream.destroy(new Closed("the session has ended"));
-      return;
-    }
-    if (stream.ended) {
-      // It broke between its welcome and now, when nobody was listening.
-      if (this.#current === undefined) void this.#reconnect(stream.endpoint);
-      return;
-    }
+  #adopt(dialled: Dialled): void {
+    const { stream, welcome, sentAtMs } = dialled;
+    if (this.#keeper === undefined) this.#begin(dialled);
     const previous = this.#current;
     this.#current = stream;
     this.#trouble = undefined;
-    this.#pool.stagger.joined({
-      nodeSessions: Number(welcome.sessions),
-      clusterSessions: Number(welcome.clusterSessions ?? 0),
-      ttlMs: Number(welcome.ttlMs),
+    this.#pool.setSession({
+      endpoint: stream.endpoint,
+      isLeader: welcome.leaderEndpoint === stream.endpoint,
     });
     this.#renewals.resume();
-    this.#pool.learn(stream.endpoint);
     previous?.replaced(this.#sender.expectsOf(previous));
     this.#states.connected();
     // A welcome renews the session for its full TTL.
-    this.#keeper?.renewed(askedAtMs, Number(welcome.ttlMs));
+    this.#keeper?.renewed(sentAtMs, Number(welcome.ttlMs));
     this.#sender.flush();
-    this.#goodbye.askAgain();
-    this.#hinted(stream, welcome.leaderEndpoint);
-  }
-
-  #hinted(stream: SessionStream, leaderEndpoint: string): void {
-    if (stream.isStopping && this.#pool.stagger.isCrowded) {
-      this.#mover.dismissed(stream, () => stream === this.#current && !this.#closing);
-    }
-    if (this.#pool.stagger.isCrowded) this.#mover.towards(undefined);
-    else if (leaderEndpoint !== "" && this.#options.followLeader) this.#mover.towards(leaderEndpoint);
+    this.#closer.resend();
   }
 
   #replied(stream: SessionStream, reply: SessionReply): void {
@@ -326,16 +306,18 @@ export class Session implements OperationRunner, Renewer {
     const { settled, trouble, expired } = this.#queue.answer(stream, reply.results, performance.now());
     if (expired !== undefined) this.#expire(expired);
     if (stream === this.#current) {
-      if (trouble !== undefined) {
-        this.#trouble = trouble;
-        this.#mover.refused();
-      } else if (settled > 0) {
-        this.#trouble = undefined;
-        this.#mover.served();
+      const outcome = trouble !== undefined ? "rejected" : settled > 0 ? "served" : "none";
+      if (outcome !== "none") this.#trouble = trouble;
+      this.#connection.received(reply, outcome);
+      if (reply.leaderEndpoint !== "") {
+        this.#pool.setSession({
+          endpoint: stream.endpoint,
+          isLeader: reply.leaderEndpoint === stream.endpoint,
+        });
       }
-      this.#hinted(stream, reply.leaderEndpoint);
     }
-    if (this.#queue.size === 0) this.#goodbye.drained();
+    if (this.#queue.hasReady) this.#sender.scheduleFlush();
+    if (this.#queue.size === 0) this.#closer.drained();
   }
 
   #streamEnded(stream: SessionStream, failure: CallFailure): void {
@@ -343,7 +325,7 @@ export class Session implements OperationRunner, Renewer {
     if (this.#endReason !== undefined) {
       // No other stream will bring the outcome of the operations that this one owed answers to.
       this.#sender.stop(this.#endReason);
-      this.#goodbye.drained();
+      this.#closer.drained();
       return;
     }
     if (stream !== this.#current) {
@@ -351,8 +333,8 @@ export class Session implements OperationRunner, Renewer {
       return;
     }
     this.#current = undefined;
-    if (this.#goodbye.isAsked && !isTransient(failure.error)) {
-      this.#goodbye.answered();
+    if (this.#closer.isRequested && !isTransient(failure.error)) {
+      this.#closer.finished();
       return;
     }
     if (failure.error.code === "SESSION_EXPIRED") {
@@ -362,45 +344,16 @@ export class Session implements OperationRunner, Renewer {
     this.#trouble = new Unavailable(`the session's stream broke: ${failure.error.message}`, {
       cause: failure.error,
     });
+    this.#pool.setSession("reconnecting");
+    this.#connection.step({ kind: "streamLost" });
     this.#states.suspended();
-    void this.#reconnect(stream.endpoint);
-  }
-
-  /**
-   * Dials until a node welcomes the session, or it has expired or been closed. The endpoint `broken` is tried
-   * last.
-   */
-  async #reconnect(broken: string): Promise<void> {
-    this.#pool.failed(broken, performance.now());
-    this.#pool.stagger.isResuming = true;
-    const reconnectMs = this.#pool.stagger.reconnectMs(this.#keeper?.freshness ?? 0);
-    if (reconnectMs > bounds.tickMs && !this.#closing) await this.#retryPause.wait(reconnectMs);
-    if (this.#current !== undefined || this.#states.over) return;
-    const outcome = await dial(this.#pool, this.#options, {
-      hello: this.#identity.hello,
-      handlers: this.#handlers,
-      preferred: this.#mover.leader === broken ? undefined : this.#mover.leader,
-      avoided: broken,
-      validMs: () => this.#keeper?.validMs ?? 0,
-      // A move that was under way may have succeeded in the meantime.
-      stopped: () => this.#current !== undefined || this.#states.over,
-      onTrouble: (error) => {
-        this.#trouble =
-          this.#trouble?.code === "HISTORY_CHANGED" ? mostInformativeError(this.#trouble, error) : error;
-        // The TTL has passed, and the nodes that answer have another history or no longer admit the client:
-        // waiting cannot help.
-        if ((error.code === "HISTORY_CHANGED" || lacksRight(error)) && this.lapsed) this.#expire(error);
-      },
-      pause: (ms) => this.#retryPause.wait(ms),
-    });
-    if (outcome.kind === "dialled") this.#adopt(outcome.dialled);
-    else if (outcome.kind === "refused") this.#expire(outcome.error);
   }
 
   #lapsed(): void {
-    if (this.#endReason === undefined && this.#trouble?.code === "HISTORY_CHANGED") {
-      this.#expire(this.#trouble);
-      return;
+    if (this.#endReason === undefined) {
+      this.#connection.step({ kind: "lapsed" });
+      // If that ended the session, the listeners have been called.
+      if (this.#states.over) return;
     }
     const reason =
       this.#endReason ??
@@ -422,7 +375,8 @@ export class Session implements OperationRunner, Renewer {
 
   #end(state: "expired" | "closed", reason: QuorateError): void {
     this.#endReason = reason;
-    this.#pool.stagger.isResuming = false;
+    this.#connection.step({ kind: "end" });
+    if (!this.#states.over) this.#pool.setSession(undefined);
     this.#states.ended(state);
     this.#decide();
     // Also tells listeners that carried on after an earlier lapse: now the session is over for good.
@@ -430,7 +384,6 @@ export class Session implements OperationRunner, Renewer {
     this.#keeper?.stop();
     this.#thread?.close();
     this.#renewals.close();
-    this.#mover.stop();
     const stream = this.#current;
     this.#current = undefined;
     // Wait for the answers still owed: the servers refuse what came too late, and a refusal is better than an
@@ -439,7 +392,6 @@ export class Session implements OperationRunner, Renewer {
     this.#sender.stop(reason, owing ? stream : undefined);
     if (owing) stream.replaced(true);
     else stream?.destroy(reason);
-    this.#retryPause.wake();
-    this.#goodbye.answered();
+    this.#closer.finished();
   }
 }

@@ -263,7 +263,7 @@ export class WatchConnection implements WatchFeed, StreamUser {
       watcher.end(error);
       return;
     }
-    if (this.#stream.noteStranger()) for (const each of [...this.#wanted]) each.end(error);
+    if (this.#stream.noteStranger(error)) for (const each of [...this.#wanted]) each.end(error);
     else this.#stream.replace(error);
   }
 

@@ -18,9 +18,6 @@ import { immediately } from "../process/immediate.js";
 
 const watchMethod = grpcServiceDefinition(WatchService).watch;
 
-/** Milliseconds between two checks whether the session has reconnected. */
-const SESSION_CHECK_MS = 250;
-
 interface Present {
   readonly endpoint: string;
   readonly channel: Client;
@@ -129,16 +126,20 @@ export class WatchStream {
     if (this.#present === undefined && this.#user.wantsStream) void this.#connect();
   }
 
+  /** Lets the session reconnect first, since only the session has a deadline. */
+  async #yieldToSession(): Promise<void> {
+    const { pacing } = this.#pool;
+    const forget = this.#pool.onSession(() => this.wake());
+    await this.#retryPause.wait(pacing.scaled(0, pacing.ttlMs));
+    forget();
+  }
+
   async #openAt(endpoint: string): Promise<boolean> {
-    // One dial at a time, and the session's first.
-    const { stagger } = this.#pool;
-    while (stagger.isCrowded && stagger.isResuming) {
-      await this.#retryPause.wait(SESSION_CHECK_MS);
-      if (!this.#user.wantsStream) return true;
-    }
+    if (this.#pool.session === "reconnecting") await this.#yieldToSession();
+    if (!this.#user.wantsStream) return true;
     const channel = openChannel(endpoint, this.#pool.security);
     try {
-      await channelReady(channel, endpoint, stagger.dialTimeoutMs());
+      await channelReady(channel, endpoint, this.#pool.pacing.dialTimeoutMs());
     } catch (error) {
       channel.close();
       this.#pool.failed(endpoint, performance.now());
@@ -159,7 +160,7 @@ export class WatchStream {
     // The connection itself reveals a hanging node only after some twelve seconds, since a watch may be
     // silent for long.
     const forget = this.#pool.onHang((hanging) => {
-      const isSilent = performance.now() - present.heardAtMs >= bounds.silencePatienceMs;
+      const isSilent = performance.now() - present.heardAtMs >= bounds.silenceTimeoutMs;
       if (hanging !== endpoint || present !== this.#present || !isSilent) return;
       this.replace(new Unavailable(`${endpoint}: the node is not responding`));
     });
@@ -198,8 +199,8 @@ export class WatchStream {
   }
 
   /** Notes that the present node has another history. Returns whether all nodes have. */
-  noteStranger(): boolean {
-    return this.#search.isRefusedEverywhere(this.endpoint, { code: "HISTORY_CHANGED" });
+  noteStranger(error: QuorateError): boolean {
+    return this.#search.isRefusedEverywhere(this.endpoint, error);
   }
 
   #broken(present: Present, status: StatusObject): void {
@@ -223,7 +224,7 @@ export class WatchStream {
     this.end();
     this.#user.lost(reason);
     if (!this.#connecting && this.#user.wantsStream)
-      void this.#connect(this.#search.nextBackoffMs() + this.#pool.stagger.watchReconnectMs);
+      void this.#connect(this.#search.nextBackoffMs() + this.#pool.pacing.watchReconnectMs);
   }
 
   /** Ends the stream. Whatever still arrives on it is ignored. */

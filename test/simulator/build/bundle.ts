@@ -27,11 +27,12 @@ const replacedModules: ReadonlyMap<string, string> = new Map([
   ["node:crypto", inSimulator("platform/crypto.ts")],
 ]);
 
-/** Server files replaced because the simulated disk or network does their work, or nobody asks for it. */
+/** Files replaced because the simulated disk or network does their work, or no workload uses them. */
 const version = [join(root, "server/src/version.ts"), inSimulator("platform/version.ts")] as const;
 const replacedFiles: ReadonlyMap<string, string> = new Map([
   [join(root, "server/src/ports/ports.ts"), inSimulator("network/ports.ts")],
   [join(root, "server/src/api/console/console.ts"), inSimulator("network/closed-doors.ts")],
+  [join(root, "sdk/src/endpoints/name-resolver.ts"), inSimulator("network/client-names.ts")],
   version,
 ]);
 

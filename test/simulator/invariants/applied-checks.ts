@@ -22,6 +22,7 @@ import { SharedOwnership } from "./shared-ownership.js";
 import { checkStateMachineSafety } from "./state-machine-safety.js";
 import { Transactions } from "./transactions.js";
 import { violated } from "./violation.js";
+import { WriteOrder } from "./write-order.js";
 
 /**
  * The invariants of applying entries. The first node to apply an entry defines the reference history, and is
@@ -31,6 +32,7 @@ export class AppliedChecks {
   readonly history = new ReferenceHistory();
   readonly equalState = new EqualState();
   readonly exactlyOnce = new ExactlyOnce();
+  readonly #writeOrder = new WriteOrder();
   readonly queues = new OwnershipQueues(this.history.live);
   readonly queueEntries = new QueueEntries();
   readonly shared = new SharedOwnership(this.history.live);
@@ -85,6 +87,7 @@ export class AppliedChecks {
       const isThere = leases.sessionAlive(command.sessionId) && !this.#sessionRights.isOfStranger(command);
       const repeated = this.exactlyOnce.applied(effect, isThere);
       if (!repeated) {
+        this.#writeOrder.applied(effect);
         this.#sessionRights.applied(effect);
         this.fencing.check(effect, trueMs);
         leases.applied(effect, entry, trueMs);

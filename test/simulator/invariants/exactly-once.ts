@@ -80,6 +80,7 @@ function isKept(result: Result): boolean {
     case "SEQUENCE_FORGOTTEN":
     case "INVALID_ARGUMENT":
     case "SESSION_FULL":
+    case "OVERLOADED":
       return false;
     default:
       return true;

@@ -16,6 +16,7 @@ export type InvariantName =
   | "DUR"
   /** Each mutation takes effect once. */
   | "EO"
+  | "ORDER"
   /** Equal state at equal index. */
   | "HASH"
   /** Linearizable, and a definite error means that nothing happened. */

@@ -46,9 +46,9 @@ export const clientCallMutations: readonly Mutation[] = [
     tests: ["sdk/src/session/session.test.ts"],
     edits: [
       {
-        file: "sdk/src/session/dialer.ts",
-        find: "if (hello.sessionId === 0) dialled.stream.abandon();",
-        replace: 'if (hello.sessionId === 0) dialled.stream.destroy(new Unavailable("not wanted"));',
+        file: "sdk/src/session/session-stream.ts",
+        find: "if (!this.#isNew) this.destroy(abandoned);",
+        replace: "this.destroy(abandoned);",
       },
     ],
   },

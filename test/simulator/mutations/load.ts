@@ -1,8 +1,10 @@
 import type { Edit, Mutation } from "./mutation.js";
 
+const APPLIER = "server/src/state-machine/applier.ts";
+const ORDER_TESTS = "server/src/state-machine/leases/write-order.test.ts";
 const SCHEDULER = "server/src/operations/limits/request-scheduler.ts";
 const SCHEDULER_TESTS = "server/src/operations/limits/request-scheduler.test.ts";
-const CROWD_TESTS = "sdk/src/session/crowd.test.ts";
+const FLEET_TESTS = "sdk/src/session/large-fleet.test.ts";
 
 function tested(name: string, wrong: string, tests: string, edit: Edit): Mutation {
   return { name, wrong, trips: ["LIVE"], court: "unit tests", tests: [tests], edits: [edit] };
@@ -24,6 +26,41 @@ export const loadMutations: readonly Mutation[] = [
       },
     ],
   },
+  {
+    name: "write-order-unchecked",
+    wrong: "members apply a session's writes in log order, although retries reorder them",
+    trips: ["ORDER"],
+    court: "simulator",
+    theme: "pipelines",
+    edits: [
+      { file: APPLIER, find: "if (command.after !== undefined) {", replace: "if (command.after === -1) {" },
+    ],
+  },
+  tested(
+    "abandoned-write-applied-late",
+    "a write that timed out takes effect after a later one",
+    ORDER_TESTS,
+    {
+      file: APPLIER,
+      find: "if (isOvertaken(session, sequence))",
+      replace: "if (false)",
+    },
+  ),
+  tested("session-writes-shed", "a node sheds single writes of a session stream", SCHEDULER_TESTS, {
+    file: SCHEDULER,
+    find: "canShed && nowMs",
+    replace: "nowMs",
+  }),
+  tested(
+    "unrenewed-session-stays",
+    "a session stays on a node that does not renew it",
+    "sdk/src/connection/connection-machine.test.ts",
+    {
+      file: "sdk/src/connection/connection-machine.ts",
+      find: "link?.triggers.renewed(this.#renewedAtMs, nowMs);",
+      replace: "",
+    },
+  ),
   tested("write-overtakes-queue", "a new write starts before those that are queued", SCHEDULER_TESTS, {
     file: SCHEDULER,
     find: "this.#queues[kind].size > 0 || ",
@@ -44,14 +81,14 @@ export const loadMutations: readonly Mutation[] = [
       replace: "if (false &&",
     },
   ),
-  tested("crowd-follows-leader", "every session of a large fleet moves to the leader", CROWD_TESTS, {
-    file: "sdk/src/session/session.ts",
-    find: "if (this.#pool.stagger.isCrowded) this.#mover",
-    replace: "if (false) this.#mover",
+  tested("large-fleet-follows-leader", "every session of a large fleet moves to the leader", FLEET_TESTS, {
+    file: "sdk/src/connection/connection-machine.ts",
+    find: " && pool.pacing.prefersLeader",
+    replace: "",
   }),
-  tested("keepalives-dial-in-crowd", "each rejected keepalive of a large fleet dials", CROWD_TESTS, {
+  tested("keepalives-dial-in-large-fleet", "each rejected keepalive of a large fleet dials", FLEET_TESTS, {
     file: "sdk/src/session/session-renewals.ts",
-    find: "stayMs: timeoutMs",
-    replace: "stayMs: 0",
+    find: "patienceMs, stayMs }",
+    replace: "patienceMs, stayMs: 0 }",
   }),
 ];

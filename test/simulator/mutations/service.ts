@@ -178,8 +178,8 @@ export const serviceMutations: readonly Mutation[] = [
     theme: "minorities",
     edits: [
       {
-        file: "sdk/src/session/session-mover.ts",
-        find: "if (nowMs - this.#refusedSinceMs >= patienceMs) void this.#moveElsewhere(nowMs);",
+        file: "sdk/src/connection/migration-triggers.ts",
+        find: 'if (nowMs - this.#rejectedSinceMs >= timeoutMs) this.set("noQuorum", nowMs);',
         replace: "",
       },
     ],

@@ -71,8 +71,8 @@ export const sessionMutations: readonly Mutation[] = [
     edits: [
       {
         file: "sdk/src/session/session-succession.ts",
-        find: "return this.#next !== undefined || this.#current.isInDoubt;",
-        replace: "return this.#next !== undefined;",
+        find: "this.isReopening || this.#current.isInDoubt;",
+        replace: "this.isReopening;",
       },
     ],
   },

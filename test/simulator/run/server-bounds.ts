@@ -22,6 +22,7 @@ export interface DrawnBounds extends Partial<ReaderBounds> {
   readonly proposedCostMax: number;
   readonly awaitedLocksMax: number;
   readonly valueCacheBytesMax: number;
+  readonly sessionQueuedBytesMax: number;
   readonly logGroupBytes: number;
   readonly logQueueBytesMax: number;
 }
@@ -70,6 +71,7 @@ export function drawBounds(random: Random): DrawnBounds {
     valueCacheBytesMax: steps.pick([0, productionBounds.valueCacheBytesMax]),
     logGroupBytes: steps.pick([2_000, productionBounds.logGroupBytes]),
     logQueueBytesMax: steps.pick([10_000, productionBounds.logQueueBytesMax]),
+    sessionQueuedBytesMax: steps.pick([4_000, productionBounds.sessionQueuedBytesMax]),
     uncommittedBytesMax: random.pick([1_000, uncommittedBytesMax, uncommittedBytesMax]),
     snapshotCatchUpMs: random.pick([500, snapshotCatchUpMs]),
     snapshotVerifiedChangesMax: random.pick([1, snapshotVerifiedChangesMax]),

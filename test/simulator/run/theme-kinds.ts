@@ -16,6 +16,7 @@ export const allThemes = [
   "coordination",
   "connections",
   "load",
+  "pipelines",
   "minorities",
   "largeValues",
   "narrowLinks",

@@ -27,6 +27,7 @@ const shares: readonly (readonly [Theme, number])[] = [
   ["connections", 1],
   ["load", 1],
   ["minorities", 1],
+  ["pipelines", 1],
   ["identities", 1],
   ["history", 1],
 ];
@@ -201,6 +202,20 @@ const settings: Readonly<Record<Theme, (random: Random) => Partial<SimulationOpt
       ]),
     };
   },
+  /** Writes that are not awaited, while forwarded proposals are lost or delayed and leaders change. */
+  pipelines: (random) => ({
+    nodes: 3,
+    clients: 3,
+    electionTimeoutMs: 500,
+    thinkMs: random.pick([100, 300]),
+    faults: {
+      transfer: 1_000,
+      partition: 2_000,
+      pause: 2_000,
+      ...(random.chance(0.5) ? { kill: 2_000 } : {}),
+    },
+    workloads: ["pipelines", "registers"],
+  }),
   /** Programs that register themselves, and lose one short session after another. */
   services: (random) => ({
     clients: 3,

@@ -12,6 +12,7 @@ export type LastingKind = (typeof lastingKinds)[number];
 /** Workloads that only runs of certain themes have. */
 const themedWorkloads = [
   "bursts",
+  "pipelines",
   "load",
   "transactions",
   "rounds",

@@ -23,6 +23,7 @@ import { runMessages } from "./messages.js";
 import type { Credentials } from "./operator.js";
 import { runPartitions } from "./partitions.js";
 import { runPatientWaits } from "./patient-waits.js";
+import { runPipelines } from "./pipelines.js";
 import { Recorder, type RunIds } from "./recorder.js";
 import { runRegisters } from "./registers.js";
 import { runRounds } from "./rounds.js";
@@ -70,6 +71,7 @@ const loops: Readonly<Record<Exclude<WorkloadKind, LastingKind>, (context: Clien
     locks: runLocks,
     leases: runLeases,
     elections: runElections,
+    pipelines: runPipelines,
     bursts: runBursts,
     sentinels: runSentinels,
     sharedLocks: runSharedLocks,

@@ -160,6 +160,7 @@ describe("a semaphore", () => {
     await until(() => below(node, "/s/turn").length === 1);
     node.onOperation = (operation) =>
       operation.operation.case === "keepAlive" ? { kind: "ignore" } : { kind: "serve" };
+    node.welcomeAfter = new Promise(() => undefined);
     await until(() => waiting.sessionSignal.aborted);
     node.onOperation = () => ({ kind: "serve" });
     await permit.release();

@@ -22,10 +22,10 @@ afterEach(() => {
 });
 
 /**
- * A session in a crowd on three nodes, whose first stream never responds. `script` gives the result of each
- * later dial: a rejection, or the milliseconds until the welcome.
+ * A session in a large fleet on three nodes, whose first stream never responds. `script` gives the result of
+ * each later dial: a rejection, or the milliseconds until the welcome.
  */
-async function crowdSession(script: (dial: number) => QuorateError | number) {
+async function largeFleetSession(script: (dial: number) => QuorateError | number) {
   const dials: string[] = [];
   const streams: SessionStream[] = [];
   const welcome = create(SessionWelcomeSchema, {
@@ -33,12 +33,13 @@ async function crowdSession(script: (dial: number) => QuorateError | number) {
     ttlMs: BigInt(TTL_MS),
     clusterSessions: 1_000n,
   });
-  vi.spyOn(SessionStream, "open").mockImplementation(async (endpoint, hello, handlers, { stagger }) => {
+  vi.spyOn(SessionStream, "open").mockImplementation(async (endpoint, hello, handlers, { pacing }) => {
     const isFirst = hello.sessionId === 0;
+    const sentAtMs = performance.now();
     if (!isFirst) {
       const result = script(dials.push(endpoint));
       if (result instanceof Error) throw result;
-      const timeoutMs = stagger.welcomeTimeoutMs();
+      const timeoutMs = pacing.welcomeTimeoutMs();
       await new Promise((resolve) => setTimeout(resolve, Math.min(result, timeoutMs)));
       if (result > timeoutMs) throw new DeadlineExceeded("no welcome");
     }
@@ -50,22 +51,23 @@ async function crowdSession(script: (dial: number) => QuorateError | number) {
       send: () => undefined,
       keepAlive: () => new Promise((resolve) => isFirst || resolve([TTL_MS])),
       replaced: () => stream.destroy(new Unavailable("replaced")),
+      discard: () => stream.destroy(new Unavailable("discarded")),
       destroy: (error: QuorateError) => {
         streams.splice(streams.indexOf(stream), 1);
         handlers.onEnd(stream, { error, fromServer: false });
       },
     } as unknown as SessionStream;
     streams.push(stream);
-    return { stream, welcome };
+    return { stream, welcome, sentAtMs };
   });
   const pool = new EndpointPool(["127.0.0.1:1", "127.0.0.1:2", "127.0.0.1:3"], breakerOptions, () => 0);
   const session = await Session.open(pool, resolveOptions({ sessionTtlMs: TTL_MS }), undefined);
   return { session, dials, streams };
 }
 
-describe("a session in a crowd whose stream breaks late in its TTL", () => {
+describe("a session in a large fleet whose stream breaks late in its TTL", () => {
   async function resumed(script: (dial: number) => number) {
-    const { session, dials, streams } = await crowdSession(script);
+    const { session, dials, streams } = await largeFleetSession(script);
     await vi.advanceTimersByTimeAsync(6_000);
     streams[0]?.destroy(new Unavailable("broken"));
     await vi.advanceTimersByTimeAsync(TTL_MS);
@@ -85,7 +87,7 @@ describe("a session in a crowd whose stream breaks late in its TTL", () => {
   });
 });
 
-describe("a session in a crowd whose keepalive is stuck", () => {
+describe("a session in a large fleet whose keepalive is stuck", () => {
   const down = new Unavailable("down");
 
   it.each<[string, (QuorateError | number)[]]>([
@@ -93,14 +95,14 @@ describe("a session in a crowd whose keepalive is stuck", () => {
     ["its first move fails", [down, down, down]],
     ["its node hangs during an election", [new NoQuorum("no leader"), new NoQuorum("no leader"), NEVER]],
   ])("stays valid when %s", async (_, results) => {
-    const { session, dials } = await crowdSession((dial) => results[dial - 1] ?? 10);
+    const { session, dials } = await largeFleetSession((dial) => results[dial - 1] ?? 10);
     await vi.advanceTimersByTimeAsync(2 * TTL_MS);
     expect(session.lostSignal.aborted).toBe(false);
     expect(dials).toHaveLength(results.length + 1);
   });
 
   it("stays valid when an earlier move hangs", async () => {
-    const { session, dials } = await crowdSession((dial) => (dial === 1 ? NEVER : 10));
+    const { session, dials } = await largeFleetSession((dial) => (dial === 1 ? NEVER : 10));
     await vi.advanceTimersByTimeAsync(5_500);
     void session
       .run({ case: "get", value: create(GetRequestSchema, { path: "/a" }) }, vi.fn(), {})
@@ -115,7 +117,7 @@ describe("a session in a crowd whose keepalive is stuck", () => {
     ["no node has a quorum", new NoQuorum("no leader"), 5],
     ["no node can be reached", down, 9],
   ])("dials sparingly while %s", async (_, error, dialsPerTtlMax) => {
-    const { dials } = await crowdSession(() => error);
+    const { dials } = await largeFleetSession(() => error);
     await vi.advanceTimersByTimeAsync(6 * TTL_MS);
     expect(dials.length).toBeGreaterThan(6);
     expect(dials.length).toBeLessThanOrEqual(6 * dialsPerTtlMax);

@@ -2,22 +2,22 @@ import { ErrorCode } from "@quorate/proto";
 import { afterEach, expect, it, vi } from "vitest";
 import { fakeCluster, until } from "../../test-support/fake-cluster.js";
 import { bounds } from "../bounds.js";
-import { DialStagger } from "../endpoints/dial-stagger.js";
+import { FleetPacing } from "../endpoints/fleet-pacing.js";
 import { pause } from "../process/retry.js";
 
 const { startNode, open } = fakeCluster();
 
 afterEach(() => void vi.restoreAllMocks());
 
-async function crowdedNodes() {
+async function largeFleetNodes() {
   const first = await startNode();
   const second = await startNode(first.store);
-  for (const node of [first, second]) node.clusterSessions = BigInt(bounds.crowdSessions + 1);
+  for (const node of [first, second]) node.clusterSessions = BigInt(bounds.largeFleetSessions + 1);
   return [first, second] as const;
 }
 
-it("a session in a crowd does not move to the leader", async () => {
-  const [follower, leader] = await crowdedNodes();
+it("a session in a large fleet does not move to the leader", async () => {
+  const [follower, leader] = await largeFleetNodes();
   follower.leaderEndpoint = leader.endpoint;
   const client = await open(follower.endpoint);
   await pause(300);
@@ -25,8 +25,19 @@ it("a session in a crowd does not move to the leader", async () => {
   expect(leader.requests).toEqual([]);
 });
 
+it("an early session stops following the leader once its node reports that the fleet has grown", async () => {
+  const own = await startNode();
+  const leader = await startNode(own.store);
+  const client = await open(own.endpoint);
+  own.announceSessions(BigInt(bounds.largeFleetSessions + 1));
+  own.announceLeader(leader.endpoint);
+  await pause(300);
+  await client.put("/a", "1");
+  expect(leader.requests).toEqual([]);
+});
+
 it("its keepalive is retried on the same node during an election", async () => {
-  const nodes = await crowdedNodes();
+  const nodes = await largeFleetNodes();
   let rejections = 2;
   const renewedAt: number[] = [];
   for (const node of nodes) {
@@ -42,7 +53,7 @@ it("its keepalive is retried on the same node during an election", async () => {
 });
 
 it("it waits for a slow welcome on one connection, and its watches wait for the session", async () => {
-  const [node] = await crowdedNodes();
+  const [node] = await largeFleetNodes();
   const client = await open(node.endpoint, { sessionTtlMs: 60_000 });
   await using _watch = client.watch("/a");
   await until(() => node.watches.creates.length === 1);
@@ -63,7 +74,7 @@ it("it waits for a slow welcome on one connection, and its watches wait for the 
 });
 
 it("it moves to another node when its own stops responding to keepalives, and stays valid", async () => {
-  const nodes = await crowdedNodes();
+  const nodes = await largeFleetNodes();
   const client = await open(
     nodes.map(({ endpoint }) => endpoint),
     { sessionTtlMs: 6_000 },
@@ -76,7 +87,7 @@ it("it moves to another node when its own stops responding to keepalives, and st
 });
 
 it.each([1n, 1_000n])("close() ends the pause before a reconnect, with %i sessions", async (sessions) => {
-  vi.spyOn(DialStagger.prototype, "reconnectMs").mockReturnValue(60_000);
+  vi.spyOn(FleetPacing.prototype, "reconnectMs").mockReturnValue(60_000);
   const node = await startNode();
   node.clusterSessions = sessions;
   const client = await open(node);
@@ -87,8 +98,8 @@ it.each([1n, 1_000n])("close() ends the pause before a reconnect, with %i sessio
 });
 
 it("a session whose stream breaks during close() reconnects without a pause", async () => {
-  vi.spyOn(DialStagger.prototype, "reconnectMs").mockReturnValue(60_000);
-  const [node] = await crowdedNodes();
+  vi.spyOn(FleetPacing.prototype, "reconnectMs").mockReturnValue(60_000);
+  const [node] = await largeFleetNodes();
   const client = await open(node);
   node.onOperation = () => ({ kind: node.operations.length === 1 ? "ignore" : "serve" });
   const put = client.put("/a", "1");
@@ -104,7 +115,7 @@ it.each([
 ])(
   "a session leaves a stopping node for a random other one (%f), and stays connected",
   async (random, streams) => {
-    const [own, heir] = await crowdedNodes();
+    const [own, heir] = await largeFleetNodes();
     const nodes = [own, heir, await startNode(own.store)];
     const draw = vi.spyOn(Math, "random").mockReturnValue(0);
     const states: string[] = [];

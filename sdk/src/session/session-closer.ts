@@ -1,13 +1,13 @@
 import { bounds } from "../bounds.js";
 import { Deadline } from "../process/deadline.js";
 
-/** What saying goodbye needs from a session. */
-export interface LeavingSession {
-  /** Whether an operation still waits for its answer. */
+/** What closing needs from a session. */
+export interface ClosingSession {
+  /** Whether an operation is still pending. */
   readonly isBusy: () => boolean;
   readonly isOver: () => boolean;
-  /** Asks for the session's end, if there is a stream to ask on. */
-  readonly ask: () => void;
+  /** Sends the close request, if there is a stream. */
+  readonly sendClose: () => void;
 }
 
 /**
@@ -15,20 +15,20 @@ export interface LeavingSession {
  * session, so that its keys and locks are free at once. Both waits share one time limit; after that the
  * session ends by its TTL.
  */
-export class Goodbye {
-  readonly #session: LeavingSession;
+export class SessionCloser {
+  readonly #session: ClosingSession;
   #onDrained: (() => void) | undefined;
-  #onAnswered: (() => void) | undefined;
+  #onFinished: (() => void) | undefined;
 
-  constructor(session: LeavingSession) {
+  constructor(session: ClosingSession) {
     this.#session = session;
   }
 
-  async say(): Promise<void> {
+  async close(): Promise<void> {
     const { isBusy, isOver } = this.#session;
     const deadline = new Deadline(bounds.closeTimeoutMs, () => {
       this.drained();
-      this.answered();
+      this.finished();
     });
     await new Promise<void>((resolve) => {
       if (isBusy()) this.#onDrained = resolve;
@@ -36,30 +36,30 @@ export class Goodbye {
     });
     if (!isOver() && !deadline.passed) {
       await new Promise<void>((resolve) => {
-        this.#onAnswered = resolve;
-        this.#session.ask();
+        this.#onFinished = resolve;
+        this.#session.sendClose();
       });
     }
     deadline.cancel();
   }
 
-  /** Whether the session's end was asked for. */
-  get isAsked(): boolean {
-    return this.#onAnswered !== undefined;
+  /** Whether the close request is due or has been sent. */
+  get isRequested(): boolean {
+    return this.#onFinished !== undefined;
   }
 
   /** Repeats the request on a new stream: the one that carried it may have broken. */
-  askAgain(): void {
-    if (this.isAsked) this.#session.ask();
+  resend(): void {
+    if (this.isRequested) this.#session.sendClose();
   }
 
-  /** Nothing waits for an answer any more. */
+  /** No operation is pending any more. */
   drained(): void {
     this.#onDrained?.();
   }
 
-  /** The session is over, or nobody can confirm it any more. */
-  answered(): void {
-    this.#onAnswered?.();
+  /** The session has ended, or its end can no longer be confirmed. */
+  finished(): void {
+    this.#onFinished?.();
   }
 }

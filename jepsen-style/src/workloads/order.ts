@@ -1,0 +1,61 @@
+import { compare, op, type Quorate } from "@quorate/sdk";
+import type { Workload } from "./workload.js";
+import { clientOf } from "./workload-client.js";
+
+const PREFIX = "/jepsen/order";
+const SMALL_BURST = 20;
+/** More writes than a node proposes at once, so that they queue. */
+const LARGE_BURST = 3_000;
+const LARGE_SHARE = 0.02;
+/** Share of the writes that time out almost at once. */
+const ABANDONED_SHARE = 0.05;
+
+let calls = 0;
+
+/** Stores the call's number, or increments `counter` if the session has already stored a higher one. */
+function numberedWrite(quorate: Quorate, counter: string, timeoutMs: number): Promise<unknown> {
+  const path = `${PREFIX}/sessions/${quorate.sessionId}`;
+  const number = String(++calls).padStart(12, "0");
+  const isOvertaken = compare.value(path).greaterThan(number);
+  // The lease excludes a call that waited for the client's next session.
+  const isSameSession = { lease: quorate.sessionId };
+  return quorate.txn(
+    {
+      compares: [isOvertaken],
+      then: [op.put(counter, `${path} ${number}`)],
+      otherwise: [op.put(path, number, isSameSession)],
+    },
+    { timeoutMs },
+  );
+}
+
+/**
+ * Each operation sends a burst of writes without awaiting them, and then reads how many writes have taken
+ * effect out of order. The servers count those, so a write that had timed out is included. The counter must
+ * stay at 0.
+ */
+export const orderWorkload: Workload = {
+  name: "order",
+  functions: ["read"],
+  weight: SMALL_BURST,
+  client: clientOf(["read"], async (quorate, { key }, { timeoutMs, random }) => {
+    const counter = `${PREFIX}/overtaken/${key}`;
+    const writes = Array.from({ length: random.chance(LARGE_SHARE) ? LARGE_BURST : SMALL_BURST }, () =>
+      numberedWrite(quorate, counter, random.chance(ABANDONED_SHARE) ? 1 : timeoutMs),
+    );
+    const applied = (await Promise.allSettled(writes)).filter(({ status }) => status === "fulfilled").length;
+    if (applied === 0) return { type: "fail", error: "no write of the burst succeeded" };
+    const entry = await quorate.get(counter, { timeoutMs });
+    return {
+      type: "ok",
+      value: entry?.version ?? 0,
+      note: `${applied} of ${writes.length} writes succeeded`,
+    };
+  }),
+  generator: (_, keys, random) => ({
+    next: () => ({ f: "read", key: random.pick(keys), value: null }),
+    completed: () => undefined,
+  }),
+  finalGenerator: (keys) => keys.map((key) => ({ f: "read", key, value: null })),
+  model: { name: "counter" },
+};

@@ -1,0 +1,93 @@
+import { bounds } from "../bounds.js";
+import type { ConnectionAction } from "./events.js";
+
+/** What a state of the connection dials, and how fast. */
+export interface DialPlan {
+  /** The endpoints of a round, best first. */
+  targets(round: number, nowMs: number): readonly string[];
+  /** Milliseconds between a failed round and the next; undefined if there is no next one. */
+  pauseMs(round: number, nowMs: number): number | undefined;
+}
+
+/**
+ * Dials endpoints in rounds. A client cannot distinguish a hung node from a busy one, and redialling a busy
+ * one adds to its load. So a slow dial continues while the next endpoint is tried.
+ *
+ * Invariant: at most `racingDialsMax` dials are in flight, and a node has at most one of them.
+ */
+export class DialLoop {
+  readonly #isBalancer: (endpoint: string) => boolean;
+  /** The endpoints of the dials in flight, by ID. */
+  readonly #dials = new Map<number, string>();
+  #lastDial = 0;
+  #plan: DialPlan | undefined;
+  #round = 0;
+  /** The rest of the round; undefined between rounds. */
+  #targets: string[] | undefined;
+  #nextAtMs = 0;
+
+  /** `isBalancer`: whether each connection to an endpoint may reach a different node. */
+  constructor(isBalancer: (endpoint: string) => boolean) {
+    this.#isBalancer = isBalancer;
+  }
+
+  /** Whether the plan has no further round, and no dial is in flight. */
+  get isIdle(): boolean {
+    return this.#plan === undefined && this.#dials.size === 0;
+  }
+
+  /** When `poll` has work next. */
+  get wakeAtMs(): number {
+    const canDial = this.#plan !== undefined && this.#dials.size < bounds.racingDialsMax;
+    return canDial ? this.#nextAtMs : Number.POSITIVE_INFINITY;
+  }
+
+  get isDialling(): boolean {
+    return this.#dials.size > 0;
+  }
+
+  /** Replaces the plan. Dials in flight continue, since their streams serve any plan. */
+  start(plan: DialPlan, atMs: number): void {
+    this.#plan = plan;
+    this.#round = 0;
+    this.#targets = undefined;
+    this.#nextAtMs = atMs;
+  }
+
+  stop(actions: ConnectionAction[]): void {
+    this.#plan = undefined;
+    for (const dial of this.#dials.keys()) actions.push({ kind: "cancel", dial });
+    this.#dials.clear();
+  }
+
+  /** Removes a dial that has ended. Returns its endpoint; undefined if it was cancelled. */
+  finish(dial: number, nowMs: number): string | undefined {
+    const endpoint = this.#dials.get(dial);
+    const isCurrent = this.#dials.delete(dial) && dial === this.#lastDial && this.#targets !== undefined;
+    if (isCurrent) this.#nextAtMs = nowMs;
+    return endpoint;
+  }
+
+  /** Starts the next dial if it is due. That dial runs alone for `headStartMs`. */
+  poll(nowMs: number, headStartMs: number, actions: ConnectionAction[]): void {
+    const plan = this.#plan;
+    if (plan === undefined || nowMs < this.wakeAtMs) return;
+    const busy = [...this.#dials.values()];
+    const [endpoint, ...rest] = (this.#targets ?? plan.targets(this.#round, nowMs)).filter(
+      (target) => !busy.includes(target) || this.#isBalancer(target),
+    );
+    if (endpoint === undefined) {
+      const pauseMs = plan.pauseMs(this.#round++, nowMs);
+      this.#targets = undefined;
+      if (pauseMs === undefined) this.#plan = undefined;
+      else this.#nextAtMs = nowMs + Math.max(1, pauseMs);
+      return;
+    }
+    const dial = ++this.#lastDial;
+    this.#dials.set(dial, endpoint);
+    this.#targets = rest;
+    this.#nextAtMs = nowMs + headStartMs;
+    const timeoutFactor = Math.min(2 ** this.#round, bounds.dialTimeoutFactorMax);
+    actions.push({ kind: "dial", dial, endpoint, timeoutFactor });
+  }
+}

@@ -1,0 +1,64 @@
+import type { EndpointPool } from "../endpoints/endpoint-pool.js";
+import type { Rejections } from "../endpoints/rejections.js";
+import { type BackoffOptions, backoffMs } from "../process/backoff.js";
+import type { DialPlan } from "./dial-loop.js";
+import { isUrgent, type MigrationReason } from "./migration-triggers.js";
+
+/** What plans are made from. */
+export interface PlanInputs {
+  readonly pool: EndpointPool;
+  readonly backoff: BackoffOptions;
+  readonly random: () => number;
+  readonly rejections: Rejections;
+  /** The leader's endpoint, if the session is to follow it. */
+  readonly leader: string | undefined;
+}
+
+/** Share of the TTL after which a failed migration is first retried. It begins with a third left. */
+const MIGRATION_BACKOFF_SHARE = 1 / 16;
+/** Doublings of that backoff that are skipped without a quorum, when dials would only slow an election. */
+const NO_QUORUM_STEPS = 4;
+
+/** For a session without a stream. `broken` is the endpoint of its last one. */
+export function connectPlan(inputs: PlanInputs, broken: string | undefined): DialPlan {
+  const { pool, backoff, random, rejections } = inputs;
+  return {
+    targets: (round, nowMs) => {
+      if (round > 0 || broken === undefined) return rejections.sorted(pool.candidates(nowMs));
+      // The members' own endpoints may be unreachable for a client of a load balancer.
+      const preferred = pool.isBalancer(broken) ? broken : firstChoice(inputs, broken);
+      return pool.candidates(nowMs, preferred, (endpoint) => endpoint === broken);
+    },
+    pauseMs: (round, nowMs) => Math.max(backoffMs(round, backoff, random), pool.waitMs(nowMs)),
+  };
+}
+
+/** For a session that leaves the endpoint `current`. */
+export function migrationPlan(inputs: PlanInputs, current: string, reason: MigrationReason): DialPlan {
+  const { pool, random, rejections, leader } = inputs;
+  return {
+    targets: (round, nowMs) => {
+      if (reason === "leader") return leader === undefined ? [] : [leader];
+      const first = firstChoice(inputs, current);
+      const all = isUrgent(reason) ? pool.everyCandidate(nowMs, first) : pool.candidates(nowMs, first);
+      const others = rejections.sorted(all).filter((endpoint) => endpoint !== current);
+      if (pool.isBalancer(current)) return [current, ...others];
+      // Only the connection may be dead, and not the node.
+      const triesOwn = isUrgent(reason) && (round === 0 || others.length === 0);
+      return triesOwn ? [...others, current] : others;
+    },
+    pauseMs: (round) => {
+      if (!isUrgent(reason)) return undefined;
+      const isQuorumLost = rejections.has(current, "NO_QUORUM") && rejections.isCommon("NO_QUORUM");
+      const share = MIGRATION_BACKOFF_SHARE * 2 ** (round + (isQuorumLost ? NO_QUORUM_STEPS : 0));
+      return (pool.pacing.ttlMs * Math.min(1, share) * (1 + random())) / 2;
+    },
+  };
+}
+
+/** The leader, or a random endpoint: the pool's rotation would send all sessions of a node to the next. */
+function firstChoice({ pool, random, leader }: PlanInputs, excluded: string): string | undefined {
+  if (leader !== undefined && leader !== excluded) return leader;
+  const others = pool.endpoints.filter((endpoint) => endpoint !== excluded);
+  return others[Math.floor(random() * others.length)];
+}

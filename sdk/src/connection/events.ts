@@ -1,0 +1,52 @@
+import type { QuorateError } from "../errors/quorate-error.js";
+
+/** An input of the connection state machine. Times are milliseconds on one monotonic clock. */
+export type ConnectionEvent =
+  /** `wakeAtMs` has been reached. */
+  | { readonly kind: "tick" }
+  /** A node accepted the session. The machine responds with `adopt` or `cancel`. */
+  | {
+      readonly kind: "welcomed";
+      readonly dial: number;
+      /** The leader's endpoint; "" if the node knows none. */
+      readonly leader: string;
+      readonly isStopping: boolean;
+    }
+  | { readonly kind: "dialFailed"; readonly dial: number; readonly error: QuorateError }
+  /** The current stream delivered a message. */
+  | {
+      readonly kind: "received";
+      /** `rejected`: the node has no quorum. `none`: the message ended no operation. */
+      readonly outcome: "served" | "rejected" | "none";
+      /** A new leader's endpoint; "" for no change. */
+      readonly leader: string;
+      readonly isStopping: boolean;
+    }
+  /** The current stream has operations in flight, and has delivered nothing for `forMs`. */
+  | { readonly kind: "silent"; readonly forMs: number }
+  | { readonly kind: "streamLost" }
+  /** A keepalive or a hello that was sent at `sentAtMs` renewed the session. */
+  | { readonly kind: "renewed"; readonly sentAtMs: number }
+  /** The session may have expired, by the client's clock. */
+  | { readonly kind: "lapsed" }
+  /** The application is closing the session, which needs a stream but no better one. */
+  | { readonly kind: "close" }
+  | { readonly kind: "end" };
+
+/** An output of the connection state machine. Actions are carried out in order. */
+export type ConnectionAction =
+  /** Connects and sends the hello. `welcomed` or `dialFailed` must follow, unless the dial is cancelled. */
+  | {
+      readonly kind: "dial";
+      readonly dial: number;
+      readonly endpoint: string;
+      readonly timeoutFactor: number;
+    }
+  /** Aborts a dial, or discards its stream. */
+  | { readonly kind: "cancel"; readonly dial: number }
+  /** Makes the dial's stream the current one. `unresponsive` is the previous endpoint, if its node hangs. */
+  | { readonly kind: "adopt"; readonly dial: number; readonly unresponsive: string | undefined }
+  /** Explains why the session still has no stream. */
+  | { readonly kind: "report"; readonly endpoint: string; readonly error: QuorateError }
+  /** The session cannot be opened or resumed. The machine has ended. */
+  | { readonly kind: "fail"; readonly error: QuorateError };

@@ -1,0 +1,82 @@
+import { bounds } from "../bounds.js";
+import type { FleetPacing } from "../endpoints/fleet-pacing.js";
+import type { ConnectionEvent } from "./events.js";
+
+/** Why a session leaves a node to which it still has a stream, most urgent first. */
+const reasons = ["unrenewed", "stopping", "silent", "noQuorum", "leader"] as const;
+export type MigrationReason = (typeof reasons)[number];
+
+/** Whether the session is at risk on its node. Such a migration is retried, and is not rate-limited. */
+export function isUrgent(reason: MigrationReason): boolean {
+  return reason === "unrenewed" || reason === "stopping";
+}
+
+const NEVER = Number.POSITIVE_INFINITY;
+
+/** Decides from the behaviour of the current stream when its session should migrate. */
+export class MigrationTriggers {
+  readonly #pacing: FleetPacing;
+  readonly #dueAtMs = { unrenewed: NEVER, stopping: NEVER, silent: NEVER, noQuorum: NEVER, leader: NEVER };
+  #rejectedSinceMs: number | undefined;
+  #silenceTimeoutMs = bounds.silenceTimeoutMs;
+
+  constructor(pacing: FleetPacing) {
+    this.#pacing = pacing;
+  }
+
+  /** The most urgent reason that applies. Reasons that are not urgent apply from `allowedAtMs` on. */
+  due(nowMs: number, allowedAtMs: number): MigrationReason | undefined {
+    return reasons.find((reason) => this.#startMs(reason, allowedAtMs) <= nowMs);
+  }
+
+  /** When the next reason becomes due. */
+  nextAtMs(nowMs: number, allowedAtMs: number): number {
+    let nextMs = NEVER;
+    for (const reason of reasons) {
+      const atMs = this.#startMs(reason, allowedAtMs);
+      if (atMs > nowMs && atMs < nextMs) nextMs = atMs;
+    }
+    return nextMs;
+  }
+
+  #startMs(reason: MigrationReason, allowedAtMs: number): number {
+    return isUrgent(reason) ? this.#dueAtMs[reason] : Math.max(this.#dueAtMs[reason], allowedAtMs);
+  }
+
+  set(reason: MigrationReason, atMs: number): void {
+    this.#dueAtMs[reason] = atMs;
+  }
+
+  clear(reason: MigrationReason): void {
+    this.#dueAtMs[reason] = NEVER;
+  }
+
+  received({ outcome, isStopping }: Extract<ConnectionEvent, { kind: "received" }>, nowMs: number): void {
+    this.clear("silent");
+    if (isStopping && this.#dueAtMs.stopping === NEVER) this.set("stopping", nowMs + this.#pacing.leaveMs);
+    if (outcome === "served") {
+      this.#rejectedSinceMs = undefined;
+      this.clear("noQuorum");
+    } else if (outcome === "rejected") {
+      this.#rejectedSinceMs ??= nowMs;
+      const timeoutMs = bounds.noQuorumTimeoutMs + this.#pacing.suspicionMs;
+      if (nowMs - this.#rejectedSinceMs >= timeoutMs) this.set("noQuorum", nowMs);
+    }
+  }
+
+  silent(forMs: number, nowMs: number): void {
+    if (forMs >= this.#silenceTimeoutMs + this.#pacing.suspicionMs) this.set("silent", nowMs);
+  }
+
+  /** The silent node turned out to be merely slow, so it gets more time from now on. */
+  tolerateSilence(): void {
+    this.clear("silent");
+    this.#silenceTimeoutMs = Math.min(2 * this.#silenceTimeoutMs, bounds.silenceTimeoutMaxMs);
+  }
+
+  /** The next keepalive is due after a third of the TTL, and gets a third. A third remains to migrate. */
+  renewed(sentAtMs: number, nowMs: number): void {
+    const thirdMs = this.#pacing.ttlMs / 3;
+    this.set("unrenewed", Math.max(sentAtMs + thirdMs, nowMs) + thirdMs);
+  }
+}

@@ -1,0 +1,117 @@
+import { bounds } from "../bounds.js";
+
+/** The session counts that a node reports. */
+export interface Fleet {
+  readonly nodeSessions: number;
+  /** 0 from an older server. */
+  readonly clusterSessions: number;
+}
+
+/** Share of the TTL within which every session of a lost node has begun to dial. */
+const RECONNECT_SHARE = 1 / 4;
+/** Share of that time which is random, for fleets that started together and renew together. */
+const RANDOM_SHARE = 1 / 3;
+/** Share of the TTL for which a dial runs alone, at least. */
+const HEAD_START_SHARE = 1 / 10;
+
+/**
+ * The delays of a client, as a function of the number of sessions and of its random place among them.
+ *
+ * A node that is slow for a moment is silent to all its sessions at once. If all of them dialled another
+ * node, the new connections would slow the cluster further, and it would not recover. So the larger the
+ * fleet, the longer a client waits, within what its TTL allows.
+ */
+export class FleetPacing {
+  #place = 0;
+  #ttlMs = 0;
+  #nodeSessions = 0;
+  #sessions = 0;
+
+  /** The session has joined a node. `place` is its place among the sessions there, from 0 to 1. */
+  joined(fleet: Fleet, ttlMs: number, place: number): void {
+    this.#ttlMs = ttlMs;
+    this.#place = place;
+    this.resized(fleet);
+  }
+
+  resized({ nodeSessions, clusterSessions }: Fleet): void {
+    this.#nodeSessions = nodeSessions;
+    this.#sessions = Math.max(nodeSessions, clusterSessions);
+  }
+
+  /** The session's TTL; 0 without a session. */
+  get ttlMs(): number {
+    return this.#ttlMs;
+  }
+
+  /** A large fleet spreads over the nodes, so that the loss of the leader does not disconnect all of it. */
+  get prefersLeader(): boolean {
+    return this.#sessions <= bounds.largeFleetSessions;
+  }
+
+  /** `small` up to half of `largeFleetSessions`, `large` from there on, and linear in between. */
+  scaled(small: number, large: number): number {
+    const weight = Math.max(
+      0,
+      Math.min(1, (2 * this.#sessions) / Math.max(1, bounds.largeFleetSessions) - 1),
+    );
+    return (1 - weight) * small + weight * large;
+  }
+
+  /** Extra milliseconds before the session suspects that its node hangs or is partitioned. */
+  get suspicionMs(): number {
+    return (this.#place * this.#nodeSessions * 1_000) / bounds.suspectingPerSecond;
+  }
+
+  /**
+   * Milliseconds before a session that is valid for another `validMs` replaces its broken stream. The
+   * sessions that would expire first dial first.
+   */
+  reconnectMs(validMs: number): number {
+    // 1 just after a keepalive, and 0 when the next one is due.
+    const freshness = Math.max(0, (3 * validMs) / this.#ttlMs - 2);
+    const delayMs = (RANDOM_SHARE * this.#place + (1 - RANDOM_SHARE) * freshness) * this.#reconnectWindowMs;
+    return delayMs > bounds.tickMs ? delayMs : 0;
+  }
+
+  /** The same for a watch stream. Watches lose nothing by waiting, so they follow all sessions. */
+  get watchReconnectMs(): number {
+    return this.scaled(0, (1 + this.#place) * this.#reconnectWindowMs);
+  }
+
+  /** Milliseconds before the session leaves a node that has announced that it stops. */
+  get leaveMs(): number {
+    return this.#place * Math.min(this.#reconnectWindowMs, bounds.leaveMaxMs);
+  }
+
+  /**
+   * Milliseconds to wait for a node's HTTP/2 handshake. A frozen node still completes the TCP handshake, so
+   * this wait leaves time for another node. `factor` grows after failed rounds.
+   */
+  dialTimeoutMs(factor = 1): number {
+    const largeMs = Math.min(bounds.largeFleetDialTimeoutMs, this.#ttlMs / 4);
+    return Math.max(factor * bounds.dialTimeoutMs, this.scaled(0, largeMs));
+  }
+
+  /** Milliseconds to wait for the welcome of a node that has completed the handshake, and so is running. */
+  welcomeTimeoutMs(factor = 1): number {
+    const largeMs = Math.min(bounds.largeFleetWelcomeTimeoutMs, this.#ttlMs / 2);
+    return Math.max(factor * bounds.welcomeTimeoutMs, this.scaled(0, largeMs));
+  }
+
+  /**
+   * Milliseconds after which a session that is valid for another `validMs` also dials the next endpoint. A
+   * new or lapsed session has no deadline to meet, and dials one endpoint at a time.
+   */
+  headStartMs(validMs: number): number {
+    if (validMs <= 0) return Number.POSITIVE_INFINITY;
+    return Math.max(bounds.dialHeadStartMinMs, this.#ttlMs * HEAD_START_SHARE, this.scaled(0, validMs / 2));
+  }
+
+  get #reconnectWindowMs(): number {
+    return Math.min(
+      (this.#nodeSessions * 1_000) / bounds.reconnectingPerSecond,
+      this.#ttlMs * RECONNECT_SHARE,
+    );
+  }
+}

@@ -1,0 +1,41 @@
+import { promises as dns, type LookupAddress } from "node:dns";
+import { expect, it, vi } from "vitest";
+import { fakeCluster, until } from "../../test-support/fake-cluster.js";
+
+const { startNode, open } = fakeCluster();
+const loopback = [{ address: "127.0.0.1", family: 4 }];
+
+function mockLookup() {
+  const resolver: { lookup(name: string, options: { all: true }): Promise<LookupAddress[]> } = dns;
+  return vi.spyOn(resolver, "lookup");
+}
+
+it("names DNS in the error of a slow lookup, and uses its late result for the next dial", async () => {
+  const endpoint = `slow.test:${(await startNode()).port}`;
+  const pending: ((addresses: LookupAddress[]) => void)[] = [];
+  mockLookup().mockImplementation(() => new Promise((resolve) => pending.push(resolve)));
+  await expect(open(endpoint, { connectTimeoutMs: 1_500 })).rejects.toThrow("no response from DNS");
+  expect(pending).toHaveLength(1);
+  pending[0]?.(loopback);
+  await new Promise((resolve) => setImmediate(resolve));
+  expect((await open(endpoint)).state).toBe("connected");
+});
+
+it("reconnects to the last known address while the name server is down", async () => {
+  const node = await startNode();
+  const lookup = mockLookup().mockResolvedValue(loopback);
+  const client = await open(`down.test:${node.port}`);
+  lookup.mockRejectedValue(Object.assign(new Error("getaddrinfo EAI_AGAIN"), { code: "EAI_AGAIN" }));
+  node.breakSessions();
+  await until(() => lookup.mock.calls.length > 1);
+  expect(await client.get("/a")).toBeUndefined();
+});
+
+it.each([true, false])("looks a name up again after a stale address (session: %s)", async (session) => {
+  const node = await startNode();
+  mockLookup()
+    .mockResolvedValue(loopback)
+    .mockResolvedValueOnce([{ address: "::1", family: 6 }]);
+  const client = await open(`stale-${session}.test:${node.port}`, { session });
+  expect(await client.get("/a")).toBeUndefined();
+});

@@ -1,0 +1,76 @@
+import { isIP } from "node:net";
+import { experimental, status } from "@grpc/grpc-js";
+import { hostOf } from "@quorate/proto";
+import { bounds } from "../bounds.js";
+import { type Addresses, HostAddresses } from "./host-addresses.js";
+
+const SCHEME = "quorate-dns";
+const hosts = new HostAddresses();
+
+/** The gRPC target of an endpoint. */
+export function targetOf(endpoint: string): string {
+  const version = isIP(hostOf(endpoint));
+  if (version !== 0) return `ipv${version}:${endpoint}`;
+  experimental.registerResolver(SCHEME, NameResolver);
+  return `${SCHEME}:${endpoint}`;
+}
+
+/** Whether a dial to the endpoint is waiting for DNS. */
+export function isUnresolved(endpoint: string): boolean {
+  return hosts.isUnresolved(hostOf(endpoint));
+}
+
+/** Looks up the names among the endpoints that have not been used yet. */
+export function prefetchNames(endpoints: readonly string[]): void {
+  for (const host of endpoints.map(hostOf)) if (isIP(host) === 0) hosts.prefetch(host);
+}
+
+/** Resolves a channel's name through {@link HostAddresses}. grpc-js discards a lookup with its channel. */
+class NameResolver implements experimental.Resolver {
+  readonly #endpoint: string;
+  readonly #listener: experimental.ResolverListener;
+  /** Cancels the pending lookup, or the pause before it. */
+  #cancel: (() => void) | undefined;
+  #nextAtMs = 0;
+
+  constructor({ path }: experimental.GrpcUri, listener: experimental.ResolverListener) {
+    this.#endpoint = path;
+    this.#listener = listener;
+  }
+
+  static getDefaultAuthority({ path }: experimental.GrpcUri): string {
+    return path;
+  }
+
+  updateResolution(): void {
+    if (this.#cancel !== undefined) return;
+    const waitMs = this.#nextAtMs - performance.now();
+    if (waitMs <= 0) this.#resolve();
+    else {
+      const timer = setTimeout(() => this.#resolve(), waitMs).unref();
+      this.#cancel = () => clearTimeout(timer);
+    }
+  }
+
+  destroy(): void {
+    this.#cancel?.();
+    this.#cancel = undefined;
+  }
+
+  #resolve(): void {
+    this.#nextAtMs = performance.now() + bounds.lookupIntervalMs;
+    this.#cancel = hosts.resolve(hostOf(this.#endpoint), (addresses) => this.#report(addresses));
+  }
+
+  #report(addresses: Addresses): void {
+    this.#cancel = undefined;
+    if (addresses instanceof Error) {
+      const details = `Name resolution failed: ${addresses.message}`;
+      this.#listener(experimental.statusOrFromError({ code: status.UNAVAILABLE, details }), {}, null, "");
+      return;
+    }
+    const port = Number(this.#endpoint.slice(this.#endpoint.lastIndexOf(":") + 1));
+    const value = addresses.map((host) => ({ addresses: [{ host, port }] }));
+    this.#listener({ ok: true, value }, {}, null, "");
+  }
+}

@@ -1,0 +1,60 @@
+import { bounds } from "../bounds.js";
+import type { QuorateError } from "../errors/quorate-error.js";
+
+type Code = QuorateError["code"];
+
+/** The endpoints among which a node is sought. */
+export interface KnownEndpoints {
+  readonly endpoints: readonly string[];
+  /** Those that the application named. The others were learned, and may have vanished with their cluster. */
+  readonly given: readonly string[];
+}
+
+/** The last error of each endpoint during one search for a node. */
+export class Rejections {
+  readonly #known: KnownEndpoints;
+  readonly #last = new Map<string, { readonly error: QuorateError; readonly repeats: number }>();
+
+  constructor(known: KnownEndpoints) {
+    this.#known = known;
+  }
+
+  add(endpoint: string, error: QuorateError): void {
+    const last = this.#last.get(endpoint);
+    this.#last.set(endpoint, { error, repeats: last?.error.code === error.code ? last.repeats + 1 : 1 });
+  }
+
+  clear(): void {
+    this.#last.clear();
+  }
+
+  has(endpoint: string, code: Code): boolean {
+    return this.#last.get(endpoint)?.error.code === code;
+  }
+
+  find(code: Code): QuorateError | undefined {
+    return [...this.#last.values()].find(({ error }) => error.code === code)?.error;
+  }
+
+  /** Whether every endpoint fails with this code. One response never suffices for HISTORY_CHANGED. */
+  isUnanimous(code: Code): boolean {
+    const { endpoints } = this.#known;
+    if (!endpoints.every((endpoint) => this.has(endpoint, code))) return false;
+    const responses = endpoints.reduce((sum, endpoint) => sum + (this.#last.get(endpoint)?.repeats ?? 0), 0);
+    return code !== "HISTORY_CHANGED" || responses >= bounds.foreignResponsesMin;
+  }
+
+  /** Whether at least half of all endpoints, or of the given ones, fail with this code. */
+  isCommon(code: Code): boolean {
+    return [this.#known.endpoints, this.#known.given].some(
+      (endpoints) => 2 * endpoints.filter((endpoint) => this.has(endpoint, code)).length >= endpoints.length,
+    );
+  }
+
+  /** Moves the endpoints that seem to belong to another cluster to the end. */
+  sorted(endpoints: string[]): string[] {
+    const rank = (endpoint: string): number =>
+      Number(this.has(endpoint, "HISTORY_CHANGED") || this.has(endpoint, "UNAUTHENTICATED"));
+    return endpoints.sort((a, b) => rank(a) - rank(b));
+  }
+}

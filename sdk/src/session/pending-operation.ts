@@ -1,0 +1,44 @@
+import type { TraceContext } from "@quorate/proto";
+import type { OperationRequest, OperationResponse } from "../calls/operation.js";
+import type { QuorateError } from "../errors/quorate-error.js";
+
+/** Identity of a stream operations are sent on. */
+export type StreamId = object;
+
+/** One operation that has no final answer yet. */
+export interface PendingOperation {
+  /**
+   * Changes if somebody asked for the outcome of this sequence before the mutation was applied; see
+   * `#renumber`.
+   */
+  sequence: number;
+  readonly request: OperationRequest;
+  /** The span that it belongs to; undefined for none. */
+  readonly trace: TraceContext | undefined;
+  readonly bytes: number;
+  /** When its caller gives up, on the queue's clock. */
+  readonly deadlineMs: number;
+  /** Deadline minus start, for messages. */
+  readonly timeoutMs: number;
+  succeed: (response: OperationResponse) => void;
+  fail: (error: QuorateError) => void;
+  /** The stream that owes an answer; undefined when none does. */
+  stream: StreamId | undefined;
+  /** Whether some attempt may have been applied though no answer said so. Once true it stays true. */
+  uncertain: boolean;
+  /** When it was last handed to a stream. */
+  sentAtMs: number;
+  /** Answers that asked to retry. */
+  retries: number;
+  /** When to send it again; 0 if no retry is scheduled. */
+  retryAtMs: number;
+  /** The error in the last such answer. */
+  trouble: QuorateError | undefined;
+  /** Whether it left the queue. */
+  settled: boolean;
+  /** Whether it goes through the `WritePipeline`. */
+  readonly isPipelined: boolean;
+  /** Its neighbours in that pipeline. */
+  earlier: PendingOperation | undefined;
+  later: PendingOperation | undefined;
+}

@@ -1,0 +1,158 @@
+import type { SessionReply, SessionWelcome } from "@quorate/proto";
+import { ConnectionMachine } from "../connection/connection-machine.js";
+import type { ConnectionAction, ConnectionEvent } from "../connection/events.js";
+import type { EndpointPool } from "../endpoints/endpoint-pool.js";
+import type { Fleet } from "../endpoints/fleet-pacing.js";
+import { QuorateError, Unavailable } from "../errors/quorate-error.js";
+import type { ClientOptions } from "../options/options.js";
+import { Deadline } from "../process/deadline.js";
+import { type Dialled, type Hello, SessionStream, type StreamHandlers } from "./session-stream.js";
+
+/** The session that a connection carries. */
+export interface ConnectionOwner {
+  readonly handlers: StreamHandlers;
+  hello(): Hello;
+  /** Makes the stream the current one. */
+  adopt(dialled: Dialled): void;
+  /** A dial failed while the session has no stream. */
+  report(endpoint: string, error: QuorateError): void;
+  /** The session cannot be opened or resumed. */
+  fail(error: QuorateError): void;
+}
+
+interface Dial {
+  readonly cancel: AbortController;
+  dialled?: Dialled;
+}
+
+/** Runs a {@link ConnectionMachine} against the clock and the network. */
+export class SessionConnection {
+  readonly #pool: EndpointPool;
+  readonly #owner: ConnectionOwner;
+  readonly #machine: ConnectionMachine;
+  readonly #dials = new Map<number, Dial>();
+  #timer: Deadline | undefined;
+  #timerAtMs = Number.POSITIVE_INFINITY;
+
+  constructor(pool: EndpointPool, { backoff, followLeader }: ClientOptions, owner: ConnectionOwner) {
+    this.#pool = pool;
+    this.#owner = owner;
+    this.#machine = new ConnectionMachine({ pool, backoff, followLeader, random: Math.random });
+  }
+
+  /** Passes an event to the machine, and carries out its actions. The first event starts the dialling. */
+  step(event: ConnectionEvent): void {
+    const actions = this.#machine.step(event, performance.now());
+    this.#setTimer();
+    for (const action of actions) this.#carryOut(action);
+  }
+
+  /** A reply arrived on the current stream. */
+  received(reply: SessionReply, outcome: "served" | "rejected" | "none"): void {
+    if (reply.sessions !== undefined) this.#pool.pacing.resized(fleetOf(reply));
+    this.step({
+      kind: "received",
+      outcome,
+      leader: reply.leaderEndpoint,
+      isStopping: reply.stopping === true,
+    });
+  }
+
+  /** See {@link ConnectionMachine.reportable}. */
+  reportable(error: QuorateError): QuorateError {
+    return this.#machine.reportable(error);
+  }
+
+  #setTimer(): void {
+    const { wakeAtMs } = this.#machine;
+    if (wakeAtMs === this.#timerAtMs) return;
+    this.#timer?.cancel();
+    this.#timerAtMs = wakeAtMs;
+    if (wakeAtMs === Number.POSITIVE_INFINITY) return;
+    this.#timer = new Deadline(Math.max(1, Math.ceil(wakeAtMs - performance.now())), () => {
+      this.#timerAtMs = Number.POSITIVE_INFINITY;
+      this.step({ kind: "tick" });
+    });
+  }
+
+  #carryOut(action: ConnectionAction): void {
+    switch (action.kind) {
+      case "dial":
+        void this.#dial(action);
+        return;
+      case "cancel": {
+        const dial = this.#take(action.dial);
+        dial?.cancel.abort();
+        dial?.dialled?.stream.discard();
+        return;
+      }
+      case "adopt": {
+        const dialled = this.#take(action.dial)?.dialled;
+        if (dialled !== undefined) this.#adopt(dialled);
+        if (action.unresponsive !== undefined) this.#pool.hangs(action.unresponsive);
+        return;
+      }
+      case "report":
+        this.#owner.report(action.endpoint, action.error);
+        return;
+      case "fail":
+        this.#owner.fail(action.error);
+    }
+  }
+
+  #take(id: number): Dial | undefined {
+    const dial = this.#dials.get(id);
+    this.#dials.delete(id);
+    return dial;
+  }
+
+  async #dial({
+    dial: id,
+    endpoint,
+    timeoutFactor,
+  }: Extract<ConnectionAction, { kind: "dial" }>): Promise<void> {
+    const dial: Dial = { cancel: new AbortController() };
+    this.#dials.set(id, dial);
+    const { signal } = dial.cancel;
+    const owner = this.#owner;
+    try {
+      dial.dialled = await SessionStream.open(endpoint, owner.hello(), owner.handlers, this.#pool, {
+        timeoutFactor,
+        signal,
+      });
+      if (dial.dialled.stream.ended) throw new Unavailable(`${endpoint}: the stream ended after its welcome`);
+    } catch (cause) {
+      this.#dials.delete(id);
+      const error =
+        cause instanceof QuorateError ? cause : new Unavailable(`${endpoint}: ${String(cause)}`, { cause });
+      this.step({ kind: "dialFailed", dial: id, error });
+      return;
+    }
+    const { stream, welcome } = dial.dialled;
+    if (signal.aborted) stream.discard();
+    else
+      this.step({
+        kind: "welcomed",
+        dial: id,
+        leader: welcome.leaderEndpoint,
+        isStopping: stream.isStopping,
+      });
+  }
+
+  #adopt(dialled: Dialled): void {
+    const { stream, welcome } = dialled;
+    this.#pool.pacing.joined(fleetOf(welcome), Number(welcome.ttlMs), Math.random());
+    this.#pool.learn(stream.endpoint);
+    this.#owner.adopt(dialled);
+    this.step({
+      kind: "received",
+      outcome: "none",
+      leader: welcome.leaderEndpoint,
+      isStopping: stream.isStopping,
+    });
+  }
+}
+
+function fleetOf({ sessions, clusterSessions }: SessionReply | SessionWelcome): Fleet {
+  return { nodeSessions: Number(sessions ?? 0), clusterSessions: Number(clusterSessions ?? 0) };
+}

@@ -1,0 +1,41 @@
+import { EndpointTroubles } from "../endpoints/endpoint-troubles.js";
+import { duration } from "../errors/duration.js";
+import { Cancelled, type QuorateError } from "../errors/quorate-error.js";
+import { onceAborted } from "../process/abort-listeners.js";
+import { Deadline } from "../process/deadline.js";
+
+/** The wait of `connect` for a session's first stream. */
+export class SessionOpening {
+  /** Rejects after the timeout with each endpoint's error, with Cancelled, or with the error of `end`. */
+  readonly done: Promise<void>;
+  readonly #errors = new EndpointTroubles();
+  readonly #onError: ((error: QuorateError) => void) | undefined;
+  #end = (_: QuorateError | undefined): void => undefined;
+
+  /** `onError` receives the error of each failed attempt. */
+  constructor(timeoutMs: number, signal: AbortSignal | undefined, onError?: (error: QuorateError) => void) {
+    this.#onError = onError;
+    const ended = new Promise<void>((resolve, reject) => {
+      this.#end = (error) => (error === undefined ? resolve() : reject(error));
+    });
+    const deadline = new Deadline(timeoutMs, () =>
+      this.end(this.#errors.gaveUp(`connect: no session within ${duration(timeoutMs)}`)),
+    );
+    const forget =
+      signal &&
+      onceAborted(signal, () => this.end(new Cancelled("connect: aborted", { cause: signal.reason })));
+    this.done = ended.finally(() => {
+      deadline.cancel();
+      forget?.();
+    });
+  }
+
+  attemptFailed(endpoint: string, error: QuorateError): void {
+    this.#errors.add(endpoint, error);
+    this.#onError?.(error);
+  }
+
+  end(error?: QuorateError): void {
+    this.#end(error);
+  }
+}

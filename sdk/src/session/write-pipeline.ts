@@ -1,0 +1,87 @@
+import { bounds } from "../bounds.js";
+import { isMutation } from "../calls/operation.js";
+import type { PendingOperation, StreamId } from "./pending-operation.js";
+
+/**
+ * Decides when the pending writes of a session are sent. It includes read-only transactions, which a node
+ * serves after the writes ahead of them.
+ *
+ * Invariant: a write is sent only while all earlier pending writes are in flight on the same stream. After a
+ * rejection, sending restarts from the rejected write.
+ *
+ * A window limits the writes in flight. It shrinks when writes are rejected or slow, so that a backlog waits
+ * in the client, where a timeout leaves no doubt about the outcome.
+ */
+export class WritePipeline {
+  /** The end of a list in call order, linked by `earlier` and `later`. */
+  #last: PendingOperation | undefined;
+  #next: PendingOperation | undefined;
+  #inFlight = 0;
+  #window = bounds.writeWindowMax;
+
+  /** The write to send next. An obsolete attempt of it may still be in flight. */
+  get next(): PendingOperation | undefined {
+    return this.#next;
+  }
+
+  add(write: PendingOperation): void {
+    write.earlier = this.#last;
+    if (this.#last !== undefined) this.#last.later = write;
+    this.#last = write;
+    this.#next ??= write;
+  }
+
+  /** The next write, if it may be sent on `stream` now. */
+  sendable(stream: StreamId): PendingOperation | undefined {
+    const write = this.#next;
+    if (write === undefined || write.stream !== undefined || write.retryAtMs !== 0) return undefined;
+    if (write.earlier === undefined) return write;
+    return write.earlier.stream === stream && this.#inFlight < this.#window ? write : undefined;
+  }
+
+  /** Records that the sendable write was sent. */
+  sent(write: PendingOperation): void {
+    this.#inFlight += 1;
+    this.#next = write.later;
+  }
+
+  /** Adapts the window to the latency of a successful write. */
+  succeeded(latencyMs: number): void {
+    // Either step applies to each write, so the window doubles or halves in a round trip.
+    this.#window =
+      latencyMs < bounds.writeLatencyTargetMs
+        ? Math.min(bounds.writeWindowMax, this.#window + 1)
+        : Math.max(bounds.writeWindowMin, Math.min(this.#window - 0.5, this.#inFlight + 1));
+  }
+
+  /**
+   * A write in flight has to be sent again. Returns whether sending restarts from it; if not, it merely
+   * follows an earlier write that failed.
+   */
+  returned(write: PendingOperation): boolean {
+    this.#inFlight -= 1;
+    this.#window = bounds.writeWindowMin;
+    if (this.#next !== undefined && this.#next.sequence <= write.sequence) return false;
+    this.#next = write;
+    return true;
+  }
+
+  /** A write has ended, with or without a response. */
+  remove(write: PendingOperation): void {
+    const { earlier, later } = write;
+    if (write.stream !== undefined) this.#inFlight -= 1;
+    if (earlier !== undefined) earlier.later = later;
+    if (later !== undefined) later.earlier = earlier;
+    if (this.#last === write) this.#last = earlier;
+    if (this.#next === write) this.#next = later;
+    write.earlier = undefined;
+    write.later = undefined;
+  }
+}
+
+/** The sequence of the pending mutation that must be applied before `write`; 0 for none. */
+export function predecessorOf(write: PendingOperation): number {
+  let { earlier } = write;
+  while (earlier !== undefined && !isMutation(earlier.request)) earlier = earlier.earlier;
+  return earlier?.sequence ?? 0;
+}

@@ -1,0 +1,31 @@
+import type { CommandEffect } from "./command-effect.js";
+import { violated } from "./violation.js";
+
+/** Begins the values of the workload `pipelines`. The number of the call follows. */
+export const CALL_PREFIX = "call ";
+
+/**
+ * ORDER: the writes of a session take effect in the order of their calls. That order is known from the values
+ * of the workload `pipelines`, and from the sequence numbers of all writes. Writes that were proposed below
+ * the feature level of this guarantee are exempt.
+ */
+export class WriteOrder {
+  readonly #lastSequence = new Map<number, number>();
+  readonly #lastCall = new Map<number, number>();
+
+  applied({ command, changes }: CommandEffect): void {
+    const { sessionId, sequence, body, after } = command;
+    if (after === undefined || changes.length === 0) return;
+    requireRise(this.#lastSequence, sessionId, "sequence", sequence);
+    const value = body.kind === "put" ? Buffer.from(body.value).toString() : "";
+    if (value.startsWith(CALL_PREFIX))
+      requireRise(this.#lastCall, sessionId, "call", Number(value.slice(CALL_PREFIX.length)));
+  }
+}
+
+function requireRise(lastOf: Map<number, number>, session: number, what: string, number: number): void {
+  const last = lastOf.get(session) ?? 0;
+  if (number < last)
+    violated("ORDER", `${what} ${number} of session ${session} took effect after ${last}`, { session });
+  lastOf.set(session, number);
+}
