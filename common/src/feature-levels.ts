@@ -39,6 +39,7 @@ const features = {
     level: 14,
     enables: "the writes of a session keep their order through rejections, reconnects and leader changes",
   },
+  valueReadLimits: { level: 14, enables: "limits on the stored values that a transaction compares or keeps" },
 } as const;
 
 /** A feature that requires a feature level. */

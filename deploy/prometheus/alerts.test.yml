@@ -161,6 +161,28 @@ tests:
               summary: The log of n3 has waited 2m 0s for its disk
               description: "The node is running, but acknowledges no writes: `quorate runbook slow-disk`"
 
+  - name: a state that is not written
+    interval: 1m
+    input_series:
+      - { series: 'quorate_apply_pending_seconds{job="q", instance="n3"}', values: 0+60x10 }
+      - { series: 'quorate_checkpoint_pending_seconds{job="q", instance="n3"}', values: 0+60x10 }
+    alert_rule_test:
+      - { alertname: QuorateCheckpointStalled, eval_time: 3m }
+      - alertname: QuorateApplyStalled
+        eval_time: 3m
+        exp_alerts:
+          - exp_labels: { job: q, instance: n3, severity: warning }
+            exp_annotations:
+              summary: n3 does not apply committed entries
+              description: "The node serves no writes or linearizable reads: `quorate runbook slow-disk`"
+      - alertname: QuorateCheckpointStalled
+        eval_time: 8m
+        exp_alerts:
+          - exp_labels: { job: q, instance: n3, severity: warning }
+            exp_annotations:
+              summary: n3 completes no checkpoint of its state
+              description: "Its logs grow until one completes: `quorate runbook slow-disk`"
+
   - name: a disk on which a tenth of the writes takes up to half a second
     interval: 15s
     input_series:

@@ -62,6 +62,20 @@ groups:
         annotations:
           summary: "The log of {{ $labels.instance }} has waited {{ $value | humanizeDuration }} for its disk"
           description: "The node is running, but acknowledges no writes: `quorate runbook slow-disk`"
+      - alert: QuorateApplyStalled
+        expr: quorate_apply_pending_seconds > 10 unless quorate_log_pending_seconds > 10
+        for: 1m
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $labels.instance }} does not apply committed entries"
+          description: "The node serves no writes or linearizable reads: `quorate runbook slow-disk`"
+      - alert: QuorateCheckpointStalled
+        expr: quorate_checkpoint_pending_seconds > 300
+        for: 1m
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $labels.instance }} completes no checkpoint of its state"
+          description: "Its logs grow until one completes: `quorate runbook slow-disk`"
       - alert: QuorateSpace
         expr: max by (job, namespace) (quorate_space_bytes / (quorate_space_max_bytes > 0)) > 0.9
         for: 5m

@@ -166,6 +166,8 @@ const values = {
    * further requests of its connection are rejected on arrival, which costs far less.
    */
   queuedMsMax: 2_000,
+  /** The same behind writes that read many stored values: enough to move a full store to another lease. */
+  queuedBehindValuesMsMax: 30_000,
   /** Bytes of the requests that wait to start, and what each counts besides its keys and values. */
   queuedBytesMax: 268_435_456,
   queuedOverheadBytes: 1_024,
@@ -414,6 +416,18 @@ const values = {
    * Bytes to which the write-ahead log of `state.db` shrinks after a burst: half a second of heavy writes.
    */
   stateLogBytesKept: 33_554_432,
+  /** Bytes in the write-ahead log of the state from which a checkpoint precedes further background work. */
+  stateCheckpointBytes: 16_777_216,
+  /** Compacted changes that one transaction deletes: each may copy a few pages to the write-ahead log. */
+  deletedChangesMax: 512,
+  /** Milliseconds for which compacted changes are deleted before the next delta is written. */
+  deletionRoundMs: 200,
+  /** Milliseconds between two checks of the free disk space while the state is copied. */
+  copySpaceIntervalMs: 10,
+  /** Milliseconds without a complete checkpoint of the state after which a node warns, and warns again. */
+  checkpointWarningMs: 60_000,
+  /** The least age, in milliseconds, at which a committed entry that is not applied counts as a stall. */
+  applyStallMsMin: 3_000,
   /**
    * Bytes that the scrub verifies after each periodic write of the state, which makes 8 MiB/s; and
    * milliseconds between two of its passes.

@@ -12,7 +12,9 @@ import {
   QUOTAS_MAX,
   RESULT_BYTES_MAX,
   SESSION_RESULTS_MAX,
+  TXN_COMPARED_BYTES_MAX,
   TXN_DEPTH_MAX,
+  TXN_KEPT_BYTES_MAX,
   TXN_PAST_BYTES_MAX,
   VERSION_OVERHEAD_BYTES,
 } from "../../server/src/state-machine/limits.js";
@@ -124,6 +126,16 @@ export const limitTables: Readonly<Record<string, readonly (readonly [string, st
     [
       `Data that a write transaction reads at past revisions, from feature level ${levelOf("pastReadLimit")}`,
       bytes(TXN_PAST_BYTES_MAX),
+      `${TOO_LARGE}; nothing is written`,
+    ],
+    [
+      `Stored values that a transaction's compares read, from feature level ${levelOf("valueReadLimits")}. A test for equality reads only values of the same length`,
+      bytes(TXN_COMPARED_BYTES_MAX),
+      `${TOO_LARGE}; nothing is written`,
+    ],
+    [
+      `Stored values that a transaction's puts keep (\`ignore_value\`), from feature level ${levelOf("valueReadLimits")}`,
+      bytes(TXN_KEPT_BYTES_MAX),
       `${TOO_LARGE}; nothing is written`,
     ],
   ],
@@ -321,7 +333,7 @@ export const limitTables: Readonly<Record<string, readonly (readonly [string, st
     ],
     [
       "Queued requests per node",
-      `${bytes(server.queuedBytesMax)}, each for ${time(server.queuedMsMax)}`,
+      `${bytes(server.queuedBytesMax)}, each for ${time(server.queuedMsMax)}; up to ${time(server.queuedBehindValuesMsMax)} behind writes that read many stored values`,
       OVERLOADED,
     ],
     ["Pending reads per node", count(server.pendingReadsMax), OVERLOADED],

@@ -20,6 +20,8 @@ const HEAP_NEARLY_FULL = 0.7;
 const SLOW_WRITE_MS = 250;
 /** Milliseconds after which an unfinished log write counts as stalled: several default election timeouts. */
 const STALLED_WRITE_MS = 3_000;
+/** Milliseconds without a checkpoint of the state that are worth a warning; one is due twice a second. */
+const LATE_CHECKPOINT_MS = 60_000;
 /** The CPU time of one event-loop iteration, in milliseconds, beyond which clients try another node. */
 const BLOCKED_MS = 250;
 
@@ -54,6 +56,7 @@ export function nodeFindings({ nodes }: ClusterSurvey): Finding[] {
         ...auditLog(report),
         ...(report.consoleExposed === true ? [exposedConsole] : []),
         ...slowDisk(report),
+        ...stalledState(report),
         ...blockedEventLoop(report.turns),
         ...watches(report),
         ...(isLeader(node) ? [...space(report), ...leases(report, status.leaseCount)] : []),
@@ -143,6 +146,34 @@ function slowDisk({ logWrites, logPendingMs = 0 }: ReportInfo): NodeFinding[] {
       check: "log writes",
       problem: `the 99th percentile latency of its log writes since startup is at least ${span(ms)}`,
       advice: "Every put waits for a log write on a majority of the nodes. See `quorate runbook slow-disk`.",
+    },
+  ];
+}
+
+function stalledState({
+  logPendingMs = 0,
+  applyPendingMs = 0,
+  checkpointPendingMs = 0,
+}: ReportInfo): NodeFinding[] {
+  // A stalled log delays entries too, and has its own finding.
+  if (applyPendingMs >= STALLED_WRITE_MS && logPendingMs < STALLED_WRITE_MS) {
+    return [
+      {
+        severity: "wrong",
+        check: "state writes",
+        problem: `a committed entry has been waiting to be applied for ${span(applyPendingMs)}`,
+        advice:
+          "The node serves no writes or linearizable reads until it catches up. See `quorate runbook slow-disk`.",
+      },
+    ];
+  }
+  if (checkpointPendingMs < LATE_CHECKPOINT_MS) return [];
+  return [
+    {
+      severity: "risky",
+      check: "state writes",
+      problem: `no checkpoint of its state has completed for ${span(checkpointPendingMs)}, so its logs keep growing`,
+      advice: "Close any other program that reads state.db. See `quorate runbook slow-disk`.",
     },
   ];
 }

@@ -56,6 +56,8 @@ export interface ReportInfo {
     | undefined;
   readonly logWrites: Histogram;
   readonly logPendingMs?: number | undefined;
+  readonly applyPendingMs?: number | undefined;
+  readonly checkpointPendingMs?: number | undefined;
   readonly leaderships: readonly {
     readonly time: Date;
     readonly leader: string | undefined;

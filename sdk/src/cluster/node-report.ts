@@ -113,6 +113,13 @@ export interface NodeReport {
   readonly logWrites: DurationCounts;
   /** Milliseconds for which the oldest unsynced change of the log has waited. Absent if there is none. */
   readonly logPendingMs?: number;
+  /** Milliseconds for which its oldest committed entry has waited to be applied. Absent if there is none. */
+  readonly applyPendingMs?: number;
+  /**
+   * Milliseconds for which applied entries have waited for a checkpoint of its state. Absent if there are
+   * none.
+   */
+  readonly checkpointPendingMs?: number;
   /** The subtrees that had the most of the last `recentChanges` key changes, busiest first. */
   readonly subtrees: readonly { readonly path: string; readonly changes: number }[];
   readonly recentChanges: number;
@@ -165,6 +172,10 @@ export function nodeReport(response: ReportResponse): NodeReport {
       return { name, count: Number(count), durations: durationCounts(durations) };
     }),
     failures: response.failures.map(({ code, count }) => ({ code, count: Number(count) })),
+    ...(response.applyPendingMs === undefined ? {} : { applyPendingMs: Number(response.applyPendingMs) }),
+    ...(response.checkpointPendingMs === undefined
+      ? {}
+      : { checkpointPendingMs: Number(response.checkpointPendingMs) }),
     ...(response.logPendingMs === undefined ? {} : { logPendingMs: Number(response.logPendingMs) }),
     logWrites: durationCounts(response.logWrites),
     subtrees: response.subtrees.map(({ path, changes }) => ({ path, changes: Number(changes) })),

@@ -106,6 +106,8 @@ function reportInfo(report: Report): ReportInfo {
     clientWatches: numberOf(report.clientWatches),
     clientWatchesMax: numberOf(report.clientWatchesMax),
     auditRecordsLost: report.auditRecordsLost === undefined ? undefined : numberOf(report.auditRecordsLost),
+    applyPendingMs: Number(report.applyPendingMs ?? 0),
+    checkpointPendingMs: Number(report.checkpointPendingMs ?? 0),
     logPendingMs: Number(report.logPendingMs ?? 0),
     consoleExposed: report.consoleExposed,
     certificates: certificates.map(({ port = "", expiresMs, ...files }) => {

@@ -3,15 +3,17 @@ import { join } from "node:path";
 import { snapshotBytes, snapshotPieces } from "@quorate/common/backup/snapshot-file";
 import { bounds } from "../bounds.js";
 import type { Node } from "../node/node.js";
-import { removeDatabase } from "../node/state/state-keeper.js";
 import { RequestError } from "../operations/errors.js";
 import { StateReader, type StateView } from "../operations/state-reader.js";
-import { freeBytesOf } from "../storage/disk-room.js";
+import { removeDatabase } from "../storage/database-files.js";
+import { NotEnoughSpace } from "../storage/errors.js";
 import { piecesOf } from "../storage/file-pieces.js";
+
+const INSTEAD = "use `quorate backup create`";
 
 /** What physical backups need. */
 export interface PhysicalBackupsParts {
-  readonly node: Pick<Node, "machine" | "read" | "afterApply" | "stateCopies" | "disk" | "name">;
+  readonly node: Pick<Node, "machine" | "read" | "afterApply" | "stateCopies" | "name">;
   /** The data directory, which this process has locked. */
   readonly directory: string;
   readonly serverVersion: string;
@@ -55,12 +57,20 @@ export class PhysicalBackups {
     }
     this.#isBusy = true;
     try {
-      this.#checkRoom();
+      this.#checkOnDisk();
+      // Before the request is accepted, so that the client tries another node.
+      this.#parts.node.stateCopies.checkReserve("planned");
       receiver.accepted();
       const { revision } = await this.#parts.node.stateCopies.copyTo(this.#file);
       // The copy may include users that were added after the first check.
       await this.#state.afterApply((view) => this.#checkPermission(user, view));
       await this.#sendCopy(revision, receiver);
+    } catch (error) {
+      if (!(error instanceof NotEnoughSpace)) throw error;
+      throw new RequestError(
+        "UNAVAILABLE",
+        `${this.#parts.node.name} has too little free disk space (${error.message}): free some, or ${INSTEAD}`,
+      );
     } finally {
       this.#isBusy = false;
       removeDatabase(this.#file);
@@ -78,6 +88,7 @@ export class PhysicalBackups {
       stateBytes: statSync(this.#file).size,
     };
     for await (const piece of snapshotPieces(header, piecesOf(this.#file, bounds.physicalBackupPieceBytes))) {
+      node.stateCopies.checkReserve();
       await receiver.write(piece, snapshotBytes(header));
     }
   }
@@ -92,25 +103,12 @@ export class PhysicalBackups {
     );
   }
 
-  /** A copy that left less than the minimum free would make the node reject puts. */
-  #checkRoom(): void {
+  #checkOnDisk(): void {
     const { node, directory } = this.#parts;
-    const [stateBytes, walBytes = 0] = ["state.db", "state.db-wal"].map(
-      (name) => statSync(join(directory, name), { throwIfNoEntry: false })?.size,
-    );
-    const instead = "use `quorate backup create`";
-    if (stateBytes === undefined) {
-      throw new RequestError(
-        "INVALID_ARGUMENT",
-        `${node.name} keeps its state in memory, so it has no file to send: ${instead}`,
-      );
-    }
-    const neededBytes = stateBytes + walBytes + Math.max(node.disk.minBytes, bounds.logSegmentBytes);
-    const freeBytes = freeBytesOf(directory) ?? neededBytes;
-    if (freeBytes >= neededBytes) return;
+    if (existsSync(join(directory, "state.db"))) return;
     throw new RequestError(
-      "UNAVAILABLE",
-      `${node.name} has ${freeBytes} bytes of free disk space, but a snapshot needs ${neededBytes}, including --disk-space-min-bytes: free some space, or ${instead}`,
+      "INVALID_ARGUMENT",
+      `${node.name} keeps its state in memory, so it has no file to send: ${INSTEAD}`,
     );
   }
 }

@@ -2,8 +2,8 @@ import { levelOf, NEWEST_LEVEL } from "@quorate/common/feature-levels";
 import { hasPartialRange } from "../state-machine/auth/needs.js";
 import type { Command, CommandBody } from "../state-machine/command.js";
 import type { LeaseId, TxnOperation } from "../state-machine/index.js";
-import { LEASE_ID_MAX } from "../state-machine/limits.js";
-import { readsPast } from "../state-machine/txn/txn-kind.js";
+import { LEASE_ID_MAX, UNCOUNTED_VALUE_READS_MAX } from "../state-machine/limits.js";
+import { readsPast, valueReadsOf } from "../state-machine/txn/txn-kind.js";
 import { checksEtcdQueue, withoutEtcdQueueChecks } from "./etcd-queue-checks.js";
 
 /** The largest value that members without the feature `valuesOver1MiB` can restore from a backup. */
@@ -53,6 +53,7 @@ export function formatOf(body: CommandBody): number {
         return levelOf("leaseIds");
       return body.secretHash === undefined ? 1 : levelOf("sessionSecrets");
     case "txn":
+      if (body.limitsValueReads === true) return levelOf("valueReadLimits");
       if (body.limitsPastReads === true) return levelOf("pastReadLimit");
       return body.usesReserve === true ? levelOf("quotaReserve") : 1;
     default:
@@ -138,6 +139,14 @@ export function asUnderstood(
     understands(levelOf("pastReadLimit"))
   ) {
     return asUnderstood({ ...command, body: { ...body, limitsPastReads: true } }, understands);
+  }
+  if (
+    body.kind === "txn" &&
+    body.limitsValueReads !== true &&
+    valueReadsOf(body) > UNCOUNTED_VALUE_READS_MAX &&
+    understands(levelOf("valueReadLimits"))
+  ) {
+    return asUnderstood({ ...command, body: { ...body, limitsValueReads: true } }, understands);
   }
   if (user !== undefined && user !== "") {
     if (!understands(levelOf("partialRanges")) && hasPartialRange(body)) return undefined;

@@ -24,6 +24,7 @@ export function txnToMessage(txn: Txn): TxnCommand {
     then: txn.then.map(operationToMessage),
     otherwise: txn.otherwise.map(operationToMessage),
     usesReserve: txn.usesReserve === true,
+    limitsValueReads: txn.limitsValueReads === true,
     limitsPastReads: txn.limitsPastReads === true,
   };
 }
@@ -35,6 +36,7 @@ export function txnFromMessage(message: TxnCommand): Txn {
     then: message.then.map(operationFromMessage),
     otherwise: message.otherwise.map(operationFromMessage),
     usesReserve: message.usesReserve || undefined,
+    limitsValueReads: message.limitsValueReads || undefined,
     limitsPastReads: message.limitsPastReads || undefined,
   };
 }

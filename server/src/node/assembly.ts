@@ -7,6 +7,7 @@ import type { LogStore } from "../storage/log/log-store.js";
 import type { NodeStorage } from "../storage/node-storage.js";
 import { DiskStall } from "./durability/disk-stall.js";
 import { LogQueue } from "./durability/log-queue.js";
+import { StateProgress } from "./durability/state-progress.js";
 import { orderOf, type Parts } from "./event-order.js";
 import { Lessor } from "./leases/lessor.js";
 import { PendingRevocations } from "./leases/pending-revocations.js";
@@ -85,6 +86,7 @@ export interface NodeAssembly extends Parts {
   readonly log: LogStore;
   readonly logQueue: LogQueue;
   readonly state: StateKeeper;
+  readonly progress: StateProgress;
   readonly memberList: MemberList;
   readonly raft: Raft;
   readonly outbox: PeerOutbox;
@@ -131,6 +133,7 @@ export function assemble(setting: NodeSetting): NodeAssembly {
     directory,
     storage,
     heap: options.heap,
+    reserveBytes: options.diskSpaceMinBytes,
     onDamage: (error) => turns.fail(error),
     onIdle: () => turns.schedule(),
     report: (message) => logger.info(message),
@@ -147,12 +150,14 @@ export function assemble(setting: NodeSetting): NodeAssembly {
   const watches = new WatchHub(state);
   const outbox = new PeerOutbox({ turns, room, watches, heldHistory, roundTrips, traced });
   const logQueue = new LogQueue({ log, raft, turns, traced, send: (messages) => outbox.send(messages) });
-  const diskStall = new DiskStall({ raft, memberList, logger, tickMs, electionTimeoutMs });
+  const progress = new StateProgress({ raft, state, logger, tickMs, electionTimeoutMs });
+  const diskStall = new DiskStall({ raft, progress, memberList, logger, tickMs, electionTimeoutMs });
 
   // Mutations and reads.
   const proposals = new Proposals({
     origin: randomBytes(8).readBigUInt64LE(),
     firstBatchId: randomFirst(),
+    wasHandedOver: () => raft.electionCause === "transfer",
     patienceMs,
   });
   const reads = new Reads({
@@ -320,6 +325,7 @@ export function assemble(setting: NodeSetting): NodeAssembly {
   });
   return {
     ...parts,
+    progress,
     options,
     logger,
     turns,

@@ -1,25 +1,18 @@
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { NEWEST_LEVEL } from "@quorate/common/feature-levels";
-import { pino } from "pino";
 import { afterEach, beforeEach, expect, it, vi } from "vitest";
 import { bounds } from "../bounds.js";
-import { readOptions } from "../options/read-options.js";
-import type { CommandBody, Result } from "../state-machine/index.js";
+import type { CommandBody } from "../state-machine/index.js";
 import { del, put } from "../state-machine/machine.test-support.js";
 import { openDataDirectory } from "../storage/data-directory.js";
-import { diskStorage } from "../storage/disk-storage.js";
 import { KnownPeers } from "../storage/identity/known-peers.js";
 import { LogStore } from "../storage/log/log-store.js";
-import { plainDialling } from "../transport/dialling.js";
-import { establishIdentity, knownIdentity, noteStart, started } from "./bootstrap/identity.js";
 import type { Failure } from "./failure.js";
-import { Node } from "./node.js";
-import { NodeStartup } from "./node-startup.js";
+import type { Node } from "./node.js";
 import { sessionless } from "./requests/proposals.js";
+import { ready, startSingleNode, submit } from "./single-node.test-support.js";
 
-const logger = pino({ level: "silent" });
 let folder: string;
 let running: (() => Promise<void>)[];
 let fatal: unknown[];
@@ -37,42 +30,9 @@ afterEach(async () => {
 
 /** The only node of a cluster, started on the folder. */
 async function start(flags: readonly string[] = [], directory = openDataDirectory(folder)): Promise<Node> {
-  const cluster = ["--data-dir", folder, "--name", "n1", "--initial-cluster", "n1=127.0.0.1:1"];
-  const options = await readOptions([...cluster, ...flags], {});
-  const read = await establishIdentity(
-    directory,
-    knownIdentity(directory, options),
-    options,
-    logger,
-    plainDialling,
-  );
-  const identity = started(read);
-  const node = Node.open({
-    options: {
-      ...options,
-      identity,
-      addressBook: new Map(),
-      clientEndpoint: "127.0.0.1:2",
-      commandFormat: NEWEST_LEVEL,
-    },
-    directory,
-    storage: diskStorage,
-    logger,
-    onFatal: (error) => fatal.push(error),
-  });
+  const node = await startSingleNode(directory, fatal, flags);
   running.push(() => node.stop());
-  noteStart(directory, read, identity);
-  await new NodeStartup(node, identity, directory, logger, plainDialling).begin();
   return node;
-}
-
-function submit(node: Node, body: CommandBody): Promise<Result | Failure> {
-  return new Promise((resolve) => node.submit(sessionless(body), resolve));
-}
-
-/** Resolves when the node leads and serves. */
-async function ready(node: Node): Promise<void> {
-  while (!node.readiness.ready) await new Promise((resolve) => setTimeout(resolve, 5));
 }
 
 function freshRead(node: Node): Promise<Failure | undefined> {

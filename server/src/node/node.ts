@@ -46,7 +46,9 @@ export class Node {
   /** The history that is kept because somebody is still reading it. */
   readonly heldHistory: Pick<HeldHistory, "hold" | "readOn">;
   /** Copies of the state, for physical backups. */
-  readonly stateCopies: Pick<NodeAssembly["state"], "copyTo">;
+  readonly stateCopies: Pick<NodeAssembly["state"], "copyTo" | "checkReserve">;
+  /** How long entries wait to be applied, and to become durable in the state. */
+  readonly progress: Pick<NodeAssembly["progress"], "applyPendingMs" | "checkpointPendingMs">;
   /** The free space on the disk of the data directory. */
   readonly disk: DiskSpace;
   /** The memory left for the state. */
@@ -62,6 +64,10 @@ export class Node {
   readonly #raft: Raft;
   /** The remaining work on a Ready, to be continued in a later turn. */
   #unfinished: Generator<void, void> | undefined;
+  /** Committed entries that were taken from Raft, and wait for the storage or for a tick. */
+  #unapplied: readonly LogEntry[] = [];
+  /** Whether the parts have yet to be notified of a tick. */
+  #isTickDue = false;
   /** What was taken from Raft while an entry was being applied, and needs the state. */
   readonly #unanswered: Ready[] = [];
   /** Why the node takes no part yet; undefined when it does. */
@@ -79,6 +85,7 @@ export class Node {
     this.roundTrips = parts.roundTrips;
     this.disk = parts.disk;
     this.memory = parts.memory;
+    this.progress = parts.progress;
     this.stateCopies = parts.state;
     this.leadership = parts.leadership;
     this.preference = parts.preference;
@@ -103,6 +110,10 @@ export class Node {
       this.#turnWhileApplying();
       return;
     }
+    if (this.#isTickDue) {
+      this.#isTickDue = false;
+      this.#parts.order.tick(performance.now());
+    }
     // First: a change of leader fails the batches that were sent to the previous one, and must not fail those
     // proposed below.
     this.#noticeLeader();
@@ -113,7 +124,8 @@ export class Node {
     const { isBehind } = state.flusher;
     if (this.#isReady) {
       const pace = hasBacklog(this.#raft) ? bounds.applyCatchUpFactor : 1;
-      this.#goOn(this.#work(this.#raft.ready(isBehind ? 0 : pace * bounds.applyBytesMax), pace));
+      const bytesMax = isBehind || this.#unapplied.length > 0 ? 0 : pace * bounds.applyBytesMax;
+      this.#goOn(this.#work(this.#raft.ready(bytesMax), pace));
     }
     if (isBehind || this.#raft.awaitsDisk) this.#renewAhead();
     outbox.flush();
@@ -153,11 +165,11 @@ export class Node {
   /** Whether the next Ready may be taken: there is one, and the one before is done. */
   get #isReady(): boolean {
     const raft = this.#raft;
-    const { state, logQueue } = this.#parts;
+    const { state, logQueue, snapshotInstallation } = this.#parts;
     if (this.#unfinished !== undefined) return false;
     // A snapshot resets the log, after all earlier changes of it.
-    if (raft.hasSnapshotToInstall) return logQueue.isEmpty;
-    return state.flusher.isBehind ? raft.hasReadyWithoutEntries : raft.hasReady;
+    if (raft.hasSnapshotToInstall) return logQueue.isEmpty && snapshotInstallation.isPrepared;
+    return state.flusher.isBehind ? raft.hasReadyWithoutEntries : raft.hasReady || this.#unapplied.length > 0;
   }
 
   /**
@@ -167,7 +179,19 @@ export class Node {
   *#work(ready: Ready, pace: number): Generator<void, void> {
     this.#dispatch(ready);
     this.machine.beginStep(pace * bounds.applyStepKeysMax);
-    for (const entry of ready.committed) yield* this.#applying(entry);
+    // A snapshot includes the entries that were waiting.
+    if (ready.committed.length > 0 || ready.persist?.snapshot !== undefined)
+      this.#unapplied = ready.committed;
+    const { flusher } = this.#parts.state;
+    let applied = 0;
+    for (const entry of this.#unapplied) {
+      // Checked for each entry: its size in the log says nothing about the stored bytes that it changes.
+      flusher.flushIfDue();
+      if (flusher.isBehind || this.#isTickDue || this.#raft.hasSnapshotToInstall) break;
+      yield* this.#applying(entry);
+      applied += 1;
+    }
+    this.#unapplied = this.#unapplied.slice(applied);
     this.#answer(ready);
     for (const late of this.#unanswered.splice(0)) this.#answer(late);
   }
@@ -204,8 +228,9 @@ export class Node {
     const isConfiguration = kind === "configuration";
     const batch = kind === "commands" ? decodeBatch(data, options.commandFormat) : undefined;
     traced?.committed(index);
-    if (batch !== undefined) proposals.applying(batch);
-    const entry = machine.begin(index, term, batch?.commands ?? [], isConfiguration ? data : undefined);
+    const isAwaited = batch !== undefined && proposals.applying(batch);
+    const configuration = isConfiguration ? data : undefined;
+    const entry = machine.begin(index, term, batch?.commands ?? [], configuration, isAwaited);
     let done = during("apply", () => entry.step());
     while (done === undefined) {
       applyBarrier.begin();
@@ -237,7 +262,8 @@ export class Node {
   /** Advances Raft's clock, notifies the parts, and does the resulting work at once. */
   #tick(): void {
     if (this.#raft.leader !== 0 || !this.#parts.logQueue.areVotesSyncing) this.#raft.tick();
-    if (this.#parts.applyBarrier.isWhole) this.#parts.order.tick(performance.now());
+    this.#parts.progress.measure();
+    this.#isTickDue = true;
     this.#turn();
   }
 
@@ -286,7 +312,7 @@ export class Node {
     for (const listener of this.#stopListeners) listener();
     this.#parts.outbox.close();
     await this.#parts.log.committing;
-    this.#parts.state.close();
+    await this.#parts.state.close();
     this.#parts.log.close();
   }
 
@@ -426,7 +452,10 @@ export class Node {
   get readiness(): ReadinessState {
     if (this.#turns.over) return { ready: false, reason: "stopping" };
     if (this.#absence !== undefined) return { ready: false, reason: this.#absence };
+    const { isStalled, isWriterStalled } = this.#parts.progress;
+    if (isWriterStalled) return { ready: false, reason: "a write of this node's state has stalled" };
     if (this.#raft.isDiskStalled) return { ready: false, reason: "a sync of this node's log has stalled" };
+    if (isStalled) return { ready: false, reason: "applying committed entries has stalled" };
     const { state } = this.#parts.readiness;
     const { disk, memory } = this;
     const trouble = disk.trouble ?? memory.trouble;

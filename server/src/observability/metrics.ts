@@ -275,6 +275,16 @@ export const metricDefinitions = {
     help: "Duration of background writes to the state file, without their sync",
     read: ({ node }) => [[{}, node.stateWrites]],
   },
+  apply_pending_seconds: {
+    type: "gauge",
+    help: "Seconds for which the oldest committed entry has waited to be applied; 0 if there is none",
+    read: ({ node }) => node.progress.applyPendingMs / 1_000,
+  },
+  checkpoint_pending_seconds: {
+    type: "gauge",
+    help: "Seconds for which applied entries have waited for a complete checkpoint of state.db; 0 if there are none",
+    read: ({ node }) => node.progress.checkpointPendingMs / 1_000,
+  },
   log_pending_seconds: {
     type: "gauge",
     help: "Seconds for which the oldest unsynced change of the log has waited for the disk; 0 if there is none",

@@ -18,6 +18,7 @@ import { checkEnd } from "./leases/ownerless-leases.js";
 import { checked } from "./limits/mutation-bounds.js";
 import { requestLimitsOf } from "./limits/mutation-limits.js";
 import type { RequestScheduler } from "./limits/request-scheduler.js";
+import { refusalOfRetaining } from "./limits/retained-results.js";
 import { TxnRoom } from "./limits/txn-room.js";
 import type { Mutation, MutationResults } from "./operation-request.js";
 import { readTxn } from "./reads/read-only-txns.js";
@@ -26,7 +27,7 @@ import { checkSession, refusalOfSecret } from "./session-secret.js";
 import { SessionWrites } from "./session-writes.js";
 
 /** The parts of a node that mutations need. */
-type ChangingNode = Pick<Node, "machine" | "submit" | "read">;
+type ChangingNode = Pick<Node, "machine" | "submit" | "read" | "memory">;
 
 /** A valid mutation, with its fence and its approximate size in the log. */
 interface CheckedMutation {
@@ -132,19 +133,26 @@ export class Mutations {
    * the second gets the result of the first. A result of the wrong kind is then an error of that call, not of
    * the node.
    */
-  #submit(operation: InFlightOperation<Result>, { body, fence, bytes }: CheckedMutation, keys: number): void {
+  #submit(operation: InFlightOperation<Result>, mutation: CheckedMutation, keys: number): void {
+    const { body, fence } = mutation;
+    const stored = this.#node.machine.storedCostOf(body);
+    const bytes = mutation.bytes + stored.usedBytes + stored.returnedBytes;
     const { client, sessionId = 0, sequence = 0, lowestPending: sent = 0, after } = operation.origin;
     // The client may have acknowledged more results while this mutation was queued.
     const lowestPending = Math.max(sent, Math.min(sequence, client.lowestPending ?? 0));
     const { user } = client;
     const isNumbered = sessionId !== 0;
     const { auth, limits } = this.#node.machine;
-    const tooMuch = auth.refusalOfMore(user, body, isNumbered) ?? refusalOfLease(body, limits);
+    const tooMuch =
+      auth.refusalOfMore(user, body, isNumbered) ??
+      refusalOfLease(body, limits) ??
+      (isNumbered ? refusalOfRetaining(this.#node, stored) : undefined);
     if (isNumbered) this.#sessionWrites.begin(sessionId);
     const work = cost(body, bytes);
-    this.#scheduler.proposed(work);
+    const isMostlyStored = bytes > 2 * (mutation.bytes + bounds.costUnitBytes);
+    this.#scheduler.proposed(work, isMostlyStored);
     const done = (outcome: Result | Failure): void => {
-      this.#scheduler.settled(work);
+      this.#scheduler.settled(work, isMostlyStored);
       if (isNumbered) this.#sessionWrites.end(sessionId);
       if (keys > 0) this.#txnRoom.end(keys);
       const isItself = body.kind === "revoke" && body.lease === 0;

@@ -10,6 +10,7 @@ export type NodeInfo = Pick<
   | "leaderlessMs"
   | "leadership"
   | "logPendingMs"
+  | "progress"
   | "logWrites"
   | "memberEndpoints"
   | "memberList"

@@ -56,7 +56,7 @@ import type { WatchAccess } from "./watches/watch-access.js";
 /** The parts of a node that operations need. */
 export type OperatedNode = ClusterNode &
   WatchNode &
-  Pick<Node, "readAt" | "afterApply" | "renewLeases" | "heldHistory">;
+  Pick<Node, "readAt" | "afterApply" | "renewLeases" | "heldHistory" | "memory">;
 
 /** What a subtree holds, and what there is room for. */
 export interface SubtreeSpace extends SubtreeStat {

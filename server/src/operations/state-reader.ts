@@ -3,6 +3,7 @@ import type { Node } from "../node/node.js";
 import {
   type Auth,
   type ClientInfo,
+  type CommandBody,
   GROWTH_STOPPED_BYTES,
   type LeaseId,
   type StateMachine,
@@ -52,6 +53,11 @@ export class StateReader {
     const { machine } = this.#node;
     const isVisible = machine.auth.refusalOfLease(user, id, "none") === undefined;
     return isVisible ? machine.leaseWithoutKeys(id)?.client : undefined;
+  }
+
+  /** About how many bytes of stored values a write would return. */
+  returnedBytesOf(body: CommandBody): number {
+    return this.#node.machine.storedCostOf(body).returnedBytes;
   }
 
   /** The approximate number of sessions in the cluster. */

@@ -1,11 +1,11 @@
 import { mkdirSync } from "node:fs";
 import { dirname, join } from "node:path";
-import { bounds } from "../bounds.js";
 import { decodeBatch } from "../codec/command-codec.js";
 import { freshHistoryId, freshIncarnation } from "../node/bootstrap/incarnation.js";
 import { clusterIdOf, freshMemberId } from "../node/members/first-members.js";
 import { freshFirstLeaseId } from "../node/requests/first-lease-id.js";
 import { sessionless } from "../node/requests/proposals.js";
+import { isDeltaFull } from "../node/state/state-flusher.js";
 import { ConfigurationError } from "../options/configuration-error.js";
 import { encodeConfiguration, idText, type LogPosition } from "../raft/index.js";
 import { StateMachine } from "../state-machine/index.js";
@@ -103,8 +103,7 @@ function applyAll(
   if (found !== null) copyDatabase(join(from, "state.db"), directory.stateFile);
   const store = StateFile.open(directory.stateFile);
   try {
-    const image = store.load();
-    const machine = image === undefined ? new StateMachine(store) : StateMachine.restore(image, store);
+    const machine = StateMachine.open(store.load(), store);
     const flush = (): void => {
       store.write(machine.takeDelta());
       store.sync();
@@ -114,8 +113,7 @@ function applyAll(
     for (const { index, term, kind, data } of log === null ? [] : entriesAfter(join(from, "log"), applied)) {
       const commands = kind === "commands" ? decodeBatch(data).commands : [];
       machine.apply(index, term, commands, kind === "configuration" ? data : undefined);
-      const { deltaSize, deltaBytes } = machine;
-      if (deltaSize >= bounds.unwrittenChangesMax || deltaBytes >= bounds.unwrittenBytesMax) flush();
+      if (isDeltaFull(machine)) flush();
     }
     const begin = renew(machine, { lastTerm: log?.term ?? 0, revision: machine.revision + RAISED_BY });
     flush();

@@ -47,3 +47,9 @@ it("rejects a large value that was damaged before the snapshot was made, as an i
   expect(readdirSync(to)).toEqual([]);
   expect(inspectState(file).damage).toContain(damage);
 });
+
+it("reports a newer state format as such, not as damage", async () => {
+  sql(file, "PRAGMA user_version = 99");
+  await expect(restore()).rejects.toMatchObject({ name: "UnusableDataDirectory" });
+  expect(() => inspectState(file)).toThrow(`${file} has state format 99`);
+});

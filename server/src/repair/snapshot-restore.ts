@@ -1,13 +1,13 @@
 import { writeFileSync } from "node:fs";
 import { open } from "node:fs/promises";
 import { type SnapshotHeader, SnapshotReader } from "@quorate/common/backup/snapshot-file";
-import { bounds } from "../bounds.js";
 import { decodeConfiguration } from "../raft/index.js";
 import { StateMachine } from "../state-machine/index.js";
 import type { DataDirectory } from "../storage/data-directory.js";
-import { freeBytesOf } from "../storage/disk-room.js";
-import { CorruptData, UnusableDataDirectory } from "../storage/errors.js";
+import { checkRoom } from "../storage/disk-room.js";
+import { CorruptData, NotEnoughSpace, UnusableDataDirectory } from "../storage/errors.js";
 import { StateFile } from "../storage/state/state-file.js";
+import { detectingDamage } from "../storage/state/state-verification.js";
 import { foundCluster, RAISED_BY } from "./new-cluster.js";
 import { checkEmpty, checkMember, filling } from "./recovery.js";
 import type { Recovered, RestoreOptions } from "./report.js";
@@ -30,13 +30,13 @@ export async function restoreSnapshot(
       const { member, history } = await extract(pieces, directory);
       const store = StateFile.open(directory.stateFile);
       try {
-        const image = store.load();
+        const image = detectingDamage(options.from, () => store.load());
         if (image === undefined) throw new CorruptData(`${options.from} holds no state`);
-        // Loading skips large values, and the file's checksum does not cover damage on the member's disk.
+        // Loading skips large values, which older versions did not verify when they saved a snapshot.
         store.verify();
         const { appliedTerm: term, appliedIndex: index, configuration } = image.meta;
         const members = configuration.length === 0 ? [] : decodeConfiguration(configuration).members;
-        const machine = StateMachine.restore(image, store);
+        const machine = detectingDamage(options.from, () => StateMachine.restore(image, store));
         const revision = machine.revision + (options.raisedBy ?? RAISED_BY);
         const begin = renew(machine, { lastTerm: term, revision });
         store.write(machine.takeDelta());
@@ -64,20 +64,27 @@ async function extract(
   pieces: AsyncIterable<Uint8Array>,
   { path, stateFile }: DataDirectory,
 ): Promise<SnapshotHeader> {
-  const freeBytes = freeBytesOf(path) ?? Number.POSITIVE_INFINITY;
+  let isChecked = false;
   const reader = new SnapshotReader();
   await using file = await open(stateFile, "wx", 0o600);
   for await (const piece of pieces) {
     const state = reader.add(piece);
-    const neededBytes = (reader.header?.stateBytes ?? 0) + bounds.logSegmentBytes;
-    if (neededBytes > freeBytes) {
-      throw new UnusableDataDirectory(
-        `the snapshot needs ${neededBytes} bytes in ${path}, but ${freeBytes} are free: choose a larger disk`,
-      );
+    if (!isChecked && reader.header !== undefined) {
+      checkSpace(path, reader.header.stateBytes);
+      isChecked = true;
     }
     writeFileSync(file.fd, state);
   }
   const header = reader.end();
   await file.sync();
   return header;
+}
+
+function checkSpace(path: string, bytes: number): void {
+  try {
+    checkRoom(path, "a snapshot", bytes);
+  } catch (cause) {
+    if (!(cause instanceof NotEnoughSpace)) throw cause;
+    throw new UnusableDataDirectory(`${cause.message}: choose a larger disk`, { cause });
+  }
 }

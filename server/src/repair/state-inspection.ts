@@ -29,8 +29,8 @@ export interface InspectedState {
  * Reads and checks the whole state in a file, values included, from a copy in a temporary folder: after
  * a kill, SQLite would write to the file or beside it. `found` is undefined when nothing was written to it
  * yet, and when it is damaged: then `damage` says how.
- * @throws UnusableDataDirectory when there is no place or no room for the copy; errors of the operating
- * system unchanged.
+ * @throws UnusableDataDirectory when there is no place or no room for the copy, or the format is unknown;
+ * errors of the operating system unchanged.
  */
 export function inspectState(file: string): {
   readonly found: InspectedState | undefined;
@@ -48,7 +48,7 @@ export function inspectState(file: string): {
     }
     const copy = join(folder, "state.db");
     copyDatabase(file, copy);
-    return readOrTell(copy);
+    return readOrTell(copy, file);
   } finally {
     rmSync(folder, { recursive: true, force: true });
   }
@@ -67,10 +67,13 @@ function temporaryFolder(): string {
   }
 }
 
-function readOrTell(file: string): ReturnType<typeof inspectState> {
+function readOrTell(file: string, original: string): ReturnType<typeof inspectState> {
   try {
     return { found: readState(file), damage: undefined };
   } catch (error) {
+    // A format that this version cannot read is not damage.
+    if (error instanceof UnusableDataDirectory)
+      throw new UnusableDataDirectory(error.message.replace(file, () => original));
     if (refusalBehind(error) !== undefined) throw error;
     return { found: undefined, damage: error instanceof Error ? error.message : String(error) };
   }

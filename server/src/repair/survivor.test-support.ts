@@ -72,7 +72,7 @@ export class Survivor implements Disposable {
       const commands = kind === "commands" ? decodeBatch(data).commands : [];
       state.machine.apply(index, term, commands, kind === "configuration" ? data : undefined);
     }
-    state.close();
+    await state.close();
     log.close();
     await log.idle;
     directory.identityFile.write(identity);

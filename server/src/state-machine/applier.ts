@@ -73,6 +73,7 @@ export class Applier {
   // Of the entry being applied.
   #index = 0;
   #term = 0;
+  #isAwaited = true;
   #loader: ResultLoader | undefined;
   readonly #budget: StepBudget;
   /** Ids of the leases granted by the current entry. */
@@ -98,7 +99,8 @@ export class Applier {
   }
 
   /** Begins the entry at `index`, created by the leader of `term`. */
-  beginEntry(index: number, term: number): void {
+  beginEntry(index: number, term: number, isAwaited: boolean): void {
+    this.#isAwaited = isAwaited;
     this.#index = index;
     this.#term = term;
     this.leasesGranted = [];
@@ -184,7 +186,7 @@ export class Applier {
   }
 
   get #resultLoader(): ResultLoader {
-    this.#loader ??= new ResultLoader(this.#budget);
+    this.#loader ??= new ResultLoader(this.#budget, this.#isAwaited ? undefined : 0);
     return this.#loader;
   }
 

@@ -123,6 +123,8 @@ export interface Range extends KeyRange {
   readonly uncounted?: true;
   /** Set by the state machine on a read of children that is not part of a log entry. */
   readonly isUnlogged?: true;
+  /** Outside the log: large values are read only if they are used, which must be before the state changes. */
+  readonly defersValues?: true;
   /**
    * End the page after the entry with which its keys and values exceed this many bytes, or earlier if values
    * come from the storage. Never in the log.
@@ -151,6 +153,8 @@ export interface Txn {
    * member's version would not reject it. Counts only for the outermost transaction.
    */
   readonly limitsPastReads?: true | undefined;
+  /** The same for `TXN_COMPARED_BYTES_MAX` and `TXN_KEPT_BYTES_MAX`. */
+  readonly limitsValueReads?: true | undefined;
 }
 
 export type TxnOperation = Range | Put | DeleteRange | Txn;

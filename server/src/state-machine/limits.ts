@@ -88,6 +88,30 @@ export const TXN_OPERATIONS_MAX_DEFAULT = 128;
 export const TXN_PAST_BYTES_MAX = 64 * 1024 * 1024;
 
 /**
+ * Bytes of stored values that the compares of a transaction may read, in about half a second on every node:
+ * more than 128 compares of the largest single values need. Replicated.
+ */
+export const TXN_COMPARED_BYTES_MAX = 256 * 1024 * 1024;
+
+/**
+ * A compared value above `fromBytes` counts at least `bytesMin`, since it takes a read of its own.
+ * Replicated.
+ */
+export const COMPARED_VALUE = { fromBytes: 1_024, bytesMin: 4_096 } as const;
+
+/**
+ * Bytes of stored values that the puts of a transaction may keep. Every node holds them in memory and writes
+ * them twice, which must fit in the default disk reserve. Replicated.
+ */
+export const TXN_KEPT_BYTES_MAX = 64 * 1024 * 1024;
+
+/**
+ * Stored values that the compares and puts of one log entry may read without counting their bytes: so few
+ * that even the largest stay within the limits of a transaction.
+ */
+export const UNCOUNTED_VALUE_READS_MAX = 16;
+
+/**
  * How deep transactions may nest, in levels: their records nest with them, and protobuf decoders stop at a
  * depth of 100.
  */

@@ -1,5 +1,5 @@
 import type { ClientInfo, SetMember } from "./command.js";
-import type { Change } from "./keys/entry.js";
+import type { Change, ImageChange, ValueSummary } from "./keys/entry.js";
 import type { LeaseId } from "./leases/lease-id.js";
 import type { Result } from "./results/result.js";
 import type { Limits } from "./space/agreed-limits.js";
@@ -48,18 +48,7 @@ export interface SessionImage {
   readonly results: readonly (readonly [number, Result])[];
 }
 
-/** What the state machine must know about a value that stays in the storage. */
-export interface ValueSummary {
-  readonly length: number;
-  /** The digest of the entry, value included. */
-  readonly a: number;
-  readonly b: number;
-}
-
-/** A retained change. With a summary, its entry has an empty value in place of the real one. */
-export interface ImageChange extends Change {
-  readonly summary?: ValueSummary;
-}
+export type { ImageChange, ValueSummary };
 
 /** A complete state, as stored on disk or in a snapshot. */
 export interface StateImage {
@@ -73,6 +62,15 @@ export interface StateImage {
   readonly limits: Limits | undefined;
   /** Id of the history; undefined when the log never gave it one. */
   readonly historyId: string | undefined;
+}
+
+/** What a storage must hold, so that it can find missing rows without building the state. */
+export interface Inventory {
+  /** The number of retained changes. */
+  readonly changes: number;
+  readonly leases: number;
+  /** See `hashOfSettings`. */
+  readonly settingsHash: string;
 }
 
 /** How a state differs from the one before it. Apply it in the order of the fields, atomically. */
@@ -93,5 +91,6 @@ export interface StateDelta {
   readonly limits: Limits | undefined;
   /** Id of the history, when it was given one. */
   readonly historyId: string | undefined;
+  readonly inventory: Inventory;
   readonly meta: StateMeta;
 }

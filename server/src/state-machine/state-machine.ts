@@ -3,7 +3,7 @@ import { AppliedConfiguration } from "./applied-configuration.js";
 import { Applier } from "./applier.js";
 import { Auth } from "./auth/auth.js";
 import { authRange, noPath } from "./auth/auth-records.js";
-import type { Command, Fence, Range, SetMember, Txn } from "./command.js";
+import type { Command, CommandBody, Fence, Range, SetMember, Txn } from "./command.js";
 import { checkFence, firstContender } from "./fence.js";
 import { Digest, hexOf, STATE_TAG, StateHash } from "./hash.js";
 import { HistoryId } from "./history-id.js";
@@ -24,12 +24,14 @@ import { checkRevision, readRange } from "./reads/range-read.js";
 import { type Measured, measureSubtree } from "./reads/subtree-measure.js";
 import { isUnchangedSince } from "./reads/unchanged.js";
 import type { ErrorResult, RangeResult, Result } from "./results/result.js";
+import { hashOfSettings } from "./settings-hash.js";
 import { AgreedLimits, type Limits } from "./space/agreed-limits.js";
 import { QuotaTable, type QuotaUsage } from "./space/quota.js";
 import { SpaceGuard } from "./space/space-guard.js";
 import type { StateDelta, StateImage, StateMeta } from "./state-image.js";
 import { StepBudget } from "./step-budget.js";
 import { finish, type Steps } from "./steps.js";
+import { type StoredCost, storedCostOf } from "./stored-cost.js";
 import { reachOf } from "./txn/txn-reach.js";
 
 /**
@@ -99,6 +101,8 @@ export class StateMachine {
   #appliedTerm = 0;
   #takenSeq = 0;
   #takenBytes = 0;
+  /** As of the last delta. */
+  #settingsHash: string | undefined;
 
   constructor(history: HistoryReader, bounds: LeaseBounds = leaseBounds) {
     this.#changeLog = new ChangeLog(CHANGE_LOG_COUNT_MAX, history.changeLogBytesMax);
@@ -128,6 +132,11 @@ export class StateMachine {
    */
   static restore(image: StateImage, history: HistoryReader, bounds: LeaseBounds = leaseBounds): StateMachine {
     return finish(StateMachine.restoring(image, history, Number.POSITIVE_INFINITY, bounds));
+  }
+
+  /** The state in an image, or an empty one if there is none. */
+  static open(image: StateImage | undefined, history: HistoryReader): StateMachine {
+    return image === undefined ? new StateMachine(history) : StateMachine.restore(image, history);
   }
 
   /**
@@ -188,6 +197,11 @@ export class StateMachine {
     return this.#whole(this.#mvcc).lastSeq;
   }
 
+  /** The seq of the first change at or after a readable revision. From there on, seqs have no gaps. */
+  firstSeqFrom(revision: number): number {
+    return this.#whole(this.#mvcc).firstSeqFrom(revision);
+  }
+
   /** How many leases exist, sessions among them. */
   get leaseCount(): number {
     return this.#whole(this.#leases).size;
@@ -243,18 +257,21 @@ export class StateMachine {
 
   /**
    * Like apply(), but in steps: the entry is applied when `step()` of what this returns has returned its
-   * effects, and no other may begin before that.
+   * effects, and no other may begin before that. Unless `isAwaited`, results outside sessions omit their
+   * stored values.
    */
   begin(
     index: number,
     term: number,
     commands: readonly Command[],
     configuration?: Uint8Array,
+    isAwaited = true,
   ): Application<Applied> {
     invariant(
       this.isWhole && index === this.#appliedIndex + 1,
       `entry ${index} follows entry ${this.#appliedIndex}`,
     );
+    this.#applier.beginEntry(index, term, isAwaited);
     this.#underWay = new Application(this.#applying(index, term, commands, configuration));
     return this.#underWay;
   }
@@ -280,7 +297,6 @@ export class StateMachine {
   ): Steps<Applied> {
     const before = this.#mvcc.lastSeq;
     const applier = this.#applier;
-    applier.beginEntry(index, term);
     const results: Result[] = [];
     for (const command of commands) {
       if (this.#budget.ends(COMMAND_UNITS)) yield;
@@ -386,6 +402,16 @@ export class StateMachine {
     return reachOf(this.#mvcc, txn, max);
   }
 
+  /** The stored values that a command reads. An estimate, which does not wait for the end of an entry. */
+  storedCostOf(body: CommandBody): StoredCost {
+    return storedCostOf(this.#mvcc, body);
+  }
+
+  /** Bytes of the results that all sessions retain. It may be read while an entry is half applied. */
+  get roughResultBytes(): number {
+    return this.#leases.resultBytes;
+  }
+
   /** The quota of a subtree and what the subtree holds; undefined when it has none of its own. */
   quota(key: Key): QuotaUsage | undefined {
     return this.#whole(this.#quotas).get(key);
@@ -477,9 +503,9 @@ export class StateMachine {
     return this.#mvcc.lastSeq - this.#takenSeq + this.#leases.deltaSize;
   }
 
-  /** Bytes of memory that the changes of the next delta take. */
+  /** Bytes of memory that the changes and new session results of the next delta take. */
   get deltaBytes(): number {
-    return this.#changeLog.pushedBytes - this.#takenBytes;
+    return this.#changeLog.pushedBytes - this.#takenBytes + this.#leases.deltaBytes;
   }
 
   /** Everything that changed since the last call, for the disk. */
@@ -488,15 +514,32 @@ export class StateMachine {
     this.#takenSeq = this.#mvcc.lastSeq;
     this.#takenBytes = this.#changeLog.pushedBytes;
     const { changed, removed } = this.#leases.takeDelta();
+    const settings = {
+      members: this.#members.takeChanged(),
+      quotas: this.#quotas.takeChanged(),
+      limits: this.#limits.takeChanged(),
+      historyId: this.#historyId.takeChanged(),
+    };
+    if (this.#settingsHash === undefined || Object.values(settings).some((table) => table !== undefined)) {
+      const { limits, historyId } = this;
+      this.#settingsHash = hashOfSettings({
+        members: this.members(),
+        quotas: this.quotas(),
+        limits,
+        historyId,
+      });
+    }
     return {
       changes,
       forgotten: this.#mvcc.takeForgotten(),
       leasesRemoved: removed,
       leases: changed,
-      members: this.#members.takeChanged(),
-      quotas: this.#quotas.takeChanged(),
-      limits: this.#limits.takeChanged(),
-      historyId: this.#historyId.takeChanged(),
+      ...settings,
+      inventory: {
+        changes: this.#mvcc.changeCount,
+        leases: this.#leases.size,
+        settingsHash: this.#settingsHash,
+      },
       meta: this.#meta(),
     };
   }

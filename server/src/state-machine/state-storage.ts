@@ -1,4 +1,5 @@
 import type { Change, HistoryReader } from "./keys/entry.js";
+import type { Key } from "./keys/key.js";
 import type { StateDelta, StateImage, StateMeta } from "./state-image.js";
 import type { Steps } from "./steps.js";
 
@@ -8,6 +9,9 @@ import type { Steps } from "./steps.js";
  * Invariant: only what was written is ever returned.
  */
 export interface StateStorage extends HistoryReader {
+  /** The size that a copy would have, if that is known. */
+  readonly copyBytes?: number;
+
   /** The numbers of the state; undefined when nothing was written yet. */
   meta(): StateMeta | undefined;
 
@@ -37,23 +41,38 @@ export interface StateStorage extends HistoryReader {
   separateValues(): Promise<void>;
 
   /**
-   * Checks every change and value, in the background. Resolves with the bytes of the changes without their
+   * Checks every table, in the background. Resolves with the bytes of the changes without their
    * large values.
    */
   verify(): Promise<number>;
 
   /**
    * Up to `limit` changes from `revision` on, in order and without `previous`, and none before `seq`. The
-   * last revision may have more, also if they are fewer: it may be that of a write under way.
+   * last revision may have more, also if they are fewer: it may be that of a write under way. Changes
+   * of keys that `needsValue` rejects may have an empty value.
    */
-  changesFrom(revision: number, limit: number, seq?: number): Change[];
+  changesFrom(revision: number, limit: number, seq?: number, needsValue?: (key: Key) => boolean): Change[];
 
   /**
    * Copies the state into a new file, in the background, and resolves with the numbers of the copy. It
-   * includes at least what was written before the call.
+   * includes at least what was written before the call. It fails as soon as less than `reserveBytes` would
+   * stay free on the disk.
    */
-  backup(file: string): Promise<StateMeta | undefined>;
+  backup(file: string, reserveBytes?: number): Promise<StateMeta | undefined>;
 
-  /** Ends its use, with every delta that was handed over completely durable. */
-  close(): void;
+  /** Finishes the deltas that were handed over, and ends all background work. Reads remain possible. */
+  stopWriting(): Promise<void>;
+
+  /**
+   * Closes this storage, moves a durable file into its place, and opens that. A crash leaves one state or the
+   * other. `stopWriting` must have resolved; this step is synchronous, so that no read finds the storage
+   * closed.
+   */
+  replaceWith(file: string): StateStorage;
+
+  /**
+   * Ends its use. Resolves when every delta that was handed over completely is durable. A storage that was
+   * only read has released its file by the time this returns.
+   */
+  close(): Promise<void>;
 }

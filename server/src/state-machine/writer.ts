@@ -133,8 +133,12 @@ export class Writer {
   }
 }
 
-/** The ranges of keys that a delete covers. */
-export function rangesOf({ key, end, subtree }: DeleteRange): readonly KeyRange[] {
+/** The ranges of keys that a delete or a compare covers. */
+export function rangesOf({
+  key,
+  end,
+  subtree,
+}: Pick<DeleteRange, "key" | "end" | "subtree">): readonly KeyRange[] {
   const own = { key, end };
   return subtree ? [own, { key: subtreeStart(key), end: subtreeEnd(key) }] : [own];
 }

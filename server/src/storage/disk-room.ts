@@ -1,17 +1,22 @@
 import { statfsSync } from "node:fs";
 import { bounds } from "../bounds.js";
 import { blockBytesOf } from "./block-bytes.js";
+import { NotEnoughSpace } from "./errors.js";
 
 /**
- * Checks that a large file fits on the disk together with the next log segment: a full disk would stop the
- * node.
- * @throws Error when it does not.
+ * Checks that `bytes` more of a large file fit on the disk, besides the reserve and the next log segment: a
+ * node rejects puts below the reserve, and stops on a full disk.
+ * @throws NotEnoughSpace when they do not.
  */
-export function checkRoom(directory: string, what: string, bytes: number): void {
+export function checkRoom(directory: string, what: string, bytes: number, reserveBytes = 0): void {
   const freeBytes = freeBytesOf(directory);
-  if (freeBytes === undefined || freeBytes >= bytes + bounds.logSegmentBytes) return;
-  throw new Error(
-    `not enough space for ${what} of ${bytes} bytes in ${directory}: ${freeBytes} bytes are free`,
+  const keptBytes = reserveBytes + bounds.logSegmentBytes;
+  if (freeBytes === undefined || freeBytes >= bytes + keptBytes) return;
+  const size = bytes === 0 ? "" : ` of ${bytes} bytes`;
+  const reserve =
+    reserveBytes === 0 ? "" : `, and ${keptBytes} must stay free for the log and --disk-space-min-bytes`;
+  throw new NotEnoughSpace(
+    `not enough space for ${what}${size} in ${directory}: ${freeBytes} bytes are free${reserve}`,
   );
 }
 

@@ -9,3 +9,8 @@ export class UnusableDataDirectory extends Error {
 export class SqliteMissing extends Error {
   override readonly name = "SqliteMissing";
 }
+
+/** Optional work, such as a copy of the state, would leave too little disk space. The node keeps running. */
+export class NotEnoughSpace extends Error {
+  override readonly name = "NotEnoughSpace";
+}

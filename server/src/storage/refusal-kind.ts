@@ -55,7 +55,7 @@ const KINDS: readonly (readonly [code: string, kind: RefusalKind])[] = [
 ];
 
 /** SQLite calls these disk errors, but the disk did return data: they are just not what was written. */
-const DAMAGE = /^SQLITE_IOERR_(?:SHORT_READ|DATA|CORRUPTFS)/;
+const DAMAGE = /^SQLITE_IOERR_(?:SHORT_READ|DATA)/;
 
 /** A refusal, and the error that reported it. */
 export interface Refusal {

@@ -1,6 +1,7 @@
 import DatabaseConstructor, { type Database } from "better-sqlite3";
 import { createPrivately } from "./durable-file.js";
 import { CorruptData, UnusableDataDirectory } from "./errors.js";
+import { refusalBehind } from "./refusal-kind.js";
 import { openSqlite } from "./sqlite-driver.js";
 
 /**
@@ -53,9 +54,36 @@ function checkpoint(db: Database, file: string): void {
   if (busy !== 0) throw new UnusableDataDirectory(`${file} is in use by another process`);
 }
 
-/** Adds the file's name to SQLite's error about a damaged file; returns every other error as it is. */
+/**
+ * Turns SQLite's error about a damaged file into CorruptData, or into a device error if a second check finds
+ * no damage: SQLite reports a read that fails with EIO as corruption. Returns every other error as it is.
+ */
 export function damageOf(file: string, error: unknown): unknown {
   if (!(error instanceof DatabaseConstructor.SqliteError)) return error;
   if (!/^SQLITE_(CORRUPT|NOTADB)/.test(error.code)) return error;
+  if (error.code !== "SQLITE_NOTADB" && !isMalformed(file)) {
+    return Object.assign(new Error(`EIO: i/o error, read '${file}'`), { code: "EIO" });
+  }
   return new CorruptData(`${file} is damaged: ${error.message}`, { cause: error });
+}
+
+/** How a check reports a page that the device did not return: SQLITE_IOERR_READ or SQLITE_IOERR_CORRUPTFS. */
+const UNREADABLE_PAGE = /error code=(?:266|8458)\b|failed to get page/;
+
+/** Reads the file again, up to its first defect. That may take long, but its user has already failed. */
+function isMalformed(file: string): boolean {
+  let db: Database | undefined;
+  try {
+    db = openSqlite(file, { readonly: true });
+    const verdict = String(db.pragma("quick_check(1)", { simple: true }));
+    return verdict !== "ok" && !UNREADABLE_PAGE.test(verdict);
+  } catch (error) {
+    return refusalBehind(error)?.kind !== "device";
+  } finally {
+    db?.close();
+  }
+}
+
+export function hasTable(db: Database, name: string, schema = "main"): boolean {
+  return db.prepare(`SELECT 1 FROM ${schema}.sqlite_schema WHERE name = ?`).get(name) !== undefined;
 }

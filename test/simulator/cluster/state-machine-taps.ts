@@ -29,11 +29,14 @@ export function revisionAt(process: Process): number | undefined {
   return revisions.get(process);
 }
 
-const plainInstall = StateKeeper.prototype.install;
-StateKeeper.prototype.install = function (this: StateKeeper, ...given): void {
-  plainInstall.apply(this, given);
-  restored.hash = this.machine.hash;
-  revisions.set(currentProcess(), this.machine.revision);
+const plainPrepare = StateKeeper.prototype.prepareInstall;
+StateKeeper.prototype.prepareInstall = async function (this: StateKeeper, ...given): Promise<() => void> {
+  const install = await plainPrepare.apply(this, given);
+  return () => {
+    install();
+    restored.hash = this.machine.hash;
+    revisions.set(currentProcess(), this.machine.revision);
+  };
 };
 
 const plainBegin = StateMachine.prototype.begin;
@@ -44,8 +47,9 @@ const plainBegin = StateMachine.prototype.begin;
  */
 export function observeApply(told: ApplyTold): void {
   StateMachine.prototype.begin = function (this: StateMachine, ...given): ReturnType<StateMachine["begin"]> {
-    const entry = plainBegin.apply(this, given);
-    const [index, , commands] = given;
+    const [index, term, commands, configuration] = given;
+    // The checks read the results on every node, so all of them count as awaited.
+    const entry = plainBegin.call(this, index, term, commands, configuration, true);
     const plainStep = entry.step.bind(entry);
     const plainFinish = entry.finish.bind(entry);
     let isPart = false;

@@ -3,6 +3,7 @@ import { beginFlush, madeDurable } from "../../../server/src/node/state/flush.te
 import { StateKeeper } from "../../../server/src/node/state/state-keeper.js";
 import { type DataDirectory, openDataDirectory } from "../../../server/src/storage/data-directory.js";
 import { writeDurably } from "../../../server/src/storage/durable-file.js";
+import { testStorageContract } from "../../../server/src/storage/state/storage-contract.test-support.js";
 import { Random } from "../world/random.js";
 import { put, run } from "./commands.test-support.js";
 import { noFaults } from "./disk-faults.js";
@@ -64,7 +65,7 @@ describe("the server's own storage code on a simulated disk", () => {
     const { hash } = keeper.machine;
     writeKeys(keeper, 7);
     await madeDurable(keeper);
-    keeper.install(directory.incomingFile, await keeper.verify(directory.incomingFile));
+    (await keeper.prepareInstall(directory.incomingFile, await keeper.verify(directory.incomingFile)))();
     expect(keeper.machine.hash).toBe(hash);
     failPower();
     expect(
@@ -101,10 +102,17 @@ describe("the server's own storage code on a simulated disk", () => {
     disk.faults = noFaults;
     writeKeys(keeper, 3);
     beginFlush(keeper);
-    keeper.close();
+    await keeper.close();
     expect(
       new StateKeeper({ directory, storage: simulatedStorage, onDamage: () => undefined }).machine
         .appliedIndex,
     ).toBe(0);
   });
 });
+
+describe("SimulatedState", () =>
+  testStorageContract({
+    directory: () => openDataDirectory(ROOT),
+    open: simulatedStorage.openState,
+    hasFile: true,
+  }));

@@ -14,6 +14,7 @@ import type {
 import { digestEntry } from "../../../server/src/state-machine/keys/entry-digest.js";
 import { staysInStorage } from "../../../server/src/state-machine/keys/stored-entry.js";
 import type { Steps } from "../../../server/src/state-machine/steps.js";
+import { replaceDatabase } from "../../../server/src/storage/database-files.js";
 import { checkRoom } from "../../../server/src/storage/disk-room.js";
 import { CorruptData } from "../../../server/src/storage/errors.js";
 import type { Inode } from "./inode.js";
@@ -23,6 +24,7 @@ import type { StateDatabase } from "./state-database.js";
 /** Behaves as the state in SQLite does, on the current process's disk. */
 export class SimulatedState implements StateStorage {
   readonly #disk: SimulatedDisk;
+  readonly #path: string;
   readonly #boot: number;
   readonly #inode: Inode;
   readonly #database: StateDatabase;
@@ -43,10 +45,11 @@ export class SimulatedState implements StateStorage {
     const { meta } = database;
     if (database.pending === 0 && meta !== undefined && path.endsWith("/state.db"))
       disk.onStateWrite?.(meta.appliedIndex);
-    return new SimulatedState(disk, inode, database);
+    return new SimulatedState(disk, path, inode, database);
   }
 
-  private constructor(disk: SimulatedDisk, inode: Inode, database: StateDatabase) {
+  private constructor(disk: SimulatedDisk, path: string, inode: Inode, database: StateDatabase) {
+    this.#path = path;
     this.#disk = disk;
     this.#boot = disk.bootNumber;
     this.inlineValueBytesMax = disk.pick([0, 8, bounds.inlineValueBytesMax]);
@@ -125,12 +128,17 @@ export class SimulatedState implements StateStorage {
     return this.#database.changes.get(seq);
   }
 
-  changesFrom(revision: number, limit: number, seq = 0): Change[] {
+  summarized(seq: number): ImageChange | undefined {
+    const change = this.change(seq);
+    return change && this.#summaryOf(change);
+  }
+
+  changesFrom(revision: number, limit: number, seq = 0, needsValue = (_key: string) => true): Change[] {
     this.#enter();
     const changes: Change[] = [];
     for (const row of this.#database.changes.from(revision)) {
       if (changes.length >= limit) break;
-      if (row.seq >= seq) changes.push(row);
+      if (row.seq >= seq) changes.push(needsValue(row.key) ? row : this.#summaryOf(row));
     }
     return changes;
   }
@@ -138,11 +146,11 @@ export class SimulatedState implements StateStorage {
   /**
    * The copy reflects one moment during the time it takes: it fully includes everything written before that.
    */
-  async backup(file: string): Promise<StateMeta | undefined> {
+  async backup(file: string, reserveBytes = 0): Promise<StateMeta | undefined> {
     this.#enter();
     const path = resolve(file);
     const disk = this.#disk;
-    checkRoom(dirname(path), "a copy of the state", 0);
+    checkRoom(dirname(path), "a copy of the state", 0, reserveBytes);
     const target = disk.volume.find(path) ?? disk.volume.create(path);
     await disk.pass();
     this.#enter();
@@ -156,7 +164,21 @@ export class SimulatedState implements StateStorage {
     return this.#database.meta;
   }
 
-  close(): void {
+  async stopWriting(): Promise<void> {
+    await new Promise<void>((resolved) => this.#disk.afterLatency(resolved));
+    this.#writeQueued();
+  }
+
+  replaceWith(file: string): SimulatedState {
+    replaceDatabase(this.#path, file, () => this.#close());
+    return SimulatedState.open(this.#path);
+  }
+
+  async close(): Promise<void> {
+    this.#close();
+  }
+
+  #close(): void {
     if (this.#closed) return;
     this.#enter();
     this.#writeQueued();
@@ -171,17 +193,17 @@ export class SimulatedState implements StateStorage {
 
   *#changes(): Generator<ImageChange> {
     this.#enter();
+    for (const change of this.#database.changes.all()) yield this.#summaryOf(change);
+  }
+
+  #summaryOf(change: Change): ImageChange {
+    const { entry } = change;
+    if (entry === undefined || !staysInStorage(entry.key, entry.value.length, this.inlineValueBytesMax))
+      return change;
     const digest = new Digest();
-    for (const change of this.#database.changes.all()) {
-      const { entry } = change;
-      if (entry === undefined || !staysInStorage(entry.key, entry.value.length, this.inlineValueBytesMax)) {
-        yield change;
-        continue;
-      }
-      digestEntry(digest, entry);
-      const summary = { length: entry.value.length, a: digest.a, b: digest.b };
-      yield { ...change, entry: { ...entry, value: "" }, summary };
-    }
+    digestEntry(digest, entry);
+    const summary = { length: entry.value.length, a: digest.a, b: digest.b };
+    return { ...change, entry: { ...entry, value: "" }, summary };
   }
 
   *#leases(): Generator<LeaseImage> {

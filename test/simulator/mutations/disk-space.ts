@@ -59,8 +59,8 @@ export const diskSpaceMutations: readonly Mutation[] = [
     edits: [
       {
         file: "server/src/operations/mutations.ts",
-        find: " ?? refusalOfLease(body, limits);",
-        replace: ";",
+        find: "refusalOfLease(body, limits) ??",
+        replace: "",
       },
     ],
   },

@@ -150,4 +150,82 @@ export const storageMutations: readonly Mutation[] = [
       },
     ],
   },
+  {
+    name: "snapshot-installed-during-sync",
+    wrong: "a snapshot resets the log while a sync of it is running",
+    trips: ["DUR"],
+    court: "unit tests",
+    tests: ["server/src/node/node-storage.test.ts"],
+    edits: [
+      {
+        file: "server/src/node/node.ts",
+        find: "return logQueue.isEmpty && ",
+        replace: "return (logQueue.isEmpty || raft.term > 0) && ",
+      },
+    ],
+  },
+  {
+    name: "vote-dropped-from-group",
+    wrong: "a vote that follows a change of term in one group is sent but not stored",
+    trips: ["ES"],
+    court: "unit tests",
+    tests: ["server/src/node/durability/log-queue.test.ts"],
+    edits: [
+      {
+        file: "server/src/node/durability/log-queue.ts",
+        find: "group.hardState = hardState ?? group.hardState;",
+        replace: "group.hardState ??= hardState;",
+      },
+    ],
+  },
+  {
+    name: "state-writer-never-syncs",
+    wrong: "the log is cut although the state was not synced",
+    trips: ["DUR"],
+    court: "unit tests",
+    tests: ["server/src/storage/state/threaded-state.test.ts"],
+    edits: [
+      {
+        file: "server/src/storage/state/state-tables.ts",
+        find: "connect(file).exec(SETTINGS)",
+        replace: 'connect(file).exec(SETTINGS).exec("PRAGMA synchronous = OFF")',
+      },
+    ],
+  },
+  {
+    name: "rewritten-state-not-synced",
+    wrong: "the rewritten state replaces the old one before it is durable",
+    trips: ["DUR"],
+    court: "unit tests",
+    tests: ["server/src/storage/state/state-rebuild.isolated.test.ts"],
+    edits: [
+      {
+        file: "server/src/storage/state/state-rebuild.ts",
+        find: "fsyncSync(descriptor);",
+        replace: "void fsyncSync;",
+      },
+    ],
+  },
+  {
+    name: "missing-change-skipped",
+    wrong: "a watch skips a change whose row is missing",
+    trips: ["WATCH"],
+    court: "unit tests",
+    tests: ["server/src/node/state/stored-values.test.ts"],
+    edits: [
+      {
+        file: "server/src/node/state/state-keeper.ts",
+        find: "return gap < 0 ?",
+        replace: "return gap < limit ?",
+      },
+    ],
+  },
+  {
+    name: "entries-outrun-storage",
+    wrong: "the entries of a Ready are applied however much waits for the storage",
+    trips: ["LIVE"],
+    court: "unit tests",
+    tests: ["server/src/node/node-storage.test.ts"],
+    edits: [{ file: "server/src/node/node.ts", find: "if (flusher.isBehind || ", replace: "if (" }],
+  },
 ];

@@ -9,7 +9,9 @@ function stalled(self: number, count = 3) {
   network.elect(1);
   const { raft } = network.node(self);
   const transfer = vi.spyOn(raft, "transferLeadership");
+  const progress = { isWriterStalled: false, applyPendingMs: 0 };
   const stall = new DiskStall({
+    progress,
     raft,
     memberList: { priorityOf: (id) => id },
     logger: pino({ level: "silent" }),
@@ -24,7 +26,7 @@ function stalled(self: number, count = 3) {
     }
   };
   network.node(self).slow = true;
-  return { network, raft, transfer, tick };
+  return { network, raft, transfer, tick, progress };
 }
 
 it("a leader hands over soon after a commit that its disk lacks, however long it was idle", () => {
@@ -81,4 +83,17 @@ it("a follower detaches after an election timeout, until its disk has caught up"
   network.flush(2);
   tick(1);
   expect(raft.isDiskStalled).toBe(false);
+});
+
+it("a leader whose state is not written hands over, and later tries another follower", () => {
+  const { network, raft, transfer, tick, progress } = stalled(1);
+  network.node(1).slow = false;
+  progress.isWriterStalled = true;
+  tick(2);
+  expect([network.node(3).raft.isLeader, raft.isDiskStalled]).toEqual([true, true]);
+  network.node(3).raft.transferLeadership(1);
+  tick(40);
+  expect(raft.isLeader).toBe(true);
+  tick(10);
+  expect(transfer.mock.calls).toEqual([[3], [2]]);
 });

@@ -3,6 +3,8 @@ import type { Raft } from "../../raft/index.js";
 import { heirOf } from "../members/leadership/heir.js";
 import type { MemberList } from "../members/member-list.js";
 import type { Part } from "../part.js";
+import { IndexTimes } from "./index-times.js";
+import type { StateProgress } from "./state-progress.js";
 
 /** Election timeouts by which a disk may lag before a leader hands over, and before a follower detaches. */
 const LEADER_LAG_TIMEOUTS = 0.3;
@@ -12,23 +14,6 @@ const SLOWER_FACTOR = 2;
 /** Election timeouts of lag that always suffice: the majority may have been slow because of an outage. */
 const LAG_TIMEOUTS_MAX = 5;
 
-/** When a log index reached its values. It holds at most one mark for each entry that is not applicable. */
-class IndexTimes {
-  readonly #marks: { readonly index: number; readonly atMs: number }[] = [];
-
-  note(index: number, atMs: number): void {
-    // The log was truncated.
-    while ((this.#marks.at(-1)?.index ?? 0) > index) this.#marks.pop();
-    if (this.#marks.at(-1)?.index !== index) this.#marks.push({ index, atMs });
-  }
-
-  /** When it first exceeded `index`, if it has. Forgets the earlier marks. */
-  passedMs(index: number): number | undefined {
-    while (this.#marks[0] !== undefined && this.#marks[0].index <= index) this.#marks.shift();
-    return this.#marks[0]?.atMs;
-  }
-}
-
 /** What the detection of a stalled disk needs. */
 export interface DiskStallParts {
   readonly raft: Pick<
@@ -36,6 +21,7 @@ export interface DiskStallParts {
     "status" | "applicableIndex" | "isLeader" | "followers" | "transferLeadership" | "reportDisk"
   >;
   readonly memberList: Pick<MemberList, "priorityOf">;
+  readonly progress: Pick<StateProgress, "isWriterStalled" | "applyPendingMs">;
   readonly logger: Logger;
   readonly tickMs: number;
   readonly electionTimeoutMs: number;
@@ -47,6 +33,9 @@ export interface DiskStallParts {
  * leader therefore transfers leadership, and a follower rejects the requests that need current state.
  *
  * Nothing happens while a majority of the disks stalls, because no other node could do better.
+ *
+ * The same applies to a node that cannot apply entries because its state is not being written. A leader does
+ * not know whether its followers can, so it waits between such transfers, and tries each follower in turn.
  */
 export class DiskStall implements Part {
   readonly #parts: DiskStallParts;
@@ -54,28 +43,49 @@ export class DiskStall implements Part {
   readonly #committed = new IndexTimes();
   /** Advances by ticks, so that a pause of the process does not add to the lag. */
   #clockMs = 0;
+  #nextStateTransferMs = 0;
+  /** The followers that this node has handed over to since its state stalled. */
+  readonly #tried = new Set<number>();
 
   constructor(parts: DiskStallParts) {
     this.#parts = parts;
   }
 
   tick(): void {
-    const { raft, memberList, logger, electionTimeoutMs } = this.#parts;
+    const { raft, progress, electionTimeoutMs } = this.#parts;
     const lagMs = this.#measure();
-    raft.reportDisk(lagMs >= FOLLOWER_LAG_TIMEOUTS * electionTimeoutMs ? "stalled" : "working");
-    if (!raft.isLeader || lagMs < LEADER_LAG_TIMEOUTS * electionTimeoutMs) return;
+    const { isWriterStalled } = progress;
+    raft.reportDisk(
+      isWriterStalled || lagMs >= FOLLOWER_LAG_TIMEOUTS * electionTimeoutMs ? "stalled" : "working",
+    );
+    if (!isWriterStalled) this.#tried.clear();
+    if (!raft.isLeader) return;
+    if (lagMs >= LEADER_LAG_TIMEOUTS * electionTimeoutMs) this.#handOver("a sync of the log", lagMs);
+    else if (isWriterStalled && this.#clockMs >= this.#nextStateTransferMs) {
+      const successor = this.#handOver("a write of the state", Math.round(progress.applyPendingMs));
+      if (successor === undefined) return;
+      this.#tried.add(successor);
+      this.#nextStateTransferMs = this.#clockMs + LAG_TIMEOUTS_MAX * electionTimeoutMs;
+    }
+  }
+
+  /** Returns the successor, if a transfer has begun. */
+  #handOver(stalled: string, lagMs: number): number | undefined {
+    const { raft, memberList, logger } = this.#parts;
     const { commitIndex } = raft.status();
     const heir = heirOf(
       raft,
       (id) => memberList.priorityOf(id),
       // A follower whose disk has stalled as well still counts as caught up, for some entries.
-      ({ caughtUp, matchIndex }) => caughtUp && matchIndex >= commitIndex,
+      ({ id, caughtUp, matchIndex }) => caughtUp && matchIndex >= commitIndex && !this.#tried.has(id),
     );
-    if (heir === undefined || !raft.transferLeadership(heir).accepted) return;
+    if (heir === undefined) this.#tried.clear();
+    if (heir === undefined || !raft.transferLeadership(heir).accepted) return undefined;
     logger.warn(
       { peer: heir, lagMs },
-      "a sync of the log has stalled: handing leadership over. See `quorate runbook slow-disk`",
+      `${stalled} has stalled: handing leadership over. See \`quorate runbook slow-disk\``,
     );
+    return heir;
   }
 
   /**

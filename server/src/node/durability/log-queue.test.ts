@@ -137,3 +137,13 @@ it.each([
   now.mockReturnValue(syncMs + givenMs);
   expect(queue.areVotesSyncing).toBe(false);
 });
+
+it("stores a vote that follows a change of term in the same group", () => {
+  const { queue, written, sent, endSync } = manual();
+  queue.add(appended(entry(1)), []);
+  queue.add({ hardState: { term: 2, vote: 0 }, entries: [] }, []);
+  queue.add(voted, [vote]);
+  endSync();
+  endSync();
+  expect([sent, written.at(-1)?.hardState]).toEqual([[vote], voted.hardState]);
+});

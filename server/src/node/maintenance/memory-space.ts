@@ -49,6 +49,11 @@ export class MemorySpace implements Part {
     return this.#parts.heap?.share;
   }
 
+  /** Bytes left under the nearer memory limit; infinite when memory is not watched. */
+  get freeBytes(): number {
+    return this.#parts.heap?.freeBytes ?? Number.POSITIVE_INFINITY;
+  }
+
   /** The problem, for people; undefined when there is none. */
   get trouble(): string | undefined {
     return this.#low

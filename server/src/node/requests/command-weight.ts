@@ -1,7 +1,7 @@
 import { bounds } from "../../bounds.js";
 import type { Command, CommandBody, KeyRange, Range } from "../../state-machine/index.js";
 
-/** A command whose submitter may already know the {@link weight} of its body. */
+/** A command whose submitter may already know the {@link weight} of its body, stored values included. */
 export interface WeighedCommand extends Command {
   readonly bytes?: number;
 }

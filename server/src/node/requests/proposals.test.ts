@@ -1,7 +1,7 @@
 import { describe, expect, it, vi } from "vitest";
 import { bounds } from "../../bounds.js";
 import type { CommandBody, Result } from "../../state-machine/index.js";
-import { type Failure, noQuorum } from "../failure.js";
+import { type Failure, leaderLost, noQuorum } from "../failure.js";
 import { Proposals, sessionless } from "./proposals.js";
 
 const good: CommandBody = { kind: "revoke", lease: 1 };
@@ -72,5 +72,47 @@ describe("proposals", () => {
     await vi.waitFor(() => expect(outcomes).toHaveLength(commands));
     expect(outcomes.filter((kind) => kind === "done")).toHaveLength(bounds.batchCommandsMax);
     expect(proposals.pending).toBe(0);
+  });
+});
+
+describe("after a change of leader", () => {
+  const result: Result = { kind: "done", revision: 1 };
+
+  /** One batch, with a write outside a session and one in a session. */
+  function interrupted(wasHandedOver: boolean) {
+    const proposals = new Proposals({
+      origin: 1n,
+      firstBatchId: 1,
+      patienceMs: 1_000,
+      wasHandedOver: () => wasHandedOver,
+    });
+    const [plain, ofSession] = [vi.fn(), vi.fn()];
+    proposals.collect(sessionless(good), plain);
+    proposals.collect({ ...sessionless(good), sessionId: 1 }, ofSession);
+    proposals.takeBatches(0);
+    proposals.leaderChanged();
+    return { proposals, plain, ofSession };
+  }
+
+  it("by a hand-over, a write gets its result, unless its session can retry it", () => {
+    const { proposals, plain, ofSession } = interrupted(true);
+    proposals.leaderChanged();
+    const batch = { origin: 1n, batchId: 1, commands: [] };
+    proposals.applied({ batch, results: [result, result] });
+    expect([plain.mock.calls, ofSession.mock.calls, proposals.pending]).toEqual([
+      [[result]],
+      [[leaderLost]],
+      0,
+    ]);
+  });
+
+  it("by a hand-over, a write fails once the successor's first entry is applied without it", () => {
+    const { proposals, plain } = interrupted(true);
+    proposals.applied({ batch: undefined, results: [] });
+    expect(plain.mock.calls).toEqual([[leaderLost]]);
+  });
+
+  it("by an election, a write fails immediately", () => {
+    expect(interrupted(false).plain.mock.calls).toEqual([[leaderLost]]);
   });
 });

@@ -1,6 +1,13 @@
 import { bounds } from "../../bounds.js";
 import { encodeBatch } from "../../codec/command-codec.js";
-import type { Command, CommandBody, Fence, Result } from "../../state-machine/index.js";
+import {
+  type Command,
+  type CommandBody,
+  type Fence,
+  type Result,
+  UNCOUNTED_VALUE_READS_MAX,
+  valueReadsOf,
+} from "../../state-machine/index.js";
 import { type Failure, leaderLost, overloaded, stopping } from "../failure.js";
 import type { AppliedEntry, Part } from "../part.js";
 import type { OperationTrace } from "../traces/operation-trace.js";
@@ -44,6 +51,8 @@ export interface ProposalsParts {
   readonly firstBatchId: number;
   /** Milliseconds after which an unanswered batch is given up. */
   readonly patienceMs: number;
+  /** Whether the last leader handed its leadership over, and with it its whole log. */
+  readonly wasHandedOver?: () => boolean;
 }
 
 /**
@@ -54,11 +63,15 @@ export interface ProposalsParts {
 export class Proposals implements Part {
   readonly #origin: bigint;
   readonly #patienceMs: number;
+  readonly #wasHandedOver: ProposalsParts["wasHandedOver"];
+  /** Ids of the batches that still wait although their leader has handed over. */
+  #inherited: number[] = [];
   #collected: Command[] = [];
   #callers: Done[] = [];
   /** The traces of the collected commands that are traced; undefined for none. */
   #traces: OperationTrace[] | undefined;
   #collectedBytes = 0;
+  #valueReads = 0;
   #ready: Collected[] = [];
   /** This turn's lease commands from the leader: a batch of their own, which is never refused for load. */
   #ofLeases: Collected = { commands: [], callers: [] };
@@ -69,7 +82,8 @@ export class Proposals implements Part {
   #applyingMs: number | undefined;
   #settledBatch: SettledBatch | undefined;
 
-  constructor({ origin, firstBatchId, patienceMs }: ProposalsParts) {
+  constructor({ origin, firstBatchId, patienceMs, wasHandedOver }: ProposalsParts) {
+    this.#wasHandedOver = wasHandedOver;
     this.#origin = origin;
     this.#nextBatchId = firstBatchId;
     this.#patienceMs = patienceMs;
@@ -103,7 +117,10 @@ export class Proposals implements Part {
     // A large command gets an entry of its own, so that it fails alone if the entry is too large. So does a
     // transaction that reads old versions: a node holds the results of a whole entry in memory.
     const isAlone = bytes >= bounds.batchBytesMax || (body.kind === "txn" && body.limitsPastReads === true);
-    if (isAlone) this.#close();
+    // The values that an entry's puts keep also stay in memory until all of it is applied.
+    const valueReads = valueReadsOf(body);
+    if (isAlone || this.#valueReads + valueReads > UNCOUNTED_VALUE_READS_MAX) this.#close();
+    this.#valueReads += valueReads;
     this.#pendingCount++;
     this.#collected.push(command);
     this.#callers.push(done);
@@ -132,6 +149,7 @@ export class Proposals implements Part {
     this.#callers = [];
     this.#traces = undefined;
     this.#collectedBytes = 0;
+    this.#valueReads = 0;
   }
 
   /** Takes this turn's batches, encoded. Their callers wait from now on. */
@@ -142,7 +160,7 @@ export class Proposals implements Part {
     for (const batch of [...taken, ...this.#ready.splice(0)]) {
       const { commands, callers, traces } = batch;
       const id = this.#nextBatchId++;
-      this.#waiting.set(id, { callers, sentAtMs: nowMs, traces });
+      this.#waiting.set(id, { callers, needsOutcome: commands.map(needsOutcome), sentAtMs: nowMs, traces });
       const bytes = this.#encode(id, commands);
       if (bytes !== undefined) batches.push({ id, bytes, ofLeases: taken.includes(batch), traces });
     }
@@ -178,15 +196,18 @@ export class Proposals implements Part {
     return this.#settledBatch;
   }
 
-  /** A batch is about to be applied. */
-  applying({ origin, batchId }: NonNullable<AppliedEntry["batch"]>): void {
-    if (origin !== this.#origin) return;
+  /** A batch is about to be applied. Returns whether callers at this node wait for its results. */
+  applying({ origin, batchId }: NonNullable<AppliedEntry["batch"]>): boolean {
+    if (origin !== this.#origin) return false;
     this.#applyingMs = performance.now();
     for (const trace of this.#waiting.get(batchId)?.traces ?? []) trace.step("apply");
+    return this.#waiting.has(batchId);
   }
 
   /** Gives the results to the entry's callers, if they are here and still waiting. */
   applied({ batch, results }: Pick<AppliedEntry, "batch" | "results">): void {
+    // A leader's first entry has no commands, and follows all that it inherited.
+    if (batch === undefined) this.#failSome(this.#inherited.splice(0).values(), leaderLost);
     if (batch?.origin !== this.#origin) return;
     const callers = this.#take(batch.batchId, this.#applyingMs);
     for (let i = 0; i < callers.length; i++) {
@@ -207,8 +228,15 @@ export class Proposals implements Part {
     this.#failAll(leaderLost);
   }
 
+  /**
+   * After a hand-over, the successor commits the old leader's entries, so clients that cannot retry safely
+   * keep waiting for their results.
+   */
   leaderChanged(): void {
-    this.#failAll(leaderLost);
+    const ids = [...this.#waiting.keys()];
+    const inherits = this.#wasHandedOver?.() === true;
+    this.#inherited = inherits ? ids : [];
+    this.#failSome(ids.values(), leaderLost, inherits);
   }
 
   leaderUnreachable(): void {
@@ -237,14 +265,24 @@ export class Proposals implements Part {
     this.#failSome([...this.#waiting.keys()].values(), failure);
   }
 
-  #failSome(ids: IterableIterator<number>, failure: Failure): void {
+  #failSome(ids: IterableIterator<number>, failure: Failure, onlyRetriable = false): void {
     for (let left: number = bounds.failedAtOnceMax; left > 0; ) {
       const { done, value: id } = ids.next();
       if (done) return;
-      left -= this.#waiting.get(id)?.callers.length ?? 0;
-      this.fail(id, failure);
+      const batch = this.#waiting.get(id);
+      left -= batch?.callers.length ?? 0;
+      if (onlyRetriable && batch?.needsOutcome.includes(true)) this.#failRetriable(batch, failure);
+      else this.fail(id, failure);
     }
-    setImmediate(() => this.#failSome(ids, failure));
+    setImmediate(() => this.#failSome(ids, failure, onlyRetriable));
+  }
+
+  #failRetriable({ callers, needsOutcome }: WaitingBatch, failure: Failure): void {
+    for (const [at, done] of callers.entries()) {
+      if (needsOutcome[at]) continue;
+      callers[at] = () => undefined;
+      done(failure);
+    }
   }
 
   /** Fails the commands that were collected but not sent: they certainly did not happen. */
@@ -266,8 +304,17 @@ export class Proposals implements Part {
   }
 }
 
+/** Whether it is a client's write outside a session: a retry might apply it twice. */
+function needsOutcome({ sessionId, body }: Command): boolean {
+  return sessionId === 0 && CLIENT_WRITES.has(body.kind);
+}
+
+const CLIENT_WRITES = new Set<CommandBody["kind"]>(["put", "delete", "txn", "grant", "revoke"]);
+
 interface WaitingBatch {
-  readonly callers: readonly Done[];
+  /** For each caller: whether it keeps waiting after a hand-over. */
+  readonly needsOutcome: readonly boolean[];
+  readonly callers: Done[];
   readonly sentAtMs: number;
   readonly traces: readonly OperationTrace[] | undefined;
 }

@@ -1,8 +1,9 @@
 import { createHash } from "node:crypto";
 import { create } from "@bufbuild/protobuf";
 import { type Snapshot, SnapshotSchema } from "@quorate/proto";
+import { removeDatabase } from "../../storage/database-files.js";
 import { piecesOf } from "../../storage/file-pieces.js";
-import { removeDatabase, type StateKeeper } from "../state/state-keeper.js";
+import type { StateKeeper } from "../state/state-keeper.js";
 
 /** A copy of the state in its own file, made to be sent. */
 export class SnapshotCopy {

@@ -5,7 +5,7 @@ import type { StateMeta } from "../../state-machine/index.js";
 import type { LogStore } from "../../storage/log/log-store.js";
 import type { SnapshotProgress } from "../../transport/snapshot-service.js";
 import type { PartEvents } from "../part.js";
-import type { ReceivedState, StateKeeper } from "../state/state-keeper.js";
+import type { StateKeeper } from "../state/state-keeper.js";
 import type { Turns } from "../turns.js";
 import type { ReceivedSnapshot, SnapshotReceiver } from "./snapshot-receiver.js";
 
@@ -18,7 +18,7 @@ export interface SnapshotInstallationParts {
    * Its `machine` is not read before the installation: a reference in a running function would keep the old
    * state in memory while the new one is built.
    */
-  readonly state: Pick<StateKeeper, "appliedIndex" | "historyId" | "machine" | "verify" | "install">;
+  readonly state: Pick<StateKeeper, "appliedIndex" | "historyId" | "machine" | "verify" | "prepareInstall">;
   /** Notifies the parts of the node. */
   readonly order: Pick<PartEvents, "installed">;
   readonly turns: Turns;
@@ -27,8 +27,8 @@ export interface SnapshotInstallationParts {
 
 /** A snapshot that Raft wants. */
 interface Offered {
-  /** The state in the received file. */
-  readonly received: ReceivedState;
+  /** Replaces the state with the one in the received file. */
+  readonly replaceState: () => void;
   /** Called when the file is no longer needed. */
   readonly done: () => void;
 }
@@ -37,7 +37,8 @@ interface Offered {
  * Installs a received snapshot, in this order:
  *
  * 1. `receive` takes its pieces, until the file is complete, durable and matches its checksum.
- * 2. `offer` reads the state in the file and asks Raft whether it is still wanted.
+ * 2. `offer` reads the state in the file and asks Raft whether it is still wanted. If so, it waits until
+ *    the current state is no longer written.
  * 3. `install`, when Raft has it in a Ready, replaces state and log with it, notifies the parts of the node,
  *    and lets the leader know.
  */
@@ -47,6 +48,11 @@ export class SnapshotInstallation {
 
   constructor(parts: SnapshotInstallationParts) {
     this.#parts = parts;
+  }
+
+  /** Whether `install` may be called. */
+  get isPrepared(): boolean {
+    return this.#offered !== undefined;
   }
 
   /**
@@ -74,8 +80,14 @@ export class SnapshotInstallation {
     await new Promise<void>((done) => {
       turns.guard(() => {
         raft.step(from, { kind: "installSnapshot", term, lastIndex, lastTerm, configuration });
-        if (raft.hasSnapshotToInstall) this.#offered = { received, done };
-        else done();
+        if (!raft.hasSnapshotToInstall) return done();
+        state.prepareInstall(receiver.file, received).then(
+          (replaceState) => {
+            this.#offered = { replaceState, done };
+            turns.schedule();
+          },
+          (error: unknown) => turns.fail(error),
+        );
       });
       turns.schedule();
     });
@@ -87,13 +99,13 @@ export class SnapshotInstallation {
    * were lost.
    */
   install(snapshot: LogPosition): void {
-    const { receiver, log, state, order, logger } = this.#parts;
+    const { log, state, order, logger } = this.#parts;
     const offered = this.#offered;
     if (offered === undefined) throw new Error("no snapshot was received");
     this.#offered = undefined;
     const { appliedIndex } = state;
     log.announceInstall(snapshot);
-    state.install(receiver.file, offered.received);
+    offered.replaceState();
     log.reset(snapshot);
     const { revision, hash } = state.machine;
     order.installed({ index: snapshot.index, revision, hash });

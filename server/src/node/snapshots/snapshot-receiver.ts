@@ -3,10 +3,10 @@ import { open } from "node:fs/promises";
 import { dirname } from "node:path";
 import { crc32 } from "node:zlib";
 import type { SendSnapshotRequest } from "@quorate/proto";
+import { removeDatabase } from "../../storage/database-files.js";
 import { checkRoom } from "../../storage/disk-room.js";
 import { refusalBehind } from "../../storage/refusal-kind.js";
 import { DamagedSnapshot, type SnapshotProgress } from "../../transport/snapshot-service.js";
-import { removeDatabase } from "../state/state-keeper.js";
 
 /** Maximum bytes written between two syncs: syncing a large file at once would delay writes to the log. */
 const UNSYNCED_BYTES_MAX = 16_777_216;

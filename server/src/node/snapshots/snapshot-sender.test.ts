@@ -4,10 +4,11 @@ import { join } from "node:path";
 import { Client, credentials, Server, ServerCredentials } from "@grpc/grpc-js";
 import { grpcServiceDefinition, PeerService, type SendSnapshotRequest } from "@quorate/proto";
 import { pino } from "pino";
-import { afterEach, beforeEach, expect, test } from "vitest";
+import { afterEach, beforeEach, expect, test, vi } from "vitest";
 import { put } from "../../state-machine/machine.test-support.js";
 import { openDataDirectory } from "../../storage/data-directory.js";
 import { diskStorage } from "../../storage/disk-storage.js";
+import { NotEnoughSpace } from "../../storage/errors.js";
 import { StateFile } from "../../storage/state/state-file.js";
 import { type SnapshotProgress, sendSnapshotHandler } from "../../transport/snapshot-service.js";
 import { StateKeeper } from "../state/state-keeper.js";
@@ -109,9 +110,9 @@ beforeEach(() => {
   sender = new SnapshotSender({ state, file: outgoing, logger, limits });
 });
 
-afterEach(() => {
+afterEach(async () => {
   for (const follower of followers) follower.stop();
-  state.close();
+  await state.close();
   rmSync(dir, { recursive: true, force: true });
 });
 
@@ -252,3 +253,32 @@ test("a copy that arrives whole and is damaged all the same is made anew", async
   write(1);
   expect(await sender.send(behind.link, 3)).toBe(41);
 });
+
+test("no copy is made that would use the disk reserve", async () => {
+  await state.close();
+  const onDamage = vi.fn();
+  state = new StateKeeper({
+    directory: openDataDirectory(dir),
+    storage: diskStorage,
+    reserveBytes: 2 ** 60,
+    onDamage,
+  });
+  sender = new SnapshotSender({ state, file: outgoing, logger, limits });
+  await expect(sender.send((await follower(2)).link, 3)).rejects.toThrow("--disk-space-min-bytes");
+  expect([existsSync(outgoing), onDamage.mock.calls]).toEqual([false, []]);
+});
+
+test.each(["sent", "kept"])(
+  "a copy that is being %s is deleted when the disk reaches its reserve",
+  async (use) => {
+    const behind = await follower(2);
+    if (use === "kept") behind.disturb = refuse;
+    vi.spyOn(state, "checkReserve").mockImplementation(() => {
+      throw new NotEnoughSpace("not enough space");
+    });
+    await expect(sender.send(behind.link, 3)).rejects.toThrow();
+    expect(existsSync(outgoing)).toBe(use === "kept");
+    sender.tick(performance.now());
+    expect(existsSync(outgoing)).toBe(false);
+  },
+);

@@ -10,6 +10,7 @@ import {
 } from "@quorate/proto";
 import type { Logger } from "pino";
 import { bounds } from "../../bounds.js";
+import { NotEnoughSpace } from "../../storage/errors.js";
 import { handshakeMetadata } from "../../transport/handshake.js";
 import type { PeerLink } from "../../transport/peer-link.js";
 import { DAMAGED_SNAPSHOT_STATUS } from "../../transport/snapshot-service.js";
@@ -127,7 +128,16 @@ export class SnapshotSender {
   /** Drops what is no longer needed. */
   tick(nowMs: number): void {
     if (nowMs >= this.#delivered.untilMs) this.#delivered = { index: Number.POSITIVE_INFINITY, untilMs: 0 };
-    if (this.#jobs.length === 0 && nowMs >= this.#keptUntilMs) this.#dropCopy();
+    if (this.#jobs.length === 0 && (nowMs >= this.#keptUntilMs || this.#usesReserve)) this.#dropCopy();
+  }
+
+  get #usesReserve(): boolean {
+    try {
+      if (this.#copy !== undefined) this.#state.checkReserve();
+      return false;
+    } catch {
+      return true;
+    }
   }
 
   /**
@@ -166,8 +176,8 @@ export class SnapshotSender {
       await this.#transfer(job, copy);
     } catch (error) {
       this.#keptUntilMs = performance.now() + this.#limits.snapshotKeptMs;
-      // The follower received all of it and found it damaged: another copy is needed.
-      if (isDamaged(error)) this.#dropCopy();
+      // If the follower found it damaged, another copy is needed. Making that verifies this node's state.
+      if (isDamaged(error) || error instanceof NotEnoughSpace) this.#dropCopy();
       throw error;
     }
     this.#unfinished.delete(peer);
@@ -228,6 +238,7 @@ export class SnapshotSender {
     let loggedMs = performance.now();
     for await (const data of copy.pieces(offset)) {
       if (this.#copyIsStale) throw new Error(OVERTAKEN);
+      this.#state.checkReserve();
       const { nextOffset, installed } = await this.#call(job, copy, offset, data);
       offset += data.length;
       if (!installed && Number(nextOffset) !== offset) {

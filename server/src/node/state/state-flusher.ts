@@ -4,6 +4,11 @@ import type { Durations } from "../durations.js";
 import { nextTurn } from "../next-turn.js";
 import { during } from "../turn-shares.js";
 
+/** Whether so much is unwritten that no further entry should be applied. */
+export function isDeltaFull({ deltaSize, deltaBytes }: StateMachine): boolean {
+  return deltaSize >= bounds.unwrittenChangesMax || deltaBytes >= bounds.unwrittenBytesMax;
+}
+
 /** What flushing needs. */
 export interface StateFlusherParts {
   readonly store: StateStorage;
@@ -33,6 +38,9 @@ export class StateFlusher {
   /** The remaining steps of the delta that is being handed over. */
   #steps: Steps<Promise<void>> | undefined;
   #isSyncDue = false;
+  /** Bytes of the delta that is being written, and of all deltas since the last sync. */
+  #writingBytes = 0;
+  #unsyncedBytes = 0;
   #separation: "unwanted" | "due" | "done" = "unwanted";
   #isStopped = false;
 
@@ -49,7 +57,9 @@ export class StateFlusher {
 
   /** Whether so much waits for the storage that nothing more should be applied. */
   get isBehind(): boolean {
-    return this.#busy !== undefined && this.#exceeds(bounds.unwrittenChangesMax, bounds.unwrittenBytesMax);
+    if (this.#busy === undefined) return false;
+    // One entry can exceed the bound several times over; a second one must not join it in memory.
+    return isDeltaFull(this.#parts.machine()) || this.#writingBytes >= 2 * bounds.unwrittenBytesMax;
   }
 
   /** Makes the next flush due, and has a sync and a round of maintenance follow it. */
@@ -64,7 +74,9 @@ export class StateFlusher {
 
   /** Begins a flush if a sync was requested or much has changed. No entry may be partly applied. */
   flushIfDue(): void {
-    if (this.#isSyncDue || this.#exceeds(bounds.flushChangesMax, bounds.flushBytesMax)) this.#flush();
+    const { deltaSize, deltaBytes } = this.#parts.machine();
+    if (this.#isSyncDue || deltaSize >= bounds.flushChangesMax || deltaBytes >= bounds.flushBytesMax)
+      this.#flush();
   }
 
   /**
@@ -100,11 +112,6 @@ export class StateFlusher {
     this.abandon();
   }
 
-  #exceeds(changesMax: number, bytesMax: number): boolean {
-    const { deltaSize, deltaBytes } = this.#parts.machine();
-    return deltaSize >= changesMax || deltaBytes >= bytesMax;
-  }
-
   #flush(): void {
     if (this.#busy !== undefined || this.#isStopped) return;
     this.#busy = this.#work().then(
@@ -122,7 +129,9 @@ export class StateFlusher {
 
   async #work(): Promise<void> {
     const { store, machine } = this.#parts;
-    const syncs = this.#isSyncDue;
+    this.#unsyncedBytes += machine().deltaBytes;
+    const syncs = this.#isSyncDue || this.#unsyncedBytes >= bounds.stateLogBytesKept;
+    if (syncs) this.#unsyncedBytes = 0;
     this.#isSyncDue = false;
     if (this.#written < machine().appliedIndex) await this.#write();
     if (this.#separation === "due" && !this.#isStopped) {
@@ -137,6 +146,7 @@ export class StateFlusher {
   async #write(): Promise<void> {
     const { store, machine, writes } = this.#parts;
     const { changeLog, lastSeq, appliedIndex } = machine();
+    this.#writingBytes = machine().deltaBytes;
     const beganMs = performance.now();
     const steps = store.writing(machine().takeDelta());
     this.#steps = steps;
@@ -148,6 +158,7 @@ export class StateFlusher {
     }
     this.#steps = undefined;
     await step.value;
+    this.#writingBytes = 0;
     writes.add(performance.now() - beganMs);
     this.#written = appliedIndex;
     changeLog.trim(lastSeq);

@@ -26,9 +26,9 @@ beforeEach(() => {
   state = new StateKeeper({ directory, storage: diskStorage, onDamage: (error) => damage.push(error) });
 });
 
-afterEach(() => {
+afterEach(async () => {
   vi.restoreAllMocks();
-  state.close();
+  await state.close();
   rmSync(dir, { recursive: true, force: true });
 });
 
@@ -109,23 +109,23 @@ it("is copied though entries come so fast that each write takes several steps", 
   expect((await state.verify(directory.incomingFile)).meta.appliedIndex).toBeGreaterThanOrEqual(1);
 });
 
-it("has everything after a stop in the middle of a large write", () => {
+it("has everything after a stop in the middle of a large write", async () => {
   state.machine.apply(1, 1, largeEntry());
   beginFlush(state);
   state.machine.apply(2, 1, largeEntry().slice(0, 1));
   const { hash } = state.machine;
-  state.close();
+  await state.close();
   state = new StateKeeper({ directory, storage: diskStorage, onDamage: () => undefined });
   expect([state.machine.appliedIndex, state.machine.hash]).toEqual([2, hash]);
 });
 
-it("leaves an entry that is applied in part to the log when the node stops", () => {
+it("leaves an entry that is applied in part to the log when the node stops", async () => {
   state.machine.apply(1, 1, largeEntry().slice(0, 1));
   beginFlush(state);
   const { hash } = state.machine;
   state.machine.beginStep(100);
   state.machine.begin(2, 1, largeEntry()).step();
-  state.close();
+  await state.close();
   state = new StateKeeper({ directory, storage: diskStorage, onDamage: () => undefined });
   expect([state.machine.appliedIndex, state.machine.hash]).toEqual([1, hash]);
 });
@@ -148,19 +148,19 @@ it("drops its state before it builds a received one that does not fit beside it"
     await state.copyTo(own.incomingFile);
     const received = await member.verify(own.incomingFile);
     expect(received).toMatchObject({ machine: undefined, meta: { appliedIndex: 2 } });
-    member.install(own.incomingFile, received);
+    (await member.prepareInstall(own.incomingFile, received))();
     expect(keysAtCollections).toEqual([0]);
     expect(member.machine.hash).toBe(state.machine.hash);
   } finally {
-    member.close();
+    await member.close();
   }
 });
 
-it("rebuilds an old file after a crash that left a part of its copy", () => {
+it("rebuilds an old file after a crash that left a part of its copy", async () => {
   const { stateFile, outgoingFile } = directory;
   state.machine.apply(1, 1, [sessionless(put("key", "v"))]);
   const { hash } = state.machine;
-  state.close();
+  await state.close();
   connect(stateFile).exec("PRAGMA auto_vacuum = NONE; VACUUM").close();
   writeFileSync(outgoingFile, readFileSync(stateFile).subarray(0, 20_000));
   state = new StateKeeper({ directory, storage: diskStorage, onDamage: () => undefined });

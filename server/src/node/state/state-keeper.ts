@@ -1,19 +1,16 @@
-import { renameSync, rmSync } from "node:fs";
 import { bounds } from "../../bounds.js";
 import {
   type Change,
   type HistoryReader,
+  type ImageChange,
   type Key,
-  type StateImage,
   StateMachine,
   type StateMeta,
   type StateStorage,
-  StepBudget,
-  type Steps,
 } from "../../state-machine/index.js";
-import { freeingInBackground } from "../../storage/background-freeing.js";
 import type { DataDirectory } from "../../storage/data-directory.js";
-import { syncDirectory } from "../../storage/durable-file.js";
+import { removeDatabase } from "../../storage/database-files.js";
+import { checkRoom } from "../../storage/disk-room.js";
 import { CorruptData } from "../../storage/errors.js";
 import type { NodeStorage } from "../../storage/node-storage.js";
 import { Durations } from "../durations.js";
@@ -44,6 +41,8 @@ export interface StateKeeperParts {
   readonly storage: Pick<NodeStorage, "openState" | "upgradeState">;
   /** Undefined when memory is not watched. */
   readonly heap?: Pick<WatchedHeap, "freeBytes" | "collect"> | undefined;
+  /** Bytes that copies of the state leave free on the disk. Default 0. */
+  readonly reserveBytes?: number;
   /** Called when data on the disk cannot be read or written; a reader gets the error as well. */
   readonly onDamage: (error: unknown) => void;
   /** Called when a write has ended, so that more can be applied. */
@@ -64,14 +63,16 @@ export class StateKeeper implements HistoryReader {
   readonly #storage: Pick<NodeStorage, "openState">;
   readonly #heap: StateKeeperParts["heap"];
   readonly #onDamage: (error: unknown) => void;
+  readonly #reserveBytes: number;
   #store: StateStorage;
   #current: StateMachine;
   #flusher: StateFlusher;
   readonly #onIdle: () => void;
   #cache = new ChangeCache(bounds.valueCacheBytesMax);
 
-  constructor({ directory, storage, heap, onDamage, onIdle, report }: StateKeeperParts) {
+  constructor({ directory, storage, heap, reserveBytes = 0, onDamage, onIdle, report }: StateKeeperParts) {
     this.#heap = heap;
+    this.#reserveBytes = reserveBytes;
     this.#directory = directory;
     this.#storage = storage;
     this.#onDamage = onDamage;
@@ -80,9 +81,9 @@ export class StateKeeper implements HistoryReader {
     storage.upgradeState?.(directory, report ?? (() => undefined));
     this.#store = storage.openState(directory.stateFile);
     try {
-      this.#current = this.#load();
+      this.#current = StateMachine.open(this.#store.load(), this);
     } catch (error) {
-      this.#store.close();
+      this.#store.close().catch(() => undefined);
       throw error;
     }
     this.#flusher = this.#newFlusher();
@@ -96,11 +97,6 @@ export class StateKeeper implements HistoryReader {
       onIdle: this.#onIdle,
       onFailure: this.#onDamage,
     });
-  }
-
-  #load(): StateMachine {
-    const image = this.#store.load();
-    return image === undefined ? new StateMachine(this) : StateMachine.restore(image, this);
   }
 
   get machine(): StateMachine {
@@ -145,13 +141,16 @@ export class StateKeeper implements HistoryReader {
 
   /** The state machine asks only for changes that it retains, so a missing one is damage. */
   change(seq: number): Change {
-    return this.#cache.get(seq, () =>
-      this.#stored(() => {
-        const change = this.#store.change(seq);
-        if (change !== undefined) return change;
-        throw new CorruptData(`${this.#directory.stateFile}: change ${seq} is missing`);
-      }),
-    );
+    return this.#cache.get(seq, () => this.#stored(() => this.#store.change(seq) ?? this.#missing(seq)));
+  }
+
+  /** Cached under the negated seq, apart from the change with its value. */
+  summarized(seq: number): ImageChange {
+    return this.#cache.get(-seq, () => this.#stored(() => this.#store.summarized?.(seq)) ?? this.change(seq));
+  }
+
+  #missing(seq: number): never {
+    throw new CorruptData(`${this.#directory.stateFile}: change ${seq} is missing`);
   }
 
   #stored<Found>(read: () => Found): Found {
@@ -163,13 +162,23 @@ export class StateKeeper implements HistoryReader {
     }
   }
 
-  changesFrom(revision: number, limit: number, seq: number): readonly Change[] {
-    const { changeLog } = this.#current;
-    if (revision < changeLog.firstRevision) {
-      const stored = this.#stored(() => this.#store.changesFrom(revision, limit, seq));
-      if (stored.length > 0) return stored;
-    }
-    return changeLog.from(Math.max(revision, changeLog.firstRevision), limit, seq);
+  /** Invariant: the changes have consecutive seqs from the first one requested, so a watch skips no event. */
+  changesFrom(
+    revision: number,
+    limit: number,
+    seq: number,
+    needsValue?: (key: Key) => boolean,
+  ): readonly Change[] {
+    const { changeLog, lastSeq } = this.#current;
+    if (revision >= changeLog.firstRevision) return changeLog.from(revision, limit, seq);
+    return this.#stored(() => {
+      const stored = this.#store.changesFrom(revision, limit, seq, needsValue);
+      const changes = stored.length > 0 ? stored : changeLog.from(changeLog.firstRevision, limit, seq);
+      const first = Math.max(seq, this.#current.firstSeqFrom(revision));
+      if (changes.length === 0 && first <= lastSeq) this.#missing(first);
+      const gap = changes.findIndex((change, at) => change.seq !== first + at);
+      return gap < 0 ? changes : this.#missing(first + gap);
+    });
   }
 
   previousOf(key: Key, revision: number): Change["previous"] {
@@ -179,11 +188,12 @@ export class StateKeeper implements HistoryReader {
   /**
    * Copies the state into a file without free pages, in the background, and resolves with the numbers of the
    * copy. It may include changes made after the call.
+   * @throws NotEnoughSpace when the copy would use the disk reserve.
    */
   async copyTo(file: string): Promise<StateMeta> {
     removeDatabase(file);
     await this.#flusher.flushed();
-    const meta = await this.#store.backup(file).catch((error: unknown) => {
+    const meta = await this.#store.backup(file, this.#reserveBytes).catch((error: unknown) => {
       if (error instanceof CorruptData) this.#onDamage(error);
       throw error;
     });
@@ -191,10 +201,16 @@ export class StateKeeper implements HistoryReader {
     return meta;
   }
 
+  /** @throws NotEnoughSpace when a copy that is yet to be made, or one that exists, uses the disk reserve. */
+  checkReserve(copy: "planned" | "made" = "made"): void {
+    const bytes = copy === "planned" ? this.#stored(() => this.#store.copyBytes ?? 0) : 0;
+    checkRoom(this.#directory.path, "a copy of the state", bytes, this.#reserveBytes);
+  }
+
   /**
    * Reads and verifies the state in a received file, in steps: a large one takes seconds, and a node that was
    * blocked for so long would seem dead to its peers, and could not vote. If memory does not hold that state
-   * beside the current one, its records are only read, and `install` builds it and checks its hash.
+   * beside the current one, its rows are only verified, and `install` builds it and checks its hash.
    * @throws Error when the file does not hold a state, or a damaged one.
    */
   async verify(file: string): Promise<ReceivedState> {
@@ -204,17 +220,33 @@ export class StateKeeper implements HistoryReader {
       if (image === undefined) throw new Error(`${file} holds no state`);
       const indexBytes = await store.verify();
       const fits = this.#heap === undefined || MEMORY_PER_FILE_BYTE * indexBytes < this.#heap.freeBytes;
-      const steps: Steps<StateMachine | undefined> = fits
-        ? StateMachine.restoring(image, this, bounds.snapshotVerifiedChangesMax)
-        : readingRecords(image);
+      const received = { meta: image.meta, historyId: image.historyId ?? "", machine: undefined };
+      if (!fits) return received;
+      const steps = StateMachine.restoring(image, this, bounds.snapshotVerifiedChangesMax);
       for (;;) {
         const step = during("snapshots", () => steps.next());
-        if (step.done) return { meta: image.meta, historyId: image.historyId ?? "", machine: step.value };
+        if (step.done) return { ...received, machine: step.value };
         await nextTurn();
       }
     } finally {
-      store.close();
+      await store.close();
     }
+  }
+
+  /**
+   * Stops writing the current state, which can still be read. Resolves with the last step, which replaces the
+   * copy on disk with a received one, and the state machine with the one read from it.
+   */
+  async prepareInstall(file: string, received: ReceivedState): Promise<() => void> {
+    this.#flusher.abandon();
+    await this.#store.stopWriting();
+    return () => {
+      const verified = received.machine ?? this.#loadInstead(file);
+      this.#store = this.#store.replaceWith(file);
+      this.#cache = new ChangeCache(bounds.valueCacheBytesMax);
+      this.#current = verified;
+      this.#flusher = this.#newFlusher();
+    };
   }
 
   /**
@@ -230,45 +262,12 @@ export class StateKeeper implements HistoryReader {
       if (image === undefined) throw new Error(`${file} holds no state`);
       return StateMachine.restore(image, this);
     } finally {
-      store.close();
+      store.close().catch(this.#onDamage);
     }
   }
 
-  /** Replaces the copy on disk with a received one, and the state machine with the one read from it. */
-  install(file: string, received: ReceivedState): void {
-    this.#flusher.abandon();
-    const verified = received.machine ?? this.#loadInstead(file);
-    const { stateFile, path } = this.#directory;
-    freeingInBackground([stateFile, `${stateFile}-wal`], () => {
-      this.#store.close();
-      // The old file, once closed, is complete without these; left behind, they would be taken for the new
-      // file's. The rename replaces the file itself atomically, so there is always a state.
-      for (const suffix of ["-wal", "-shm"]) rmSync(stateFile + suffix, { force: true });
-      renameSync(file, stateFile);
-    });
-    syncDirectory(path);
-    this.#store = this.#storage.openState(stateFile);
-    this.#cache = new ChangeCache(bounds.valueCacheBytesMax);
-    this.#current = verified;
-    this.#flusher = this.#newFlusher();
-  }
-
-  close(): void {
+  async close(): Promise<void> {
     this.#flusher.stop();
-    this.#store.close();
+    await this.#store.close();
   }
-}
-
-/** Reads the leases of an image without keeping them: the storage throws for a damaged one. */
-function* readingRecords({ leases }: StateImage): Steps<undefined> {
-  const budget = new StepBudget(bounds.snapshotVerifiedChangesMax);
-  for (const _ of leases) if (budget.ends(1)) yield;
-  return undefined;
-}
-
-/** Removes a SQLite file and SQLite's files beside it. */
-export function removeDatabase(file: string): void {
-  freeingInBackground([file], () => {
-    for (const suffix of ["", "-wal", "-shm", "-journal"]) rmSync(file + suffix, { force: true });
-  });
 }

@@ -13,6 +13,7 @@ import {
 import type { DataDirectory } from "../../storage/data-directory.js";
 import { diskStorage } from "../../storage/disk-storage.js";
 import { CorruptData } from "../../storage/errors.js";
+import { LargeValues } from "../../storage/state/large-values.js";
 import {
   contentOf,
   createSeparated,
@@ -43,9 +44,9 @@ beforeEach(() => {
   state = new StateKeeper({ directory, storage: diskStorage, onDamage: (error) => damage.push(error) });
 });
 
-afterEach(() => {
+afterEach(async () => {
   vi.restoreAllMocks();
-  state.close();
+  await state.close();
 });
 
 const apply = (body: CommandBody) => state.machine.apply(state.appliedIndex + 1, 1, [sessionless(body)]);
@@ -88,7 +89,7 @@ it("reads values only from the new file after a snapshot", async () => {
   leader.on(leader.session(), 1, txn([], [range("/k/1")]));
   createSeparated(directory.incomingFile);
   save(leader, directory.incomingFile);
-  state.install(directory.incomingFile, await state.verify(directory.incomingFile));
+  (await state.prepareInstall(directory.incomingFile, await state.verify(directory.incomingFile)))();
   expect(contentOf(state.machine)).toEqual(contentOf(leader.machine));
 });
 
@@ -124,3 +125,40 @@ it.each([false, true])(
     hub.stop();
   },
 );
+
+it("loads only the watched values for a watch that catches up", async () => {
+  const load = vi.spyOn(LargeValues.prototype, "load");
+  const sink = { blocked: false, events: vi.fn(), progress: vi.fn(), end: vi.fn() };
+  const hub = new WatchHub(state);
+  const wanted = { recursive: false, previous: false, puts: true, deletes: true, progress: false };
+  hub.add({ kind: "path", key: "/k/7", ...wanted }, 1, sink);
+  await vi.waitUntil(() => sink.events.mock.calls.length > 0, 20_000);
+  hub.stop();
+  expect(textOf(sink.events.mock.lastCall?.[0][0].entry.value)).toBe(largeValue(7));
+  expect(load).toHaveBeenCalledOnce();
+});
+
+it("lists the keys of a past revision without loading their values", () => {
+  apply(del("/k", { subtree: true }));
+  const load = vi.spyOn(LargeValues.prototype, "load");
+  const { results } = apply(txn([], [put("/a"), range("/", { end: "", revision: KEYS, keysOnly: true })]));
+  expect(results).toMatchObject([{ results: [{}, { count: KEYS }] }]);
+  expect(load).not.toHaveBeenCalled();
+});
+
+it.each([5, 9, KEYS])("reports the missing change %i instead of skipping its event", (seq) => {
+  apply({ kind: "compact", revision: 5 });
+  sql(directory.stateFile, `DELETE FROM change WHERE seq = ${seq}`);
+  const readAll = (): unknown =>
+    state.changesFrom(5, KEYS, (state.changesFrom(5, KEYS, 0).at(-1)?.seq ?? 0) + 1);
+  expect(readAll).toThrow(`change ${seq} is missing`);
+  expect(damage).toHaveLength(1);
+});
+
+it("stops instead of sending a snapshot with a damaged lease", async () => {
+  apply({ kind: "grant", ttlMs: 60_000, lease: 7, session: false });
+  await state.copyTo(directory.outgoingFile);
+  sql(directory.stateFile, "UPDATE lease SET id = 6");
+  await expect(state.copyTo(directory.outgoingFile)).rejects.toThrow("state.db: lease 6");
+  expect(damage).toHaveLength(1);
+});

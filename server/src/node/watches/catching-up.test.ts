@@ -54,8 +54,8 @@ beforeEach(async () => {
   apply([del("/large", { subtree: true }), put("/after")]);
 });
 
-afterEach(() => {
-  state.close();
+afterEach(async () => {
+  await state.close();
   rmSync(dir, { recursive: true, force: true });
 });
 

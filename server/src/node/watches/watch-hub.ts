@@ -19,9 +19,14 @@ export interface WatchHistory {
   readonly compactedRevision: number;
   /**
    * Up to `limit` changes from a revision on, and none before `seq`; empty only when there are none. The last
-   * revision among them may have more.
+   * revision among them may have more. Changes of keys that `needsValue` rejects may lack their value.
    */
-  changesFrom(revision: number, limit: number, seq: number): readonly Change[];
+  changesFrom(
+    revision: number,
+    limit: number,
+    seq: number,
+    needsValue: (key: Key) => boolean,
+  ): readonly Change[];
   /** The entry of `key` before its change at `revision`, if history still holds it. */
   previousOf(key: Key, revision: number): Change["previous"];
 }
@@ -191,10 +196,16 @@ export class WatchHub implements Part {
     watch.within = undefined;
     let count = 0;
     let bytes = 0;
+    const needsValue = (key: Key): boolean => watch.needsValue(key);
     const isEnough = (): boolean =>
       count >= bounds.watchCatchUpChangesMax || bytes >= bounds.watchCatchUpBytesMax;
     for (let limit = CATCH_UP_FETCH_FIRST; ; limit = Math.min(limit * 4, bounds.watchCatchUpFetchMax)) {
-      const changes = history.changesFrom(last?.revision ?? watch.nextRevision, limit, (last?.seq ?? 0) + 1);
+      const changes = history.changesFrom(
+        last?.revision ?? watch.nextRevision,
+        limit,
+        (last?.seq ?? 0) + 1,
+        needsValue,
+      );
       if (changes.length === 0) {
         watch.seenTo(history.revision);
         return true;

@@ -113,6 +113,11 @@ export class Watch {
     return true;
   }
 
+  /** Whether it delivers the puts of this key. */
+  needsValue(key: Key): boolean {
+    return this.spec.puts && this.#matches(key);
+  }
+
   #matches(key: Key): boolean {
     const { spec } = this;
     if (spec.kind === "range") return inRange(spec, key);

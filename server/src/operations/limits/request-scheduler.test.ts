@@ -110,3 +110,15 @@ it.each([
   expect(outcomes).toEqual(expected);
   expect(backlog.removed).toHaveBeenCalledTimes(2);
 });
+
+it.each([
+  [bounds.queuedBehindValuesMsMax - 1, "a"],
+  [bounds.queuedBehindValuesMsMax + 1, "OVERLOADED"],
+])("a write that waits %i ms behind one that reads many stored values ends as %s", async (ms, outcome) => {
+  scheduler.proposed(bounds.proposedCostMax, true);
+  offer("write", "a");
+  vi.advanceTimersByTime(ms);
+  scheduler.settled(bounds.proposedCostMax, true);
+  await turn();
+  expect(outcomes).toEqual([outcome]);
+});

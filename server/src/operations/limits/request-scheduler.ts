@@ -47,6 +47,9 @@ export class RequestScheduler {
   /** Requests that may start before other work gets a turn. */
   #allowance: number = bounds.requestsPerTurnMax;
   #proposedCost = 0;
+  /** The part of it that is for writes whose cost is mostly in stored values. */
+  #storedCost = 0;
+  readonly #clock = { queueMs: 0, readAtMs: performance.now() };
   /** Connections accepted since requests were last started, and whether one came in this turn. */
   #accepted = 0;
   #isAccepting = false;
@@ -72,7 +75,7 @@ export class RequestScheduler {
 
   /** Queues a request that holds `bytes` of memory. */
   queue(kind: RequestKind, client: QueuedClient, bytes: number, start: Start): void {
-    const nowMs = performance.now();
+    const nowMs = this.#queueTimeMs();
     const waitedMs = nowMs - (this.#queues[kind].oldestOf(client.address)?.sinceMs ?? nowMs);
     const isLate = waitedMs >= bounds.queuedMsMax / 2 && backlogOf(kind, client) === undefined;
     if (isLate || this.#queuedBytes >= bounds.queuedBytesMax) {
@@ -88,7 +91,7 @@ export class RequestScheduler {
     client: QueuedClient,
     bytes: number,
     start: Start,
-    sinceMs = performance.now(),
+    sinceMs = this.#queueTimeMs(),
   ): void {
     this.#schedule();
     const held = bytes + bounds.queuedOverheadBytes;
@@ -99,11 +102,13 @@ export class RequestScheduler {
   }
 
   /** A write was submitted to the log. `settled` must follow. */
-  proposed(cost: number): void {
+  proposed(cost: number, isMostlyStored = false): void {
+    if (isMostlyStored) this.#addStoredCost(cost);
     this.#proposedCost += cost;
   }
 
-  settled(cost: number): void {
+  settled(cost: number, isMostlyStored = false): void {
+    if (isMostlyStored) this.#addStoredCost(-cost);
     this.#proposedCost -= cost;
     if (this.#queues.write.size > 0) this.#schedule();
   }
@@ -121,6 +126,24 @@ export class RequestScheduler {
 
   stop(): void {
     for (const queue of Object.values(this.#queues)) while (queue.size > 0) this.#take(queue, stopping);
+  }
+
+  #addStoredCost(cost: number): void {
+    this.#queueTimeMs();
+    this.#storedCost += cost;
+  }
+
+  /**
+   * The clock by which queued requests age. It runs slower while stored values fill the log's allowance: a
+   * few small requests then take seconds, which is not overload.
+   */
+  #queueTimeMs(): number {
+    const nowMs = performance.now();
+    const isSlow = this.#storedCost >= bounds.proposedCostMax / 2;
+    this.#clock.queueMs +=
+      (nowMs - this.#clock.readAtMs) * (isSlow ? bounds.queuedMsMax / bounds.queuedBehindValuesMsMax : 1);
+    this.#clock.readAtMs = nowMs;
+    return this.#clock.queueMs;
   }
 
   #canStart(kind: RequestKind): boolean {
@@ -147,7 +170,7 @@ export class RequestScheduler {
     }
     this.#accepted = 0;
     this.#allowance = bounds.requestsPerTurnMax;
-    const nowMs = performance.now();
+    const nowMs = this.#queueTimeMs();
     for (let hasServed = true; hasServed; ) {
       const hasWritten = this.#serve("write", nowMs);
       hasServed = this.#serve("read", nowMs) || hasWritten;

@@ -1,4 +1,4 @@
-import { describe, expect, it } from "vitest";
+import { describe, expect, it, vi } from "vitest";
 import { del, put, range, TestMachine } from "../../state-machine/machine.test-support.js";
 import { bytesOf, readBounded, readingBounded } from "./bounded-read.js";
 
@@ -126,6 +126,8 @@ describe("a read in steps", () => {
   });
 
   it("counts the children of a large directory in several, as one read would", () => {
+    // Only the size of a step may end it.
+    vi.spyOn(performance, "now").mockReturnValue(0);
     const test = machineOf(6_000, 1);
     for (const key of ["/d/00001/x", "/d/00001/x/y", "/e/a/1", "/e/a/2", "/e/b"]) test.run(put(key));
     const wanted = { ...range("/", { end: "0", limit: 10 }), childrenOf: "/" };

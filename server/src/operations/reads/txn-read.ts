@@ -1,10 +1,11 @@
 import { bounds } from "../../bounds.js";
 import {
   type Compare,
+  Comparer,
   cut,
   type ErrorResult,
-  holdsFor,
   type KeyRange,
+  PAGE_STORAGE_READS_MAX,
   type Range,
   type RangeResult,
   type Result,
@@ -53,6 +54,7 @@ class TxnRead {
   readonly #machine: () => Read;
   readonly #readsWhole: boolean;
   readonly #room: Room;
+  readonly #comparer = new Comparer(true);
   readonly #step = new ReadStep();
 
   constructor(machine: () => Read, readsWhole: boolean) {
@@ -84,30 +86,34 @@ class TxnRead {
 
   *#comparing(compare: Compare): Steps<boolean | ErrorResult> {
     let isFound = false;
+    const comparer = this.#comparer;
+    const ofValues = compare.target.kind === "value";
     for (const { key: first, end } of rangesOf(compare)) {
       for (let key: string | undefined = first; key !== undefined; ) {
         const page = this.#machine().read({
           kind: "range",
           key,
           end,
-          limit: STEP_ENTRIES,
+          limit: ofValues ? PAGE_STORAGE_READS_MAX : STEP_ENTRIES,
           revision: this.revision,
-          keysOnly: compare.target.kind !== "value",
+          keysOnly: !ofValues,
+          defersValues: true,
           countOnly: false,
           childrenOf: undefined,
           uncounted: true,
           bytesMax: bounds.unreservedBytesMax,
         });
         if (page.kind === "error") return page;
-        const holds = page.entries.every(({ entry }) => holdsFor(entry, compare));
+        const { readBytes } = comparer;
+        const holds = page.entries.every(({ entry }) => comparer.holdsFor(entry, compare));
         const last = page.entries.at(-1);
         isFound ||= last !== undefined;
         key = page.more && last !== undefined ? `${last.key}\0` : undefined;
-        yield* this.#counting(page);
-        if (!holds) return false;
+        yield* this.#counting(page, comparer.readBytes - readBytes);
+        if (!holds) return comparer.refusal ?? false;
       }
     }
-    return isFound || holdsFor(undefined, compare);
+    return isFound || comparer.holdsFor(undefined, compare);
   }
 
   *#reading(asked: Range): Steps<Result | Problem> {
@@ -137,9 +143,9 @@ class TxnRead {
   }
 
   /** Counts what was read towards the step. */
-  *#counting(read: RangeResult): Steps<void> {
+  *#counting(read: RangeResult, bytes = resultBytes(read)): Steps<void> {
     // Revision 0 stands for the current one in a read, so an empty store is read in a single step.
-    if (this.revision > 0) yield* this.#step.spending(Math.max(1, read.entries.length), resultBytes(read));
+    if (this.revision > 0) yield* this.#step.spending(Math.max(1, read.entries.length), bytes);
   }
 }
 

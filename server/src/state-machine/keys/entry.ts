@@ -49,10 +49,25 @@ export interface Change {
   readonly previous: Entry | undefined;
 }
 
+/** What the state machine must know about a value that stays in the storage. */
+export interface ValueSummary {
+  readonly length: number;
+  /** The digest of the entry, value included. */
+  readonly a: number;
+  readonly b: number;
+}
+
+/** A retained change. With a summary, its entry has an empty value in place of the real one. */
+export interface ImageChange extends Change {
+  readonly summary?: ValueSummary;
+}
+
 /** Reads versions that are no longer in memory. Declared here, implemented by the storage. */
 export interface HistoryReader {
   /** The change of that number; undefined when it was compacted. */
   change(seq: number): Change | undefined;
+  /** The same without reading a large value, if the storage keeps those apart. */
+  summarized?(seq: number): ImageChange | undefined;
   /** Current values above this many bytes are read from here as well; by default, none are. */
   readonly inlineValueBytesMax?: number | undefined;
   /** Bytes of written changes that also stay in memory; by default `CHANGE_LOG_BYTES_MAX`. */

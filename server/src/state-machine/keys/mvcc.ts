@@ -13,6 +13,7 @@ import type { Key } from "./key.js";
 import type { KeyRecord } from "./key-record.js";
 import { KeyRecords } from "./key-records.js";
 import { OrderedKeys } from "./ordered-keys.js";
+import { RevisionIndex } from "./revision-index.js";
 import { loaded, staysInStorage, valueLength } from "./stored-entry.js";
 import { SupersededVersions } from "./superseded-versions.js";
 import { UserNames } from "./user-names.js";
@@ -47,6 +48,7 @@ export class Mvcc {
   readonly versions: Versions;
   readonly #records = new KeyRecords();
   readonly #superseded = new SupersededVersions();
+  readonly #revisions = new RevisionIndex();
   readonly #changeLog: ChangeLog;
   readonly #hash: StateHash;
   readonly #digest = new Digest();
@@ -86,6 +88,16 @@ export class Mvcc {
   /** Number of the last change. */
   get lastSeq(): number {
     return this.#lastSeq;
+  }
+
+  /** The number of retained changes. */
+  get changeCount(): number {
+    return this.live.size + this.#superseded.size;
+  }
+
+  /** The seq of the first change at or after a readable revision, even if it has yet to be made. */
+  firstSeqFrom(revision: number): number {
+    return this.#revisions.firstSeqFrom(revision) ?? this.#lastSeq + 1;
   }
 
   /** Bytes of everything retained: current versions, older ones and deletes. */
@@ -146,7 +158,7 @@ export class Mvcc {
     if (record === undefined) return undefined;
     if (record.revision <= revision) return record.current(this.versions);
     const seq = record.older?.seqAt(revision) ?? 0;
-    return seq <= 0 ? undefined : this.versions.change(seq).entry;
+    return seq <= 0 ? undefined : this.versions.entry(seq);
   }
 
   /**
@@ -248,6 +260,7 @@ export class Mvcc {
   *compacting(revision: number, budget: StepBudget): Steps<void> {
     invariant(revision > this.#compactedRevision && revision <= this.#revision, `compaction at ${revision}`);
     this.#compactedRevision = revision;
+    this.#revisions.compact(revision);
     for (;;) {
       const id = this.#superseded.takeBelow(revision);
       if (id === undefined) return;
@@ -305,6 +318,7 @@ export class Mvcc {
       this.#revision = Math.max(this.#revision, change.revision);
       const previous = this.#restoreChange(change, onLease);
       if (change.revision < compactedRevision) continue;
+      this.#revisions.add(change.revision, change.seq);
       // The change log would drop anything further from the end; from the compacted revision on, seqs have no
       // gaps. It holds only changes with their values.
       if (change.seq <= lastSeq - CHANGE_LOG_COUNT_MAX || change.summary !== undefined) {
@@ -402,6 +416,7 @@ export class Mvcc {
   #change(record: KeyRecord, revision: number, entry: Entry | undefined, previous: Entry | undefined): void {
     this.#lastSeq += 1;
     const seq = this.#lastSeq;
+    this.#revisions.add(revision, seq);
     this.#setCurrent(record, seq, revision, entry);
     this.etcdContenders.changed(previous, entry);
     const change = { seq, revision, key: record.key, entry, previous };

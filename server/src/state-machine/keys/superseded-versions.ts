@@ -22,6 +22,8 @@ export class SupersededVersions {
   #head = 0;
   /** Bytes of the version that was taken last. */
   takenBytes = 0;
+  /** The number of queued versions. */
+  size = 0;
 
   /**
    * Queues the oldest retained version of `record` that is not queued yet: it takes `bytes` and stopped being
@@ -36,6 +38,7 @@ export class SupersededVersions {
     block.revisions.push(revision);
     block.records.push(record);
     block.bytes.push(bytes);
+    this.size += 1;
   }
 
   /** Takes the oldest one if its revision is below `revision`, and returns the number of its record. */
@@ -46,6 +49,7 @@ export class SupersededVersions {
     const record = block.records[this.#head];
     this.takenBytes = block.bytes[this.#head] ?? 0;
     this.#head += 1;
+    this.size -= 1;
     if (this.#head === BLOCK_VERSIONS) {
       this.#blocks.shift();
       this.#head = 0;

@@ -1,8 +1,8 @@
 import { invariant } from "../invariant.js";
 import type { StepBudget } from "../step-budget.js";
 import type { ChangeLog } from "./change-log.js";
-import type { Change, HistoryReader } from "./entry.js";
-import type { ValueSource } from "./stored-entry.js";
+import type { Change, Entry, HistoryReader, ImageChange } from "./entry.js";
+import { StoredEntry, type ValueSource } from "./stored-entry.js";
 import type { Value } from "./value.js";
 
 /** What a read from the storage counts towards a step: it may have to wait for the disk. */
@@ -27,9 +27,17 @@ export class Versions implements ValueSource {
 
   /** @throws Error when the history has lost the change. */
   change(seq: number): Change {
-    const recent = this.#changeLog.bySeq(seq);
-    if (recent !== undefined) return recent;
-    const stored = this.#history.change(seq);
+    return this.#changeLog.bySeq(seq) ?? this.#counted(seq, this.#history.change(seq));
+  }
+
+  /** The entry of a change. A large value is read only when it is used. */
+  entry(seq: number): Entry | undefined {
+    if (this.#history.summarized === undefined || this.#changeLog.bySeq(seq)) return this.change(seq).entry;
+    const { entry, summary } = this.#counted(seq, this.#history.summarized(seq));
+    return entry && summary ? new StoredEntry(entry, seq, summary.length, this) : entry;
+  }
+
+  #counted(seq: number, stored: ImageChange | undefined): ImageChange {
     invariant(stored !== undefined, `change ${seq} is missing from the history`);
     this.storageReads += 1;
     this.#budget?.spend(STORAGE_READ_UNITS + ((stored.entry?.value.length ?? 0) >>> 12));

@@ -120,6 +120,8 @@ export class LeaseTable {
   #removed: LeaseId[] = [];
   // Invariant: the sum of the sessions' resultBytes.
   #resultBytes = 0;
+  /** Bytes of the results that were added since the last delta. */
+  deltaBytes = 0;
   readonly #shares = new OwnerShares();
 
   constructor(hash: StateHash, bounds: LeaseBounds) {
@@ -164,6 +166,10 @@ export class LeaseTable {
       found.push(lease);
     }
     return found;
+  }
+
+  get resultBytes(): number {
+    return this.#resultBytes;
   }
 
   /** Whether the results of all sessions have reached their byte limit. */
@@ -310,6 +316,7 @@ export class LeaseTable {
   keep(lease: Lease, session: Session, sequence: number, result: Result): void {
     const before = session.resultBytes;
     session.keep(sequence, result);
+    this.deltaBytes += session.resultBytes - before;
     this.#countResults(lease, session.resultBytes - before);
     this.#digestResult(lease, sequence, result);
     this.#hash.add(this.#digest.a, this.#digest.b);
@@ -330,6 +337,7 @@ export class LeaseTable {
     }
     const removed = this.#removed;
     this.#dirty = [];
+    this.deltaBytes = 0;
     this.#removed = [];
     return { changed, removed };
   }

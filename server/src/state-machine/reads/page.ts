@@ -10,9 +10,9 @@ import { nodeBytes } from "../results/result-bytes.js";
 export type ReadPlace = "outsideLog" | "inLog";
 
 /** An entry as a range returns it. */
-export function returned(entry: Entry, { keysOnly }: Range, place: ReadPlace): Entry {
+export function returned(entry: Entry, { keysOnly, defersValues }: Range, place: ReadPlace): Entry {
   if (keysOnly) return listed(entry);
-  return place === "outsideLog" ? loaded(entry) : entry;
+  return place === "outsideLog" && defersValues !== true ? loaded(entry) : entry;
 }
 
 /**

@@ -2,8 +2,12 @@ import type { Compare, Relation } from "../command.js";
 import type { Entry } from "../keys/entry.js";
 import { type Key, subtreeEnd, subtreeStart } from "../keys/key.js";
 import type { Mvcc } from "../keys/mvcc.js";
+import { valueLength } from "../keys/stored-entry.js";
 import { compareValues } from "../keys/value.js";
 import { compareLeaseIds } from "../leases/lease-id.js";
+import { COMPARED_VALUE, TXN_COMPARED_BYTES_MAX } from "../limits.js";
+import { refuse } from "../results/refusal.js";
+import type { ErrorResult } from "../results/result.js";
 import type { StepBudget } from "../step-budget.js";
 import type { Steps } from "../steps.js";
 
@@ -14,22 +18,36 @@ import type { Steps } from "../steps.js";
  * The subtree of a key is the key itself and all keys that begin with it and a slash. This is not a single
  * range: siblings such as "/a-b" and "/a.b" sort between "/a" and "/a/".
  */
-export function holds(mvcc: Mvcc, compare: Compare, budget: StepBudget): boolean | Steps<boolean> {
+export function holds(
+  mvcc: Mvcc,
+  compare: Compare,
+  budget: StepBudget,
+  comparer: Comparer,
+): boolean | Steps<boolean> {
   const { key, end, subtree } = compare;
   return end === undefined && !subtree
-    ? holdsFor(mvcc.get(key), compare)
-    : comparing(mvcc, compare, end, budget);
+    ? comparer.holdsFor(mvcc.get(key), compare)
+    : comparing(mvcc, compare, end, budget, comparer);
 }
 
-function* comparing(mvcc: Mvcc, compare: Compare, end: Key | undefined, budget: StepBudget): Steps<boolean> {
+function* comparing(
+  mvcc: Mvcc,
+  compare: Compare,
+  end: Key | undefined,
+  budget: StepBudget,
+  comparer: Comparer,
+): Steps<boolean> {
   const { key } = compare;
   if (end !== undefined) {
-    return (yield* comparingAll(mvcc, compare, key, end, budget)) ?? holdsFor(undefined, compare);
+    return (
+      (yield* comparingAll(mvcc, compare, key, end, budget, comparer)) ??
+      comparer.holdsFor(undefined, compare)
+    );
   }
   const own = mvcc.get(key);
-  if (own !== undefined && !holdsFor(own, compare)) return false;
-  const below = yield* comparingAll(mvcc, compare, subtreeStart(key), subtreeEnd(key), budget);
-  return below ?? holdsFor(own, compare);
+  if (own !== undefined && !comparer.holdsFor(own, compare)) return false;
+  const below = yield* comparingAll(mvcc, compare, subtreeStart(key), subtreeEnd(key), budget, comparer);
+  return below ?? comparer.holdsFor(own, compare);
 }
 
 /**
@@ -42,25 +60,65 @@ function* comparingAll(
   from: Key,
   end: Key,
   budget: StepBudget,
+  comparer: Comparer,
 ): Steps<boolean | undefined> {
   const cursor = mvcc.live.seek(from);
   let found: true | undefined;
   for (let key = cursor.key; key !== undefined && (end === "" || key < end); key = cursor.key) {
     if (budget.ends(1)) yield;
-    if (!holdsFor(mvcc.get(key), compare)) return false;
+    if (!comparer.holdsFor(mvcc.get(key), compare)) return false;
     found = true;
     cursor.next();
   }
   return found;
 }
 
-/** Whether a compare holds for one entry; undefined stands for a missing key. */
-export function holdsFor(entry: Entry | undefined, compare: Compare): boolean {
+/** Evaluates the compares of one transaction, and limits the bytes of the values that they read. */
+export class Comparer {
+  /** Counted from lengths alone, so it is the same on every node. */
+  readBytes = 0;
+  readonly #isLimited: boolean;
+
+  constructor(isLimited: boolean) {
+    this.#isLimited = isLimited;
+  }
+
+  /** Defined once the limit is exceeded: the transaction must then be rejected. */
+  get refusal(): ErrorResult | undefined {
+    if (!this.#isLimited || this.readBytes <= TXN_COMPARED_BYTES_MAX) return undefined;
+    return refuse(
+      "TOO_LARGE",
+      `the compares of a transaction can read at most ${TXN_COMPARED_BYTES_MAX} bytes of values: compare revisions, or use smaller ranges`,
+    );
+  }
+
+  /** Whether a compare holds for one entry; undefined stands for a missing key. False beyond the limit. */
+  holdsFor(entry: Entry | undefined, compare: Compare): boolean {
+    this.readBytes += comparedBytes(valueLength(entry), compare);
+    return this.refusal === undefined && holdsFor(entry, compare);
+  }
+}
+
+/** What a compare reads of a value of this length: nothing if the lengths decide it. */
+export function comparedBytes(length: number, { target, relation }: Compare): number {
+  if (target.kind !== "value" || target.value.length === 0) return 0;
+  if ((relation === "equal" || relation === "notEqual") && length !== target.value.length) return 0;
+  return length > COMPARED_VALUE.fromBytes ? Math.max(length, COMPARED_VALUE.bytesMin) : length;
+}
+
+function holdsFor(entry: Entry | undefined, compare: Compare): boolean {
   const target = compare.target;
   switch (target.kind) {
-    case "value":
+    case "value": {
       // A missing key has no value to compare, so even "not equal" fails.
-      return entry !== undefined && related(compareValues(entry.value, target.value), compare.relation);
+      if (entry === undefined) return false;
+      const length = valueLength(entry);
+      const isRead = comparedBytes(length, compare) > 0;
+      return related(
+        isRead ? compareValues(entry.value, target.value) : length - target.value.length,
+        compare.relation,
+      );
+    }
     case "version":
     case "createRevision":
     case "modRevision":

@@ -1,4 +1,4 @@
-import type { Txn, TxnOperation } from "../command.js";
+import type { CommandBody, Compare, Txn, TxnOperation } from "../command.js";
 
 /** Whether no branch of a transaction puts or deletes. */
 export function isReadOnly(txn: Txn): boolean {
@@ -8,6 +8,25 @@ export function isReadOnly(txn: Txn): boolean {
 /** Whether some branch of a transaction reads at a given revision. */
 export function readsPast(txn: Txn): boolean {
   return has(txn, (operation) => operation.kind === "range" && operation.revision !== 0);
+}
+
+/**
+ * The most stored values that the compares and puts of a command read, in any state, apart from those that
+ * are no larger than a value in the command itself.
+ */
+export function valueReadsOf(body: CommandBody | TxnOperation): number {
+  if (body.kind !== "txn") return Number(body.kind === "put" && body.ignoreValue);
+  let reads = 0;
+  for (const compare of body.compares) reads += valueReadsOfCompare(compare);
+  for (const operation of body.then) reads += valueReadsOf(operation);
+  for (const operation of body.otherwise) reads += valueReadsOf(operation);
+  return reads;
+}
+
+function valueReadsOfCompare({ target, end, subtree, relation }: Compare): number {
+  if (target.kind !== "value") return 0;
+  if (end !== undefined || subtree) return Number.POSITIVE_INFINITY;
+  return Number(relation === "less" || relation === "greater");
 }
 
 function has({ then, otherwise }: Txn, matches: (operation: TxnOperation) => boolean): boolean {

@@ -1,6 +1,7 @@
 import type { DeleteRange, Put, Txn, TxnOperation } from "../command.js";
 import type { Mvcc } from "../keys/mvcc.js";
-import { TXN_PAST_BYTES_MAX } from "../limits.js";
+import { valueLength } from "../keys/stored-entry.js";
+import { TXN_KEPT_BYTES_MAX, TXN_PAST_BYTES_MAX } from "../limits.js";
 import { checkRevision, readRange } from "../reads/range-read.js";
 import { refuse } from "../results/refusal.js";
 import type { ErrorResult, Result, TxnResult } from "../results/result.js";
@@ -9,7 +10,7 @@ import type { SpaceGuard } from "../space/space-guard.js";
 import type { StepBudget } from "../step-budget.js";
 import type { Steps } from "../steps.js";
 import type { Writer } from "../writer.js";
-import { holds } from "./compare.js";
+import { Comparer, holds } from "./compare.js";
 import { duplicateKey } from "./txn-check.js";
 
 /**
@@ -28,10 +29,13 @@ export function* applyingTxn(
   const key = duplicateKey(txn);
   if (key !== undefined) return refuse("INVALID_ARGUMENT", `the transaction changes "${key}" twice`);
   const path: boolean[] = [];
-  yield* deciding(mvcc, txn, path, budget);
+  const comparer = new Comparer(txn.limitsValueReads === true);
+  yield* deciding(mvcc, txn, path, budget, comparer);
   const run = new TxnRun(mvcc, writer, path, budget);
   const refusal =
+    comparer.refusal ??
     run.check(txn) ??
+    (txn.limitsValueReads === true ? checkKeptValues(mvcc, run.rewound().writes(txn)) : undefined) ??
     (txn.limitsPastReads === true ? yield* run.rewound().measuringPastReads(txn) : undefined) ??
     (spaceGuard.isLimited
       ? yield* spaceGuard.checkingAll(run.rewound().writes(txn), txn.usesReserve === true, budget)
@@ -42,19 +46,36 @@ export function* applyingTxn(
 /**
  * Appends the outcome of the transaction's compares, and of those nested in its chosen branch, depth first.
  */
-function* deciding(mvcc: Mvcc, txn: Txn, path: boolean[], budget: StepBudget): Steps<void> {
+function* deciding(
+  mvcc: Mvcc,
+  txn: Txn,
+  path: boolean[],
+  budget: StepBudget,
+  comparer: Comparer,
+): Steps<void> {
   let succeeded = true;
   for (const compare of txn.compares) {
     // Comparing a value may read it from the storage.
     if (budget.ends(0)) yield;
-    const held = holds(mvcc, compare, budget);
+    const held = holds(mvcc, compare, budget, comparer);
     succeeded = typeof held === "boolean" ? held : yield* held;
     if (!succeeded) break;
   }
   path.push(succeeded);
   for (const operation of succeeded ? txn.then : txn.otherwise) {
-    if (operation.kind === "txn") yield* deciding(mvcc, operation, path, budget);
+    if (operation.kind === "txn") yield* deciding(mvcc, operation, path, budget, comparer);
   }
+}
+
+function checkKeptValues(mvcc: Mvcc, writes: readonly (Put | DeleteRange)[]): ErrorResult | undefined {
+  let bytes = 0;
+  for (const write of writes)
+    if (write.kind === "put" && write.ignoreValue) bytes += valueLength(mvcc.get(write.key));
+  if (bytes <= TXN_KEPT_BYTES_MAX) return undefined;
+  return refuse(
+    "TOO_LARGE",
+    `the puts of a transaction can keep at most ${TXN_KEPT_BYTES_MAX} bytes of existing values: split it`,
+  );
 }
 
 /** Walks the chosen path, taking the decisions in the order in which they were made. */

@@ -1,10 +1,11 @@
-import type { Database } from "better-sqlite3";
+import type { Database, Statement } from "better-sqlite3";
 import { valueFromBytes } from "../../codec/bytes.js";
 import { attributed, type Change } from "../../state-machine/keys/entry.js";
 import type { UserNames } from "../../state-machine/keys/user-names.js";
 import type { ImageChange } from "../../state-machine/state-image.js";
 import { checksumOf } from "../checksum.js";
 import { CorruptData } from "../errors.js";
+import { damageOf } from "../sqlite.js";
 import { type ChangeNumbers, DELETE, damagedChange, deletion, LARGE_PUT, noBytes } from "./change-row.js";
 import { summaryAt } from "./large-values.js";
 import { leaseIdIn } from "./state-tables.js";
@@ -25,42 +26,66 @@ interface PageRow {
 type Numbers = [...ChangeNumbers, valueBytes: number, checksum: number, user?: string];
 
 /**
- * Every stored change, in order and without `previous`. Each page of them is read as one row: a start reads
+ * Reads stored changes in order, without `previous`. Each page of them is read as one row: a start reads
  * millions of changes, and most of the cost is per row. Numbers as JSON take a third of the time of whole
  * rows; by column, or in a text format of our own, they would be a fifth quicker. `changeOf` reads a single
  * change whose value is too large for a page.
- * @throws CorruptData when one is not what was written.
  */
-export function* readChanges(
-  db: Database,
-  file: string,
-  names: UserNames,
-  hasUsers: boolean,
-  changeOf: (seq: number) => Change | undefined,
-): Generator<ImageChange> {
-  // Both aggregates see the rows in the same order; if it were not by number, the state machine would refuse
-  // them. Of a row with a large value, no column behind that is asked for, and no subquery passes it on:
-  // either would read the whole value.
-  const isLarge = `length(value) > ${PAGED_VALUE_BYTES_MAX}`;
-  const selectPage = db.prepare<{ next: number }, PageRow>(
-    `SELECT
+export class ChangePages {
+  readonly #select: Statement<[{ next: number; count: number }], PageRow>;
+  readonly #file: string;
+  readonly #names: UserNames;
+  readonly #changeOf: (seq: number) => Change;
+
+  constructor(
+    db: Database,
+    file: string,
+    names: UserNames,
+    hasUsers: boolean,
+    changeOf: (seq: number) => Change,
+  ) {
+    this.#file = file;
+    this.#names = names;
+    this.#changeOf = changeOf;
+    // Both aggregates see the rows in the same order; if it were not by number, the state machine would
+    // refuse them. Of a row with a large value, no column behind that is asked for, and no subquery passes it
+    // on: either would read the whole value.
+    const isLarge = `length(value) > ${PAGED_VALUE_BYTES_MAX}`;
+    this.#select = db.prepare(
+      `SELECT
        json_group_array(CASE WHEN ${isLarge} THEN json_array(seq, 0, 0, 0, 0, 0, length(key), length(value), 0)
          ELSE json_array(
            seq, revision, put, create_revision, version, ${leaseIdIn("lease")}, length(key), coalesce(length(value), -1),
            checksum${hasUsers ? ", user" : ""}) END) AS numbers,
        CAST(group_concat(key || CASE WHEN ${isLarge} THEN x'' ELSE coalesce(value, x'') END, '') AS BLOB) AS bytes
      FROM change WHERE seq BETWEEN @next AND (
-       SELECT max(seq) FROM (SELECT seq FROM change WHERE seq >= @next ORDER BY seq LIMIT ${PAGE_CHANGES}))`,
-  );
-  for (let next = 0; ; ) {
-    const page = selectPage.get({ next });
-    const rows = page === undefined ? [] : (JSON.parse(page.numbers) as Numbers[]);
-    const last = rows[rows.length - 1];
-    if (last === undefined) return;
-    for (const change of changesOf(rows, page?.bytes ?? Buffer.alloc(0), file, names)) {
-      yield typeof change === "number" ? wholeChange(change, file, changeOf) : change;
+       SELECT max(seq) FROM (SELECT seq FROM change WHERE seq >= @next ORDER BY seq LIMIT @count + 0))`,
+    );
+  }
+
+  /**
+   * The changes from `seq` on, read lazily and at most `count` at a time.
+   * @throws CorruptData when one is not what was written.
+   */
+  *from(seq: number, count = PAGE_CHANGES): Generator<ImageChange> {
+    for (let next = seq; ; ) {
+      const page = this.#page(next, Math.min(count, PAGE_CHANGES));
+      const rows = page === undefined ? [] : (JSON.parse(page.numbers) as Numbers[]);
+      const last = rows[rows.length - 1];
+      if (last === undefined) return;
+      for (const change of changesOf(rows, page?.bytes ?? Buffer.alloc(0), this.#file, this.#names)) {
+        yield typeof change === "number" ? this.#changeOf(change) : change;
+      }
+      next = last[0] + 1;
     }
-    next = last[0] + 1;
+  }
+
+  #page(next: number, count: number): PageRow | undefined {
+    try {
+      return this.#select.get({ next, count });
+    } catch (error) {
+      throw damageOf(this.#file, error);
+    }
   }
 }
 
@@ -110,10 +135,4 @@ function changesOf(
   if (at !== bytes.length)
     throw new CorruptData(`${file}: a page of changes does not have its declared size`);
   return changes;
-}
-
-function wholeChange(seq: number, file: string, changeOf: (seq: number) => Change | undefined): Change {
-  const change = changeOf(seq);
-  if (change === undefined) throw new CorruptData(`${file}: change ${seq} vanished while it was read`);
-  return change;
 }

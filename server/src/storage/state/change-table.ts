@@ -1,34 +1,24 @@
 import type { Database, Statement } from "better-sqlite3";
 import { bounds } from "../../bounds.js";
+import { asBuffer } from "../../codec/bytes.js";
 import type { Change } from "../../state-machine/keys/entry.js";
+import type { Key } from "../../state-machine/keys/key.js";
 import { UserNames } from "../../state-machine/keys/user-names.js";
 import type { ImageChange } from "../../state-machine/state-image.js";
+import { CorruptData } from "../errors.js";
 import { ChangeInsert } from "./change-insert.js";
-import { readChanges } from "./change-pages.js";
+import { ChangePages } from "./change-pages.js";
 import {
   type ChangeRow,
   damagedChange,
   LARGE_PUT,
+  noBytes,
   type RowContent,
   rowChecksum,
   toChange,
 } from "./change-row.js";
-import { hasLargeValue, LargeValues } from "./large-values.js";
+import { hasLargeValue, LargeValues, summaryAt } from "./large-values.js";
 import { formatOf, LARGE_VALUES_STATE_FORMAT, leaseIdIn } from "./state-tables.js";
-
-/** Bytes of a value that take as long to verify as a row does, and bytes of the numbers in a row. */
-const ROW_COST_BYTES = 1_024;
-const ROW_NUMBERS_BYTES = 24;
-
-/** The outcome of verifying a part of the history. */
-export interface Verified {
-  /** Undefined at the end. */
-  readonly nextSeq: number | undefined;
-  /** Rows that still hold a large value, although the file has a table for those. */
-  readonly misplaced: readonly RowContent[];
-  /** Bytes of the rows without their large values. */
-  readonly indexBytes: number;
-}
 
 export function hasUsersColumn(db: Database): boolean {
   // Reading a table makes SQLite notice a schema that another connection has changed.
@@ -43,7 +33,8 @@ export function hasUsersColumn(db: Database): boolean {
 export class ChangeTable {
   /** Whether the table has a column for users. */
   readonly hasUsers: boolean;
-  readonly #separatesValues: boolean;
+  /** Whether the file has a table for large values. */
+  readonly separatesValues: boolean;
   #preparedValues: LargeValues | undefined;
   readonly #db: Database;
   readonly #file: string;
@@ -52,6 +43,7 @@ export class ChangeTable {
   readonly #selectFrom: Statement<[number], ChangeRow>;
   readonly #selectBefore: Statement<[number], ChangeRow>;
   readonly #selectPosition: Statement<[number], { seq: number; revision: number }>;
+  readonly #pages: ChangePages;
   readonly #insert: ChangeInsert;
   readonly #delete: Statement<[number, number]>;
 
@@ -59,19 +51,20 @@ export class ChangeTable {
     this.#db = db;
     this.#file = file;
     this.hasUsers = hasUsersColumn(db);
-    this.#separatesValues = formatOf(db) >= LARGE_VALUES_STATE_FORMAT;
+    this.separatesValues = formatOf(db) >= LARGE_VALUES_STATE_FORMAT;
     const columns = `seq, revision, key, put, value, create_revision AS createRevision, version, ${leaseIdIn("lease")} AS lease,
       checksum${this.hasUsers ? ", user" : ""}`;
     this.#select = db.prepare(`SELECT ${columns} FROM change WHERE seq = ?`);
     this.#selectFrom = db.prepare(`SELECT ${columns} FROM change WHERE seq >= ? ORDER BY seq`);
     this.#selectBefore = db.prepare(`SELECT ${columns} FROM change WHERE seq < ? ORDER BY seq DESC LIMIT 1`);
     this.#selectPosition = db.prepare("SELECT seq, revision FROM change WHERE seq >= ? ORDER BY seq LIMIT 1");
+    this.#pages = new ChangePages(db, file, this.#names, this.hasUsers, (seq) => this.#whole(seq));
     this.#insert = new ChangeInsert(db, this.hasUsers);
     this.#delete = db.prepare("DELETE FROM change WHERE seq BETWEEN ? AND ?");
   }
 
   /** Prepared on first use: another connection may add the table at any time. */
-  get #largeValues(): LargeValues {
+  get largeValues(): LargeValues {
     this.#preparedValues ??= new LargeValues(this.#db, this.#file);
     return this.#preparedValues;
   }
@@ -84,7 +77,7 @@ export class ChangeTable {
   /** Inserts rows, in order. To be called within a transaction. */
   append(rows: Iterable<RowContent>): void {
     for (const row of rows) {
-      this.#insert.add(this.#separatesValues && hasLargeValue(row) ? this.#largeValues.store(row) : row);
+      this.#insert.add(this.separatesValues && hasLargeValue(row) ? this.largeValues.store(row) : row);
     }
     this.#insert.finish();
   }
@@ -97,7 +90,7 @@ export class ChangeTable {
       let last = first;
       for (at += 1; sorted[at] === last + 1; at += 1) last += 1;
       this.#delete.run(first, last);
-      if (this.#separatesValues) this.#largeValues.delete(first, last);
+      if (this.separatesValues) this.largeValues.delete(first, last);
     }
   }
 
@@ -110,59 +103,66 @@ export class ChangeTable {
     return row === undefined ? undefined : this.#changeOf(row);
   }
 
+  /** The same with a summary in place of a large value. */
+  summarized(seq: number): ImageChange | undefined {
+    const row = this.#select.get(seq);
+    if (row === undefined) return undefined;
+    this.#checkRow(row);
+    if (row.put !== LARGE_PUT) return toChange(row, this.#names, undefined);
+    return { ...toChange(row, this.#names, noBytes), summary: summaryAt(asBuffer(row.value ?? noBytes), 0) };
+  }
+
   /** Every change, in order and without `previous`, read lazily. */
   all(): Generator<ImageChange> {
-    return readChanges(this.#db, this.#file, this.#names, this.hasUsers, (seq) => this.get(seq));
+    return this.#pages.from(0);
   }
 
   /**
    * Up to `limit` changes from `revision` on, in order and without `previous`, and none before `seq`.
-   * None are after `lastSeq`, and they are fewer if their values are large.
+   * None are after `lastSeq`, and they are fewer if their values are large. A large value is empty
+   * unless `needsValue` accepts its key.
    * @throws CorruptData when one is not what was written.
    */
-  from(revision: number, limit: number, seq: number, lastSeq: number): Change[] {
+  from(
+    revision: number,
+    limit: number,
+    seq: number,
+    lastSeq: number,
+    needsValue: (key: Key) => boolean,
+  ): Change[] {
     const first = this.#firstSeqOf(revision, lastSeq);
     // The search trusts what it reads. That this row is sound shows that it ended in the right place.
     const before = this.#selectBefore.get(first);
     if (before !== undefined) this.#checkRow(before);
     const changes: Change[] = [];
     let bytes = 0;
-    for (const row of this.#selectFrom.iterate(Math.max(first, seq))) {
-      if (changes.length >= limit || row.seq > lastSeq || bytes >= bounds.watchCatchUpBytesMax) break;
-      const change = this.#changeOf(row);
-      bytes += change.entry?.value.length ?? 0;
-      changes.push(change);
+    for (const found of this.#pages.from(Math.max(first, seq), limit)) {
+      if (found.seq > lastSeq) break;
+      const change = found.summary !== undefined && needsValue(found.key) ? this.#whole(found.seq) : found;
+      bytes += change.key.length + (change.entry?.value.length ?? 0);
+      if (changes.push(change) >= limit || bytes >= bounds.watchCatchUpBytesMax) break;
     }
     return changes;
   }
 
   /**
-   * Reads and checks about `bytesMax` of changes and values, from `seq` on.
+   * The rows from `seq` on, in order.
    * @throws CorruptData when one is not what was written.
    */
-  verify(seq: number, bytesMax: number): Verified {
-    const misplaced: RowContent[] = [];
-    let [bytes, indexBytes] = [0, 0];
+  *rows(seq: number): Generator<RowContent> {
+    let lowest = seq;
     for (const row of this.#selectFrom.iterate(seq)) {
-      if (bytes >= bytesMax) return { nextSeq: row.seq, misplaced, indexBytes };
-      bytes += ROW_COST_BYTES + ((this.#checked(row) ?? row.value)?.length ?? 0);
-      const isLarge = hasLargeValue(row);
-      indexBytes += ROW_NUMBERS_BYTES + row.key.length + (isLarge ? 0 : (row.value?.length ?? 0));
-      if (isLarge && this.#separatesValues) misplaced.push(row);
+      this.#checkRow(row);
+      if (row.seq < lowest) throw new CorruptData(`${this.#file}: change ${row.seq} is out of order`);
+      lowest = row.seq + 1;
+      yield row;
     }
-    return { nextSeq: undefined, misplaced, indexBytes };
   }
 
-  /** Verifies everything, and returns the bytes of the index. `checkWanted` may throw to end that. */
-  verifyAll(checkWanted: () => void = () => undefined): number {
-    let total = 0;
-    for (let seq: number | undefined = 0; seq !== undefined; ) {
-      checkWanted();
-      const { nextSeq, indexBytes }: Verified = this.verify(seq, bounds.scrubRoundBytes);
-      total += indexBytes;
-      seq = nextSeq;
-    }
-    return total;
+  #whole(seq: number): Change {
+    const change = this.get(seq);
+    if (change === undefined) throw new CorruptData(`${this.#file}: change ${seq} is missing`);
+    return change;
   }
 
   #changeOf(row: ChangeRow): Change {
@@ -172,7 +172,7 @@ export class ChangeTable {
   /** Checks a row, and returns the large value that it refers to, if any. */
   #checked(row: ChangeRow): Uint8Array | undefined {
     this.#checkRow(row);
-    return row.put === LARGE_PUT ? this.#largeValues.load(row) : undefined;
+    return row.put === LARGE_PUT ? this.largeValues.load(row) : undefined;
   }
 
   #checkRow(row: ChangeRow): void {
@@ -190,7 +190,7 @@ export class ChangeTable {
       // Numbers have gaps where history was compacted, so a probe finds the next existing one.
       const found = this.#selectPosition.get(middle);
       if (found === undefined || found.revision >= revision) high = middle;
-      else low = found.seq + 1;
+      else low = Math.max(middle, found.seq) + 1;
     }
     return low;
   }

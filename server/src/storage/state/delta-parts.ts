@@ -1,6 +1,7 @@
 import { bounds } from "../../bounds.js";
 import type { Change } from "../../state-machine/keys/entry.js";
 import type { LeaseId } from "../../state-machine/leases/lease-id.js";
+import { resultBytes } from "../../state-machine/results/result-bytes.js";
 import type { LeaseImage, StateDelta } from "../../state-machine/state-image.js";
 import { packChanges } from "./packed-changes.js";
 import { encodeLease, encodeMember } from "./state-records.js";
@@ -24,14 +25,14 @@ export function* partsOf(delta: StateDelta): Generator<DeltaPart | undefined, vo
   yield* slices(delta.forgotten, rowsOfId, (seqs) => ({ kind: "forgotten", seqs }));
   yield* slices(delta.leasesRemoved, rowsOfId, (ids) => ({ kind: "leasesRemoved", ids }));
   yield* slices(delta.leases, rowsOfLease, packLeases);
-  const { quotas, limits, historyId, meta } = delta;
+  const { quotas, limits, historyId, inventory, meta } = delta;
   const members = delta.members?.map((member) => ({
     id: member.memberId,
     record: Uint8Array.from(encodeMember(member)),
   }));
   // A view would take its whole buffer to the other thread.
   const configuration = new Uint8Array(meta.configuration);
-  yield { kind: "commit", members, quotas, limits, historyId, meta: { ...meta, configuration } };
+  yield { kind: "commit", members, quotas, limits, historyId, inventory, meta: { ...meta, configuration } };
 }
 
 function* slices<Item>(
@@ -54,7 +55,11 @@ function* slices<Item>(
 /** Every KiB of a value counts as a row. */
 const rowsOfChange = ({ entry }: Change): number => 1 + ((entry?.value.length ?? 0) >>> 10);
 const rowsOfId = (): number => 1 / IDS_PER_ROW;
-const rowsOfLease = ({ session }: LeaseImage): number => ROWS_PER_LEASE + (session?.results.length ?? 0);
+const rowsOfLease = ({ session }: LeaseImage): number =>
+  (session?.results ?? []).reduce(
+    (rows, [, result]) => rows + 1 + (resultBytes(result) >>> 10),
+    ROWS_PER_LEASE,
+  );
 
 function packLeases(leases: readonly LeaseImage[]): DeltaPart {
   const records = leases.map(encodeLease);

@@ -45,9 +45,12 @@ export class LargeValues {
   readonly #insert: Statement<[number, Uint8Array]>;
   readonly #delete: Statement<[number, number]>;
 
-  constructor(db: Database, file: string) {
+  /** Values are read from the attached database `schema`, and written to the main one. */
+  constructor(db: Database, file: string, schema = "main") {
     this.#file = file;
-    this.#select = db.prepare<[number], Buffer>("SELECT bytes FROM large_value WHERE seq = ?").pluck();
+    this.#select = db
+      .prepare<[number], Buffer>(`SELECT bytes FROM ${schema}.large_value WHERE seq = ?`)
+      .pluck();
     this.#insert = db.prepare("INSERT INTO large_value VALUES (?, ?)");
     this.#delete = db.prepare("DELETE FROM large_value WHERE seq BETWEEN ? AND ?");
   }
@@ -77,6 +80,13 @@ export class LargeValues {
       throw new CorruptData(`${this.#file}: the value of change ${seq} does not match its checksum`);
     }
     return new Uint8Array(value.buffer, value.byteOffset, value.length);
+  }
+
+  /** Loads a value, and stores it in the main database. */
+  copy(row: RowContent): Uint8Array {
+    const value = this.load(row);
+    this.#insert.run(row.seq, value);
+    return value;
   }
 
   delete(firstSeq: number, lastSeq: number): void {

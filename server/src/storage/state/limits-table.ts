@@ -1,5 +1,6 @@
 import type { Database } from "better-sqlite3";
 import type { Limits } from "../../state-machine/index.js";
+import { hasTable } from "../sqlite.js";
 import { raiseToLevel13 } from "./state-tables.js";
 
 interface NewerRow {
@@ -62,5 +63,5 @@ export function readLimits(db: Database): Limits | undefined {
 }
 
 function hasNewer(db: Database): boolean {
-  return db.prepare("SELECT 1 FROM sqlite_schema WHERE name = 'request_limits'").get() !== undefined;
+  return hasTable(db, "request_limits");
 }

@@ -91,5 +91,11 @@ export class MemoryState implements StateStorage {
 
   async separateValues(): Promise<void> {}
 
-  close(): void {}
+  async stopWriting(): Promise<void> {}
+
+  replaceWith(file: string): never {
+    throw new Error(`${file}: a state in memory cannot be replaced with a file`);
+  }
+
+  async close(): Promise<void> {}
 }

@@ -3,14 +3,17 @@ import type { StateMeta } from "../../state-machine/state-image.js";
 import { createPrivately } from "../durable-file.js";
 import { NEW_FILE } from "../sqlite.js";
 import { openSqlite } from "../sqlite-driver.js";
-import { ChangeTable } from "./change-table.js";
+import { LargeValues } from "./large-values.js";
 import { MetaTable } from "./meta-table.js";
+import { PendingDeletions } from "./pending-deletions.js";
+import { formatOf } from "./state-tables.js";
+import { detectingDamage, verifyState } from "./state-verification.js";
 
 /**
  * Copies the rows of a state, as of one transaction, into a new file: so the copy has no free pages, and has
  * the same format. It is not synced. `checkWanted` is called for each row and may throw, which is why this is
  * not SQLite's `VACUUM INTO`: a stopping node could not interrupt that.
- * @throws CorruptData when a change or value is damaged: a backup must not fail only when it is restored.
+ * @throws CorruptData when a row is damaged or missing: a backup must not fail only when it is restored.
  */
 export function copyState(
   from: string,
@@ -25,19 +28,35 @@ export function copyState(
       checkWanted();
       return 1;
     });
-    db.prepare("ATTACH ? AS source").run(from);
-    // Each page is used once.
-    db.exec("PRAGMA main.cache_size = 64; PRAGMA source.cache_size = 64");
-    db.transaction(() => copyTables(db))();
-    db.exec("DETACH source; PRAGMA journal_mode = WAL");
-    new ChangeTable(db, from).verifyAll(checkWanted);
+    // Lets values be inserted while the rows that refer to them are iterated.
+    db.unsafeMode(true);
+    detectingDamage(from, () => {
+      db.prepare("ATTACH ? AS source").run(from);
+      // Each page is used once.
+      db.exec("PRAGMA main.cache_size = 64; PRAGMA source.cache_size = 64; BEGIN");
+      copyTables(db, from);
+      let values: LargeValues | undefined;
+      verifyState(db, from, checkWanted, (row) => {
+        values ??= new LargeValues(db, from, "source");
+        return values.copy(row);
+      });
+    });
+    db.exec("COMMIT; DETACH source; PRAGMA journal_mode = WAL");
     return new MetaTable(db, to).read();
   } finally {
     db.close();
   }
 }
 
-function copyTables(db: Database): void {
+/** Copies all but compacted changes and large values. Those values are copied as they are verified. */
+function copyTables(db: Database, from: string): void {
+  const compacted = Float64Array.from([...new PendingDeletions(db, from, "source").batches()].flat()).sort();
+  let at = 0;
+  // Rows arrive in the order of their seqs.
+  db.function("is_retained", (seq: number) => {
+    while ((compacted[at] ?? seq) < seq) at += 1;
+    return Number(compacted[at] !== seq);
+  });
   const tables = db
     .prepare<[], { name: string; sql: string }>(
       "SELECT name, sql FROM source.sqlite_schema WHERE type = 'table'",
@@ -45,7 +64,11 @@ function copyTables(db: Database): void {
     .all();
   for (const { sql } of tables) db.prepare(sql).run();
   for (const { name } of tables) {
-    db.prepare(`INSERT INTO main."${name}" SELECT * FROM source."${name}" WHERE is_wanted()`).run();
+    if (name === "large_value" || name === "pending_deletion") continue;
+    const retained = name === "change" && compacted.length > 0 ? "AND is_retained(seq)" : "";
+    db.prepare(
+      `INSERT INTO main."${name}" SELECT * FROM source."${name}" WHERE is_wanted() ${retained}`,
+    ).run();
   }
-  db.pragma(`main.user_version = ${Number(db.pragma("source.user_version", { simple: true }))}`);
+  db.pragma(`main.user_version = ${formatOf(db, "source")}`);
 }

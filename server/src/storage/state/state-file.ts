@@ -1,9 +1,9 @@
 import type { StateDelta } from "../../state-machine/state-image.js";
 import { UnusableDataDirectory } from "../errors.js";
-import { damageOf } from "../sqlite.js";
 import { partsOf } from "./delta-parts.js";
 import { StateReader } from "./state-reader.js";
 import { openStateDatabase } from "./state-tables.js";
+import { verifyState } from "./state-verification.js";
 import { StateWriter } from "./state-writer.js";
 
 /** A state file for offline tools: every call blocks. A running node uses `ThreadedState`. */
@@ -21,6 +21,7 @@ export class StateFile extends StateReader {
   /** Writes a delta and its applied index in one transaction. It is durable after `sync`. */
   write(delta: StateDelta): void {
     for (const part of partsOf(delta)) if (part !== undefined) this.#writer.write(part);
+    this.#writer.deleteAllPending();
     this.written(delta.meta);
   }
 
@@ -34,14 +35,15 @@ export class StateFile extends StateReader {
   }
 
   /**
-   * Reads every change and value.
-   * @throws CorruptData when one is not what was written.
+   * Reads every table.
+   * @throws CorruptData when a row is damaged or missing.
    */
   verify(): void {
-    try {
-      this.#writer.changes.verifyAll();
-    } catch (error) {
-      throw damageOf(this.file, error);
-    }
+    verifyState(this.db, this.file);
+  }
+
+  /** Closes the file, with everything written to it durable. */
+  close(): void {
+    this.db.close();
   }
 }

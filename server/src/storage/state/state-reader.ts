@@ -1,30 +1,15 @@
 import type { Database } from "better-sqlite3";
 import { bounds } from "../../bounds.js";
-import { keyFromBytes } from "../../codec/bytes.js";
-import type { SetMember } from "../../state-machine/command.js";
-import type { Change, HistoryReader } from "../../state-machine/keys/entry.js";
-import type { LeaseId } from "../../state-machine/leases/lease-id.js";
-import type { Quota } from "../../state-machine/space/quota.js";
+import type { Change, HistoryReader, ImageChange } from "../../state-machine/keys/entry.js";
+import type { Key } from "../../state-machine/keys/key.js";
 import type { LeaseImage, StateImage, StateMeta } from "../../state-machine/state-image.js";
-import { checksumOf } from "../checksum.js";
-import { CorruptData } from "../errors.js";
 import { damageOf } from "../sqlite.js";
 import { ChangeTable, hasUsersColumn } from "./change-table.js";
-import { readLimits } from "./limits-table.js";
+import { leaseRows } from "./lease-rows.js";
 import { MetaTable } from "./meta-table.js";
-import { decodeLease, decodeMember } from "./state-records.js";
-import { formatOf, HISTORY_ID_STATE_FORMAT, leaseIdIn } from "./state-tables.js";
-
-interface RecordRow {
-  readonly id: number;
-  readonly record: Buffer;
-}
-
-interface LeaseRow {
-  readonly id: LeaseId;
-  readonly record: Buffer;
-  readonly checksum: number;
-}
+import { readSettings } from "./settings-tables.js";
+import { decodeLease } from "./state-records.js";
+import { StateWriter } from "./state-writer.js";
 
 /**
  * Reads the state on disk: one SQLite file, `state.db`. The history is one table by change number,
@@ -47,6 +32,8 @@ export class StateReader implements HistoryReader {
     this.db = db;
     this.file = file;
     try {
+      // A crash may have interrupted a compaction.
+      new StateWriter(db, file).deleteAllPending();
       this.#meta = new MetaTable(db, file);
       this.#changes = new ChangeTable(db, file);
       this.#lastSeq = this.#changes.lastSeq;
@@ -68,7 +55,7 @@ export class StateReader implements HistoryReader {
    * @throws CorruptData when they are not those that were written.
    */
   meta(): StateMeta | undefined {
-    return this.#meta.read();
+    return this.reading(() => this.#meta.read());
   }
 
   /**
@@ -82,10 +69,7 @@ export class StateReader implements HistoryReader {
       meta,
       changes: this.#changes.all(),
       leases: this.#leases(),
-      members: this.#members(),
-      quotas: this.#quotas(),
-      limits: readLimits(this.db),
-      historyId: this.#historyId(),
+      ...this.reading(() => readSettings(this.db)),
     };
   }
 
@@ -94,24 +78,29 @@ export class StateReader implements HistoryReader {
    * @throws CorruptData when it is not what was written.
    */
   change(seq: number): Change | undefined {
-    return this.#reading(() => this.#changes.get(seq));
+    return this.reading(() => this.#changes.get(seq));
+  }
+
+  /** The same with a summary in place of a large value. */
+  summarized(seq: number): ImageChange | undefined {
+    return this.reading(() => this.#changes.summarized(seq));
   }
 
   /**
    * Up to `limit` changes on disk from `revision` on, in order and without `previous`, and none before `seq`.
    * @throws CorruptData when one is not what was written.
    */
-  changesFrom(revision: number, limit: number, seq = 0): Change[] {
-    return this.#reading(() => this.#changes.from(revision, limit, seq, this.#lastSeq));
-  }
-
-  /** Closes the file, with everything written to it durable. */
-  close(): void {
-    this.db.close();
+  changesFrom(
+    revision: number,
+    limit: number,
+    seq = 0,
+    needsValue: (key: Key) => boolean = () => true,
+  ): Change[] {
+    return this.reading(() => this.#changes.from(revision, limit, seq, this.#lastSeq, needsValue));
   }
 
   /** Reads; if SQLite finds the file damaged, the error names it. */
-  #reading<T>(read: () => T): T {
+  protected reading<T>(read: () => T): T {
     try {
       return read();
     } catch (error) {
@@ -120,31 +109,10 @@ export class StateReader implements HistoryReader {
   }
 
   *#leases(): Generator<LeaseImage> {
-    const rows = this.db.prepare<[], LeaseRow>(
-      `SELECT ${leaseIdIn("id")} AS id, record, checksum FROM lease ORDER BY lease.id`,
-    );
-    for (const { id, record, checksum } of rows.iterate()) {
-      if (checksumOf([id], record) !== checksum) {
-        throw new CorruptData(`${this.file}: lease ${id} does not match its checksum`);
-      }
-      yield decodeLease(id, record);
+    try {
+      for (const { id, record } of leaseRows(this.db, this.file)) yield decodeLease(id, record);
+    } catch (error) {
+      throw damageOf(this.file, error);
     }
-  }
-
-  *#members(): Generator<SetMember> {
-    const rows = this.db.prepare<[], RecordRow>("SELECT id, record FROM member ORDER BY id");
-    for (const { record } of rows.iterate()) yield decodeMember(record);
-  }
-
-  *#quotas(): Generator<Quota> {
-    const rows = this.db.prepare<[], { key: Buffer; keysMax: number; bytesMax: number }>(
-      "SELECT key, keys_max AS keysMax, bytes_max AS bytesMax FROM quota ORDER BY key",
-    );
-    for (const { key, ...maxima } of rows.iterate()) yield { key: keyFromBytes(key), ...maxima };
-  }
-
-  #historyId(): string | undefined {
-    if (formatOf(this.db) < HISTORY_ID_STATE_FORMAT) return undefined;
-    return this.db.prepare<[], string>("SELECT history_id FROM history").pluck().get();
   }
 }

@@ -1,7 +1,7 @@
 import type { Database } from "better-sqlite3";
 import { bounds } from "../../bounds.js";
 import { UnusableDataDirectory } from "../errors.js";
-import { connect, openDatabase } from "../sqlite.js";
+import { connect, damageOf, openDatabase } from "../sqlite.js";
 
 /** Format of the tables and of the records in them, in a state whose history has no id. */
 export const STATE_FORMAT = 4;
@@ -27,6 +27,11 @@ export const SECRETS_STATE_FORMAT = 7;
 export const LEVEL_13_STATE_FORMAT = 8;
 /** Adds the table of large values. Used once all members read this format. */
 export const LARGE_VALUES_STATE_FORMAT = 9;
+/**
+ * Added to the stored format while compacted changes wait to be deleted. A version that does not know about
+ * them then rejects the file as too new, instead of as damaged.
+ */
+const DELETING = 1_024;
 
 /**
  * A commit only reaches the operating system: a checkpoint makes it durable, which SQLite must not make
@@ -47,7 +52,7 @@ export function openStateDatabase(file: string): Database {
     return db;
   } catch (error) {
     db.close();
-    throw error;
+    throw damageOf(file, error);
   }
 }
 
@@ -101,14 +106,23 @@ export function prepareTables(db: Database, file: string): void {
   const format = formatOf(db);
   if (format < STATE_FORMAT || format > LARGE_VALUES_STATE_FORMAT) {
     throw new UnusableDataDirectory(
-      `${file} has state format ${format}, but this version of Quorate reads formats ${STATE_FORMAT} to ${LARGE_VALUES_STATE_FORMAT}`,
+      `${file} has state format ${format}, but this version of Quorate reads formats ${STATE_FORMAT} to ${LARGE_VALUES_STATE_FORMAT}: use the version that wrote it`,
     );
   }
 }
 
 /** The format of a file. */
-export function formatOf(db: Database): number {
-  return Number(db.pragma("user_version", { simple: true }));
+export function formatOf(db: Database, schema = "main"): number {
+  return versionOf(db, schema) & ~DELETING;
+}
+
+function versionOf(db: Database, schema = "main"): number {
+  return Number(db.pragma(`${schema}.user_version`, { simple: true }));
+}
+
+/** Records whether compacted changes wait to be deleted, in the transaction that changes that. */
+export function markDeleting(db: Database, isDeleting: boolean): void {
+  db.pragma(`user_version = ${formatOf(db) | (isDeleting ? DELETING : 0)}`);
 }
 
 const historyTable = `
@@ -185,5 +199,5 @@ export function addLargeValues(db: Database): void {
 }
 
 function raiseFormat(db: Database, format: number): void {
-  if (formatOf(db) < format) db.pragma(`user_version = ${format}`);
+  if (formatOf(db) < format) db.pragma(`user_version = ${format | (versionOf(db) & DELETING)}`);
 }

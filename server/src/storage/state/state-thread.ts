@@ -1,6 +1,6 @@
 import { Worker } from "node:worker_threads";
 import type { StateMeta } from "../../state-machine/state-image.js";
-import { CorruptData } from "../errors.js";
+import { CorruptData, NotEnoughSpace } from "../errors.js";
 import type { DeltaPart } from "./state-writer.js";
 
 /** Milliseconds that a node waits for the thread before it closes or replaces the file: a disk may stall. */
@@ -11,11 +11,14 @@ const YOUNG_GENERATION_MB = 3;
 /** The phases of a thread. Long calls end as soon as it is closing. */
 export const RUNNING = 0;
 const CLOSING = 1;
-export const CLOSED = 2;
+/** The process exits: the thread begins no further call. */
+export const EXITING = 2;
 
 export interface ThreadData {
   readonly file: string;
   readonly phase: Int32Array;
+  /** 1 while the thread runs a call. */
+  readonly busy: Int32Array;
 }
 
 /** The calls that `state-worker.ts` implements. */
@@ -25,7 +28,8 @@ export interface StateCalls {
   maintain: { argument: undefined; result: undefined };
   separateValues: { argument: undefined; result: undefined };
   verify: { argument: undefined; result: number };
-  copy: { argument: string; result: StateMeta | undefined };
+  close: { argument: undefined; result: undefined };
+  copy: { argument: { readonly to: string; readonly reserveBytes: number }; result: StateMeta | undefined };
 }
 
 export interface StateRequest<Name extends keyof StateCalls> {
@@ -35,7 +39,7 @@ export interface StateRequest<Name extends keyof StateCalls> {
 
 export type StateResponse =
   | { readonly result: unknown }
-  | { readonly message: string; readonly code?: string | undefined; readonly isDamage?: boolean };
+  | { readonly message: string; readonly code?: string | undefined; readonly name?: string };
 
 /** Beside this file, compiled or bundled. Tests import the sources, which a thread cannot run. */
 const PROGRAM = new URL(
@@ -43,13 +47,26 @@ const PROGRAM = new URL(
   import.meta.url.replace(/\/src(\/storage\/state\/[\w-]+\.ts)$/, "/dist$1"),
 );
 
+const running = new Set<ThreadData>();
+
+/**
+ * An exit terminates all threads, and better-sqlite3 aborts the process if one of them then gets an error.
+ */
+function awaitCallsAtExit(): void {
+  for (const { phase } of running) Atomics.store(phase, 0, EXITING);
+  for (const { busy } of running) Atomics.wait(busy, 0, 1, CLOSE_MS_MAX);
+}
+
+const sharedNumber = (): Int32Array => new Int32Array(new SharedArrayBuffer(4));
+
 /**
  * A thread with its own connection to a state file. It runs calls in order, and keeps the process alive only
  * while one is pending.
  */
 export class StateThread {
   readonly #file: string;
-  readonly #phase = new Int32Array(new SharedArrayBuffer(4));
+  readonly #phase = sharedNumber();
+  #closed: Promise<void> | undefined;
   readonly #worker: Worker;
   /** Oldest first. */
   readonly #pending: ((response: StateResponse) => void)[] = [];
@@ -58,10 +75,17 @@ export class StateThread {
 
   constructor(file: string) {
     this.#file = file;
+    const workerData: ThreadData = { file, phase: this.#phase, busy: sharedNumber() };
     this.#worker = new Worker(PROGRAM, {
-      workerData: { file, phase: this.#phase } satisfies ThreadData,
+      workerData,
       execArgv: [],
       resourceLimits: { maxYoungGenerationSizeMb: YOUNG_GENERATION_MB },
+    });
+    if (running.size === 0) process.on("exit", awaitCallsAtExit);
+    running.add(workerData);
+    this.#worker.on("exit", () => {
+      running.delete(workerData);
+      if (running.size === 0) process.off("exit", awaitCallsAtExit);
     });
     this.#worker.on("message", (response: StateResponse) => {
       this.#pending.shift()?.(response);
@@ -91,21 +115,29 @@ export class StateThread {
         this.#worker.ref();
       }));
     if ("result" in response) return response.result as StateCalls[Name]["result"];
-    const { message, code, isDamage } = response;
-    throw isDamage === true ? new CorruptData(message) : Object.assign(new Error(message), { code });
+    const { message, code } = response;
+    if (response.name === "CorruptData") throw new CorruptData(message);
+    if (response.name === "NotEnoughSpace") throw new NotEnoughSpace(message);
+    throw Object.assign(new Error(message), { code });
   }
 
   /**
-   * Blocks until the thread has run the pending calls and closed the file.
+   * Resolves when the thread has run the pending calls and closed the file.
    * @throws Error when that takes too long.
    */
-  close(): void {
-    if (this.#end !== undefined) return;
-    this.#end = { message: `${this.#file} was closed` };
-    Atomics.store(this.#phase, 0, CLOSING);
-    this.#worker.postMessage("close");
-    if (Atomics.wait(this.#phase, 0, CLOSING, CLOSE_MS_MAX) === "timed-out") {
-      throw new Error(`${this.#file}: a sync did not finish within ${CLOSE_MS_MAX} ms`);
-    }
+  close(): Promise<void> {
+    this.#closed ??= new Promise((resolve, reject) => {
+      Atomics.store(this.#phase, 0, CLOSING);
+      const late = new Error(`${this.#file}: a sync did not finish within ${CLOSE_MS_MAX} ms`);
+      const timer = setTimeout(reject, CLOSE_MS_MAX, late);
+      const closed = (): void => {
+        clearTimeout(timer);
+        resolve();
+      };
+      // If the last writes fail, the log still has their entries.
+      this.call("close", undefined).then(closed, closed);
+      this.#end ??= { message: `${this.#file} was closed` };
+    });
+    return this.#closed;
   }
 }

@@ -1,5 +1,6 @@
 import type { Database } from "better-sqlite3";
 import { bounds } from "../../bounds.js";
+import { detectingDamage, StateVerification } from "./state-verification.js";
 import type { StateWriter } from "./state-writer.js";
 
 /** The value of `PRAGMA auto_vacuum` for a file that can shrink. */
@@ -19,20 +20,21 @@ export function sizeOf(db: Database): { usedBytes: number; freeBytes: number; pa
 
 /**
  * Background work on `state.db`, in rounds of bounded size between two deltas. The scrub verifies every
- * change and value, and moves the large values that older versions wrote to their own table. The vacuum
+ * table, and moves the large values that older versions wrote to their own table. The vacuum
  * returns free pages to the file system.
  */
 export class StateUpkeep {
   readonly #db: Database;
   readonly #writer: StateWriter;
-  /** The changes that the current pass has yet to verify; undefined between two passes. */
-  #pass: { nextSeq: number; readonly lastSeq: number } | undefined;
+  /** Undefined between two passes. */
+  #pass: StateVerification | undefined;
   #nextPassMs = 0;
   #isShrinking = false;
 
   constructor(db: Database, writer: StateWriter) {
     this.#db = db;
     this.#writer = writer;
+    writer.onDeleted = (seqs) => this.#pass?.deleted(seqs);
   }
 
   /** Begins another pass with the next round. */
@@ -43,22 +45,27 @@ export class StateUpkeep {
 
   /** @throws CorruptData when the scrub finds damage. */
   round(nowMs: number): void {
+    const isCompacted = this.#writer.deletePending();
+    // Nothing here is urgent enough to extend a log that a reader keeps from being reused.
+    if (!this.#writer.limitLog()) return;
     const hasMoved = this.#scrub(nowMs);
-    if (this.#vacuum() || hasMoved) this.#writer.sync();
+    if ((isCompacted && this.#vacuum()) || hasMoved) this.#writer.sync();
   }
 
   /** Returns whether it wrote anything. */
   #scrub(nowMs: number): boolean {
     if (this.#pass === undefined && nowMs < this.#nextPassMs) return false;
     const { changes } = this.#writer;
-    this.#pass ??= { nextSeq: 0, lastSeq: changes.lastSeq };
-    const { nextSeq, misplaced } = changes.verify(this.#pass.nextSeq, bounds.scrubRoundBytes);
-    if (nextSeq !== undefined && nextSeq <= this.#pass.lastSeq) this.#pass.nextSeq = nextSeq;
-    else {
+    const file = this.#db.name;
+    const misplaced = detectingDamage(file, () => {
+      this.#pass ??= new StateVerification(this.#db, file);
+      return this.#pass.round(changes);
+    });
+    if (this.#pass?.isDone) {
       this.#pass = undefined;
       this.#nextPassMs = nowMs + bounds.scrubIntervalMs;
     }
-    if (misplaced.length === 0) return false;
+    if (misplaced.length === 0 || !changes.separatesValues) return false;
     this.#db.transaction(() => {
       changes.delete(misplaced.map(({ seq }) => seq));
       changes.append(misplaced);

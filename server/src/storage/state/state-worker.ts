@@ -1,12 +1,15 @@
 // The program of the threads that `state-thread.ts` starts. Everything here may block on the disk.
+
+import { dirname } from "node:path";
 import { parentPort, workerData } from "node:worker_threads";
 import type { Database } from "better-sqlite3";
-import { CorruptData } from "../errors.js";
+import { bounds } from "../../bounds.js";
+import { checkRoom } from "../disk-room.js";
 import { damageOf } from "../sqlite.js";
 import { copyState } from "./state-copy.js";
 import { connectWriter } from "./state-tables.js";
 import {
-  CLOSED,
+  EXITING,
   RUNNING,
   type StateCalls,
   type StateRequest,
@@ -14,9 +17,10 @@ import {
   type ThreadData,
 } from "./state-thread.js";
 import { StateUpkeep } from "./state-upkeep.js";
+import { Interrupted, verifyState } from "./state-verification.js";
 import { StateWriter } from "./state-writer.js";
 
-const { file, phase }: ThreadData = workerData;
+const { file, phase, busy }: ThreadData = workerData;
 let opened: { db: Database; writer: StateWriter; upkeep: StateUpkeep } | undefined;
 /** After an error, every later request fails too: a delta must not be written if an earlier one was lost. */
 let failure: StateResponse | undefined;
@@ -30,7 +34,7 @@ function open(): NonNullable<typeof opened> {
 }
 
 function checkWanted(): void {
-  if (Atomics.load(phase, 0) !== RUNNING) throw new Error(`${file} was closed`);
+  if (Atomics.load(phase, 0) !== RUNNING) throw new Interrupted(`${file} was closed`);
 }
 
 const calls: {
@@ -38,6 +42,7 @@ const calls: {
 } = {
   write: (parts) => {
     for (const part of parts) open().writer.write(part);
+    if (parts.at(-1)?.kind === "commit") open().writer.deletePending();
   },
   sync: () => open().writer.sync(),
   maintain: () => void open().upkeep.round(performance.now()),
@@ -45,8 +50,23 @@ const calls: {
     open().writer.separateValues();
     open().upkeep.restartScrub();
   },
-  verify: () => open().writer.changes.verifyAll(checkWanted),
-  copy: (to) => copyState(file, to, checkWanted),
+  verify: () => verifyState(open().db, file, checkWanted),
+  copy: ({ to, reserveBytes }) => {
+    let nextCheckMs = 0;
+    return copyState(file, to, () => {
+      checkWanted();
+      if (performance.now() < nextCheckMs) return;
+      checkRoom(dirname(to), "a copy of the state", 0, reserveBytes);
+      nextCheckMs = performance.now() + bounds.copySpaceIntervalMs;
+    });
+  },
+  close: () => {
+    if (opened === undefined) return;
+    // A delta that was handed over only in part.
+    if (opened.db.inTransaction) opened.db.exec("ROLLBACK");
+    opened.writer.deletePending(bounds.shutdownGraceMs);
+    opened.writer.sync();
+  },
 };
 
 function respond<Name extends keyof StateCalls>({ name, argument }: StateRequest<Name>): StateResponse {
@@ -56,22 +76,25 @@ function respond<Name extends keyof StateCalls>({ name, argument }: StateRequest
     const error = damageOf(file, thrown);
     const message = error instanceof Error ? error.message : String(error);
     const code = error instanceof Error && "code" in error ? String(error.code) : undefined;
-    failure = { message, code, isDamage: error instanceof CorruptData };
+    failure = { message, code, name: error instanceof Error ? error.name : "" };
     return failure;
   }
 }
 
-function close(): void {
-  try {
-    opened?.db.close();
-  } finally {
-    Atomics.store(phase, 0, CLOSED);
-    Atomics.notify(phase, 0);
-    parentPort?.close();
-  }
+function handle(request: StateRequest<keyof StateCalls>): void {
+  const response = respond(request);
+  if (request.name === "close") opened?.db.close();
+  parentPort?.postMessage(response);
+  if (request.name === "close") parentPort?.close();
 }
 
-parentPort?.on("message", (request: StateRequest<keyof StateCalls> | "close") => {
-  if (request === "close") close();
-  else parentPort?.postMessage(respond(request));
+parentPort?.on("message", (request: StateRequest<keyof StateCalls>) => {
+  // Set before the phase is read, so that an exit either waits for this call or prevents it.
+  Atomics.store(busy, 0, 1);
+  try {
+    if (Atomics.load(phase, 0) !== EXITING) handle(request);
+  } finally {
+    Atomics.store(busy, 0, 0);
+    Atomics.notify(busy, 0);
+  }
 });

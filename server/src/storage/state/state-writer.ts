@@ -1,12 +1,16 @@
 import type { Database, Statement } from "better-sqlite3";
+import { bounds } from "../../bounds.js";
 import { keyToBytes } from "../../codec/bytes.js";
 import type { LeaseId } from "../../state-machine/leases/lease-id.js";
 import type { StateDelta } from "../../state-machine/state-image.js";
 import { checksumOf } from "../checksum.js";
+import { UnusableDataDirectory } from "../errors.js";
 import { ChangeTable } from "./change-table.js";
+import { writeInventory } from "./inventory-table.js";
 import { writeLimits } from "./limits-table.js";
 import { MetaTable } from "./meta-table.js";
 import { type PackedChanges, unpackChanges } from "./packed-changes.js";
+import { PendingDeletions } from "./pending-deletions.js";
 import { addHistoryId, addLargeValues, addSecrets, addUsers, raiseToLevel13 } from "./state-tables.js";
 
 /** The first part of a delta: the formats that it needs. */
@@ -26,7 +30,7 @@ interface Leases {
 }
 
 /** The last part of a delta: the tables that are small whatever has changed. */
-interface Commit extends Pick<StateDelta, "quotas" | "limits" | "historyId" | "meta"> {
+interface Commit extends Pick<StateDelta, "quotas" | "limits" | "historyId" | "inventory" | "meta"> {
   readonly kind: "commit";
   readonly members: readonly { readonly id: number; readonly record: Uint8Array }[] | undefined;
 }
@@ -42,6 +46,9 @@ export type DeltaPart =
 
 /** Writes deltas to `state.db`, each in one transaction. Every call may block on the disk. */
 export class StateWriter {
+  /** Called with the seqs of compacted changes when their rows are deleted. */
+  onDeleted: ((seqs: readonly number[]) => void) | undefined;
+  readonly #pending: PendingDeletions;
   readonly #db: Database;
   readonly #file: string;
   #changes: ChangeTable;
@@ -53,6 +60,7 @@ export class StateWriter {
     this.#db = db;
     this.#file = file;
     this.#changes = new ChangeTable(db, file);
+    this.#pending = new PendingDeletions(db, file);
     this.#meta = new MetaTable(db, file);
     this.#putLease = db.prepare("INSERT OR REPLACE INTO lease VALUES (?, ?, ?)");
     this.#deleteLease = db.prepare("DELETE FROM lease WHERE id = ?");
@@ -89,6 +97,39 @@ export class StateWriter {
     return row?.busy === 0 && row.log === row.checkpointed;
   }
 
+  /**
+   * Makes a checkpoint if the write-ahead log is long. Returns false if it stays long because of a reader.
+   */
+  limitLog(): boolean {
+    const pages = this.#db.prepare<[], { log: number }>("PRAGMA wal_checkpoint(NOOP)").get()?.log ?? 0;
+    const bytes = pages * Number(this.#db.pragma("page_size", { simple: true }));
+    return bytes < bounds.stateCheckpointBytes || this.sync();
+  }
+
+  /**
+   * Deletes compacted changes in bounded transactions, between two deltas, until the time is up or a reader
+   * prevents a checkpoint. Returns whether none are left.
+   */
+  deletePending(durationMs: number = bounds.deletionRoundMs): boolean {
+    const endMs = performance.now() + durationMs;
+    while (!this.#pending.isEmpty) {
+      if (performance.now() >= endMs || !this.limitLog()) return false;
+      this.#db.transaction(() => this.#delete(this.#pending.take())).immediate();
+    }
+    return true;
+  }
+
+  /** @throws UnusableDataDirectory when another process is reading the file. */
+  deleteAllPending(): void {
+    if (this.deletePending(Number.POSITIVE_INFINITY)) return;
+    throw new UnusableDataDirectory(`${this.#file} is in use by another process`);
+  }
+
+  #delete(seqs: readonly number[]): void {
+    this.#changes.delete(seqs);
+    this.onDeleted?.(seqs);
+  }
+
   #write(part: DeltaPart): void {
     switch (part.kind) {
       case "begin":
@@ -96,7 +137,9 @@ export class StateWriter {
       case "changes":
         return this.#changes.append(unpackChanges(part));
       case "forgotten":
-        return this.#changes.delete(part.seqs);
+        return part.seqs.length > bounds.deletedChangesMax
+          ? this.#pending.add(part.seqs)
+          : this.#delete(part.seqs);
       case "leasesRemoved":
         for (const id of part.ids) this.#deleteLease.run(id);
         return;
@@ -125,7 +168,7 @@ export class StateWriter {
     }
   }
 
-  #commit({ members, quotas, limits, historyId, meta }: Commit): void {
+  #commit({ members, quotas, limits, historyId, inventory, meta }: Commit): void {
     const db = this.#db;
     if (members !== undefined) {
       db.exec("DELETE FROM member");
@@ -139,6 +182,7 @@ export class StateWriter {
     }
     if (limits !== undefined) writeLimits(db, limits);
     if (historyId !== undefined) addHistoryId(db, historyId);
+    writeInventory(db, inventory, meta);
     this.#meta.write(meta);
     db.exec("COMMIT");
   }

@@ -1,8 +1,9 @@
 import { statSync } from "node:fs";
-import { afterEach, beforeEach, expect, it } from "vitest";
+import { afterEach, beforeEach, expect, it, vi } from "vitest";
 import { del, put, type TestMachine } from "../../state-machine/machine.test-support.js";
 import { finish } from "../../state-machine/steps.js";
-import { CorruptData } from "../errors.js";
+import * as diskRoom from "../disk-room.js";
+import { CorruptData, NotEnoughSpace } from "../errors.js";
 import { connect } from "../sqlite.js";
 import {
   contentIn,
@@ -12,7 +13,7 @@ import {
   temporaryDirectory,
   withLargeValues,
 } from "./state.test-support.js";
-import { STATE_FORMAT } from "./state-tables.js";
+import { connectWriter, STATE_FORMAT } from "./state-tables.js";
 import { ThreadedState } from "./threaded-state.js";
 
 let file: string;
@@ -99,4 +100,27 @@ it("rejects a copy that would contain a damaged value", async () => {
   await write(withLargeValues(1));
   sql(file, "UPDATE large_value SET bytes = zeroblob(length(bytes))");
   await expect(store.backup(copy)).rejects.toThrow(CorruptData);
+});
+
+it("aborts a copy when the disk reaches its reserve after the copy has begun", async () => {
+  await write(withLargeValues(1));
+  // Only the check on this thread, which precedes the copy.
+  vi.spyOn(diskRoom, "checkRoom").mockReturnValue();
+  await expect(store.backup(copy, 2 ** 60)).rejects.toThrow(NotEnoughSpace);
+  expect(await store.sync()).toBe(true);
+});
+
+it("closes without blocking while its thread waits", async () => {
+  const other = connect(file).exec("BEGIN IMMEDIATE");
+  const written = write(withLargeValues(1));
+  const closed = store.close();
+  other.exec("COMMIT").close();
+  await Promise.all([written, closed]);
+  expect(sql(file, "SELECT revision FROM meta")).toBe(1);
+});
+
+it("has a writer whose checkpoints sync", () => {
+  const db = connectWriter(file);
+  expect(db.pragma("synchronous", { simple: true })).toBeGreaterThan(0);
+  db.close();
 });

@@ -2,6 +2,7 @@ import { dirname } from "node:path";
 import type { StateDelta, StateMeta } from "../../state-machine/state-image.js";
 import type { StateStorage } from "../../state-machine/state-storage.js";
 import type { Steps } from "../../state-machine/steps.js";
+import { replaceDatabase } from "../database-files.js";
 import { checkRoom } from "../disk-room.js";
 import { partsOf } from "./delta-parts.js";
 import { StateReader } from "./state-reader.js";
@@ -60,21 +61,38 @@ export class ThreadedState extends StateReader implements StateStorage {
     return this.#writer.call("verify", undefined);
   }
 
-  async backup(file: string): Promise<StateMeta | undefined> {
-    checkRoom(dirname(file), "a copy of the state", sizeOf(this.db).usedBytes);
+  get copyBytes(): number {
+    return this.reading(() => sizeOf(this.db).usedBytes);
+  }
+
+  async backup(file: string, reserveBytes = 0): Promise<StateMeta | undefined> {
+    checkRoom(dirname(file), "a copy of the state", this.copyBytes, reserveBytes);
     const copier = new StateThread(this.file);
     this.#copiers.add(copier);
     try {
-      return await copier.call("copy", file);
+      return await copier.call("copy", { to: file, reserveBytes });
     } finally {
+      await copier.close();
       this.#copiers.delete(copier);
-      copier.close();
     }
   }
 
-  /** The last connection to close makes a checkpoint, and removes the write-ahead log. */
-  override close(): void {
-    for (const thread of [...this.#copiers, this.#writer]) thread.close();
-    super.close();
+  /** The copies end first: they would keep the writer's last checkpoint from completing. */
+  async stopWriting(): Promise<void> {
+    await Promise.all([...this.#copiers].map((copier) => copier.close()));
+    await this.#writer.close();
+  }
+
+  replaceWith(file: string): ThreadedState {
+    replaceDatabase(this.file, file, () => this.db.close());
+    return ThreadedState.open(this.file);
+  }
+
+  /**
+   * The last connection to close makes a checkpoint and removes the write-ahead log: that is the writer's.
+   */
+  async close(): Promise<void> {
+    this.db.close();
+    await this.stopWriting();
   }
 }

@@ -810,6 +810,12 @@ export function readReportRequest(r: WireReader, end: number): ReportRequest {
 
 export function writeReportResponse(w: WireWriter, m: Written<ReportResponse>): void {
   if (m.$unknown !== undefined) w.unknown(m.$unknown);
+  if (m.checkpointPendingMs !== undefined) {
+    w.int64(m.checkpointPendingMs, 232);
+  }
+  if (m.applyPendingMs !== undefined) {
+    w.int64(m.applyPendingMs, 224);
+  }
   if (m.logPendingMs !== undefined) {
     w.int64(m.logPendingMs, 216);
   }
@@ -1018,6 +1024,12 @@ export function readReportResponse(r: WireReader, end: number): ReportResponse {
         break;
       case 216:
         m.logPendingMs = r.int64();
+        break;
+      case 224:
+        m.applyPendingMs = r.int64();
+        break;
+      case 232:
+        m.checkpointPendingMs = r.int64();
         break;
       default:
         r.leave();

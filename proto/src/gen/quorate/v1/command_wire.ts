@@ -512,6 +512,9 @@ export function readRangeCommand(r: WireReader, end: number): RangeCommand {
 
 export function writeTxnCommand(w: WireWriter, m: Written<TxnCommand>): void {
   if (m.$unknown !== undefined) w.unknown(m.$unknown);
+  if (m.limitsValueReads !== false) {
+    w.bool(m.limitsValueReads, 48);
+  }
   if (m.limitsPastReads !== false) {
     w.bool(m.limitsPastReads, 40);
   }
@@ -543,6 +546,7 @@ export function readTxnCommand(r: WireReader, end: number): TxnCommand {
     otherwise: [],
     usesReserve: false,
     limitsPastReads: false,
+    limitsValueReads: false,
   };
   while (r.at < end) {
     switch (r.tag()) {
@@ -560,6 +564,9 @@ export function readTxnCommand(r: WireReader, end: number): TxnCommand {
         break;
       case 40:
         m.limitsPastReads = r.bool();
+        break;
+      case 48:
+        m.limitsValueReads = r.bool();
         break;
       default:
         r.leave();

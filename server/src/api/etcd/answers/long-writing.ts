@@ -43,17 +43,21 @@ export function* measuring(answer: LongAnswer, form: Form): Steps<number> {
   return length;
 }
 
+/** A nested answer follows its length. It is measured once, so that its bytes need not be kept. */
+const innerLengths = new WeakMap<LongAnswer, number>();
+
 /** In protobuf's wire format, in which the lists of messages that follow each other are one. */
 export const inProtobuf: Form = function* ({ desc, head, list, slices }, emit) {
   const codec = etcdCodecOf(desc);
   emit(codec.encode(head));
   for (const slice of slices) {
     if ("answer" in slice) {
-      const inner = yield* collecting(slice.answer, inProtobuf);
-      const opening = beginning(slice.desc, slice.field, lengthOf(inner));
-      emit(beginning(desc, list, opening.length + lengthOf(inner)));
+      const length = innerLengths.get(slice.answer) ?? (yield* measuring(slice.answer, inProtobuf));
+      innerLengths.set(slice.answer, length);
+      const opening = beginning(slice.desc, slice.field, length);
+      emit(beginning(desc, list, opening.length + length));
       emit(opening);
-      for (const piece of inner) emit(piece);
+      yield* inProtobuf(slice.answer, emit);
     } else emit(codec.encode(onlyList(desc, list, slice)));
     yield;
   }

@@ -48,8 +48,7 @@ export function kvMethods(operations: Operations, headers: Headers): UnaryMethod
         operations.pace,
         client,
       );
-      const isLarge = response instanceof LongAnswer && bytes >= bounds.streamedResponseBytesMin;
-      return isLarge ? new StreamedAnswer(response) : response;
+      return streamedIfLarge(response, bytes);
     }),
     unary(KV.method.put, operationCalls.put, async (request, client) => {
       const put = translated(operations, "put", client, request, toPut);
@@ -59,26 +58,33 @@ export function kvMethods(operations: Operations, headers: Headers): UnaryMethod
     }),
     unary(KV.method.deleteRange, operationCalls.delete, async (request, client) => {
       const command = translated(operations, "delete", client, request, toDelete);
+      const expectedBytes = operations.state.returnedBytesOf(command);
+      if (expectedBytes > bounds.answerBytesMax) await reserved(client, expectedBytes);
       const result = await outcomeOf<DeleteResult>((done) =>
         operations.change(originOf(client), command, done),
       );
       await reservedFor(client, result);
-      return toDeleteResponse(result, headers.at(result.revision));
+      return streamedIfLarge(toDeleteResponse(result, headers.at(result.revision)), resultBytes(result));
     }),
     unary(KV.method.txn, operationCalls.txn, async (request, client) => {
       const txn = translated(operations, "txn", client, request, (given) =>
         toTxn(given, operations.state.requestLimits.txnOperationsMax),
       );
-      if (readsPast(txn) && !isReadOnly(txn)) await reserved(client, TXN_PAST_BYTES_MAX);
+      // Reserved before the write, whose result would otherwise wait in memory without a bound.
+      const expectedBytes = isReadOnly(txn)
+        ? 0
+        : Math.max(operations.state.returnedBytesOf(txn), readsPast(txn) ? TXN_PAST_BYTES_MAX : 0);
+      if (expectedBytes > bounds.answerBytesMax) await reserved(client, expectedBytes);
       const result = await outcomeOf<TxnResult>((done) =>
         operations.change(originOf(client), txn, done),
       ).catch(explained);
       await reservedFor(client, result);
-      return await inTurns(
+      const response = await inTurns(
         answeringTxn(request, result, headers.at(result.revision)),
         operations.pace,
         client,
       );
+      return streamedIfLarge(response, resultBytes(result));
     }),
     unary(
       KV.method.compact,
@@ -90,6 +96,12 @@ export function kvMethods(operations: Operations, headers: Headers): UnaryMethod
       }),
     ),
   ];
+}
+
+/** A large response is encoded while it is sent, so that its values are in memory only once. */
+function streamedIfLarge<Response>(response: Response, bytes: number): Response | StreamedAnswer {
+  const isLarge = response instanceof LongAnswer && bytes >= bounds.streamedResponseBytesMin;
+  return isLarge ? new StreamedAnswer(response) : response;
 }
 
 /** etcd's text for TOO_LARGE would blame the request. */

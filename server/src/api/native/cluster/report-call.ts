@@ -14,7 +14,7 @@ import { busySubtrees } from "./busy-subtrees.js";
 
 /** The sources of a report. */
 export interface Reported {
-  readonly node: Pick<NodeInfo, "disk" | "memory" | "logWrites" | "logPendingMs" | "leadership">;
+  readonly node: Pick<NodeInfo, "disk" | "memory" | "logWrites" | "logPendingMs" | "progress" | "leadership">;
   readonly timing: Pick<ServerOptions, "heartbeatMs" | "electionTimeoutMs">;
   readonly operations: {
     readonly counts: ReadonlyMap<string, number>;
@@ -101,6 +101,12 @@ export function reportOf(reported: Reported, view: StateView): MessageInitShape<
       };
     }),
     failures: [...operations.failures].map(([code, count]) => ({ code, count: whole(count) })),
+    ...(node.progress.applyPendingMs > 0
+      ? { applyPendingMs: whole(Math.ceil(node.progress.applyPendingMs)) }
+      : {}),
+    ...(node.progress.checkpointPendingMs > 0
+      ? { checkpointPendingMs: whole(Math.ceil(node.progress.checkpointPendingMs)) }
+      : {}),
     ...(node.logPendingMs > 0 ? { logPendingMs: whole(Math.ceil(node.logPendingMs)) } : {}),
     logWrites: durationsReport(node.logWrites),
     subtrees: subtrees.map(({ key, changes }) => ({ path: pathOf(key), changes: whole(changes) })),

@@ -1,0 +1,16 @@
+/** When a log index reached its values. It holds at most one mark for each entry that is still awaited. */
+export class IndexTimes {
+  readonly #marks: { readonly index: number; readonly atMs: number }[] = [];
+
+  note(index: number, atMs: number): void {
+    // The log was truncated.
+    while ((this.#marks.at(-1)?.index ?? 0) > index) this.#marks.pop();
+    if (this.#marks.at(-1)?.index !== index) this.#marks.push({ index, atMs });
+  }
+
+  /** When it first exceeded `index`, if it has. Forgets the earlier marks. */
+  passedMs(index: number): number | undefined {
+    while (this.#marks[0] !== undefined && this.#marks[0].index <= index) this.#marks.shift();
+    return this.#marks[0]?.atMs;
+  }
+}

@@ -1,0 +1,68 @@
+import type { Logger } from "pino";
+import { bounds } from "../../bounds.js";
+import type { RaftStatus } from "../../raft/index.js";
+import { IndexTimes } from "./index-times.js";
+
+/** Election timeouts for which a committed entry may wait: one less than its client does. */
+const STALL_TIMEOUTS = 3;
+
+/** What measuring the progress of the state needs. */
+export interface StateProgressParts {
+  readonly raft: { status(): Pick<RaftStatus, "commitIndex" | "appliedIndex"> };
+  readonly state: { readonly flusher: { readonly isBehind: boolean; readonly durableIndex: number } };
+  readonly logger: Pick<Logger, "warn">;
+  readonly tickMs: number;
+  readonly electionTimeoutMs: number;
+}
+
+/**
+ * Measures how long committed entries wait to be applied, and applied ones to become durable in the state.
+ * Counting entries would not show a stall, because a leader that is behind accepts no further ones.
+ */
+export class StateProgress {
+  /** The age of the oldest committed entry that is not applied, in milliseconds; 0 if there is none. */
+  applyPendingMs = 0;
+  /** Milliseconds for which a checkpoint has been needed and none has completed. */
+  checkpointPendingMs = 0;
+  readonly #parts: StateProgressParts;
+  readonly #committed = new IndexTimes();
+  /** Advances by ticks, so that a pause of the process is not a stall. */
+  #clockMs = 0;
+  #durableIndex = 0;
+  #nextWarningMs = 0;
+
+  constructor(parts: StateProgressParts) {
+    this.#parts = parts;
+  }
+
+  /** Whether requests that need the current state are about to time out. */
+  get isStalled(): boolean {
+    return (
+      this.applyPendingMs >= Math.max(bounds.applyStallMsMin, STALL_TIMEOUTS * this.#parts.electionTimeoutMs)
+    );
+  }
+
+  /** Whether this node's storage is the cause. A large entry, in contrast, delays every node alike. */
+  get isWriterStalled(): boolean {
+    return this.isStalled && this.#parts.state.flusher.isBehind;
+  }
+
+  /** To be called on every tick, also between the steps of an entry. */
+  measure(): void {
+    const { raft, state, logger, tickMs } = this.#parts;
+    const { commitIndex, appliedIndex } = raft.status();
+    const { durableIndex } = state.flusher;
+    this.#clockMs += tickMs;
+    this.#committed.note(commitIndex, this.#clockMs);
+    this.applyPendingMs = this.#clockMs - (this.#committed.passedMs(appliedIndex) ?? this.#clockMs);
+    const isWaiting = durableIndex < appliedIndex && durableIndex === this.#durableIndex;
+    this.#durableIndex = durableIndex;
+    this.checkpointPendingMs = isWaiting ? this.checkpointPendingMs + tickMs : 0;
+    if (this.checkpointPendingMs < bounds.checkpointWarningMs || this.#clockMs < this.#nextWarningMs) return;
+    this.#nextWarningMs = this.#clockMs + bounds.checkpointWarningMs;
+    logger.warn(
+      { pendingMs: this.checkpointPendingMs },
+      "no checkpoint of state.db completes, so its write-ahead log and the Raft log keep growing: look for another process that reads the file, a long snapshot copy, or a stalled disk",
+    );
+  }
+}

@@ -1,0 +1,92 @@
+import { createHash } from "node:crypto";
+import { readFileSync } from "node:fs";
+import { crc32 } from "node:zlib";
+import { create } from "@bufbuild/protobuf";
+import { SendSnapshotRequestSchema } from "@quorate/proto";
+import { afterEach, beforeEach, expect, it, vi } from "vitest";
+import { bounds } from "../bounds.js";
+import { StateMachine, UNCOUNTED_VALUE_READS_MAX } from "../state-machine/index.js";
+import { put } from "../state-machine/machine.test-support.js";
+import { LogStore } from "../storage/log/log-store.js";
+import { largeValue, temporaryDirectory } from "../storage/state/state.test-support.js";
+import { StateFile } from "../storage/state/state-file.js";
+import { ThreadedState } from "../storage/state/threaded-state.js";
+import { nextTurn } from "./next-turn.js";
+import type { Node } from "./node.js";
+import { ready, startSingleNode, submit } from "./single-node.test-support.js";
+import { StateKeeper } from "./state/state-keeper.js";
+
+let node: Node;
+let fatal: unknown[];
+
+beforeEach(async () => {
+  fatal = [];
+  node = await startSingleNode(temporaryDirectory(), fatal);
+  await ready(node);
+  await vi.waitUntil(() => node.machine.historyId !== "", 20_000);
+});
+
+afterEach(async () => {
+  await node.stop();
+  expect(fatal).toEqual([]);
+});
+
+it("waits for the storage between small entries that change many stored bytes", async () => {
+  const bytesMax = 100_000;
+  vi.spyOn(bounds, "flushBytesMax", "get").mockReturnValue(bytesMax);
+  vi.spyOn(bounds, "unwrittenBytesMax", "get").mockReturnValue(bytesMax);
+  await submit(node, put("/a", largeValue(0)));
+  const writing = vi.spyOn(ThreadedState.prototype, "writing");
+  const results = await Promise.all(
+    Array.from({ length: 300 }, () => submit(node, put("/a", "", { ignoreValue: true }))),
+  );
+  await node.stop();
+  expect(results.filter(({ kind }) => kind !== "put")).toEqual([]);
+  const largest = Math.max(...writing.mock.calls.map(([delta]) => delta.changes.length));
+  expect(largest).toBeLessThanOrEqual(bytesMax / largeValue(0).length + UNCOUNTED_VALUE_READS_MAX);
+});
+
+/** The node's state as a leader of the next term would have it, a hundred entries later. */
+async function laterState() {
+  const file = temporaryDirectory().stateFile;
+  const { appliedIndex, appliedTerm } = await node.stateCopies.copyTo(file);
+  const store = StateFile.open(file);
+  const machine = StateMachine.open(store.load(), store);
+  for (let step = 1; step <= 100; step += 1) machine.apply(appliedIndex + step, appliedTerm + 1, []);
+  store.write(machine.takeDelta());
+  store.close();
+  const data = readFileSync(file);
+  const term = BigInt(machine.appliedTerm);
+  const sha256 = createHash("sha256").update(data).digest();
+  const snapshot = {
+    lastIndex: BigInt(machine.appliedIndex),
+    lastTerm: term,
+    size: BigInt(data.length),
+    sha256,
+  };
+  return { term, snapshot, data };
+}
+
+it("installs a snapshot only after the running sync of its log has ended", async () => {
+  const { data, ...announced } = await laterState();
+  const { commit } = LogStore.prototype;
+  const held: (() => void)[] = [];
+  vi.spyOn(LogStore.prototype, "commit").mockImplementationOnce(function (this: LogStore, change, done) {
+    commit.call(this, change, (error) => held.push(() => done(error)));
+  });
+  void submit(node, put("/a"));
+  await vi.waitUntil(() => held.length > 0, 20_000);
+  const prepare = vi.spyOn(StateKeeper.prototype, "prepareInstall");
+  const reset = vi.spyOn(LogStore.prototype, "reset");
+  await node.peerCalls.receiveSnapshot(2, create(SendSnapshotRequestSchema, announced));
+  const received = node.peerCalls.receiveSnapshot(
+    2,
+    create(SendSnapshotRequestSchema, { ...announced, data, crc32: crc32(data) }),
+  );
+  await vi.waitUntil(() => prepare.mock.settledResults[0]?.type === "fulfilled", 20_000);
+  for (let turn = 0; turn < 3; turn += 1) await nextTurn();
+  expect(reset).not.toHaveBeenCalled();
+  held[0]?.();
+  expect(await received).toMatchObject({ installed: true });
+  expect(reset).toHaveBeenCalledOnce();
+});

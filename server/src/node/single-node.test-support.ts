@@ -1,0 +1,62 @@
+import { NEWEST_LEVEL } from "@quorate/common/feature-levels";
+import { pino } from "pino";
+import { readOptions } from "../options/read-options.js";
+import type { CommandBody, Result } from "../state-machine/index.js";
+import type { DataDirectory } from "../storage/data-directory.js";
+import { diskStorage } from "../storage/disk-storage.js";
+import { plainDialling } from "../transport/dialling.js";
+import { establishIdentity, knownIdentity, noteStart, started } from "./bootstrap/identity.js";
+import type { Failure } from "./failure.js";
+import { Node } from "./node.js";
+import { NodeStartup } from "./node-startup.js";
+import { sessionless } from "./requests/proposals.js";
+
+const logger = pino({ level: "silent" });
+
+/** Starts the only node of a cluster in this process. The caller stops it. */
+export async function startSingleNode(
+  directory: DataDirectory,
+  fatal: unknown[],
+  flags: readonly string[] = [],
+): Promise<Node> {
+  const cluster = ["--data-dir", directory.path, "--name", "n1", "--initial-cluster", "n1=127.0.0.1:1"];
+  const options = await readOptions([...cluster, ...flags], {});
+  const read = await establishIdentity(
+    directory,
+    knownIdentity(directory, options),
+    options,
+    logger,
+    plainDialling,
+  );
+  const identity = started(read);
+  const node = Node.open({
+    options: {
+      ...options,
+      identity,
+      addressBook: new Map(),
+      clientEndpoint: "127.0.0.1:2",
+      commandFormat: NEWEST_LEVEL,
+    },
+    directory,
+    storage: diskStorage,
+    logger,
+    onFatal: (error) => fatal.push(error),
+  });
+  try {
+    noteStart(directory, read, identity);
+    await new NodeStartup(node, identity, directory, logger, plainDialling).begin();
+  } catch (error) {
+    await node.stop();
+    throw error;
+  }
+  return node;
+}
+
+export function submit(node: Node, body: CommandBody): Promise<Result | Failure> {
+  return new Promise((resolve) => node.submit(sessionless(body), resolve));
+}
+
+/** Resolves when the node leads and serves. */
+export async function ready(node: Node): Promise<void> {
+  while (!node.readiness.ready) await new Promise((resolve) => setTimeout(resolve, 5));
+}

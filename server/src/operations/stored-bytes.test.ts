@@ -1,0 +1,100 @@
+import { levelOf } from "@quorate/common/feature-levels";
+import { beforeAll, expect, it, vi } from "vitest";
+import { decodeBatch, encodeBatch } from "../codec/command-codec.js";
+import { asUnderstood } from "../codec/command-format.js";
+import { sessionless } from "../node/requests/proposals.js";
+import { finish, omitsValues, type Relation, type Result, type Txn } from "../state-machine/index.js";
+import { compareValue, del, put, range, TestMachine, txn } from "../state-machine/machine.test-support.js";
+import { refusalOfRetaining } from "./limits/retained-results.js";
+import { readingTxn } from "./reads/txn-read.js";
+
+const MIB = 2 ** 20;
+const LEVEL = levelOf("valueReadLimits");
+const keys = Array.from({ length: 65 }, (_, key) => `/k/${key}`);
+const t = new TestMachine({}, { inlineValueBytesMax: 1_024, changeLogBytesMax: 0 });
+
+beforeAll(() => {
+  const value = new Uint8Array(MIB);
+  for (const key of keys) t.run(put(key, value));
+  t.flush();
+});
+
+const compares = (count: number, relation: Relation) =>
+  Array.from({ length: count }, () => compareValue("/k/", relation, "x", "/k0"));
+
+/** Applies a transaction as a cluster of that feature level does. */
+function replicated(body: Txn, level = LEVEL): Result | undefined {
+  const command = asUnderstood(sessionless(body), (needed) => needed <= level);
+  const { commands } = decodeBatch(
+    encodeBatch({ origin: 1n, batchId: 1, commands: command ? [command] : [] }),
+    level,
+  );
+  const [result] = commands.map((each) => t.command(each));
+  t.flush();
+  return result;
+}
+
+const ways = [
+  ["in the log", (body: Txn) => replicated(body)],
+  ["as a read", (body: Txn) => finish(readingTxn(() => t.machine, body, true))],
+] as const;
+
+it.each(ways)("a compare %s decides equality by length, without loading a value", (_, run) => {
+  const load = vi.spyOn(t.disk, "change");
+  expect(run(txn(compares(128, "notEqual"), []))).toMatchObject({ succeeded: true });
+  expect(run(txn(compares(1, "equal"), []))).toMatchObject({ succeeded: false });
+  expect(load.mock.calls.length).toBe(0);
+});
+
+it.each(ways)("compares %s read at most 256 MiB", (_, run) => {
+  expect(run(txn(compares(3, "less"), []))).toMatchObject({ succeeded: true });
+  const load = vi.spyOn(t.disk, "change");
+  expect(run(txn([], [txn(compares(100, "less"), [])]))).toMatchObject({ code: "TOO_LARGE" });
+  expect(load.mock.calls.length).toBe(256);
+});
+
+it("a transaction keeps at most 64 MiB of values, or changes nothing", () => {
+  const puts = keys.map((key) => put(key, "", { ignoreValue: true }));
+  const { hash } = t.machine;
+  expect(replicated(txn([], puts))).toMatchObject({ code: "TOO_LARGE" });
+  expect(t.machine.hash).toBe(hash);
+  expect(replicated(txn([], puts.slice(1), puts))).toMatchObject({ succeeded: true });
+});
+
+it("no limit applies while a member would not apply it", () => {
+  expect(replicated(txn(compares(5, "less"), []), LEVEL - 1)).toMatchObject({ succeeded: true });
+});
+
+it("a node without the caller loads only the results that a session retains", () => {
+  const command = sessionless(txn([], [range("/k/1")]));
+  const commands = [command, { ...command, sessionId: t.session(), sequence: 1 }];
+  const { results } = t.machine.begin(t.machine.appliedIndex + 1, 1, commands, undefined, false).finish();
+  expect(results.map(omitsValues)).toEqual([true, false]);
+  expect(t.machine.deltaBytes).toBeGreaterThan(MIB);
+});
+
+it.each([
+  [put("/k/1"), 0, 0],
+  [put("/k/1", "", { ignoreValue: true, returnPrevious: true }), 1, 1],
+  [del("/k", { subtree: true, returnPrevious: true }), 0, 65],
+  [txn(compares(20, "less"), [range("/k/", { end: "/k0", limit: 3 })]), 20 * 65, 3],
+  [txn(compares(20, "equal"), [range("/k/", { end: "/k0", keysOnly: true })]), 0, 0],
+])("the cost of request %# includes its stored values", (body, used, returned) => {
+  expect(t.machine.storedCostOf(body)).toMatchObject({
+    usedBytes: used * MIB,
+    returnedBytes: returned * MIB,
+  });
+});
+
+it("sessions retain no more stored values once their results exceed the free memory", () => {
+  const codeAt = (freeBytes: number, returnedBytes: number) =>
+    refusalOfRetaining(
+      { machine: { roughResultBytes: 200 * MIB }, memory: { freeBytes } },
+      { usedBytes: 0, returnedBytes },
+    )?.code;
+  expect([codeAt(100 * MIB, MIB), codeAt(100 * MIB, 0), codeAt(300 * MIB, MIB)]).toEqual([
+    "SESSION_FULL",
+    undefined,
+    undefined,
+  ]);
+});

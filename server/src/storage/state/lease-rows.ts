@@ -1,0 +1,33 @@
+import type { Database } from "better-sqlite3";
+import type { LeaseId } from "../../state-machine/leases/lease-id.js";
+import { checksumOf } from "../checksum.js";
+import { CorruptData } from "../errors.js";
+import { leaseIdIn } from "./state-tables.js";
+
+export const LOWEST_LEASE_ID = -(2n ** 63n);
+
+interface LeaseRow {
+  readonly id: LeaseId;
+  readonly record: Buffer;
+  readonly checksum: number;
+}
+
+/**
+ * The rows of the leases from an id on, in order.
+ * @throws CorruptData when one is not what was written.
+ */
+export function* leaseRows(db: Database, file: string, from = LOWEST_LEASE_ID): Generator<LeaseRow> {
+  const rows = db.prepare<[bigint], LeaseRow>(
+    `SELECT ${leaseIdIn("id")} AS id, record, checksum FROM lease WHERE lease.id >= ? ORDER BY lease.id`,
+  );
+  let lowest = from;
+  for (const row of rows.iterate(from)) {
+    const { id, record, checksum } = row;
+    if (checksumOf([id], record) !== checksum) {
+      throw new CorruptData(`${file}: lease ${id} does not match its checksum`);
+    }
+    if (BigInt(id) < lowest) throw new CorruptData(`${file}: lease ${id} is out of order`);
+    lowest = BigInt(id) + 1n;
+    yield row;
+  }
+}

@@ -1,0 +1,84 @@
+import { statSync } from "node:fs";
+import { expect, it, onTestFinished, vi } from "vitest";
+import { bounds } from "../../bounds.js";
+import { del, put, TestMachine } from "../../state-machine/machine.test-support.js";
+import { connect } from "../sqlite.js";
+import { partsOf } from "./delta-parts.js";
+import {
+  contentIn,
+  contentOf,
+  createSeparated,
+  save,
+  sql,
+  temporaryDirectory,
+} from "./state.test-support.js";
+import { copyState } from "./state-copy.js";
+import { LARGE_VALUES_STATE_FORMAT, openStateDatabase } from "./state-tables.js";
+import { StateVerification } from "./state-verification.js";
+import { StateWriter } from "./state-writer.js";
+
+const KEYS = 600;
+/** A quarter of the file. */
+const LOG_BYTES_MAX = 600_000;
+
+/** A file in which every second value was just compacted, so that their deletion touches every page. */
+function compacted() {
+  vi.spyOn(bounds, "deletedChangesMax", "get").mockReturnValue(8);
+  vi.spyOn(bounds, "stateCheckpointBytes", "get").mockReturnValue(LOG_BYTES_MAX / 2);
+  const { stateFile: file, outgoingFile: copy } = temporaryDirectory();
+  const t = new TestMachine();
+  for (let key = 0; key < KEYS; key += 1) t.run(put(`/${key % 2}/${key}`, new Uint8Array(3_000)));
+  t.run(del("/0", { subtree: true }));
+  t.run(put("/last"));
+  createSeparated(file);
+  save(t, file);
+  t.run({ kind: "compact", revision: t.machine.revision });
+  const db = openStateDatabase(file);
+  onTestFinished(() => void db.close());
+  const writer = new StateWriter(db, file);
+  for (const part of partsOf(t.machine.takeDelta())) if (part !== undefined) writer.write(part);
+  const expectCompacted = (checked: string): void => {
+    expect(contentIn(checked)).toEqual(contentOf(t.machine));
+    expect(sql(checked, "SELECT count(*) FROM large_value")).toBe(KEYS / 2);
+    expect(sql(checked, "PRAGMA user_version")).toBe(LARGE_VALUES_STATE_FORMAT);
+  };
+  return { file, copy, db, writer, expectCompacted };
+}
+
+it("deletes compacted changes with a bounded write-ahead log, and waits while a reader holds it", () => {
+  const { file, writer, expectCompacted } = compacted();
+  const reader = connect(file).exec("BEGIN; SELECT count(*) FROM change");
+  const isDone = writer.deletePending(Number.POSITIVE_INFINITY);
+  reader.close();
+  expect(isDone).toBe(false);
+  writer.deleteAllPending();
+  expect(statSync(`${file}-wal`).size).toBeLessThan(LOG_BYTES_MAX);
+  expectCompacted(file);
+});
+
+it("finishes an interrupted deletion at the next start, and keeps older versions out until then", () => {
+  const { file, db, expectCompacted } = compacted();
+  db.close();
+  expect(sql(file, "PRAGMA user_version")).toBeGreaterThan(LARGE_VALUES_STATE_FORMAT);
+  expectCompacted(file);
+});
+
+it("leaves compacted changes out of a copy", () => {
+  const { file, copy, expectCompacted } = compacted();
+  copyState(file, copy);
+  expect(sql(copy, "SELECT count(*) FROM change")).toBe(KEYS / 2 + 1);
+  expect(sql(copy, "PRAGMA user_version")).toBe(LARGE_VALUES_STATE_FORMAT);
+  expectCompacted(copy);
+});
+
+it("does not report changes as missing that are deleted during a scrub", () => {
+  vi.spyOn(bounds, "scrubRoundBytes", "get").mockReturnValue(1_000_000);
+  const { file, db, writer } = compacted();
+  const pass = new StateVerification(db, file);
+  writer.onDeleted = (seqs) => pass.deleted(seqs);
+  pass.round(writer.changes);
+  expect(pass.isDone).toBe(false);
+  writer.deleteAllPending();
+  pass.round(writer.changes);
+  expect(pass.isDone).toBe(true);
+});

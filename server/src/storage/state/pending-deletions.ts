@@ -1,0 +1,76 @@
+import { crc32 } from "node:zlib";
+import type { Database } from "better-sqlite3";
+import { bounds } from "../../bounds.js";
+import { CorruptData } from "../errors.js";
+import { hasTable } from "../sqlite.js";
+import { markDeleting } from "./state-tables.js";
+
+/** A batch of seqs, as the differences between them in ascending order: about two bytes each. */
+interface Row {
+  readonly gaps: string;
+  readonly checksum: number;
+}
+
+/**
+ * The compacted changes whose rows are still in the file. Deleting a row copies its page to the write-ahead
+ * log, so deleting all of them with their delta could take as much free space as the file has data.
+ *
+ * Invariant: the rows of `change`, without these, are exactly the retained changes.
+ */
+export class PendingDeletions {
+  readonly #db: Database;
+  readonly #file: string;
+  readonly #schema: string;
+
+  constructor(db: Database, file: string, schema = "main") {
+    this.#db = db;
+    this.#file = file;
+    this.#schema = schema;
+  }
+
+  /** To be called in the transaction of the delta. */
+  add(seqs: readonly number[]): void {
+    this.#db.exec(`CREATE TABLE IF NOT EXISTS pending_deletion (
+      id INTEGER PRIMARY KEY, gaps TEXT NOT NULL, checksum INTEGER NOT NULL) STRICT`);
+    markDeleting(this.#db, true);
+    const insert = this.#db.prepare("INSERT INTO pending_deletion VALUES (NULL, ?, ?)");
+    const sorted = Float64Array.from(seqs).sort();
+    for (let start = 0; start < sorted.length; start += bounds.deletedChangesMax) {
+      const batch = sorted.subarray(start, start + bounds.deletedChangesMax);
+      const gaps = batch.map((seq, at) => seq - (batch[at - 1] ?? 0)).join();
+      insert.run(gaps, crc32(gaps));
+    }
+  }
+
+  get isEmpty(): boolean {
+    const [first] = this.#rows();
+    return first === undefined;
+  }
+
+  /** Removes the oldest batch. To be called in the transaction that deletes its changes. */
+  take(): readonly number[] {
+    const [batch = []] = this.batches();
+    this.#db.exec("DELETE FROM pending_deletion WHERE id = (SELECT min(id) FROM pending_deletion)");
+    if (this.isEmpty) markDeleting(this.#db, false);
+    return batch;
+  }
+
+  /** @throws CorruptData when one is not what was written. */
+  *batches(): Generator<number[]> {
+    for (const { gaps, checksum } of this.#rows()) {
+      if (typeof gaps !== "string" || crc32(gaps) !== checksum) {
+        throw new CorruptData(`${this.#file}: a list of compacted changes does not match its checksum`);
+      }
+      const seqs: number[] = [];
+      for (const gap of gaps.split(",")) seqs.push((seqs.at(-1) ?? 0) + Number(gap));
+      yield seqs;
+    }
+  }
+
+  #rows(): Iterable<Row> {
+    if (!hasTable(this.#db, "pending_deletion", this.#schema)) return [];
+    return this.#db
+      .prepare<[], Row>(`SELECT gaps, checksum FROM ${this.#schema}.pending_deletion ORDER BY id`)
+      .iterate();
+  }
+}

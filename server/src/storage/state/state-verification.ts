@@ -1,0 +1,139 @@
+import type { Database } from "better-sqlite3";
+import { bounds } from "../../bounds.js";
+import { hashOfSettings } from "../../state-machine/settings-hash.js";
+import { CorruptData, NotEnoughSpace } from "../errors.js";
+import { refusalBehind } from "../refusal-kind.js";
+import { damageOf } from "../sqlite.js";
+import { LARGE_PUT, type RowContent } from "./change-row.js";
+import { ChangeTable } from "./change-table.js";
+import { readInventory } from "./inventory-table.js";
+import { hasLargeValue } from "./large-values.js";
+import { LOWEST_LEASE_ID, leaseRows } from "./lease-rows.js";
+import { MetaTable } from "./meta-table.js";
+import { PendingDeletions } from "./pending-deletions.js";
+import { readSettings } from "./settings-tables.js";
+
+/** Bytes of a value that take as long to verify as a row does, and bytes of the numbers in a row. */
+const ROW_COST_BYTES = 1_024;
+const ROW_NUMBERS_BYTES = 24;
+
+/** Reads and checks the large value that a row refers to. */
+type LoadValue = (row: RowContent) => Uint8Array;
+
+/** Ends a verification or a copy that is no longer needed. */
+export class Interrupted extends Error {}
+
+/**
+ * One pass over every table of a state, in rounds between which deltas may be written. Checksums find the
+ * rows that have changed, and the inventory those that are missing. Run it within `detectingDamage`.
+ */
+export class StateVerification {
+  /** Bytes of the verified changes without their large values. */
+  indexBytes = 0;
+  readonly #db: Database;
+  readonly #file: string;
+  readonly #lastSeq: number;
+  /** Where the next round continues; undefined at the end of the table. */
+  #nextSeq: number | undefined = 0;
+  #nextLease: bigint | undefined = LOWEST_LEASE_ID;
+  /** The rows that `change` must have up to `#lastSeq`; undefined without an inventory. */
+  #expectedChanges: number | undefined;
+  #countedChanges = 0;
+
+  /** Verifies the small tables. */
+  constructor(db: Database, file: string) {
+    this.#db = db;
+    this.#file = file;
+    const meta = new MetaTable(db, file).read();
+    this.#lastSeq = meta?.lastSeq ?? 0;
+    const inventory = readInventory(db, file, meta);
+    if (inventory === undefined) return;
+    if (hashOfSettings(readSettings(db)) !== inventory.settingsHash) {
+      throw new CorruptData(`${file}: the members, quotas, limits or history ID do not match their hash`);
+    }
+    this.#checkCount(
+      "leases",
+      Number(db.prepare("SELECT count(*) FROM lease").pluck().get()),
+      inventory.leases,
+    );
+    this.#expectedChanges = inventory.changes;
+    for (const { length } of new PendingDeletions(db, file).batches()) this.#expectedChanges += length;
+  }
+
+  get isDone(): boolean {
+    return this.#nextSeq === undefined && this.#nextLease === undefined;
+  }
+
+  /** Must be called for the changes that are deleted during the pass. */
+  deleted(seqs: readonly number[]): void {
+    const next = this.#nextSeq ?? Number.POSITIVE_INFINITY;
+    for (const seq of seqs) if (seq >= next && seq <= this.#lastSeq) this.#countedChanges += 1;
+  }
+
+  /** Verifies some leases and changes. Returns the rows among them that still contain a large value. */
+  round(changes: ChangeTable, load: LoadValue = (row) => changes.largeValues.load(row)): RowContent[] {
+    if (this.#nextLease !== undefined) this.#nextLease = this.#verifyLeases(this.#nextLease);
+    if (this.#nextSeq === undefined) return [];
+    const large: RowContent[] = [];
+    let bytes = 0;
+    for (const row of changes.rows(this.#nextSeq)) {
+      if (row.seq > this.#lastSeq) break;
+      const isLarge = hasLargeValue(row);
+      if (isLarge) large.push(row);
+      this.indexBytes += ROW_NUMBERS_BYTES + row.key.length + (isLarge ? 0 : (row.value?.length ?? 0));
+      this.#countedChanges += 1;
+      this.#nextSeq = row.seq + 1;
+      bytes += ROW_COST_BYTES + ((row.put === LARGE_PUT ? load(row) : row.value)?.length ?? 0);
+      if (bytes >= bounds.scrubRoundBytes) return large;
+    }
+    this.#nextSeq = undefined;
+    this.#checkCount("changes", this.#countedChanges, this.#expectedChanges);
+    return large;
+  }
+
+  #verifyLeases(from: bigint): bigint | undefined {
+    let bytes = 0;
+    for (const { id, record } of leaseRows(this.#db, this.#file, from)) {
+      if (bytes >= bounds.scrubRoundBytes) return BigInt(id);
+      bytes += ROW_COST_BYTES + record.length;
+    }
+    return undefined;
+  }
+
+  #checkCount(what: string, found: number, expected = found): void {
+    if (found !== expected)
+      throw new CorruptData(`${this.#file} has ${found} ${what} instead of ${expected}`);
+  }
+}
+
+/**
+ * Verifies a whole state, and returns the bytes of its changes without their large values. `checkWanted` may
+ * throw `Interrupted` or `NotEnoughSpace`.
+ * @throws CorruptData when a row is damaged or missing.
+ */
+export function verifyState(db: Database, file: string, checkWanted?: () => void, load?: LoadValue): number {
+  return detectingDamage(file, () => {
+    const pass = new StateVerification(db, file);
+    const changes = new ChangeTable(db, file);
+    while (!pass.isDone) {
+      checkWanted?.();
+      pass.round(changes, load);
+    }
+    return pass.indexBytes;
+  });
+}
+
+/**
+ * Runs work that succeeds on every intact file, unless the system fails. Damage also shows as a violated
+ * constraint, an unknown column or a record that cannot be decoded: all of these become CorruptData.
+ */
+export function detectingDamage<Result>(file: string, work: () => Result): Result {
+  try {
+    return work();
+  } catch (thrown) {
+    const cause = damageOf(file, thrown);
+    const isExplained = [CorruptData, Interrupted, NotEnoughSpace].some((kind) => cause instanceof kind);
+    if (isExplained || refusalBehind(cause) !== undefined) throw cause;
+    throw new CorruptData(`${file} is damaged: ${String(cause)}`, { cause });
+  }
+}

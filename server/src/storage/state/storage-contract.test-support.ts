@@ -1,0 +1,123 @@
+import { afterEach, beforeEach, expect, it } from "vitest";
+import { type Change, finish, StateMachine, type StateStorage } from "../../state-machine/index.js";
+import { del, put, range, TestMachine, textOf, txn } from "../../state-machine/machine.test-support.js";
+import type { DataDirectory } from "../data-directory.js";
+import { contentOf, largeValue } from "./state.test-support.js";
+
+/** An implementation of `StateStorage`. */
+export interface StorageUnderTest {
+  readonly directory: () => DataDirectory;
+  readonly open: (file: string) => StateStorage;
+  /** Whether it can be copied, replaced and opened again. */
+  readonly hasFile: boolean;
+}
+
+const shown = ({ seq, revision, key, entry }: Change) => [seq, revision, key, entry && textOf(entry.value)];
+
+/** Declares the tests that every `StateStorage` must pass. */
+export function testStorageContract({ directory, open, hasFile }: StorageUnderTest): void {
+  let files: DataDirectory;
+  let store: StateStorage;
+  let t: TestMachine;
+  const write = (): Promise<void> => finish(store.writing(t.machine.takeDelta()));
+  const stored = (): unknown => contentOf(StateMachine.open(store.load(), store));
+
+  beforeEach(() => {
+    files = directory();
+    store = open(files.stateFile);
+    t = new TestMachine();
+    t.run(put("/a", largeValue(1), { lease: t.lease() }));
+    t.run(txn([], [put("/a", largeValue(2)), put("/b", "small"), put("/c", largeValue(3))]));
+    t.on(t.session(), 1, txn([], [del("/b"), range("/c")]));
+    t.run({ kind: "quota", key: "/a", keysMax: 9, bytesMax: 0 });
+    t.run({ kind: "historyId", id: "0123456789abcdef" });
+  });
+
+  afterEach(() => store.close());
+
+  it("is empty before the first delta", () => {
+    expect([store.meta(), store.load(), store.change(1), store.changesFrom(1, 9)]).toEqual([
+      undefined,
+      undefined,
+      undefined,
+      [],
+    ]);
+  });
+
+  it("holds the state after each delta, and while its values are separated", async () => {
+    await write();
+    expect(stored()).toEqual(contentOf(t.machine));
+    await store.separateValues();
+    for (const body of [
+      put("/d", largeValue(4)),
+      { kind: "compact", revision: 4 },
+      { kind: "revoke", lease: 1 },
+    ] as const) {
+      t.run(body);
+      await write();
+      await store.maintain();
+      await store.verify();
+      expect(await store.sync()).toBe(true);
+      expect(store.meta()?.appliedIndex).toBe(t.machine.appliedIndex);
+      expect(stored()).toEqual(contentOf(t.machine));
+    }
+    expect(store.change(1)).toBeUndefined();
+  });
+
+  it("returns the history from any revision and seq, with the values that are needed", async () => {
+    await store.separateValues();
+    await write();
+    const { changeLog } = t.machine;
+    for (const revision of [1, 2, 3, 4]) {
+      for (const [limit, seq] of [
+        [1, 0],
+        [2, 3],
+        [9, 0],
+      ] as const) {
+        expect(store.changesFrom(revision, limit, seq).map(shown)).toEqual(
+          changeLog.from(revision, limit, seq).map(shown),
+        );
+      }
+    }
+    const filtered = store.changesFrom(1, 9, 0, (key) => key === "/c").map(shown);
+    expect([filtered.length, filtered[3]]).toEqual([5, [4, 2, "/c", largeValue(3)]]);
+    const first = store.summarized?.(1);
+    expect((first?.summary ?? store.change(1)?.entry?.value)?.length).toBe(largeValue(1).length);
+  });
+
+  it("finishes its deltas when it stops writing, and can still be read", async () => {
+    void write();
+    await store.stopWriting();
+    expect(stored()).toEqual(contentOf(t.machine));
+  });
+
+  if (!hasFile) {
+    it("rejects being copied or replaced", async () => {
+      await expect(store.backup(files.outgoingFile)).rejects.toThrow("in memory");
+      expect(() => store.replaceWith(files.incomingFile)).toThrow("in memory");
+    });
+    return;
+  }
+
+  it("keeps a delta that was handed over before it was closed", async () => {
+    await Promise.all([write(), store.close()]);
+    store = open(files.stateFile);
+    expect(stored()).toEqual(contentOf(t.machine));
+  });
+
+  it("is replaced with a copy, and keeps nothing of the later deltas", async () => {
+    await write();
+    const copied = contentOf(t.machine);
+    expect(await store.backup(files.incomingFile)).toEqual(store.meta());
+    t.run(put("/later"));
+    await write();
+    await store.stopWriting();
+    store = store.replaceWith(files.incomingFile);
+    expect(stored()).toEqual(copied);
+  });
+
+  it("makes no copy that would use the disk reserve", async () => {
+    await write();
+    await expect(store.backup(files.outgoingFile, 2 ** 60)).rejects.toThrow("not enough space");
+  });
+}
