@@ -1,10 +1,13 @@
 import { randomBytes } from "node:crypto";
 import { mkdtempSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
+import { writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { gzipSync } from "node:zlib";
+import { SnapshotReader, snapshotPieces } from "@quorate/common/backup/snapshot-file";
 import { Compacted, PermissionDenied, type Quorate, Unauthenticated } from "@quorate/sdk";
-import { afterAll, beforeAll, expect, it } from "vitest";
+import Database from "better-sqlite3";
+import { afterAll, beforeAll, expect, it, vi } from "vitest";
 import { eventually } from "../cluster/eventually.js";
 import { LocalCluster } from "../cluster/local-cluster.js";
 import { type CliEnd, CliProcess, cli } from "./cli-run.js";
@@ -60,7 +63,7 @@ afterAll(async () => {
 it("saves a private file with the last acknowledged write, and audits that", async () => {
   expect(statSync(file).mode & 0o777).toBe(0o600);
   const { stdout } = await cli(["snapshot", "verify", file, "--output", "json"]);
-  expect(JSON.parse(stdout)).toMatchObject({ revision, history: root.historyId });
+  expect(JSON.parse(stdout)).toMatchObject({ revision, history: root.historyId, stateVerified: true });
   await eventually(() => /SaveSnapshot/i.test(readFileSync(auditLog, "utf8")), "the audit record");
 });
 
@@ -112,6 +115,31 @@ it.each([
   expect(await cli(["snapshot", "verify", damaged])).toEqual(failure(1, why));
   expect(await cli(restoring(damaged, to))).toEqual(failure(1, why));
   expect(readdirSync(to)).toEqual([]);
+});
+
+it.each(["DELETE FROM lease", "DELETE FROM quota; DROP TABLE inventory"])(
+  "verify rejects what restore rejects, although the checksum is right: %s",
+  async (damage) => {
+    const [state, damaged, reader] = [join(dir, "state.db"), join(dir, "damaged"), new SnapshotReader()];
+    writeFileSync(state, reader.add(readFileSync(file)));
+    new Database(state).exec(damage).close();
+    await writeFile(
+      damaged,
+      snapshotPieces({ ...reader.end(), stateBytes: statSync(state).size }, [readFileSync(state)]),
+    );
+    const refusal = { code: 1, stderr: expect.stringMatching(/leases instead of|is damaged/) };
+    expect(await cli(["snapshot", "verify", damaged])).toMatchObject(refusal);
+    expect(await cli(restoring(damaged, join(dir, "unused")))).toMatchObject(refusal);
+  },
+);
+
+it("verifies only the checksum, and says so, without a temporary directory", async () => {
+  vi.stubEnv("TMPDIR", join(dir, "none"));
+  const { code, stdout, stderr } = await cli(["snapshot", "verify", file, "--output", "json"]).finally(() =>
+    vi.unstubAllEnvs(),
+  );
+  expect([code, JSON.parse(stdout).stateVerified]).toEqual([0, false]);
+  expect(stderr).toContain("only the checksum was verified");
 });
 
 it("rejects a directory that is not empty, a missing file, and an impossible revision", async () => {

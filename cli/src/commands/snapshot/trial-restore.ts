@@ -1,0 +1,38 @@
+import { mkdtempSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { loadRepair } from "../../server-main.js";
+
+/** The member of the restored directory, which is never started. */
+const MEMBER = { name: "verify", peerAddress: "127.0.0.1:7401", raisedBy: undefined };
+
+/**
+ * Restores a snapshot into a temporary directory, and deletes that. If this machine cannot, because it lacks
+ * the server, SQLite or temporary space, returns the reason and leaves the remaining pieces unread.
+ * @throws what `snapshot restore` throws for an invalid snapshot.
+ */
+export async function tryRestore(
+  from: string,
+  pieces: AsyncIterator<Uint8Array>,
+): Promise<string | undefined> {
+  let to: string | undefined;
+  try {
+    const repair = await loadRepair();
+    to = mkdtempSync(join(tmpdir(), "quorate-verify-"));
+    // Without `return`, so that a failure does not close the input.
+    const borrowed = { [Symbol.asyncIterator]: () => ({ next: () => pieces.next() }) };
+    await repair.restoreSnapshot({ from, to, ...MEMBER }, borrowed);
+    return undefined;
+  } catch (error) {
+    if (error instanceof Error && (to === undefined || isLimitOfMachine(error))) return error.message;
+    throw error;
+  } finally {
+    if (to !== undefined) rmSync(to, { recursive: true, force: true });
+  }
+}
+
+/** By name: the server's bundle has its own classes. */
+function isLimitOfMachine({ name, code, cause }: NodeJS.ErrnoException): boolean {
+  if (name === "SqliteMissing" || code === "ENOSPC" || code === "SQLITE_FULL") return true;
+  return cause instanceof Error && cause.name === "NotEnoughSpace";
+}
