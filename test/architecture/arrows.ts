@@ -173,7 +173,7 @@ const pureFolders = ["server/src/raft/", "server/src/state-machine/", "sdk/src/c
  * run commands in their own process.
  */
 const insiders = [
-  ...["test/simulator/", "test/docs/", "test/deploy/", "test/promises/", "test/bench/micro/"],
+  ...["test/simulator/", "test/docs/", "test/deploy/", "test/promises/", "test/bench/turns/fill/"],
   "test/cli/cli-run.ts",
 ];
 

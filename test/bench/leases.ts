@@ -2,9 +2,8 @@ import { parseArgs } from "node:util";
 import { eventually, sleep } from "../cluster/eventually.js";
 import type { Run } from "./comparison/measure.js";
 import { GrpcClient } from "./load/grpc-client.js";
+import { grantAll, leaseIds, renewAll } from "./load/leases.js";
 import { forEach } from "./load/loop.js";
-import { grantAll, leaseIds } from "./load/plain-grpc.js";
-import { quorateLessor } from "./load/quorate.js";
 import { PutMeter } from "./put-meter.js";
 import { QuorateSystem } from "./systems/quorate.js";
 import { settledBytes } from "./systems/usage.js";
@@ -47,12 +46,11 @@ export async function benchLeases(args: string[]): Promise<void> {
   const { leader } = await system.status();
   const direct = new GrpcClient(cluster.endpoints[leader] ?? "");
   await using client = await cluster.connect();
-  using meter = new PutMeter(system);
+  const meter = new PutMeter(system);
   const measured = (what: string): Promise<Run> => meter.run(what, inFlight, seconds);
-  const keep = quorateLessor.keeper(direct);
   const keepAll = async (ids: readonly bigint[]): Promise<void> => {
     for (let from = 0; from < ids.length; from += KEPT_PER_CALL) {
-      await keep(ids.slice(from, from + KEPT_PER_CALL), () => undefined);
+      await renewAll(direct, ids.slice(from, from + KEPT_PER_CALL));
     }
   };
 
@@ -60,7 +58,7 @@ export async function benchLeases(args: string[]): Promise<void> {
   const before = await settledBytes(system.pids[leader] ?? 0);
   const startedMs = performance.now();
   const kept = leaseIds(Number(values.leases));
-  await grantAll(quorateLessor, direct, kept, TTL_SECONDS);
+  await grantAll(direct, kept, TTL_SECONDS);
   const grantSeconds = (performance.now() - startedMs) / 1_000;
   const keeping = setInterval(() => void keepAll(kept).catch(() => undefined), (TTL_SECONDS * 1_000) / 3);
   await keepAll(kept);
@@ -76,7 +74,7 @@ export async function benchLeases(args: string[]): Promise<void> {
   await Promise.all([measured("while all are kept alive"), repeatedly()]);
 
   const expiring = leaseIds(Number(values.expiring), FIRST_EXPIRING);
-  await grantAll(quorateLessor, direct, expiring, EXPIRING_TTL_SECONDS);
+  await grantAll(direct, expiring, EXPIRING_TTL_SECONDS);
   const expiringTtlMs = EXPIRING_TTL_SECONDS * 1_000;
   const renewing = setInterval(() => void keepAll(expiring).catch(() => undefined), expiringTtlMs / 3);
   await forEach(expiring, PUTS_IN_FLIGHT, (id) =>

@@ -1,14 +1,12 @@
-// npm run bench -- [checker | console | leases | operations | recipes | start | storage | turns | --micro |
-// --profile | document] [options]; --help with any of them
+// npm run bench -- [checker | console | leases | operations | recipes | start | storage | turns | document]
+// [options]; --help with any of them
 import { benchChecker } from "./checker/checker.js";
 import { compare } from "./comparison/compare.js";
 import { documentResults } from "./comparison/document.js";
 import { benchConsole } from "./console.js";
 import { benchLeases } from "./leases.js";
 import { leaveNothing } from "./leave-nothing.js";
-import { benchMicro } from "./micro.js";
 import { benchOperations } from "./operations/operations.js";
-import { benchProfile } from "./profile/profile.js";
 import { benchRecipes } from "./recipes/recipes.js";
 import { benchStart } from "./start.js";
 import { benchStorage } from "./storage/storage.js";
@@ -23,8 +21,6 @@ const benchmarks = new Map<string, (args: string[]) => void | Promise<void>>([
   ["start", benchStart],
   ["storage", benchStorage],
   ["turns", benchTurns],
-  ["--micro", benchMicro],
-  ["--profile", benchProfile],
   ["document", documentResults],
 ]);
 

@@ -1,6 +1,3 @@
-import { mkdtempSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
-import { join } from "node:path";
 import { measure, type Run } from "./comparison/measure.js";
 import { throughSdk } from "./drivers/quorate.js";
 import type { System } from "./systems/system.js";
@@ -9,9 +6,8 @@ import { table } from "./table.js";
 const WARM_UP_MS = 1_000;
 
 /** Measures puts of fresh keys while other things go on, and collects the results in a table. */
-export class PutMeter implements Disposable {
+export class PutMeter {
   readonly #system: System;
-  readonly #dir = mkdtempSync(join(tmpdir(), "quorate-bench-"));
   readonly #rows = [["puts", "/s", "p50 ms", "p99 ms", "p99.9 ms"]];
 
   constructor(system: System) {
@@ -19,17 +15,16 @@ export class PutMeter implements Disposable {
   }
 
   async run(what: string, inFlight: number, seconds: number): Promise<Run> {
-    const extent = { scenario: "put-fresh", size: inFlight, warmUpMs: WARM_UP_MS, dir: this.#dir } as const;
-    const run = await measure(this.#system, throughSdk, { ...extent, measuredMs: seconds * 1_000 });
+    const extent = { size: inFlight, warmUpMs: WARM_UP_MS };
+    const run = await measure(this.#system, throughSdk("put-fresh"), {
+      ...extent,
+      measuredMs: seconds * 1_000,
+    });
     this.#rows.push([what, ...[run.perSecond, run.p50Ms, run.p99Ms, run.p999Ms].map((n) => n.toFixed(2))]);
     return run;
   }
 
   toString(): string {
     return table(this.#rows);
-  }
-
-  [Symbol.dispose](): void {
-    rmSync(this.#dir, { recursive: true });
   }
 }

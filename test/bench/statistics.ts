@@ -6,7 +6,7 @@ export interface Latencies {
 }
 
 /** The value below which `fraction` of the sorted values lie. */
-function percentile(sorted: Float64Array | readonly number[], fraction: number): number {
+export function percentile(sorted: Float64Array | readonly number[], fraction: number): number {
   const index = Math.min(sorted.length - 1, Math.floor(sorted.length * fraction));
   return sorted[index] ?? Number.NaN;
 }

@@ -1,72 +1,97 @@
-import type { NoWay, Way } from "../drivers/driver.js";
+import type { NoWay } from "../drivers/driver.js";
 import { type Case, type CaseName, cases } from "./cases.js";
 import type { Contender } from "./contender.js";
-import { type Extent, measure, type Run } from "./measure.js";
+import { LoadGenerator, type Run } from "./measure.js";
 import type { Options } from "./options.js";
-import { outcomeOf } from "./outcome.js";
+import { type Outcome, outcomeOf } from "./outcome.js";
 import type { Row } from "./results.js";
 
-/** Warm-up as a share of the measured time, for making connections and compiling code. */
-const WARM_UP_SHARE = 0.5;
-/** The same where few operations run at once: a program needs thousands of them to reach its full speed. */
-const FEW_WARM_UP_SHARE = 2;
-const FEW = 10;
+/** Operations before a measurement, and more for each one in flight, since those are served in batches. */
+const WARM_UP = 10_000;
+const WARM_UP_EACH = 100;
+/** Ends the warm-up of a system that is very slow in a case. */
+const WARM_UP_MS_MAX = 20_000;
+const COLD = { rounds: 3, count: 500 };
 
-/**
- * Puts each system under the same load, in turns. One that fails takes no further part in this case; its
- * reason is kept.
- */
+const unsupported: NoWay = { unmeasured: "no equivalent in this system or its load generator" };
+
+/** Puts each system under the same load in alternating slices, so that a slow machine affects all alike. */
 export async function compareLoads(
   contenders: readonly Contender[],
-  scenario: CaseName,
+  name: CaseName,
   size: number,
   { rounds, measuredMs }: Pick<Options, "rounds" | "measuredMs">,
   dir: string,
 ): Promise<Row> {
-  const { warmUpMs = 0, unit }: Case = cases[scenario];
-  const share = size <= FEW || unit === "contenders" ? FEW_WARM_UP_SHARE : WARM_UP_SHARE;
-  const extent = {
-    scenario,
-    size,
-    measuredMs,
-    warmUpMs: Math.max(warmUpMs, measuredMs * share),
-    dir,
-  };
-  const entrants = contenders.map((contender) => ({
-    contender,
-    way: wayFor(contender.driver.ways[scenario], size),
-    runs: [] as Run[],
-    failure: undefined as string | undefined,
-  }));
-  for (let round = 0; round < rounds; round++) {
-    // In turns, so that a slow machine affects all systems.
-    for (const entrant of entrants) {
-      if ("unmeasured" in entrant.way || entrant.failure !== undefined) continue;
-      const run = await attempt(entrant.contender, entrant.way, extent);
-      if (typeof run === "string") entrant.failure = run;
-      else entrant.runs.push(run);
+  const { revisions, warmUp = WARM_UP + WARM_UP_EACH * size, pauseMs = 0, isCold }: Case = cases[name];
+  const entrants = contenders.map((contender) => new Entrant(contender, name, size, dir));
+  if (isCold) {
+    for (let round = 0; round < Math.min(rounds, COLD.rounds); round++) {
+      for (const entrant of entrants) {
+        await entrant.measure((load) => load.run({ count: COLD.count, ms: WARM_UP_MS_MAX }, revisions));
+        await entrant.reset();
+      }
+    }
+  } else {
+    for (const entrant of entrants)
+      await entrant.attempt((load) => load.run({ count: warmUp, ms: WARM_UP_MS_MAX }, revisions));
+    for (let round = 0; round < rounds; round++) {
+      // A system's background work spills into the next slice, so the order changes.
+      for (const entrant of round % 2 === 0 ? entrants : entrants.toReversed()) {
+        await entrant.measure((load) => load.run({ ms: measuredMs, pauseMs }, revisions));
+      }
+    }
+    for (const entrant of entrants) await entrant.stopLoad();
+  }
+  return { case: name, size, outcomes: entrants.map(({ outcome }) => outcome) };
+}
+
+/** One system in one case. After a failure it takes no further part, and reports the reason. */
+class Entrant {
+  readonly #contender: Contender;
+  readonly #client: string | undefined;
+  readonly #start: (() => Promise<LoadGenerator>) | undefined;
+  readonly #runs: Run[] = [];
+  #load: LoadGenerator | undefined;
+  #failure: string | undefined;
+
+  constructor(contender: Contender, name: CaseName, size: number, dir: string) {
+    const way = contender.driver.ways[name];
+    this.#contender = contender;
+    this.#client = way?.client;
+    this.#start =
+      way && (async () => LoadGenerator.start(await contender.system(name !== "put-cold"), way, size, dir));
+  }
+
+  get outcome(): Outcome<Run> {
+    return this.#client === undefined ? unsupported : outcomeOf(this.#client, this.#runs, this.#failure);
+  }
+
+  measure(slice: (load: LoadGenerator) => Promise<Run>): Promise<void> {
+    return this.attempt(async (load) => this.#runs.push(await slice(load)));
+  }
+
+  async attempt(work: (load: LoadGenerator) => Promise<unknown>): Promise<void> {
+    if (this.#start === undefined || this.#failure !== undefined) return;
+    try {
+      this.#load ??= await this.#start();
+      await work(this.#load);
+    } catch (error) {
+      process.stderr.write(`${error}\n`);
+      this.#failure = String(error);
+      // Leftovers of the failed run must not affect the next case.
+      await this.reset();
     }
   }
-  const outcomes = entrants.map(({ way, runs, failure }) =>
-    "unmeasured" in way ? way : outcomeOf(way.client, runs, failure),
-  );
-  return { case: scenario, size, outcomes };
-}
 
-/** A run, or the reason why it failed. */
-async function attempt(contender: Contender, way: Way, extent: Extent): Promise<Run | string> {
-  try {
-    return await measure(await contender.system(), way, extent);
-  } catch (error) {
-    process.stderr.write(`${error}\n`);
-    // Leftovers of the failed run must not affect the next case.
-    await contender[Symbol.asyncDispose]();
-    return String(error);
+  async stopLoad(): Promise<void> {
+    await this.#load?.[Symbol.asyncDispose]();
+    this.#load = undefined;
   }
-}
 
-/** The way to run a case, unless its client cannot handle the size. */
-function wayFor(way: Way | NoWay, size: number): Way | NoWay {
-  if ("unmeasured" in way || size <= (way.sizeMax ?? size)) return way;
-  return { unmeasured: `more than its client can do in one process (${way.client})` };
+  /** Also discards the cluster. */
+  async reset(): Promise<void> {
+    await this.stopLoad();
+    await this.#contender[Symbol.asyncDispose]();
+  }
 }

@@ -2,6 +2,7 @@ import { mkdtempSync, writeFileSync } from "node:fs";
 import { cpus, tmpdir } from "node:os";
 import { join } from "node:path";
 import { findSystem } from "../systems/installed.js";
+import { baseline } from "../systems/quorate.js";
 import type { Installed } from "../systems/system.js";
 import { trials } from "../trials/trials.js";
 import { cases } from "./cases.js";
@@ -12,8 +13,8 @@ import { Progress, type Step } from "./progress.js";
 import { report } from "./report.js";
 import type { Results, Row, TrialRow } from "./results.js";
 
-/** Seconds that a run takes in addition to the measured time: its process starts, warms up and reports. */
-const RUN_SECONDS = 2.25;
+/** Seconds that a load generator takes to start and to warm up. */
+const WARM_UP_SECONDS = 6;
 
 /** Share of a trial's time below which only its quick form is run. */
 const QUICK_SHARE = 0.7;
@@ -27,6 +28,7 @@ export async function compare(args: string[]): Promise<void> {
   if (options === undefined) return;
   const installed: Installed[] = [];
   for (const name of ["quorate", ...options.peers] as const) installed.push(await findSystem[name]());
+  installed.push(...options.baselines.map(baseline));
   const results = {
     date: new Date().toISOString(),
     machine: { processors: cpus().length, model: cpus()[0]?.model ?? "", node: process.version },
@@ -70,5 +72,5 @@ export async function compare(args: string[]): Promise<void> {
 }
 
 function loadStep(name: string, systems: number, { rounds, measuredMs }: Options): Step {
-  return { name, seconds: systems * rounds * (measuredMs / 1_000 + RUN_SECONDS) };
+  return { name, seconds: systems * ((rounds * measuredMs) / 1_000 + WARM_UP_SECONDS) };
 }

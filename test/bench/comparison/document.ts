@@ -4,15 +4,14 @@ import { root } from "../../cli/cli-run.js";
 import { markdownTable } from "../../docs/markdown-table.js";
 import { trials } from "../trials/trials.js";
 import { plot } from "./plot.js";
-import { failures, figures, throughput, trial } from "./report.js";
+import { figures, throughput, trial } from "./report.js";
 import type { Results } from "./results.js";
 
 const DOCUMENT = join(root, "docs/performance.md");
 const LOADS = "## Side by side";
-const ETCD_API = "## By etcd's API";
+const NODE_24 = "## On Node.js 24";
 const DETAILS = join(root, "docs/benchmark-results.md");
 const LATENCY = "## Latency, CPU time and memory";
-const ETCD_LATENCY = "## Latency through the etcd API";
 const TRIALS = "## Faults, many clients, many keys";
 const PLOT = join(root, "docs/performance.svg");
 
@@ -27,45 +26,41 @@ export function documentResults([file, ...others]: string[]): void {
     );
     return;
   }
-  const results = JSON.parse(readFileSync(file, "utf8")) as Results;
+  const results = withoutBaselines(JSON.parse(readFileSync(file, "utf8")));
   let document = readFileSync(DOCUMENT, "utf8");
   let details = readFileSync(DETAILS, "utf8");
-  const isByEtcd = (row: Results["rows"][number]): boolean => row.case.startsWith("etcd-");
-  const own = { ...results, rows: results.rows.filter((row) => !isByEtcd(row)) };
-  const byEtcd = { ...results, rows: results.rows.filter(isByEtcd) };
-  if (own.rows.length > 0) {
-    document = withSection(document, LOADS, aboutLoads(own));
-    details = withSection(details, LATENCY, aboutLatency(own));
-    writeFileSync(PLOT, plot(own));
-  }
-  if (byEtcd.rows.length > 0) {
-    document = withSection(document, ETCD_API, aboutEtcdApi(byEtcd));
-    details = withSection(details, ETCD_LATENCY, aboutLatency(byEtcd));
+  if (results.rows.length > 0 && results.machine.node.startsWith("v24.")) {
+    document = withSection(document, NODE_24, aboutLoads(results));
+  } else if (results.rows.length > 0) {
+    document = withSection(
+      document,
+      LOADS,
+      `${aboutLoads(results)}\n\n![Throughput against latency](performance.svg)`,
+    );
+    details = withSection(details, LATENCY, aboutLatency(results));
+    writeFileSync(PLOT, plot(results));
   }
   if (results.trials.length > 0) details = withSection(details, TRIALS, aboutTrials(results));
   writeFileSync(DOCUMENT, document);
   writeFileSync(DETAILS, details);
 }
 
-/** How systems did under load, in Markdown. */
-function aboutLoads(results: Results): string {
-  const { rounds, measuredMs, systems } = results;
-  return [
-    `${measuredOn(results)}: ${rounds} rounds of ${measuredMs / 1_000} s.`,
-    "### Throughput",
-    "Operations per second, and the ratio of Quorate's throughput to each other system's: the median, followed by each round.",
-    markdownTable(throughput(results)),
-    `![Throughput against latency of ${systems.map(({ title }) => title).join(", ")}](performance.svg)`,
-    ...notMeasured({ ...results, trials: [] }),
-  ].join("\n\n");
+/** The manual describes only the current version. */
+function withoutBaselines(results: Results): Results {
+  const systems = results.systems.filter(({ name }, index) => index === 0 || name !== "quorate");
+  return {
+    ...results,
+    systems,
+    rows: results.rows.map((row) => ({ ...row, outcomes: row.outcomes.slice(0, systems.length) })),
+    trials: results.trials.map((row) => ({ ...row, outcomes: row.outcomes.slice(0, systems.length) })),
+  };
 }
 
-/** How systems did for the same clients of etcd, in Markdown. */
-function aboutEtcdApi(results: Results): string {
+/** The throughput of each system, in Markdown. */
+function aboutLoads(results: Results): string {
   return [
     `${measuredOn(results)}: ${results.rounds} rounds of ${results.measuredMs / 1_000} s.`,
     markdownTable(throughput(results)),
-    ...notMeasured({ ...results, trials: [] }),
   ].join("\n\n");
 }
 
@@ -85,18 +80,12 @@ function aboutTrials(results: Results): string {
       `### ${capitalized(trials[row.trial].title)}`,
       markdownTable(trial(results, row)),
     ]),
-    ...notMeasured({ ...results, rows: [] }),
   ].join("\n\n");
 }
 
 /** The date and the machine of a run, as the start of a sentence. */
 export function measuredOn({ date, machine }: Pick<Results, "date" | "machine">): string {
   return `Measured on ${date.slice(0, 10)}, on ${machine.processors} processors (${machine.model}), with Node ${machine.node}`;
-}
-
-function notMeasured(results: Results): string[] {
-  const failed = failures(results);
-  return failed.length > 1 ? ["### Not measured, or not in every round", markdownTable(failed)] : [];
 }
 
 function capitalized(text: string): string {

@@ -11,17 +11,21 @@ const SECONDS_MAX = { usual: 1_700, quick: 420 };
 
 const USAGE = `npm run bench -- [options]
   --peers etcd,zookeeper  compare Quorate with these on this machine; by default it is measured alone
-  --cases put,get         only these cases of those below
+  --baseline FOLDER       also compare with another built checkout of Quorate; may be repeated
+  --cases put,get         only these cases or trials; by default every case, in about ten minutes
+  --trials                every trial instead, in about twenty minutes
   --sizes 1,1000          only these sizes of load
-  --rounds 3              runs of each system, in turns; the medians count
-  --seconds 3             length of a run, after a warm-up of half of that
-  --quick                 one round of a second, and fewer failovers: everything within eight minutes, else within thirty
+  --rounds 9              alternating slices of each system; the medians count
+  --seconds 0.5           length of a slice
+  --quick                 three slices, and fewer failovers
   --output FILE           also write every run as JSON, after each case
 
 Cases, with their sizes of load:
 ${Object.entries(cases)
   .map(([name, { title, sizes, unit }]) => `  ${name.padEnd(20)}${title}; ${sizes.join(", ")} ${unit}`)
   .join("\n")}
+
+Trials:
 ${trialNames.map((name) => `  ${name.padEnd(20)}${trials[name].title}`).join("\n")}
 
 Examples:
@@ -29,16 +33,17 @@ Examples:
   npm run bench -- --peers etcd,zookeeper --quick
   npm run bench -- --peers etcd,zookeeper --output results.json
 
-etcd and h2load are taken from PATH; a peer that is missing says how to install it.
+etcd, go and h2load are taken from PATH; a peer that is missing says how to install it.
 ZooKeeper's jars are taken from the directory in ZOOKEEPER_JARS, or else from /usr/share/java.
 The report ends with the project's targets, and whether this run met them.
 What --output wrote goes into docs/performance.md: npm run bench -- document FILE
 
-Others, each with --help: checker, console, leases, operations, recipes, start, storage, turns, --micro, --profile`;
+Others, each with --help: checker, console, leases, operations, recipes, start, storage, turns`;
 
 /** The options of a comparison. */
 export interface Options {
   readonly peers: readonly SystemName[];
+  readonly baselines: readonly string[];
   readonly cases: readonly CaseName[];
   readonly trials: readonly TrialName[];
   /** Undefined for all. */
@@ -57,7 +62,9 @@ export function readOptions(args: string[]): Options | undefined {
     args,
     options: {
       peers: { type: "string", default: "" },
-      cases: { type: "string", default: [...caseNames, ...trialNames].join(",") },
+      cases: { type: "string" },
+      trials: { type: "boolean", default: false },
+      baseline: { type: "string", multiple: true, default: [] },
       sizes: { type: "string" },
       rounds: { type: "string" },
       seconds: { type: "string" },
@@ -71,14 +78,18 @@ export function readOptions(args: string[]): Options | undefined {
     return undefined;
   }
   const { quick, output } = values;
-  const chosen = oneOf([...caseNames, ...trialNames], values.cases);
+  const chosen = oneOf(
+    [...caseNames, ...trialNames],
+    values.cases ?? (values.trials ? trialNames : caseNames).join(","),
+  );
   return {
     peers: oneOf(["etcd", "zookeeper"], values.peers),
+    baselines: values.baseline,
     cases: caseNames.filter((name) => chosen.includes(name)),
     trials: trialNames.filter((name) => chosen.includes(name)),
     sizes: values.sizes?.split(",").map((text) => positive("sizes", text)),
-    rounds: positive("rounds", values.rounds ?? (quick ? "1" : "3")),
-    measuredMs: positive("seconds", values.seconds ?? (quick ? "1" : "3")) * 1_000,
+    rounds: positive("rounds", values.rounds ?? (quick ? "3" : "9")),
+    measuredMs: positive("seconds", values.seconds ?? "0.5") * 1_000,
     quick,
     // An explicit number of rounds is never reduced.
     secondsMax: values.rounds ? Number.POSITIVE_INFINITY : quick ? SECONDS_MAX.quick : SECONDS_MAX.usual,

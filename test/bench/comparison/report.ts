@@ -1,4 +1,4 @@
-import { inDigits, median } from "../statistics.js";
+import { inDigits, median, percentile } from "../statistics.js";
 import { type Table, table } from "../table.js";
 import { trials } from "../trials/trials.js";
 import { cases } from "./cases.js";
@@ -22,7 +22,7 @@ export function report(results: Results): string {
         figures(results),
       ],
       [
-        "Throughput, and how many times that of each other system Quorate's is, in the median and in each round",
+        "Throughput, and how many times that of each other system Quorate's is, as median and quartiles",
         throughput(results),
       ],
     );
@@ -62,7 +62,7 @@ function spread(outcome: TrialRow["outcomes"][number], figure: string): string {
 }
 
 /** What failed or cannot be measured, and why. */
-export function failures({ systems, rows, trials: trialRows }: Results): Table {
+function failures({ systems, rows, trials: trialRows }: Results): Table {
   const titled = [
     ...rows.map((row) => ({ title: named(row).join(", "), outcomes: row.outcomes })),
     ...trialRows.map((row) => ({ title: trials[row.trial].title, outcomes: row.outcomes })),
@@ -104,7 +104,6 @@ export function figures({ systems, rows }: Results): Table {
   const columns: readonly (readonly [head: string, of: (run: Run) => number])[] = [
     ["p50 ms", ({ p50Ms }) => p50Ms],
     ["p99 ms", ({ p99Ms }) => p99Ms],
-    ["p99.9 ms", ({ p999Ms }) => p999Ms],
     ["servers µs", ({ serversMicros }) => serversMicros],
     ["load µs", ({ loadMicros }) => loadMicros],
     ["peak MB", (run) => run.peakBytes / 1_000_000],
@@ -146,8 +145,10 @@ function middle(outcome: Outcome<Run>, of: (run: Run) => number): string {
   return "unmeasured" in outcome ? "–" : inDigits(median(outcome.runs.map(of)));
 }
 
-/** Quorate's throughput divided by that of another system: the median of all rounds, and each round's. */
+/** Quorate's throughput divided by that of another system: the median of all rounds, and the quartiles. */
 function ratio({ outcomes: [own, ...peers] }: Row, system: number): string {
   const ratios = ratiosOf(own, peers[system - 1], ({ perSecond }) => perSecond);
-  return ratios.length === 0 ? "–" : `${inDigits(median(ratios))} (${ratios.map(inDigits).join(" ")})`;
+  ratios.sort((a, b) => a - b);
+  const at = (fraction: number): string => inDigits(percentile(ratios, fraction));
+  return ratios.length === 0 ? "–" : `${at(0.5)} (${at(0.25)}–${at(0.75)})`;
 }

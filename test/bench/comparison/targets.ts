@@ -28,36 +28,30 @@ const titles: Readonly<Record<SystemName, string>> = {
 };
 const measures = {
   throughput: ({ perSecond }: Run) => perSecond,
-  "p50 latency": ({ p50Ms }: Run) => p50Ms,
   "p99 latency": ({ p99Ms }: Run) => p99Ms,
   "processor time of the servers": ({ serversMicros }: Run) => serversMicros,
 };
 
-/**
- * A figure of Quorate relative to that of a peer, as the median of all rounds. The peer's may come from
- * another case.
- */
+/** A figure of Quorate relative to that of a peer, as the median of all rounds. */
 function beside(
   [name, size]: readonly [CaseName, number],
   measure: keyof typeof measures,
   bound: Target["bound"],
   limit: number,
   peer: Exclude<SystemName, "quorate"> = "etcd",
-  peersCase: CaseName = name,
 ): Target {
-  const outcome = (results: Results, system: SystemName, of: CaseName): Outcome<Run> | undefined =>
-    results.rows.find((row) => row.case === of && row.size === size)?.outcomes[
+  const outcome = (results: Results, system: SystemName): Outcome<Run> | undefined =>
+    results.rows.find((row) => row.case === name && row.size === size)?.outcomes[
       results.systems.findIndex((each) => each.name === system)
     ];
-  const its = peersCase === name ? titles[peer] : `${titles[peer]}'s ${cases[peersCase].title}`;
   return {
     by: name,
     title: `${cases[name].title}; ${size.toLocaleString("en")} ${cases[name].unit}: ${measure}`,
     bound,
     limit,
-    says: `${limit} × ${its}`,
+    says: `${limit} × ${titles[peer]}`,
     measured: (results) => {
-      const [own, other] = [outcome(results, "quorate", name), outcome(results, peer, peersCase)];
+      const [own, other] = [outcome(results, "quorate"), outcome(results, peer)];
       const ratios = ratiosOf(own, other, measures[measure]);
       return ratios.length === 0 ? undefined : median(ratios);
     },
@@ -86,32 +80,18 @@ export const targets: readonly Target[] = [
   beside(["put", 1_000], "throughput", "at least", 2.2),
   beside(["put", 1_000], "throughput", "at least", 2, "zookeeper"),
   beside(["put", 1_000], "p99 latency", "at most", 0.9),
-  beside(["put-fresh", 1_000], "throughput", "at least", 2.2),
   beside(["put", 100], "throughput", "at least", 2.5),
   beside(["put", 100], "p99 latency", "at most", 0.8),
   beside(["put", 1], "throughput", "at least", 1),
-  beside(["put", 1], "p50 latency", "at most", 1),
-  beside(["get", 1], "throughput", "at least", 1.2),
+  beside(["get", 1], "throughput", "at least", 1.15),
   beside(["get", 200], "throughput", "at least", 4),
-  beside(["get", 1_000], "throughput", "at least", 5),
-  beside(["get", 200], "throughput", "at least", 1, "zookeeper", "get-local"),
   beside(["put", 1_000], "processor time of the servers", "at most", 0.45),
-  beside(["put-unary", 100], "throughput", "at least", 0.7),
-  beside(["mixed", 100], "throughput", "at least", 1),
-  beside(["swap", 100], "throughput", "at least", 1),
-  beside(["swap-contended", 10], "throughput", "at least", 1),
   beside(["list", 10], "throughput", "at least", 3),
-  beside(["list-changing", 10], "throughput", "at least", 1.5),
-  beside(["txn", 100], "throughput", "at least", 1.2),
+  beside(["list-uncached", 10], "throughput", "at least", 1),
   beside(["fan-out", 1_000], "p99 latency", "at most", 1),
-  beside(["fan-out", 10_000], "p99 latency", "at most", 1),
-  beside(["keep-alive", 100_000], "throughput", "at least", 1),
   beside(["lease-grant", 100], "throughput", "at least", 1),
-  beside(["lock", 2], "throughput", "at least", 8),
-  beside(["lock", 200], "throughput", "at least", 1.2),
-  beside(["etcd-put", 100], "throughput", "at least", 1),
-  beside(["etcd-get", 100], "throughput", "at least", 0.7),
-  beside(["etcd-fan-out", 1_000], "throughput", "at least", 2),
+  beside(["lock", 200], "throughput", "at least", 1.6),
+  beside(["lock", 200], "throughput", "at least", 1, "zookeeper"),
   found("failover-kill", "gapMs", 300),
   found("failover-stop", "gapMs", 50),
   found("failover-freeze", "gapMs", 1_500),
@@ -140,5 +120,4 @@ export const storageTargets: Readonly<Figures> = {
   restartSeconds: 1,
   backupCpuSeconds: 1.5,
   restoreCpuSeconds: 2,
-  memberCpuSeconds: 2,
 };

@@ -24,7 +24,7 @@ const results: Results = {
   ],
   rows: [
     {
-      case: "txn",
+      case: "lease-grant",
       size: 100,
       outcomes: [
         { client: "", runs: [run(80), run(300), run(90)] },
@@ -49,7 +49,7 @@ it("judges the median of each round's ratio, and of what trials found", () => {
   const [, ...rows] = verdicts(results);
   expect(rows.map(([, ...rest]) => rest)).toEqual([
     ["at least 3 × etcd", "–", "not measured"],
-    ["at least 1.2 × etcd", "0.900", "missed by 25.0 %"],
+    ["at least 1 × etcd", "0.900", "missed by 10.0 %"],
     ["at most 300", "90.0", "met"],
   ]);
 });

@@ -1,12 +1,15 @@
 import { fileURLToPath } from "node:url";
-import { ownLoad, type Way } from "./driver.js";
+import type { Way } from "./driver.js";
 
 const PROGRAM = fileURLToPath(new URL("../load/program.js", import.meta.url));
 
-/** Driven by a Node process of our own, in `load/`. */
-export function nodeProgram(system: "quorate" | "etcd", client: string): Way {
+/** The client of the cases that measure only the servers. */
+export const BARE_CLIENT = "bare HTTP/2, responses not decoded";
+
+/** Driven by a Node.js process, with a scenario of `load/`. */
+export function nodeProgram(system: "quorate" | "etcd", scenario: string, client: string): Way {
   return {
     client,
-    load: (assignment) => ownLoad([process.execPath, PROGRAM, system, JSON.stringify(assignment)]),
+    command: (assignment) => [process.execPath, PROGRAM, system, scenario, JSON.stringify(assignment)],
   };
 }

@@ -2,13 +2,12 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
+import java.util.Scanner;
 import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.atomic.AtomicLong;
-import java.util.concurrent.atomic.AtomicReference;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.function.IntConsumer;
-import java.util.function.IntFunction;
-import org.apache.zookeeper.AddWatchMode;
 import org.apache.zookeeper.AsyncCallback.StringCallback;
 import org.apache.zookeeper.CreateMode;
 import org.apache.zookeeper.KeeperException;
@@ -18,9 +17,8 @@ import org.apache.zookeeper.ZooDefs;
 import org.apache.zookeeper.ZooKeeper;
 
 /**
- * The load on ZooKeeper, by its own asynchronous client: {@code java ZooKeeperLoad ENDPOINT SCENARIO SIZE WARM_UP_MS
- * MEASURED_MS}. It prints {@code begin} and {@code end} around the measured time, and then the latencies, in microseconds, of
- * the operations that ended within it. The scenario {@code prepare} writes what the others read, and prints nothing; {@code
+ * The load on ZooKeeper, by its own asynchronous client: {@code java ZooKeeperLoad ENDPOINT SCENARIO SIZE}. loop.ts
+ * describes the protocol. The scenario {@code prepare} writes SIZE keys for the others, and prints nothing; {@code
  * failover} writes until it is killed, and prints the times, in milliseconds, of acknowledgements with a gap between them.
  */
 public final class ZooKeeperLoad {
@@ -29,28 +27,25 @@ public final class ZooKeeperLoad {
     void begin(int worker, IntConsumer answered);
   }
 
-  private enum Phase { WARM_UP, MEASURED, OVER }
-
   private static final String DIRECTORY = "/bench/list";
   private static final String KEY = key(0);
-  private static final String FRESH = "/bench/fresh";
   private static final String LOCK = "/bench/lock";
   private static final String FAILOVER = "/failover";
   private static final int GAP_MS = 5;
   private static final int TOLD_EVERY_MS = 50;
-  private static final int KEYS = 1_000;
   private static final byte[] VALUE = new byte[256];
   private static final int SESSION_TIMEOUT_MS = 30_000;
 
-  private static volatile Phase phase = Phase.WARM_UP;
+  private static final List<ZooKeeper> connected = new ArrayList<>();
   private static final List<Long> micros = new ArrayList<>();
   private static long lastWrite = System.currentTimeMillis();
   private static long told;
 
   private final String endpoint;
   private final int size;
-  /** Whether an operation lasts from its call to its answer; otherwise it records its own measurements. */
-  private boolean timed = true;
+  /** Releases the lock and queues its holder again. */
+  private volatile Runnable release;
+  private volatile Runnable acquired;
 
   private ZooKeeperLoad(String endpoint, int size) {
     this.endpoint = endpoint;
@@ -61,42 +56,34 @@ public final class ZooKeeperLoad {
     Arrays.fill(VALUE, (byte) 'v');
     ZooKeeperLoad load = new ZooKeeperLoad(args[0], args.length > 2 ? Integer.parseInt(args[2]) : 0);
     if (args[1].equals("prepare")) {
-      prepare(load.connect(1).get(0));
+      prepare(load.connect(1).get(0), load.size);
     } else if (args[1].equals("failover")) {
       load.writeForEver();
     } else {
-      load.run(load.operation(args[1]), args[1].equals("fan-out") ? 1 : load.size, Long.parseLong(args[3]), Long.parseLong(args[4]));
-      System.out.println(micros);
-      System.out.flush();
+      Operation operation = load.operation(args[1]);
+      int workers = args[1].equals("lock") ? 1 : load.size;
+      System.out.println("ready");
+      for (Scanner input = new Scanner(System.in); input.hasNextInt(); ) {
+        load.run(operation, workers, input.nextInt(), input.nextLong(), input.nextLong());
+      }
     }
-    // Leaves the sessions to their timeouts: nothing depends on them any more.
+    // Each close takes 100 ms. Sessions that were left would expire during a later case.
+    List<Thread> closers = new ArrayList<>();
+    for (ZooKeeper client : connected) closers.add(new Thread(() -> close(client)));
+    for (Thread closer : closers) closer.start();
+    for (Thread closer : closers) closer.join();
     Runtime.getRuntime().halt(0);
   }
 
   private Operation operation(String scenario) throws Exception {
     ZooKeeper client = connect(1).get(0);
-    AtomicInteger count = new AtomicInteger();
     switch (scenario) {
       case "put":
         return (worker, answered) -> set(client, KEY, -1, answered);
-      case "put-fresh":
-        String prefix = FRESH + "/" + ProcessHandle.current().pid() + "-";
-        return (worker, answered) ->
-            client.create(prefix + count.incrementAndGet(), VALUE, ZooDefs.Ids.OPEN_ACL_UNSAFE, CreateMode.PERSISTENT,
-                (code, path, context, name) -> answered.accept(code), null);
       case "get":
-        return (worker, answered) -> get(client, answered, true);
-      case "get-local":
-        return (worker, answered) -> get(client, answered, false);
-      case "mixed":
-        return (worker, answered) -> {
-          if (count.getAndIncrement() % 10 == 0) set(client, KEY, -1, answered);
-          else get(client, answered, true);
-        };
-      case "swap":
-        return swap(client, ZooKeeperLoad::key);
-      case "swap-contended":
-        return swap(client, worker -> KEY);
+        return (worker, answered) -> get(client, answered);
+      case "lock-free":
+        return (worker, answered) -> acquire(client, own -> client.delete(own, -1, (code, path, context) -> answered.accept(code), null));
       case "list":
         return (worker, answered) -> client.getChildren(DIRECTORY, false, (code, path, context, names) -> {
           List<Op> reads = new ArrayList<>();
@@ -108,8 +95,6 @@ public final class ZooKeeperLoad {
         for (int i = 0; i < 10; i++) writes.add(Op.setData(key(i), VALUE, -1));
         return (worker, answered) ->
             client.multi(writes, (code, path, context, results) -> answered.accept(code), null);
-      case "fan-out":
-        return fanOut(client);
       case "lock":
         return lock();
       default:
@@ -118,71 +103,36 @@ public final class ZooKeeperLoad {
   }
 
   /** With {@code sync}, the answer includes everything committed before the request: a session's calls keep their order. */
-  private static void get(ZooKeeper client, IntConsumer answered, boolean sync) {
-    if (sync) client.sync(KEY, (code, path, context) -> {}, null);
+  private static void get(ZooKeeper client, IntConsumer answered) {
+    client.sync(KEY, (code, path, context) -> {}, null);
     client.getData(KEY, false, (code, path, context, data, stat) -> answered.accept(code), null);
-  }
-
-  /** Compare-and-swap of a worker's key at the version it knows; after a conflict, reads the new version. */
-  private Operation swap(ZooKeeper client, IntFunction<String> keyOf) {
-    int[] versions = new int[size];
-    return (worker, answered) -> swap(client, keyOf.apply(worker), versions, worker, answered);
-  }
-
-  private static void swap(ZooKeeper client, String key, int[] versions, int worker, IntConsumer answered) {
-    client.setData(key, VALUE, versions[worker], (code, path, context, stat) -> {
-      if (code == KeeperException.Code.BADVERSION.intValue()) {
-        client.getData(key, false, (readCode, readPath, readContext, data, read) -> {
-          versions[worker] = read.getVersion();
-          swap(client, key, versions, worker, answered);
-        }, null);
-        return;
-      }
-      if (stat != null) versions[worker] = stat.getVersion();
-      answered.accept(code);
-    }, null);
-  }
-
-  /** One change at a time, each delivered to many sessions, which read the new value when notified. */
-  private Operation fanOut(ZooKeeper writer) throws Exception {
-    timed = false;
-    AtomicInteger missing = new AtomicInteger();
-    AtomicReference<IntConsumer> answered = new AtomicReference<>();
-    AtomicLong began = new AtomicLong();
-    CountDownLatch watching = new CountDownLatch(size);
-    for (ZooKeeper client : connect(size)) {
-      Watcher watcher = event -> {
-        if (event.getType() != Watcher.Event.EventType.NodeDataChanged) return;
-        client.getData(KEY, false, (code, path, context, data, stat) -> {
-          record(began.get());
-          if (missing.decrementAndGet() == 0) answered.get().accept(code);
-        }, null);
-      };
-      client.addWatch(KEY, watcher, AddWatchMode.PERSISTENT, (code, path, context) -> watching.countDown(), null);
-    }
-    watching.await();
-    return (worker, done) -> {
-      missing.set(size);
-      answered.set(done);
-      began.set(System.nanoTime());
-      set(writer, KEY, -1, code -> {});
-    };
   }
 
   /** Sessions that take turns owning one lock: measured from the start of one's release to the next one's acquisition. */
   private Operation lock() throws Exception {
-    timed = false;
-    List<ZooKeeper> clients = connect(size);
-    AtomicLong released = new AtomicLong();
+    CountDownLatch held = new CountDownLatch(1);
+    acquired = held::countDown;
+    for (ZooKeeper client : connect(size)) contend(client);
+    held.await();
     return (worker, answered) -> {
-      ZooKeeper client = clients.get(worker);
-      StringCallback entered = (code, path, context, own) -> awaitTurn(client, own, () -> {
-        if (released.get() != 0) record(released.get());
-        released.set(System.nanoTime());
-        client.delete(own, -1, (deleted, ownPath, ownContext) -> answered.accept(deleted), null);
-      });
-      client.create(LOCK + "/", VALUE, ZooDefs.Ids.OPEN_ACL_UNSAFE, CreateMode.EPHEMERAL_SEQUENTIAL, entered, null);
+      acquired = () -> {
+        acquired = () -> {};
+        answered.accept(KeeperException.Code.OK.intValue());
+      };
+      release.run();
     };
+  }
+
+  private void contend(ZooKeeper client) {
+    acquire(client, own -> {
+      release = () -> client.delete(own, -1, (code, path, context) -> contend(client), null);
+      acquired.run();
+    });
+  }
+
+  private static void acquire(ZooKeeper client, Consumer<String> owned) {
+    StringCallback entered = (code, path, context, own) -> awaitTurn(client, own, () -> owned.accept(own));
+    client.create(LOCK + "/", new byte[0], ZooDefs.Ids.OPEN_ACL_UNSAFE, CreateMode.EPHEMERAL_SEQUENTIAL, entered, null);
   }
 
   /** ZooKeeper's lock recipe: the lowest node owns the lock, and each of the others waits for its predecessor to go. */
@@ -236,9 +186,9 @@ public final class ZooKeeperLoad {
     client.setData(key, VALUE, version, (code, path, context, stat) -> answered.accept(code), null);
   }
 
-  private static void prepare(ZooKeeper client) throws Exception {
-    for (String path : List.of("/bench", DIRECTORY, FRESH, LOCK)) create(client, path);
-    for (int i = 0; i < KEYS; i++) create(client, key(i));
+  private static void prepare(ZooKeeper client, int keys) throws Exception {
+    for (String path : List.of("/bench", DIRECTORY, LOCK)) create(client, path);
+    for (int i = 0; i < keys; i++) create(client, key(i));
   }
 
   private static void create(ZooKeeper client, String path) throws Exception {
@@ -257,24 +207,34 @@ public final class ZooKeeperLoad {
     List<ZooKeeper> clients = new ArrayList<>();
     for (int i = 0; i < sessions; i++) clients.add(new ZooKeeper(endpoint, SESSION_TIMEOUT_MS, watcher));
     missing.await();
+    connected.addAll(clients);
     return clients;
   }
 
-  private void run(Operation operation, int workers, long warmUpMs, long measuredMs) throws Exception {
-    CountDownLatch working = new CountDownLatch(workers);
-    for (int worker = 0; worker < workers; worker++) work(operation, worker, working);
-    Thread.sleep(warmUpMs);
-    System.out.println("begin");
-    phase = Phase.MEASURED;
-    Thread.sleep(measuredMs);
-    phase = Phase.OVER;
-    System.out.println("end");
-    working.await();
+  private static void close(ZooKeeper client) {
+    try {
+      client.close();
+    } catch (InterruptedException interrupted) {
+      Thread.currentThread().interrupt();
+    }
   }
 
-  /** Runs one operation after another until the time is over. */
-  private void work(Operation operation, int worker, CountDownLatch working) {
-    if (phase == Phase.OVER) {
+  private void run(Operation operation, int workers, int count, long ms, long pauseMs) throws Exception {
+    CountDownLatch working = new CountDownLatch(workers);
+    micros.clear();
+    long start = System.nanoTime();
+    BooleanSupplier continues = () -> {
+      LockSupport.parkNanos(pauseMs * 1_000_000);
+      return recorded() < count && System.nanoTime() - start < ms * 1_000_000;
+    };
+    for (int worker = 0; worker < workers; worker++) work(operation, worker, continues, working);
+    working.await();
+    System.out.println("{\"elapsedMicros\":" + (System.nanoTime() - start) / 1_000 + ",\"micros\":" + micros + "}");
+  }
+
+  /** Runs one operation after another until the slice is over. */
+  private void work(Operation operation, int worker, BooleanSupplier continues, CountDownLatch working) {
+    if (!continues.getAsBoolean()) {
       working.countDown();
       return;
     }
@@ -284,12 +244,16 @@ public final class ZooKeeperLoad {
         System.err.println(KeeperException.Code.get(code));
         Runtime.getRuntime().halt(1);
       }
-      if (timed) record(began);
-      work(operation, worker, working);
+      record(began);
+      work(operation, worker, continues, working);
     });
   }
 
+  private static synchronized int recorded() {
+    return micros.size();
+  }
+
   private static synchronized void record(long began) {
-    if (phase == Phase.MEASURED) micros.add((System.nanoTime() - began) / 1_000);
+    micros.add((System.nanoTime() - began) / 1_000);
   }
 }

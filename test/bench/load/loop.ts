@@ -1,3 +1,6 @@
+import { createInterface } from "node:readline";
+import { setTimeout as sleep } from "node:timers/promises";
+
 /**
  * One piece of work of a worker, which does one after another. Calls `record` for each acknowledged
  * operation, with the time at which that operation began.
@@ -12,33 +15,47 @@ export function timed(operation: (worker: number) => Promise<unknown>): Work {
   };
 }
 
+/** A period of load, which ends after `count` operations or `ms`, whichever comes first. */
+export interface Slice {
+  readonly count: number;
+  readonly ms: number;
+  /** Milliseconds between two operations of a worker. */
+  readonly pauseMs: number;
+}
+
+export interface SliceResult {
+  /** From the first call to the last response. */
+  readonly elapsedMicros: number;
+  /** The latency of each operation. */
+  readonly micros: readonly number[];
+}
+
 /**
- * Runs the work on some workers for a while. Prints `begin` and `end` around the measured time, and then the
- * latencies, in microseconds, of the operations that ended within it.
+ * The protocol of every load generator. It prints `ready`. Then it runs a slice for each input line
+ * `COUNT MS PAUSE_MS`, and prints the result as a line of JSON, until its input ends.
  */
-export async function runLoop(
-  work: Work,
-  workers: number,
-  { warmUpMs, measuredMs }: { readonly warmUpMs: number; readonly measuredMs: number },
-): Promise<void> {
+export async function serveSlices(work: Work, workers: number): Promise<void> {
+  process.stdout.write("ready\n");
+  for await (const line of createInterface(process.stdin)) {
+    const [count = 0, ms = 0, pauseMs = 0] = line.split(" ").map(Number);
+    process.stdout.write(`${JSON.stringify(await runSlice(work, workers, { count, ms, pauseMs }))}\n`);
+  }
+}
+
+async function runSlice(work: Work, workers: number, { count, ms, pauseMs }: Slice): Promise<SliceResult> {
   const micros: number[] = [];
-  let phase: "warm-up" | "measured" | "over" = "warm-up";
-  const enter = (next: "measured" | "over", name: string): void => {
-    phase = next;
-    process.stdout.write(`${name}\n`);
-  };
-  const record = (beganMs: number): void => {
-    if (phase === "measured") micros.push(Math.round((performance.now() - beganMs) * 1_000));
-  };
-  setTimeout(enter, warmUpMs, "measured", "begin");
-  setTimeout(enter, warmUpMs + measuredMs, "over", "end");
+  const microsSince = (beganMs: number): number => Math.round((performance.now() - beganMs) * 1_000);
+  const record = (beganMs: number): void => void micros.push(microsSince(beganMs));
+  const startMs = performance.now();
   await Promise.all(
     Array.from({ length: workers }, async (_, worker) => {
-      while (phase !== "over") await work(worker, record);
+      while (micros.length < count && performance.now() - startMs < ms) {
+        await work(worker, record);
+        if (pauseMs > 0) await sleep(pauseMs);
+      }
     }),
   );
-  // The process must not exit before the output is flushed.
-  await new Promise<unknown>((resolve) => process.stdout.write(`${JSON.stringify(micros)}\n`, resolve));
+  return { elapsedMicros: microsSince(startMs), micros };
 }
 
 /** Runs an operation for each item, at most `inFlight` at a time. */

@@ -1,140 +1,124 @@
 import { create } from "@bufbuild/protobuf";
-import { status } from "@grpc/grpc-js";
 import {
-  GetRequestSchema,
   GrantRequestSchema,
   grpcServiceDefinition,
-  KeepAliveRequestSchema,
   KVService,
   LeaseService,
-  type Operation,
+  ListRequestSchema,
   PutRequestSchema,
-  WatchRequestSchema,
-  WatchService,
 } from "@quorate/proto";
-import { compare, connect, op, type Quorate } from "@quorate/sdk";
+import type { Lock, Quorate } from "@quorate/sdk";
+import { bareCalls } from "./bare-calls.js";
 import { openLightSessions } from "./light-session.js";
 import { timed } from "./loop.js";
-import { fanOut, keepAlive, type Lessor, type Watchable } from "./plain-grpc.js";
-import { contended, handOver, keyAt, type Scenario, VALUE } from "./scenario.js";
+import {
+  beforeFirstKey,
+  DIRECTORY,
+  keyAt,
+  LEASE_TTL_SECONDS,
+  type Scenario,
+  type Sdk,
+  sdkOf,
+  type Target,
+  VALUE,
+  WHOLE_LIST,
+} from "./scenario.js";
 
 const KEY = keyAt(0);
+const LOCK = `/bench/lock/${process.pid}`;
 const kv = grpcServiceDefinition(KVService);
-const leases = grpcServiceDefinition(LeaseService);
-const watches = grpcServiceDefinition(WatchService);
+const grant = create(GrantRequestSchema, { ttlMs: BigInt(LEASE_TTL_SECONDS * 1_000) });
+const list = (call: number) => create(ListRequestSchema, { path: DIRECTORY, after: beforeFirstKey(call) });
+
+const connect = async (target: Target): Promise<Quorate> => (await sdkOf(target)).connect(target.endpoints);
 
 /** One client with one session, shared by all workers. */
-function shared(operation: (client: Quorate) => Promise<unknown>): Scenario {
-  return async ({ endpoints }, size) => {
-    const client = await connect(endpoints);
-    return { workers: size, work: timed(() => operation(client)), close: () => client.close() };
+function shared(operation: (client: Quorate, sdk: Sdk) => Promise<unknown>): Scenario {
+  return async (target, size) => {
+    const [sdk, client] = [await sdkOf(target), await connect(target)];
+    return { workers: size, work: timed(() => operation(client, sdk)), close: () => client.close() };
   };
 }
 
 /** A light client for each worker, all at the leader. */
-function fleet(request: Operation["operation"]): Scenario {
-  return async ({ leader }, size) => {
-    const sessions = await openLightSessions([leader], size);
-    const work = timed(async (worker) => {
-      if (!(await sessions[worker]?.run(request))) throw new Error(`a ${request.case} failed`);
-    });
-    return {
-      workers: size,
-      work,
-      close: async () => void (await Promise.all(sessions.map((each) => each.revoke()))),
-    };
-  };
-}
-
-const watchable: Watchable = {
-  watch: (client, count, delivered) =>
-    new Promise((resolve, reject) => {
-      const stream = client.stream(watches.watch);
-      let created = 0;
-      stream.on("error", reject);
-      stream.on("data", ({ reply, alsoFor }) => {
-        if (reply.case === "events") for (let i = 0; i <= alsoFor.length; i++) delivered();
-        else if (reply.case === "created" && ++created === count) resolve();
-        else if (reply.case === "ended")
-          stream.destroy(new Error(`a watch ended: ${reply.value.error?.message}`));
-      });
-      for (let i = 1; i <= count; i++) {
-        const request = {
-          case: "create",
-          value: { watchId: BigInt(i), path: KEY, sharedReplies: true },
-        } as const;
-        stream.write(create(WatchRequestSchema, { request }));
-      }
+const fleet: Scenario = async ({ leader }, size) => {
+  const sessions = await openLightSessions([leader], size);
+  const put = { case: "put", value: create(PutRequestSchema, { path: KEY, value: VALUE }) } as const;
+  return {
+    workers: size,
+    work: timed(async (worker) => {
+      if (!(await sessions[worker]?.run(put))) throw new Error("a put failed");
     }),
-  put: (client) => client.call(kv.put, create(PutRequestSchema, { path: KEY, value: VALUE })),
+    close: () => Promise.all(sessions.map((each) => each.revoke())),
+  };
 };
 
-/** Leases without the SDK: one call renews many. */
-export const quorateLessor: Lessor = {
-  grant: (client, leaseId, ttlSeconds) =>
-    client
-      .call(leases.grant, create(GrantRequestSchema, { leaseId, ttlMs: BigInt(ttlSeconds * 1_000) }))
-      .then(
-        () => true,
-        (error: { code?: number }) => {
-          if (error.code === status.ALREADY_EXISTS) return false;
-          throw error;
-        },
-      ),
-  keeper: (client) => async (leaseIds, kept) => {
-    const { ttlsMs } = await client.call(
-      leases.keepAlive,
-      create(KeepAliveRequestSchema, { leaseIds: [...leaseIds] }),
-    );
-    for (const ttlMs of ttlsMs) {
-      if (ttlMs <= 0n) throw new Error("a lease ended that was kept alive");
-      kept();
+/** One change at a time. An operation is its delivery to one watch, measured from the start of the put. */
+const fanOut: Scenario = async (target, size) => {
+  const client = await connect(target);
+  const fromRevision = (await client.put(KEY, VALUE)).revision + 1;
+  const watches = Array.from({ length: size }, () => client.watch(KEY, { fromRevision }));
+  return {
+    workers: 1,
+    work: async (_, record) => {
+      const beganMs = performance.now();
+      await Promise.all([
+        client.put(KEY, VALUE),
+        ...watches.map((watch) => watch.next().then(() => record(beganMs))),
+      ]);
+    },
+    close: () => client.close(),
+  };
+};
+
+/** An operation lasts from one client's release until the next holds the lock. Each queues again at once. */
+const handOver: Scenario = async (target, size) => {
+  const clients = await Promise.all(Array.from({ length: size }, () => connect(target)));
+  let isClosing = false;
+  let acquired = (): void => undefined;
+  let release = (): void => undefined;
+  const nextHolder = (): Promise<void> =>
+    new Promise((resolve) => {
+      acquired = resolve;
+      release();
+    });
+  const contend = async (client: Quorate, held?: Lock): Promise<void> => {
+    try {
+      await held?.release();
+      const lock = await client.lock(LOCK);
+      release = () => void contend(client, lock);
+      acquired();
+    } catch (error) {
+      if (!isClosing) throw error;
     }
-  },
+  };
+  for (const client of clients) void contend(client);
+  await nextHolder();
+  return {
+    workers: 1,
+    work: timed(nextHolder),
+    close: () => {
+      isClosing = true;
+      return Promise.all(clients.map((client) => client.close()));
+    },
+  };
 };
 
 let count = 0;
 
-/** Quorate through its SDK, except for watches and leases. */
+/** The loads on Quorate's own API. */
 export const quorateScenarios: Readonly<Record<string, Scenario>> = {
   put: shared((client) => client.put(KEY, VALUE)),
   "put-fresh": shared((client) => client.put(`/bench/fresh/${process.pid}/${count++}`, VALUE)),
-  "put-fleet": fleet({ case: "put", value: create(PutRequestSchema, { path: KEY, value: VALUE }) }),
-  "get-fleet": fleet({ case: "get", value: create(GetRequestSchema, { path: KEY }) }),
+  "put-fleet": fleet,
   get: shared((client) => client.get(KEY)),
-  "get-local": shared((client) => client.get(KEY, { consistency: "serializable" })),
-  mixed: shared((client) => (count++ % 10 === 0 ? client.put(KEY, VALUE) : client.get(KEY))),
-  swap: shared((client) =>
-    client.txn({ compares: [compare.value(KEY).equals(VALUE)], then: [op.put(KEY, VALUE)] }),
-  ),
-  "swap-contended": async ({ endpoints }, size) => {
-    const client = await connect(endpoints);
-    const work = contended(async (_, known) => {
-      const { succeeded, revision, results } = await client.txn({
-        compares: [compare.modRevision(KEY).equals(known)],
-        then: [op.put(KEY, VALUE)],
-        otherwise: [op.get(KEY)],
-      });
-      const [read] = results;
-      return { succeeded, revision: read?.kind === "get" ? (read.entry?.modRevision ?? 0) : revision };
-    });
-    return { workers: size, work, close: () => client.close() };
-  },
-  txn: shared((client) =>
+  txn: shared((client, { op }) =>
     client.txn({ then: Array.from({ length: 10 }, (_, i) => op.put(keyAt(i), VALUE)) }),
   ),
-  "fan-out": fanOut(watchable),
-  "keep-alive": keepAlive(quorateLessor),
-  lock: async ({ endpoints }, size) => {
-    const clients = await Promise.all(Array.from({ length: size }, () => connect(endpoints)));
-    const work = handOver(async (worker) => {
-      const lock = await clients[worker]?.lock("/bench/lock");
-      return async () => await lock?.release();
-    });
-    return {
-      workers: size,
-      work,
-      close: async () => void (await Promise.all(clients.map((c) => c.close()))),
-    };
-  },
+  "lock-free": shared(async (client) => (await client.lock(LOCK)).release()),
+  lock: handOver,
+  "fan-out": fanOut,
+  list: bareCalls(kv.list, () => list(0), WHOLE_LIST),
+  "list-uncached": bareCalls(kv.list, list, WHOLE_LIST),
+  "lease-grant": bareCalls(grpcServiceDefinition(LeaseService).grant, () => grant),
 };

@@ -8,13 +8,22 @@ export interface Target {
   readonly leader: string;
   /** Where the leader speaks etcd's API, if that is elsewhere. */
   readonly byEtcd?: string | undefined;
+  /** The URL of the SDK, if not that of this checkout. */
+  readonly sdk?: string | undefined;
+}
+
+export type Sdk = typeof import("@quorate/sdk");
+
+/** Loads the SDK that belongs to a target. */
+export function sdkOf({ sdk }: Pick<Target, "sdk">): Promise<Sdk> {
+  return import(sdk ?? "@quorate/sdk");
 }
 
 /** The work, the number of workers that do it, and how to clean up afterwards. */
 export interface Load {
   readonly work: Work;
   readonly workers: number;
-  readonly close: () => void | Promise<void>;
+  readonly close: () => unknown;
 }
 
 /** Connects, prepares what the case needs, and returns the load. The case says what `size` counts. */
@@ -26,6 +35,13 @@ export type Scenario = (target: Target, size: number) => Promise<Load>;
 export const KEYS = 1_000;
 export const DIRECTORY = "/bench/list";
 export const VALUE = new Uint8Array(256).fill(0x76);
+/** The size of a response that holds all of them. */
+export const WHOLE_LIST = { bytesMin: KEYS * VALUE.length };
+
+/** Maximum calls in flight on one connection, as h2load's documentation advises. */
+export const STREAMS_MAX = 50;
+/** Longer than a comparison, so that no lease expires during a measurement. */
+export const LEASE_TTL_SECONDS = 36_000;
 
 /** Milliseconds after a failover by which a session that did not resume has expired, at the default TTL. */
 export const EXPIRED_MS = 15_000;
@@ -35,42 +51,7 @@ export function keyAt(index: number): string {
   return `${DIRECTORY}/${String(index).padStart(4, "0")}`;
 }
 
-/**
- * Compare-and-swap against a revision read earlier. Returns the new revision or, on a conflict, that of the
- * competing change.
- */
-export type Swap = (
-  worker: number,
-  revision: number,
-) => Promise<{ readonly succeeded: boolean; readonly revision: number }>;
-
-/**
- * Workers that all swap one key. One measured operation is a successful swap, including the failed attempts
- * before it.
- */
-export function contended(swap: Swap): Work {
-  const revisions = new Map<number, number>();
-  return async (worker, record) => {
-    const beganMs = performance.now();
-    for (let succeeded = false; !succeeded; ) {
-      const outcome = await swap(worker, revisions.get(worker) ?? 0);
-      revisions.set(worker, outcome.revision);
-      succeeded = outcome.succeeded;
-    }
-    record(beganMs);
-  };
-}
-
-/**
- * Workers that take turns owning one lock: measured from the start of one's release to the next one's
- * acquisition.
- */
-export function handOver(acquire: (worker: number) => Promise<() => Promise<unknown>>): Work {
-  let releasedMs: number | undefined;
-  return async (worker, record) => {
-    const release = await acquire(worker);
-    if (releasedMs !== undefined) record(releasedMs);
-    releasedMs = performance.now();
-    await release();
-  };
+/** A different start for each list of all keys, so that no cache has seen the request. */
+export function beforeFirstKey(call: number): string {
+  return `${DIRECTORY}/+${call}`;
 }

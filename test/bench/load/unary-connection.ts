@@ -22,20 +22,23 @@ const WINDOW_MAX = 2 ** 31 - 1;
 const SERVER_WINDOW = 65_535;
 
 interface Waiting {
-  readonly resolve: () => void;
+  /** Bytes of the response so far. */
+  bytes: number;
+  readonly resolve: (bytes: number) => void;
   readonly reject: (error: Error) => void;
 }
 
 /**
  * Calls of one unary method over one HTTP/2 connection, nearly as cheap as h2load, but each with its own
- * message. It writes the frames itself and only checks that an answer is complete: the store's revision shows
- * whether everything was done.
+ * message. It writes the frames itself, and only counts the bytes of a response.
  */
 export class UnaryConnection {
   readonly #socket: Socket;
   readonly #headers: Buffer;
   readonly #waiting = new Map<number, Waiting>();
   #nextStream = 1;
+  /** Since the connection's window was last extended. */
+  #receivedBytes = 0;
   #rest: Buffer = Buffer.alloc(0);
   #unsent: Buffer[] = [];
 
@@ -50,16 +53,14 @@ export class UnaryConnection {
     settings.writeUInt16BE(4, 0);
     settings.writeUInt32BE(WINDOW_MAX, 2);
     this.#socket.write(frame(SETTINGS, 0, 0, settings));
-    const more = Buffer.alloc(4);
-    more.writeUInt32BE(WINDOW_MAX - SERVER_WINDOW);
-    this.#socket.write(frame(WINDOW_UPDATE, 0, 0, more));
+    this.#socket.write(windowUpdate(WINDOW_MAX - SERVER_WINDOW));
     this.#socket.on("data", (bytes) => this.#read(bytes));
     this.#socket.on("error", (error) => this.#fail(error));
     this.#socket.on("close", () => this.#fail(new Error(`${endpoint} closed the connection`)));
   }
 
-  /** Resolves once the call was answered. */
-  call(message: Uint8Array): Promise<void> {
+  /** Resolves with the bytes of the response: 0 for a gRPC error. */
+  call(message: Uint8Array): Promise<number> {
     const body = framed(message);
     if (body.length * (this.#waiting.size + 1) > SERVER_WINDOW / 2) {
       return Promise.reject(new Error("more calls than a connection takes at a time"));
@@ -67,7 +68,7 @@ export class UnaryConnection {
     const stream = this.#nextStream;
     this.#nextStream += 2;
     this.#send(frame(HEADERS, END_HEADERS, stream, this.#headers), frame(DATA, END_STREAM, stream, body));
-    return new Promise((resolve, reject) => this.#waiting.set(stream, { resolve, reject }));
+    return new Promise((resolve, reject) => this.#waiting.set(stream, { bytes: 0, resolve, reject }));
   }
 
   /** Writes all frames of a turn of the event loop at once. */
@@ -99,8 +100,15 @@ export class UnaryConnection {
   }
 
   #receive(type: number, flags: number, stream: number, payload: Buffer): void {
-    if (type === HEADERS && (flags & END_STREAM) !== 0) {
-      this.#waiting.get(stream)?.resolve();
+    const waiting = this.#waiting.get(stream);
+    if (type === DATA) {
+      if (waiting !== undefined) waiting.bytes += payload.length;
+      this.#receivedBytes += payload.length;
+      if (this.#receivedBytes < WINDOW_MAX / 2) return;
+      this.#send(windowUpdate(this.#receivedBytes));
+      this.#receivedBytes = 0;
+    } else if (type === HEADERS && (flags & END_STREAM) !== 0) {
+      waiting?.resolve(waiting.bytes);
       this.#waiting.delete(stream);
     } else if ((type === SETTINGS || type === PING) && (flags & ACK) === 0) {
       this.#send(frame(type, ACK, 0, type === PING ? payload : Buffer.alloc(0)));
@@ -117,6 +125,12 @@ export class UnaryConnection {
   close(): void {
     this.#socket.destroy();
   }
+}
+
+function windowUpdate(bytes: number): Buffer {
+  const increment = Buffer.alloc(4);
+  increment.writeUInt32BE(bytes);
+  return frame(WINDOW_UPDATE, 0, 0, increment);
 }
 
 function frame(type: number, flags: number, stream: number, payload: Buffer): Buffer {

@@ -23,7 +23,7 @@ export async function backup(keys: number): Promise<string> {
     await forEach([...Array(keys).keys()], FILL_IN_FLIGHT, (key) =>
       client.put(`/bench/keys/${key % 1_000}/${key}`, VALUE),
     );
-    using meter = new PutMeter(system);
+    const meter = new PutMeter(system);
     await meter.run("normal", PUTS_IN_FLIGHT, NORMAL_SECONDS);
     const file = join(dir, "backup");
     const creating = ran(["backup", "create", file, "-o", "json"], system.endpoints);

@@ -50,7 +50,8 @@ export function storageSection(results: StorageResults): readonly [heading: stri
   const command = `npm run bench -- storage${isCompared ? " --peers etcd" : ""} --megabytes ${results.megabytes}${batch}`;
   const text = [
     `${measuredOn(results)}, by\n\`${command}\` ([method](performance.md#storage-benchmark)). Lower is better.`,
-    markdownTable(storageTable(results)),
+    // Without the targets and verdicts.
+    markdownTable(storageTable(results).map((row) => row.slice(0, 4))),
     ...results.notes,
   ];
   return [

@@ -1,21 +1,36 @@
+import { basename, resolve } from "node:path";
+import { pathToFileURL } from "node:url";
 import { LocalCluster, type LocalClusterOptions } from "../../cluster/local-cluster.js";
-import type { System } from "./system.js";
+import type { Installed, System } from "./system.js";
 
-/** Three nodes built from this checkout. */
+const DEFAULTS: LocalClusterOptions = { etcd: true };
+
+/** The server and the SDK of another built checkout, named after its folder. */
+export function baseline(checkout: string): Installed {
+  const program = resolve(checkout, "server/bundle/main.js");
+  const sdk = pathToFileURL(resolve(checkout, "sdk/dist/index.js")).href;
+  return {
+    name: "quorate",
+    title: basename(checkout),
+    start: () => QuorateSystem.start({ ...DEFAULTS, program }, sdk),
+  };
+}
+
+/** Three nodes, by default built from this checkout. */
 export class QuorateSystem implements System {
   readonly name = "quorate";
   readonly title = "Quorate";
   readonly cluster: LocalCluster;
+  readonly sdk: string | undefined;
 
-  private constructor(cluster: LocalCluster) {
+  private constructor(cluster: LocalCluster, sdk: string | undefined) {
+    this.sdk = sdk;
     this.cluster = cluster;
   }
 
   /** Speaks etcd's API, too, unless other options are given. */
-  static async start(
-    options: LocalClusterOptions = { etcd: true, flags: ["--log-level", "warn"] },
-  ): Promise<QuorateSystem> {
-    return new QuorateSystem(await LocalCluster.start(options));
+  static async start(options = DEFAULTS, sdk?: string): Promise<QuorateSystem> {
+    return new QuorateSystem(await LocalCluster.start(options), sdk);
   }
 
   get etcdEndpoints(): string[] {

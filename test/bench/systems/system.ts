@@ -11,6 +11,8 @@ export interface System extends AsyncDisposable {
   readonly endpoints: readonly string[];
   /** Where each node speaks etcd's API, if that is elsewhere. */
   readonly etcdEndpoints?: readonly string[];
+  /** The URL of its SDK, for a build of Quorate other than this checkout. */
+  readonly sdk?: string | undefined;
   /** Process id of each running node. */
   readonly pids: readonly number[];
   /** Index of the leader, and the store's revision, which counts the changes. */

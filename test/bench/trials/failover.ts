@@ -50,9 +50,7 @@ export function failover(name: keyof typeof faults): Trial {
       for (const each of installed) {
         const isOwn = each.name === "quorate";
         const tries = isOwn ? TRIES : PEER_TRIES;
-        // Quorate logs leader changes only at its default log level.
-        const start = isOwn ? () => QuorateSystem.start({}) : each.start;
-        outcomes.push(await failOvers({ ...each, start }, fault.inject, quick ? tries.quick : tries.usual));
+        outcomes.push(await failOvers(each, fault.inject, quick ? tries.quick : tries.usual));
       }
       return outcomes;
     },
@@ -111,7 +109,7 @@ async function failOver<Of extends System>(
 /** Writes before, during and after a fault. */
 async function written(system: System, inject: () => () => Promise<void>, dir: string) {
   const meter = new GapMeter();
-  await using _writer = await writers[system.name].begin(system.endpoints, meter, dir);
+  await using _writer = await writers[system.name].begin(system.endpoints, meter, dir, system.sdk);
   const beganMs = Date.now();
   await eventually(() => meter.last > beganMs, "the first write", BACK_MS_MAX);
   await sleep(REST_MS);

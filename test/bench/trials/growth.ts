@@ -1,6 +1,3 @@
-import { mkdtempSync } from "node:fs";
-import { tmpdir } from "node:os";
-import { join } from "node:path";
 import { eventually, sleep } from "../../cluster/eventually.js";
 import type { LocalCluster } from "../../cluster/local-cluster.js";
 import { measure } from "../comparison/measure.js";
@@ -15,7 +12,7 @@ const FEW = 10_000;
 const MANY = { usual: 1_000_000, quick: 200_000 };
 const VALUE = new Uint8Array(64).fill(0x76);
 const FILL_IN_FLIGHT = 2_000;
-const MEASURED = { scenario: "put", size: 100, warmUpMs: 500, measuredMs: 2_000 } as const;
+const MEASURED = { size: 100, warmUpMs: 500, measuredMs: 2_000 } as const;
 const ROUNDS = { usual: 3, quick: 1 };
 
 /** The cost of a store with a million small keys, compared with one of ten thousand. */
@@ -36,7 +33,6 @@ export const growth = alone(
   "the SDK, 100 puts in flight",
   async (found, quick) => {
     const [keys, rounds] = quick ? [MANY.quick, ROUNDS.quick] : [MANY.usual, ROUNDS.usual];
-    const dir = mkdtempSync(join(tmpdir(), "growth-"));
     await using few = await QuorateSystem.start();
     await fill(few.cluster, FEW);
     await using many = await QuorateSystem.start();
@@ -48,8 +44,8 @@ export const growth = alone(
       ((await settledBytes(many.pids[follower] ?? 0)) - emptyBytes) / keys;
     found({ keys, bytesPerKey: await bytesOfKey() });
     for (let round = 0; round < rounds; round++) {
-      const { perSecond: fewPerSecond } = await measure(few, throughSdk, { ...MEASURED, dir });
-      const { perSecond: manyPerSecond } = await measure(many, throughSdk, { ...MEASURED, dir });
+      const { perSecond: fewPerSecond } = await measure(few, throughSdk("put"), MEASURED);
+      const { perSecond: manyPerSecond } = await measure(many, throughSdk("put"), MEASURED);
       found({ fewPerSecond, manyPerSecond, ratio: manyPerSecond / fewPerSecond });
     }
     for (let round = 0; round < rounds; round++) {

@@ -3,10 +3,10 @@ import { createInterface } from "node:readline";
 import { create } from "@bufbuild/protobuf";
 import { grpcServiceDefinition } from "@quorate/proto";
 import { KV, PutRequestSchema } from "@quorate/proto/etcd";
-import { connect } from "@quorate/sdk";
 import { sleep } from "../../cluster/eventually.js";
 import { zookeeperLoad } from "../drivers/zookeeper.js";
 import { GrpcClient } from "../load/grpc-client.js";
+import { sdkOf } from "../load/scenario.js";
 import { spawnFollower } from "../systems/follower.js";
 import type { SystemName } from "../systems/system.js";
 import type { GapMeter } from "./gap-meter.js";
@@ -18,7 +18,12 @@ export interface Writer {
    * Starts writing, and reports each acknowledged write to the meter. `dir` is where the driver prepared its
    * files.
    */
-  readonly begin: (endpoints: readonly string[], meter: GapMeter, dir: string) => Promise<AsyncDisposable>;
+  readonly begin: (
+    endpoints: readonly string[],
+    meter: GapMeter,
+    dir: string,
+    sdk?: string,
+  ) => Promise<AsyncDisposable>;
 }
 
 /** Timeout for a put of Quorate's client in milliseconds: the client retries by itself. */
@@ -38,8 +43,8 @@ const ZOOKEEPER_SESSIONS = 10;
 export const writers: Readonly<Record<SystemName, Writer>> = {
   quorate: {
     client: "the SDK, one put after the other",
-    begin: async (endpoints, meter) => {
-      const client = await connect(endpoints, { connectTimeoutMs: 15_000 });
+    begin: async (endpoints, meter, _dir, sdk) => {
+      const client = await (await sdkOf({ sdk })).connect(endpoints, { connectTimeoutMs: 15_000 });
       const stop = repeat(async (i) => {
         await client.put("/bench/failover", String(i), { timeoutMs: PATIENCE_MS });
         meter.acknowledged();

@@ -46,7 +46,7 @@ export async function filledCluster(store: Store): Promise<LocalCluster> {
 /** Writes a store to logs, and returns the index of the last entry. */
 async function fill(store: Store, logs: readonly string[]): Promise<number> {
   return await withBundleFolder(async (folder) => {
-    const bundle = await rolldown({ input: join(root, "test/bench/micro/fill.ts"), platform: "node" });
+    const bundle = await rolldown({ input: join(root, "test/bench/turns/fill/fill.ts"), platform: "node" });
     const file = join(folder, "fill.mjs");
     await bundle.write({ file, format: "esm" });
     await bundle.close();

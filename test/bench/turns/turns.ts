@@ -1,16 +1,13 @@
-import { readFileSync, writeFileSync } from "node:fs";
-import { join } from "node:path";
 import { parseArgs } from "node:util";
-import { root } from "../../cli/cli-run.js";
 import { sleep } from "../../cluster/eventually.js";
 import { table } from "../table.js";
-import { SHORT, withRows } from "./document.js";
 import { filledCluster } from "./filled-cluster.js";
 import { type LongestTurn, LongTurns } from "./long-turns.js";
 import { questions } from "./questions.js";
 import { isStore, type Store, stores } from "./stores.js";
 
-const DOCUMENT = join(root, "docs/benchmark-results.md");
+/** Shown for a node without a long iteration. */
+const SHORT = "under 10";
 /** How long a question may take: on a busy machine, to count a million keys in parts takes a while. */
 const PATIENCE_MS = 180_000;
 /** For the meter, which tells of a turn some looks later, and for what a question sets off. */
@@ -20,8 +17,7 @@ const USAGE = `npm run bench -- turns [stores..] [options]
 ${Object.entries(stores)
   .map(([name, title]) => `  ${name.padEnd(20)}${title}`)
   .join("\n")}
-  --asked TEXT        only questions with this text in their title
-  --write             put the results into docs/benchmark-results.md, in place of those of the same stores`;
+  --asked TEXT        only questions with this text in their title`;
 
 /** Fills nodes, asks them all kinds of things, and tells the longest turn of each node's event loop. */
 export async function benchTurns(args: string[]): Promise<void> {
@@ -30,7 +26,6 @@ export async function benchTurns(args: string[]): Promise<void> {
     allowPositionals: true,
     options: {
       asked: { type: "string", default: "" },
-      write: { type: "boolean", default: false },
       help: { type: "boolean", default: false },
     },
   });
@@ -45,7 +40,6 @@ export async function benchTurns(args: string[]): Promise<void> {
     process.stdout.write(
       `${stores[name]}\n${table([["", "leader", "follower", "follower", "collector"], ...rows])}\n\n`,
     );
-    if (values.write) writeFileSync(DOCUMENT, withRows(readFileSync(DOCUMENT, "utf8"), stores[name], rows));
   }
 }
 

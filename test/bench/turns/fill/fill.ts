@@ -1,9 +1,9 @@
 // node fill.mjs STORE FOLDER...: writes a store's entries to the logs of stopped nodes, whose last entries
 // must be the same
-import { encodeBatch } from "../../../server/src/codec/command-codec.js";
-import type { LogEntry } from "../../../server/src/raft/index.js";
-import type { CommandBody, Put } from "../../../server/src/state-machine/index.js";
-import { LogStore } from "../../../server/src/storage/log/log-store.js";
+import { encodeBatch } from "../../../../server/src/codec/command-codec.js";
+import type { LogEntry } from "../../../../server/src/raft/index.js";
+import type { CommandBody, Put } from "../../../../server/src/state-machine/index.js";
+import { LogStore } from "../../../../server/src/storage/log/log-store.js";
 
 const ENTRY_COMMANDS = 500;
 const ENTRY_BYTES = 1_000_000;

@@ -1,0 +1,25 @@
+import { execFileSync } from "node:child_process";
+import { existsSync } from "node:fs";
+import { join } from "node:path";
+import { root } from "../../cli/cli-run.js";
+import { goEnvironment, hasGoClient } from "../../etcd/ecosystem/clients/clients.js";
+import type { Way } from "./driver.js";
+
+const SOURCE = join(root, "test/bench/load/etcd-load.go");
+
+/** Driven by etcd's own Go client, at the leader's port for etcd's API. */
+export function goClient(scenario: string): Way {
+  return {
+    client: "etcd's Go client",
+    command: ({ leader, byEtcd, size, dir }) => [compiled(dir), byEtcd ?? leader, scenario, String(size)],
+  };
+}
+
+function compiled(dir: string): string {
+  const program = join(dir, "etcd-load");
+  if (existsSync(program)) return program;
+  if (!hasGoClient())
+    throw new Error("etcd's Go client is missing: apt-get install golang-go golang-etcd-server-dev");
+  execFileSync("go", ["build", "-o", program, SOURCE], { env: goEnvironment() });
+  return program;
+}

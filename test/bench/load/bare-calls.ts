@@ -1,0 +1,35 @@
+import type { Message } from "@bufbuild/protobuf";
+import type { GrpcMethod } from "@quorate/proto";
+import { timed } from "./loop.js";
+import { type Scenario, STREAMS_MAX } from "./scenario.js";
+import { UnaryConnection } from "./unary-connection.js";
+
+/**
+ * Unary calls without a client library, which measure only the servers. `requestOf` gets the number of the
+ * call. A response shorter than `bytesMin` fails the load.
+ */
+export function bareCalls<Request extends Message>(
+  { path, requestSerialize }: Pick<GrpcMethod<Request>, "path" | "requestSerialize">,
+  requestOf: (call: number) => Request,
+  { bytesMin = 1, callsPerConnection = STREAMS_MAX } = {},
+): Scenario {
+  return async ({ leader }, size) => {
+    const connections = Array.from(
+      { length: Math.ceil(size / callsPerConnection) },
+      () => new UnaryConnection(leader, path),
+    );
+    let calls = 0;
+    return {
+      workers: size,
+      work: timed(async (worker) => {
+        const bytes = await connections[worker % connections.length]?.call(
+          requestSerialize(requestOf(calls++)),
+        );
+        if ((bytes ?? 0) < bytesMin) throw new Error(`${path} responded with only ${bytes} bytes`);
+      }),
+      close: () => {
+        for (const each of connections) each.close();
+      },
+    };
+  };
+}

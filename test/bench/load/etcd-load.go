@@ -1,0 +1,165 @@
+// The load of etcd's own client: etcd-load ENDPOINT SCENARIO SIZE. loop.ts describes the protocol.
+package main
+
+import (
+	"context"
+	"encoding/json"
+	"fmt"
+	"os"
+	"strconv"
+	"strings"
+	"sync"
+	"time"
+
+	"go.etcd.io/etcd/clientv3"
+	"go.etcd.io/etcd/clientv3/concurrency"
+)
+
+// The SDK's default, so that both send as many keepalives.
+const sessionTTLSeconds = 10
+
+var (
+	ctx      = context.Background()
+	value    = strings.Repeat("v", 256)
+	lockName = fmt.Sprint("/bench/lock/", os.Getpid())
+	sessions []*concurrency.Session
+)
+
+// A work function calls record for each acknowledged operation.
+type work func(record func())
+
+func check(err error) {
+	if err != nil {
+		panic(err)
+	}
+}
+
+func must[T any](result T, err error) T {
+	check(err)
+	return result
+}
+
+func keyAt(index int) string {
+	return fmt.Sprintf("/bench/list/%04d", index)
+}
+
+func connect() *clientv3.Client {
+	return must(clientv3.New(clientv3.Config{Endpoints: os.Args[1:2]}))
+}
+
+func newMutex() *concurrency.Mutex {
+	session := must(concurrency.NewSession(connect(), concurrency.WithTTL(sessionTTLSeconds)))
+	sessions = append(sessions, session)
+	return concurrency.NewMutex(session, lockName)
+}
+
+func timed(operation func()) work {
+	return func(record func()) {
+		operation()
+		record()
+	}
+}
+
+// An operation lasts from one client's release until the next holds the lock.
+func handOver(contenders int) work {
+	acquired, release := make(chan error), make(chan bool)
+	for i := 0; i < contenders; i++ {
+		go func(mutex *concurrency.Mutex) {
+			for {
+				acquired <- mutex.Lock(ctx)
+				<-release
+				check(mutex.Unlock(ctx))
+			}
+		}(newMutex())
+	}
+	check(<-acquired)
+	return timed(func() {
+		release <- true
+		check(<-acquired)
+	})
+}
+
+func fanOut(client *clientv3.Client, size int) work {
+	watches := make([]clientv3.WatchChan, size)
+	for i := range watches {
+		watches[i] = client.Watch(ctx, keyAt(0), clientv3.WithCreatedNotify())
+		<-watches[i]
+	}
+	return func(record func()) {
+		must(client.Put(ctx, keyAt(0), value))
+		for _, watch := range watches {
+			response := <-watch
+			check(response.Err())
+			record()
+		}
+	}
+}
+
+func scenario(name string, size int) (_ work, workers int) {
+	client, key := connect(), keyAt(0)
+	must(client.Get(ctx, key))
+	switch name {
+	case "put":
+		return timed(func() { must(client.Put(ctx, key, value)) }), size
+	case "get":
+		return timed(func() { must(client.Get(ctx, key)) }), size
+	case "txn":
+		puts := make([]clientv3.Op, 10)
+		for i := range puts {
+			puts[i] = clientv3.OpPut(keyAt(i), value)
+		}
+		return timed(func() { must(client.Txn(ctx).Then(puts...).Commit()) }), size
+	case "lock-free":
+		mutex := newMutex()
+		return timed(func() {
+			check(mutex.Lock(ctx))
+			check(mutex.Unlock(ctx))
+		}), 1
+	case "lock":
+		return handOver(size), 1
+	case "fan-out":
+		return fanOut(client, size), 1
+	}
+	panic("there is no scenario " + name)
+}
+
+func runSlice(load work, workers, count int, limit, pause time.Duration) map[string]any {
+	var micros []int64
+	var guard sync.Mutex
+	var running sync.WaitGroup
+	start := time.Now()
+	running.Add(workers)
+	for i := 0; i < workers; i++ {
+		go func() {
+			defer running.Done()
+			for done := 0; done < count && time.Since(start) < limit; time.Sleep(pause) {
+				began := time.Now()
+				load(func() {
+					guard.Lock()
+					defer guard.Unlock()
+					micros = append(micros, time.Since(began).Microseconds())
+					done = len(micros)
+				})
+			}
+		}()
+	}
+	running.Wait()
+	return map[string]any{"elapsedMicros": time.Since(start).Microseconds(), "micros": micros}
+}
+
+func main() {
+	load, workers := scenario(os.Args[2], must(strconv.Atoi(os.Args[3])))
+	fmt.Println("ready")
+	for {
+		var count int
+		var ms, pauseMs time.Duration
+		if _, err := fmt.Scan(&count, &ms, &pauseMs); err != nil {
+			break
+		}
+		result := runSlice(load, workers, count, ms*time.Millisecond, pauseMs*time.Millisecond)
+		check(json.NewEncoder(os.Stdout).Encode(result))
+	}
+	for _, session := range sessions {
+		check(session.Close())
+	}
+}

@@ -1,0 +1,45 @@
+import type { ChildProcess } from "node:child_process";
+import { createInterface } from "node:readline";
+import { spawnFollower } from "./follower.js";
+
+/** Milliseconds after which a load is killed: longer than any case or trial. */
+export const LIFE_MS_MAX = 600_000;
+
+/** A load generator that is controlled by lines of text. */
+export class LineProcess implements Disposable {
+  readonly #child: ChildProcess;
+  readonly #lines: AsyncIterator<string>;
+
+  constructor(command: readonly string[]) {
+    this.#child = spawnFollower(command, { stdio: ["pipe", "pipe", "inherit"], timeout: LIFE_MS_MAX });
+    if (this.#child.stdout === null) throw new Error("the load has no output");
+    this.#lines = createInterface(this.#child.stdout)[Symbol.asyncIterator]();
+    // `line` reports a process that has ended.
+    this.#child.stdin?.on("error", () => undefined);
+  }
+
+  get pid(): number {
+    return this.#child.pid ?? 0;
+  }
+
+  async line(): Promise<string> {
+    const { done, value } = await this.#lines.next();
+    if (done) throw new Error(`the load ended early: ${this.#child.spawnargs.join(" ")}`);
+    return value;
+  }
+
+  request(line: string): Promise<string> {
+    this.#child.stdin?.write(`${line}\n`);
+    return this.line();
+  }
+
+  /** Closes its input, and waits for it to exit. */
+  async finish(): Promise<void> {
+    this.#child.stdin?.end();
+    while (!(await this.#lines.next()).done);
+  }
+
+  [Symbol.dispose](): void {
+    this.#child.kill("SIGKILL");
+  }
+}
