@@ -134,6 +134,8 @@ const values = {
   watchInitialBytesMax: 256 * 1024 * 1024,
   /** Bytes of the events of one revision that comes in parts before the watch fails with TOO_LARGE. */
   watchRevisionBytesMax: 256 * 1024 * 1024,
+  /** Delay before an uncontended holder watches its entry. A briefer hold needs no watch. */
+  ownWatchDelayMs: 20,
   /** How long a stream without watches is kept: acquiring a lock watches only for a moment. */
   idleWatchStreamMs: 5_000,
   /** How long a watch waits by default while no node serves it. */

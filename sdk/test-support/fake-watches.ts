@@ -14,6 +14,8 @@ interface WatchedNode {
 
 /** The watches of a fake node, which misbehave as a test scripts it. */
 export class FakeWatches {
+  /** Whether it promises to notify a contender of its turn. It never does notify. */
+  promisesTurns = false;
   /** Every watch that was asked for. */
   readonly creates: WatchCreate[] = [];
   /** Ends every new watch at once with this code. */
@@ -117,7 +119,10 @@ export class FakeWatches {
       return;
     }
     const revision = BigInt(store.revision);
-    send({ case: "created", value: { $typeName: "quorate.v1.WatchCreated", revision } });
+    send({
+      case: "created",
+      value: { $typeName: "quorate.v1.WatchCreated", revision, notifiesTurn: this.promisesTurns },
+    });
     if (create.initial && !this.#sendInitial(call, create, revision)) return;
     let next = start === 0 ? store.revision + 1 : start;
     const deliver = (): void => {

@@ -104,9 +104,9 @@ export class QuorateClient extends SessionRecipes implements Quorate, ConfigClie
       sessions,
       unary: this.#unary,
       keepAlives: this.#keepAlives,
-      // `onTurn` is not a public option. Without `progress`, a watch delivers only events.
+      // A lock's options are not public. Without `progress`, a watch delivers only events.
       watch: (path, watched) =>
-        watched?.onTurn ? (this.#watches.watch(path, watched) as Watch) : this.watch(path, watched),
+        watched?.isOfLock ? (this.#watches.watch(path, watched) as Watch) : this.watch(path, watched),
       closed: this.#ended.signal,
     });
   }

@@ -132,3 +132,25 @@ it.each([
     expect(states).not.toContain("suspended");
   },
 );
+
+it.each([
+  [1n, true],
+  [1_000n, false],
+])("with %i sessions, a lock's watch follows the leader: %s", async (sessions, follows) => {
+  const [first, second] = await largeFleetNodes();
+  for (const node of [first, second]) {
+    node.clusterSessions = sessions;
+    node.watches.promisesTurns = true;
+  }
+  const holder = await open(first, { followLeader: false });
+  const waiter = await open(first);
+  await holder.lock("/lock");
+  const next = expect(waiter.lock("/lock")).rejects.toMatchObject({ code: "CLOSED" });
+  await until(() => first.watches.creates.some(({ notifyTurn }) => notifyTurn));
+  second.leaderEndpoint = second.endpoint;
+  first.announceLeader(second.endpoint);
+  await (follows ? until(() => second.watches.creates.length > 0) : pause(300));
+  expect(second.watches.creates.length > 0).toBe(follows);
+  await waiter.close();
+  await next;
+});

@@ -14,7 +14,7 @@ import { Refusal, unexpected } from "../arguments/refusal.js";
 import { bounds } from "../bounds.js";
 import type { WatcherOptions } from "./watch-event.js";
 
-export const watchOptions = optionsOf<Omit<WatcherOptions, "onTurn">>({
+export const watchOptions = optionsOf<Omit<WatcherOptions, "onTurn" | "isOfLock">>({
   recursive: flag,
   initial: flag,
   // 0 is no revision: as without one, the watch begins now.

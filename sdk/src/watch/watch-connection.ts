@@ -69,6 +69,16 @@ export class WatchConnection implements WatchFeed, StreamUser {
     return !this.#closed && this.#wanted.size > 0;
   }
 
+  get prefersLeader(): boolean {
+    let awaitsTurn = false;
+    for (const watcher of this.#wanted) {
+      // The application's own watches are not interrupted for this.
+      if (!watcher.isOfLock) return false;
+      awaitsTurn ||= watcher.awaitsTurn;
+    }
+    return awaitsTurn;
+  }
+
   watch(path: string, options: WatcherOptions): Watcher {
     checkWatchOptions(options);
     this.#size += 1;
@@ -116,6 +126,7 @@ export class WatchConnection implements WatchFeed, StreamUser {
     if (this.#wanted.size === 0) this.#trouble = undefined;
     this.#wanted.add(watcher);
     watcher.unserved(this.#trouble);
+    if (watcher.awaitsTurn) this.#stream.followLeader();
     if (this.#stream.isOpen) this.#start(watcher);
     else this.#stream.open();
   }

@@ -117,7 +117,9 @@ export interface RecipeWatchOptions extends WatchOptions {
    * For a watch of an entry in the queue of a lock: called with a revision at which the entry held the lock,
    * or with undefined if the server cannot report that.
    */
-  readonly onTurn?: (revision: number | undefined) => void;
+  readonly onTurn?: ((revision: number | undefined) => void) | undefined;
+  /** Whether it watches a contender's own entry. */
+  readonly isOfLock?: boolean;
 }
 
 /** Options of every kind of watch. */

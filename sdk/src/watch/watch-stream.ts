@@ -8,7 +8,7 @@ import {
 } from "@quorate/proto";
 import { bounds } from "../bounds.js";
 import { channelReady, openChannel } from "../endpoints/channel.js";
-import type { EndpointPool } from "../endpoints/endpoint-pool.js";
+import type { EndpointPool, SessionPlace } from "../endpoints/endpoint-pool.js";
 import { InterruptiblePause } from "../endpoints/interruptible-pause.js";
 import { NodeSearch } from "../endpoints/node-search.js";
 import { QuorateError, Unavailable } from "../errors/quorate-error.js";
@@ -25,7 +25,7 @@ interface Present {
   /** Whether its server has admitted the client, that is, served a watch. */
   letIn: boolean;
   heardAtMs: number;
-  /** Stops listening for reports that its node hangs. */
+  /** Stops listening to the pool. */
   readonly forget: () => void;
 }
 
@@ -33,6 +33,8 @@ interface Present {
 export interface StreamUser {
   /** Whether there are any to be served. */
   readonly wantsStream: boolean;
+  /** Whether they wait for locks. The leader reports a release one message earlier than a follower. */
+  readonly prefersLeader: boolean;
   /** There is a new stream, on which nothing is watched yet. */
   opened(): void;
   /** Takes a reply for one watch, from the present stream. */
@@ -63,6 +65,8 @@ export class WatchStream {
   /** It lasts until a watch is served, which an open stream alone does not show. */
   readonly #search: NodeSearch;
   #connecting = false;
+  /** The place of the session to which the stream last tried to move. */
+  #followed: SessionPlace;
   readonly #retryPause = new InterruptiblePause();
 
   /** `served` is called with the endpoint that serves watches, again and again while it does. */
@@ -102,6 +106,26 @@ export class WatchStream {
     if (this.#present === undefined && !this.#connecting) void this.#connect();
   }
 
+  /** Moves the stream to the leader if its watches prefer that, at most once for each change of leader. */
+  followLeader(): void {
+    const { session } = this.#pool;
+    if (!this.isOpen || session === this.#followed) return;
+    const leader = this.#leader;
+    if (leader === undefined) return;
+    this.#followed = session;
+    if (leader === this.endpoint) return;
+    this.#user.lost(new Unavailable(`the watch is moving to the leader at ${leader}`));
+    this.open();
+  }
+
+  /** The leader's endpoint, if the stream belongs there and the session shows that it can be reached. */
+  get #leader(): string | undefined {
+    const { session, pacing } = this.#pool;
+    if (typeof session !== "object" || !session.isLeader || this.#avoided.has(session.endpoint))
+      return undefined;
+    return pacing.prefersLeader && this.#user.prefersLeader ? session.endpoint : undefined;
+  }
+
   /** Ends the pause between attempts, to check at once whether a stream is wanted. */
   wake(): void {
     this.#retryPause.wake();
@@ -115,7 +139,7 @@ export class WatchStream {
       if (pauseMs > 0) await pause(pauseMs);
       await this.#search.find({
         ended: () => (this.#user.wantsStream ? undefined : "unwanted"),
-        order: () => ({ isAvoided: (endpoint) => this.#avoided.has(endpoint) }),
+        order: () => ({ preferred: this.#leader, isAvoided: (endpoint) => this.#avoided.has(endpoint) }),
         ask: async (endpoint) => ((await this.#openAt(endpoint)) ? "opened" : undefined),
         pause,
       });
@@ -159,11 +183,16 @@ export class WatchStream {
     );
     // The connection itself reveals a hanging node only after some twelve seconds, since a watch may be
     // silent for long.
-    const forget = this.#pool.onHang((hanging) => {
+    const forgetHangs = this.#pool.onHang((hanging) => {
       const isSilent = performance.now() - present.heardAtMs >= bounds.silenceTimeoutMs;
       if (hanging !== endpoint || present !== this.#present || !isSilent) return;
       this.replace(new Unavailable(`${endpoint}: the node is not responding`));
     });
+    const forgetSession = this.#pool.onSession(() => this.followLeader());
+    const forget = (): void => {
+      forgetHangs();
+      forgetSession();
+    };
     const heardAtMs = performance.now();
     const present: Present = { endpoint, channel, call, letIn: false, heardAtMs, forget };
     call.on("data", (reply: WatchReply) => this.#receive(present, reply));

@@ -113,6 +113,14 @@ export class Watcher extends Handle implements Watch<Delivered> {
     return { path: this.#path, revision: this.revision, history: this.history };
   }
 
+  get isOfLock(): boolean {
+    return this.#options.isOfLock === true;
+  }
+
+  get awaitsTurn(): boolean {
+    return this.#onTurn !== undefined;
+  }
+
   get over(): boolean {
     return this.#over !== undefined;
   }

@@ -29,7 +29,7 @@ function apply(body: CommandBody): Result | undefined {
 }
 
 it("what every node does for a lock does not grow with what lies below its key", () => {
-  const entered = { then: [op.put("/app", "", { sequential: true }), frontOfQueue("/app")] };
+  const entered = { then: [op.put("/app", "", { sequential: true }), frontOfQueue("/app", false)] };
   expect(apply(toTxn(txnRequest(entered, undefined, 0)))).toMatchObject({ kind: "txn", succeeded: true });
   expect(steps.mock.calls.length).toBeLessThan(100);
 });

@@ -1,4 +1,5 @@
 import { releaseRequestPath } from "#common/recipes/lock-queues";
+import { bounds } from "../../bounds.js";
 import { Fenced, Internal, QuorateError, SessionExpired } from "../../errors/quorate-error.js";
 import type { Entry } from "../../kv/entry.js";
 import { patiently } from "../../process/retry.js";
@@ -21,7 +22,11 @@ export function goneError(client: QueueClient, { key, path }: QueueEntry): Quora
 export class OwnEntry {
   readonly #client: QueueClient;
   readonly #entry: QueueEntry;
-  readonly #watching = new AbortController();
+  /** Aborts the read of the queue after a compaction. */
+  #reading: AbortController | undefined;
+  readonly #delay: NodeJS.Timeout | undefined;
+  #events: AsyncIterator<unknown> | undefined;
+  #isStopped = false;
   #gone: QuorateError | undefined;
   #onGone: ((reason: QuorateError) => void) | undefined;
   readonly #releaseRequest = new AbortController();
@@ -40,8 +45,8 @@ export class OwnEntry {
       this.turn = new Promise((resolve) => {
         this.#onTurn = resolve;
       });
-    }
-    void this.#watch();
+      void this.#watch();
+    } else this.#delay = setTimeout(() => void this.#watch(), bounds.ownWatchDelayMs);
   }
 
   /**
@@ -60,14 +65,17 @@ export class OwnEntry {
 
   /** Stops watching; the listener is not called any more. */
   stop(): void {
-    this.#watching.abort();
+    this.#isStopped = true;
+    clearTimeout(this.#delay);
+    // Not by a signal, whose errors and their stacks would cost more than the rest of a release.
+    void this.#events?.return?.();
+    this.#reading?.abort();
   }
 
   async #watch(): Promise<void> {
-    const { signal } = this.#watching;
     const { path, token } = this.#entry;
     let fromRevision = token + 1;
-    while (!signal.aborted) {
+    while (!this.#isStopped) {
       try {
         // Wait however long no node serves the watch: the session's own clock says when the entry may be
         // gone.
@@ -75,11 +83,13 @@ export class OwnEntry {
         const options = {
           fromRevision,
           recursive: true,
-          signal,
           unservedTimeoutMs,
-          ...(this.#onTurn && { onTurn: this.#onTurn }),
+          isOfLock: true,
+          onTurn: this.#onTurn,
         };
-        for await (const event of this.#client.watch(path, options)) {
+        const events = this.#client.watch(path, options);
+        this.#events = events[Symbol.asyncIterator]();
+        for await (const event of events) {
           if (event.kind === "delete" && event.path === path) {
             return this.#end(goneError(this.#client, this.#entry));
           }
@@ -87,7 +97,7 @@ export class OwnEntry {
         }
         return;
       } catch (error) {
-        if (signal.aborted) return;
+        if (this.#isStopped) return;
         if (!(error instanceof QuorateError) || error.code !== "COMPACTED")
           return this.#end(this.#unwatched(error));
       }
@@ -100,7 +110,8 @@ export class OwnEntry {
 
   /** Resolves with the revision at which the entry was seen, or undefined once watching has ended. */
   async #look(): Promise<number | undefined> {
-    const { signal } = this.#watching;
+    this.#reading = new AbortController();
+    const { signal } = this.#reading;
     try {
       const { present, revision } = await patiently(
         () => placeInQueue(this.#client, this.#entry, signal),
@@ -137,7 +148,7 @@ export class OwnEntry {
   }
 
   #end(reason: QuorateError): void {
-    if (this.#watching.signal.aborted) return;
+    if (this.#isStopped) return;
     this.#gone = reason;
     this.stop();
     this.#onGone?.(reason);

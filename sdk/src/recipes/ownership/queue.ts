@@ -14,7 +14,7 @@ import type { QueueClient } from "./queue-client.js";
  * (`etcd-contenders.ts`), in the order of their create revisions. Other keys below it, a lock below this one
  * for example, are not part of it. The servers' fences see the same queue.
  *
- * What a contender reads does not grow with the queue. One among the first `frontNodes` finds its place in
+ * What a contender reads does not grow with the queue. One near the front finds its place in
  * the answer to its own put. One further back usually needs another round trip: it looks back from its own
  * entry, over `frontNodes` revisions at first, and over sixteen times as many each time that it finds nobody:
  * eight round trips if the last entry came a billion revisions before. A node takes about 80 bytes, so 2,500
@@ -43,6 +43,9 @@ export interface QueuePlace {
 
 /** Nodes read first, and revisions looked back over first: most queues are shorter. */
 const FRONT_NODES = 16;
+
+/** Nodes listed on entering an exclusive queue. Every member builds, hashes and stores them. */
+const ENTERING_NODES = 2;
 
 /** How much further each look back goes than the one before. */
 const LOOK_BACK_GROWTH = 16;
@@ -77,15 +80,20 @@ function isItem({ lease, version }: Entry): boolean {
 }
 
 /**
- * Reads, in a transaction, as much of a queue as `placeInQueue` looks at first. Every node of the cluster
+ * Reads, in a transaction, the front of a queue for `placeInQueue`. Every node of the cluster
  * does so when it applies the transaction. The list is recursive because each node would otherwise count the
  * children of whatever follows the queue, perhaps a million.
  */
-export function frontOfQueue(key: string): TxnOp {
+export function frontOfQueue(key: string, isShared: boolean): TxnOp {
   return {
     kind: "list",
     path: key,
-    options: { after: entryPath(key, 0), limit: FRONT_NODES, keysOnly: true, recursive: true },
+    options: {
+      after: entryPath(key, 0),
+      limit: isShared ? FRONT_NODES : ENTERING_NODES,
+      keysOnly: true,
+      recursive: true,
+    },
   };
 }
 

@@ -71,13 +71,13 @@ export async function enterQueue(
   key: string,
   value: string | Uint8Array,
   signal: AbortSignal,
-  { fence, patient = true }: Pick<Turn, "fence" | "patient"> = {},
+  { fence, patient = true, shared = false }: Partial<Turn> = {},
 ): Promise<Entered> {
   signal.throwIfAborted();
   // Without a deadline of its own, the put is repeated until its outcome is known or the session over: giving
   // it up half-way could leave an entry in the queue that blocks everyone behind it for as long as the
   // session lives.
-  const then = [op.put(key, value, { sequential: true, lease: "session" }), frontOfQueue(key)];
+  const then = [op.put(key, value, { sequential: true, lease: "session" }), frontOfQueue(key, shared)];
   const options = { ...(fence === undefined ? {} : { fence }), timeoutMs: Number.POSITIVE_INFINITY };
   const enter = async (waitsForEtcd: boolean): Promise<Entered> => {
     const { revision, results } = await client.txn({ then, waitsForEtcd }, options);
