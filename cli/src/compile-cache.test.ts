@@ -1,7 +1,8 @@
-import { mkdtempSync, rmSync, statSync, writeFileSync } from "node:fs";
+import { mkdtempSync, rmSync, statSync, truncateSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, expect, it, vi } from "vitest";
+import { compileCached } from "./chunk-cache.js";
 import { enableCompileCache } from "./compile-cache.js";
 
 let home: string;
@@ -39,4 +40,18 @@ it("caches nothing when it is disabled or has no usable folder", () => {
 it("does not load code from another user's directory", () => {
   vi.spyOn(process, "geteuid").mockReturnValue(statSync(home).uid + 1);
   expect(folderIn({ HOME: home })).toBeUndefined();
+});
+
+it("reuses a chunk's code only if both the source and the cache file are unchanged", () => {
+  const file = join(home, "chunk.code");
+  const run = (source: string): [unknown, string] => {
+    const { script, save } = compileCached(Buffer.from(source), "chunk.js", file);
+    save?.();
+    return [script.runInThisContext()(), save === undefined ? "reused" : "compiled"];
+  };
+  expect(run("return 1")).toEqual([1, "compiled"]);
+  expect(run("return 1")).toEqual([1, "reused"]);
+  expect(run("return 2")).toEqual([2, "compiled"]);
+  truncateSync(file, statSync(file).size - 1);
+  expect(run("return 2")).toEqual([2, "compiled"]);
 });

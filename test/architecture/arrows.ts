@@ -101,7 +101,7 @@ export const floors: ReadonlyMap<string, readonly string[]> = new Map([
     [
       ...["terminal", "errors", "signals", "files", "process-terminal", "programs", "output", "arguments"],
       ...["client", "cluster", "command", "command-line", "runbooks-folder", "server-main", "commands"],
-      ...["catalogue", "version", "program", "clock", "compile-cache", "main"],
+      ...["catalogue", "version", "program", "clock", "chunk-cache", "compile-cache", "main"],
     ],
   ],
   [
