@@ -11,6 +11,7 @@ const loaders: Readonly<Record<string, () => Promise<Command | CommandGroup>>> =
   edit: async () => (await import("./commands/keys/edit.js")).edit,
   ls: async () => (await import("./commands/keys/ls.js")).ls,
   tree: async () => (await import("./commands/keys/tree.js")).tree,
+  find: async () => (await import("./commands/keys/find.js")).find,
   cp: async () => (await import("./commands/keys/cp.js")).cp,
   mv: async () => (await import("./commands/keys/mv.js")).mv,
   txn: async () => (await import("./commands/txn/txn.js")).txn,

@@ -1,6 +1,6 @@
 import { hostname } from "node:os";
 import type { Quorate } from "@quorate/sdk";
-import { afterAll, beforeAll, expect, it } from "vitest";
+import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { LocalCluster } from "../cluster/local-cluster.js";
 import { timeAfterAllChanges } from "../cluster/time-after-changes.js";
 import { cli } from "./cli-run.js";
@@ -145,4 +145,45 @@ it("suggests --recursive when a directory itself has no holder or history", asyn
       stderr: expect.stringContaining("add --recursive"),
     });
   }
+});
+
+describe("find", () => {
+  beforeAll(async () => {
+    // More than one page comes before the matches.
+    await Promise.all(Array.from({ length: 1_200 }, (_, n) => quorate.put(`/find/all/${n}`, "")));
+    await quorate.put("/find/eu/.db", "Postgres://münchen");
+    await quorate.put("/find/us/db", "postgres://ohio");
+    await quorate.put("/find/us/logo", Uint8Array.of(0xff, 0x6f, 0x68, 0));
+    await quorate.put("etcd:findable", "");
+  });
+
+  it.each([
+    ["/find --name *db", "/find/eu/.db /find/us/db"],
+    ["/find --name us/*", "/find/us/db /find/us/logo"],
+    ["/find --name /find/*/DB -i", "/find/us/db"],
+    ["/find --contains oh", "/find/us/db /find/us/logo"],
+    ["/find --contains MÜNCHEN -i", "/find/eu/.db"],
+    ["/find --name *db --contains postgres --limit 1", "/find/us/db"],
+    ["--name finda*", "etcd:findable"],
+  ])("%s prints %s", async (args, keys) => {
+    expect(await output("find", ...args.split(" "))).toBe(`${keys.replaceAll(" ", "\n")}\n`);
+  });
+
+  it("exits with 1 if no key matches", async () => {
+    expect(await run("find", "/find", "--name", "x")).toMatchObject({ code: 1, stdout: "" });
+  });
+
+  it.each(["ls", "get", "tree", "del", "find"])("is suggested by %s for a path with *", async (command) => {
+    expect((await run(command, "/find/*/db")).stderr).toContain("`quorate find /find --name '/find/*/db'`");
+  });
+
+  it("appends value sizes after the existing columns, as ls does", async () => {
+    expect(await output("find", "/find", "--name", "db", "--values", "--size")).toBe(
+      "/find/us/db\tpostgres://ohio\t15\n",
+    );
+    expect(await output("ls", "/find/us", "--size")).toBe("db\t15\nlogo\t4\n");
+    expect(await output("ls", "/find/us", "--size", "--long")).toMatch(/LEASE +SIZE\ndb .* 15\n/);
+    const { nodes } = JSON.parse(await output("find", "/find/eu", "--size", "-o", "json"));
+    expect(nodes).toMatchObject([{ key: "/find/eu/.db", size: 19 }]);
+  });
 });

@@ -63,6 +63,7 @@ const intoClosedPipe = [
   ["get", "/out/a", "-o", "json"],
   ["del", "/out/c"],
   ["tree", "/out"],
+  ["find", "/out"],
   ["history", "/out/a"],
   ["stat"],
   ["lease", "ls"],

@@ -9,6 +9,7 @@ import { historyJson } from "../../output/json.js";
 import { count } from "../../output/quantity.js";
 import type { Terminal } from "../../terminal.js";
 import { hasKeysBelow, warnOfEtcdPrefix } from "./listing.js";
+import { notFound } from "./not-found.js";
 
 /** The most paths to show before asking for confirmation: they fit on a screen of 24 lines. */
 const SHOWN_PATHS_MAX = 15;
@@ -91,7 +92,7 @@ export const del = defineCommand({
 });
 
 function nothingAt(key: string): CommandFailure {
-  return new CommandFailure(exitCode.failed, `${key}: no such key`);
+  return notFound(key, "no such key");
 }
 
 async function* pathsAt(client: Quorate, key: string, recursive: boolean): AsyncGenerator<string> {

@@ -9,6 +9,7 @@ import { historyJson } from "../../output/json.js";
 import { outputFormats } from "../../output/output.js";
 import { hasKeysBelow } from "./listing.js";
 import { addEntry, listBelow } from "./ls.js";
+import { notFound, patternHint } from "./not-found.js";
 
 /** `quorate get KEY`: prints the value's bytes and nothing else, or its metadata too. */
 export const get = defineCommand({
@@ -53,8 +54,7 @@ export const get = defineCommand({
         { ...argv, values: true, limit: undefined },
         context,
       );
-      if (found === 0)
-        throw new CommandFailure(exitCode.failed, `${argv.key}: no keys at or below this path`);
+      if (found === 0) throw notFound(argv.key, "no keys at or below this path");
       return;
     }
     const { entry, history } = await withClient(context, { session: "none" }, async (client) => {
@@ -105,6 +105,6 @@ async function noSuchKey(client: Quorate, key: string): Promise<CommandFailure> 
     exitCode.failed,
     directory
       ? `${key} has no value, but has keys below it: \`quorate ls ${key}\` lists them`
-      : `${key}: no such key`,
+      : `${key}: no such key${patternHint(key)}`,
   );
 }

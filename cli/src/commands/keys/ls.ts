@@ -1,17 +1,17 @@
 import { exportMetadata } from "@quorate/common/backup/exported-key";
 import type { Entry, ListedNode, WalkOptions } from "@quorate/sdk";
+import type { Options } from "../../arguments/option.js";
 import { readOf, readOptions } from "../../arguments/read-options.js";
 import { wholeNumber } from "../../arguments/whole-number.js";
 import { withClient } from "../../client/client.js";
 import { type CommandContext, defineCommand } from "../../command.js";
-import { CommandFailure } from "../../errors/command-failure.js";
-import { exitCode } from "../../errors/exit-code.js";
 import { keyJson, valueJson, valueLine } from "../../output/entry.js";
 import { historyJson } from "../../output/json.js";
 import type { ListOutput } from "../../output/output.js";
 import { type Column, tableLines } from "../../output/table.js";
 import { keysWithoutSlash } from "./all-keys.js";
 import { listAll, warnOfEtcdPrefix } from "./listing.js";
+import { notFound } from "./not-found.js";
 
 const columns: readonly Column[] = [
   { heading: "NAME", align: "left" },
@@ -21,6 +21,16 @@ const columns: readonly Column[] = [
   { heading: "MODIFIED", align: "right" },
   { heading: "LEASE", align: "right", optional: true },
 ];
+
+const sizeColumn: Column = { heading: "SIZE", align: "right" };
+
+/** The options that `ls` and `find` share. */
+export const listingOptions = {
+  long: { type: "boolean", short: "l", describe: "Also show versions and revisions" },
+  values: { type: "boolean", describe: "Also print the values" },
+  size: { type: "boolean", describe: "Add a last column with each value's size in bytes; reads the values" },
+  limit: { type: "string", short: "n", value: "COUNT", describe: "Maximum number of keys" },
+} as const satisfies Options;
 
 /**
  * `quorate ls [PATH]`: the children of a directory, one name per line; a directory's name ends in a slash.
@@ -36,10 +46,8 @@ export const ls = defineCommand({
     },
   },
   options: {
-    long: { type: "boolean", short: "l", describe: "Also show versions and revisions" },
-    values: { type: "boolean", describe: "Also print the values" },
+    ...listingOptions,
     recursive: { type: "boolean", short: "r", describe: "List the whole subtree" },
-    limit: { type: "string", short: "n", value: "COUNT", describe: "Maximum number of keys" },
     ...readOptions,
   },
   paged: true,
@@ -51,11 +59,11 @@ export const ls = defineCommand({
     const { path = "/" } = argv;
     const isAll = argv.path === undefined;
     const limit = wholeNumber("limit", argv.limit, 1);
-    const read = { ...readOf(argv), keysOnly: !argv.values };
+    const read = { ...readOf(argv), keysOnly: !argv.values && !argv.size };
     if (argv.recursive) {
       const found = await listBelow(path, read, { ...argv, limit, isAll }, context);
       if (found === 0 && path !== "/") {
-        throw new CommandFailure(exitCode.failed, `${path}: no keys at or below this path`);
+        throw notFound(path, "no keys at or below this path");
       }
       return;
     }
@@ -76,12 +84,19 @@ export const ls = defineCommand({
       },
     );
     if (nodes.length > 0 || output.structured) {
-      const listed = nodes.map((node) => nodeJson(node, argv.values));
+      const listed = nodes.map((node) => ({
+        ...nodeJson(node, argv.values),
+        ...sizeJson(node.entry, argv.size),
+      }));
       const lines = argv.long
-        ? tableLines(columns, nodes.map(nodeRow), terminal.columns)
+        ? tableLines(
+            argv.size ? [...columns, sizeColumn] : columns,
+            nodes.map((node) => [...nodeRow(node), ...sizeCell(node.entry, argv.size)]),
+            terminal.columns,
+          )
         : nodes.map((node) => {
             const value = argv.values && node.entry !== undefined ? `\t${valueLine(node.entry.value)}` : "";
-            return `${nodeName(node)}${value}`;
+            return [`${nodeName(node)}${value}`, ...sizeCell(node.entry, argv.size)].join("\t");
           });
       output.document(
         { path, revision, ...historyJson(history), more, nodes: listed },
@@ -90,7 +105,7 @@ export const ls = defineCommand({
       );
     }
     if (nodes.length === 0 && path !== "/") {
-      throw new CommandFailure(exitCode.failed, `${path}: nothing below it`);
+      throw notFound(path, "nothing below it");
     }
     if (more) terminal.error(`quorate: only the first ${nodes.length} are shown; raise --limit to see more`);
   },
@@ -100,6 +115,9 @@ export const ls = defineCommand({
 interface BelowFormat {
   readonly long: boolean;
   readonly values: boolean;
+  readonly size?: boolean;
+  /** Selects the keys to print; by default all. */
+  readonly matches?: (entry: Entry) => boolean;
   readonly limit: number | undefined;
   /** Whether the keys without a leading slash follow. */
   readonly isAll?: boolean;
@@ -112,7 +130,7 @@ interface BelowFormat {
 export async function listBelow(
   path: string,
   read: WalkOptions,
-  { long, values, isAll = false, limit = Number.POSITIVE_INFINITY }: BelowFormat,
+  { long, values, size = false, matches, isAll = false, limit = Number.POSITIVE_INFINITY }: BelowFormat,
   context: CommandContext,
 ): Promise<number> {
   warnOfEtcdPrefix(path, context.terminal);
@@ -124,12 +142,13 @@ export async function listBelow(
       if (isAll) yield* keysWithoutSlash(client, read);
     }
     for await (const entry of entries()) {
+      if (matches?.(entry) === false) continue;
       if (listed >= limit) {
         context.terminal.error(`quorate: only the first ${listed} are shown; raise --limit to see more`);
         break;
       }
       listed += 1;
-      addEntry(nodes, entry, { long, values });
+      addEntry(nodes, entry, { long, values, size });
     }
     nodes.end();
     return listed;
@@ -140,12 +159,23 @@ export async function listBelow(
 export function addEntry(
   nodes: ListOutput,
   entry: Entry,
-  { long, values }: Pick<BelowFormat, "long" | "values">,
+  { long, values, size = false }: Pick<BelowFormat, "long" | "values" | "size">,
 ): void {
   nodes.add(
-    () => keyJson(entry, values),
-    () => `${entryLine(entry, long)}${values ? `\t${valueLine(entry.value)}` : ""}\n`,
+    () => ({ ...keyJson(entry, values), ...sizeJson(entry, size) }),
+    () => {
+      const value = values ? [valueLine(entry.value)] : [];
+      return `${[entryLine(entry, long), ...value, ...sizeCell(entry, size)].join("\t")}\n`;
+    },
   );
+}
+
+function sizeCell(entry: Entry | undefined, isShown: boolean): string[] {
+  return isShown ? [String(entry?.value.length ?? "-")] : [];
+}
+
+function sizeJson(entry: Entry | undefined, isShown: boolean): object {
+  return isShown && entry !== undefined ? { size: entry.value.length } : {};
 }
 
 function entryLine(

@@ -4,6 +4,7 @@ import { exitCode } from "../../errors/exit-code.js";
 import { count } from "../../output/quantity.js";
 import { PARTS_MAX, TXN_BYTES_MAX } from "./bounds.js";
 import { bytesOfName, nameOfBytes, wholeStore } from "./foreign-names.js";
+import { notFound } from "./not-found.js";
 
 /** A subtree to copy or move. */
 export interface Transfer {
@@ -81,7 +82,7 @@ async function entriesAt(client: Quorate, from: string): Promise<Entry[]> {
       `${from} holds ${count(keys, "key")} with ${count(held, "byte")}, which exceeds the limits of one transaction (${count(entriesMax, "key")}, ${TXN_BYTES_MAX} bytes): transfer smaller subtrees one at a time, or use \`quorate export\` and \`quorate import\``,
     );
   }
-  if (entries.length === 0) throw new CommandFailure(exitCode.failed, `${from}: no such key`);
+  if (entries.length === 0) throw notFound(from, "no such key");
   const leased = entries.find(({ lease }) => lease !== 0);
   if (leased === undefined) return entries;
   throw new CommandFailure(

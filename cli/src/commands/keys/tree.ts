@@ -3,12 +3,11 @@ import { readOf, readOptions } from "../../arguments/read-options.js";
 import { wholeNumber } from "../../arguments/whole-number.js";
 import { withClient } from "../../client/client.js";
 import { defineCommand } from "../../command.js";
-import { CommandFailure } from "../../errors/command-failure.js";
-import { exitCode } from "../../errors/exit-code.js";
 import { keyJson, valueLine } from "../../output/entry.js";
 import { type PathTree, pathTree, treeLines } from "../../output/path-tree.js";
 import { keysWithoutSlash } from "./all-keys.js";
 import { listAll } from "./listing.js";
+import { notFound } from "./not-found.js";
 
 /** `quorate tree [PATH]`: draws a subtree. */
 export const tree = defineCommand({
@@ -65,7 +64,7 @@ export const tree = defineCommand({
         entries.map((entry) => keyJson(entry, argv.values)),
       );
     }
-    if (empty) throw new CommandFailure(exitCode.failed, `${path}: no keys at or below this path`);
+    if (empty) throw notFound(path, "no keys at or below this path");
   },
 });
 

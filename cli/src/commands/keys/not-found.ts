@@ -1,0 +1,17 @@
+import { CommandFailure } from "../../errors/command-failure.js";
+import { exitCode } from "../../errors/exit-code.js";
+import { shellWord } from "../../output/shell-word.js";
+
+/** The failure for a path that names nothing. If the path looks like a pattern, it suggests `find`. */
+export function notFound(path: string, problem: string): CommandFailure {
+  return new CommandFailure(exitCode.failed, `${path}: ${problem}${patternHint(path)}`);
+}
+
+/** Advice to append to a message; empty unless the path contains `*`. */
+export function patternHint(path: string): string {
+  const star = path.indexOf("*");
+  if (star < 0) return "";
+  const directory = path.slice(0, Math.max(0, path.lastIndexOf("/", star)));
+  const words = [...(directory === "" ? [] : [directory]), "--name", path];
+  return `; * is not a wildcard in a path, so try \`quorate find ${words.map(shellWord).join(" ")}\``;
+}
