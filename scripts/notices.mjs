@@ -2,11 +2,22 @@
 import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 
+const HEADING = "This program contains the following packages.\n\n";
+const SEPARATOR = `\n${"-".repeat(80)}\n\n`;
+
 /** The notices of all packages that these modules belong to, except the workspaces of this repository. */
 export function noticesOf(moduleIds) {
   const folders = new Set(moduleIds.filter((id) => id.includes("node_modules")).map(packageFolder));
   const notices = [...new Set([...folders].map(noticeOf))].sort();
-  return `This program contains the following packages.\n\n${notices.join(`\n${"-".repeat(80)}\n\n`)}`;
+  return `${HEADING}${notices.join(SEPARATOR)}`;
+}
+
+/** The packages in a result of `noticesOf`, as name@version. */
+export function packagesIn(notices) {
+  return notices
+    .slice(HEADING.length)
+    .split(SEPARATOR)
+    .map((notice) => notice.split(",", 1)[0].replace(" ", "@"));
 }
 
 function packageFolder(moduleId) {

@@ -1,0 +1,14 @@
+import { execSync } from "node:child_process";
+import { expect, it } from "vitest";
+import { root } from "../cli/cli-run.js";
+
+it("the SBOM lists installed and bundled packages, and no build tools", () => {
+  const sbom: { components: { name: string }[] } = JSON.parse(
+    execSync("npm run --silent sbom", { cwd: root, encoding: "utf8" }),
+  );
+  const names = sbom.components.map(({ name }) => name);
+  expect(names).toEqual(
+    expect.arrayContaining(["better-sqlite3", "@grpc/grpc-js", "jose", "yaml", "preact"]),
+  );
+  expect(names).not.toContain("vitest");
+});
