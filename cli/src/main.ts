@@ -1,6 +1,6 @@
 #!/usr/bin/env node
-import "./signals/debugger-signal.js";
-import "./signals/lost-terminal.js";
+import "@quorate/common/debugger-signal";
+import "@quorate/common/lost-terminal";
 import { enableCompileCache } from "./compile-cache.js";
 
 /** How long a finished command may take to exit by itself, in milliseconds. */

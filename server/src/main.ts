@@ -1,6 +1,6 @@
 #!/usr/bin/env node
-import "./process/debugger-signal.js";
-import "./process/lost-terminal.js";
+import "@quorate/common/debugger-signal";
+import "@quorate/common/lost-terminal";
 import "./process/native-base64.js";
 
 try {

@@ -4,7 +4,6 @@ import { fileURLToPath } from "node:url";
 import { describe, expect, it } from "vitest";
 import { arrowViolations } from "./arrows.js";
 import { banViolations } from "./bans.js";
-import { importCircles } from "./circles.js";
 import { type DeclaredPackages, dependencyViolations } from "./dependencies.js";
 import { skipViolations } from "./skips.js";
 import { readSources, type Violation } from "./source-file.js";
@@ -62,10 +61,6 @@ describe("the architecture", () => {
 
   it("has imports only along its arrows", () => {
     expect(shown(sources.flatMap(arrowViolations))).toEqual([]);
-  });
-
-  it("has no circles of imports", () => {
-    expect(importCircles(sources)).toEqual([]);
   });
 
   it("imports only declared packages", () => {

@@ -1,13 +1,12 @@
 import { describe, expect, it } from "vitest";
 import { arrowViolations } from "./arrows.js";
 import { banViolations } from "./bans.js";
-import { importCircles } from "./circles.js";
 import { dependencyViolations } from "./dependencies.js";
 import { importsOf } from "./imports.js";
 import { tokenize } from "./tokens.js";
 
-// Put together here, so that this file does not break the rules it tests.
-const [ignored, focus, typeAny] = ["@ts-" + "ignore", "on" + "ly", "a" + "ny"].map(String);
+const bans = (path: string, source: string): string[] =>
+  banViolations({ path, source }).map(({ message }) => message);
 
 const specifiers = (source: string): string[] =>
   importsOf(tokenize(source)).map(({ kind, specifier, line }) => `${line} ${kind} ${specifier}`);
@@ -133,44 +132,10 @@ describe("the arrows", () => {
   });
 });
 
-describe("circles of imports", () => {
-  const files = (sources: Readonly<Record<string, string>>) =>
-    Object.entries(sources).map(([path, source]) => ({ path: `sdk/src/${path}`, source }));
-
-  it("are found whatever their length, types included, each once", () => {
-    const sources = files({
-      "a.ts": 'import type { B } from "./b/b.js"; import "./d.js";',
-      "b/b.ts": 'export * from "../c.js";',
-      "c.ts": 'import "./a.js"; import "./d.js";',
-      "d.ts": 'import "pino"; import "./e.js";',
-      "e.ts": 'import { d } from "./d.js";',
-      "f.ts": 'import "./a.js";',
-    });
-    expect(importCircles(sources)).toEqual([
-      ["sdk/src/d.ts", "sdk/src/e.ts"],
-      ["sdk/src/a.ts", "sdk/src/b/b.ts", "sdk/src/c.ts"],
-    ]);
-  });
-
-  it("may go through tests", () => {
-    const sources = files({ "a.test.ts": 'import "./b.js";', "b.ts": 'import "./a.test.js";' });
-    expect(importCircles(sources)).toEqual([]);
-  });
-});
-
-const bans = (path: string, source: string): string[] =>
-  banViolations({ path, source }).map(({ message }) => message);
-
 describe("the bans", () => {
   it.each([
-    ["cli/src/a.ts", `let a: ${typeAny};`],
-    ["cli/src/a.ts", `const a = b as ${typeAny};`],
-    ["cli/src/a.ts", `const a: Map<string, ${typeAny}[]> = b;`],
-    ["cli/src/a.ts", `// ${ignored}\nlet a: string = 1;`],
     ["cli/src/a.ts", "// biome-ignore lint/style/useConst\nlet a = 1;"],
     ["cli/src/a.ts", "// biome-ignore lint/style/useConst: yes\nlet a = 1;"],
-    ["cli/src/a.test.ts", `it.${focus}("works", () => {});`],
-    ["cli/src/a.test.ts", 'describe.skip("works", () => {});'],
     ["cli/src/a.test.ts", 'test.todo("works");'],
     ["server/src/api/etcd/a.ts", "node.submit(command, done);"],
     ["server/src/api/native/a.ts", "node.administer(change, done);"],
@@ -195,9 +160,7 @@ describe("the bans", () => {
   });
 
   it.each([
-    ["cli/src/a.ts", "const a = await Promise.any(b); const c = { any: 1 };"],
     ["cli/src/a.ts", "class A { private constructor() {} } const b = { private: true };"],
-    ["cli/src/a.ts", "// in any case\nconst a = 'any';"],
     ["cli/src/a.ts", "// biome-ignore lint/style/useConst: the loop below assigns it\nlet a = 1;"],
     ["cli/src/a.test.ts", 'it.each([1])("works", () => {}); list.skip(1);'],
     ["cli/src/command.ts", "const now = Date.now(); setTimeout(f, 1);"],

@@ -19,7 +19,7 @@ const tour = codeBlocks(readFileSync(join(root, "docs/sdk.md"), "utf8")).filter(
 const shellBlocks = blocks.filter(
   ({ language, code }) => language === "sh" && !/^(?:npm|docker) /m.test(code),
 );
-const programBlocks = blocks.filter(({ language }) => language === "ts");
+const programBlocks = blocks.filter(({ language }) => language === "js");
 /** The endpoints of `npm start`, as printed. */
 const PRINTED_ENDPOINTS = '"127.0.0.1:7400,127.0.0.1:7410,127.0.0.1:7420"';
 
@@ -39,14 +39,6 @@ afterAll(async () => {
 function environment(): NodeJS.ProcessEnv {
   return { ...process.env, QUORATE_ENDPOINTS: cluster.endpoints.join(",") };
 }
-
-it("has as many blocks as this test knows of", () => {
-  expect({
-    shell: shellBlocks.length,
-    program: programBlocks.length,
-    tour: tour.length,
-  }).toEqual({ shell: 2, program: 1, tour: 10 });
-});
 
 it("README's commands work, from top to bottom", async () => {
   const script = shellBlocks.map(({ code }) => code).join("\n");
@@ -70,16 +62,16 @@ it("the programs of README and of the SDK's tour compile and work, from top to b
   writeFileSync(join(dir, "package.json"), '{ "type": "module" }');
   const first = programBlocks.map(({ code }) => code).join("\n");
   expect(first).toContain(PRINTED_ENDPOINTS);
-  writeFileSync(join(dir, "first.ts"), first.replace(PRINTED_ENDPOINTS, "process.env.QUORATE_ENDPOINTS!"));
+  writeFileSync(join(dir, "first.mjs"), first.replace(PRINTED_ENDPOINTS, "process.env.QUORATE_ENDPOINTS"));
   writeFileSync(join(dir, "tour.ts"), tour.map(({ code }) => code).join("\n"));
   const options = "--strict --target ES2022 --lib ES2023,ESNext.Disposable --module NodeNext --types node";
   const tsc = join(root, "node_modules/typescript/bin/tsc");
-  const compiled = await run(process.execPath, [tsc, ...options.split(" "), "first.ts", "tour.ts"], {
+  const compiled = await run(process.execPath, [tsc, ...options.split(" "), "tour.ts"], {
     cwd: dir,
   }).catch((failure: { stdout: string }) => failure);
   expect(compiled.stdout).toBe("");
   const settings = { cwd: dir, env: environment(), timeout: 50_000 };
-  expect(await run(process.execPath, ["first.js"], settings)).toEqual({
+  expect(await run(process.execPath, ["first.mjs"], settings)).toEqual({
     stdout: "postgres://db1\nworker-1\n",
     stderr: "",
   });

@@ -5,7 +5,7 @@
 //
 // Arguments: the grace in milliseconds, whether the command leads its own process group ("group") or stays in
 // the foreground group of a terminal ("terminal"), then the command.
-import "../../signals/debugger-signal.js";
+import "@quorate/common/debugger-signal";
 import { spawn } from "node:child_process";
 import { forwardedSignals } from "../../signals/signals.js";
 import type { GuardianMessage } from "./guardian-message.js";
