@@ -31,6 +31,7 @@ const features = {
   etcdAuth: { level: 13, enables: "etcd's range permissions, root role and shared leases" },
   imports: { level: 13, enables: "imports that preserve revisions" },
   valueTable: { level: 13, enables: "state format 9" },
+  recordedLevel: { level: 14, enables: "rejecting nodes that are too old before they join" },
   stableLockQueue: {
     level: 14,
     enables: "lock queue entries that keep their place when their lease changes",

@@ -57,6 +57,11 @@ export function administratorsIn(saved: readonly SavedAuthRecord[]): ReadonlySet
   );
 }
 
+/** Whether a role needs the feature `etcdAuth`. An older member would misread it. */
+export function isEtcdRole({ rules, isImplicit }: Records["role"]): boolean {
+  return isImplicit === true || rules.some(({ end }) => end !== undefined);
+}
+
 /** Bytes in the name of a user or role. Every version of a key stores its user's name. */
 export const NAME_BYTES_MAX = 512;
 

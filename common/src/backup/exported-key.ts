@@ -16,6 +16,8 @@ export interface ExportedMetadata {
   readonly lease: number | `${bigint}`;
   /** The user who wrote this version; absent if unknown. */
   readonly user?: string;
+  /** Present on an entry in the queue of a lock that is no longer attached to the lease in its name. */
+  readonly queued?: true;
 }
 
 /** The fields of a line. */
@@ -40,6 +42,7 @@ export function exportMetadata(
     version,
     lease: entry.exactLease ?? lease,
     ...(user === "" ? {} : { user }),
+    ...(entry.queued && { queued: true }),
   };
 }
 

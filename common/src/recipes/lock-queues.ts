@@ -8,6 +8,8 @@ export interface QueuedEntry {
   readonly lease: number | string;
   /** The SDK's entries have such an id here. */
   readonly exactLease?: string;
+  /** Set by the server on the entry of an etcd client that has changed its lease. */
+  readonly queued?: true;
 }
 
 /**
@@ -58,19 +60,42 @@ export function queueAt(directory: string): QueuePosition {
   return { key: directory.slice(0, -inner.length - 1), kind: inner };
 }
 
-/** Whether an etcd client queues for `key` with this entry: `<key>/<lease id in hex>`, on that lease. */
+/**
+ * Whether an etcd client queues for `key` with this entry: `<key>/<lease id in hex>`, from when it is written
+ * with that lease until it is deleted.
+ */
 export function isEtcdContender(key: string, entry: Omit<QueuedEntry, "createRevision">): boolean {
+  if (entry.queued) return entry.path.slice(0, entry.path.lastIndexOf("/")) === key;
   const lease = BigInt(entry.exactLease ?? entry.lease);
   return lease !== 0n && entry.path === `${key}/${lease.toString(16)}`;
 }
 
-/** Whether a path ends like the entry of an etcd client. Only its lease shows whether it is one. */
+/**
+ * Whether a sequential put for `key` created this entry. One that was written by hand, or deleted and put
+ * again, has another create revision than the one in its name.
+ */
+export function isSequentialEntry(key: string, { path, createRevision }: QueuedEntry): boolean {
+  const parsed = parseSequentialPath(path);
+  return parsed?.directory === key && parsed.revision === createRevision;
+}
+
+/** Whether an entry of either API is in the queue for `key`. The oldest one's token passes the fence. */
+export function isInQueue(key: string, entry: QueuedEntry): boolean {
+  return isSequentialEntry(key, entry) || isEtcdContender(key, entry);
+}
+
+/** Every entry in the queue for `key` sorts after this path. Negative lease ids come first. */
+export function queueStart(key: string): string {
+  return `${key}/-`;
+}
+
+/** Whether a path ends like the entry of an etcd client. */
 export function mayBeEtcdContender(path: string): boolean {
   return /.\/-?[1-9a-f][0-9a-f]{0,15}$/s.test(path);
 }
 
 /**
- * The entries of etcd clients for `key` sort after this path, and before `etcdEnd`: a lease id in hexadecimal
+ * The entries with positive lease ids sort after this path, and before `etcdEnd`: a lease id in hexadecimal
  * has no leading zero.
  */
 export function etcdStart(key: string): string {
@@ -85,9 +110,10 @@ export function etcdEnd(key: string): string {
 /** What an entry queues for; undefined if it is ordinary data. */
 export function queuePositionOf(entry: QueuedEntry): QueuePosition | undefined {
   const directory = entry.path.slice(0, Math.max(0, entry.path.lastIndexOf("/")));
-  if (directory === "" || Number(entry.lease) === 0) return undefined;
+  if (directory === "") return undefined;
   if (isEtcdContender(directory, entry)) return { key: directory, kind: "etcd" };
-  return parseSequentialPath(entry.path)?.revision === entry.createRevision ? queueAt(directory) : undefined;
+  // Without a lease, it is an item of a sequence.
+  return Number(entry.lease) !== 0 && isSequentialEntry(directory, entry) ? queueAt(directory) : undefined;
 }
 
 /** For each kind of contender, the kinds that it waits for. */

@@ -38,8 +38,8 @@ export interface Cluster {
    */
   timeline(endpoint?: string, options?: CallOptions): Promise<TimelineMark[]>;
   /**
-   * Lists the members that any reachable node knows, and adds their endpoints to those that the client uses.
-   * Works without a quorum.
+   * Lists the members, and adds their endpoints to those that the client uses. The list is linearizable if a
+   * quorum responds within half a second; otherwise it is the one that the node knows.
    */
   members(options?: CallOptions): Promise<Member[]>;
   /**

@@ -1,6 +1,6 @@
 import type { ImportRequest } from "@quorate/proto";
 import { fieldsOf } from "../arguments/option-reader.js";
-import { absolutePath, bytesOrText, listOf, optional, positiveNumber } from "../arguments/readers.js";
+import { absolutePath, bytesOrText, flag, listOf, optional, positiveNumber } from "../arguments/readers.js";
 import { bounds } from "../bounds.js";
 import { type LeaseId, wireLeaseId } from "../kv/lease-id.js";
 import { leaseIdReader } from "../kv/option-readers.js";
@@ -34,6 +34,8 @@ export interface ImportedPut {
   readonly version: number;
   /** A lease that exists, or is in the batch. Default none. */
   readonly lease?: LeaseId | undefined;
+  /** See `Entry.queued`. Requires feature level 14. Default false. */
+  readonly queued?: boolean | undefined;
 }
 
 /** A lease of another store. */
@@ -50,6 +52,7 @@ const put = fieldsOf<ImportedPut>({
   createRevision: positiveNumber,
   version: positiveNumber,
   lease: optional(leaseIdReader),
+  queued: optional(flag),
 });
 const change = fieldsOf<ImportedChange>({
   path: absolutePath,
@@ -84,6 +87,7 @@ export function importRequest({ revision, changes, leases }: ImportBatch): Impor
         createRevision: BigInt(written.createRevision),
         version: BigInt(written.version),
         leaseId: wireLeaseId(written.lease ?? 0),
+        ...(written.queued && { queued: true }),
       },
     })),
     leases: leases.map(({ id, ttlMs, remainingMs }) => ({

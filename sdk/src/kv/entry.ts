@@ -20,12 +20,17 @@ export class Entry {
   /** 1 for a new key, incremented by each change. */
   readonly version: number;
   /**
-   * The ID of the lease that the key is attached to; 0 for none. It is rounded if the entry has an
-   * `exactLease`.
+   * The ID of the lease that the key is attached to; 0 for none. If the entry has an `exactLease`, this is an
+   * alias, which calls accept in place of the ID.
    */
   readonly lease: number;
   /** The id of the lease as decimal text, if it is negative or above 2^53 - 1, as those from etcd are. */
   declare readonly exactLease?: `${bigint}`;
+  /**
+   * Set by reads on an etcd client's entry in the queue of a lock or election, if the entry is no longer
+   * attached to the lease that it is named after.
+   */
+  declare readonly queued?: true;
   /**
    * Name of the user who wrote this version. Empty for unauthenticated clients, for changes that the cluster
    * made, and if the request was for keys only.
@@ -43,7 +48,8 @@ export class Entry {
     this.createRevision = Number(wire.createRevision);
     this.modRevision = Number(wire.modRevision);
     this.version = Number(wire.version);
-    this.lease = Number(wire.leaseId);
+    this.lease = Number(wire.leaseAlias ?? wire.leaseId);
+    if (wire.queued) this.queued = true;
     const exactLease = wire.leaseId === 0n ? undefined : exactLeaseId(wire.leaseId);
     if (exactLease !== undefined) this.exactLease = exactLease;
     this.user = wire.user;

@@ -1,6 +1,6 @@
 import { wholeStore } from "../arguments/whole-store.js";
 import { bounds } from "../bounds.js";
-import { Compacted } from "../errors/quorate-error.js";
+import { Compacted, PermissionDenied } from "../errors/quorate-error.js";
 import { Handle } from "../process/handle.js";
 import { interruptible } from "../process/interruptible-generator.js";
 import type { Entry } from "./entry.js";
@@ -91,7 +91,11 @@ class SubtreeWalk extends Handle implements Walk {
     if (this.#path === "/" || this.#path === wholeStore || revision === 0) return undefined;
     return this.#at(this.#path, () =>
       this.#client.get(this.#path, { ...this.#options, ...this.#asOf(revision) }),
-    );
+    ).catch((error: unknown) => {
+      // A permission for the prefix `/app/` does not cover the key `/app`.
+      if (error instanceof PermissionDenied) return undefined;
+      throw error;
+    });
   }
 
   #list(after: string | undefined): Promise<Listing> {

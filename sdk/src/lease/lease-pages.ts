@@ -25,13 +25,13 @@ export function allLeases(
 }
 
 async function* leases(unary: UnaryRunner, options: CallOptions): AsyncGenerator<LeaseInfo, void, undefined> {
-  for await (const { leaseId: id, grantedTtlMs, session, keyCount, client } of listed(
+  for await (const { leaseId: id, leaseAlias, grantedTtlMs, session, keyCount, client } of listed(
     unary,
     false,
     options,
   )) {
     yield {
-      ...idFields(id),
+      ...idFields(id, leaseAlias),
       ttlMs: Number(grantedTtlMs),
       session,
       keyCount: Number(keyCount),
@@ -46,9 +46,9 @@ function clientField(client: LeaseMessage["client"]): Pick<LeaseInfo, "client"> 
   return { client: { host, pid, application } };
 }
 
-function idFields(id: bigint): Pick<LeaseInfo, "id" | "exactId"> {
+function idFields(id: bigint, alias: bigint | undefined): Pick<LeaseInfo, "id" | "exactId"> {
   const exactId = exactLeaseId(id);
-  return { id: Number(id), ...(exactId !== undefined && { exactId }) };
+  return { id: Number(alias ?? id), ...(exactId !== undefined && { exactId }) };
 }
 
 /** Every lease that is not a session, with its remaining time. */
@@ -92,7 +92,7 @@ export async function leaseStatus(
   id: LeaseId,
   options: CallOptions,
 ): Promise<LeaseStatus | undefined> {
-  const { remainingMs, grantedTtlMs, session, keyCount, client } = await timeToLive(
+  const { remainingMs, grantedTtlMs, session, keyCount, client, ...ids } = await timeToLive(
     runner,
     id,
     undefined,
@@ -100,7 +100,7 @@ export async function leaseStatus(
   );
   if (remainingMs < 0n) return undefined;
   return {
-    ...idFields(BigInt(id)),
+    ...idFields(ids.leaseId ?? BigInt(id), ids.leaseAlias),
     ttlMs: Number(grantedTtlMs),
     session,
     keyCount: Number(keyCount),

@@ -45,7 +45,12 @@ export function contendedIn(entries: readonly Entry[]): Contended[] {
   const found = new Map<string, { readonly entry: Entry; readonly kind: QueueKind }[]>();
   for (const entry of entries) {
     const [createRevision, lease] = [numberOf(entry.createRevision), entry.leaseId ?? "0"];
-    const position = queuePositionOf({ path: entry.path, createRevision, lease });
+    const position = queuePositionOf({
+      path: entry.path,
+      createRevision,
+      lease,
+      ...(entry.queued && { queued: true }),
+    });
     if (position === undefined || isClaim(position.key)) continue;
     const { key, kind } = position;
     const others = found.get(key) ?? [];

@@ -151,8 +151,8 @@ function read(machine: StateMachine, range: KeyRange, revision: number): RangeRe
   return page;
 }
 
-function lineOf({ key, value, createRevision, modRevision, version, lease }: Entry): string {
-  const metadata = { createRevision, modRevision, version, lease };
+function lineOf({ key, value, createRevision, modRevision, version, lease, queued }: Entry): string {
+  const metadata = { createRevision, modRevision, version, lease, ...(queued && { queued }) };
   return JSON.stringify(exportRecord(pathOf(key), valueFields(value), metadata));
 }
 

@@ -41,10 +41,11 @@ export function formatOf(body: CommandBody): number {
     case "historyId":
       return levelOf("historyId");
     case "import":
-      return levelOf("imports");
+      return levelOf(body.changes.some(({ entry }) => entry?.queued) ? "stableLockQueue" : "imports");
     case "raise":
       return levelOf("raisedRevisions");
     case "member":
+      if (body.clusterLevel !== undefined) return body.clusterLevel;
       return body.placement === undefined ? 1 : levelOf("placement");
     case "grant":
       if (body.client !== undefined) return levelOf("clientInfo");
@@ -83,8 +84,9 @@ export function formatOfCommand({ body, fence, user, attributed, byOperator, aft
  * does not store user names with changes, the command does not ask for it; if one does not check users, the
  * command does not name its user; if one does not know session secrets, the session begins without one; if
  * one does not know the reserve, a transaction does without; if one does not limit reads of past revisions,
- * none does; and queues and fences are checked in the way that all of them know. Undefined when that is
- * impossible, because the ownership is shared, or because a user's rights to a part of a directory are asked
+ * none does; and queues and fences are checked in the way that all of them know, which leaves the rest to
+ * `operations/queue-checks.ts`. Undefined when that is impossible,
+ * because the ownership is shared, or because a user's rights to a part of a directory are asked
  * for, a lease is restored or has a large id, or a value exceeds 1 MiB.
  */
 export function asUnderstood(

@@ -18,6 +18,7 @@ export function importToMessage({ revision, changes, leases }: Import): ImportCo
         createRevision: BigInt(entry.createRevision),
         version: BigInt(entry.version),
         leaseId: BigInt(entry.lease),
+        ...(entry.queued && { queued: true }),
       },
     })),
     leases: leases.map(({ id, ttlMs, remainingMs }) => ({
@@ -42,6 +43,7 @@ export function importFromMessage({ revision, changes, leases }: ImportCommand):
         createRevision: Number(put.createRevision),
         version: Number(put.version),
         lease: leaseIdOf(put.leaseId),
+        ...(put.queued && { queued: true }),
       },
     })),
     leases: leases.map(({ leaseId, ttlMs, remainingMs }) => ({

@@ -12,6 +12,7 @@ export function memberToMessage(member: SetMember): MemberCommand {
     clientEndpoint,
     format,
     incarnation,
+    ...(member.clusterLevel !== undefined && { clusterLevel: member.clusterLevel }),
     ...(placement === undefined
       ? {}
       : { placement: { $typeName: "quorate.v1.Placement", ...placement } as const }),
@@ -20,8 +21,15 @@ export function memberToMessage(member: SetMember): MemberCommand {
 
 /** The reverse. */
 export function memberFromMessage(message: MemberCommand): SetMember {
-  const { name, peerAddress, clientEndpoint, format, incarnation, placement } = message;
-  const told = { name, peerAddress, clientEndpoint, format, incarnation };
+  const { name, peerAddress, clientEndpoint, format, incarnation, placement, clusterLevel } = message;
+  const told = {
+    name,
+    peerAddress,
+    clientEndpoint,
+    format,
+    incarnation,
+    ...(clusterLevel !== undefined && { clusterLevel }),
+  };
   const member: SetMember = { kind: "member", memberId: Number(message.memberId), ...told };
   if (placement === undefined) return member;
   const { zone, leaderPriority, seeksVote } = placement;

@@ -42,8 +42,8 @@ export class ClusterOperations {
   }
 
   /** See {@link join}. */
-  join(clusterId: number, name: string, incarnation: string): Promise<KnownMember> {
-    return join(this.#node, clusterId, name, incarnation);
+  join(clusterId: number, name: string, incarnation: string, level: number): Promise<KnownMember> {
+    return join(this.#node, clusterId, name, incarnation, level);
   }
 
   /** Discards the history before a revision. Resolves to the store's revision. */

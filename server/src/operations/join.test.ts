@@ -3,12 +3,13 @@ import type { Command, CommandBody } from "../state-machine/index.js";
 import { type JoinedNode, join } from "./join.js";
 
 /** What becomes of a request to join as n4, which an administrator has added: the commands, and the error. */
-async function joinWith(incarnation: string) {
+async function joinWith(incarnation: string, level = 14, clusterLevel = 14) {
   const commands: CommandBody[] = [];
   const node = {
     machine: {},
     read: (fresh: () => void) => fresh(),
     memberList: {
+      level: clusterLevel,
       members: () => [{ id: 4, name: "n4", address: "h4:7401", role: "learner", record: undefined }],
       otherIncarnationOf: () => undefined,
     },
@@ -17,7 +18,7 @@ async function joinWith(incarnation: string) {
       done({ kind: "done" });
     },
   };
-  const error = await join(node as unknown as JoinedNode, 1, "n4", incarnation).then(() => "", String);
+  const error = await join(node as unknown as JoinedNode, 1, "n4", incarnation, level).then(() => "", String);
   return { commands, error };
 }
 
@@ -31,4 +32,11 @@ it("what is kept of a member for ever is no longer than its directory's number",
   const { commands, error } = await joinWith("f".repeat(1_000_000));
   expect(commands).toEqual([]);
   expect(error).toMatch(/at most 64 hexadecimal digits/);
+});
+
+it("rejects a node below the cluster's feature level before it claims its member", async () => {
+  const rejected = { commands: [], error: expect.stringContaining("too old") };
+  expect(await joinWith("00ff", 0, 14)).toEqual(rejected);
+  expect(await joinWith("00ff", 14, 15)).toEqual(rejected);
+  expect((await joinWith("00ff", 0, 13)).error).toBe("");
 });

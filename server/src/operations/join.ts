@@ -1,3 +1,4 @@
+import { levelOf } from "@quorate/common/feature-levels";
 import { replaceWords } from "../node/members/directory-words.js";
 import { firstMemberJoins, isFirstMember } from "../node/members/first-members.js";
 import type { KnownMember } from "../node/members/member-list.js";
@@ -25,14 +26,26 @@ export async function join(
   clusterId: number,
   name: string,
   incarnation: string,
+  level: number,
 ): Promise<KnownMember> {
   if (!/^[0-9a-f]{0,64}$/.test(incarnation)) throw noIncarnation;
   // The member may have been added a moment ago, at another node.
   const member = await new StateReader(node).linearizableRead(() =>
     memberToJoin(node, clusterId, name, incarnation),
   );
+  checkLevel(node, name, level);
   if (incarnation !== "" && member.record === undefined) await claim(node, member, incarnation);
   return member;
+}
+
+/** @throws RequestError if the joining node could not read the cluster's log. */
+function checkLevel({ memberList }: JoinedNode, name: string, level: number): void {
+  // Older versions do not send their level.
+  if (Math.max(level, levelOf("recordedLevel") - 1) >= memberList.level) return;
+  throw new RequestError(
+    "MEMBERSHIP_REFUSED",
+    `"${name}" runs a version that is too old for this cluster, which has feature level ${memberList.level}: upgrade it, and start it again`,
+  );
 }
 
 /** @throws RequestError if nobody may join under this name, with this data directory. */

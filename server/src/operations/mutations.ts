@@ -12,6 +12,7 @@ import {
   type Txn,
   withdrawal,
 } from "../state-machine/index.js";
+import { withoutHiddenRoots } from "./auth/hidden-roots.js";
 import { isProblem, RequestError } from "./errors.js";
 import type { InFlightOperation } from "./in-flight-operation.js";
 import { checkEnd } from "./leases/ownerless-leases.js";
@@ -21,13 +22,14 @@ import type { RequestScheduler } from "./limits/request-scheduler.js";
 import { refusalOfRetaining } from "./limits/retained-results.js";
 import { TxnRoom } from "./limits/txn-room.js";
 import type { Mutation, MutationResults } from "./operation-request.js";
+import { checkQueuesLocally } from "./queue-checks.js";
 import { readTxn } from "./reads/read-only-txns.js";
 import type { ReadPace } from "./reads/read-pace.js";
 import { checkSession, refusalOfSecret } from "./session-secret.js";
 import { SessionWrites } from "./session-writes.js";
 
 /** The parts of a node that mutations need. */
-type ChangingNode = Pick<Node, "machine" | "submit" | "read" | "memory">;
+type ChangingNode = Pick<Node, "machine" | "submit" | "read" | "memory" | "memberList">;
 
 /** A valid mutation, with its fence and its approximate size in the log. */
 interface CheckedMutation {
@@ -67,7 +69,9 @@ export class Mutations {
 
   /** @throws RequestError for an invalid mutation. */
   check(operation: InFlightOperation<Result>, mutation: Mutation, fence: Fence | undefined): CheckedMutation {
-    const body = checked(mutation, operation.origin.limits, requestLimitsOf(this.#node.machine.limits));
+    const { limits, auth, leaseAliases } = this.#node.machine;
+    const valid = checked(mutation, operation.origin.limits, requestLimitsOf(limits));
+    const body = withoutHiddenRoots(auth, operation.origin.client.user, leaseAliases.resolveIn(valid));
     return { body, fence, bytes: weight(body) };
   }
 
@@ -146,6 +150,7 @@ export class Mutations {
     const tooMuch =
       auth.refusalOfMore(user, body, isNumbered) ??
       refusalOfLease(body, limits) ??
+      checkQueuesLocally(this.#node, body, fence) ??
       (isNumbered ? refusalOfRetaining(this.#node, stored) : undefined);
     if (isNumbered) this.#sessionWrites.begin(sessionId);
     const work = cost(body, bytes);

@@ -17,6 +17,7 @@ import {
   type RangeResult,
   type Result,
 } from "../state-machine/index.js";
+import { isRootHidden } from "./auth/hidden-roots.js";
 import { type OperationCall, type OperationName, operationCalls } from "./calls.js";
 import { type ClusterNode, ClusterOperations } from "./cluster-operations.js";
 import { isProblem, type Problem } from "./errors.js";
@@ -189,7 +190,10 @@ export class Operations {
     const { client } = origin;
     this.#afterReadIndex(operationCalls.stat, { kind: "stat", key }, origin, done, (operation) => {
       const { auth } = this.#node.machine;
-      const refusal = auth.refusalOfScope(client.user, "list", { key, recursive: true });
+      const omitsRoot = isRootHidden(auth, client.user, "list", key);
+      const refusal = omitsRoot
+        ? undefined
+        : auth.refusalOfScope(client.user, "list", { key, recursive: true });
       if (refusal !== undefined) {
         operation.end(refusal);
         return;
@@ -200,10 +204,15 @@ export class Operations {
         operation.end(
           isProblem(outcome)
             ? outcome
-            : { ...outcome, quota: machine.quota(key), spaceBytes, spaceBytesMax: limits.spaceBytesMax },
+            : {
+                ...outcome,
+                quota: omitsRoot ? undefined : machine.quota(key),
+                spaceBytes,
+                spaceBytesMax: limits.spaceBytesMax,
+              },
         );
       };
-      statSubtree(() => this.#node.machine, key, counted, this.pace, client);
+      statSubtree(() => this.#node.machine, key, counted, this.pace, client, omitsRoot);
     });
   }
 
@@ -224,18 +233,24 @@ export class Operations {
   /** The remaining time of a lease, and its keys. */
   timeToLive(origin: Origin, request: LeaseRequest, done: Done<LeaseState>): void {
     const { client } = origin;
-    const operation = this.#begin(operationCalls.timeToLive, request, origin, done);
-    if (operation === undefined) return;
-    const found: Renewed = (outcome) => {
-      if ("kind" in outcome) {
-        operation.end(outcome);
+    this.#afterReadIndex(operationCalls.timeToLive, request, origin, done, (operation) => {
+      const lease = this.#node.machine.leaseAliases.resolve(request.lease);
+      // A lease that is granted from now on must not be reported with the time that the leader found before.
+      if (this.#node.machine.leaseWithoutKeys(lease) === undefined) {
+        operation.end({ kind: "lease", remainingMs: 0, lease: undefined, keys: [], more: false });
         return;
       }
-      const answer = (): void =>
-        operation.end(leaseState(this.#node.machine, client.user, request, outcome[0] ?? 0));
-      this.pace.make(answer, (failure) => operation.end(failure), client);
-    };
-    this.#schedule("read", operation, () => this.#node.renewLeases([request.lease], true, found));
+      const found: Renewed = (outcome) => {
+        if ("kind" in outcome) {
+          operation.end(outcome);
+          return;
+        }
+        const answer = (): void =>
+          operation.end(leaseState(this.#node.machine, client.user, { ...request, lease }, outcome[0] ?? 0));
+        this.pace.make(answer, (failure) => operation.end(failure), client);
+      };
+      this.#node.renewLeases([lease], true, found);
+    });
   }
 
   /** See {@link remainingTimes}. */

@@ -125,6 +125,20 @@ export class StateReader {
     });
   }
 
+  /**
+   * Waits, as a linearizable read does, until the state includes every acknowledged write. Resolves to false
+   * if no quorum confirms that within `timeoutMs`.
+   */
+  catchUp(timeoutMs: number): Promise<boolean> {
+    return new Promise((resolve) => {
+      const timer = setTimeout(() => resolve(false), timeoutMs);
+      this.#node.read((failure) => {
+        clearTimeout(timer);
+        resolve(failure === undefined);
+      });
+    });
+  }
+
   #view<Found>(
     read: (view: StateView) => Found,
     resolve: (found: Found) => void,

@@ -95,7 +95,7 @@ export class Applier {
     this.#historyId = tables.historyId;
     this.#spaceGuard = tables.spaceGuard;
     this.#auth = tables.auth;
-    this.#writer = new Writer(tables.mvcc, tables.leases, tables.quotas, tables.auth);
+    this.#writer = new Writer(tables.mvcc, tables.leases, tables.quotas, tables.auth, tables.members);
   }
 
   /** Begins the entry at `index`, created by the leader of `term`. */
@@ -198,7 +198,10 @@ export class Applier {
   }
 
   #applyAllowed(command: Command): Outcome {
-    const { user = "", fence, body } = command;
+    const { user = "", fence } = command;
+    // The proposer has resolved the aliases that it knew, but it may have been lagging.
+    const body =
+      this.#members.clusterLevel === 0 ? command.body : this.#leases.aliases.resolveIn(command.body);
     if (command.byOperator !== true) {
       const refusal = this.#auth.refusalOf(user, body, fence) ?? this.#auth.refusalOfEnd(command);
       if (refusal !== undefined) return refusal;
@@ -253,6 +256,13 @@ export class Applier {
       return refuse(
         "MEMBERSHIP_REFUSED",
         `member ${member.name} belongs to another data directory (incarnation ${claimed}, not ${member.incarnation}): remove the member and add it again`,
+      );
+    }
+    const { clusterLevel } = this.#members;
+    if (member.format > 0 && member.format < clusterLevel) {
+      return refuse(
+        "MEMBERSHIP_REFUSED",
+        `member ${member.name} is below feature level ${clusterLevel}: upgrade it`,
       );
     }
     this.#members.set(member);

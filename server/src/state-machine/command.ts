@@ -266,6 +266,8 @@ export interface SetMember {
   readonly incarnation: string;
   /** Absent if its operator set nothing, and until every member understands it. */
   readonly placement?: Placement | undefined;
+  /** The feature level that it has seen the whole cluster reach. Absent below level 14. */
+  readonly clusterLevel?: number | undefined;
 }
 
 /** Sets the quota of a subtree; both maxima 0 remove it. */
@@ -315,7 +317,7 @@ export interface ImportedChange {
   readonly key: Key;
   readonly modRevision: number;
   /** Undefined for a delete. */
-  readonly entry: Pick<Entry, "value" | "createRevision" | "version" | "lease"> | undefined;
+  readonly entry: Pick<Entry, "value" | "createRevision" | "version" | "lease" | "queued"> | undefined;
 }
 
 /** A lease of another store. */

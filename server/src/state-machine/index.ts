@@ -1,6 +1,6 @@
 export type { Auth } from "./auth/auth.js";
 export * from "./auth/auth-records.js";
-export { hasPartialRange, scopeOf } from "./auth/needs.js";
+export { hasPartialRange, scopeBelow, scopeOf } from "./auth/needs.js";
 export type { Scope } from "./auth/rule-index.js";
 export { type SavedRecord, savedLine } from "./auth/saved-auth.js";
 export type { UserPermissions } from "./auth/user-permissions.js";
@@ -13,6 +13,7 @@ export { loaded, StoredEntry } from "./keys/stored-entry.js";
 export { compareValues, type Value } from "./keys/value.js";
 export { IdTable } from "./leases/id-table.js";
 export type { KeylessLease, LeaseInfo } from "./leases/lease.js";
+export { leaseAliasOf } from "./leases/lease-aliases.js";
 export { type LeaseId, leaseIdField, leaseIdHex, leaseIdOf } from "./leases/lease-id.js";
 export * from "./limits.js";
 export { isWithdrawn, withdrawal } from "./mutation-withdrawal.js";

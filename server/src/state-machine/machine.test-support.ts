@@ -52,6 +52,20 @@ export class TestMachine {
     return this.command({ sessionId, sequence, lowestPending, fence, body });
   }
 
+  /** Records a feature level, as a member does. */
+  reachLevel(level: number): void {
+    const addresses = { peerAddress: "h:1", clientEndpoint: "h:2" };
+    this.run({
+      kind: "member",
+      memberId: 1,
+      name: "n1",
+      ...addresses,
+      incarnation: "aa",
+      format: level,
+      clusterLevel: level,
+    });
+  }
+
   /** Turns authentication on, with these users as administrators. */
   turnOn(...users: readonly string[]): this {
     this.run(put(authKey("role", "all"), authValue<"role">({ administrator: true, rules: [] })));

@@ -7,6 +7,7 @@ export class MemberTable {
   readonly #hash: StateHash;
   readonly #digest = new Digest();
   #changed = false;
+  #clusterLevel = 0;
 
   constructor(hash: StateHash) {
     this.#hash = hash;
@@ -16,9 +17,23 @@ export class MemberTable {
     return this.#members.get(memberId);
   }
 
+  /**
+   * The highest feature level that any member has recorded for the cluster; 0 below level 14, the first that
+   * is recorded. A version below it stops at that record, so later entries may be applied by newer rules.
+   *
+   * Invariant: it never falls. Records outlive their members, and a new record keeps the level of the old
+   * one.
+   */
+  get clusterLevel(): number {
+    return this.#clusterLevel;
+  }
+
   /** Sets or replaces a member's record. */
-  set(member: SetMember): void {
-    const before = this.#members.get(member.memberId);
+  set(record: SetMember): void {
+    const before = this.#members.get(record.memberId);
+    const clusterLevel = Math.max(before?.clusterLevel ?? 0, record.clusterLevel ?? 0);
+    const member = clusterLevel === 0 ? record : { ...record, clusterLevel };
+    this.#clusterLevel = Math.max(this.#clusterLevel, clusterLevel);
     if (before !== undefined) {
       this.#feed(before);
       this.#hash.remove(this.#digest.a, this.#digest.b);
@@ -61,6 +76,7 @@ export class MemberTable {
       digest.number(member.placement.leaderPriority);
       digest.number(member.placement.seeksVote ? 1 : 0);
     }
+    if (member.clusterLevel !== undefined) digest.number(member.clusterLevel);
     digest.finish();
   }
 }

@@ -1,3 +1,5 @@
+import { isInQueue } from "@quorate/common/recipes/lock-queues";
+import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { del, put, TestMachine, txn } from "./machine.test-support.js";
 
@@ -42,7 +44,7 @@ describe("the queue that both APIs share", () => {
     expect(owners("/l")).toEqual([]);
   });
 
-  it("does not include data, locks below it, or entries that left their lease", () => {
+  it("does not include data, locks below it, or, below level 14, entries that left their lease", () => {
     const { t, native, etcd, owners } = queue();
     t.run(put("/l/abc"));
     const inner = etcd("/l/inner", 0xb00);
@@ -65,5 +67,49 @@ describe("the queue that both APIs share", () => {
     expect([unaware("/l/other").kind, unaware("/m").kind]).toEqual(["txn", "txn"]);
     t.run({ kind: "revoke", lease: 0xa00 });
     expect(unaware("/l").kind).toBe("txn");
+  });
+});
+
+describe("from feature level 14", () => {
+  it("an entry is queued until it is deleted, for fences and for readers", () => {
+    const leases = [0, 0xa, 0xb, "-5"] as const;
+    const step = fc.record({
+      action: fc.constantFrom("put", "put", "put", "delete", "revoke", "native", "restart"),
+      name: fc.constantFrom("a", "b", "-5", "data"),
+      lease: fc.constantFrom(...leases),
+    });
+    const property = fc.property(fc.array(step, { minLength: 30 }), (steps) => {
+      const { t, native } = queue();
+      t.reachLevel(14);
+      const entered = new Set<number | undefined>();
+      const past = new Map<number, string[]>();
+      const entries = (revision = 0) =>
+        t
+          .range("/l/", { end: "/l0", revision })
+          .entries.flatMap(({ entry }) => entry ?? [])
+          .sort((a, b) => a.createRevision - b.createRevision);
+      for (const { action, name, lease } of steps) {
+        const key = `/l/${name}`;
+        if (lease !== 0) t.run({ kind: "grant", ttlMs: 1_000, lease, session: false, allowsAnyId: true });
+        if (action === "put") t.run(put(key, "", { lease }));
+        if (action === "put" && name === BigInt(lease).toString(16))
+          entered.add(t.range(key).entries[0]?.entry?.createRevision);
+        if (action === "delete") t.run(del(key));
+        if (action === "revoke") t.run({ kind: "revoke", lease });
+        if (action === "native") entered.add(native("/l"));
+        t.flush();
+        if (action === "restart") t.restart();
+        const expected = entries().flatMap((entry) => (entered.has(entry.createRevision) ? entry.key : []));
+        expect(t.machine.lockHolder("/l")?.key).toBe(expected[0]);
+        if (t.machine.revision > 0) past.set(t.machine.revision, expected);
+      }
+      for (const [revision, expected] of past) {
+        const queued = entries(revision).filter((entry) => isInQueue("/l", { ...entry, path: entry.key }));
+        expect(queued.map(({ key }) => key)).toEqual(expected);
+      }
+      t.run(del("/l", { subtree: true }));
+      expect(t.range("\0", { end: "" }).entries).toEqual([]);
+    });
+    fc.assert(property, { numRuns: 60, seed: 1 });
   });
 });

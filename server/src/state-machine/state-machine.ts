@@ -4,7 +4,7 @@ import { Applier } from "./applier.js";
 import { Auth } from "./auth/auth.js";
 import { authRange, noPath } from "./auth/auth-records.js";
 import type { Command, CommandBody, Fence, Range, SetMember, Txn } from "./command.js";
-import { checkFence, firstContender } from "./fence.js";
+import { checkEtcdQueues, checkFence, firstContender } from "./fence.js";
 import { Digest, hexOf, STATE_TAG, StateHash } from "./hash.js";
 import { HistoryId } from "./history-id.js";
 import { invariant } from "./invariant.js";
@@ -14,10 +14,12 @@ import type { Key } from "./keys/key.js";
 import { Mvcc } from "./keys/mvcc.js";
 import { loaded, valueLength } from "./keys/stored-entry.js";
 import { type KeylessLease, type LeaseInfo, LeaseTable } from "./leases/lease.js";
+import type { LeaseAliases } from "./leases/lease-aliases.js";
 import type { LeaseId } from "./leases/lease-id.js";
 import { SharedEntries } from "./leases/shared-entries.js";
-import { CHANGE_LOG_COUNT_MAX, type LeaseBounds, leaseBounds } from "./limits.js";
+import { CHANGE_LOG_COUNT_MAX, FIRST_LEASE_ID_MIN, type LeaseBounds, leaseBounds } from "./limits.js";
 import { MemberTable } from "./members.js";
+import { withQueuedFlags } from "./queue-markers.js";
 import { type ChildCount, countChildren } from "./reads/child-count.js";
 import { type HistoryRange, readHistory } from "./reads/history-read.js";
 import { checkRevision, readRange } from "./reads/range-read.js";
@@ -325,7 +327,7 @@ export class StateMachine {
       atOnce,
       "outsideLog",
     );
-    return "kind" in outcome ? outcome : finish(outcome);
+    return withQueuedFlags(mvcc, "kind" in outcome ? outcome : finish(outcome), range.revision);
   }
 
   /** Whether reading one key may have to wait for the disk. An estimate, which may be made at any time. */
@@ -336,6 +338,11 @@ export class StateMachine {
   /** The entry that holds the lock or election at `key`, whichever API created it. */
   lockHolder(key: Key): Omit<Entry, "value"> | undefined {
     return firstContender(this.#whole(this.#mvcc), key);
+  }
+
+  /** See {@link checkEtcdQueues}. An estimate, which does not wait for the end of an entry. */
+  checkEtcdQueues(body: CommandBody, fence: Fence | undefined): ErrorResult | undefined {
+    return checkEtcdQueues(this.#mvcc, body, fence);
   }
 
   /** FENCED unless the ownership is held in the current state of this node. */
@@ -486,6 +493,21 @@ export class StateMachine {
   /** All leases and sessions, in no particular order. */
   allLeases(): Iterable<LeaseInfo> {
     return this.#whole(this.#leases).all();
+  }
+
+  /** The aliases of lease ids. They change in one step, so they can be read at any time. */
+  get leaseAliases(): Pick<LeaseAliases, "resolve" | "resolveIn"> {
+    return this.#leases.aliases;
+  }
+
+  /** Whether generated lease ids have a random start, which shows that the cluster has reached level 13. */
+  get hasRandomLeaseIds(): boolean {
+    return this.#leases.nextId >= FIRST_LEASE_ID_MIN;
+  }
+
+  /** See {@link MemberTable.clusterLevel}. */
+  get clusterLevel(): number {
+    return this.#members.clusterLevel;
   }
 
   /** What the members reported about themselves, ordered by id. */

@@ -9,6 +9,8 @@ import { valueLength } from "./keys/stored-entry.js";
 import type { Value } from "./keys/value.js";
 import type { LeaseTable } from "./leases/lease.js";
 import type { LeaseId } from "./leases/lease-id.js";
+import type { MemberTable } from "./members.js";
+import { updateQueueMarker } from "./queue-markers.js";
 import { keysIn } from "./reads/range-read.js";
 import { refuse } from "./results/refusal.js";
 import type { DeleteResult, ErrorResult, PutResult } from "./results/result.js";
@@ -25,8 +27,10 @@ export class Writer {
   readonly #leases: LeaseTable;
   readonly #quotas: QuotaTable;
   readonly #auth: Auth;
+  readonly #members: MemberTable;
 
-  constructor(mvcc: Mvcc, leases: LeaseTable, quotas: QuotaTable, auth: Auth) {
+  constructor(mvcc: Mvcc, leases: LeaseTable, quotas: QuotaTable, auth: Auth, members: MemberTable) {
+    this.#members = members;
     this.#auth = auth;
     this.#mvcc = mvcc;
     this.#leases = leases;
@@ -70,6 +74,7 @@ export class Writer {
     }
     const previous = mvcc.put(key, value, lease);
     this.#written(key, value, lease, previous);
+    if (previous !== undefined && previous.lease !== lease) this.#keepQueued(key, previous);
     return { kind: "put", revision: mvcc.revision, key, previous: put.returnPrevious ? previous : undefined };
   }
 
@@ -82,6 +87,12 @@ export class Writer {
     const { value, createRevision, version, lease } = entry;
     const previous = this.#mvcc.import({ key, value, createRevision, modRevision, version, lease });
     this.#written(key, value, lease, previous);
+    this.#keepQueued(key, previous, entry.queued);
+  }
+
+  #keepQueued(key: Key, previous: Entry | undefined, isQueued = false): void {
+    // Members below level 14 write no markers. Nor do they apply an import with `isQueued`.
+    if (this.#members.clusterLevel > 0 || isQueued) updateQueueMarker(this.#mvcc, key, previous, isQueued);
   }
 
   #written(key: Key, value: Value, lease: LeaseId, previous: Entry | undefined): void {
@@ -127,6 +138,7 @@ export class Writer {
     const previous = this.#mvcc.delete(key);
     if (previous === undefined) return undefined;
     this.#leases.move(key, previous.lease, 0);
+    if (this.#mvcc.etcdContenders.mayHaveMarkers) updateQueueMarker(this.#mvcc, key, previous);
     if (isAuthKey(key)) this.#auth.changed();
     if (!this.#quotas.isEmpty) this.#quotas.changed(key, -1, -key.length - valueLength(previous));
     return previous;

@@ -5,7 +5,7 @@ import { expect, it } from "vitest";
 import { plainDialling } from "./dialling.js";
 import { askToJoin } from "./join-call.js";
 
-const request = { name: "n4", incarnation: "", clientEndpoint: "127.0.0.1:4" };
+const request = { name: "n4", incarnation: "", clientEndpoint: "127.0.0.1:4", level: 14 };
 
 it("says that an address is that of another port, such as the one for peers", async () => {
   const server = new Server();

@@ -28,7 +28,12 @@ export type JoinAnswer =
 /** Asks one member, at its client endpoint, which member this node is, or claims it. */
 export async function askToJoin(
   endpoint: string,
-  request: { readonly name: string; readonly incarnation: string; readonly clientEndpoint: string },
+  request: {
+    readonly name: string;
+    readonly incarnation: string;
+    readonly clientEndpoint: string;
+    readonly level: number;
+  },
   dialling: Dialling,
 ): Promise<JoinAnswer> {
   const client = dialledClient(endpoint, dialling);

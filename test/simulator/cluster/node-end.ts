@@ -3,9 +3,9 @@ import { InvariantViolation } from "../../../server/src/raft/index.js";
 import { DiskFailure, SimulatedCrash } from "../disk/disk-faults.js";
 import type { SimulatedNode } from "./simulated-node.js";
 
-/** Whether the node stopped at data that only a newer version can read. */
+/** Whether the node stopped at data that only a newer version can read, or was too old to join. */
 export function isTooNew(error: unknown): boolean {
-  return error instanceof UnknownFormat;
+  return error instanceof UnknownFormat || String(error).includes("too old for this cluster");
 }
 
 /** Whether the node was told that it is no longer a member. */

@@ -96,7 +96,7 @@ export const accessMutations: readonly Mutation[] = [
   }),
   shown("watch-outlives-its-right", "a watch goes on after its user may not watch any more", {
     file: watches,
-    find: "      if (refusal !== undefined) this.end(watch, refusal);\n",
+    find: "    if (refusal !== undefined) this.end(watch, refusal);\n",
     replace: "",
   }),
   shown("session-outlives-its-token", "what a token has opened goes on after the token was taken back", {

@@ -47,8 +47,8 @@ export const etcdGuaranteeMutations: readonly Mutation[] = [
   ),
   bug("etcd-lock-without-waiting", "Lock is granted while an older entry exists", ["MUTEX"], ["etcdLocks"], {
     file: acquisition,
-    find: "} else if (predecessor !== undefined) {",
-    replace: "} else if (false) {",
+    find: "if (predecessor !== undefined) {",
+    replace: "if (false) {",
   }),
   bug("etcd-former-leader-proclaims", "Proclaim succeeds after Resign", ["MUTEX"], ["etcdElections"], {
     file: "server/src/api/etcd/concurrency/election-methods.ts",

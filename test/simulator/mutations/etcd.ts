@@ -11,6 +11,36 @@ function wrongAnswer(name: string, wrong: string, tests: readonly string[], edit
 
 /** Clients of etcd who are told something else than etcd would tell them. */
 export const etcdMutations: readonly Mutation[] = [
+  wrongAnswer(
+    "fragments-interleaved",
+    "events of another watch come between two fragments",
+    ["server/src/api/etcd/watch/fragments.test.ts"],
+    {
+      file: "server/src/api/etcd/watch/watch-stream.ts",
+      find: "return this.#stream.isHeldBack(this.#id);",
+      replace: "return false;",
+    },
+  ),
+  wrongAnswer(
+    "resumed-leader-leaves-queue",
+    "an entry that changes its lease no longer excludes other clients",
+    ["server/src/state-machine/shared-queue.test.ts"],
+    {
+      file: "server/src/state-machine/queue-markers.ts",
+      find: 'if (after !== undefined) mvcc.put(after, "", 0);',
+      replace: "",
+    },
+  ),
+  wrongAnswer(
+    "level-falls",
+    "an old member lowers the feature level, which turns the shared lock queue off",
+    ["server/src/node/members/member-list.test.ts"],
+    {
+      file: "server/src/state-machine/members.ts",
+      find: "this.#clusterLevel = Math.max(this.#clusterLevel, clusterLevel);",
+      replace: "",
+    },
+  ),
   wrongAnswer("cut-before-sorted", "the first keys are sorted, not the last changed ones found", semantics, {
     file: "server/src/api/etcd/kv/ranges.ts",
     find: "    request.sortOrder !== Order.NONE ||\n",

@@ -85,8 +85,8 @@ export const membershipMutations: readonly Mutation[] = [
     edits: [
       {
         file: "server/src/node/members/member-list.ts",
-        find: "members.length > 0 && members.filter(isCounted).every(({ id }) => this.formatOf(id) >= format);",
-        replace: "members.length > 0;",
+        find: "format <= this.level;",
+        replace: "this.applied.configuration.members.length > 0;",
       },
     ],
   },

@@ -70,8 +70,10 @@ async function* leaders(
       last = leader;
       const watch = client.watch(key, { ...options, recursive: true, fromRevision: revision + 1 });
       for await (const event of watch) {
-        if (isContender(key, event.entry)) candidates.set(event.path, event.entry);
-        else candidates.delete(event.path);
+        const { path, entry } = event;
+        // A candidate stays until it is deleted, whatever lease it has.
+        if (entry === undefined) candidates.delete(path);
+        else if (candidates.has(path) || isContender(key, entry)) candidates.set(path, entry);
         // Wait for the whole revision: whoever is first in the middle of it never led.
         if ((watch.revision ?? 0) < event.revision) continue;
         const next = firstOf(candidates);

@@ -1,4 +1,4 @@
-import { etcdEnd, etcdStart, isEtcdContender } from "#common/recipes/lock-queues";
+import { etcdEnd, etcdStart, isEtcdContender, queueStart } from "#common/recipes/lock-queues";
 import { bounds } from "../../bounds.js";
 import type { Entry } from "../../kv/entry.js";
 import type { ListOptions } from "../../kv/options.js";
@@ -20,8 +20,7 @@ export async function etcdContenders(
 ): Promise<EtcdContenders> {
   const entries: Entry[] = [];
   let { revision } = options;
-  // The names of negative lease ids begin with "-", and sort before the sequential entries.
-  for (let after = `${key}/-`; ; ) {
+  for (let after = queueStart(key); ; ) {
     const asOf = revision === undefined ? {} : { revision };
     const page = await client.list(key, { ...options, ...asOf, limit: bounds.listPageNodes, after });
     revision ??= page.revision;

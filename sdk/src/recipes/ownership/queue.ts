@@ -1,4 +1,4 @@
-import { isEtcdContender } from "#common/recipes/lock-queues";
+import { isInQueue, isSequentialEntry, queueStart } from "#common/recipes/lock-queues";
 import { bounds } from "../../bounds.js";
 import { InvalidArgument } from "../../errors/quorate-error.js";
 import type { Entry } from "../../kv/entry.js";
@@ -58,17 +58,14 @@ export function entryPath(key: string, revision: number): string {
   return `${key}/${String(revision).padStart(SEQUENCE_DIGITS, "0")}`;
 }
 
-/**
- * Whether an entry is in the queue. One that was written there by hand, or deleted and put there again, was
- * created by another revision than the one in its name, and no fence accepts its token.
- */
+/** Whether a client of the native API holds or waits for `key` with this entry. */
 export function isQueued(key: string, entry: Entry | undefined): entry is Entry {
-  return entry !== undefined && entry.path === entryPath(key, entry.createRevision);
+  return entry !== undefined && isSequentialEntry(key, entry);
 }
 
 /** Whether a client of either API holds or waits for `key` with this entry. */
 export function isContender(key: string, entry: Entry | undefined): entry is Entry {
-  return entry !== undefined && (isEtcdContender(key, entry) || isQueued(key, entry));
+  return entry !== undefined && isInQueue(key, entry);
 }
 
 /**
@@ -89,7 +86,7 @@ export function frontOfQueue(key: string, isShared: boolean): TxnOp {
     kind: "list",
     path: key,
     options: {
-      after: entryPath(key, 0),
+      after: queueStart(key),
       limit: isShared ? FRONT_NODES : ENTERING_NODES,
       keysOnly: true,
       recursive: true,
@@ -210,7 +207,7 @@ export async function* queuePages(
   key: string,
   options: ListOptions,
 ): AsyncGenerator<Listing, void, undefined> {
-  let page = await client.list(key, { ...options, after: entryPath(key, 0) });
+  let page = await client.list(key, { ...options, after: queueStart(key) });
   const { revision } = page;
   for (;;) {
     yield page;

@@ -19,7 +19,7 @@ export async function children(request: JsonObject, reader: Reader): Promise<Jso
     keysOnly: true,
     uncounted: true,
   };
-  const { nodes, more } = await (directory === wholeStore
+  const { nodes, more, revision } = await (directory === wholeStore
     ? pathless(options, reader)
     : reader.list(directory, options));
   return {
@@ -30,15 +30,21 @@ export async function children(request: JsonObject, reader: Reader): Promise<Jso
       ...(childCount === 0 ? {} : { isDirectory: true }),
     })),
     more,
+    revision,
   };
 }
 
-async function pathless(options: ListOptions, reader: Reader): Promise<Omit<Listed, "revision">> {
-  const list = (after: string) => reader.list(wholeStore, { ...options, recursive: true, after });
+async function pathless(options: ListOptions, reader: Reader): Promise<Listed> {
+  let revision = 0;
+  const list = async (after: string): Promise<Listed> => {
+    const page = await reader.list(wholeStore, { ...options, recursive: true, after });
+    revision ||= page.revision;
+    return page;
+  };
   const nodes: ListedPath[] = [];
   for await (const node of pathlessKeys(list, options.after)) {
-    if (nodes.length === options.limit) return { nodes, more: true };
+    if (nodes.length === options.limit) return { nodes, more: true, revision };
     nodes.push({ ...node, childCount: 0 });
   }
-  return { nodes, more: false };
+  return { nodes, more: false, revision };
 }

@@ -1,11 +1,13 @@
 import {
   etcdStart,
   innerQueues,
+  isEtcdContender,
   mayBeEtcdContender,
   parseSequentialPath,
   type QueuedEntry,
   queueAt,
   queuePositionOf,
+  queueStart,
   releaseRequestTarget,
 } from "@quorate/common/recipes/lock-queues";
 import { isClaim } from "@quorate/common/recipes/message-queues";
@@ -84,15 +86,21 @@ async function contenders(path: string, reader: Reader): Promise<Entry[]> {
 
 /** Whether an etcd client was in the queue for a key at a revision. */
 export async function hadEtcdContender(key: string, revision: number, reader: Reader): Promise<boolean> {
-  const options = { revision, after: etcdStart(key), keysOnly: true, limit: DIRECTORY_KEYS_MAX };
-  const { nodes } = await reader.list(key, options);
-  return nodes.some(
-    ({ entry }) => entry !== undefined && queuePositionOf(queuedEntry(entry))?.kind === "etcd",
-  );
+  for (const after of [queueStart(key), etcdStart(key)]) {
+    const { nodes, more } = await reader.list(key, {
+      revision,
+      after,
+      keysOnly: true,
+      limit: DIRECTORY_KEYS_MAX,
+    });
+    if (nodes.some(({ entry }) => entry && isEtcdContender(key, queuedEntry(entry)))) return true;
+    if (!more) break;
+  }
+  return false;
 }
 
-function queuedEntry({ key, createRevision, lease }: Entry): QueuedEntry {
-  return { path: pathOf(key), createRevision, lease: String(lease) };
+function queuedEntry(entry: Entry): QueuedEntry {
+  return { ...entry, path: pathOf(entry.key) };
 }
 
 /** The entries of these paths: those of one directory are read together. */

@@ -10,7 +10,7 @@ import { clientToMessage } from "../../codec/client-codec.js";
 import { outcomeOf } from "../../operations/errors.js";
 import type { LeasesPage } from "../../operations/leases/leases-page.js";
 import type { Operations } from "../../operations/operations.js";
-import { leaseIdOf } from "../../state-machine/index.js";
+import { leaseAliasOf, leaseIdOf } from "../../state-machine/index.js";
 import type { ServiceServer } from "../grpc/guarded-server.js";
 import { allBound } from "./history-binding.js";
 import { grpcHandlers, type Method, type MethodList, methodList } from "./method.js";
@@ -60,6 +60,7 @@ function responseOf(
     more,
     leases: leases.map((lease, at) => ({
       leaseId: BigInt(lease.id),
+      ...(typeof lease.id === "string" && { leaseAlias: BigInt(leaseAliasOf(lease.id)) }),
       grantedTtlMs: BigInt(lease.ttlMs),
       session: lease.isSession,
       keyCount: BigInt(lease.keyCount),

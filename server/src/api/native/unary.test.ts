@@ -15,6 +15,7 @@ function served() {
   const operations = new Operations(
     partialNode({
       machine: t.machine,
+      memberList: { understands: () => true } as never,
       submit: (command, done) => done(t.command(command)),
       read: (fresh) => fresh(),
       readAt: (_revision, _patienceMs, fresh) => fresh(),
@@ -105,8 +106,9 @@ it("a list whose client gives up before its turn is not made, and the others are
   ask("last");
   expect(answers).toEqual([]);
   gone.cancelled = true;
-  busy.mockRestore();
+  busy.mockReturnValue(Number.POSITIVE_INFINITY);
   await vi.waitUntil(() => answers.length === 3);
+  busy.mockRestore();
   expect(answers).toEqual(["first: ok", "gone: CANCELLED", "last: ok"]);
   expect(read).toHaveBeenCalledTimes(2);
 });

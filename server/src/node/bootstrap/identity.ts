@@ -105,7 +105,7 @@ export async function establishIdentity(
     return known;
   }
   if (options.join.length > 0) {
-    const { name, clientAdvertise: clientEndpoint, join: endpoints } = options;
+    const { name, clientAdvertise: clientEndpoint, join: endpoints, commandFormat: level } = options;
     // Since the directory was emptied, the removed member's old command line may have been started on it.
     const isFounders = known !== undefined && known.founders.length > 0;
     if (isFounders) {
@@ -116,7 +116,7 @@ export async function establishIdentity(
       emptyDataDirectory(directory, known);
     }
     const before = isFounders ? undefined : known;
-    return await joinCluster({ name, clientEndpoint, endpoints, dialling }, directory, before, logger);
+    return await joinCluster({ name, clientEndpoint, endpoints, dialling, level }, directory, before, logger);
   }
   if (known !== undefined && known.founders.length > 0) return known;
   if (known !== undefined) {

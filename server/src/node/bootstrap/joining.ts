@@ -1,3 +1,4 @@
+import { NEWEST_LEVEL } from "@quorate/common/feature-levels";
 import type { Logger } from "pino";
 import { ConfigurationError } from "../../options/configuration-error.js";
 import { type DataDirectory, emptyDataDirectory } from "../../storage/data-directory.js";
@@ -21,6 +22,8 @@ export interface JoinOptions {
   readonly endpoints: readonly string[];
   /** How to dial them. */
   readonly dialling: Dialling;
+  /** The newest feature level that the node supports; by default that of this version. */
+  readonly level?: number | undefined;
 }
 
 /**
@@ -64,13 +67,13 @@ async function beginJoining(options: JoinOptions, file: IdentityFile, logger: Lo
 
 /** Asks the cluster which member this node is. An `incarnation` other than "" is claimed for that member. */
 async function ask(
-  { name, clientEndpoint, endpoints, dialling }: JoinOptions,
+  { name, clientEndpoint, endpoints, dialling, level = NEWEST_LEVEL }: JoinOptions,
   incarnation: string,
   logger: Logger,
 ): Promise<Identity> {
   const { clusterId, member } = await askAny(
     endpoints,
-    { name, incarnation, clientEndpoint },
+    { name, incarnation, clientEndpoint, level },
     dialling,
     logger,
   );

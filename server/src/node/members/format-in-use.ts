@@ -1,9 +1,6 @@
 import { levelOf } from "@quorate/common/feature-levels";
-import { formatOf } from "../../codec/command-format.js";
 import type { Member } from "../../raft/index.js";
 import type { StateMachine } from "../../state-machine/index.js";
-
-const HISTORY_ID_FORMAT = formatOf({ kind: "historyId", id: "" });
 
 /**
  * The newest command format that the state shows to be in use, as far as a released version may lack it; 1 if
@@ -14,10 +11,12 @@ const HISTORY_ID_FORMAT = formatOf({ kind: "historyId", id: "" });
  * or a snapshot, and must not bring the others down to its version.
  */
 export function formatInUse(
-  machine: Pick<StateMachine, "member" | "auth" | "historyId">,
+  machine: Pick<StateMachine, "member" | "auth" | "historyId" | "clusterLevel" | "hasRandomLeaseIds">,
   members: readonly Member[],
 ): number {
+  if (machine.clusterLevel > 0) return machine.clusterLevel;
+  if (machine.hasRandomLeaseIds) return levelOf("leaseIds");
   if (members.some(({ id }) => machine.member(id)?.placement !== undefined)) return levelOf("placement");
   if (machine.auth.isOn) return levelOf("users");
-  return machine.historyId === "" ? 1 : HISTORY_ID_FORMAT;
+  return machine.historyId === "" ? 1 : levelOf("historyId");
 }

@@ -53,6 +53,7 @@ function introduce(
   incarnation: string,
   format = 1,
   placement?: SetMember["placement"],
+  clusterLevel?: number,
 ): void {
   const body = {
     kind: "member" as const,
@@ -63,6 +64,7 @@ function introduce(
     clientEndpoint: `c:${memberId}`,
     format,
     placement,
+    clusterLevel,
   };
   const command = { sessionId: 0, sequence: 0, lowestPending: 0, fence: undefined, body };
   machine.apply(machine.appliedIndex + 1, 1, [command]);
@@ -338,4 +340,18 @@ it("knows a learner of an older version than every voter", () => {
   expect(known.isOlderThanVoters(3)).toBe(true);
   introduce(3, "cc", 2);
   expect(known.isOlderThanVoters(3)).toBe(false);
+});
+
+it("keeps a recorded feature level, whatever members announce and whichever are removed", () => {
+  const known = memberList();
+  configure(voter(1), voter(2), { ...voter(3), role: "learner" });
+  introduce(2, "bb", 14);
+  // The learner's record overtakes that of the level.
+  introduce(3, "cc", 13);
+  introduce(1, "aa", 14, undefined, 14);
+  introduce(1, "aa", 14);
+  introduce(2, "bb", 12);
+  configure(voter(2), { ...voter(3), role: "learner" });
+  expect([known.level, known.formatOf(2), machine.member(1)?.clusterLevel]).toEqual([14, 14, 14]);
+  expect([known.understands(14), known.understands(15)]).toEqual([true, false]);
 });

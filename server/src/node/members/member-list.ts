@@ -115,10 +115,16 @@ export class MemberList {
    * state is in: it stops at the log or the snapshot.
    */
   understands(format: number): boolean {
+    return format <= this.#machine().clusterLevel || format <= this.level;
+  }
+
+  /** The cluster's feature level: the newest format that it `understands`; 0 while that is unknown. */
+  get level(): number {
     const { members } = this.applied.configuration;
     const inUse = formatInUse(this.#machine(), members);
     const isCounted = ({ id, role }: Member): boolean => role === "voter" || this.formatOf(id) >= inUse;
-    return members.length > 0 && members.filter(isCounted).every(({ id }) => this.formatOf(id) >= format);
+    const formats = members.filter(isCounted).map(({ id }) => this.formatOf(id));
+    return Math.max(this.#machine().clusterLevel, formats.length === 0 ? 0 : Math.min(...formats));
   }
 
   /**

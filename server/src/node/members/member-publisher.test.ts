@@ -16,7 +16,7 @@ class FakeNode {
   publisher(placement?: Placement): MemberPublisher {
     return new MemberPublisher({
       about: { ...about, placement },
-      memberList: { understands: (format) => format <= this.understood },
+      memberList: { understands: (format) => format <= this.understood, level: this.understood },
       raft: { leader: 1 },
       state: this,
       requests: { submitBody: (body, _fence, done) => this.proposed.push({ body, done }) },

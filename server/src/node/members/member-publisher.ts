@@ -15,7 +15,7 @@ const RETRY_INTERVAL_MS = 1_000;
 export interface MemberPublisherParts {
   /** What the node publishes about itself. */
   readonly about: Omit<SetMember, "kind" | "peerAddress">;
-  readonly memberList: Pick<MemberList, "understands">;
+  readonly memberList: Pick<MemberList, "understands" | "level">;
   readonly raft: Pick<Raft, "leader">;
   readonly state: Pick<StateKeeper, "machine">;
   readonly requests: Pick<Requests, "submitBody">;
@@ -27,12 +27,13 @@ export interface MemberPublisherParts {
 
 /**
  * Publishes this node's record, which says how to reach it: as soon as there is a leader, and again until the
- * cluster has it.
+ * cluster has it. Also records the feature level when it rises.
  */
 export class MemberPublisher implements Part {
   readonly #parts: MemberPublisherParts;
   #nextMs = 0;
   #proposed = false;
+  #seenLevel = 0;
 
   constructor(parts: MemberPublisherParts) {
     this.#parts = parts;
@@ -43,12 +44,16 @@ export class MemberPublisher implements Part {
     const { about, raft, requests } = this.#parts;
     if (raft.leader === 0) return;
     const peerAddress = this.#parts.peerAddress();
+    const level = Math.min(this.#parts.memberList.level, about.format);
+    const isUnrecorded = level >= levelOf("recordedLevel") && level > this.#parts.state.machine.clusterLevel;
+    if (isUnrecorded && level > this.#seenLevel) this.#nextMs = 0;
+    this.#seenLevel = level;
     if (nowMs < this.#nextMs || this.#proposed || peerAddress === "") return;
     this.#nextMs = nowMs + RETRY_INTERVAL_MS;
     const record: SetMember = { kind: "member", ...about, peerAddress, ...this.#placement() };
-    if (this.#isKnown(record)) return;
+    if (!isUnrecorded && this.#isKnown(record)) return;
     this.#proposed = true;
-    requests.submitBody(record, undefined, (outcome) => {
+    requests.submitBody(isUnrecorded ? { ...record, clusterLevel: level } : record, undefined, (outcome) => {
       this.#proposed = false;
       if (outcome.kind === "error") this.disowned(outcome.message);
     });

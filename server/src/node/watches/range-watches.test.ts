@@ -57,7 +57,7 @@ describe("watches by range", () => {
     watches.delete(range, "first");
     expect(holding(watches, "b")).toEqual(["second"]);
     watches.delete({ key: "a", end: undefined }, "second");
-    expect([...watches.all()]).toEqual(["second"]);
+    expect(holding(watches, "b")).toEqual(["second"]);
     watches.delete(range, "second");
     expect(watches.isEmpty).toBe(true);
   });

@@ -11,92 +11,121 @@ export function inRange({ key: start, end }: KeyRange, key: Key): boolean {
   return key >= start && (end === undefined || key < end);
 }
 
+/** The watches of one range, as a node of the tree. */
 interface Group<Watch> extends KeyRange {
   readonly watches: Set<Watch>;
-  /** The furthest end of this group and of all before it; undefined when one of them has none. */
+  left: Tree<Watch>;
+  right: Tree<Watch>;
+  height: number;
+  /** The furthest end in this subtree; undefined when a range in it has none. */
   reach: Key | undefined;
 }
 
+type Tree<Watch> = Group<Watch> | undefined;
+
 /**
- * Watches grouped by the range of keys that they watch, sorted by where the ranges begin. The ranges that
- * hold a key are among those that begin at or before it. The search walks these backwards, and stops where
- * neither a group nor any before it reaches as far as the key. So a change costs only what the ranges around
- * its key cost, except for ranges that lie within a wide one.
+ * Watches grouped by their range of keys, in an interval tree: an AVL tree sorted by the start of the ranges.
+ * Adding and removing a watch take logarithmic time, and so does finding each range that holds a key.
  */
 export class RangeWatches<Watch> {
-  readonly #groups: Group<Watch>[] = [];
+  #root: Tree<Watch>;
 
   get isEmpty(): boolean {
-    return this.#groups.length === 0;
+    return this.#root === undefined;
   }
 
   add(range: KeyRange, watch: Watch): void {
-    const at = this.#position(range);
-    const group = this.#groups[at];
-    if (group !== undefined && isSame(group, range)) {
-      group.watches.add(watch);
-      return;
-    }
-    const { key, end } = range;
-    this.#groups.splice(at, 0, { key, end, watches: new Set([watch]), reach: end });
-    this.#updateReach(at);
+    this.#root = insert(this.#root, range, watch);
   }
 
   delete(range: KeyRange, watch: Watch): void {
-    const at = this.#position(range);
-    const group = this.#groups[at];
-    if (group === undefined || !isSame(group, range)) return;
-    if (!group.watches.delete(watch) || group.watches.size > 0) return;
-    this.#groups.splice(at, 1);
-    this.#updateReach(at);
+    this.#root = remove(this.#root, range, watch);
   }
 
   /** The watches of every range that holds `key`. */
-  *holding(key: Key): Generator<Set<Watch>> {
-    for (let at = this.#countUpTo(key) - 1; at >= 0; at--) {
-      const group = this.#groups[at];
-      if (group === undefined || (group.reach !== undefined && group.reach <= key)) return;
-      if (inRange(group, key)) yield group.watches;
-    }
+  holding(key: Key): Set<Watch>[] {
+    const found: Set<Watch>[] = [];
+    search(this.#root, key, found);
+    return found;
   }
+}
 
-  *all(): Generator<Watch> {
-    // Iterate over a copy: the caller may remove a watch, and with it its group.
-    for (const { watches } of [...this.#groups]) yield* watches;
-  }
+function search<Watch>(group: Tree<Watch>, key: Key, found: Set<Watch>[]): void {
+  if (group === undefined || (group.reach !== undefined && group.reach <= key)) return;
+  if (group.key <= key) search(group.right, key, found);
+  if (inRange(group, key)) found.push(group.watches);
+  search(group.left, key, found);
+}
 
-  /**
-   * The position of a range's group, or where to insert it: sorted by start, then by end, with no end last.
-   */
-  #position(range: KeyRange): number {
-    return this.#partition((group) => isBefore(group, range));
+function insert<Watch>(group: Tree<Watch>, range: KeyRange, watch: Watch): Group<Watch> {
+  if (group === undefined) {
+    const { key, end } = range;
+    return { key, end, watches: new Set([watch]), left: undefined, right: undefined, height: 1, reach: end };
   }
+  if (isSame(group, range)) group.watches.add(watch);
+  else if (isBefore(range, group)) group.left = insert(group.left, range, watch);
+  else group.right = insert(group.right, range, watch);
+  return balance(group);
+}
 
-  /** How many groups begin at or before `key`. */
-  #countUpTo(key: Key): number {
-    return this.#partition((group) => group.key <= key);
+function remove<Watch>(group: Tree<Watch>, range: KeyRange, watch: Watch): Tree<Watch> {
+  if (group === undefined) return undefined;
+  if (isSame(group, range)) {
+    group.watches.delete(watch);
+    return group.watches.size > 0 ? group : joinChildren(group);
   }
+  if (isBefore(range, group)) group.left = remove(group.left, range, watch);
+  else group.right = remove(group.right, range, watch);
+  return balance(group);
+}
 
-  /** How many groups satisfy a condition that holds for the first ones and no others. */
-  #partition(satisfies: (group: KeyRange) => boolean): number {
-    let low = 0;
-    let high = this.#groups.length;
-    while (low < high) {
-      const middle = (low + high) >>> 1;
-      const group = this.#groups[middle];
-      if (group !== undefined && satisfies(group)) low = middle + 1;
-      else high = middle;
-    }
-    return low;
-  }
+function joinChildren<Watch>({ left, right }: Group<Watch>): Tree<Watch> {
+  if (left === undefined || right === undefined) return left ?? right;
+  let successor = right;
+  while (successor.left !== undefined) successor = successor.left;
+  successor.right = removeFirst(right);
+  successor.left = left;
+  return balance(successor);
+}
 
-  #updateReach(from: number): void {
-    let before = this.#groups[from - 1];
-    for (const group of this.#groups.slice(from)) {
-      group.reach = before === undefined ? group.end : further(before.reach, group.end);
-      before = group;
-    }
+function removeFirst<Watch>(group: Group<Watch>): Tree<Watch> {
+  if (group.left === undefined) return group.right;
+  group.left = removeFirst(group.left);
+  return balance(group);
+}
+
+const opposite = { left: "right", right: "left" } as const;
+
+function balance<Watch>(group: Group<Watch>): Group<Watch> {
+  const lean = heightOf(group.left) - heightOf(group.right);
+  if (Math.abs(lean) < 2) return update(group);
+  const side = lean > 0 ? "left" : "right";
+  const child = group[side];
+  if (child !== undefined && heightOf(child[opposite[side]]) > heightOf(child[side])) {
+    group[side] = rotate(child, opposite[side]);
   }
+  return rotate(group, side);
+}
+
+/** Makes the child on one side the root of the subtree. */
+function rotate<Watch>(group: Group<Watch>, side: "left" | "right"): Group<Watch> {
+  const child = group[side];
+  if (child === undefined) return group;
+  group[side] = child[opposite[side]];
+  child[opposite[side]] = update(group);
+  return update(child);
+}
+
+function update<Watch>(group: Group<Watch>): Group<Watch> {
+  const { left, right, end } = group;
+  group.height = 1 + Math.max(heightOf(left), heightOf(right));
+  const reach = left === undefined ? end : further(end, left.reach);
+  group.reach = right === undefined ? reach : further(reach, right.reach);
+  return group;
+}
+
+function heightOf<Watch>(group: Tree<Watch>): number {
+  return group?.height ?? 0;
 }
 
 function isSame(a: KeyRange, b: KeyRange): boolean {

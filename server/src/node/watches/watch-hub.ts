@@ -2,6 +2,7 @@ import { bounds } from "../../bounds.js";
 import { type Change, type Key, StepBudget, type Steps } from "../../state-machine/index.js";
 import type { Part } from "../part.js";
 import { during } from "../turn-shares.js";
+import { Sweeps } from "./sweeps.js";
 import { type PreviousOf, Watch, type WatchSink, type WatchSpec } from "./watch.js";
 import { WatchIndex } from "./watch-index.js";
 
@@ -39,7 +40,8 @@ export interface WatchHistory {
  */
 export class WatchHub implements Part {
   readonly #history: WatchHistory;
-  readonly #live = new WatchIndex();
+  readonly sweeps = new Sweeps();
+  #live = new WatchIndex();
   readonly #lagging = new Set<Watch>();
   readonly #touched = new Set<Watch>();
   /** Live watches were offered every change up to this revision. */
@@ -48,6 +50,7 @@ export class WatchHub implements Part {
   #outlivingCount = 0;
   #catchUpScheduled = false;
   #closed = false;
+  #isEnding = false;
   #nextProgressMs = 0;
 
   readonly #previousOf: PreviousOf = (key, revision) =>
@@ -131,7 +134,9 @@ export class WatchHub implements Part {
 
   /** A snapshot replaced the state, or keys were imported: every watch continues from history. */
   installed(): void {
-    for (const watch of [...this.#live.all()]) {
+    const live = this.#live.all();
+    this.#live = new WatchIndex();
+    for (const watch of live) {
       watch.seenTo(this.#offeredRevision);
       watch.flush();
       this.#lag(watch);
@@ -144,6 +149,7 @@ export class WatchHub implements Part {
     this.#catchUpScheduled = true;
     setImmediate(() => {
       this.#catchUpScheduled = false;
+      if (this.#closed) return;
       if (this.#history.isWhole) during("watches", () => this.#catchUp());
       else this.#scheduleCatchUp();
     });
@@ -248,12 +254,16 @@ export class WatchHub implements Part {
 
   /** Ends every watch because the node stops, or, with NO_QUORUM, those that need a leader. */
   endAll(code: "UNAVAILABLE" | "NO_QUORUM", message: string): void {
-    if (code === "NO_QUORUM" && this.leaderBoundCount === 0) return;
-    for (const watch of [...this.#lagging, ...this.#live.all()]) {
-      if (code === "NO_QUORUM" && watch.outlivesLeader) continue;
+    if (code === "NO_QUORUM" && (this.leaderBoundCount === 0 || this.#isEnding)) return;
+    const end = (watch: Watch): void => {
+      if (watch.removed || (code === "NO_QUORUM" && watch.outlivesLeader)) return;
       watch.end(code, message, 0);
       this.remove(watch);
-    }
+    };
+    this.#isEnding = true;
+    this.sweeps.run([...this.#lagging, ...this.#live.all()], end, () => {
+      this.#isEnding = false;
+    });
   }
 
   stop(): void {

@@ -7,15 +7,17 @@ import type { Watch } from "./watch.js";
  * ranges that hold it.
  */
 export class WatchIndex {
+  readonly #all = new Set<Watch>();
   readonly #exact = new Map<Key, Set<Watch>>();
   readonly #subtrees = new Map<Key, Set<Watch>>();
   readonly #ranges = new RangeWatches<Watch>();
 
   get isEmpty(): boolean {
-    return this.#exact.size === 0 && this.#subtrees.size === 0 && this.#ranges.isEmpty;
+    return this.#all.size === 0;
   }
 
   add(watch: Watch): void {
+    this.#all.add(watch);
     const { spec } = watch;
     if (spec.kind === "range") {
       this.#ranges.add(spec, watch);
@@ -29,6 +31,7 @@ export class WatchIndex {
 
   /** Removes a watch, if it is there. */
   delete(watch: Watch): void {
+    if (!this.#all.delete(watch)) return;
     const { spec } = watch;
     if (spec.kind === "range") {
       this.#ranges.delete(spec, watch);
@@ -56,11 +59,8 @@ export class WatchIndex {
     for (const watches of this.#ranges.holding(key)) offerTo(watches, change, touched);
   }
 
-  *all(): Generator<Watch> {
-    for (const index of [this.#exact, this.#subtrees]) {
-      for (const watches of index.values()) yield* watches;
-    }
-    yield* this.#ranges.all();
+  all(): Iterable<Watch> {
+    return this.#all;
   }
 }
 

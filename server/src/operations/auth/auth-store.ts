@@ -1,4 +1,5 @@
 import { randomBytes } from "node:crypto";
+import { isEtcdRole } from "@quorate/common/backup/auth-records";
 import { levelOf } from "@quorate/common/feature-levels";
 import { bounds } from "../../bounds.js";
 import type { Failure } from "../../node/failure.js";
@@ -262,8 +263,7 @@ function needsEtcdAuthFormat(write: Put | DeleteRange): boolean {
   if (write.kind !== "put") return false;
   if (write.key.includes("%")) return true;
   if (!write.key.startsWith(authKey("role", ""))) return false;
-  const { rules, isImplicit } = authRecord("role", write.value);
-  return isImplicit === true || rules.some(({ end }) => end !== undefined);
+  return isEtcdRole(authRecord("role", write.value));
 }
 
 /** Why a change was not made. */

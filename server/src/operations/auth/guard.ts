@@ -22,9 +22,9 @@ export class Guard {
     ["UNAUTHENTICATED", 0],
     ["PERMISSION_DENIED", 0],
   ]);
-  readonly #node: Pick<IdentifyingNode, "machine">;
+  readonly #node: Pick<IdentifyingNode, "machine" | "read">;
 
-  constructor(callers: Callers, node: Pick<IdentifyingNode, "machine">, audit?: Audit) {
+  constructor(callers: Callers, node: Pick<IdentifyingNode, "machine" | "read">, audit?: Audit) {
     this.callers = callers;
     this.audit = audit;
     this.#node = node;
@@ -41,7 +41,8 @@ export class Guard {
     done: (caller: Caller | Problem) => void,
     lasts = false,
   ): void {
-    this.callers.identify(
+    this.#identify(
+      call,
       credentials,
       (caller) => {
         const problem = isCaller(caller) ? this.#refusalOf(call, caller) : caller;
@@ -95,6 +96,21 @@ export class Guard {
       end(codeOf(thrown));
       throw thrown;
     }
+  }
+
+  /** Before a caller is denied, this node catches up: it may not know yet that the user has a new role. */
+  #identify(
+    call: Call,
+    credentials: Credentials,
+    done: (caller: Caller | Problem) => void,
+    lasts: boolean,
+  ): void {
+    const identified = (caller: Caller | Problem): void => {
+      if (isCaller(caller) && this.#refusalOf(call, caller) !== undefined)
+        this.#node.read(() => done(caller));
+      else done(caller);
+    };
+    this.callers.identify(credentials, identified, lasts);
   }
 
   #refusalOf({ policy }: Call, { user }: Caller): Problem | undefined {

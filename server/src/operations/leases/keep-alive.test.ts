@@ -13,6 +13,7 @@ async function renewed(ids: readonly number[]) {
   const refused = { kind: "error", code: "PERMISSION_DENIED", message: "not yours" } as const;
   const node = {
     machine: {
+      leaseAliases: { resolve: (id: number) => id },
       auth: { refusalOfLease: (_user: string, id: number) => (id % 2 === 1 ? refused : undefined) },
       leaseWithoutKeys: (id: number) => ({ id, secretHash: "" }),
     },

@@ -60,19 +60,20 @@ export function keepAlive(
 
 function renew(
   node: RenewingNode,
-  ids: readonly LeaseId[],
+  given: readonly LeaseId[],
   origin: Origin,
   failed: (problem: Problem) => void,
   done: (renewal: Renewal) => void,
 ): void {
   whenKnown(
     node,
-    ids,
+    given,
     (failure) => {
       if (failure !== undefined) {
         failed(failure);
         return;
       }
+      const ids = given.map((id) => node.machine.leaseAliases.resolve(id));
       const refusals = new Map<LeaseId, Problem>();
       for (const id of ids) {
         const refusal = refusalOfRenewal(node, id, origin);

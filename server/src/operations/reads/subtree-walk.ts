@@ -1,5 +1,5 @@
 import { bounds } from "../../bounds.js";
-import type { Key, StateMachine, Usage } from "../../state-machine/index.js";
+import { type Key, type StateMachine, subtreeStart, type Usage } from "../../state-machine/index.js";
 import { isProblem, type Problem } from "../errors.js";
 import type { Client } from "../origin.js";
 import type { ReadPace } from "./read-pace.js";
@@ -27,6 +27,7 @@ export function statSubtree(
   done: (outcome: SubtreeStat | Problem) => void,
   pace: Pick<ReadPace, "make" | "makeLater">,
   client?: Client,
+  omitsRoot = false,
 ): void {
   const begin = (attempt: number): void =>
     countOnce(
@@ -39,6 +40,7 @@ export function statSubtree(
       },
       pace,
       client,
+      omitsRoot,
     );
   begin(1);
 }
@@ -48,11 +50,12 @@ function countOnce(
   key: Key,
   done: (outcome: SubtreeStat | Problem) => void,
   pace: Pick<ReadPace, "make" | "makeLater">,
-  client?: Client,
+  client: Client | undefined,
+  omitsRoot: boolean,
 ): void {
   const { revision } = machine();
   const quota = machine().quota(key);
-  if (quota !== undefined) {
+  if (quota !== undefined && !omitsRoot) {
     done({ kind: "subtree", revision, keys: quota.keys, bytes: quota.bytes });
     return;
   }
@@ -70,5 +73,5 @@ function countOnce(
     if (next === undefined) done({ kind: "subtree", revision, keys, bytes });
     else pace.makeLater(() => walk(next), done, client);
   };
-  pace.make(() => walk(undefined), done, client);
+  pace.make(() => walk(omitsRoot ? subtreeStart(key) : undefined), done, client);
 }

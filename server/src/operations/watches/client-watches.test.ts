@@ -21,7 +21,11 @@ function watchWithoutLeader(startRevision: number) {
       read: (fresh: (failure?: Failure) => void) => fresh(cluster.failure),
       watches: { add },
     },
-    access: { whileOpen: () => () => undefined, refusalOf: () => undefined },
+    access: {
+      whileOpen: () => () => undefined,
+      refusalOf: () => undefined,
+      narrowed: (spec: unknown) => spec,
+    },
     pace: { make: (read: () => void) => read() },
     stream: { outlivesLeader: true },
   } as unknown as ClientWatchesParts);

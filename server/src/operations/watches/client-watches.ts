@@ -30,6 +30,8 @@ export interface WatchRequest {
 
 /** Where one watch's deliveries go. */
 export interface ClientWatchSink {
+  /** Whether this watch must wait, although its stream is not blocked. `drained` ends that. */
+  readonly blocked?: boolean;
   /** The watch begins; the store is at this revision. */
   created(revision: number): void;
   /** A page of the entries as of `revision`. */
@@ -72,13 +74,15 @@ export interface ClientWatchesParts {
  */
 export class ClientWatches {
   readonly #parts: ClientWatchesParts;
-  readonly #watches = new Set<ClientWatch>();
+  #watches = new Set<ClientWatch>();
   readonly #unsubscribe: () => void;
-  /**
-   * Whether a watch waits for a fresh state and has not yet been checked against the permissions that this
-   * node knows.
-   */
-  #hasUnheld = false;
+  /** Raised whenever permissions may have changed. */
+  #accessVersion = 0;
+  /** The version that all watches were checked against, or are being checked against. */
+  #sweptVersion = 0;
+  #isSweeping = false;
+  /** Whether a watch may be waiting for a fresh state, without having been checked. */
+  #hasUnchecked = false;
   /** Pages of initial entries that are due: one is sent at a time, while the client reads them. */
   #pages: (() => void)[] = [];
   #isPageScheduled = false;
@@ -121,7 +125,12 @@ export class ClientWatches {
       return watch;
     }
     this.#watches.add(watch);
-    if (this.#isServedFrom(request.startRevision)) this.#begin(watch, request);
+    const { access } = this.#parts;
+    // A node that lags may not know of a new permission.
+    const isLocal =
+      this.#isServedFrom(request.startRevision) &&
+      access.refusalOf(access.narrowed(request.spec)) === undefined;
+    if (isLocal) this.#begin(watch, request);
     else this.#beginWhenFresh(watch, request);
     return watch;
   }
@@ -135,7 +144,7 @@ export class ClientWatches {
    */
   #beginWhenFresh(watch: ClientWatch, request: WatchRequest): void {
     if (!this.#watches.has(watch)) return;
-    this.#hasUnheld = true;
+    this.#hasUnchecked = true;
     this.#parts.node.read((failure) => {
       if (!this.#watches.has(watch)) return;
       if (failure !== undefined && failure.code !== "UNAVAILABLE" && this.outlivesLeader) {
@@ -185,8 +194,11 @@ export class ClientWatches {
     );
   }
 
-  #begin(watch: ClientWatch, { spec, startRevision, initial, takesFuture, onTurn }: WatchRequest): void {
+  #begin(watch: ClientWatch, { startRevision, initial, takesFuture, onTurn }: WatchRequest): void {
     const { node, access } = this.#parts;
+    const spec = access.narrowed(watch.spec);
+    watch.spec = spec;
+    watch.accessVersion = this.#accessVersion;
     const { revision, compactedRevision } = node.machine;
     const problem =
       access.refusalOf(spec) ??
@@ -206,7 +218,7 @@ export class ClientWatches {
     const { turns, access } = this.#parts;
     const { key } = watch.spec;
     const lock = key.slice(0, Math.max(0, key.lastIndexOf("/")));
-    const isPermitted = (): boolean => access.refusalOf(queueSpec(lock)) === undefined;
+    const isPermitted = (): boolean => access.refusalOf(access.narrowed(queueSpec(lock))) === undefined;
     if (!isPermitted()) onTurn(0);
     else {
       watch.forgetTurn = turns.add(lock, key, (revision) => {
@@ -263,29 +275,54 @@ export class ClientWatches {
 
   /** Ends watches that the caller may no longer have. */
   #endUnallowed(): void {
-    const { access, stream } = this.#parts;
-    const isDue = access.isOutdated || this.#hasUnheld;
-    this.#hasUnheld = false;
+    const { access, stream, node } = this.#parts;
+    if (access.isOutdated) this.#accessVersion += 1;
     const problem = access.renew();
     if (problem !== undefined) stream.fail(problem);
-    // This runs twice a second to check tokens. Checking ten thousand watches against unchanged permissions
-    // each time would take some 10 ms.
-    if (!isDue) return;
-    for (const watch of [...this.#watches]) {
-      const refusal = access.refusalOf(watch.spec);
-      if (refusal !== undefined) this.end(watch, refusal);
-    }
+    // This runs twice a second to check tokens, mostly with unchanged permissions.
+    const isDue = this.#sweptVersion !== this.#accessVersion || (this.#hasUnchecked && !node.isHeard);
+    if (this.#isSweeping || !isDue) return;
+    if (!node.isHeard) this.#hasUnchecked = false;
+    this.#sweptVersion = this.#accessVersion;
+    this.#isSweeping = true;
+    const done = (): void => {
+      this.#isSweeping = false;
+    };
+    node.watches.sweeps.run(this.#watches, (watch) => this.#checkAccess(watch), done);
+  }
+
+  #checkAccess(watch: ClientWatch): void {
+    const { access, node } = this.#parts;
+    const hasBegun = watch.accessVersion !== undefined;
+    // One that waits for a fresh state is checked against that, unless this node is cut off.
+    if (hasBegun ? watch.accessVersion === this.#accessVersion : node.isHeard) return;
+    if (hasBegun) watch.accessVersion = this.#accessVersion;
+    const refusal = access.refusalOf(hasBegun ? watch.spec : access.narrowed(watch.spec));
+    if (refusal !== undefined) this.end(watch, refusal);
   }
 
   /** Whether a watch still exists and may receive events. */
   isAllowed(watch: ClientWatch): boolean {
+    if (this.#watches.size === 0) return false;
     if (this.#parts.access.isOutdated) this.#endUnallowed();
+    // The sweep may not have reached it yet.
+    this.#checkAccess(watch);
     return this.#watches.has(watch);
+  }
+
+  /** Ends every watch, over several iterations of the event loop if there are many, and then calls `done`. */
+  endAll(problem: Problem, done: () => void): void {
+    const watches = this.#watches;
+    this.#watches = new Set();
+    this.#parts.node.watches.sweeps.run(watches, (watch) => this.#ended(watch, problem), done);
   }
 
   /** Ends a watch, unless it has ended. */
   end(watch: ClientWatch, problem: Problem): void {
-    if (!this.#watches.delete(watch)) return;
+    if (this.#watches.delete(watch)) this.#ended(watch, problem);
+  }
+
+  #ended(watch: ClientWatch, problem: Problem): void {
     this.#parts.access.refused(watch.spec, problem);
     this.#detach(watch);
     watch.sink.ended(problem);
@@ -299,15 +336,18 @@ export class ClientWatches {
   /** The stream has ended: nothing more is delivered. */
   close(): void {
     this.#unsubscribe();
-    for (const watch of this.#watches) this.#detach(watch);
-    this.#watches.clear();
+    const watches = this.#watches;
+    this.#watches = new Set();
+    this.#parts.node.watches.sweeps.run(watches, (watch) => this.#detach(watch));
     this.#pages = [];
   }
 }
 
 /** One watch of a stream, from its request to its end. */
 export class ClientWatch implements WatchSink {
-  readonly spec: WatchSpec;
+  spec: WatchSpec;
+  /** The version of the permissions that it was last checked against; undefined until it begins. */
+  accessVersion: number | undefined;
   readonly sink: ClientWatchSink;
   /** Undefined until changes are delivered as they are made. */
   attached: Watch | undefined;
@@ -322,7 +362,7 @@ export class ClientWatch implements WatchSink {
   }
 
   get blocked(): boolean {
-    return this.#watches.blocked;
+    return this.#watches.blocked || this.sink.blocked === true;
   }
 
   get outlivesLeader(): boolean {
@@ -335,7 +375,7 @@ export class ClientWatch implements WatchSink {
   }
 
   progress(at: number): void {
-    this.sink.progress(at);
+    if (this.#watches.isAllowed(this)) this.sink.progress(at);
   }
 
   end(code: WatchEndCode | "TOO_LARGE", message: string, at: number): void {

@@ -1,7 +1,8 @@
 import type { WatchSpec } from "../../node/watches/watch.js";
-import { type Auth, type Scope, scopeOf } from "../../state-machine/index.js";
+import { type Auth, type Scope, scopeOf, subtreeEnd, subtreeStart } from "../../state-machine/index.js";
 import type { Caller } from "../auth/callers.js";
 import type { Guard } from "../auth/guard.js";
+import { isRootHidden } from "../auth/hidden-roots.js";
 import type { Call } from "../calls.js";
 import type { Problem } from "../errors.js";
 import type { Limiter } from "../limits/limiters.js";
@@ -54,6 +55,13 @@ export class WatchAccess {
     const { auth } = this.#state;
     this.#seen = { auth, version: auth.version };
     return this.#guard.callers.problemOf(this.#client.caller);
+  }
+
+  /** A watch without the root of its subtree, if the caller may watch everything but that key. */
+  narrowed(spec: WatchSpec): WatchSpec {
+    if (spec.kind !== "path" || !spec.recursive) return spec;
+    if (!isRootHidden(this.#state.auth, this.#client.caller.user, "watch", spec.key)) return spec;
+    return { ...spec, kind: "range", key: subtreeStart(spec.key), end: subtreeEnd(spec.key) };
   }
 
   /** Why the caller may not watch something; undefined if it may. */

@@ -15,6 +15,8 @@ export interface Entry {
   readonly user?: string;
   /** The value was left out of a result that had no room for it. Never set in the store. */
   readonly valueOmitted?: true;
+  /** It has a queue marker (`queue-markers.ts`). Set by reads outside the log, and never in the store. */
+  readonly queued?: true;
 }
 
 /** The part of an entry for those who may list it, but not read it. */

@@ -1,21 +1,37 @@
+import { keyOfCluster } from "../auth/auth-records.js";
 import { leaseIdHex } from "../leases/lease-id.js";
 import type { Entry } from "./entry.js";
 import { type Key, sequentialKey } from "./key.js";
 import { OrderedKeys } from "./ordered-keys.js";
 
+const markers = keyOfCluster("queued/");
+
 /**
- * An index of the entries by which etcd clients queue for locks and elections: `<lock>/<lease id in hex>`,
- * attached to that lease. Their names sort among any other keys below the lock, so finding the oldest without
- * an index would take time that grows with the data. The index is derived from the current entries and is not
- * stored.
+ * An index of the entries by which etcd clients queue for locks and elections. A key `<lock>/<lease id in
+ * hex>` enters the queue when it is written with that lease. While it has another lease, or none, a marker
+ * stands for it (`queue-markers.ts`).
+ *
+ * The names sort among any other keys below the lock, so finding the oldest without an index would take time
+ * that grows with the data. The index is derived from the current entries and is not stored.
  */
 export class EtcdContenders {
   /** The positions of the entries: see `positionOf`. */
   readonly #positions = new OrderedKeys();
+  readonly #marked = new OrderedKeys();
+  /** False if no retained revision has a marker, which spares most stores from looking for any. */
+  mayHaveMarkers = false;
 
   /** Updates the index for one change of a key. */
   changed(previous: Entry | undefined, entry: Entry | undefined): void {
-    const [left, entered] = [positionOf(previous), positionOf(entry)];
+    const key = (entry ?? previous)?.key;
+    if (key?.startsWith(markers)) {
+      this.mayHaveMarkers = true;
+      if (entry === undefined) this.#marked.delete(key.slice(markers.length));
+      else this.#marked.add(key.slice(markers.length));
+      return;
+    }
+    const left = previous && isNamedAfterLease(previous) ? positionOf(previous) : undefined;
+    const entered = entry && isNamedAfterLease(entry) ? positionOf(entry) : undefined;
     if (left === entered) return;
     if (left !== undefined) this.#positions.delete(left);
     if (entered !== undefined) this.#positions.add(entered);
@@ -23,18 +39,23 @@ export class EtcdContenders {
 
   /** The key of the oldest entry in the queue of `lock`; undefined if no etcd client is in it. */
   first(lock: Key): Key | undefined {
-    const queue = queueOf(lock);
-    const position = this.#positions.ceiling(`${queue}/`);
-    if (!position?.startsWith(`${queue}/`)) return undefined;
-    return lock + position.slice(position.lastIndexOf("/"));
+    const start = `${queueOf(lock)}/`;
+    const [position] = [this.#positions.ceiling(start), this.#marked.ceiling(start)]
+      .filter((each) => each?.startsWith(start))
+      .sort();
+    return position && lock + position.slice(position.lastIndexOf("/"));
   }
 }
 
-/** The lock that an etcd client queues for with this entry; undefined for any other entry. */
-function etcdLockOf({ key, lease }: Pick<Entry, "key" | "lease">): Key | undefined {
-  if (lease === 0) return undefined;
-  const name = `/${leaseIdHex(lease)}`;
-  return key.endsWith(name) ? key.slice(0, -name.length) : undefined;
+/** Whether the last segment of a key is the id of its lease, as etcd clients write it. */
+export function isNamedAfterLease({ key, lease }: Pick<Entry, "key" | "lease">): boolean {
+  return lease !== 0 && key.endsWith(`/${leaseIdHex(lease)}`);
+}
+
+/** The key of an entry's marker; undefined if its name cannot be a lease id. */
+export function markerOf(entry: Pick<Entry, "key" | "createRevision">): Key | undefined {
+  const name = entry.key.slice(entry.key.lastIndexOf("/"));
+  return /^\/-?[1-9a-f][0-9a-f]{0,15}$/.test(name) ? markers + positionOf(entry) : undefined;
 }
 
 /** The length keeps the positions of a lock apart from those of the locks below it. */
@@ -43,9 +64,7 @@ function queueOf(lock: Key): Key {
 }
 
 /** A string that sorts by lock, then by create revision, and ends with the last segment of the key. */
-function positionOf(entry: Entry | undefined): Key | undefined {
-  if (entry === undefined) return undefined;
-  const lock = etcdLockOf(entry);
-  if (lock === undefined) return undefined;
-  return sequentialKey(queueOf(lock), entry.createRevision) + entry.key.slice(lock.length);
+function positionOf({ key, createRevision }: Pick<Entry, "key" | "createRevision">): Key {
+  const slash = key.lastIndexOf("/");
+  return sequentialKey(queueOf(key.slice(0, slash)), createRevision) + key.slice(slash);
 }

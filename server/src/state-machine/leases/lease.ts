@@ -10,6 +10,7 @@ import { feedResult } from "../results/result-digest.js";
 import type { LeaseImage } from "../state-image.js";
 import type { StepBudget } from "../step-budget.js";
 import { IdTable } from "./id-table.js";
+import { LeaseAliases } from "./lease-aliases.js";
 import { type LeaseId, leaseIdOf } from "./lease-id.js";
 import { OwnerShares } from "./owner-shares.js";
 import { Session } from "./session.js";
@@ -109,6 +110,7 @@ export class Lease implements LeaseInfo {
  */
 export class LeaseTable {
   readonly #leases = new IdTable<Lease>();
+  readonly aliases = new LeaseAliases((id) => this.#leases.get(id) !== undefined);
   /** Their ids in order, for pages: see {@link idKey}. */
   readonly #ids = new OrderedKeys();
   readonly #hash: StateHash;
@@ -264,6 +266,7 @@ export class LeaseTable {
   /** Removes a lease. Its keys must be deleted within the same command. */
   remove(lease: Lease): void {
     this.#leases.delete(lease.id);
+    this.aliases.delete(lease.id);
     this.#ids.delete(idKey(lease.id));
     if (lease.isSession) this.#sessionCount -= 1;
     this.#hash.remove(lease.hashA, lease.hashB);
@@ -382,6 +385,7 @@ export class LeaseTable {
 
   #add(lease: Lease): void {
     this.#leases.set(lease.id, lease);
+    this.aliases.add(lease.id);
     this.#ids.add(idKey(lease.id));
     if (lease.isSession) this.#sessionCount += 1;
   }

@@ -20,7 +20,14 @@ const ROWS_PER_LEASE = 4;
  */
 export function* partsOf(delta: StateDelta): Generator<DeltaPart | undefined, void> {
   const hasUsers = yield* findingUser(delta.changes);
-  yield { kind: "begin", hasUsers, hasSecrets: hasSecrets(delta), isOfLevel13: isOfLevel13(delta) };
+  const isOfLevel14 = delta.members?.some(({ clusterLevel }) => clusterLevel !== undefined) === true;
+  yield {
+    kind: "begin",
+    hasUsers,
+    hasSecrets: hasSecrets(delta),
+    isOfLevel13: isOfLevel13(delta),
+    isOfLevel14,
+  };
   yield* slices(delta.changes, rowsOfChange, (changes) => ({ kind: "changes", ...packChanges(changes) }));
   yield* slices(delta.forgotten, rowsOfId, (seqs) => ({ kind: "forgotten", seqs }));
   yield* slices(delta.leasesRemoved, rowsOfId, (ids) => ({ kind: "leasesRemoved", ids }));

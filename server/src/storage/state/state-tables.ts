@@ -27,6 +27,8 @@ export const SECRETS_STATE_FORMAT = 7;
 export const LEVEL_13_STATE_FORMAT = 8;
 /** Adds the table of large values. Used once all members read this format. */
 export const LARGE_VALUES_STATE_FORMAT = 9;
+/** Adds the feature level to the records of members. Used from feature level 14 on. */
+export const LEVEL_14_STATE_FORMAT = 10;
 /**
  * Added to the stored format while compacted changes wait to be deleted. A version that does not know about
  * them then rejects the file as too new, instead of as damaged.
@@ -104,9 +106,9 @@ export function prepareTables(db: Database, file: string): void {
     })();
   }
   const format = formatOf(db);
-  if (format < STATE_FORMAT || format > LARGE_VALUES_STATE_FORMAT) {
+  if (format < STATE_FORMAT || format > LEVEL_14_STATE_FORMAT) {
     throw new UnusableDataDirectory(
-      `${file} has state format ${format}, but this version of Quorate reads formats ${STATE_FORMAT} to ${LARGE_VALUES_STATE_FORMAT}: use the version that wrote it`,
+      `${file} has state format ${format}, but this version of Quorate reads formats ${STATE_FORMAT} to ${LEVEL_14_STATE_FORMAT}: use the version that wrote it`,
     );
   }
 }
@@ -196,6 +198,14 @@ export function addLargeValues(db: Database): void {
     db.exec("CREATE TABLE large_value (seq INTEGER PRIMARY KEY, bytes BLOB NOT NULL) STRICT");
     raiseFormat(db, LARGE_VALUES_STATE_FORMAT);
   })();
+}
+
+/**
+ * Raises the format of a file that has the table of large values: an older version would skip the recorded
+ * feature level, and take the state for damaged.
+ */
+export function raiseToLevel14(db: Database): void {
+  raiseFormat(db, LEVEL_14_STATE_FORMAT);
 }
 
 function raiseFormat(db: Database, format: number): void {

@@ -11,7 +11,14 @@ import { writeLimits } from "./limits-table.js";
 import { MetaTable } from "./meta-table.js";
 import { type PackedChanges, unpackChanges } from "./packed-changes.js";
 import { PendingDeletions } from "./pending-deletions.js";
-import { addHistoryId, addLargeValues, addSecrets, addUsers, raiseToLevel13 } from "./state-tables.js";
+import {
+  addHistoryId,
+  addLargeValues,
+  addSecrets,
+  addUsers,
+  raiseToLevel13,
+  raiseToLevel14,
+} from "./state-tables.js";
 
 /** The first part of a delta: the formats that it needs. */
 interface Begin {
@@ -19,6 +26,7 @@ interface Begin {
   readonly hasUsers: boolean;
   readonly hasSecrets: boolean;
   readonly isOfLevel13: boolean;
+  readonly isOfLevel14: boolean;
 }
 
 /** Records of leases, one after the other. */
@@ -150,7 +158,8 @@ export class StateWriter {
     }
   }
 
-  #begin({ hasUsers, hasSecrets, isOfLevel13 }: Begin): void {
+  #begin({ hasUsers, hasSecrets, isOfLevel13, isOfLevel14 }: Begin): void {
+    if (isOfLevel14) this.separateValues();
     if (hasUsers && !this.#changes.hasUsers) {
       addUsers(this.#db);
       this.#changes = new ChangeTable(this.#db, this.#file);
@@ -158,6 +167,7 @@ export class StateWriter {
     this.#db.exec("BEGIN IMMEDIATE");
     if (hasSecrets) addSecrets(this.#db);
     if (isOfLevel13) raiseToLevel13(this.#db);
+    if (isOfLevel14) raiseToLevel14(this.#db);
   }
 
   #writeLeases({ ids, ends, buffer }: Leases): void {

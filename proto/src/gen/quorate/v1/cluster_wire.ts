@@ -356,6 +356,9 @@ export function readMembersRequest(r: WireReader, end: number): MembersRequest {
 
 export function writeMembersResponse(w: WireWriter, m: Written<MembersResponse>): void {
   if (m.$unknown !== undefined) w.unknown(m.$unknown);
+  if (m.stale !== undefined) {
+    w.bool(m.stale, 16);
+  }
   for (let i = m.members.length - 1; i >= 0; i--) {
     const end = w.length;
     writeMember(w, m.members[i]!);
@@ -372,6 +375,9 @@ export function readMembersResponse(r: WireReader, end: number): MembersResponse
     switch (r.tag()) {
       case 10:
         m.members.push(readMember(r, r.end(end)));
+        break;
+      case 16:
+        m.stale = r.bool();
         break;
       default:
         r.leave();
@@ -1412,6 +1418,9 @@ export function readLogLevelResponse(r: WireReader, end: number): LogLevelRespon
 
 export function writeJoinRequest(w: WireWriter, m: Written<JoinRequest>): void {
   if (m.$unknown !== undefined) w.unknown(m.$unknown);
+  if (m.level !== 0) {
+    w.uint32(m.level, 32);
+  }
   if (m.clientEndpoint !== "") {
     w.string(m.clientEndpoint, 26);
   }
@@ -1429,6 +1438,7 @@ export function readJoinRequest(r: WireReader, end: number): JoinRequest {
     name: "",
     incarnation: "",
     clientEndpoint: "",
+    level: 0,
   };
   while (r.at < end) {
     switch (r.tag()) {
@@ -1440,6 +1450,9 @@ export function readJoinRequest(r: WireReader, end: number): JoinRequest {
         break;
       case 26:
         m.clientEndpoint = r.string(end);
+        break;
+      case 32:
+        m.level = r.uint32();
         break;
       default:
         r.leave();

@@ -973,6 +973,9 @@ export function readCompactCommand(r: WireReader, end: number): CompactCommand {
 
 export function writeMemberCommand(w: WireWriter, m: Written<MemberCommand>): void {
   if (m.$unknown !== undefined) w.unknown(m.$unknown);
+  if (m.clusterLevel !== undefined) {
+    w.uint32(m.clusterLevel, 64);
+  }
   if (m.placement !== undefined) {
     const end = w.length;
     writePlacement(w, m.placement);
@@ -1031,6 +1034,9 @@ export function readMemberCommand(r: WireReader, end: number): MemberCommand {
       case 58:
         if (m.placement !== undefined) r.leave();
         m.placement = readPlacement(r, r.end(end));
+        break;
+      case 64:
+        m.clusterLevel = r.uint32();
         break;
       default:
         r.leave();

@@ -10,7 +10,7 @@ import type { Message } from "@bufbuild/protobuf";
  * Describes the file quorate/v1/import.proto.
  */
 export const file_quorate_v1_import: GenFile = /*@__PURE__*/
-  fileDesc("ChdxdW9yYXRlL3YxL2ltcG9ydC5wcm90bxIKcXVvcmF0ZS52MSJ5Cg1JbXBvcnRSZXF1ZXN0EhAKCHJldmlzaW9uGAEgASgDEisKB2NoYW5nZXMYAiADKAsyGi5xdW9yYXRlLnYxLkltcG9ydGVkQ2hhbmdlEikKBmxlYXNlcxgDIAMoCzIZLnF1b3JhdGUudjEuSW1wb3J0ZWRMZWFzZSIiCg5JbXBvcnRSZXNwb25zZRIQCghyZXZpc2lvbhgBIAEoAyJaCg5JbXBvcnRlZENoYW5nZRIMCgRwYXRoGAEgASgJEhQKDG1vZF9yZXZpc2lvbhgCIAEoAxIkCgNwdXQYAyABKAsyFy5xdW9yYXRlLnYxLkltcG9ydGVkUHV0IlgKC0ltcG9ydGVkUHV0Eg0KBXZhbHVlGAEgASgMEhcKD2NyZWF0ZV9yZXZpc2lvbhgCIAEoAxIPCgd2ZXJzaW9uGAMgASgDEhAKCGxlYXNlX2lkGAQgASgDIkcKDUltcG9ydGVkTGVhc2USEAoIbGVhc2VfaWQYASABKAMSDgoGdHRsX21zGAIgASgDEhQKDHJlbWFpbmluZ19tcxgDIAEoA2IGcHJvdG8z");
+  fileDesc("ChdxdW9yYXRlL3YxL2ltcG9ydC5wcm90bxIKcXVvcmF0ZS52MSJ5Cg1JbXBvcnRSZXF1ZXN0EhAKCHJldmlzaW9uGAEgASgDEisKB2NoYW5nZXMYAiADKAsyGi5xdW9yYXRlLnYxLkltcG9ydGVkQ2hhbmdlEikKBmxlYXNlcxgDIAMoCzIZLnF1b3JhdGUudjEuSW1wb3J0ZWRMZWFzZSIiCg5JbXBvcnRSZXNwb25zZRIQCghyZXZpc2lvbhgBIAEoAyJaCg5JbXBvcnRlZENoYW5nZRIMCgRwYXRoGAEgASgJEhQKDG1vZF9yZXZpc2lvbhgCIAEoAxIkCgNwdXQYAyABKAsyFy5xdW9yYXRlLnYxLkltcG9ydGVkUHV0IngKC0ltcG9ydGVkUHV0Eg0KBXZhbHVlGAEgASgMEhcKD2NyZWF0ZV9yZXZpc2lvbhgCIAEoAxIPCgd2ZXJzaW9uGAMgASgDEhAKCGxlYXNlX2lkGAQgASgDEhMKBnF1ZXVlZBgFIAEoCEgAiAEBQgkKB19xdWV1ZWQiRwoNSW1wb3J0ZWRMZWFzZRIQCghsZWFzZV9pZBgBIAEoAxIOCgZ0dGxfbXMYAiABKAMSFAoMcmVtYWluaW5nX21zGAMgASgDYgZwcm90bzM");
 
 /**
  * Keys and leases of another store. A batch is applied entirely or not at all.
@@ -135,6 +135,13 @@ export type ImportedPut = Message<"quorate.v1.ImportedPut"> & {
    * @generated from field: int64 lease_id = 4;
    */
   leaseId: bigint;
+
+  /**
+   * See `Entry.queued`. Requires feature level 14.
+   *
+   * @generated from field: optional bool queued = 5;
+   */
+  queued?: boolean | undefined;
 };
 
 /**

@@ -118,6 +118,9 @@ export function readImportedChange(r: WireReader, end: number): ImportedChange {
 
 export function writeImportedPut(w: WireWriter, m: Written<ImportedPut>): void {
   if (m.$unknown !== undefined) w.unknown(m.$unknown);
+  if (m.queued !== undefined) {
+    w.bool(m.queued, 40);
+  }
   if (m.leaseId != 0) {
     w.int64(m.leaseId, 32);
   }
@@ -153,6 +156,9 @@ export function readImportedPut(r: WireReader, end: number): ImportedPut {
         break;
       case 32:
         m.leaseId = r.int64();
+        break;
+      case 40:
+        m.queued = r.bool();
         break;
       default:
         r.leave();

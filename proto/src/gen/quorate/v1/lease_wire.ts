@@ -301,6 +301,12 @@ export function readTimeToLiveRequest(r: WireReader, end: number): TimeToLiveReq
 
 export function writeTimeToLiveResponse(w: WireWriter, m: Written<TimeToLiveResponse>): void {
   if (m.$unknown !== undefined) w.unknown(m.$unknown);
+  if (m.leaseAlias !== undefined) {
+    w.int64(m.leaseAlias, 72);
+  }
+  if (m.leaseId !== undefined) {
+    w.int64(m.leaseId, 64);
+  }
   if (m.client !== undefined) {
     const end = w.length;
     writeClientInfo(w, m.client);
@@ -359,6 +365,12 @@ export function readTimeToLiveResponse(r: WireReader, end: number): TimeToLiveRe
       case 58:
         if (m.client !== undefined) r.leave();
         m.client = readClientInfo(r, r.end(end));
+        break;
+      case 64:
+        m.leaseId = r.int64();
+        break;
+      case 72:
+        m.leaseAlias = r.int64();
         break;
       default:
         r.leave();
@@ -443,6 +455,9 @@ export function readLeasesResponse(r: WireReader, end: number): LeasesResponse {
 
 export function writeLeaseInfo(w: WireWriter, m: Written<LeaseInfo>): void {
   if (m.$unknown !== undefined) w.unknown(m.$unknown);
+  if (m.leaseAlias !== undefined) {
+    w.int64(m.leaseAlias, 80);
+  }
   if (m.shared !== false) {
     w.bool(m.shared, 72);
   }
@@ -515,6 +530,9 @@ export function readLeaseInfo(r: WireReader, end: number): LeaseInfo {
         break;
       case 72:
         m.shared = r.bool();
+        break;
+      case 80:
+        m.leaseAlias = r.int64();
         break;
       default:
         r.leave();

@@ -18,6 +18,12 @@ import type { WireReader } from "../../../wire/reader.js";
 
 export function writeEntry(w: WireWriter, m: Written<Entry>): void {
   if (m.$unknown !== undefined) w.unknown(m.$unknown);
+  if (m.queued !== undefined) {
+    w.bool(m.queued, 80);
+  }
+  if (m.leaseAlias !== undefined) {
+    w.int64(m.leaseAlias, 72);
+  }
   if (m.user !== "") {
     w.string(m.user, 66);
   }
@@ -81,6 +87,12 @@ export function readEntry(r: WireReader, end: number): Entry {
         break;
       case 66:
         m.user = r.string(end);
+        break;
+      case 72:
+        m.leaseAlias = r.int64();
+        break;
+      case 80:
+        m.queued = r.bool();
         break;
       default:
         r.leave();

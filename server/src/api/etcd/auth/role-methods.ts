@@ -94,8 +94,10 @@ export function roleMethods({ store, administration }: Accounts, headers: Header
         const [place, rights] = [placeOf(perm), rightsOf(perm.permType)];
         if (place === undefined || rights.length === 0) throw etcdError("invalidAuthManagement");
         await changeRules(client, name, (rules) => {
+          // A rule for the subtree also covers its root, which a repeated grant must not take away.
+          const isSubtree = rules.some((rule) => rule.recursive && isPermissionFor(place, rule));
           const granted: Rule = {
-            ...(store.hasEtcdAuthFormat ? place : asSubtree(place)),
+            ...(store.hasEtcdAuthFormat && !isSubtree ? place : asSubtree(place)),
             deny: false,
             rights,
           };

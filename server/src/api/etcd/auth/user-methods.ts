@@ -69,6 +69,7 @@ export function userMethods(
       },
     ),
     unary(method.authStatus, reads("user"), async (): Promise<Written<AuthStatusResponse>> => {
+      await store.fresh();
       const { isOn, version } = state.auth;
       return {
         $typeName: "etcdserverpb.AuthStatusResponse",

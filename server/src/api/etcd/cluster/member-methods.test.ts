@@ -18,6 +18,7 @@ function serviceWith(member: Partial<KnownMember>) {
     machine: { isWhole: true, revision: 1 },
     status: { id: 1, term: 1 },
     afterApply: (read: () => void) => read(),
+    read: (fresh: () => void) => fresh(),
     onStop: () => undefined,
     memberList: { members: () => [{ id: 1, name: "n1", role: "voter", ...member }] },
     administer,

@@ -83,7 +83,8 @@ export function memberMethods(
       Cluster.method.memberRemove,
       changes("administrator"),
       async ({ ID }): Promise<Written<MemberRemoveResponse>> => {
-        const value = { $typeName: "quorate.v1.RemoveMemberRequest", member: nameOf(node, ID) } as const;
+        const member = await state.linearizableRead(() => nameOf(node, ID));
+        const value = { $typeName: "quorate.v1.RemoveMemberRequest", member } as const;
         const left = await changed({ case: "remove", value });
         return { $typeName: "etcdserverpb.MemberRemoveResponse", header: headers.now(), members: left };
       },
@@ -97,7 +98,7 @@ export function memberMethods(
           throw unimplemented("a member must have exactly one peer URL");
         const value = {
           $typeName: "quorate.v1.UpdateMemberRequest",
-          member: nameOf(node, ID),
+          member: await state.linearizableRead(() => nameOf(node, ID)),
           peerAddress: address,
         } as const;
         const now = await changed({ case: "update", value });

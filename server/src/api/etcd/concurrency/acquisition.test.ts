@@ -1,3 +1,4 @@
+import { status } from "@grpc/grpc-js";
 import fc from "fast-check";
 import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
 import { overloaded } from "../../../node/failure.js";
@@ -33,6 +34,8 @@ class Store {
           const result = this.isOverloaded ? shed : this.t.run(txn([], [range]));
           done(result.kind === "txn" ? result.results[0] : result);
         }),
+      timeToLive: (_origin: unknown, { lease }: { lease: number }, done: (state: object) => void) =>
+        done({ kind: "lease", lease: this.t.machine.leaseInfo(lease) }),
       nextChange: ({ key }: { key: string }) =>
         new Promise<void>((wake) => this.#watches.push({ key, wake })),
     } as unknown as Operations;
@@ -86,6 +89,12 @@ describe("a Lock call", () => {
           await store.step(choice);
         }
         await store.settle();
+        if (retry?.outcome instanceof Error) {
+          // The cancelled call wrote the entry last, and removed it.
+          expect(retry.outcome).toMatchObject({ code: status.UNAVAILABLE });
+          retry = store.lock(WAITER);
+          await store.settle();
+        }
         const result = store.t.run(put("/x"), {
           key: "/l",
           token: retry?.outcome !== undefined && "key" in retry.outcome ? retry.outcome.createRevision : 0,
@@ -114,6 +123,15 @@ describe("a Lock call", () => {
     again.isGone = true;
     await store.settle();
     expect([again.outcome, store.has("/l/a00")]).toMatchObject([{ code: "CANCELLED" }, true]);
+  });
+
+  it("does not create its entry again after Unlock", async () => {
+    const store = new Store();
+    const abandoned = store.lock(WAITER);
+    await store.settle();
+    for (const key of ["/l/b00", "/l/a00"]) store.t.run(del(key));
+    await store.settle();
+    expect([abandoned.outcome, store.has("/l/b00")]).toMatchObject([{ code: status.UNAVAILABLE }, false]);
   });
 
   it("fails when its lease expires while it waits", async () => {

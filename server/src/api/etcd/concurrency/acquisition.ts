@@ -1,3 +1,4 @@
+import { status } from "@grpc/grpc-js";
 import { cancelled, outcomeOf, RequestError } from "../../../operations/errors.js";
 import { unlimited } from "../../../operations/limits/limiters.js";
 import type { Operations } from "../../../operations/operations.js";
@@ -13,6 +14,7 @@ import {
   subtreeStart,
   type Value,
 } from "../../../state-machine/index.js";
+import { EtcdError } from "../errors.js";
 import { originOf } from "../limits.js";
 import { createdAt, deleteOf, type OwnerQueue, putOf } from "./owner-queue.js";
 
@@ -85,6 +87,9 @@ export async function acquire(
  * 2. A call deletes the entry only while its claim is the last write, and only if the entry was not the owner
  *    before that write.
  * 3. A call is granted only when its claim is the last write, so it writes again if it has to.
+ *
+ * Invariant: a call creates the entry at most once. Its client may have given up and called `Unlock` long
+ * before this node notices that the connection is dead.
  */
 class Acquisition {
   readonly #queue: OwnerQueue;
@@ -136,16 +141,23 @@ class Acquisition {
     const { lease, client } = this.#request;
     for (;;) {
       const { own, predecessor, revision } = await despiteOverload(client, () => this.#position(client));
-      if (own === undefined) {
-        // Another call with this lease has given up, or the lease has expired.
-        await this.#enter().catch(rethrowAsExpired);
-      } else if (predecessor !== undefined) {
+      if (own === undefined || own.createRevision > this.#claim) throw await this.#lossOfEntry();
+      if (predecessor !== undefined) {
         await this.#queue.deleted(predecessor.key, revision, client);
       } else if (own.modRevision === this.#claim || (await this.#reclaim(own.createRevision))) {
         const { key, createRevision } = own;
         return { key, lease, createRevision, revision: Math.max(revision, this.#claim) };
       }
     }
+  }
+
+  /** The error for a call whose entry was deleted. */
+  async #lossOfEntry(): Promise<Error> {
+    const { lease, client } = this.#request;
+    if (client.isGone) return cancelled();
+    return (await despiteOverload(client, () => this.#queue.hasLease(lease, client)))
+      ? new EtcdError(status.UNAVAILABLE, "etcdserver: the entry was deleted while the call waited: retry")
+      : new RequestError("SESSION_EXPIRED", "the lease has expired or was revoked");
   }
 
   /** Voids the claim of another call on an entry that owns the lock. Returns false if the entry is gone. */
@@ -181,11 +193,6 @@ class Acquisition {
 
 function writtenAt(key: Key, revision: number): Compare {
   return { ...createdAt(key, 0), target: { kind: "modRevision", number: revision } };
-}
-
-function rethrowAsExpired(thrown: unknown): never {
-  const isExpired = thrown instanceof RequestError && thrown.code === "LEASE_NOT_FOUND";
-  throw isExpired ? new RequestError("SESSION_EXPIRED", "the lease has expired or was revoked") : thrown;
 }
 
 /**

@@ -59,7 +59,8 @@ export function electionMethods(
       operationCalls.txn,
       async ({ leader, value }, client): Promise<Written<ProclaimResponse>> => {
         const { key, isLed, lease } = leadership(leader);
-        const put = putOf(key, valueFromBytes(value), lease);
+        // Without a lease, the entry would never expire.
+        const put = { ...putOf(key, valueFromBytes(value), lease), ignoreLease: lease === 0 };
         const { succeeded, revision } = await queue.transact(client, [isLed], [put]);
         if (!succeeded) throw new EtcdError(UNKNOWN, "election: not leader");
         return { $typeName: "v3electionpb.ProclaimResponse", header: headers.at(revision) };
@@ -70,8 +71,7 @@ export function electionMethods(
       operationCalls.list,
       async ({ name }, client): Promise<Written<LeaderResponse>> => {
         if (name.length === 0) throw etcdError("emptyKey");
-        const { entries, revision } = await queue.read(keyFromEtcd(name), client);
-        const [leader] = entries;
+        const { leader, revision } = await queue.leader(keyFromEtcd(name), client);
         if (leader === undefined) throw new EtcdError(UNKNOWN, "election: no leader");
         return {
           $typeName: "v3electionpb.LeaderResponse",
@@ -129,8 +129,7 @@ class Observation implements StreamHandler<LeaderRequest> {
     const { client } = this.#stream;
     let told = 0;
     while (!this.#isOver) {
-      const { entries, revision } = await this.#queue.read(election, client);
-      const [leader] = entries;
+      const { leader, revision } = await this.#queue.leader(election, client);
       if (leader !== undefined && leader.modRevision !== told && !this.#isOver) {
         told = leader.modRevision;
         // The next one is read when the client has this one.

@@ -1,4 +1,6 @@
+import { isInQueue, isSequentialEntry } from "@quorate/common/recipes/lock-queues";
 import { outcomeOf } from "../../../operations/errors.js";
+import type { LeaseState } from "../../../operations/leases/lease-state.js";
 import type { Operations } from "../../../operations/operations.js";
 import type { Client } from "../../../operations/origin.js";
 import { keyRange } from "../../../operations/ranges.js";
@@ -19,8 +21,8 @@ import {
 import { originOf } from "../limits.js";
 
 /**
- * Reads and changes the queues of locks and elections. As in etcd, every key below the name is in the queue,
- * so the entries of Quorate's own clients are too. The oldest key owns the lock.
+ * Reads and changes the queues of locks and elections. As in etcd and clientv3, a caller waits for every
+ * older key below the name. That includes the whole queue, so the fence accepts the token of a granted call.
  */
 export class OwnerQueue {
   readonly #operations: Operations;
@@ -61,6 +63,26 @@ export class OwnerQueue {
       .flatMap(({ entry }) => entry ?? [])
       .sort((left, right) => left.createRevision - right.createRevision);
     return { entries: sorted, revision };
+  }
+
+  /** The entry that leads an election, if any, and the revision at which it was read. */
+  async leader(
+    name: Key,
+    client: Client,
+  ): Promise<{ readonly leader: Entry | undefined; readonly revision: number }> {
+    const { entries, revision } = await this.read(name, client);
+    const first = entries.find((entry) => isInQueue(name, { ...entry, path: entry.key }));
+    // Only etcd clients wait for older keys that are not in the queue.
+    const isNative = first !== undefined && isSequentialEntry(name, { ...first, path: first.key });
+    return { leader: isNative ? first : entries[0], revision };
+  }
+
+  /** Whether a lease exists. */
+  async hasLease(lease: LeaseId, client: Client): Promise<boolean> {
+    const state = await outcomeOf<LeaseState>((done) =>
+      this.#operations.timeToLive({ client }, { kind: "timeToLive", lease, keys: undefined }, done),
+    );
+    return state.lease !== undefined;
   }
 
   /** Returns whether the compares held. */

@@ -2,6 +2,7 @@ import { create } from "@bufbuild/protobuf";
 import type { Written } from "@quorate/proto";
 import { WatchCreateRequestSchema, type WatchRequest, type WatchResponse } from "@quorate/proto/etcd";
 import { expect, it, vi } from "vitest";
+import { Sweeps } from "../../../node/watches/sweeps.js";
 import type { WatchSink, WatchSpec } from "../../../node/watches/watch.js";
 import { type OperatedNode, Operations } from "../../../operations/operations.js";
 import type { WatchAccess } from "../../../operations/watches/watch-access.js";
@@ -32,11 +33,18 @@ async function watching(request: object = {}) {
         sink = to;
         return {};
       },
+      sweeps: new Sweeps(),
+      drained: () => undefined,
       remove: () => undefined,
       syncedRevision: () => synced.revision,
     },
   } as unknown as OperatedNode & ConstructorParameters<typeof Headers>[0];
-  const access = { whileOpen: () => () => undefined, refusalOf: () => undefined, refused: () => undefined };
+  const access = {
+    whileOpen: () => () => undefined,
+    refusalOf: () => undefined,
+    narrowed: (spec: unknown) => spec,
+    refused: () => undefined,
+  };
   const stream = new EtcdWatchStream(
     {
       write: (answer, read) => {

@@ -44,6 +44,8 @@ export interface WatchStreamParts {
  *
  * Invariants: the first answer about a watch says that it was created; requests are served one after the
  * other, so that these answers come in their order; a revision comes whole, unless the client takes parts.
+ * Nothing comes between those fragments: clientv3 has one reassembly buffer for the stream, and drops events
+ * otherwise.
  */
 export class EtcdWatchStream implements StreamHandler<WatchRequest>, WatchStream {
   /** As in etcd. `LeaderLoss` ends the streams whose clients require a leader. */
@@ -59,6 +61,13 @@ export class EtcdWatchStream implements StreamHandler<WatchRequest>, WatchStream
   #nextId = 0n;
   #progressTimer: NodeJS.Timeout | undefined;
   #isOver = false;
+  #isFailing = false;
+  /** The watch that has been sent some fragments of a revision, but not the last. */
+  #fragmented: bigint | undefined;
+  /**
+   * Responses that wait for that fragment. No request is served meanwhile, so each watch adds at most two.
+   */
+  readonly #deferred: Reply[] = [];
 
   constructor(stream: EtcdStream<Written<WatchResponse>>, access: WatchAccess, parts: WatchStreamParts) {
     this.#stream = stream;
@@ -73,6 +82,11 @@ export class EtcdWatchStream implements StreamHandler<WatchRequest>, WatchStream
 
   get blocked(): boolean {
     return this.#outflow.blocked;
+  }
+
+  /** Whether a watch must wait for the last fragment of another. */
+  isHeldBack(id: bigint): boolean {
+    return this.#fragmented !== undefined && this.#fragmented !== id;
   }
 
   request(request: WatchRequest): void {
@@ -94,19 +108,22 @@ export class EtcdWatchStream implements StreamHandler<WatchRequest>, WatchStream
   }
 
   fail(problem: Problem): void {
-    if (this.#isOver) return;
+    if (this.#isOver || this.#isFailing) return;
+    this.#isFailing = true;
+    const end = (): void => {
+      if (this.#isOver) return;
+      this.closed();
+      this.#stream.end(etcdErrorOf(problem));
+    };
     // Clients log in again when they hear this about a watch, but not when it ends their stream.
     // After `enabledMeanwhile` they open a new stream, and resume the watches that were not cancelled.
-    if (problem.code === "UNAUTHENTICATED" && problem !== enabledMeanwhile) {
-      for (const { watch } of [...this.#byId.values()])
-        if (watch !== undefined) this.#watches.end(watch, problem);
-    }
-    this.closed();
-    this.#stream.end(etcdErrorOf(problem));
+    if (problem.code === "UNAUTHENTICATED" && problem !== enabledMeanwhile)
+      this.#watches.endAll(problem, end);
+    else end();
   }
 
   #serve(): void {
-    while (!this.#isCreating && !this.#isOver) {
+    while (!this.#isCreating && !this.#isOver && !this.#isFailing && this.#fragmented === undefined) {
       const request = this.#requests.shift()?.requestUnion;
       if (request === undefined) {
         if (!this.#outflow.blocked) this.#stream.resume();
@@ -137,9 +154,12 @@ export class EtcdWatchStream implements StreamHandler<WatchRequest>, WatchStream
       return;
     }
     this.#isCreating = true;
+    let isCreating = true;
     const watch = new EtcdWatch(this, id, spec, request.fragment, (isOver) => {
       if (isOver) this.#byId.delete(id);
-      if (this.#isCreating) this.#created();
+      // The end of an older watch must not let the next request overtake this one.
+      if (isCreating) this.#created();
+      isCreating = false;
     });
     this.#byId.set(id, watch);
     watch.watch = this.#watches.add({ spec, startRevision: start, initial: false, takesFuture: true }, watch);
@@ -161,7 +181,7 @@ export class EtcdWatchStream implements StreamHandler<WatchRequest>, WatchStream
     if (this.#progressTimer !== undefined || this.#byId.size === 0) return;
     this.#parts.operations.pace.make(
       () => {
-        if (this.#isOver || this.#progressTimer !== undefined) return;
+        if (this.#isOver || this.#isFailing || this.#progressTimer !== undefined) return;
         const revision = this.#watches.syncedRevision;
         if (revision !== undefined) {
           this.say(NO_WATCH, {}, revision);
@@ -180,12 +200,27 @@ export class EtcdWatchStream implements StreamHandler<WatchRequest>, WatchStream
   say(id: bigint, said: Said, revision?: number): void {
     const { headers } = this.#parts;
     const header = revision === undefined ? headers.now() : headers.at(revision);
-    this.#write(toWatchResponse(id, header, said), 0);
+    const response = toWatchResponse(id, header, said);
+    if (this.isHeldBack(id)) this.#deferred.push(response);
+    else {
+      this.#write(response, 0);
+      if (said.canceled) this.#endFragments();
+    }
   }
 
   /** Tells a watch changes of this many bytes, which end with `revision`. */
   tell(id: bigint, { changes, revision, more, bytes }: EventBatch, withPrevious: boolean): void {
     this.#write(toEvents(id, this.#parts.headers.at(revision), more, changes, withPrevious), bytes);
+    if (more) this.#fragmented = id;
+    else this.#endFragments();
+  }
+
+  #endFragments(): void {
+    if (this.#fragmented === undefined) return;
+    this.#fragmented = undefined;
+    for (const response of this.#deferred.splice(0)) this.#write(response, 0);
+    this.#watches.drained();
+    process.nextTick(() => this.#serve());
   }
 
   #write(reply: Reply, bytes: number): void {
@@ -237,6 +272,10 @@ class EtcdWatch implements ClientWatchSink {
     this.#withPrevious = previous;
     this.#takesParts = takesParts;
     this.#told = told;
+  }
+
+  get blocked(): boolean {
+    return this.#stream.isHeldBack(this.#id);
   }
 
   created(revision: number): void {

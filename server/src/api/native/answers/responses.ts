@@ -28,6 +28,7 @@ import {
   type Entry,
   type ErrorResult,
   type GrantResult,
+  leaseAliasOf,
   leaseIdField,
   type PutResult,
   type RangeEntry,
@@ -66,6 +67,8 @@ function toWireEntry(entry: Entry, value: Value, valueOmitted: boolean): Written
     leaseId: leaseIdField(entry.lease),
     valueOmitted,
     user: entry.user ?? "",
+    leaseAlias: typeof entry.lease === "string" ? leaseAliasOf(entry.lease) : undefined,
+    queued: entry.queued,
   };
 }
 
@@ -198,6 +201,7 @@ export function toTimeToLiveResponse({
     session: lease?.isSession ?? false,
     keyCount: BigInt(lease?.keyCount ?? 0),
     ...clientToMessage(lease?.client),
+    ...(typeof lease?.id === "string" && { leaseId: BigInt(lease.id), leaseAlias: leaseAliasOf(lease.id) }),
   };
 }
 

@@ -6,7 +6,7 @@ import { checkedName } from "../../../operations/auth/names.js";
 import { placeOfPath } from "../../../operations/auth/rule-places.js";
 import { outcomeOf, RequestError } from "../../../operations/errors.js";
 import type { StateReader } from "../../../operations/state-reader.js";
-import { scopeOf } from "../../../state-machine/index.js";
+import { scopeBelow, scopeOf } from "../../../state-machine/index.js";
 import type { ServiceServer } from "../../grpc/guarded-server.js";
 import { allBound } from "../history-binding.js";
 import { grpcHandlers, type MethodList, methodList, type UnaryCall } from "../method.js";
@@ -39,7 +39,11 @@ export function addAuthService(
     const person = state.auth.person(checkedName(user, "a user"));
     if (person === undefined) throw new RequestError("INVALID_ARGUMENT", `there is no user ${user}`);
     const place = placeOfPath(path, recursive);
-    const scope = scopeOf({ key: place.key, end: place.end }, place.recursive);
+    // See `hidden-roots.ts`. A quota always includes the root.
+    const below = scopeBelow(place.key);
+    const omitsRoot = place.recursive && rightOf(right) !== "quota" && person.may(rightOf(right), below);
+    const whole = scopeOf({ key: place.key, end: place.end }, place.recursive);
+    const scope = omitsRoot ? below : whole;
     const rule = person.deciding(rightOf(right), scope);
     return {
       allowed: person.may(rightOf(right), scope),

@@ -38,6 +38,9 @@ export interface ClusterIdentity {
   readonly logLevels: LogLevelSetting | undefined;
 }
 
+/** How long `Members` waits for a quorum: half of the time that `quorate status` allows for the call. */
+const MEMBERS_QUORUM_WAIT_MS = 500;
+
 /** Adds the calls about the cluster itself to a gRPC server. */
 export function addClusterService(
   server: ServiceServer,
@@ -58,10 +61,14 @@ export function addClusterService(
     return await state.afterApply((view) => statusOf(node, identity, view, mayHave ? view.hash : ""));
   };
 
-  const members: Method<typeof ClusterService.method.members> = async () =>
-    create(MembersResponseSchema, {
+  const members: Method<typeof ClusterService.method.members> = async () => {
+    // Operators need the list most when there is no quorum.
+    const isCurrent = node.leader !== 0 && (await state.catchUp(MEMBERS_QUORUM_WAIT_MS));
+    return create(MembersResponseSchema, {
       members: node.memberList.members().map((member) => toMember(member, node.leader)),
+      ...(!isCurrent && { stale: true }),
     });
+  };
 
   const timeline: Method<typeof ClusterService.method.timeline> = async () =>
     create(TimelineResponseSchema, {
@@ -81,7 +88,7 @@ export function addClusterService(
   };
 
   const join: Method<typeof ClusterService.method.join> = async ({ request }) => {
-    const member = await cluster.join(identity.clusterId, request.name, request.incarnation);
+    const member = await cluster.join(identity.clusterId, request.name, request.incarnation, request.level);
     return create(JoinResponseSchema, {
       clusterId: BigInt(identity.clusterId),
       member: toMember(member, node.leader),

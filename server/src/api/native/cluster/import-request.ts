@@ -16,6 +16,7 @@ export function toImport(request: ImportRequest): Import {
         createRevision: revision(put.createRevision),
         version: wholeNumber(put.version, "a version"),
         lease: leaseIdOf(put.leaseId),
+        ...(put.queued && { queued: true }),
       },
     })),
     leases: request.leases.map(({ leaseId, ttlMs, remainingMs }) => ({

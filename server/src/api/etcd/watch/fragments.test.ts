@@ -1,0 +1,53 @@
+import { expect, it, vi } from "vitest";
+import { del, put } from "../../../state-machine/machine.test-support.js";
+import { type Sent, watchedStore } from "./watch-stream.test-support.js";
+
+const KEYS = 5_000;
+
+/** A stream whose watch 0 has been sent the first fragments of a revision that all its watches match. */
+function withinRevision() {
+  const { run, open } = watchedStore();
+  for (let n = 0; n < KEYS; n++) for (const name of ["a", "b"]) run(put(`/d/${name}/${n}`));
+  run(put("/d/c/1"));
+  const client = open();
+  client.watch("/d/a", true);
+  client.watch("/d/b", true);
+  client.watch("/d/c");
+  run(del("/d", { subtree: true }));
+  const counts = () =>
+    [0n, 1n, 2n].map((id) =>
+      client.sent.reduce((sum, each) => sum + (each.watchId === id ? each.count : 0), 0),
+    );
+  expect(counts()[0]).toBeLessThan(KEYS);
+  return { ...client, counts };
+}
+
+function interruptions(sent: readonly Sent[]): Sent[] {
+  return sent.filter(({ watchId }, at) => sent[at - 1]?.fragment && sent[at - 1]?.watchId !== watchId);
+}
+
+const waitFor = (check: () => void) => vi.waitFor(check, { timeout: 20_000 });
+
+it("sends no events, creation or progress between the fragments of a revision", async () => {
+  const { sent, counts, watch, request } = withinRevision();
+  watch("/other");
+  request({ case: "progressRequest", value: {} });
+  await waitFor(() => expect(sent.at(-1)?.watchId).toBe(-1n));
+  expect([counts(), interruptions(sent)]).toEqual([[KEYS, KEYS, 1], []]);
+  expect(sent.filter(({ created }) => created)).toHaveLength(4);
+});
+
+it("cancels another watch only after the last fragment", async () => {
+  const { sent, counts, deny } = withinRevision();
+  deny((key) => key === "/d/c/");
+  await waitFor(() => expect(counts()).toEqual([KEYS, KEYS, 0]));
+  expect(interruptions(sent)).toEqual([]);
+  expect(sent.filter(({ canceled }) => canceled)).toMatchObject([{ watchId: 2n }]);
+});
+
+it("continues the other watches if the fragmented one ends", async () => {
+  const { sent, counts, deny } = withinRevision();
+  deny((key) => key === "/d/a/");
+  await waitFor(() => expect(counts().slice(1)).toEqual([KEYS, 1]));
+  expect(interruptions(sent)).toEqual([]);
+});

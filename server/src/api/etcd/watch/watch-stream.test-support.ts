@@ -1,0 +1,100 @@
+import { create, type MessageInitShape } from "@bufbuild/protobuf";
+import type { Written } from "@quorate/proto";
+import { WatchRequestSchema, type WatchResponse } from "@quorate/proto/etcd";
+import { WatchHub } from "../../../node/watches/watch-hub.js";
+import { partialNode } from "../../../operations/node.test-support.js";
+import { Operations } from "../../../operations/operations.js";
+import { type Change, type CommandBody, finish } from "../../../state-machine/index.js";
+import { TestMachine } from "../../../state-machine/machine.test-support.js";
+import { LongAnswer } from "../answers/long-answer.js";
+import { Headers } from "../header.js";
+import { EtcdWatchStream } from "./watch-stream.js";
+
+/** A response without its events. */
+export type Sent = Pick<Written<WatchResponse>, "watchId" | "fragment" | "canceled" | "created"> & {
+  readonly count: number;
+};
+
+/** A state machine and a watch hub, which serve watch streams of the etcd API. */
+export function watchedStore() {
+  const t = new TestMachine();
+  const { machine } = t;
+  const changes: Change[] = [];
+  const hub = new WatchHub({
+    isWhole: true,
+    compactedRevision: 0,
+    get revision() {
+      return machine.revision;
+    },
+    changesFrom: (revision, limit, seq) =>
+      changes.filter((each) => each.revision >= revision && each.seq >= seq).slice(0, limit),
+    previousOf: () => undefined,
+  });
+  const operations = new Operations(
+    partialNode({
+      machine,
+      watches: hub,
+      isHeard: true,
+      read: (fresh) => fresh(),
+      afterApply: (read) => read(),
+      onStop: () => () => undefined,
+    }),
+  );
+  const headers = new Headers({ status: { id: 1, term: 1 } } as never, machine, 1);
+  const run = (body: CommandBody): void => {
+    t.run(body);
+    changes.push(...t.applied.changes);
+    finish(hub.changed(t.applied.changes));
+  };
+  return { hub, run, open: () => openStream(operations, headers) };
+}
+
+function openStream(operations: Operations, headers: Headers) {
+  const sent: Sent[] = [];
+  const ignore = (): void => undefined;
+  let isDenied = (_key: string): boolean => false;
+  let recheck = ignore;
+  const access = {
+    isOutdated: false,
+    renew() {
+      this.isOutdated = false;
+    },
+    whileOpen(listener: () => void) {
+      recheck = listener;
+      return ignore;
+    },
+    narrowed: (spec: unknown) => spec,
+    refusalOf: ({ key }: { key: string }) => (isDenied(key) ? { code: "PERMISSION_DENIED" } : undefined),
+    refused: ignore,
+  };
+  const write = (response: Written<WatchResponse> | LongAnswer, flushed: () => void): void => {
+    const isLong = response instanceof LongAnswer;
+    const { watchId, fragment, canceled, created } = (
+      isLong ? response.head : response
+    ) as Written<WatchResponse>;
+    const count = (isLong ? [...response.slices].flat() : response.events).length;
+    sent.push({ watchId, fragment, canceled, created, count });
+    flushed();
+  };
+  const call = { write, pause: ignore, resume: ignore, end: ignore };
+  const stream = new EtcdWatchStream(call as never, access as never, { operations, headers });
+  const request = (
+    requestUnion: NonNullable<MessageInitShape<typeof WatchRequestSchema>["requestUnion"]>,
+  ): void => stream.request(create(WatchRequestSchema, { requestUnion } as never));
+  return {
+    sent,
+    stream,
+    request,
+    /** Watches the keys below a directory. */
+    watch(directory: string, fragment = false): void {
+      const [key, rangeEnd] = [Buffer.from(`${directory}/`), Buffer.from(`${directory}0`)];
+      request({ case: "createRequest", value: { key, rangeEnd, fragment } });
+    },
+    /** Revokes the permission for watches that begin at these keys. */
+    deny(keys: typeof isDenied): void {
+      isDenied = keys;
+      access.isOutdated = true;
+      recheck();
+    },
+  };
+}

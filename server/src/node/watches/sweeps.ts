@@ -1,0 +1,46 @@
+import type { Steps } from "../../state-machine/index.js";
+import { during } from "../turn-shares.js";
+
+/** Watches that are visited in one iteration of the event loop: a few milliseconds of work. */
+export const SWEPT_WATCHES_MAX = 1_024;
+
+/**
+ * Visits many watches, such as those of a closed stream, without blocking the event loop. All sweeps of a
+ * node share one budget, because any number of streams can close at once.
+ */
+export class Sweeps {
+  readonly #pending = new Set<Steps<void>>();
+  #budget = SWEPT_WATCHES_MAX;
+  #isScheduled = false;
+
+  /** Calls `visit` for each item, and then `done`: before it returns, as far as the budget allows. */
+  run<Item>(items: Iterable<Item>, visit: (item: Item) => void, done?: () => void): void {
+    const sweep = this.#sweeping(items, visit, done);
+    if (!sweep.next().done) this.#pending.add(sweep);
+  }
+
+  *#sweeping<Item>(items: Iterable<Item>, visit: (item: Item) => void, done?: () => void): Steps<void> {
+    for (const item of items) {
+      if (this.#budget === 0) yield;
+      this.#budget -= 1;
+      this.#schedule();
+      visit(item);
+    }
+    done?.();
+  }
+
+  #schedule(): void {
+    if (this.#isScheduled) return;
+    this.#isScheduled = true;
+    setImmediate(() => during("watches", () => this.#resume()));
+  }
+
+  #resume(): void {
+    this.#isScheduled = false;
+    this.#budget = SWEPT_WATCHES_MAX;
+    for (const sweep of this.#pending) {
+      if (this.#budget === 0) return;
+      if (sweep.next().done) this.#pending.delete(sweep);
+    }
+  }
+}

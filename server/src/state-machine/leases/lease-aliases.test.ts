@@ -1,0 +1,31 @@
+import { expect, it } from "vitest";
+import { put, TestMachine } from "../machine.test-support.js";
+import { leaseAliasOf } from "./lease-aliases.js";
+
+const ids = ["7587869753155676939", "7587869753155676940", "-5"] as const;
+
+it("gives an id the same alias in every version", () => {
+  expect(ids.map(leaseAliasOf)).toMatchInlineSnapshot(`
+    [
+      3404555550314314,
+      3985657229744810,
+      2811972057942343,
+    ]
+  `);
+});
+
+it("applies an alias as its lease from level 14 on, unless a lease has that number as its id", () => {
+  const t = new TestMachine();
+  for (const lease of ids) t.lease({ lease, allowsAnyId: true });
+  const attach = (id: (typeof ids)[number]) =>
+    t.run(put("/k", "", { lease: leaseAliasOf(id) })).kind === "put" &&
+    t.range("/k").entries[0]?.entry?.lease;
+  expect(ids.map(attach)).toEqual([false, false, false]);
+  t.reachLevel(14);
+  t.flush();
+  t.restart();
+  expect(ids.map(attach)).toEqual(ids);
+  t.run({ kind: "revoke", lease: leaseAliasOf(ids[0]) });
+  const chosen = t.lease({ lease: leaseAliasOf(ids[1]) });
+  expect(ids.map(attach)).toEqual([false, chosen, "-5"]);
+});
