@@ -1,3 +1,4 @@
+import { join } from "node:path";
 import { connect, Fenced, type Quorate } from "@quorate/sdk";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { cli } from "../cli/cli-run.js";
@@ -160,4 +161,80 @@ describe("etcd's Lock and Campaign", () => {
     await call;
     await queued("/cancelled", 1);
   });
+});
+
+/** Leads an election through the etcd API, and moves the entry to a new lease. */
+async function resumedLeader(name: string) {
+  const { leader } = await etcd("election/campaign", {
+    name: btoa(name),
+    lease: await newLease(),
+    value: btoa("A"),
+  });
+  const resumed = { ...leader, lease: await newLease() };
+  await etcd("election/proclaim", { leader: resumed, value: btoa("resumed") });
+  return { leader: resumed, fence: { key: name, token: Number(leader?.rev) } };
+}
+
+describe("an etcd leader", () => {
+  it("stays the only leader on a new lease, and keeps that lease if it names none", async () => {
+    const { leader, fence } = await resumedLeader("/resumed");
+    const observed = quorate.observe("/resumed");
+    expect((await observed.next()).value?.name).toBe("resumed");
+    const rival = quorate.campaign("/resumed", "B");
+    await queued("/resumed", 2);
+    await etcd("election/proclaim", { leader: { ...leader, lease: "0" }, value: btoa("again") });
+    expect((await observed.next()).value?.name).toBe("again");
+    expect(await states("/resumed")).toEqual(["holds", "waits"]);
+    await quorate.put("/data", "A", { fence });
+    await etcd("lease/revoke", { ID: leader.lease });
+    await (await rival).resign();
+    await observed.return();
+  });
+
+  it("is reported with a negative lease ID", async () => {
+    await etcd("lease/grant", { ID: "-7", TTL: 300 });
+    await etcd("election/campaign", { name: btoa("/negative"), lease: "-7", value: btoa("A") });
+    const observed = quorate.observe("/negative");
+    expect([await quorate.leader("/negative"), (await observed.next()).value]).toMatchObject([
+      { name: "A" },
+      { name: "A" },
+    ]);
+    await observed.return();
+  });
+
+  it("keeps its token through a restore, unless the election has another leader there", async () => {
+    const [kept, lost] = [await resumedLeader("/kept"), await resumedLeader("/lost")];
+    const file = join(cluster.dir, "backup");
+    expect((await cli(["backup", "create", file], cluster)).code).toBe(0);
+    await using target = await LocalCluster.start({ nodes: 1 });
+    await using client = await target.connect({ sessionTtlMs: 60_000 });
+    await client.raiseRevision(1_000_000);
+    await client.campaign("/lost", "B");
+    for (const _attempt of [1, 2]) {
+      expect((await cli(["backup", "restore", file, "--force"], target)).code).toBe(0);
+      expect(await client.leader("/kept")).toEqual({ name: "resumed", token: kept.fence.token });
+      await client.put("/data", "A", { fence: kept.fence });
+      expect((await client.leader("/lost"))?.name).toBe("B");
+      expect(await client.leaseStatus(Number(lost.leader.lease))).toBeUndefined();
+    }
+  });
+});
+
+it("leased data with a hexadecimal name is not in the queue", async () => {
+  for (const _version of [1, 2]) await quorate.put("/workers/1", "data", { lease: Number(await newLease()) });
+  await using _leadership = await quorate.campaign("/workers", "B");
+  expect((await etcd("election/leader", { name: btoa("/workers") })).kv?.value).toBe(btoa("B"));
+});
+
+it("the command line warns about a trailing slash, and rejects it while etcd clients use that name", async () => {
+  const lock = ["lock", "/slash/", "--", "true"];
+  expect(await cli(lock, cluster)).toMatchObject({ code: 0, stderr: expect.stringContaining("warning") });
+  await etcd("lock/lock", { name: btoa("/slash/"), lease: await newLease() });
+  for (const args of [lock, ["elect", "/slash/"], ["who", "/slash/"]]) {
+    expect(await cli(args, cluster)).toMatchObject({
+      code: 2,
+      stderr: expect.stringContaining("etcd:/slash/"),
+    });
+  }
+  expect((await cli(["who", "etcd:/slash/"], cluster)).code).toBe(0);
 });

@@ -74,3 +74,8 @@ export type ArgumentsOf<P extends Positionals, O extends Options> = {
 export function flagOf(key: string): string {
   return key.replace(/[A-Z]/g, (letter) => `-${letter.toLowerCase()}`);
 }
+
+/** `/app/` as `/app`. The name of a key that is not a path, such as `etcd:app/`, keeps its slash. */
+export function withoutSlash(path: string): string {
+  return path.replace(/^(\/.*[^/])\/$/s, "$1");
+}

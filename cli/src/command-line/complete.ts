@@ -1,4 +1,4 @@
-import type { Completes } from "../arguments/option.js";
+import { type Completes, flagOf } from "../arguments/option.js";
 import type { Catalogue } from "../command.js";
 import { optionsOf, parserOf, type Topic, withCommands } from "./command-tree.js";
 import { type Input, parseArguments } from "./parse.js";
@@ -31,7 +31,7 @@ export function completionOf(words: readonly string[], catalogue: Catalogue): Co
   return { kind: "words", words: choices.map((choice) => [prefix + choice, ""]) };
 }
 
-/** The topic's commands or, for a dash, its options. yargs describes them if $SHELL is zsh or fish. */
+/** The topic's commands or, for a dash, its options. */
 function namesIn(topic: Topic, start: "" | "-", catalogue: Catalogue): Word[] {
   const request = "get-yargs-completions";
   let lines: string[] = [];
@@ -40,8 +40,18 @@ function namesIn(topic: Topic, start: "" | "-", catalogue: Catalogue): Word[] {
     .parseSync([`--${request}`, ...(topic?.name.split(" ") ?? []), start], {}, (_error, _argv, output) => {
       lines = output.split("\n");
     });
+  // yargs has descriptions only if $SHELL is zsh or fish.
+  const meanings = new Map<string, string>();
+  for (const [key, { describe, short }] of Object.entries(optionsOf(topic))) {
+    meanings.set(`--${flagOf(key)}`, describe);
+    if (short !== undefined) meanings.set(`-${short}`, describe);
+  }
+  const parent = topic === undefined ? "" : `${topic.name} `;
+  for (const { name, summary } of topic !== undefined && "commands" in topic ? topic.commands : catalogue) {
+    if (name.startsWith(parent)) meanings.set(name.slice(parent.length), summary);
+  }
   return lines.map((line) => {
-    const [word = "", meaning = ""] = line.split(/[:\t](.*)/);
-    return [word, meaning];
+    const [word = ""] = line.split(/[:\t]/);
+    return [word, meanings.get(word) ?? ""];
   });
 }

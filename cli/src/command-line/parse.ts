@@ -1,6 +1,6 @@
 import { Parser } from "yargs/helpers";
 import { globalOptions } from "../arguments/global-options.js";
-import { type ArgumentValue, flagOf, type Options } from "../arguments/option.js";
+import { type ArgumentValue, flagOf, type Options, withoutSlash } from "../arguments/option.js";
 import type { Catalogue, Command } from "../command.js";
 import {
   declarePositionals,
@@ -144,11 +144,6 @@ function normalized(args: readonly string[], options: Options): string[] {
     }
     return word;
   });
-}
-
-/** `/app/` as `/app`. The name of a key that is not a path, such as `etcd:app/`, keeps its slash. */
-function withoutSlash(path: string): string {
-  return path.replace(/^(\/.*[^/])\/$/s, "$1");
 }
 
 /** Whether a word looks like an option. A dash alone stands for stdin, and `-5` is a value. */

@@ -67,6 +67,10 @@ export interface SavedKey extends ExportedKey {
   /** The id of its lease; 0 for none. */
   readonly lease: LeaseId;
   readonly createRevision: number;
+  readonly modRevision: number;
+  readonly version: number;
+  /** See `Entry.queued`. */
+  readonly queued: boolean;
 }
 
 /**
@@ -162,8 +166,9 @@ async function* keysOf(
 function keyOf(line: string, number: number, broken: (why: string) => CommandFailure): SavedKey {
   try {
     const record = parsedLine(line, number);
-    const { lease, createRevision } = Object.assign({ lease: 0, createRevision: 0 }, record);
-    return { ...exportedRecord(record, number), line, lease, createRevision };
+    const defaults = { lease: 0, createRevision: 1, modRevision: 1, version: 1, queued: false };
+    const { lease, createRevision, modRevision, version, queued } = Object.assign(defaults, record);
+    return { ...exportedRecord(record, number), line, lease, createRevision, modRevision, version, queued };
   } catch {
     throw broken(`its line ${number} is damaged`);
   }

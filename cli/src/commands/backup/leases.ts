@@ -1,7 +1,9 @@
+import { queuePositionOf } from "@quorate/common/recipes/lock-queues";
 import type { LeaseId, Quorate, SavedLease } from "@quorate/sdk";
 import { hasCode } from "../../errors/has-code.js";
+import { hasFeature } from "../cluster/feature-level.js";
 import { batches } from "../keys/batches.js";
-import { bytesOfName } from "../keys/foreign-names.js";
+import { Importer } from "../keys/importer.js";
 import type { SavedKey } from "./archive.js";
 
 /** Leases that are restored at a time: well below a session's limit of pending requests. */
@@ -13,14 +15,20 @@ export type LeasedKey = Omit<SavedKey, "line">;
 /**
  * Restores leases, then their keys, and returns how many of each. It omits a lease whose id another lease has
  * in this cluster, and the keys of such a lease or of one that expires meanwhile.
+ *
+ * Invariant: a restored key has the revisions that it had in the backup. Its create revision is its place in
+ * the queue of a lock, and the token by which its client writes and resigns.
  */
 export async function restoreLeases(
   client: Quorate,
   leases: readonly SavedLease[],
   keys: readonly LeasedKey[],
+  isOverwriting: boolean,
 ): Promise<{ readonly leases: number; readonly keys: number }> {
+  const contested = isOverwriting ? await contestedLeases(client, keys) : undefined;
   const restored = new Set<LeaseId>();
   const restore = async (lease: SavedLease): Promise<void> => {
+    if (contested?.has(lease.id)) return;
     try {
       await client.restoreLease(lease);
       restored.add(lease.id);
@@ -31,45 +39,72 @@ export async function restoreLeases(
   for (let at = 0; at < leases.length; at += LEASES_AT_ONCE) {
     await Promise.all(leases.slice(at, at + LEASES_AT_ONCE).map(restore));
   }
+  const write = await keyWriter(client, keys);
   let written = 0;
-  for (const round of rounds(keys.filter(({ lease }) => restored.has(lease)))) {
-    for await (const batch of batches(round)) written += await put(client, batch);
+  for await (const batch of batches(keys.filter(({ lease }) => restored.has(lease)))) {
+    written += await writeUnexpired(batch, write);
   }
   return { leases: restored.size, keys: written };
 }
 
 /**
- * Divides keys into rounds that are written one after the other.
- *
- * Invariant: the keys of different leases in one directory keep the order of their create revisions. etcd's
- * locks and elections belong to the oldest key, so another order would give a waiter the lock of a holder
- * whose lease is alive.
+ * The leases that queue for a lock which other clients use in this cluster. Their old entries would get ahead
+ * of its holder. Without the lease, their clients learn that they have lost the lock.
  */
-export function rounds(keys: readonly LeasedKey[]): LeasedKey[][] {
-  const all: LeasedKey[][] = [];
-  const newest = new Map<string, { readonly lease: LeaseId; readonly round: number }>();
-  for (const key of keys.toSorted((a, b) => a.createRevision - b.createRevision)) {
-    const bytes = bytesOfName(key.key).toString("latin1");
-    const directory = bytes.slice(0, bytes.lastIndexOf("/") + 1);
-    const before = newest.get(directory);
-    const round = before === undefined ? 0 : before.round + (before.lease === key.lease ? 0 : 1);
-    newest.set(directory, { lease: key.lease, round });
-    all[round] ??= [];
-    all[round].push(key);
+async function contestedLeases(client: Quorate, keys: readonly LeasedKey[]): Promise<Set<LeaseId>> {
+  const queues = new Map<string, Map<string, LeasedKey>>();
+  for (const saved of keys) {
+    const { key: path, createRevision, lease, queued } = saved;
+    const lock = queuePositionOf({ path, createRevision, lease, ...(queued && { queued }) })?.key;
+    if (lock !== undefined) queues.set(lock, (queues.get(lock) ?? new Map()).set(path, saved));
   }
-  return all;
+  const contested = new Set<LeaseId>();
+  for (const [lock, saved] of queues) {
+    for await (const entry of client.walk(lock, { keysOnly: true })) {
+      if (queuePositionOf(entry)?.key !== lock) continue;
+      if (saved.get(entry.path)?.createRevision === entry.createRevision) continue;
+      for (const { lease } of saved.values()) contested.add(lease);
+      break;
+    }
+  }
+  return contested;
+}
+
+type WriteKeys = (keys: readonly LeasedKey[]) => Promise<void>;
+
+/** Imports the keys that the cluster lacks, and overwrites the others: revisions of a key never fall. */
+async function keyWriter(client: Quorate, all: readonly LeasedKey[]): Promise<WriteKeys> {
+  const { op } = await import("@quorate/sdk");
+  const importer = new Importer(client);
+  const marksQueued = all.some(({ queued }) => queued) && (await hasFeature(client, "stableLockQueue"));
+  return async (keys) => {
+    const found = await Promise.all(keys.map(({ key }) => client.get(key, { keysOnly: true })));
+    const then = keys
+      .filter((_, at) => found[at])
+      .map(({ key, value, lease }) => op.put(key, value, { lease }));
+    if (then.length > 0) await client.txn({ then });
+    const changes = keys
+      .filter((_, at) => !found[at])
+      .map(({ key: path, value, lease, createRevision, modRevision, version, queued }) => ({
+        path,
+        modRevision,
+        put: { value, lease, createRevision, version, queued: queued && marksQueued },
+      }));
+    if (changes.length > 0) await importer.import({ changes, leases: [] });
+  };
 }
 
 /** Returns how many of the keys were written: all whose lease has not expired. */
-async function put(client: Quorate, keys: readonly LeasedKey[]): Promise<number> {
-  const { op } = await import("@quorate/sdk");
+async function writeUnexpired(keys: readonly LeasedKey[], write: WriteKeys): Promise<number> {
   try {
-    await client.txn({ then: keys.map(({ key, value, lease }) => op.put(key, value, { lease })) });
+    await write(keys);
     return keys.length;
   } catch (error) {
     if (!hasCode(error, "LEASE_NOT_FOUND")) throw error;
     if (keys.length === 1) return 0;
-    const counts = await Promise.all(keys.map((key) => put(client, [key])));
-    return counts.reduce((sum, count) => sum + count, 0);
+    const half = keys.length >> 1;
+    return (
+      (await writeUnexpired(keys.slice(0, half), write)) + (await writeUnexpired(keys.slice(half), write))
+    );
   }
 }

@@ -17,6 +17,7 @@ import type { ExportedKey } from "../keys/exported-key.js";
 import { type OpenBackup, openBackup } from "./archive.js";
 import { checkBackup } from "./checks.js";
 import { type LeasedKey, restoreLeases } from "./leases.js";
+import { supportedRecords } from "./older-cluster.js";
 import { beginUsers, restoresUsers, usersIn, withUsers } from "./users.js";
 
 /** `quorate backup restore FILE`: writes a backup into a new cluster. */
@@ -33,6 +34,11 @@ export const backupRestore = defineCommand({
       describe:
         "Keep the cluster's own users, roles and tokens; if the backup had authentication enabled, the cluster must have it too",
     },
+    widenPrefixes: {
+      type: "boolean",
+      describe:
+        "For a cluster below feature level 13: restore a rule for the prefix /app/ as one for the subtree /app, which also covers the key /app",
+    },
     leased: {
       type: "boolean",
       describe: "Do not restore leases; write the keys of leases and sessions as permanent keys",
@@ -48,7 +54,7 @@ export const backupRestore = defineCommand({
   examples: [
     ["quorate backup restore nightly.quorate --endpoints new:7400", "Restore into a new cluster of any size"],
   ],
-  async run({ file, force, withoutUsers, leased, raiseBy }, context) {
+  async run({ file, force, withoutUsers, widenPrefixes, leased, raiseBy }, context) {
     const raisedBy = wholeNumber("raise-by", raiseBy, 0) ?? 0;
     if (file === "-") {
       throw new CommandFailure(
@@ -66,15 +72,18 @@ export const backupRestore = defineCommand({
         );
       }
       const hasUsers = await restoresUsers(client, backup, { withoutUsers, force });
+      const authRecords = hasUsers
+        ? await supportedRecords(client, backup.authRecords ?? [], widenPrefixes)
+        : [];
       // First, so that no client sees a revision reused that had other contents in the old cluster.
       if (raisedBy > 0) await raiseRevision(client, backup.head.revision + raisedBy, context.terminal);
       // Before any key, so that nobody can read keys without the right to.
-      return hasUsers ? await beginUsers(client, backup) : undefined;
+      return hasUsers ? await beginUsers(client, { ...backup, authRecords }) : undefined;
     });
     const able = knownBy(users?.token?.secret, context);
     const restored = await withClient(able, { session: "brief" }, async (client) => {
       await users?.finish(client);
-      return write(client, backup, leased, context);
+      return write(client, backup, { leased, force }, context);
     }).finally(() => forget(users?.token?.id, able));
     const { keys, leftOut, revision } = restored;
     const restoredUsers = users === undefined ? null : usersIn(backup.authRecords ?? []);
@@ -114,7 +123,7 @@ async function forget(id: string | undefined, able: CommandContext): Promise<voi
 async function write(
   client: Quorate,
   { head, keys }: OpenBackup,
-  leased: boolean,
+  { leased, force }: { readonly leased: boolean; readonly force: boolean },
   { terminal }: CommandContext,
 ): Promise<{
   readonly keys: number;
@@ -144,10 +153,10 @@ async function write(
   for (const { path } of head.quotas) await client.quota.set(path, { keysMax: Number.MAX_SAFE_INTEGER });
   await putAll(client, lasting());
   // Last, because their time runs from now on.
-  const restored = await restoreLeases(client, leases, onLeases);
+  const restored = await restoreLeases(client, leases, onLeases, force);
   if (restored.leases < leases.length) {
     terminal.error(
-      `quorate: left out ${count(leases.length - restored.leases, "lease")}: their IDs are already in use in this cluster, or you are not an administrator`,
+      `quorate: left out ${count(leases.length - restored.leases, "lease")}: their IDs or their locks are already in use in this cluster, or you are not an administrator`,
     );
   }
   for (const { path, keysMax, bytesMax } of head.quotas) await client.quota.set(path, { keysMax, bytesMax });

@@ -1,6 +1,7 @@
 import type { ImportBatch, ImportedChange, Quorate } from "@quorate/sdk";
-import { hasCode } from "../../errors/has-code.js";
+import { hasFeature } from "../cluster/feature-level.js";
 import { nameOfBytes } from "../keys/foreign-names.js";
+import { Importer } from "../keys/importer.js";
 import { writeBatch } from "./batch-writes.js";
 import { changeBatches } from "./change-batches.js";
 import { type EtcdClient, leaseIdOf } from "./etcd-client.js";
@@ -9,51 +10,51 @@ import type { EtcdChange } from "./etcd-watch.js";
 import { ImportedLeases } from "./imported-leases.js";
 import { patiently } from "./patience.js";
 
-/** Attempts at a batch while other writes overtake its revision. Each doubles the distance. */
-const ATTEMPTS_MAX = 24;
-
 /** Copies keys with their revisions, versions and lease ids, into a cluster that no client uses yet. */
 export class PreservingTarget implements CopyTarget {
   readonly leases: ImportedLeases;
   readonly #client: Quorate;
-  /** The cluster's revision, as far as it is known. */
-  #revision = 0;
+  readonly #importer: Importer;
 
   constructor(client: Quorate, etcd: EtcdClient) {
     this.#client = client;
+    this.#importer = new Importer(client);
     this.leases = new ImportedLeases(client, etcd, (leases) => this.#import({ changes: [], leases }));
   }
 
   async write(changes: readonly EtcdChange[]): Promise<void> {
     await this.leases.renewIfDue();
+    const marksQueued =
+      changes.some(isResumedEntry) && (await patiently(() => hasFeature(this.#client, "stableLockQueue")));
     for (const batch of changeBatches(changes)) {
       await this.leases.hold(batch.flatMap(({ lease }) => (lease === 0n ? [] : [lease])));
-      await writeBatch(batch, (part) => this.#import({ changes: part.map(imported), leases: [] }));
+      await writeBatch(batch, (part) =>
+        this.#import({ changes: part.map((change) => imported(change, marksQueued)), leases: [] }),
+      );
     }
   }
 
-  async #import(batch: Omit<ImportBatch, "revision">): Promise<void> {
-    const client = this.#client;
-    const newest = Math.max(0, ...batch.changes.map(({ modRevision }) => modRevision));
-    for (let attempt = 0; ; attempt += 1) {
-      const revision = Math.max(this.#revision + 2 ** attempt, newest);
-      try {
-        this.#revision = await patiently(() => client.importBatch({ ...batch, revision }));
-        return;
-      } catch (error) {
-        // The cluster has written keys of its own, or has applied an attempt whose response was lost.
-        if (!hasCode(error, "COMPACTED") || attempt === ATTEMPTS_MAX) throw error;
-        this.#revision = (await patiently(() => client.list("/", { limit: 1, keysOnly: true }))).revision;
-      }
-    }
+  #import(batch: Omit<ImportBatch, "revision">): Promise<void> {
+    return patiently(() => this.#importer.import(batch));
   }
 }
 
-function imported({ key, value, lease, revision, createRevision, version }: EtcdChange): ImportedChange {
+/**
+ * Whether a key looks like that of an election that was resumed on a new lease: etcd does not record which
+ * lease a key was created with, but the ids that it generates have 15 or 16 digits.
+ */
+function isResumedEntry({ key, lease, version }: EtcdChange): boolean {
+  const name = /\/([1-7]?[0-9a-f]{15})$/.exec(Buffer.from(key).toString("latin1"))?.[1];
+  return name !== undefined && lease !== 0n && version > 1 && name !== lease.toString(16);
+}
+
+function imported(original: EtcdChange, marksQueued: boolean): ImportedChange {
+  const { key, value, lease, revision, createRevision, version } = original;
   const change = { path: nameOfBytes(Buffer.from(key)), modRevision: revision };
   if (value === undefined) return change;
+  const queued = marksQueued && isResumedEntry(original);
   return {
     ...change,
-    put: { value, createRevision, version, ...(lease !== 0n && { lease: leaseIdOf(lease) }) },
+    put: { value, createRevision, version, queued, ...(lease !== 0n && { lease: leaseIdOf(lease) }) },
   };
 }

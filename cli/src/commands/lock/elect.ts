@@ -5,6 +5,7 @@ import { exitCode } from "../../errors/exit-code.js";
 import { untilInterrupted } from "../../signals/interruption.js";
 import { holdWhileRunning } from "./hold.js";
 import { type HoldTimes, holdOptions, readHeldCommand, readHoldTimes } from "./hold-options.js";
+import { lockKeyOf } from "./lock-name.js";
 
 /** `quorate elect KEY NAME -- command`: runs a command while leading, or shows or follows the leader. */
 export const elect = defineCommand({
@@ -13,7 +14,7 @@ export const elect = defineCommand({
   details:
     "If you specify a name, this process campaigns for leadership and runs the command while it is the leader. It works like `quorate lock`, and sets QUORATE_ELECTION_KEY. Without a name, it prints the leader, or exits with 1 if there is none.",
   positionals: {
-    key: { describe: "The election, an absolute path", required: true, completes: "key", directory: true },
+    key: { describe: "The election, an absolute path", required: true, completes: "key" },
     name: { describe: "This candidate's name, visible to other clients" },
   },
   options: {
@@ -29,13 +30,14 @@ export const elect = defineCommand({
     ["quorate elect /leader/scheduler", "Show the current leader"],
   ],
   async run(argv, context) {
-    const { key, name, observe } = argv;
+    const { name, observe } = argv;
     if (name === undefined && context.afterDashes !== undefined) {
       throw new CommandFailure(
         exitCode.usage,
         "elect: specify the candidate's name: elect KEY NAME -- COMMAND…",
       );
     }
+    const key = await lockKeyOf(argv.key, context);
     if (observe) {
       if (name !== undefined) throw new CommandFailure(exitCode.usage, "elect: --observe takes no <name>");
       return observeLeaders(key, context);

@@ -1,6 +1,7 @@
 import { defineCommand } from "../../command.js";
 import { holdWhileRunning } from "./hold.js";
 import { holdOptions, readHeldCommand, readHoldTimes } from "./hold-options.js";
+import { lockKeyOf } from "./lock-name.js";
 import { ownerNote } from "./owner-note.js";
 
 /**
@@ -13,7 +14,7 @@ export const lock = defineCommand({
   details:
     "The command gets QUORATE_LOCK_KEY and QUORATE_FENCING_TOKEN in its environment, and is killed (exit 5) if the lock may have been lost. `quorate lock` exits with the command's exit code. Without a command, it prints the token and holds the lock until Ctrl-C.",
   positionals: {
-    key: { describe: "The lock, an absolute path", required: true, completes: "key", directory: true },
+    key: { describe: "The lock, an absolute path", required: true, completes: "key" },
   },
   options: holdOptions,
   afterDashes: "command…",
@@ -26,12 +27,14 @@ export const lock = defineCommand({
     ],
   ],
   async run(argv, context) {
-    await holdWhileRunning(context, readHoldTimes(argv), {
+    const [times, command] = [readHoldTimes(argv), readHeldCommand(context.afterDashes)];
+    const path = await lockKeyOf(argv.key, context);
+    await holdWhileRunning(context, times, {
       noun: "lock",
       keyVariable: "QUORATE_LOCK_KEY",
-      command: readHeldCommand(context.afterDashes),
+      command,
       async acquire(client, queueing) {
-        const held = await client.lock(argv.key, { ...queueing, value: ownerNote() });
+        const held = await client.lock(path, { ...queueing, value: ownerNote() });
         const { key, token, signal, releaseRequested } = held;
         return { key, token, signal, releaseRequested, giveUp: () => held.release() };
       },

@@ -1,8 +1,9 @@
 import { formatClient } from "@quorate/common/client-info";
-import { holdersAmong, innerQueues, queuePositionOf } from "@quorate/common/recipes/lock-queues";
+import { holdersAmong, innerQueues, isInQueue, queuePositionOf } from "@quorate/common/recipes/lock-queues";
 import { isClaim } from "@quorate/common/recipes/message-queues";
 import type { Entry, ListOptions, Quorate } from "@quorate/sdk";
 import { filterOption, matches } from "../../arguments/filter-option.js";
+import { withoutSlash } from "../../arguments/option.js";
 import { readOptions } from "../../arguments/read-options.js";
 import { withClient } from "../../client/client.js";
 import { clientsOf } from "../../client/session-clients.js";
@@ -12,6 +13,7 @@ import { exitCode } from "../../errors/exit-code.js";
 import { valueLine } from "../../output/entry.js";
 import { tableLines } from "../../output/table.js";
 import { listAll } from "../keys/listing.js";
+import { lockKeyOf } from "./lock-name.js";
 
 /** One who holds something, or waits for it. */
 export interface Contender {
@@ -28,9 +30,11 @@ export function contendersOf(key: string, entries: Iterable<Entry>): Contender[]
   const found = [...entries].flatMap((entry) => {
     const position = queuePositionOf(entry);
     if (position?.key === key) return [{ entry, kind: position.kind }];
-    // A plain lock whose own name is that of an inner queue, such as `/jobs/write`.
-    const isDirectlyBelow = entry.path.lastIndexOf("/") === key.length;
-    return position !== undefined && isDirectlyBelow ? [{ entry, kind: "exclusive" as const }] : [];
+    // A plain lock whose own name is that of an inner queue, such as `/jobs/write`, or an entry that has
+    // lost its lease. One that never had a lease is an item of a sequence.
+    return isInQueue(key, entry) && (entry.lease !== 0 || entry.version > 1)
+      ? [{ entry, kind: "exclusive" as const }]
+      : [];
   });
   found.sort((a, b) => a.entry.createRevision - b.entry.createRevision);
   const holds = holdersAmong(found.map(({ kind }) => kind));
@@ -38,7 +42,7 @@ export function contendersOf(key: string, entries: Iterable<Entry>): Contender[]
     state: holds[at] ? "holds" : "waits",
     name: entry.text(),
     token: entry.createRevision,
-    ...(kind === "etcd" ? { etcdLease: entry.path.slice(key.length + 1) } : {}),
+    ...(kind === "etcd" ? { etcdLease: BigInt(entry.exactLease ?? entry.lease).toString(16) } : {}),
   }));
 }
 
@@ -49,7 +53,7 @@ export const who = defineCommand({
   details:
     "Lists native and etcd clients, each with its name and the application, host and PID of its session. Only administrators see these session details for other users, and a serializable read omits them. The workers of a group hold the locks of its partitions.",
   positionals: {
-    key: { describe: "The lock; without it, all locks", completes: "key", directory: true },
+    key: { describe: "The lock; without it, all locks", completes: "key" },
   },
   options: {
     recursive: { type: "boolean", short: "r", describe: "Show all locks at and below KEY" },
@@ -64,7 +68,8 @@ export const who = defineCommand({
     ],
   ],
   async run(argv, context) {
-    const { key = "/", consistency, filter } = argv;
+    const { key: given = "/", consistency, filter } = argv;
+    const key = argv.recursive ? withoutSlash(given) : await lockKeyOf(given, context, consistency);
     const isMany = argv.recursive || key === "/";
     const all = await withClient(context, { session: "none" }, async (client) => {
       const locks = isMany ? await locksBelow(client, key, { consistency }) : [key];

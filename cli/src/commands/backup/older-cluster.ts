@@ -1,0 +1,63 @@
+import { isEtcdRole, savedAuthRecord } from "@quorate/common/backup/auth-records";
+import { levelOf } from "@quorate/common/feature-levels";
+import type { Quorate } from "@quorate/sdk";
+import { CommandFailure } from "../../errors/command-failure.js";
+import { exitCode } from "../../errors/exit-code.js";
+import { hasFeature } from "../cluster/feature-level.js";
+
+/** Users and roles that an error message names. */
+const NAMED_MAX = 20;
+
+/** The lowest feature level of a cluster that accepts these users and roles as they are. */
+export function requiredLevel(records: readonly string[]): number {
+  if (records.length === 0) return 1;
+  return levelOf(newerAccounts(records).length > 0 ? "etcdAuth" : "raisedRevisions");
+}
+
+/**
+ * The users and roles of a backup, in a form that the cluster supports.
+ *
+ * @throws CommandFailure that names those for which the cluster is too old.
+ */
+export async function supportedRecords(
+  client: Quorate,
+  records: readonly string[],
+  widenPrefixes: boolean,
+): Promise<readonly string[]> {
+  if (newerAccounts(records).length === 0 || (await hasFeature(client, "etcdAuth"))) return records;
+  const widened = records.map(withSubtreeRules);
+  const unsupported = newerAccounts(widenPrefixes ? widened : records);
+  if (unsupported.length === 0) return widened;
+  const names = unsupported.slice(0, NAMED_MAX).join(", ") + (unsupported.length > NAMED_MAX ? ", …" : "");
+  const advice =
+    newerAccounts(widened).length === 0
+      ? "use --widen-prefixes to convert their rules"
+      : "remove their range rules and special characters and make a new backup, or use --without-users";
+  throw new CommandFailure(
+    exitCode.failed,
+    `nothing was restored: this cluster is below feature level ${levelOf("etcdAuth")}, which is required for ${names}. Upgrade the cluster, or ${advice}`,
+  );
+}
+
+/** The users and roles that need the feature `etcdAuth`. */
+function newerAccounts(records: readonly string[]): string[] {
+  return records.map(savedAuthRecord).flatMap((saved) => {
+    if (saved?.kind !== "role" && saved?.kind !== "user") return [];
+    const isNewer = !/^[\w.-]{1,64}$/.test(saved.name) || (saved.kind === "role" && isEtcdRole(saved.record));
+    return isNewer ? `${saved.kind} ${JSON.stringify(saved.name)}` : [];
+  });
+}
+
+/** A role as an older cluster stores it when etcd clients grant the prefixes of directories. */
+function withSubtreeRules(line: string): string {
+  const saved = savedAuthRecord(line);
+  if (saved?.kind !== "role") return line;
+  const rules = saved.record.rules.map((rule) => {
+    const { deny, rights, key, end } = rule;
+    const directory = key.slice(0, -1);
+    const isDirectory = key.endsWith("/") && end === `${directory}0` && !/\$\{user\}/.test(key);
+    return isDirectory ? { deny, rights, key: directory, recursive: true } : rule;
+  });
+  const record = { administrator: saved.record.administrator, rules };
+  return JSON.stringify({ auth: "role", name: saved.name, record });
+}

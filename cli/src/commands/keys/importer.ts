@@ -1,0 +1,33 @@
+import type { ImportBatch, Quorate } from "@quorate/sdk";
+import { hasCode } from "../../errors/has-code.js";
+
+/** Attempts at a batch while other writes overtake its revision. Each doubles the distance. */
+const ATTEMPTS_MAX = 24;
+
+/** Writes keys with the revisions that they had in another cluster. */
+export class Importer {
+  readonly #client: Quorate;
+  /** The cluster's revision, as far as it is known. */
+  #revision = 0;
+
+  constructor(client: Quorate) {
+    this.#client = client;
+  }
+
+  /** Imports a batch at a revision above the cluster's. It is safe to repeat. */
+  async import(batch: Omit<ImportBatch, "revision">): Promise<void> {
+    const newest = Math.max(0, ...batch.changes.map(({ modRevision }) => modRevision));
+    for (let attempt = 0; ; attempt += 1) {
+      const revision = Math.max(this.#revision + 2 ** attempt, newest);
+      try {
+        this.#revision = await this.#client.importBatch({ ...batch, revision });
+        return;
+      } catch (error) {
+        // The cluster has written keys of its own, or has applied an attempt whose response was lost.
+        const isRetried = hasCode(error, "COMPACTED") || hasCode(error, "OUTCOME_UNKNOWN");
+        if (!isRetried || attempt === ATTEMPTS_MAX) throw error;
+        this.#revision = (await this.#client.list("/", { limit: 1, keysOnly: true })).revision;
+      }
+    }
+  }
+}

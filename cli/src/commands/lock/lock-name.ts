@@ -1,0 +1,43 @@
+import { isEtcdContender } from "@quorate/common/recipes/lock-queues";
+import { withoutSlash } from "../../arguments/option.js";
+import { withClient } from "../../client/client.js";
+import type { CommandContext } from "../../command.js";
+import { CommandFailure } from "../../errors/command-failure.js";
+import { exitCode } from "../../errors/exit-code.js";
+import { hasCode } from "../../errors/has-code.js";
+import { nameOfBytes } from "../keys/foreign-names.js";
+import { listAll } from "../keys/listing.js";
+
+/**
+ * The key of the lock or election that a user named. A trailing slash is dropped, with a warning: to etcd
+ * clients, `/a/` and `/a` are different locks.
+ *
+ * @throws CommandFailure while etcd clients hold or wait for the name with the slash.
+ */
+export async function lockKeyOf(
+  name: string,
+  context: CommandContext,
+  consistency?: "linearizable" | "serializable",
+): Promise<string> {
+  const key = withoutSlash(name);
+  if (key === name) return key;
+  const exact = nameOfBytes(Buffer.from(name));
+  const isInUse = await withClient(context, { session: "none" }, async (client) => {
+    const { nodes } = await listAll(client, exact, { keysOnly: true, consistency });
+    return nodes.some(({ entry }) => entry !== undefined && isEtcdContender(exact, entry));
+  }).catch((error: unknown) => {
+    // A server without the etcd API rejects such names.
+    if (hasCode(error, "INVALID_ARGUMENT")) return false;
+    throw error;
+  });
+  if (isInUse) {
+    throw new CommandFailure(
+      exitCode.usage,
+      `etcd clients are using ${name}, which is not the same lock as ${key}: specify ${exact} to share theirs`,
+    );
+  }
+  context.terminal.error(
+    `quorate: warning: dropping the trailing slash and using ${key}; to share ${name} with etcd clients, specify ${exact}`,
+  );
+  return key;
+}
