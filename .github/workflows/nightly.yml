@@ -35,11 +35,11 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        job: [seeds, mutations, etcd, upgrades, installs, containers]
+        job: [seeds, mutations, etcd, upgrades, pairings, installs, containers]
     steps:
       - uses: actions/checkout@v5
         with:
-          # The upgrades build released versions from the history.
+          # The upgrades and pairings build released versions from the history.
           fetch-depth: 0
           persist-credentials: false
       - uses: actions/setup-node@v5

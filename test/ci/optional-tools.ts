@@ -70,7 +70,7 @@ export const optionalTools: readonly OptionalTool[] = [
     path: "test/etcd/clients.ci.test.ts",
     title: "Python",
   }),
-  tool("go-etcd-client", hasGoClient),
+  tool("go-etcd-client", hasGoClient, { path: "test/etcd/go-driver/" }),
   tool("postgresql", () => postgresPrograms() !== undefined, {
     path: "test/gate/fence-gate.ci.test.ts",
     title: "PostgreSQL",

@@ -1,9 +1,8 @@
 import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { pathToFileURL } from "node:url";
 import { isDeepStrictEqual } from "node:util";
-import type * as Sdk from "@quorate/sdk";
 import { commandLine } from "../cli/cli-run.js";
+import { sdkOf, serverOf } from "./checkout.js";
 import { SingleNode } from "./node.js";
 import { type Probe, probes, type Subject } from "./probes.js";
 import { type Broken, placeOf } from "./released.js";
@@ -19,11 +18,10 @@ const TIMEOUT_MS = 60_000;
 
 /** Runs the probes on the server, SDK and command line that are built in `root`. `work` is a new folder. */
 export async function behaviourOf(root: string, work: string): Promise<Behaviour> {
-  const load = <Module>(file: string): Promise<Module> => import(pathToFileURL(join(root, file)).href);
-  const { connect } = await load<typeof Sdk>("sdk/dist/index.js");
+  const { connect } = await sdkOf(root);
   const { runCli, memoryTerminal } = await commandLine(root);
   mkdirSync(work);
-  const node = await SingleNode.start(join(work, "data"), [], join(root, "server", "bundle", "main.js"));
+  const node = await SingleNode.start(join(work, "data"), [], serverOf(root));
   try {
     await using client = await connect(node.endpoint, {
       requestTimeoutMs: TIMEOUT_MS,

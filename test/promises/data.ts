@@ -144,7 +144,7 @@ async function brokenContents(
 }
 
 /** Whether a value is the expected one; objects may have got more fields. */
-function includes(found: unknown, expected: unknown): boolean {
+export function includes(found: unknown, expected: unknown): boolean {
   if (typeof expected !== "object" || expected === null) return isDeepStrictEqual(found, expected);
   if (typeof found !== "object" || found === null) return false;
   if (Array.isArray(expected) && Array.isArray(found) && found.length !== expected.length) return false;

@@ -1,0 +1,43 @@
+import type { Quorate } from "@quorate/sdk";
+import { sleep } from "../../cluster/eventually.js";
+import type { Random } from "../../simulator/world/random.js";
+import { type History, now } from "./history.js";
+
+const options = { timeoutMs: 10_000 };
+
+/** Competes with the Go clients for their mutex or their election, until the signal is aborted. */
+export async function contend(
+  client: Quorate,
+  kind: "mutex" | "election",
+  history: History,
+  random: Random,
+  signal: AbortSignal,
+): Promise<void> {
+  const key = `/driver/${kind}`;
+  const round = async (): Promise<void> => {
+    let invokedAt = now();
+    await using fence = await (kind === "election"
+      ? client.campaign(key, "sdk", options)
+      : client[random.pick(["lock", "writeLock"] as const)](key, options));
+    const { token } = fence;
+    history.add({ kind: "lock", invokedAt, completedAt: now(), call: { f: "acquire", key, token } });
+    const leader = kind === "election" ? (await client.leader(key))?.token : token;
+    await sleep(random.integer(0, 100));
+    invokedAt = now();
+    await client.put("/driver/data", "sdk", { fence });
+    history.add({
+      kind: "lock",
+      invokedAt,
+      completedAt: now(),
+      call: { f: "write", key, token, accepted: true },
+    });
+    if (leader !== token)
+      history.add({ kind: "violation", text: `election: ${leader} is reported while ${token} leads` });
+    history.add({ kind: "covered", text: `sdk ${kind}` });
+  };
+  while (!signal.aborted) {
+    // Faults make calls fail. The run fails if no round succeeds.
+    await round().catch(() => undefined);
+    await sleep(random.integer(10, 100));
+  }
+}

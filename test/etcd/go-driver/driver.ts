@@ -1,0 +1,115 @@
+import { execFile, spawn } from "node:child_process";
+import { once } from "node:events";
+import { mkdtempSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { createInterface } from "node:readline";
+import { promisify } from "node:util";
+import { root } from "../../cli/cli-run.js";
+import { eventually, sleep } from "../../cluster/eventually.js";
+import { LocalCluster } from "../../cluster/local-cluster.js";
+import { sdkOf, serverOf } from "../../promises/checkout.js";
+import { Random } from "../../simulator/world/random.js";
+import { goEnvironment } from "../ecosystem/clients/clients.js";
+import { EtcdProcess } from "../etcd-process.js";
+import { contend } from "./contenders.js";
+import { injectFaults } from "./faults.js";
+import { History } from "./history.js";
+
+/** The sources of the Go program. */
+export const GO_SOURCES = join(root, "test/etcd/go-driver/client");
+
+const goFeatures = [
+  ...["mutex", "locker", "election", "resumed election", "lease", "watch"],
+  ...["stm snapshot", "stm serializable", "stm repeatable", "stm committed"],
+];
+
+/** How long every feature has to succeed once more, at the end of a run. */
+const RECOVERY_MS = 120_000;
+
+export interface DriverOptions {
+  /** Determines the choices of clients and faults, but not their timing. */
+  readonly seed: number;
+  readonly durationMs: number;
+}
+
+/** Runs the Go clients against the etcd on PATH, which shows that the driver's expectations are etcd's. */
+export async function driveEtcd({ seed, durationMs }: DriverOptions): Promise<History> {
+  await using etcd = await EtcdProcess.start({ "unsafe-no-fsync": "false" });
+  const history = new History();
+  await withGoClients([etcd.endpoint], seed, history, async () => {
+    await sleep(durationMs);
+    await expectProgress(history, goFeatures);
+  });
+  return history;
+}
+
+/** Runs the Go clients and SDK contenders against three nodes of a built checkout. */
+export async function driveQuorate(
+  { seed, durationMs }: DriverOptions,
+  hasFaults: boolean,
+  checkout = root,
+): Promise<History> {
+  await using cluster = await LocalCluster.start({
+    etcd: true,
+    proxied: hasFaults,
+    program: serverOf(checkout),
+  });
+  const { connect } = await sdkOf(checkout);
+  await using client = await connect(cluster.endpoints, {
+    sessionTtlMs: 5_000,
+    connectTimeoutMs: 30_000,
+    onStateChange: () => undefined,
+  });
+  const [history, random, stop] = [new History(), new Random(seed), new AbortController()];
+  await withGoClients(cluster.etcdEndpoints, seed, history, async () => {
+    const contenders = (["mutex", "election"] as const).map((kind, at) =>
+      contend(client, kind, history, random.fork(at), stop.signal),
+    );
+    try {
+      await (hasFaults ? injectFaults(cluster, history, random, durationMs) : sleep(durationMs));
+      await expectProgress(history, [...goFeatures, "sdk mutex", "sdk election"]);
+    } finally {
+      stop.abort();
+      await Promise.all(contenders);
+    }
+  });
+  await cluster.waitForAgreement();
+  return history;
+}
+
+async function expectProgress(history: History, features: readonly string[]): Promise<void> {
+  const before = new Map(history.coverage);
+  const stuck = (): string[] => features.filter((name) => history.coverage.get(name) === before.get(name));
+  await eventually(() => stuck().length === 0, "progress", RECOVERY_MS).catch(() =>
+    history.add({ kind: "violation", text: `liveness: no progress of ${stuck().join(", ")}` }),
+  );
+}
+
+async function withGoClients(
+  endpoints: readonly string[],
+  seed: number,
+  history: History,
+  work: () => Promise<void>,
+): Promise<void> {
+  const folder = mkdtempSync(join(tmpdir(), "quorate-go-driver-"));
+  try {
+    const program = join(folder, "client");
+    await promisify(execFile)("go", ["build", "-o", program], { cwd: GO_SOURCES, env: goEnvironment() });
+    const child = spawn(program, [endpoints.join(), String(seed)]);
+    const closed = once(child, "close");
+    let log = "";
+    child.stderr.on("data", (text) => {
+      log = (log + text).slice(-4_000);
+    });
+    createInterface(child.stdout).on("line", (line) => history.add(JSON.parse(line)));
+    await work().catch((error: unknown) => {
+      child.kill();
+      throw error;
+    });
+    child.stdin.end();
+    if ((await closed)[0] !== 0) throw new Error(`the Go program failed:\n${log}`);
+  } finally {
+    rmSync(folder, { recursive: true });
+  }
+}

@@ -1,0 +1,46 @@
+import { sleep } from "../../cluster/eventually.js";
+import type { LocalCluster } from "../../cluster/local-cluster.js";
+import type { Random } from "../../simulator/world/random.js";
+import type { History } from "./history.js";
+
+/** Begins a fault at one node, and returns the function that ends it. */
+type Fault = (cluster: LocalCluster, node: number) => Promise<() => void>;
+
+const faults: Readonly<Record<string, Fault>> = {
+  async kill(cluster, node) {
+    await cluster.kill(node);
+    return () => cluster.launch(node);
+  },
+  async pause(cluster, node) {
+    cluster.signal(node, "SIGSTOP");
+    return () => cluster.signal(node, "SIGCONT");
+  },
+  async partition(cluster, node) {
+    const links = cluster.endpoints.flatMap((_, other) =>
+      other === node ? [] : [cluster.proxy(node, other), cluster.proxy(other, node)],
+    );
+    for (const link of links) link.freeze();
+    return () => {
+      for (const link of links) link.open();
+    };
+  },
+};
+
+/** Injects one fault after another for this long, mostly at the leader. Some outlast the clients' leases. */
+export async function injectFaults(
+  cluster: LocalCluster,
+  history: History,
+  random: Random,
+  durationMs: number,
+): Promise<void> {
+  for (const endMs = performance.now() + durationMs; performance.now() < endMs; ) {
+    for (const [name, begin] of random.shuffled(Object.entries(faults))) {
+      await sleep(random.integer(2_000, 6_000));
+      const node = random.chance(0.5) ? await cluster.waitForLeader() : random.integer(0, cluster.size - 1);
+      const heal = await begin(cluster, node);
+      await sleep(random.integer(500, 7_000));
+      heal();
+      history.add({ kind: "covered", text: name });
+    }
+  }
+}

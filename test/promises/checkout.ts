@@ -1,0 +1,50 @@
+import { execFileSync } from "node:child_process";
+import { cpSync, existsSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join, resolve } from "node:path";
+import { pathToFileURL } from "node:url";
+import type * as Sdk from "@quorate/sdk";
+import { root } from "../cli/cli-run.js";
+import { releasedVersions, unpack } from "./released.js";
+
+const git = (...args: string[]): string => execFileSync("git", args, { cwd: root, encoding: "utf8" });
+
+/** The server program of a built checkout. */
+export const serverOf = (checkout: string): string => join(checkout, "server", "bundle", "main.js");
+
+/** The SDK of a built checkout. */
+export function sdkOf(checkout: string): Promise<typeof Sdk> {
+  return import(pathToFileURL(join(checkout, "sdk", "dist", "index.js")).href);
+}
+
+/** The newest release in the git history. One that is recorded but not tagged yet does not count. */
+export function previousRelease(): string {
+  const versions = releasedVersions().map(({ version }) => version);
+  const commit = git("rev-list", "-1", "--abbrev-commit", "--ignore-missing", ...versions, "--").trim();
+  if (commit === "") throw new Error("the git history has no release: run `git fetch --unshallow --tags`");
+  return commit;
+}
+
+/**
+ * The path of a built checkout. A commit or tag is built in a folder that is removed when the process exits.
+ */
+export function checkoutOf(version: string): string {
+  if (existsSync(serverOf(version))) return resolve(version);
+  const folder = mkdtempSync(join(tmpdir(), "quorate-release-"));
+  process.on("exit", () => rmSync(folder, { recursive: true, force: true }));
+  console.error(`building ${version}…`);
+  const archive = join(folder, "source.tar.gz");
+  git("archive", "--output", archive, version);
+  unpack(archive, folder);
+  const run = (program: string, ...args: string[]) =>
+    execFileSync(program, args, { cwd: folder, stdio: ["ignore", 2, 2] });
+  run("npm", "ci", "--ignore-scripts", "--no-audit", "--no-fund");
+  // Compiling SQLite takes minutes.
+  const sqlite = (checkout: string, file: string): string =>
+    join(checkout, "node_modules", "better-sqlite3", file);
+  if (readFileSync(sqlite(root, "package.json")).equals(readFileSync(sqlite(folder, "package.json")))) {
+    cpSync(sqlite(root, "build"), sqlite(folder, "build"), { recursive: true });
+  }
+  run(process.execPath, "scripts/prepare.mjs");
+  return folder;
+}

@@ -1,0 +1,18 @@
+import { includes } from "../data.js";
+import type { Results } from "./pairing.js";
+
+/** The checks that succeeded in `before`, and now fail or return something else. New fields are allowed. */
+export function regressions(before: Results, now: Results): string[] {
+  return [...before].flatMap(([name, expected]) => {
+    if ("error" in expected) return [];
+    const found = now.get(name) ?? { error: "the scenario failed before this check" };
+    if ("error" in found) return `${name}: ${found.error}`;
+    if (includes(found.value, expected.value)) return [];
+    return `${name}: ${JSON.stringify(found.value)} instead of ${JSON.stringify(expected.value)}`;
+  });
+}
+
+/** The checks that fail. */
+export function failures(results: Results): string[] {
+  return [...results].flatMap(([name, result]) => ("error" in result ? `${name}: ${result.error}` : []));
+}
