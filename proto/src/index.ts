@@ -1,6 +1,6 @@
 // Everything generated from the definitions here, its binding to grpc-js, and what error codes and failed
 // connections mean.
-export { connectionProblem } from "./connection-problem.js";
+export { connectionProblem, unansweredWithoutTls } from "./connection-problem.js";
 export {
   type ErrorDefinition,
   errorDefinitions,

@@ -36,7 +36,7 @@ import { addAdministrationService } from "./transport/administration.js";
 import { withoutFrames } from "./transport/dialling.js";
 import type { FramedService } from "./transport/frames/framed-service.js";
 import { addInspectionService } from "./transport/inspect-call.js";
-import { peerChannelOptions } from "./transport/peer-link.js";
+import { peerChannelOptions } from "./transport/peer-channel.js";
 import { addPeerService } from "./transport/peer-service.js";
 import { VERSION } from "./version.js";
 
@@ -252,7 +252,7 @@ class Server implements RunningServer {
     const { options, logger, ports, onFatal } = this.#parts;
     const dialling = options.peerFrames === "on" ? ports.peers.dialling : withoutFrames(ports.peers.dialling);
     this.#membership = new NodeStartup(node, identity, this.#directory, logger, dialling);
-    this.#membership.begin().catch(async (error: unknown) => {
+    this.#membership.begin(onFatal).catch(async (error: unknown) => {
       // The cluster rejected the node before it took part, so the directory is left as it was found.
       if (error instanceof UnusableDataDirectory && identity.standing === "fresh") {
         await this.#cleanUp(() => emptyDataDirectory(this.#directory, identity));

@@ -4,6 +4,7 @@ import type { Identity } from "../storage/identity/identity-file.js";
 import type { Dialling } from "../transport/dialling.js";
 import { Peers } from "../transport/peers.js";
 import { ClusterBootstrap } from "./bootstrap/cluster-bootstrap.js";
+import { survivorCheck } from "./bootstrap/survivor-check.js";
 import type { Node } from "./node.js";
 
 /** Takes a node from listening to taking part in its cluster: at once, or when a new cluster has formed. */
@@ -29,7 +30,7 @@ export class NodeStartup {
    * Resolves when the node takes part. The other nodes must be able to reach this one by then.
    * @throws UnusableDataDirectory when the node has lost the data directory that its cluster knows it by.
    */
-  async begin(): Promise<void> {
+  async begin(onFatal: (error: unknown) => void): Promise<void> {
     const node = this.#node;
     const identity = this.#identity;
     const logger = this.#logger;
@@ -38,9 +39,9 @@ export class NodeStartup {
     const [nonce = "", ...before] = identity.nonces;
     const life = { number: identity.starts, nonce, before };
     const self = { clusterId, from: memberId, incarnation, life, timing: node.peerCalls.admission.timing };
+    const handshake = { ...self, address: node.peerAddress, readdressed: false };
     if (standing === "fresh" && founders.length > 0) {
       const others = node.memberList.peersOf(node.memberList.applied.configuration);
-      const handshake = { ...self, address: node.peerAddress, readdressed: false };
       this.#bootstrap = new ClusterBootstrap({
         others,
         handshake,
@@ -59,11 +60,15 @@ export class NodeStartup {
       // lost.
       this.#directory.identityFile.write({ ...identity, standing: "formed" });
     }
+    const { memberList } = node;
+    node.peerCalls.onMistaken = survivorCheck({ identity, memberList, handshake, dialling, onFatal });
     node.start(
       new Peers({
         self,
         logger,
         dialling,
+        evidenceOf: (peer) => ({ historyId: memberList.historyId, incarnation: memberList.incarnationOf(peer) ?? "" }),
+        lastSeen: memberList,
         onLost: (peer) => node.peerCalls.lost(peer),
         onBroken: (peer) => node.peerCalls.broken(peer),
         onDisconnected: (peer) => node.peerCalls.disconnected(peer),

@@ -443,6 +443,14 @@ export class Node {
     return this.memberList.ownAddress(this.#raft.configuration);
   }
 
+  /** The members that this node cannot connect to, and why. */
+  get linkProblems(): { readonly peer: string; readonly address: string; readonly problem: string }[] {
+    return this.#raft.configuration.members.flatMap(({ id, name }) => {
+      const link = this.#parts.outbox.link(id);
+      return link?.problem === undefined ? [] : { peer: name, address: link.address, problem: link.problem };
+    });
+  }
+
   /** The name of a member; undefined when there never was one with that id, as far as this node knows. */
   memberName(id: number): string | undefined {
     return this.memberList.knownName(id);

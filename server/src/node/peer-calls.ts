@@ -1,5 +1,5 @@
 import type { AdministerResponse, PeerMessage, SendSnapshotRequest } from "@quorate/proto";
-import type { Admission } from "../transport/handshake.js";
+import type { Admission, Caller } from "../transport/handshake.js";
 import type { PeerLink } from "../transport/peer-link.js";
 import type { PeerReceiver } from "../transport/peer-service.js";
 import type { SnapshotProgress } from "../transport/snapshot-service.js";
@@ -11,6 +11,8 @@ import type { AdministeredChange } from "./members/administration.js";
 export class PeerCalls implements PeerReceiver {
   /** What the peer port needs to admit callers. */
   readonly admission: Admission;
+  /** Called when a member of another cluster mistakes this node for one of its own. */
+  onMistaken: Admission["mistakenBy"] = () => undefined;
   readonly #parts: NodeAssembly;
   readonly #absence: () => string | undefined;
 
@@ -19,7 +21,7 @@ export class PeerCalls implements PeerReceiver {
     const { options, memberList, raft } = parts;
     this.#parts = parts;
     this.#absence = absence;
-    this.admission = admissionOf(options, memberList, absence, () => raft.leader);
+    this.admission = admissionOf(options, memberList, absence, () => raft.leader, (id, address) => this.onMistaken(id, address));
   }
 
   receive(from: number, messages: readonly PeerMessage[]): void {
@@ -28,8 +30,8 @@ export class PeerCalls implements PeerReceiver {
   }
 
   /** A caller began to send. An entry that this node lacks may have made it a member. */
-  greeted(from: number, address: string, readdressed: boolean): void {
-    this.#parts.outbox.peers?.greeted(from, address, readdressed);
+  greeted(caller: Caller, source: string): void {
+    this.#parts.outbox.peers?.accepted(caller, source);
   }
 
   /** The outgoing connection to a peer; undefined while this node does not take part in the cluster. */

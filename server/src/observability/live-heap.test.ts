@@ -7,7 +7,7 @@ it("counts buffers outside the heap against the memory limit of the container", 
   collectGarbage();
   const { rss, heapUsed, external } = process.memoryUsage();
   const limitBytes = 4 * (rss + heapUsed + external);
-  const contained = new LiveHeap(limitBytes);
+  const contained = new LiveHeap(0, limitBytes);
   const free = contained.freeBytes;
   expect(free).toBeLessThan(limitBytes);
   // Their pages are never touched, so they take no real memory.
@@ -16,7 +16,7 @@ it("counts buffers outside the heap against the memory limit of the container", 
     () => new Uint8Array(64 * MIB),
   );
   expect(contained.freeBytes).toBeLessThan(0);
-  expect(new LiveHeap(0).freeBytes).toBeGreaterThan(0);
+  expect(new LiveHeap(0, 0).freeBytes).toBeGreaterThan(0);
   // Keeps the buffers alive until here.
   values.length = 0;
 });

@@ -2,12 +2,6 @@ import { constants, type PerformanceEntry, PerformanceObserver } from "node:perf
 import { getHeapStatistics, setFlagsFromString } from "node:v8";
 import { runInNewContext } from "node:vm";
 
-/**
- * The part of V8's heap limit that is for young objects, by default: long-lived ones cannot use it. Four
- * times as much makes a node no faster on two processors, and neither does `--no-parallel-scavenge`.
- */
-const YOUNG_BYTES = 3 * 16 * 1024 * 1024;
-
 /** Below this share of the heap, it does not matter how much of it is garbage. */
 const AMPLE_SHARE = 0.6;
 
@@ -25,6 +19,7 @@ interface Usage {
  * The resident size would not do: it does not fall when keys are deleted.
  */
 export class LiveHeap {
+  readonly #youngBytes: number;
   readonly #containerBytes: number;
   /** What the process takes besides heap and buffers: its code, stacks and libraries. */
   readonly #fixedBytes: number;
@@ -34,8 +29,12 @@ export class LiveHeap {
   #observing = false;
   #afterCollection: number | undefined;
 
-  /** `containerBytes` is the memory limit of the process; 0 for none. */
-  constructor(containerBytes: number = process.constrainedMemory() ?? 0) {
+  /**
+   * `youngBytes` is the part of the heap limit that long-lived objects cannot use. `containerBytes` is the
+   * memory limit of the process; 0 for none.
+   */
+  constructor(youngBytes: number, containerBytes: number = process.constrainedMemory() ?? 0) {
+    this.#youngBytes = youngBytes;
     this.#containerBytes = containerBytes || Number.POSITIVE_INFINITY;
     const { rss, heapTotal, external } = process.memoryUsage();
     this.#fixedBytes = Math.max(0, rss - heapTotal - external);
@@ -77,7 +76,7 @@ export class LiveHeap {
   #usages(): Usage[] {
     const { used_heap_size: heapBytes, heap_size_limit, external_memory } = getHeapStatistics();
     return [
-      { usedBytes: heapBytes, limitBytes: heap_size_limit - YOUNG_BYTES },
+      { usedBytes: heapBytes, limitBytes: heap_size_limit - this.#youngBytes },
       { usedBytes: this.#fixedBytes + heapBytes + external_memory, limitBytes: this.#containerBytes },
     ];
   }

@@ -9,6 +9,7 @@ export type NodeInfo = Pick<
   | "leaderEndpoint"
   | "leaderlessMs"
   | "leadership"
+  | "linkProblems"
   | "logPendingMs"
   | "progress"
   | "logWrites"

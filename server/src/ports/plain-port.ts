@@ -5,13 +5,14 @@ import { type Dialling, plainDialling } from "../transport/dialling.js";
 import type { ExtraProtocol, Port } from "../transport/port.js";
 import type { ConnectionBounds, GrpcPortName } from "./connection-bounds.js";
 import { listenAt } from "./listening.js";
+import { lookupOf } from "./name-lookup.js";
 import { type PortConnections, portConnections } from "./port-connections.js";
 
 /** A port without TLS. */
 export class PlainPort implements Port {
-  readonly dialling: Dialling = (address) => {
-    const at = hostAndPort(address);
-    return { ...plainDialling(address), connect: at && (() => connect({ ...at, noDelay: true })) };
+  readonly dialling: Dialling = (address, target = address) => {
+    const at = hostAndPort(target);
+    return { ...plainDialling(address), lookup: lookupOf(address), connect: at && (() => connect({ ...at, noDelay: true })) };
   };
   readonly #name: GrpcPortName;
   readonly #connections: ConnectionBounds;

@@ -1,7 +1,7 @@
 import { isIP } from "node:net";
 import { connect, createServer, type TLSSocket, type TlsOptions, type Server as TlsServer } from "node:tls";
 import type { Server } from "@grpc/grpc-js";
-import { expectedServer } from "@quorate/proto";
+import { expectedServer, hostOf } from "@quorate/proto";
 import type { Logger } from "pino";
 import { bounds } from "../bounds.js";
 import { hostAndPort, type ListenAddress } from "../options/addresses.js";
@@ -12,6 +12,7 @@ import type { ConnectionBounds, GrpcPortName } from "./connection-bounds.js";
 import { Connections } from "./connections.js";
 import { DiallingCredentials } from "./dialling-credentials.js";
 import { listenAt } from "./listening.js";
+import { lookupOf } from "./name-lookup.js";
 import { type PortConnections, portConnections } from "./port-connections.js";
 
 /**
@@ -98,21 +99,21 @@ export class SecurePort implements Port {
     return secured;
   }
 
-  readonly dialling: Dialling = (address) => {
+  readonly dialling: Dialling = (address, target = address) => {
     this.#follow();
     const { verify, options } = expectedServer(address);
     const credentials = new DiallingCredentials(this.#files, this.#connections, verify);
-    const at = hostAndPort(address);
-    return { credentials, options, connect: at && (() => this.#connect(at, verify)) };
+    const at = hostAndPort(target);
+    return { credentials, options, lookup: lookupOf(address), connect: at && (() => this.#connect(at, hostOf(address), verify)) };
   };
 
   /** What is written to the socket waits until the server's certificate is verified, and not revoked. */
-  #connect({ host, port }: ListenAddress, verify: ReturnType<typeof expectedServer>["verify"]): TLSSocket {
+  #connect({ host, port }: ListenAddress, name: string, verify: ReturnType<typeof expectedServer>["verify"]): TLSSocket {
     const socket = connect({
       ...this.#files.current.context,
       host,
       port,
-      ...(isIP(host) === 0 ? { servername: host } : {}),
+      ...(isIP(name) === 0 ? { servername: name } : {}),
       ...verify,
       rejectUnauthorized: true,
     });

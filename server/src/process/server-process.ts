@@ -11,6 +11,7 @@ import { MemberNames } from "../observability/member-names.js";
 import { tracesWanted } from "../observability/traces-wanted.js";
 import type { Tracing } from "../observability/tracing.js";
 import { TurnMeter } from "../observability/turn-meter.js";
+import { youngGenerationBytes } from "../observability/young-generation.js";
 import type { Issuer } from "../operations/auth/callers.js";
 import { ConfigurationError, NotThereYet } from "../options/configuration-error.js";
 import { readOptions } from "../options/read-options.js";
@@ -114,7 +115,7 @@ async function serve(
     names,
     auditSink: auditLog,
     issuer: await issuerOf(options, logger),
-    heap: new LiveHeap(),
+    heap: new LiveHeap(await youngGenerationBytes()),
     tracer,
     backUp,
     logLevels,

@@ -1,5 +1,5 @@
 import { create } from "@bufbuild/protobuf";
-import type { Client, handleUnaryCall, Server, ServiceError } from "@grpc/grpc-js";
+import type { handleUnaryCall, Server } from "@grpc/grpc-js";
 import {
   type AcquaintRequest,
   AcquaintRequestSchema,
@@ -9,12 +9,14 @@ import {
   PeerService,
 } from "@quorate/proto";
 import type { Logger } from "pino";
+import type { Dialling } from "./dialling.js";
+import { callOnce } from "./peer-channel.js";
 import { type Admission, type Handshake, handshakeMetadata, identify } from "./handshake.js";
 
 const { acquaint: method } = grpcServiceDefinition(PeerService);
 
-/** Milliseconds that one call may take. */
-const ACQUAINT_MAX_MS = 1_000;
+/** Milliseconds that one call may take, including its connection. */
+const ACQUAINT_MAX_MS = 3_000;
 
 /**
  * Adds the call by which a new node introduces itself. It is answered even before this node takes part: all
@@ -28,7 +30,7 @@ export function addAcquaintanceService(
   acquaint: (id: number, incarnation: string) => string,
 ): void {
   const answer: handleUnaryCall<AcquaintRequest, AcquaintResponse> = (call, callback) => {
-    const caller = identify(call, admission);
+    const caller = identify(call, admission, { isEmpty: true });
     if ("code" in caller) {
       logger.warn({ caller: call.getPeer(), reason: caller.details }, "rejected a call on the peer port");
       callback(caller);
@@ -41,22 +43,15 @@ export function addAcquaintanceService(
 }
 
 /**
- * Introduces this node to a peer. Resolves to the incarnation under which the peer knows it; rejects with a
- * ServiceError.
+ * Introduces this node to a peer. Resolves to the incarnation under which the peer knows it; rejects as
+ * `callOnce` does.
  */
-export function askAcquaintance(client: Client, handshake: Handshake): Promise<string> {
-  return new Promise((resolve, reject) => {
-    client.makeUnaryRequest<AcquaintRequest, AcquaintResponse>(
-      method.path,
-      method.requestSerialize,
-      method.responseDeserialize,
-      create(AcquaintRequestSchema),
-      handshakeMetadata(handshake),
-      { deadline: Date.now() + ACQUAINT_MAX_MS },
-      (error: ServiceError | null, response?: AcquaintResponse) => {
-        if (response !== undefined) resolve(response.incarnation);
-        else reject(error ?? new Error("no response"));
-      },
-    );
+export async function askAcquaintance(address: string, dialling: Dialling, handshake: Handshake): Promise<string> {
+  const { incarnation } = await callOnce(address, dialling, {
+    method,
+    request: create(AcquaintRequestSchema),
+    metadata: handshakeMetadata(handshake),
+    timeoutMs: ACQUAINT_MAX_MS,
   });
+  return incarnation;
 }

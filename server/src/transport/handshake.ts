@@ -1,6 +1,8 @@
 import type { PeerCertificate } from "node:tls";
 import { Metadata, type ServerUnaryCall, status } from "@grpc/grpc-js";
 import { idText } from "../raft/index.js";
+import { addEvidence, type ClusterEvidence, compareEvidence } from "./cluster-evidence.js";
+import { hasStatus, trailerOf } from "./peer-channel.js";
 import { lifeText, lineageText, parseLife, type StartLineage } from "./life.js";
 import { judgeCertificate, type KnownNames } from "./member-certificate.js";
 
@@ -31,11 +33,18 @@ export interface Handshake {
   readonly life?: StartLineage;
   /** The caller's. Some versions do not send it. */
   readonly timing?: Timing;
+  /** What the caller knows about the called node at the time of a call. */
+  readonly evidence?: () => ClusterEvidence;
 }
 
 /** A peer whose call was accepted. */
 export interface Caller {
   readonly id: number;
+  /**
+   * Whether it has shown that it belongs to this very cluster. Invariant: no other caller that has data gets a
+   * refusal that stops it permanently.
+   */
+  readonly isVerified: boolean;
   readonly incarnation: string;
   readonly address: string;
   readonly readdressed: boolean;
@@ -61,10 +70,14 @@ export interface Refusal {
 }
 
 /** What a node knows about its possible callers. */
-export interface Admission extends KnownNames {
+export interface Admission extends KnownNames, ClusterEvidence {
   readonly clusterId: number;
   readonly self: number;
   readonly timing: Timing;
+  /** The incarnation under which a current or former member is known. */
+  incarnationOf(id: number): string | undefined;
+  /** Called when a member of another cluster mistakes this node for one of its own. */
+  mistakenBy(id: number, address: string): void;
   /** Another incarnation than this one under which the member is known; undefined if there is none. */
   otherIncarnationOf(id: number, incarnation: string): string | undefined;
   /**
@@ -85,13 +98,17 @@ export interface Admission extends KnownNames {
 /** How many callers with unsettled certificates are remembered: more than any cluster has members. */
 const UNSETTLED_MAX = 64;
 
+const UNVERIFIED = "The caller may instead belong to another installation with the same names and token";
+
 const LIFE_KEY = "quorate-life";
 const TIMING_KEY = "quorate-timing";
+const VERIFIED_KEY = "quorate-verified";
 const REMOVED_KEY = "quorate-removed";
 
 /** The final refusal of a caller that was removed from the cluster. */
-export function removal(clusterId: number, id: number): Refusal {
+export function removal(clusterId: number, id: number, isVerified = true): Refusal {
   const metadata = new Metadata();
+  if (isVerified) metadata.set(VERIFIED_KEY, "1");
   // A proxy may return the same status code. Only this metadata makes a member stop for good.
   metadata.set(REMOVED_KEY, `${clusterId}/${id}`);
   return {
@@ -101,14 +118,19 @@ export function removal(clusterId: number, id: number): Refusal {
   };
 }
 
-/** Whether a call failed because this very caller was removed from the cluster. */
-export function isRemoval(
-  error: unknown,
-  { clusterId, from }: Pick<Handshake, "clusterId" | "from">,
-): boolean {
-  if (!(error instanceof Error) || !("code" in error) || !("metadata" in error)) return false;
-  if (error.code !== status.PERMISSION_DENIED || !(error.metadata instanceof Metadata)) return false;
-  return error.metadata.get(REMOVED_KEY)[0] === `${clusterId}/${from}`;
+/** Whether a node of the caller's own cluster rejected a call because the caller was removed. */
+export function isRemoval(error: unknown, caller: Pick<Handshake, "clusterId" | "from">): boolean {
+  return isFromOwnCluster(error) && reportsRemoval(error, caller);
+}
+
+/** The same from any node. This is enough only for a caller that has no data to lose. */
+export function reportsRemoval(error: unknown, { clusterId, from }: Pick<Handshake, "clusterId" | "from">): boolean {
+  return hasStatus(error, status.PERMISSION_DENIED) && trailerOf(error, REMOVED_KEY) === `${clusterId}/${from}`;
+}
+
+/** Older versions send final refusals to the nodes of any cluster, and do not mark them. */
+function isFromOwnCluster(error: unknown): boolean {
+  return trailerOf(error, VERIFIED_KEY) !== undefined;
 }
 
 const ESTRANGED_KEY = "quorate-estranged";
@@ -118,7 +140,9 @@ const ESTRANGED_KEY = "quorate-estranged";
  * another directory, or has heard a newer copy of it.
  */
 export function estrangement(clusterId: number, caller: Caller, details: string): Refusal {
+  if (!caller.isVerified) return refuse(`${details}. ${UNVERIFIED}`);
   const metadata = new Metadata();
+  metadata.set(VERIFIED_KEY, "1");
   metadata.set(ESTRANGED_KEY, estrangementText(clusterId, caller.id, caller.incarnation, caller.life));
   return { code: status.FAILED_PRECONDITION, details, metadata };
 }
@@ -138,10 +162,7 @@ export function isEstrangement(
   error: unknown,
   { clusterId, from, incarnation, life }: Pick<Handshake, "clusterId" | "from" | "incarnation" | "life">,
 ): boolean {
-  if (!(error instanceof Error) || !("metadata" in error) || !(error.metadata instanceof Metadata))
-    return false;
-  const told = error.metadata.get(ESTRANGED_KEY)[0];
-  return told === estrangementText(clusterId, from, incarnation, life);
+  return isFromOwnCluster(error) && trailerOf(error, ESTRANGED_KEY) === estrangementText(clusterId, from, incarnation, life);
 }
 
 function estrangementText(
@@ -163,6 +184,7 @@ export function handshakeMetadata(handshake: Handshake): Metadata {
   metadata.set("quorate-address", handshake.address);
   if (handshake.readdressed) metadata.set("quorate-readdressed", "1");
   if (handshake.life !== undefined) metadata.set(LIFE_KEY, lineageText(handshake.life));
+  if (handshake.evidence !== undefined) addEvidence(metadata, handshake.evidence());
   const { timing } = handshake;
   if (timing !== undefined) metadata.set(TIMING_KEY, `${timing.heartbeatMs}/${timing.electionTimeoutMs}`);
   return metadata;
@@ -205,10 +227,10 @@ export function heed(admission: Admission, caller: Caller, life: StartLineage): 
 
 /**
  * Who the caller claims to be, if it belongs to this cluster and means this node, and its certificate, if it
- * has one, agrees. Its incarnation is not checked.
+ * has one, agrees. Its incarnation is not checked. `isEmpty` is for calls that only a node without data makes.
  */
-export function identify(call: IncomingCall, admission: Admission): Caller | Refusal {
-  const caller = claimed(call.metadata, admission);
+export function identify(call: IncomingCall, admission: Admission, { isEmpty = false } = {}): Caller | Refusal {
+  const caller = claimed(call.metadata, admission, isEmpty);
   if ("code" in caller) return caller;
   const { sslPeerCertificate: certificate } = call.getAuthContext();
   return certificate === undefined ? caller : certified(caller, certificate, admission);
@@ -233,7 +255,7 @@ function certified(caller: Caller, certificate: PeerCertificate, admission: Admi
   return verdict === "its own" ? settled : { ...settled, unsettled: certificate };
 }
 
-function claimed(metadata: Metadata, admission: Admission): Caller | Refusal {
+function claimed(metadata: Metadata, admission: Admission, isEmpty: boolean): Caller | Refusal {
   const text = (key: string): string => String(metadata.get(key)[0] ?? "");
   const number = (key: string): number => Number(metadata.get(key)[0] ?? Number.NaN);
   if (number("quorate-protocol") !== PEER_PROTOCOL) {
@@ -251,7 +273,7 @@ function claimed(metadata: Metadata, admission: Admission): Caller | Refusal {
   const meant = number("quorate-to");
   if (meant !== self) {
     return refuse(
-      `this node is member ${idText(self)}, but the caller wanted member ${idText(meant)}: check the addresses`,
+      `this node is member ${idText(self)}, but the caller wanted member ${idText(meant)}: check the addresses and DNS`,
     );
   }
   const from = number("quorate-from");
@@ -259,8 +281,17 @@ function claimed(metadata: Metadata, admission: Admission): Caller | Refusal {
   if (!Number.isSafeInteger(from) || from <= 0 || from === self || !/^[0-9a-f]{1,32}$/.test(incarnation)) {
     return refuse(`member ${idText(from)} with incarnation "${incarnation}" does not belong to this cluster`);
   }
+  const evidence = compareEvidence(metadata, admission);
+  if (evidence === "different") {
+    admission.mistakenBy(from, text("quorate-address"));
+    return refuse(
+      `this node is not the member ${idText(self)} that the caller knows: it has lost its data directory, or belongs to another installation and has taken over the address`,
+    );
+  }
+  const isVerified = evidence === "same" || admission.incarnationOf(from) === incarnation;
   if (admission.isRemoved(from)) {
-    return removal(clusterId, from);
+    const removed = removal(clusterId, from, isVerified);
+    return isVerified || isEmpty ? removed : refuse(`${removed.details}. ${UNVERIFIED}`);
   }
   const said = text(LIFE_KEY);
   const life = parseLife(said);
@@ -272,6 +303,7 @@ function claimed(metadata: Metadata, admission: Admission): Caller | Refusal {
   const readdressed = text("quorate-readdressed") === "1";
   return {
     id: from,
+    isVerified,
     incarnation,
     address: text("quorate-address"),
     readdressed,

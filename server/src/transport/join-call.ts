@@ -1,16 +1,14 @@
 import { create } from "@bufbuild/protobuf";
-import { Metadata, type ServiceError, status } from "@grpc/grpc-js";
+import { Metadata, status } from "@grpc/grpc-js";
 import {
   ClusterService,
-  connectionProblem,
   grpcServiceDefinition,
-  type JoinRequest,
   JoinRequestSchema,
   type JoinResponse,
   metadataNames,
 } from "@quorate/proto";
 import type { Dialling } from "./dialling.js";
-import { dialledClient } from "./peer-link.js";
+import { callOnce, callProblem, hasStatus, trailerOf } from "./peer-channel.js";
 
 const { join: method } = grpcServiceDefinition(ClusterService);
 
@@ -36,33 +34,24 @@ export async function askToJoin(
   },
   dialling: Dialling,
 ): Promise<JoinAnswer> {
-  const client = dialledClient(endpoint, dialling);
   try {
-    return await new Promise<JoinAnswer>((resolve) => {
-      client.makeUnaryRequest<JoinRequest, JoinResponse>(
-        method.path,
-        method.requestSerialize,
-        method.responseDeserialize,
-        create(JoinRequestSchema, request),
-        new Metadata(),
-        { deadline: Date.now() + JOIN_MAX_MS },
-        (error: ServiceError | null, response?: JoinResponse) => {
-          if (response !== undefined) resolve({ kind: "answered", response });
-          else resolve(answerOf(error));
-        },
-      );
+    const response = await callOnce(endpoint, dialling, {
+      method,
+      request: create(JoinRequestSchema, request),
+      metadata: new Metadata(),
+      timeoutMs: JOIN_MAX_MS,
     });
-  } finally {
-    client.close();
+    return { kind: "answered", response };
+  } catch (error) {
+    return answerOf(error);
   }
 }
 
-function answerOf(error: ServiceError | null): JoinAnswer {
-  const reason =
-    error?.code === status.UNIMPLEMENTED
+function answerOf(error: unknown): JoinAnswer {
+  const reason = hasStatus(error, status.UNIMPLEMENTED)
       ? "that address is not a client port: --join takes client endpoints, not the peer addresses of --initial-cluster"
-      : connectionProblem(error?.details ?? "no response");
-  const code = error?.metadata?.get(metadataNames.error)[0]?.toString();
+      : callProblem(error);
+  const code = trailerOf(error, metadataNames.error);
   const final = code === "MEMBERSHIP_REFUSED" || code === "INVALID_ARGUMENT";
   return { kind: final ? "refused" : "failed", reason };
 }

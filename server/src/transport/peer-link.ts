@@ -1,15 +1,15 @@
-import { Client, type ClientWritableStream, type Metadata } from "@grpc/grpc-js";
+import type { Client, ClientWritableStream, Metadata } from "@grpc/grpc-js";
 import {
-  connectionProblem,
   type ExchangeRequest,
   type ExchangeResponse,
-  endingSilentConnections,
+  hostOf,
   grpcServiceDefinition,
   type PeerMessage,
   PeerService,
 } from "@quorate/proto";
 import type { Logger } from "pino";
-import { bounds } from "../bounds.js";
+import { DialTargets } from "./dial-targets.js";
+import { dialledClient, peerProblem } from "./peer-channel.js";
 import { type Dialling, plainDialling } from "./dialling.js";
 import { FramedCall } from "./frames/framed-call.js";
 import { FRAMES_KEY } from "./frames/frames.js";
@@ -36,31 +36,6 @@ const DIAL_TIMEOUT_MS = 3_000;
  * not hold up the others.
  */
 const AWAKE_DIAL_TIMEOUT_MS = 500;
-
-/** gRPC settings of a connection between peers. */
-export const peerChannelOptions = {
-  "grpc.enable_channelz": 0,
-  // By default, gRPC dials through the proxy that `http_proxy` names. That one leads out of the network that
-  // the nodes share.
-  "grpc.enable_http_proxy": 0,
-  "grpc.use_local_subchannel_pool": 1,
-  "grpc.max_receive_message_length": bounds.grpcMessageBytesMax,
-  "grpc.max_send_message_length": bounds.grpcMessageBytesMax,
-  "grpc.initial_reconnect_backoff_ms": REDIAL_MIN_MS,
-  "grpc.min_reconnect_backoff_ms": REDIAL_MIN_MS,
-  "grpc.max_reconnect_backoff_ms": REDIAL_MAX_MS,
-  // A restarted container may have a new address under its old name. By default, gRPC resolves the name again
-  // only after 30 s.
-  "grpc.dns_min_time_between_resolutions_ms": REDIAL_MAX_MS,
-  "grpc.keepalive_time_ms": bounds.peerPingMs,
-  "grpc.keepalive_timeout_ms": bounds.peerPingMs,
-} as const;
-
-/** A gRPC client for another node at one of its addresses. */
-export function dialledClient(address: string, dialling: Dialling): Client {
-  const { credentials, options } = dialling(address);
-  return new Client(address, endingSilentConnections(credentials), { ...peerChannelOptions, ...options });
-}
 
 /** Where a peer may be dialled: at least one address. */
 export type Addresses = readonly [string, ...string[]];
@@ -94,6 +69,10 @@ export interface LinkOptions {
    * Milliseconds in which the peer must accept a call before it is dialled again; DIAL_TIMEOUT_MS by default.
    */
   readonly dialTimeoutMs?: number;
+  /** The IP address at which the peer was last seen. It is tried before those from DNS. */
+  readonly seenAt?: string | undefined;
+  /** Called with the IP address at which a peer that is dialled by name has accepted a call. */
+  readonly onSeen?: (ip: string) => void;
 }
 
 /**
@@ -114,6 +93,13 @@ export class PeerLink {
   #dialled: string;
   /** Where the peer last accepted a call. */
   #reached: string | undefined;
+  readonly #targets = new Map<string, DialTargets>();
+  /** Where the current connection goes: the dialled address, with its name resolved. */
+  #target: string;
+  #seenAt: string | undefined;
+  readonly #onSeen: LinkOptions["onSeen"];
+  /** Whether the current dial waits for a first DNS result. */
+  #isResolving = false;
   #logger: Logger;
   #channel: Client;
   #call: ClientWritableStream<ExchangeRequest> | undefined;
@@ -148,7 +134,7 @@ export class PeerLink {
     handshake: Handshake,
     logger: Logger,
     listener: LinkListener,
-    { reached, dialTimeoutMs = DIAL_TIMEOUT_MS, dialling = plainDialling }: LinkOptions = {},
+    { reached, dialTimeoutMs = DIAL_TIMEOUT_MS, dialling = plainDialling, seenAt, onSeen }: LinkOptions = {},
   ) {
     const [address] = addresses;
     this.#addresses = addresses;
@@ -156,7 +142,10 @@ export class PeerLink {
     this.#reached = reached;
     this.#dialTimeoutMs = dialTimeoutMs;
     this.#dialling = dialling;
-    this.#channel = this.#channelTo(address);
+    this.#seenAt = seenAt;
+    this.#onSeen = onSeen;
+    this.#target = address;
+    this.#channel = this.#newChannel();
     this.handshake = handshake;
     this.#urgentMessages = new UrgentMessages(handshake.timing?.heartbeatMs ?? 0);
     this.#peersLogger = logger;
@@ -193,16 +182,41 @@ export class PeerLink {
     const reached = this.#reached;
     const isLeftOut = reached !== undefined && !addresses.includes(reached);
     this.#addresses = isLeftOut ? [...addresses, reached] : addresses;
-    for (const address of this.#lastProblems.keys()) {
-      if (!this.#addresses.includes(address)) this.#lastProblems.delete(address);
+    for (const address of this.#targets.keys()) {
+      if (this.#addresses.includes(address)) continue;
+      this.#targets.delete(address);
+      this.#lastProblems.delete(address);
     }
     if (this.#closed || this.#addresses.includes(this.#dialled)) return;
+    this.#turnTo(this.#addresses[0]);
+    this.#restart();
+  }
+
+  /**
+   * The peer has called from this IP address. DNS caches may return its previous one for a long time, so a
+   * link that is down tries this one at once.
+   */
+  calledFrom(ip: string): void {
+    if (this.#closed) return;
+    const hasMoved = ip !== this.#seenAt;
+    this.#seenAt = ip;
+    const target = this.#currentTargets.prefer(ip);
+    if (hasMoved && !this.#connected && target !== undefined && target !== this.#target) this.#restart();
+  }
+
+  /** Why the link is down; undefined while it is connected, or until the first dial has failed. */
+  get problem(): string | undefined {
+    const [any] = this.#lastProblems.values();
+    return this.#lastProblems.get(this.#dialled) ?? any;
+  }
+
+  /** Abandons the current dial, and starts another one. */
+  #restart(): void {
     const call = this.#call;
     this.#forget();
     call?.cancel();
     clearTimeout(this.#redialTimer);
     this.#redialMs = REDIAL_MIN_MS;
-    this.#turnTo(this.#addresses[0]);
     this.#dial();
     this.#listener.onLost();
   }
@@ -234,16 +248,15 @@ export class PeerLink {
   }
 
   /**
-   * The peer is known to be alive: the backoff before the next dial, of the link or of its connection, ends
+   * The peer is known to be alive: the backoff before the next dial ends
    * now. If the peer may be at several addresses and the present one does not answer soon, the next one is
    * tried.
    */
   wake(): void {
     if (this.#closed || this.#connected) return;
     this.#redialMs = REDIAL_MIN_MS;
-    if (this.#call === undefined) {
+    if (this.#call === undefined && !this.#isResolving) {
       clearTimeout(this.#redialTimer);
-      this.#replaceChannel();
       this.#dial();
     }
     if (this.#addresses.length > 1) this.#hurry();
@@ -259,17 +272,20 @@ export class PeerLink {
     this.#dialTimer = setTimeout(() => this.#unanswered(call), timeoutMs);
   }
 
-  /** A channel has a backoff of its own; a new one dials at once. */
-  #replaceChannel(): void {
-    const old = this.#channel;
-    this.#channel = this.#channelTo(this.#dialled);
-    old.close();
+  get #currentTargets(): DialTargets {
+    const address = this.#dialled;
+    let targets = this.#targets.get(address);
+    if (targets === undefined) {
+      targets = new DialTargets(address, this.#dialling(address).lookup, () => this.#resolved(address));
+      if (this.#seenAt !== undefined) targets.prefer(this.#seenAt);
+      this.#targets.set(address, targets);
+    }
+    return targets;
   }
 
   #turnTo(address: string): void {
     this.#dialled = address;
     this.#logger = this.#peersLogger.child({ peer: this.handshake.to, address });
-    this.#replaceChannel();
   }
 
   /** Dials again, at the next address if there are several. */
@@ -283,6 +299,30 @@ export class PeerLink {
 
   #dial(): void {
     if (this.#closed) return;
+    const targets = this.#currentTargets;
+    void targets.refresh();
+    const { next } = targets;
+    if (next !== undefined) {
+      this.#connect(next);
+      return;
+    }
+    this.#isResolving = true;
+    this.#dialTimer = setTimeout(() => this.#failed(), this.#dialTimeoutMs);
+  }
+
+  #resolved(address: string): void {
+    if (!this.#isResolving || address !== this.#dialled) return;
+    this.#forget();
+    const { next } = this.#currentTargets;
+    if (next === undefined) this.#failed();
+    else this.#connect(next);
+  }
+
+  /** Every attempt has its own connection: the previous one may lead to a node that is not the peer. */
+  #connect(target: string): void {
+    this.#target = target;
+    this.#channel.close();
+    this.#channel = this.#newChannel();
     const method = service.exchange;
     const call = this.#channel.makeClientStreamRequest<ExchangeRequest, ExchangeResponse>(
       method.path,
@@ -294,7 +334,7 @@ export class PeerLink {
           if (isRemoval(error, this.handshake)) this.#listener.onRemoved(error.details);
           else if (isEstrangement(error, this.handshake)) this.#listener.onEstranged(error.details);
         }
-        this.#broken(call, error === null ? "the peer closed the stream" : connectionProblem(error.details));
+        this.#broken(call, error === null ? "the peer closed the stream" : peerProblem(error, this.#reached !== undefined));
       },
     );
     call.on("metadata", (answer: Metadata) => {
@@ -302,6 +342,8 @@ export class PeerLink {
         clearTimeout(this.#dialTimer);
         this.#reached = this.#dialled;
         this.#ended = false;
+        this.#currentTargets.succeeded();
+        if (this.#currentTargets.prefer(hostOf(target)) !== undefined) this.#onSeen?.(hostOf(target));
         if (this.#urgent === undefined) this.#openSideStreams(answer.get(FRAMES_KEY).length > 0);
       }
       this.#connected = this.#call === call;
@@ -330,8 +372,8 @@ export class PeerLink {
       this.#listener.onBroken();
       lost();
     };
-    const byGrpc: Way = (listener) => grpcCall(this.#channelTo(dialled), metadata(), listener);
-    const connect = takesFrames ? this.#dialling(dialled).connect : undefined;
+    const byGrpc: Way = (listener) => grpcCall(this.#newChannel(), metadata(), listener);
+    const connect = takesFrames ? this.#dialling(dialled, this.#target).connect : undefined;
     if (connect === undefined) {
       this.#urgent = open(lost, byGrpc);
       return;
@@ -350,16 +392,21 @@ export class PeerLink {
     );
   }
 
-  /** Nobody accepted the call in time: the next one goes over a new connection. */
+  /** Nobody accepted the call in time. */
   #unanswered(call: ClientWritableStream<ExchangeRequest>): void {
     if (this.#call !== call) return;
     this.#broken(call, `no response within ${this.#dialTimeoutMs} ms`);
     call.cancel();
-    this.#replaceChannel();
   }
 
   #broken(call: ClientWritableStream<ExchangeRequest>, problem: string): void {
     if (this.#call !== call) return;
+    this.#currentTargets.failed(this.#target, problem);
+    this.#failed();
+  }
+
+  #failed(): void {
+    const { problem } = this.#currentTargets;
     const wasTaken = this.#connected;
     this.#forget();
     if (this.#closed) return;
@@ -370,6 +417,8 @@ export class PeerLink {
     this.#listener.onBroken();
     this.#listener.onLost();
     if (wasTaken) {
+      // The target worked until now, so it stays the first choice.
+      this.#currentTargets.succeeded();
       this.#ended = true;
       this.#listener.onEnded();
     }
@@ -382,6 +431,7 @@ export class PeerLink {
   #forget(): void {
     clearTimeout(this.#dialTimer);
     this.#call = undefined;
+    this.#isResolving = false;
     this.#connected = false;
     this.#queue?.drop();
     this.#queue = undefined;
@@ -400,7 +450,7 @@ export class PeerLink {
     this.#channel.close();
   }
 
-  #channelTo(address: string): Client {
-    return dialledClient(address, this.#dialling);
+  #newChannel(): Client {
+    return dialledClient(this.#dialled, this.#dialling, this.#target);
   }
 }

@@ -28,10 +28,10 @@ import { type SnapshotPieces, sendSnapshotHandler } from "./snapshot-service.js"
 export interface PeerReceiver extends SnapshotPieces {
   receive(from: number, messages: readonly PeerMessage[]): void;
   /**
-   * A caller, perhaps one that is not a member yet, opened a stream, and can be answered at `address`.
-   * `readdressed` tells whether a configuration change set that address.
+   * A caller, perhaps one that is not a member yet, opened a stream, and can be answered. `source` is
+   * the IP address and port that it called from.
    */
-  greeted(from: number, address: string, readdressed: boolean): void;
+  greeted(caller: Caller, source: string): void;
   /** A caller's stream ended. */
   left(from: number): void;
 }
@@ -67,7 +67,7 @@ function beginExchange(
     receiver.left(id);
     call.finish(error);
   };
-  receiver.greeted(id, caller.address, caller.readdressed);
+  receiver.greeted(caller, call.getPeer());
   return {
     receive: (request) => {
       if (ended) return;
@@ -133,6 +133,6 @@ export function addPeerService(
  */
 function stillHeeded(caller: Caller, admission: Admission): Caller | Refusal {
   const { id, life } = caller;
-  if (admission.isRemoved(id)) return removal(admission.clusterId, id);
+  if (admission.isRemoved(id)) return removal(admission.clusterId, id, caller.isVerified);
   return (life === undefined ? undefined : heed(admission, caller, life)) ?? settle(caller, admission);
 }

@@ -1,7 +1,9 @@
-import type { PeerMessage } from "@quorate/proto";
+import { hostOf, type PeerMessage } from "@quorate/proto";
+import { isIP } from "node:net";
 import type { Logger } from "pino";
 import type { Dialling } from "./dialling.js";
-import type { Handshake } from "./handshake.js";
+import type { ClusterEvidence } from "./cluster-evidence.js";
+import type { Caller, Handshake } from "./handshake.js";
 import { type Addresses, PeerLink } from "./peer-link.js";
 
 /** A peer as this node dials it. */
@@ -22,6 +24,13 @@ export interface PeersOptions {
   readonly logger: Logger;
   /** How the others are dialled. */
   readonly dialling: Dialling;
+  /** What this node knows about a peer's identity. */
+  readonly evidenceOf: (peer: number) => ClusterEvidence;
+  /** Where peers were last reached. It survives a restart, after which DNS may be stale or down. */
+  readonly lastSeen: {
+    ipOf(peer: number): string | undefined;
+    noteIp(peer: number, ip: string): void;
+  };
   /** Messages to the peer were or may have been lost. */
   readonly onLost: (peer: number) => void;
   /** The connection that carries entries to the peer broke, or could not be opened. */
@@ -53,6 +62,8 @@ export class Peers {
   readonly #claims = new Map<number, string>();
   /** Streams that each caller has open to this node. */
   readonly #callers = new Map<number, number>();
+  /** Their incarnations: a node that has just joined knows nothing else about its leader. */
+  readonly #incarnations = new Map<number, string>();
   readonly #queued = new Map<number, PeerMessage[]>();
   #ownAddress = "";
   #readdressed = false;
@@ -97,6 +108,14 @@ export class Peers {
     }
   }
 
+  /** This node has accepted a stream that came from `source`, an IP address and port. */
+  accepted({ id, address, readdressed, incarnation, isVerified }: Caller, source: string): void {
+    this.#incarnations.set(id, incarnation);
+    this.greeted(id, address, readdressed);
+    const ip = hostOf(source).replace(/^::ffff:(?=\d+\.)/, "");
+    if (isVerified && isIP(ip) !== 0) this.#links.get(id)?.calledFrom(ip);
+  }
+
   /**
    * A peer has opened a stream to this node, so it can be dialled: a broken link to it is redialled at once.
    * A peer that is not in the configuration is answered at the address that it gives. One that is, but says
@@ -128,6 +147,7 @@ export class Peers {
       return;
     }
     this.#callers.delete(id);
+    this.#incarnations.delete(id);
     this.#claims.delete(id);
     this.#ended(id);
     if (this.#guests.has(id)) this.#drop(id);
@@ -173,7 +193,12 @@ export class Peers {
     const { self, logger, dialling, onLost, onBroken, onRemoved, onEstranged } = this.#options;
     const address = this.#ownAddress;
     const readdressed = this.#readdressed;
-    const handshake = { ...self, to: id, address, readdressed };
+    const { evidenceOf, lastSeen } = this.#options;
+    const evidence = (): ClusterEvidence => {
+      const { historyId, incarnation } = evidenceOf(id);
+      return { historyId, incarnation: incarnation || (this.#incarnations.get(id) ?? "") };
+    };
+    const handshake = { ...self, to: id, address, readdressed, evidence };
     const listener = {
       onLost: () => onLost(id),
       onBroken: () => onBroken(id),
@@ -181,7 +206,7 @@ export class Peers {
       onRemoved,
       onEstranged,
     };
-    const link = new PeerLink(addresses, handshake, logger, listener, { reached, dialling });
+    const link = new PeerLink(addresses, handshake, logger, listener, { reached, dialling, seenAt: lastSeen.ipOf(id), onSeen: (ip) => lastSeen.noteIp(id, ip) });
     this.#links.set(id, link);
   }
 

@@ -85,7 +85,10 @@ async function query(
   const link = sources.link(Number(member.memberId));
   if (link === undefined) return { problem: "this node has not connected to it yet", isUnknown: true };
   const response = await inspectPeer(link, request, RESPONSE_MS);
-  if (response instanceof Error) return missing(response);
+  if (response instanceof Error) {
+    const isDown = response.code === grpcStatus.UNAVAILABLE && link.problem !== undefined;
+    return isDown ? { problem: link.problem } : missing(response);
+  }
   if (response.status?.memberId === member.memberId) return response;
   return { problem: "another node responded at its address" };
 }

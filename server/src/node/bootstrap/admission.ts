@@ -11,11 +11,18 @@ export function admissionOf(
   memberList: MemberList,
   absence: () => string | undefined,
   leader: () => number,
+  mistakenBy: Admission["mistakenBy"],
 ): Admission {
   const { clusterId, memberId } = identity;
   return {
     clusterId,
     self: memberId,
+    incarnation: identity.incarnation,
+    get historyId() {
+      return memberList.historyId;
+    },
+    mistakenBy,
+    incarnationOf: (id) => memberList.incarnationOf(id),
     timing: { heartbeatMs, electionTimeoutMs },
     otherIncarnationOf: (id, incarnation) => memberList.otherIncarnationOf(id, incarnation),
     meet: (id, life) => memberList.meet(id, life),

@@ -1,12 +1,10 @@
-import type { Client } from "@grpc/grpc-js";
-import { connectionProblem } from "@quorate/proto";
 import type { Logger } from "pino";
 import { UnusableDataDirectory } from "../../storage/errors.js";
 import type { Identity } from "../../storage/identity/identity-file.js";
 import { askAcquaintance } from "../../transport/acquaint-call.js";
 import type { Dialling } from "../../transport/dialling.js";
-import { type Handshake, isRemoval } from "../../transport/handshake.js";
-import { dialledClient } from "../../transport/peer-link.js";
+import { type Handshake, reportsRemoval } from "../../transport/handshake.js";
+import { callProblem } from "../../transport/peer-channel.js";
 import type { PeerAddress } from "../../transport/peers.js";
 import { addWords, memberWords, replaceWords } from "../members/directory-words.js";
 
@@ -49,7 +47,6 @@ export class ClusterBootstrap {
   readonly #self: Pick<Identity, "name" | "memberId">;
   /** Members that have not confirmed yet, with the problem of the last attempt. */
   readonly #waiting = new Map<string, string>();
-  readonly #clients: Client[] = [];
   readonly #timers = new Set<NodeJS.Timeout>();
   #progress: NodeJS.Timeout | undefined;
   #stopped = false;
@@ -84,14 +81,11 @@ export class ClusterBootstrap {
     this.#stopped = true;
     clearInterval(this.#progress);
     for (const timer of this.#timers) clearTimeout(timer);
-    for (const client of this.#clients.splice(0)) client.close();
   }
 
   async #acquaint({ id, name, address }: PeerAddress): Promise<void> {
-    const client = dialledClient(address, this.#dialling);
-    this.#clients.push(client);
     for (let retryMs = RETRY_MIN_MS; ; retryMs = Math.min(2 * retryMs, RETRY_MAX_MS)) {
-      const known = await this.#ask(client, id, name);
+      const known = await this.#ask(address, id, name);
       if (known === this.#handshake.incarnation) break;
       if (known !== undefined) throw this.#forgotten(name);
       await this.#pause(retryMs);
@@ -101,16 +95,16 @@ export class ClusterBootstrap {
   }
 
   /** The incarnation by which that member knows this one; undefined when it did not answer. */
-  async #ask(client: Client, id: number, name: string): Promise<string | undefined> {
+  async #ask(address: string, id: number, name: string): Promise<string | undefined> {
     try {
-      return await askAcquaintance(client, { ...this.#handshake, to: id });
+      return await askAcquaintance(address, this.#dialling, { ...this.#handshake, to: id });
     } catch (error) {
-      if (isRemoval(error, this.#handshake)) {
+      if (reportsRemoval(error, this.#handshake)) {
         throw new UnusableDataDirectory(
           `${name} reports that ${memberWords(this.#self)} was removed from the cluster: ${this.#directory} was left empty. To rejoin the cluster, ${addWords(this.#self.name)}`,
         );
       }
-      const problem = problemOf(error);
+      const problem = callProblem(error);
       const before = this.#waiting.get(name);
       this.#waiting.set(name, problem);
       if (before !== problem) {
@@ -155,12 +149,4 @@ export class ClusterBootstrap {
       `this node's data directory is new, but ${informant} knows a different one for this member: ${memberWords(self)} has lost its votes and its log, and must not vote again under this id. ${directory} was left empty. Restore the latest data directory of that member, or ${replaceWords(self.name)}. If this cluster has never been used, empty the directories of all its members instead`,
     );
   }
-}
-
-/** Why a call failed, for people: gRPC's own message has a code before it and notes after it. */
-function problemOf(error: unknown): string {
-  if (!(error instanceof Error)) return String(error);
-  return connectionProblem(
-    "details" in error && typeof error.details === "string" ? error.details : error.message,
-  );
 }

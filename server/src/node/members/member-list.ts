@@ -242,6 +242,21 @@ export class MemberList {
     this.#notes.noteLife(id, text, (other) => !this.isRemoved(other));
   }
 
+  /** The ID of the cluster's history; "" until this node has applied it. */
+  get historyId(): string {
+    return this.#machine().historyId;
+  }
+
+  /** The IP address at which a member was last reached, by this process or an earlier one. */
+  ipOf(id: number): string | undefined {
+    return this.#notes.ipOf(id);
+  }
+
+  noteIp(id: number, ip: string): void {
+    // A node that is still catching up knows the other members only as callers.
+    this.#notes.noteIp(id, ip, (other) => this.find(other) !== undefined || this.#notes.lifeOf(other) !== undefined);
+  }
+
   /** The member's name or, if unknown, its id, for people. */
   nameOf(id: number): string {
     if (id === 0) return "none";

@@ -15,6 +15,7 @@ export class KnownPeers {
   readonly #file: string;
   readonly #incarnations = new Map<number, string>();
   readonly #lives = new Map<number, string>();
+  readonly #ips = new Map<number, string>();
 
   /** @throws UnusableDataDirectory when the file cannot be read: what it said must not be forgotten. */
   constructor(file: string) {
@@ -22,7 +23,8 @@ export class KnownPeers {
     if (!existsSync(file)) return;
     try {
       const found = JSON.parse(readFileSync(file, "utf8")) as unknown;
-      const { peers, lives } = notesOf(found);
+      const { peers, lives, ips } = notesOf(found);
+      for (const [id, ip] of ips) this.#ips.set(id, ip);
       for (const [id, incarnation] of peers) this.#incarnations.set(id, incarnation);
       for (const [id, life] of lives) this.#lives.set(id, life);
     } catch (cause) {
@@ -68,24 +70,42 @@ export class KnownPeers {
     for (const [each, text] of lives) this.#lives.set(each, text);
   }
 
+  /** The IP address at which a member was last reached. */
+  ipOf(id: number): string | undefined {
+    return this.#ips.get(id);
+  }
+
+  /** Records where a member was reached, and drops the addresses that are no longer needed. Never throws. */
+  noteIp(id: number, ip: string, isNeeded: (id: number) => boolean): void {
+    if (this.#ips.get(id) === ip) return;
+    for (const other of this.#ips.keys()) if (!isNeeded(other)) this.#ips.delete(other);
+    this.#ips.set(id, ip);
+    try {
+      this.#write(this.#incarnations, this.#lives);
+    } catch {
+      // The address only saves a wait for DNS. The node's other writes report a failing disk.
+    }
+  }
+
   #write(incarnations: ReadonlyMap<number, string>, lives: ReadonlyMap<number, string>): void {
     const peers = Object.fromEntries(incarnations);
-    // Older versions do not know lives, and drop them when they write.
+    // Older versions do not know lives and addresses, and drop them when they write.
     const value = {
       format: FORMAT,
       peers,
       ...(lives.size === 0 ? {} : { lives: Object.fromEntries(lives) }),
+      ...(this.#ips.size === 0 ? {} : { ips: Object.fromEntries(this.#ips) }),
     };
     writeDurably(this.#file, `${JSON.stringify(value, undefined, 2)}\n`);
   }
 }
 
-function notesOf(found: unknown): { peers: [number, string][]; lives: [number, string][] } {
+function notesOf(found: unknown): Record<"peers" | "lives" | "ips", [number, string][]> {
   if (typeof found !== "object" || found === null || !("format" in found) || !("peers" in found)) {
     throw new Error("it is not a list of peers");
   }
   if (found.format !== FORMAT) throw new Error(`it has format ${String(found.format)}, not ${FORMAT}`);
-  return { peers: textsOf(found.peers), lives: "lives" in found ? textsOf(found.lives) : [] };
+  return { peers: textsOf(found.peers), lives: "lives" in found ? textsOf(found.lives) : [], ips: "ips" in found ? textsOf(found.ips) : [] };
 }
 
 /** Texts by member id. */

@@ -14,7 +14,7 @@ import { busySubtrees } from "./busy-subtrees.js";
 
 /** The sources of a report. */
 export interface Reported {
-  readonly node: Pick<NodeInfo, "disk" | "memory" | "logWrites" | "logPendingMs" | "progress" | "leadership">;
+  readonly node: Pick<NodeInfo, "disk" | "memory" | "logWrites" | "logPendingMs" | "progress" | "linkProblems" | "leadership">;
   readonly timing: Pick<ServerOptions, "heartbeatMs" | "electionTimeoutMs">;
   readonly operations: {
     readonly counts: ReadonlyMap<string, number>;
@@ -59,7 +59,7 @@ export function reportCall(
 /** The fields of a report. */
 export function reportOf(reported: Reported, view: StateView): MessageInitShape<typeof ReportResponseSchema> {
   const { node, timing, operations, sessions, streamWatches, certificateExpiries, turns, backups } = reported;
-  const { disk, memory } = node;
+  const { disk, memory, linkProblems } = node;
   const { user, system } = process.cpuUsage();
   const recent = view.changeLog.since(view.lastSeq - bounds.reportedChangesMax + 1);
   const subtrees = busySubtrees(
@@ -108,6 +108,7 @@ export function reportOf(reported: Reported, view: StateView): MessageInitShape<
       ? { checkpointPendingMs: whole(Math.ceil(node.progress.checkpointPendingMs)) }
       : {}),
     ...(node.logPendingMs > 0 ? { logPendingMs: whole(Math.ceil(node.logPendingMs)) } : {}),
+    ...(linkProblems.length > 0 ? { links: { problems: linkProblems } } : {}),
     logWrites: durationsReport(node.logWrites),
     subtrees: subtrees.map(({ key, changes }) => ({ path: pathOf(key), changes: whole(changes) })),
     recentChanges: whole(recent.length),

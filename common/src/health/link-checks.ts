@@ -1,0 +1,21 @@
+import type { Finding } from "./finding.js";
+import { type ClusterSurvey, nameOf } from "./survey.js";
+
+/** Reports each connection between two members that is down, as the node that dials it sees it. */
+export function linkFindings({ nodes }: ClusterSurvey): Finding[] {
+  return nodes.flatMap((node) =>
+    (node.report?.linkProblems ?? []).map(({ peer, address, problem }): Finding => {
+      const isRunning = nodes.some(({ name, status }) => name === peer && status !== undefined);
+      return {
+        // A node that is down has a finding of its own.
+        severity: isRunning ? "risky" : "note",
+        check: "link",
+        node: nameOf(node),
+        problem: `it cannot connect to ${peer} at ${address}: ${problem}`,
+        advice: isRunning
+          ? `${peer} is running. Check DNS, firewalls and the peer certificates; the node retries by itself.`
+          : `The node reconnects by itself once ${peer} runs at that address.`,
+      };
+    }),
+  );
+}

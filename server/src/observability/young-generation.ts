@@ -1,0 +1,33 @@
+import { once } from "node:events";
+import { getHeapStatistics } from "node:v8";
+import { Worker } from "node:worker_threads";
+
+const MIB = 1024 * 1024;
+/** V8's young generation has two semi-spaces, and as much as one of them for large objects. */
+const SEMI_SPACES = 3;
+
+/**
+ * Measures the part of V8's heap limit that long-lived objects cannot use. It ranges from 3 to 192 MiB,
+ * depending on the version of Node.js and on the memory of the machine or container.
+ */
+export async function youngGenerationBytes(): Promise<number> {
+  const limitBytes = getHeapStatistics().heap_size_limit;
+  const semiBytes = flagBytes("max-semi-space-size");
+  if (semiBytes > 0) return SEMI_SPACES * 2 ** Math.ceil(Math.log2(semiBytes));
+  const oldBytes = flagBytes("max-old-space-size");
+  if (oldBytes > 0 && flagBytes("max-old-space-size-percentage") === 0) return limitBytes - oldBytes;
+  // Node.js reports V8's default only for a worker thread.
+  const worker = new Worker(
+    'const w = require("node:worker_threads"); w.parentPort.postMessage(w.resourceLimits.maxYoungGenerationSizeMb)',
+    { eval: true, execArgv: [], env: {} },
+  );
+  const [mebibytes] = await once(worker, "message");
+  // --max-heap-size scales both generations down.
+  return Math.min(Number(mebibytes) * MIB, limitBytes / 2);
+}
+
+/** The value of a V8 flag that is given in MiB; 0 if it is not set. The last occurrence counts. */
+function flagBytes(name: string): number {
+  const flags = [process.env.NODE_OPTIONS ?? "", ...process.execArgv].join(" ").replaceAll("_", "-");
+  return Number([...flags.matchAll(new RegExp(`--${name}[= ]"?(\\d+)`, "g"))].at(-1)?.[1] ?? 0) * MIB;
+}

@@ -1,0 +1,32 @@
+import type { Metadata } from "@grpc/grpc-js";
+
+/**
+ * What a caller knows about the node that it calls; "" for what it does not know yet.
+ *
+ * Two installations with the same token and names have the same cluster ID and member IDs, and a reused IP
+ * address connects them by accident. Only these random values distinguish them. They are not secrets: TLS
+ * protects against attackers.
+ */
+export interface ClusterEvidence {
+  readonly historyId: string;
+  /** Of the called node's data directory. */
+  readonly incarnation: string;
+}
+
+const HISTORY_KEY = "quorate-peer-history";
+const INCARNATION_KEY = "quorate-to-incarnation";
+
+export function addEvidence(metadata: Metadata, { historyId, incarnation }: ClusterEvidence): void {
+  if (historyId !== "") metadata.set(HISTORY_KEY, historyId);
+  if (incarnation !== "") metadata.set(INCARNATION_KEY, incarnation);
+}
+
+/** Whether a call comes from this node's cluster. A new node and an older version send no evidence. */
+export function compareEvidence(metadata: Metadata, own: ClusterEvidence): "same" | "different" | "unknown" {
+  const pairs = [
+    [metadata.get(HISTORY_KEY)[0], own.historyId],
+    [metadata.get(INCARNATION_KEY)[0], own.incarnation],
+  ].filter(([sent, actual]) => sent !== undefined && actual !== "");
+  if (pairs.length === 0) return "unknown";
+  return pairs.every(([sent, actual]) => sent === actual) ? "same" : "different";
+}

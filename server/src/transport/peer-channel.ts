@@ -1,0 +1,104 @@
+import { Client, Metadata, type MethodDefinition, status } from "@grpc/grpc-js";
+import { connectionProblem, endingSilentConnections, unansweredWithoutTls } from "@quorate/proto";
+import { bounds } from "../bounds.js";
+import { lookupProblem, withHost } from "./dial-targets.js";
+import type { Dialling } from "./dialling.js";
+
+/** gRPC settings of a connection between peers. */
+export const peerChannelOptions = {
+  "grpc.enable_channelz": 0,
+  // By default, gRPC dials through the proxy that `http_proxy` names. That one leads out of the network that
+  // the nodes share.
+  "grpc.enable_http_proxy": 0,
+  "grpc.use_local_subchannel_pool": 1,
+  "grpc.max_receive_message_length": bounds.grpcMessageBytesMax,
+  "grpc.max_send_message_length": bounds.grpcMessageBytesMax,
+  "grpc.keepalive_time_ms": bounds.peerPingMs,
+  "grpc.keepalive_timeout_ms": bounds.peerPingMs,
+} as const;
+
+/** A gRPC client for another node at one of its addresses, which resolves to `target`. */
+export function dialledClient(address: string, dialling: Dialling, target = address): Client {
+  const { credentials, options } = dialling(address, target);
+  return new Client(target, endingSilentConnections(credentials), {
+    ...peerChannelOptions,
+    // A proxy routes by the name.
+    "grpc.default_authority": address,
+    ...options,
+  });
+}
+
+/** A unary call to another node. */
+export interface SingleCall<Request, Response> {
+  readonly method: Pick<MethodDefinition<Request, Response>, "path" | "requestSerialize" | "responseDeserialize">;
+  readonly request: Request;
+  readonly metadata: Metadata;
+  /** For each IP address. The DNS lookup does not count. */
+  readonly timeoutMs: number;
+}
+
+/**
+ * Resolves the address and makes one idempotent call on a new connection, so that a retry never sticks to a
+ * node that has taken over an old IP address. Rejects with a ServiceError, or with an Error that names DNS.
+ */
+export async function callOnce<Request, Response>(
+  address: string,
+  dialling: Dialling,
+  { method, request, metadata, timeoutMs }: SingleCall<Request, Response>,
+): Promise<Response> {
+  const ips = await dialling(address).lookup?.().catch((cause: unknown) => {
+    throw new Error(lookupProblem(address, cause), { cause });
+  });
+  let failure: unknown;
+  for (const target of ips?.map((ip) => withHost(address, ip)) ?? [address]) {
+    const client = dialledClient(address, dialling, target);
+    try {
+      return await new Promise<Response>((resolve, reject) => {
+        client.makeUnaryRequest(
+          method.path,
+          method.requestSerialize,
+          method.responseDeserialize,
+          request,
+          metadata.clone(),
+          { deadline: Date.now() + timeoutMs },
+          (error, response) => (response === undefined ? reject(error) : resolve(response)),
+        );
+      });
+    } catch (error) {
+      if (!hasStatus(error, status.UNAVAILABLE) && !hasStatus(error, status.DEADLINE_EXCEEDED)) throw error;
+      // "localhost" also resolves to an address on which nothing listens, which explains nothing.
+      if (failure === undefined || !String(error).includes("ECONNREFUSED")) failure = error;
+    } finally {
+      client.close();
+    }
+  }
+  throw failure;
+}
+
+/** Whether a call failed with this gRPC status. */
+export function hasStatus(error: unknown, code: status): boolean {
+  return error instanceof Error && "code" in error && error.code === code;
+}
+
+/** A value of the metadata with which a call failed. */
+export function trailerOf(error: unknown, key: string): string | undefined {
+  if (!(error instanceof Error && "metadata" in error && error.metadata instanceof Metadata)) return undefined;
+  return error.metadata.get(key)[0]?.toString();
+}
+
+/** Why a call failed, without the code and the notes that gRPC adds. */
+export function callProblem(error: unknown): string {
+  if (!(error instanceof Error)) return String(error);
+  if (hasStatus(error, status.DEADLINE_EXCEEDED)) return "no response in time";
+  return connectionProblem("details" in error && typeof error.details === "string" ? error.details : error.message);
+}
+
+/**
+ * The same for a call to a member. A container network may accept and close the connections to a stopped
+ * container, as a port that requires TLS does. TLS is not suspected if the member `wasReached` without it.
+ */
+export function peerProblem(error: unknown, wasReached: boolean): string {
+  if (!String(error).includes(unansweredWithoutTls)) return callProblem(error);
+  const causes = wasReached ? "is stopped or restarting" : "is stopped, or requires TLS (--peer-tls-ca)";
+  return `the connection was closed without a response: the node ${causes}`;
+}
