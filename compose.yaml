@@ -7,7 +7,7 @@ name: quorate
 x-node: &node
   image: quorate
   build: .
-  # Also restarts after a reboot. A node whose member was removed exits on every start: stop it with `docker compose stop`.
+  # Also restarts after a reboot. A node whose member was removed waits to be added again: stop it with `docker compose stop`.
   restart: unless-stopped
   # Reaps the orphaned processes of `docker compose exec`.
   init: true
@@ -20,6 +20,8 @@ x-node: &node
 x-environment: &environment
   QUORATE_INITIAL_CLUSTER: q1=q1:7401,q2=q2:7401,q3=q3:7401
   QUORATE_CLUSTER_TOKEN: quorate-compose
+  # A node that has lost its volume rejoins by itself.
+  QUORATE_AUTO_REPLACE: "on"
   # For `docker compose exec q1 quorate status`.
   QUORATE_ENDPOINTS: q1:7400,q2:7400,q3:7400
 

@@ -2,8 +2,10 @@
 #   quorate cert init
 #   for node in q1 q2 q3; do quorate cert node $node --machine certs/$node; done
 # The containers run as user 1000, which must be able to read these directories: run `chown -R 1000 certs/q?` if necessary. Then:
-#   docker compose -f compose.yaml -f deploy/container/compose.secure.yaml up --build --detach
+#   echo COMPOSE_FILE=compose.yaml:deploy/container/compose.secure.yaml >> .env      # so that no later command omits this file
+#   docker compose up --build --detach
 #   docker compose exec q1 quorate auth enable      # prints the token of the first administrator
+# To renew the certificates, repeat the `for` line with --force. The nodes reload them.
 services:
   q1:
     environment: &secure
@@ -13,6 +15,8 @@ services:
       QUORATE_PEER_TLS_KEY: /certs/peer-key.pem
       QUORATE_PEER_TLS_CA: /certs/peer-ca.pem
       QUORATE_PEER_TLS_CRL: /certs/peer-crl.pem
+      # For a node that uses QUORATE_JOIN.
+      QUORATE_JOIN_TLS_CA: /certs/client-ca.pem
       # For `docker compose exec q1 quorate status`.
       QUORATE_TLS_CA: /certs/client-ca.pem
     volumes: ["./certs/q1:/certs:ro"]

@@ -1,5 +1,5 @@
-# Creates a cluster with the single member quorate-0 from that node's volume, after a permanent loss of quorum: see "Kubernetes" in
-# docs/deployment.md. The node must be stopped. Its previous data is kept in `old` on the same volume.
+# Creates a cluster with the single member quorate-0 from that node's volume, after a permanent loss of quorum: see
+# docs/kubernetes.md. The node must be stopped. Its previous data is kept in `old` on the same volume.
 apiVersion: v1
 kind: Pod
 metadata:

@@ -10,19 +10,27 @@ import type { Reported } from "./api/native/cluster/report-call.js";
 import { ClientServices } from "./client-services.js";
 import type { NodeSetting } from "./node/assembly.js";
 import type { BackupReport } from "./node/backup-report.js";
+import { Enrollment, needsEnrollment } from "./node/bootstrap/enrollment.js";
 import { establishIdentity, knownIdentity, noteStart, started } from "./node/bootstrap/identity.js";
 import { Node } from "./node/node.js";
 import type { NodeOptions, WatchedHeap } from "./node/node-options.js";
 import { NodeStartup } from "./node/node-startup.js";
+import type { ReadinessState } from "./node/readiness.js";
 import type { Tracer } from "./node/traces/tracer.js";
 import { createHttpServer } from "./observability/http.js";
 import type { MemberNames } from "./observability/member-names.js";
 import type { Measured } from "./observability/metrics.js";
 import { carryOut } from "./operations/auth/administrator-claim.js";
 import type { Issuer } from "./operations/auth/callers.js";
+import {
+  createFirstAdministrator,
+  lacksUsers,
+  readRootToken,
+} from "./operations/auth/first-administrator.js";
 import type { Audit, AuditSink } from "./operations/observers/audit.js";
 import type { ListenAddress } from "./options/addresses.js";
 import type { ServerOptions } from "./options/server-options.js";
+import { addPeerServices } from "./peer-services.js";
 import { openPorts, type Ports } from "./ports/ports.js";
 import { listenGrpc, listenHttp, shutdown } from "./ports/serving.js";
 import { type DataDirectory, emptyDataDirectory, openDataDirectory } from "./storage/data-directory.js";
@@ -31,13 +39,10 @@ import { ClaimFile } from "./storage/identity/claim-file.js";
 import type { Identity } from "./storage/identity/identity-file.js";
 import type { NodeStorage } from "./storage/node-storage.js";
 import { refusalBehind } from "./storage/refusal-kind.js";
-import { addAcquaintanceService } from "./transport/acquaint-call.js";
-import { addAdministrationService } from "./transport/administration.js";
 import { withoutFrames } from "./transport/dialling.js";
 import type { FramedService } from "./transport/frames/framed-service.js";
 import { addInspectionService } from "./transport/inspect-call.js";
 import { peerChannelOptions } from "./transport/peer-channel.js";
-import { addPeerService } from "./transport/peer-service.js";
 import { VERSION } from "./version.js";
 
 /** A running server. */
@@ -119,6 +124,9 @@ class Server implements RunningServer {
   #backups: Backups | undefined;
   #measured: (Measured & Reported) | undefined;
   #membership: NodeStartup | undefined;
+  /** What the server waits for while it has no node. */
+  #waiting = "joining a cluster";
+  #isEnablingAuth = false;
 
   constructor(parts: ServerParts) {
     const { options, ports, renderMetrics } = parts;
@@ -128,7 +136,7 @@ class Server implements RunningServer {
     this.#known = knownIdentity(this.#directory, options);
     this.#http = createHttpServer(
       {
-        readiness: () => this.#node?.readiness ?? { ready: false, reason: "joining a cluster" },
+        readiness: () => this.#readiness,
         metrics: async () => {
           await this.#node?.whole();
           return this.#measured && renderMetrics?.(this.#measured);
@@ -144,18 +152,26 @@ class Server implements RunningServer {
     const { options, logger, ports } = this.#parts;
     const directory = this.#directory;
     try {
+      const rootToken = options.rootTokenFile === "" ? undefined : readRootToken(options.rootTokenFile);
       await listenHttp(this.#http, options.httpListen);
-      const stored = await establishIdentity(directory, this.#known, options, logger, ports.clients.dialling);
+      const stored =
+        (await this.#enroll()) ??
+        (await establishIdentity(directory, this.#known, options, logger, ports.joining));
       const identity = started(stored);
       const node = this.#openNode(identity);
       noteStart(directory, stored, identity);
       if (this.#known === undefined) this.#created = identity;
       const clients = this.#buildServices(node, identity);
       addInspectionService(this.#peerServer, node.peerCalls.admission, clients.inspect);
-      await this.#listenForPeers(node);
+      await this.#listenForPeers(node, identity);
       await clients.listen();
-      warnOfOpenPorts(options, logger, clients.operations.state.auth.isOn);
+      warnOfOpenPorts(
+        options,
+        logger,
+        clients.operations.state.auth.isOn || (rootToken !== undefined && lacksUsers(node)),
+      );
       this.#joinCluster(node, identity);
+      if (rootToken !== undefined) void this.#enableAuth(node, rootToken);
       regainAdministration(node, options.dataDir, clients.guard.audit, logger);
       const { clientListen: client, peerListen: peer } = options;
       logger.info({ version: VERSION, client, peer, clusterId: identity.clusterId }, "serving");
@@ -180,6 +196,45 @@ class Server implements RunningServer {
     this.#frames?.close();
     await Promise.all([this.#clients?.close(), shutdown(this.#peerServer)]);
   };
+
+  get #readiness(): ReadinessState {
+    if (this.#node === undefined) return { ready: false, reason: this.#waiting };
+    const { readiness } = this.#node;
+    if (!readiness.ready) return readiness;
+    if (this.#isEnablingAuth && lacksUsers(this.#node))
+      return { ready: false, reason: "turning authentication on" };
+    // An orchestrator must not stop another node while the cluster still lacks this vote.
+    const awaitsVote = this.#parts.options.autoReplace === "on" && this.#node.isLearner;
+    return awaitsVote ? { ready: false, reason: "waiting to be promoted to a voter" } : readiness;
+  }
+
+  async #enableAuth(node: Node, tokenHash: string): Promise<void> {
+    this.#isEnablingAuth = true;
+    await createFirstAdministrator(node, tokenHash, this.#parts.logger);
+    this.#isEnablingAuth = false;
+  }
+
+  /** With --auto-replace, gets a node without data its identity from the cluster, if there is one. */
+  async #enroll(): Promise<Identity | undefined> {
+    const { options, logger, ports } = this.#parts;
+    if (!needsEnrollment(options, this.#known)) return undefined;
+    const server = new GrpcServer(peerChannelOptions);
+    const onWaiting = (reason: string): void => {
+      this.#waiting = reason;
+    };
+    const { dialling } = ports.peers;
+    const enrollment = new Enrollment(
+      { options, logger, dialling, onWaiting, directory: this.#directory, known: this.#known },
+      server,
+    );
+    try {
+      await listenGrpc(server, ports.peers, options.peerListen, "--peer-listen");
+      return await enrollment.run();
+    } finally {
+      ports.peers.close();
+      server.forceShutdown();
+    }
+  }
 
   #openNode(identity: Identity): Node {
     const { options, heap, storage, logger, onFatal, tracer, names } = this.#parts;
@@ -238,10 +293,16 @@ class Server implements RunningServer {
     return clients;
   }
 
-  async #listenForPeers(node: Node): Promise<void> {
+  async #listenForPeers(node: Node, { standing, founders }: Identity): Promise<void> {
     const { options, logger, ports } = this.#parts;
     const usesFrames = options.peerFrames === "on";
-    const frames = addPeerServices(this.#peerServer, node, logger, usesFrames);
+    const frames = addPeerServices(this.#peerServer, {
+      node,
+      options,
+      logger,
+      dialling: ports.peers.dialling,
+      isFounding: standing === "fresh" && founders.length > 0,
+    });
     this.#frames = frames;
     await listenGrpc(this.#peerServer, ports.peers, options.peerListen, "--peer-listen", {
       frames: (socket) => (usesFrames ? frames.serve(socket) : socket.destroy()),
@@ -305,17 +366,6 @@ function nodeOptions(options: ServerOptions, identity: Identity): NodeOptions {
     clientEndpoint: options.clientAdvertise,
     commandFormat: options.commandFormat ?? NEWEST_LEVEL,
   };
-}
-
-function addPeerServices(server: GrpcServer, node: Node, logger: Logger, usesFrames: boolean): FramedService {
-  const { peerCalls, memberList } = node;
-  const { admission } = peerCalls;
-  const frames = addPeerService(server, peerCalls, admission, logger, usesFrames);
-  addAcquaintanceService(server, admission, logger, (id, incarnation) =>
-    memberList.acquaint(id, incarnation),
-  );
-  addAdministrationService(server, admission, (change, answer) => peerCalls.administer(change, answer));
-  return frames;
 }
 
 /** Logs what gRPC would print, at debug level: whatever matters of it also reaches us as an error. */

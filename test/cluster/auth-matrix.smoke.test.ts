@@ -98,6 +98,7 @@ const cluster: Rows<typeof ClusterService> = {
   members: { request: {}, letIn: users },
   addMember: { request: {}, letIn: administrators, refusal: "INVALID_ARGUMENT" },
   promoteMember: { request: {}, letIn: administrators, refusal: "INVALID_ARGUMENT" },
+  replaceMember: { request: {}, letIn: administrators, refusal: "INVALID_ARGUMENT" },
   updateMember: { request: {}, letIn: administrators, refusal: "INVALID_ARGUMENT" },
   removeMember: { request: {}, letIn: administrators, refusal: "INVALID_ARGUMENT" },
   transferLeadership: { request: {}, letIn: administrators, refusal: "MEMBERSHIP_REFUSED" },

@@ -42,7 +42,7 @@ describe("a first member that lost its disk", () => {
     const { name, dataDir } = cluster.node(lost);
     const { code, stderr } = await runServer(joining(cluster, lost));
     expect(stderr).toMatch(
-      /is one of the first members of the cluster, which may have voted already.*quorate member remove/,
+      /is one of the first members of the cluster, which may have voted already.*quorate member replace/,
     );
     expect(code).toBe(2);
     expect(readdirSync(dataDir)).toEqual([]);
@@ -198,7 +198,7 @@ describe("a copy of a data directory", () => {
     const first = await runServer(elsewhere(cluster, 1, copy));
     expect(first.code).toBe(2);
     expect(first.stderr).toMatch(
-      /copy is not the newest directory of member .*is already connected from another process.*quorate member remove n2/,
+      /copy is not the newest directory of member .*is already connected from another process.*quorate member replace n2/,
     );
     expect(identityOf(copy).standing).toBe("disowned");
     expect(await runServer(elsewhere(cluster, 1, copy))).toMatchObject({

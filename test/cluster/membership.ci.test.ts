@@ -123,7 +123,7 @@ describe("a node that lost its disk", () => {
       lost,
       /this node's data directory is new, but n\d knows a different one for this member/,
     );
-    await said(cluster, lost, /quorate member remove/);
+    await said(cluster, lost, /quorate member replace/);
 
     await quorate.removeMember(name);
     await grow(cluster, quorate);

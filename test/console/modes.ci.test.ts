@@ -34,7 +34,7 @@ it("--console read-only reads, and rejects every change", async () => {
     KV: ["put", "delete", "txn"],
     Lease: ["grant", "revoke"],
     Space: ["setQuota"],
-    Cluster: ["addMember", "promoteMember", "removeMember", "transferLeadership"],
+    Cluster: ["addMember", "promoteMember", "removeMember", "replaceMember", "transferLeadership"],
     Auth: ["setPassword", "setUser", "deleteUser", "setRole", "deleteRole", "createToken", "deleteToken"],
   };
   for (const [service, names] of Object.entries(changes)) {

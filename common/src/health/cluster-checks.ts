@@ -112,7 +112,8 @@ function leaderless({ leadership, members, nodes }: ClusterSurvey): Finding[] {
   }
   const voters = members.filter(({ learner }) => !learner).length;
   const running = members.filter(
-    ({ name, learner }) => !learner && nodes.some((node) => node.name === name && node.status !== undefined && !isWaiting(node)),
+    ({ name, learner }) =>
+      !learner && nodes.some((node) => node.name === name && node.status !== undefined && !isWaiting(node)),
   );
   const needed = voters === 0 ? "a majority" : `${majorityOf(voters)} of ${count(voters, "voter")}`;
   return [
@@ -121,7 +122,10 @@ function leaderless({ leadership, members, nodes }: ClusterSurvey): Finding[] {
       check: "leader",
       node: null,
       problem: "there is no leader, so writes and linearizable reads fail",
-      advice: running.length >= majorityOf(voters) ? "A majority of the voters is running. Unless an election is in progress, they cannot reach each other: check the links between them." : `Start nodes until ${needed} are running and can reach each other. If too many are permanently lost, see \`quorate runbook quorum-lost\`.`,
+      advice:
+        running.length >= majorityOf(voters)
+          ? "A majority of the voters is running. Unless an election is in progress, they cannot reach each other: check the links between them."
+          : `Start nodes until ${needed} are running and can reach each other. If too many are permanently lost, see \`quorate runbook quorum-lost\`.`,
     },
   ];
 }

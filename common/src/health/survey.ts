@@ -55,7 +55,9 @@ export interface ReportInfo {
     | { readonly everyMs: number; readonly ageMs: number | undefined; readonly failing: boolean }
     | undefined;
   readonly logWrites: Histogram;
-  readonly linkProblems?: readonly { readonly peer: string; readonly address: string; readonly problem: string }[] | undefined;
+  readonly linkProblems?:
+    | readonly { readonly peer: string; readonly address: string; readonly problem: string }[]
+    | undefined;
   readonly logPendingMs?: number | undefined;
   readonly applyPendingMs?: number | undefined;
   readonly checkpointPendingMs?: number | undefined;

@@ -1,3 +1,6 @@
+# The name of all resources. Defaults to the name of the release, or to RELEASE-quorate in a subchart. Never change it after installing.
+fullnameOverride: ""
+
 image:
   repository: quorate
   # Defaults to the chart's version.
@@ -6,8 +9,7 @@ image:
 
 # The number of founding members, 3 or 5. It identifies the cluster, so never change it. To grow the cluster, use `replicas`.
 founders: 3
-# The number of running nodes; 0 means `founders`. Run `quorate member add` before you raise it, and `quorate member remove` before you
-# lower it. After `kubectl scale`, set the new number here, or the next upgrade stops the added nodes.
+# The number of nodes; 0 means `founders`. When it changes, `helm upgrade` adds or removes the members.
 replicas: 0
 
 clusterToken: quorate
@@ -23,6 +25,8 @@ memoryMebibytes: 2048
 # Values above 1 KiB stay on disk, so a store of those may exceed the memory: see "Memory" in docs/deployment.md, and raise storage.size.
 storeMebibytes: 0
 cpu: 500m
+# Overrides the requests and limits that follow from `cpu` and `memoryMebibytes`. The heap and store limits follow limits.memory.
+resources: {}
 
 storage:
   size: 10Gi
@@ -38,9 +42,25 @@ machinesApart: true
 mounts: []
 # Additional pod settings: imagePullSecrets, nodeSelector, priorityClassName, serviceAccountName, tolerations.
 pod: {}
+podAnnotations: {}
+podLabels: {}
 
-# A secret with the files that `quorate cert` creates: ca.crt, ca.crl, quorate.crt, quorate.key, peer-ca.crt, peer-ca.crl, quorate-peer.crt
-# and quorate-peer.key. Without it, anyone who can reach the nodes can read and change all data.
+# Secrets of type kubernetes.io/tls with tls.crt, tls.key and ca.crt, as cert-manager writes them. See docs/kubernetes.md.
+tls:
+  clientSecret: ""
+  # From a CA that signs nothing else.
+  peerSecret: ""
+  # Whether clients must present a certificate from the CA of clientSecret.
+  requireClientCertificates: false
+
+# A secret with an administrator's token (`openssl rand -hex 32`). In a cluster without users, it turns authentication on and becomes the
+# token of root. Scaling and `helm test` use it. Without it or client certificates, anyone who can reach the nodes can change all data.
+auth:
+  existingSecret: ""
+  key: token
+
+# Instead of `tls`: one secret with the files that `quorate cert` creates, for mutual TLS with revocation lists: ca.crt, ca.crl, quorate.crt,
+# quorate.key, peer-ca.crt, peer-ca.crl, quorate-peer.crt and quorate-peer.key.
 tlsSecret: ""
 
 # Whether the nodes also serve the etcd API, on port 7403, with the certificates and users of the client port.

@@ -7,7 +7,11 @@ metadata:
 data:
   # The founding members identify the cluster. Do not change this when you add or remove nodes.
   QUORATE_INITIAL_CLUSTER: quorate-0=quorate-0.quorate-peers:7401,quorate-1=quorate-1.quorate-peers:7401,quorate-2=quorate-2.quorate-peers:7401
+  # List the nodes that you add here, in the same form.
+  QUORATE_ADDED_MEMBERS: ""
   QUORATE_CLUSTER_TOKEN: quorate
+  # A node that has lost its volume rejoins by itself.
+  QUORATE_AUTO_REPLACE: "on"
   # The HTTP port is open to probes and Prometheus, so it must not serve keys. Set "on" or "read-only" after `quorate auth enable`.
   QUORATE_CONSOLE: "off"
   # For `kubectl exec quorate-0 -- quorate status`.

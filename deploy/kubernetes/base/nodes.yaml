@@ -40,19 +40,12 @@ spec:
       containers:
         - name: quorate
           image: quorate
-          command: [sh, -c]
-          args:
-            - |
-              # A node that is not a founder joins after `quorate member add`. This matters only for its first start.
-              case ",$QUORATE_INITIAL_CLUSTER" in
-                *",$QUORATE_NAME="*) ;;
-                *) unset QUORATE_INITIAL_CLUSTER; export QUORATE_JOIN=quorate:7400 ;;
-              esac
-              exec quorate server
+          args: [server]
           envFrom: [{ configMapRef: { name: quorate } }]
           env:
             - { name: QUORATE_NAME, valueFrom: { fieldRef: { fieldPath: metadata.name } } }
             - { name: NAMESPACE, valueFrom: { fieldRef: { fieldPath: metadata.namespace } } }
+            - { name: QUORATE_CLUSTER_SCOPE, value: $(NAMESPACE) }
             - { name: QUORATE_CLIENT_ADVERTISE, value: $(QUORATE_NAME).quorate-peers.$(NAMESPACE).svc:7400 }
           ports:
             - { name: client, containerPort: 7400 }
@@ -61,8 +54,8 @@ spec:
           # Liveness does not depend on other nodes: restarting nodes that wait for a quorum would prevent one from forming.
           startupProbe:
             httpGet: { path: /livez, port: http }
-            periodSeconds: 2
-            failureThreshold: 150
+            periodSeconds: 1
+            failureThreshold: 300
           livenessProbe:
             httpGet: { path: /livez, port: http }
             periodSeconds: 10
@@ -70,9 +63,9 @@ spec:
             failureThreshold: 6
           readinessProbe:
             httpGet: { path: /readyz, port: http }
-            periodSeconds: 5
+            periodSeconds: 2
             timeoutSeconds: 2
-            failureThreshold: 2
+            failureThreshold: 4
           # No CPU limit, because a throttled node loses its leadership.
           resources:
             requests: { cpu: 500m, memory: 2048Mi }

@@ -136,6 +136,7 @@ export const clientCalls = {
   members: call("members", options(callOptions)),
   addMember: call("addMember", argument("name", nonEmptyText), peerAddress, options(callOptions)),
   promoteMember: call("promoteMember", member, options(callOptions)),
+  replaceMember: call("replaceMember", member, options(callOptions)),
   updateMember: call("updateMember", member, peerAddress, options(callOptions)),
   removeMember: call("removeMember", member, options(callOptions)),
   transferLeadership: call(

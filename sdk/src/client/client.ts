@@ -383,6 +383,10 @@ export class QuorateClient extends SessionRecipes implements Quorate, ConfigClie
     return attempt(() => this.#cluster.updateMember(...clientCalls.updateMember(...given)));
   }
 
+  replaceMember(...given: Parameters<Quorate["replaceMember"]>): Promise<Member> {
+    return attempt(() => this.#cluster.replaceMember(...clientCalls.replaceMember(...given)));
+  }
+
   removeMember(...given: Parameters<Quorate["removeMember"]>): Promise<void> {
     return attempt(() => this.#cluster.removeMember(...clientCalls.removeMember(...given)));
   }

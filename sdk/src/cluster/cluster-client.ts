@@ -132,6 +132,18 @@ export class ClusterClient implements Cluster {
     return this.#learn(memberOf(response.member));
   }
 
+  async replaceMember(member: string, options: CallOptions): Promise<Member> {
+    const response = await this.#unary.call(
+      {
+        method: service.replaceMember,
+        request: { $typeName: "quorate.v1.ReplaceMemberRequest", member },
+        mutation: true,
+      },
+      options,
+    );
+    return memberOf(response.member);
+  }
+
   async updateMember(member: string, peerAddress: string, options: CallOptions): Promise<Member> {
     const response = await this.#unary.call(
       {

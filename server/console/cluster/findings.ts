@@ -109,7 +109,11 @@ function reportInfo(report: Report): ReportInfo {
     applyPendingMs: Number(report.applyPendingMs ?? 0),
     checkpointPendingMs: Number(report.checkpointPendingMs ?? 0),
     logPendingMs: Number(report.logPendingMs ?? 0),
-    linkProblems: report.links?.problems?.map(({ peer = "", address = "", problem = "" }) => ({ peer, address, problem })),
+    linkProblems: report.links?.problems?.map(({ peer = "", address = "", problem = "" }) => ({
+      peer,
+      address,
+      problem,
+    })),
     consoleExposed: report.consoleExposed,
     certificates: certificates.map(({ port = "", expiresMs, ...files }) => {
       return { ...files, port, expires: new Date(numberOf(expiresMs)) };

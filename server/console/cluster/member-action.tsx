@@ -5,7 +5,7 @@ import { Confirm } from "../parts/dialog.js";
 
 /** What can be done with a member. */
 export type MemberAction =
-  | { readonly kind: "lead" | "promote" | "remove"; readonly member: Member }
+  | { readonly kind: "lead" | "promote" | "remove" | "replace"; readonly member: Member }
   | { readonly kind: "add" };
 
 interface MemberActionProps {
@@ -54,6 +54,22 @@ export function MemberActionDialog({ action, members, done, close }: MemberActio
           <p>
             <strong>{name}</strong> becomes one of {voters.length + 1} voters, with a quorum of{" "}
             {Math.floor((voters.length + 1) / 2) + 1}. The promotion fails if the node has not caught up.
+          </p>
+        </Confirm>
+      );
+    case "replace":
+      return (
+        <Confirm
+          title={`Replace ${name}`}
+          action="Replace"
+          isDangerous
+          run={request("Cluster/replaceMember", { member: name })}
+          close={close}
+        >
+          <p>
+            Use this if <strong>{name}</strong> has lost its data. A learner with the same name and address
+            takes its place, and the old data directory cannot be used again. Start the node with an empty
+            directory and <code>--join</code>, and promote it once it has caught up.
           </p>
         </Confirm>
       );

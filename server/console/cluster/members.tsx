@@ -63,6 +63,11 @@ function MemberCard({ member, members, mayChange, act }: MembersProps & { readon
               Promote…
             </button>
           )}
+          {role === "unreachable" && clientEndpoint !== "" && hasLeader && (
+            <button type="button" onClick={() => act({ kind: "replace", member })}>
+              Replace…
+            </button>
+          )}
           {members.length > 1 && (
             <button type="button" onClick={() => act({ kind: "remove", member })}>
               Remove…

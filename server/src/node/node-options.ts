@@ -30,10 +30,10 @@ export interface NodeOptions extends ServerOptions {
 
 /** The operator's settings for the node's location and role; undefined when all are defaults. */
 export function placementOf(
-  options: Pick<ServerOptions, "zone" | "leaderPriority" | "promotion">,
+  options: Pick<ServerOptions, "zone" | "leaderPriority" | "promotion" | "autoReplace">,
 ): Placement | undefined {
   const { zone, leaderPriority, promotion } = options;
-  const seeksVote = promotion === "automatic";
+  const seeksVote = promotion === "automatic" || options.autoReplace === "on";
   if (zone === "" && leaderPriority === LEADER_PRIORITY_USUAL && !seeksVote) return undefined;
   return { zone, leaderPriority, seeksVote };
 }

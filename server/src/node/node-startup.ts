@@ -67,7 +67,10 @@ export class NodeStartup {
         self,
         logger,
         dialling,
-        evidenceOf: (peer) => ({ historyId: memberList.historyId, incarnation: memberList.incarnationOf(peer) ?? "" }),
+        evidenceOf: (peer) => ({
+          historyId: memberList.historyId,
+          incarnation: memberList.incarnationOf(peer) ?? "",
+        }),
         lastSeen: memberList,
         onLost: (peer) => node.peerCalls.lost(peer),
         onBroken: (peer) => node.peerCalls.broken(peer),

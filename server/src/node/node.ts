@@ -58,7 +58,7 @@ export class Node {
   /** How often this node handed leadership over to one with a higher priority. */
   readonly preference: Pick<LeaderPreference, "transfers">;
   /** Membership changes that this node made automatically, as the leader. */
-  readonly autopilot: Pick<Autopilot, "promotions" | "removals">;
+  readonly autopilot: Pick<Autopilot, "promotions" | "removals" | "replacements">;
   readonly #parts: NodeAssembly;
   readonly #turns: Turns;
   readonly #raft: Raft;

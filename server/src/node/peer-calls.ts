@@ -21,7 +21,13 @@ export class PeerCalls implements PeerReceiver {
     const { options, memberList, raft } = parts;
     this.#parts = parts;
     this.#absence = absence;
-    this.admission = admissionOf(options, memberList, absence, () => raft.leader, (id, address) => this.onMistaken(id, address));
+    this.admission = admissionOf(
+      options,
+      memberList,
+      absence,
+      () => raft.leader,
+      (id, address) => this.onMistaken(id, address),
+    );
   }
 
   receive(from: number, messages: readonly PeerMessage[]): void {
@@ -51,6 +57,15 @@ export class PeerCalls implements PeerReceiver {
   /** A change of the membership or the leader, forwarded by a node that takes this one for the leader. */
   administer(change: AdministeredChange, answer: (response: AdministerResponse) => void): void {
     this.#parts.turns.guard(() => this.#parts.administration.passedOn(change, answer));
+  }
+
+  /** See `Autopilot.replace`. */
+  replace(id: number): string | undefined {
+    let problem: string | undefined = "this node is stopping";
+    this.#parts.turns.guard(() => {
+      problem = this.#parts.autopilot.replace(id, performance.now());
+    });
+    return problem;
   }
 
   /** Messages to a peer were lost: requests to it may never be answered. */

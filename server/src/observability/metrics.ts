@@ -114,6 +114,11 @@ export const metricDefinitions = {
     help: "Unreachable voters removed automatically by this node as the leader",
     read: ({ node }) => node.autopilot.removals,
   },
+  autopilot_replacements_total: {
+    type: "counter",
+    help: "Members that lost their data and were replaced automatically by this node as the leader",
+    read: ({ node }) => node.autopilot.replacements,
+  },
   zone_voters: {
     type: "gauge",
     help: "Voters by zone; the zone label is empty for voters without one",

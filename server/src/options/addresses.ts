@@ -72,23 +72,21 @@ export function parseJoin(text: string): string[] {
 }
 
 /** Parses "n1=host:port,n2=host:port,n3=host:port". */
-export function parseInitialCluster(text: string): MemberAddress[] {
+export function parseInitialCluster(text: string, flag = "--initial-cluster"): MemberAddress[] {
   const members: MemberAddress[] = [];
   for (const part of text.split(",")) {
     const [name, given, ...rest] = part.split("=").map((piece) => piece.trim());
     if (!name || !given || rest.length > 0 || !isMemberName(name)) {
-      throw new ConfigurationError(
-        `--initial-cluster must be name=host:port,name=host:port,…; cannot read "${part}"`,
-      );
+      throw new ConfigurationError(`${flag} must be name=host:port,name=host:port,…; cannot read "${part}"`);
     }
-    const address = dialledAddress(given, `--initial-cluster ${name}`);
+    const address = dialledAddress(given, `${flag} ${name}`);
     if (members.some((member) => member.name === name)) {
-      throw new ConfigurationError(`--initial-cluster names "${name}" twice`);
+      throw new ConfigurationError(`${flag} names "${name}" twice`);
     }
     const neighbour = members.find((member) => member.address === address);
     if (neighbour !== undefined) {
       throw new ConfigurationError(
-        `--initial-cluster gives ${neighbour.name} and ${name} the same address, ${address}`,
+        `${flag} gives ${neighbour.name} and ${name} the same address, ${address}`,
       );
     }
     members.push({ name, address });

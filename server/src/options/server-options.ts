@@ -59,6 +59,25 @@ export const optionDefinitions = {
     allowed: "host:port,…",
     read: (given) => (given === "" ? [] : parseJoin(given)),
   }),
+  joinTlsCa: path({
+    help: "CA certificates (PEM) that the members in --join are verified against",
+    advice:
+      "By default those of `--client-tls-ca`. Unlike that option, it does not make clients present a certificate",
+    default: "",
+  }),
+  autoReplace: choice(["on", "off"], {
+    help: "Whether a node that has lost its data rejoins by itself, as a new member",
+    advice:
+      "Set it on every node. An added node then uses the founders' `--initial-cluster` instead of `--join`. Implies `--promotion automatic`. See [Replacing a member](operations.md#replacing-a-member)",
+    default: "off",
+  }),
+  addedMembers: structured({
+    help: "Names and peer addresses of the members that are not in --initial-cluster",
+    advice: "With `--auto-replace`, a new cluster forms only if these nodes have no data either",
+    default: "",
+    allowed: "name=host:port,…",
+    read: (given, flag) => (given === "" ? [] : parseInitialCluster(given, flag)),
+  }),
   dataDir: path({
     help: "Directory for the log and the state",
     advice: "See [Data directory](backup.md#data-directory)",
@@ -149,8 +168,7 @@ export const optionDefinitions = {
   clientTlsKey: path({ help: "Private key (PEM) of the client port", default: "" }),
   clientTlsCa: path({
     help: "CA certificates (PEM) that client certificates are verified against",
-    advice:
-      "If set, clients must present a certificate (mTLS). A joining node presents its own certificate, and verifies the existing member's certificate against these CAs",
+    advice: "If set, clients must present a certificate (mTLS). A joining node presents its own certificate",
     default: "",
   }),
   clientTlsCrl: path({
@@ -177,6 +195,11 @@ export const optionDefinitions = {
   auditLog: optionalOutput({
     help: "File in which to record every change and every denied request; - for stdout",
     advice: "JSON lines, see [Security](security.md#audit-log). None by default",
+    default: "",
+  }),
+  rootTokenFile: path({
+    help: "File with a token for the first administrator, root; turns authentication on in a cluster without users",
+    advice: "See [Security](security.md#the-first-administrator-from-a-file)",
     default: "",
   }),
   jwtIssuer: text({
@@ -277,6 +300,12 @@ export const optionDefinitions = {
     help: "Token that identifies the cluster; nodes with different tokens reject each other",
     advice: "Use a different token for each cluster",
     default: CLUSTER_TOKEN_DEFAULT,
+  }),
+  clusterScope: text({
+    help: "Distinguishes installations that have the same token and names, such as by their Kubernetes namespace",
+    advice:
+      "With `--auto-replace`, a node without data joins only nodes of its own scope. Unlike the token, it can be set on an existing cluster",
+    default: "",
   }),
   heartbeatMs: wholeNumber({
     help: "Milliseconds between heartbeats",
@@ -454,6 +483,11 @@ export function checkTogether(options: OperatorOptions): void {
   if (options.peerTlsCert !== "" && options.peerTlsCa === "") {
     throw new ConfigurationError(
       "--peer-tls-cert needs --peer-tls-ca: nodes authenticate each other by the CA that signed their certificates",
+    );
+  }
+  if (options.joinTlsCa !== "" && options.clientTlsCert === "") {
+    throw new ConfigurationError(
+      "--join-tls-ca needs --client-tls-cert: a node that joins over TLS must serve TLS too",
     );
   }
   const { jwtIssuer, jwtKeys, jwtAudience } = options;

@@ -12,7 +12,11 @@ import { type PortConnections, portConnections } from "./port-connections.js";
 export class PlainPort implements Port {
   readonly dialling: Dialling = (address, target = address) => {
     const at = hostAndPort(target);
-    return { ...plainDialling(address), lookup: lookupOf(address), connect: at && (() => connect({ ...at, noDelay: true })) };
+    return {
+      ...plainDialling(address),
+      lookup: lookupOf(address),
+      connect: at && (() => connect({ ...at, noDelay: true })),
+    };
   };
   readonly #name: GrpcPortName;
   readonly #connections: ConnectionBounds;
@@ -38,7 +42,7 @@ export class PlainPort implements Port {
   }
 
   close(): void {
-    for (const server of this.#servers) server.close();
-    for (const taken of this.#taken) taken.close();
+    for (const server of this.#servers.splice(0)) server.close();
+    for (const taken of this.#taken.splice(0)) taken.close();
   }
 }

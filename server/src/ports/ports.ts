@@ -14,6 +14,8 @@ import { SecurePort } from "./secure-port.js";
 export interface Ports {
   readonly clients: Port;
   readonly peers: Port;
+  /** How to dial the client ports in --join. */
+  readonly joining: Port["dialling"];
   /** Undefined without TLS. */
   readonly http: SecureHttp | undefined;
   /** Sets the listener that is called whenever a client connects. */
@@ -56,9 +58,15 @@ export async function openPorts(options: ServerOptions, logger: Logger): Promise
   const http = opened.get("http");
   const clients = grpcPort("client");
   const peers = grpcPort("peer");
+  const joinFiles =
+    options.joinTlsCa === "" || options.join.length === 0
+      ? undefined
+      : await certificateFiles({ ...paths.client, ca: options.joinTlsCa }, "--join-tls", minVersion, logger);
   return {
     clients,
     peers,
+    joining: (joinFiles === undefined ? clients : new SecurePort("client", joinFiles, connections, logger))
+      .dialling,
     http: http === undefined ? undefined : new SecureHttp(http),
     onClientConnection: (listener) => {
       connections.onClient = listener;
@@ -70,6 +78,7 @@ export async function openPorts(options: ServerOptions, logger: Logger): Promise
     close: () => {
       clients.close();
       peers.close();
+      joinFiles?.close();
       for (const files of opened.values()) files.close();
     },
   };

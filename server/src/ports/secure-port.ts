@@ -104,11 +104,20 @@ export class SecurePort implements Port {
     const { verify, options } = expectedServer(address);
     const credentials = new DiallingCredentials(this.#files, this.#connections, verify);
     const at = hostAndPort(target);
-    return { credentials, options, lookup: lookupOf(address), connect: at && (() => this.#connect(at, hostOf(address), verify)) };
+    return {
+      credentials,
+      options,
+      lookup: lookupOf(address),
+      connect: at && (() => this.#connect(at, hostOf(address), verify)),
+    };
   };
 
   /** What is written to the socket waits until the server's certificate is verified, and not revoked. */
-  #connect({ host, port }: ListenAddress, name: string, verify: ReturnType<typeof expectedServer>["verify"]): TLSSocket {
+  #connect(
+    { host, port }: ListenAddress,
+    name: string,
+    verify: ReturnType<typeof expectedServer>["verify"],
+  ): TLSSocket {
     const socket = connect({
       ...this.#files.current.context,
       host,
@@ -126,7 +135,7 @@ export class SecurePort implements Port {
   }
 
   close(): void {
-    for (const server of this.#servers) server.close();
-    for (const taken of this.#taken) taken.close();
+    for (const server of this.#servers.splice(0)) server.close();
+    for (const taken of this.#taken.splice(0)) taken.close();
   }
 }

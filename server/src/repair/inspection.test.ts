@@ -73,7 +73,7 @@ it("tells a write that was cut short from damage: a node starts on the one, and 
   const damaged = inspected(survivor);
   expect(damaged.problems).toEqual([
     expect.stringMatching(
-      /n1 is damaged: .*000000000001\.log at offset \d+ holds a damaged group.*`quorate member remove n1`/,
+      /n1 is damaged: .*000000000001\.log at offset \d+ holds a damaged group.*`quorate member replace n1`/,
     ),
   ]);
   expect(damaged.log).toMatchObject({ lastIndex: 14, lastTerm: TERM });

@@ -76,23 +76,26 @@ export function openDataDirectory(path: string): DataDirectory {
 const COMPANIONS = ["", "-wal", "-shm", ".new"];
 
 /**
- * Undoes a start that was refused: removes our files from a directory whose member never took part. To be
+ * Removes our files from a directory whose member never took part, or was removed. To be
  * called while nothing in it is open. The identity file is removed last, so that after a crash in between the
  * directory can be emptied again.
  *
- * Invariant: only a directory that is still `fresh`, and still the caller's, is emptied, so no vote and no
- * acknowledged entry is forgotten. Its notes about other members may go: whoever refused this one has its own
+ * Invariant: only a directory that is `fresh` or `removed`, and still the caller's, is emptied, so no member
+ * forgets a vote or an entry. Its notes about other members may go: whoever refused this one has its own
  * notes about all that took part.
  */
-export function emptyDataDirectory(directory: DataDirectory, { incarnation }: Identity): void {
+export function emptyDataDirectory(directory: DataDirectory, { incarnation, standing }: Identity): void {
   const { path, identityFile, stateFile, incomingFile, outgoingFile, peersFile } = directory;
   const { logFolder, oldLogFile, lockFile } = directory;
   if (!identityFile.exists) return;
   const found = identityFile.read();
-  if (found.standing !== "fresh" || found.incarnation !== incarnation) return;
+  const isObsolete = found.standing === "fresh" || (found.standing === "removed" && standing === "removed");
+  if (!isObsolete || found.incarnation !== incarnation) return;
   const files = [stateFile, incomingFile, outgoingFile, peersFile, logFolder, oldLogFile, lockFile];
   for (const file of files) {
     for (const companion of COMPANIONS) rmSync(`${file}${companion}`, { force: true, recursive: true });
+    // A crash must not leave a state without a log, which could not be opened again.
+    if (file === stateFile) syncDirectory(path);
   }
   syncDirectory(path);
   identityFile.remove();

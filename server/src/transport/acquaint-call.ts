@@ -10,8 +10,8 @@ import {
 } from "@quorate/proto";
 import type { Logger } from "pino";
 import type { Dialling } from "./dialling.js";
-import { callOnce } from "./peer-channel.js";
 import { type Admission, type Handshake, handshakeMetadata, identify } from "./handshake.js";
+import { callOnce } from "./peer-channel.js";
 
 const { acquaint: method } = grpcServiceDefinition(PeerService);
 
@@ -46,7 +46,11 @@ export function addAcquaintanceService(
  * Introduces this node to a peer. Resolves to the incarnation under which the peer knows it; rejects as
  * `callOnce` does.
  */
-export async function askAcquaintance(address: string, dialling: Dialling, handshake: Handshake): Promise<string> {
+export async function askAcquaintance(
+  address: string,
+  dialling: Dialling,
+  handshake: Handshake,
+): Promise<string> {
   const { incarnation } = await callOnce(address, dialling, {
     method,
     request: create(AcquaintRequestSchema),

@@ -8,7 +8,10 @@ export type Lookup = () => Promise<readonly string[]>;
  * Gives the credentials and channel options for dialling another node. Its certificate must match `address`;
  * the connection goes to `target`, which is that address with its name resolved.
  */
-export type Dialling = (address: string, target?: string) => {
+export type Dialling = (
+  address: string,
+  target?: string,
+) => {
   /** Undefined if the address contains no name. */
   readonly lookup?: Lookup | undefined;
   readonly credentials: ChannelCredentials;

@@ -19,6 +19,10 @@ const admission: Admission = {
   clusterId: 9,
   self: 1,
   timing: { heartbeatMs: 100, electionTimeoutMs: 1_000 },
+  incarnation: "11",
+  historyId: "ours",
+  incarnationOf: () => undefined,
+  mistakenBy: () => undefined,
   otherIncarnationOf: (id, incarnation) => (id === 2 && incarnation !== "aa" ? "aa" : undefined),
   meet: (_, { number }) => (number < 7 ? { number: 7, nonce: "77", before: [] } : undefined),
   isRemoved: (id) => id === 4,
@@ -34,6 +38,7 @@ const right: Handshake = {
   incarnation: "aa",
   address: "h:1",
   readdressed: false,
+  evidence: () => ({ historyId: "ours", incarnation: "11" }),
 };
 
 /** A call that came without TLS. */
@@ -46,7 +51,13 @@ const check = (changed: Partial<Handshake>, admitting: Partial<Admission> = {}) 
   checkHandshake(plainCall({ ...right, ...changed }), { ...admission, ...admitting });
 
 it("lets a peer in that is who it was", () => {
-  expect(check({})).toEqual({ id: 2, incarnation: "aa", address: "h:1", readdressed: false });
+  expect(check({})).toEqual({
+    id: 2,
+    isVerified: true,
+    incarnation: "aa",
+    address: "h:1",
+    readdressed: false,
+  });
   expect(check({ readdressed: true })).toMatchObject({ address: "h:1", readdressed: true });
 });
 
@@ -174,4 +185,41 @@ it("holds a certificate that was let in for want of a list against the list, onc
   const wrong5: Admission = { ...joining, namesOf: () => ["n5", "elsewhere"], knownLeader: 2 };
   expect(settle(caller, wrong5)).toMatchObject({ code: status.FAILED_PRECONDITION });
   expect(checkHandshake(callBy(certificate("bb", "DNS:n5")), wrong5)).toMatchObject({ id: 5 });
+});
+
+const finalRefusals = [{ incarnation: "bb" }, { from: 4 }, { life: { number: 6, nonce: "66", before: [] } }];
+
+it.each([
+  { historyId: "theirs", incarnation: "" },
+  { historyId: "", incarnation: "22" },
+])("rejects a node of a twin installation without recording or stopping it: %o", (theirs) => {
+  const meet = (): never => {
+    throw new Error("recorded");
+  };
+  for (const changed of [...finalRefusals, { from: 3, life }]) {
+    const refusal = check({ ...changed, evidence: () => theirs }, { meet });
+    expect(refusal).toEqual({
+      code: status.FAILED_PRECONDITION,
+      details: expect.stringContaining("another installation"),
+    });
+  }
+});
+
+it("stops a caller without evidence, such as an older version, only if it knows the caller's directory", () => {
+  const evidence = () => ({ historyId: "", incarnation: "" });
+  for (const changed of finalRefusals)
+    expect(refused({ ...changed, evidence })).not.toHaveProperty("metadata");
+  const known = check({ from: 4, evidence }, { incarnationOf: () => "aa" });
+  expect(isRemoval(Object.assign(new Error(), known), { ...right, from: 4 })).toBe(true);
+});
+
+it("ignores the final refusals of an older version, which sends them to any cluster", () => {
+  for (const changed of finalRefusals) {
+    const refusal = check(changed);
+    const [error, caller] = [Object.assign(new Error(), refusal), { ...right, ...changed }];
+    const isFinal = (): boolean => isRemoval(error, caller) || isEstrangement(error, caller);
+    expect(isFinal()).toBe(true);
+    if ("code" in refusal) refusal.metadata?.remove("quorate-verified");
+    expect(isFinal()).toBe(false);
+  }
 });

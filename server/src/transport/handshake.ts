@@ -2,9 +2,9 @@ import type { PeerCertificate } from "node:tls";
 import { Metadata, type ServerUnaryCall, status } from "@grpc/grpc-js";
 import { idText } from "../raft/index.js";
 import { addEvidence, type ClusterEvidence, compareEvidence } from "./cluster-evidence.js";
-import { hasStatus, trailerOf } from "./peer-channel.js";
 import { lifeText, lineageText, parseLife, type StartLineage } from "./life.js";
 import { judgeCertificate, type KnownNames } from "./member-certificate.js";
+import { hasStatus, trailerOf } from "./peer-channel.js";
 
 /** Version of the peers' protocol; raised when messages change in a way that an older node would misread. */
 export const PEER_PROTOCOL = 1;
@@ -124,8 +124,13 @@ export function isRemoval(error: unknown, caller: Pick<Handshake, "clusterId" | 
 }
 
 /** The same from any node. This is enough only for a caller that has no data to lose. */
-export function reportsRemoval(error: unknown, { clusterId, from }: Pick<Handshake, "clusterId" | "from">): boolean {
-  return hasStatus(error, status.PERMISSION_DENIED) && trailerOf(error, REMOVED_KEY) === `${clusterId}/${from}`;
+export function reportsRemoval(
+  error: unknown,
+  { clusterId, from }: Pick<Handshake, "clusterId" | "from">,
+): boolean {
+  return (
+    hasStatus(error, status.PERMISSION_DENIED) && trailerOf(error, REMOVED_KEY) === `${clusterId}/${from}`
+  );
 }
 
 /** Older versions send final refusals to the nodes of any cluster, and do not mark them. */
@@ -162,7 +167,10 @@ export function isEstrangement(
   error: unknown,
   { clusterId, from, incarnation, life }: Pick<Handshake, "clusterId" | "from" | "incarnation" | "life">,
 ): boolean {
-  return isFromOwnCluster(error) && trailerOf(error, ESTRANGED_KEY) === estrangementText(clusterId, from, incarnation, life);
+  return (
+    isFromOwnCluster(error) &&
+    trailerOf(error, ESTRANGED_KEY) === estrangementText(clusterId, from, incarnation, life)
+  );
 }
 
 function estrangementText(
@@ -229,7 +237,11 @@ export function heed(admission: Admission, caller: Caller, life: StartLineage): 
  * Who the caller claims to be, if it belongs to this cluster and means this node, and its certificate, if it
  * has one, agrees. Its incarnation is not checked. `isEmpty` is for calls that only a node without data makes.
  */
-export function identify(call: IncomingCall, admission: Admission, { isEmpty = false } = {}): Caller | Refusal {
+export function identify(
+  call: IncomingCall,
+  admission: Admission,
+  { isEmpty = false } = {},
+): Caller | Refusal {
   const caller = claimed(call.metadata, admission, isEmpty);
   if ("code" in caller) return caller;
   const { sslPeerCertificate: certificate } = call.getAuthContext();

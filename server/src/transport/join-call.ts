@@ -49,8 +49,8 @@ export async function askToJoin(
 
 function answerOf(error: unknown): JoinAnswer {
   const reason = hasStatus(error, status.UNIMPLEMENTED)
-      ? "that address is not a client port: --join takes client endpoints, not the peer addresses of --initial-cluster"
-      : callProblem(error);
+    ? "that address is not a client port: --join takes client endpoints, not the peer addresses of --initial-cluster"
+    : callProblem(error);
   const code = trailerOf(error, metadataNames.error);
   const final = code === "MEMBERSHIP_REFUSED" || code === "INVALID_ARGUMENT";
   return { kind: final ? "refused" : "failed", reason };

@@ -30,7 +30,10 @@ export function dialledClient(address: string, dialling: Dialling, target = addr
 
 /** A unary call to another node. */
 export interface SingleCall<Request, Response> {
-  readonly method: Pick<MethodDefinition<Request, Response>, "path" | "requestSerialize" | "responseDeserialize">;
+  readonly method: Pick<
+    MethodDefinition<Request, Response>,
+    "path" | "requestSerialize" | "responseDeserialize"
+  >;
   readonly request: Request;
   readonly metadata: Metadata;
   /** For each IP address. The DNS lookup does not count. */
@@ -46,9 +49,11 @@ export async function callOnce<Request, Response>(
   dialling: Dialling,
   { method, request, metadata, timeoutMs }: SingleCall<Request, Response>,
 ): Promise<Response> {
-  const ips = await dialling(address).lookup?.().catch((cause: unknown) => {
-    throw new Error(lookupProblem(address, cause), { cause });
-  });
+  const ips = await dialling(address)
+    .lookup?.()
+    .catch((cause: unknown) => {
+      throw new Error(lookupProblem(address, cause), { cause });
+    });
   let failure: unknown;
   for (const target of ips?.map((ip) => withHost(address, ip)) ?? [address]) {
     const client = dialledClient(address, dialling, target);
@@ -82,7 +87,8 @@ export function hasStatus(error: unknown, code: status): boolean {
 
 /** A value of the metadata with which a call failed. */
 export function trailerOf(error: unknown, key: string): string | undefined {
-  if (!(error instanceof Error && "metadata" in error && error.metadata instanceof Metadata)) return undefined;
+  if (!(error instanceof Error && "metadata" in error && error.metadata instanceof Metadata))
+    return undefined;
   return error.metadata.get(key)[0]?.toString();
 }
 
@@ -90,7 +96,9 @@ export function trailerOf(error: unknown, key: string): string | undefined {
 export function callProblem(error: unknown): string {
   if (!(error instanceof Error)) return String(error);
   if (hasStatus(error, status.DEADLINE_EXCEEDED)) return "no response in time";
-  return connectionProblem("details" in error && typeof error.details === "string" ? error.details : error.message);
+  return connectionProblem(
+    "details" in error && typeof error.details === "string" ? error.details : error.message,
+  );
 }
 
 /**

@@ -2,19 +2,19 @@ import type { Client, ClientWritableStream, Metadata } from "@grpc/grpc-js";
 import {
   type ExchangeRequest,
   type ExchangeResponse,
-  hostOf,
   grpcServiceDefinition,
+  hostOf,
   type PeerMessage,
   PeerService,
 } from "@quorate/proto";
 import type { Logger } from "pino";
 import { DialTargets } from "./dial-targets.js";
-import { dialledClient, peerProblem } from "./peer-channel.js";
 import { type Dialling, plainDialling } from "./dialling.js";
 import { FramedCall } from "./frames/framed-call.js";
 import { FRAMES_KEY } from "./frames/frames.js";
 import { type Handshake, handshakeMetadata, isEstrangement, isRemoval } from "./handshake.js";
 import { grpcCall } from "./outgoing-call.js";
+import { dialledClient, peerProblem } from "./peer-channel.js";
 import { SendQueue } from "./send-queue.js";
 import { SIDE_KEY, SideStream, type Way } from "./side-stream.js";
 import { UrgentMessages } from "./urgent-messages.js";
@@ -334,7 +334,10 @@ export class PeerLink {
           if (isRemoval(error, this.handshake)) this.#listener.onRemoved(error.details);
           else if (isEstrangement(error, this.handshake)) this.#listener.onEstranged(error.details);
         }
-        this.#broken(call, error === null ? "the peer closed the stream" : peerProblem(error, this.#reached !== undefined));
+        this.#broken(
+          call,
+          error === null ? "the peer closed the stream" : peerProblem(error, this.#reached !== undefined),
+        );
       },
     );
     call.on("metadata", (answer: Metadata) => {

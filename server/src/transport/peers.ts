@@ -1,8 +1,8 @@
-import { hostOf, type PeerMessage } from "@quorate/proto";
 import { isIP } from "node:net";
+import { hostOf, type PeerMessage } from "@quorate/proto";
 import type { Logger } from "pino";
-import type { Dialling } from "./dialling.js";
 import type { ClusterEvidence } from "./cluster-evidence.js";
+import type { Dialling } from "./dialling.js";
 import type { Caller, Handshake } from "./handshake.js";
 import { type Addresses, PeerLink } from "./peer-link.js";
 
@@ -206,7 +206,12 @@ export class Peers {
       onRemoved,
       onEstranged,
     };
-    const link = new PeerLink(addresses, handshake, logger, listener, { reached, dialling, seenAt: lastSeen.ipOf(id), onSeen: (ip) => lastSeen.noteIp(id, ip) });
+    const link = new PeerLink(addresses, handshake, logger, listener, {
+      reached,
+      dialling,
+      seenAt: lastSeen.ipOf(id),
+      onSeen: (ip) => lastSeen.noteIp(id, ip),
+    });
     this.#links.set(id, link);
   }
 

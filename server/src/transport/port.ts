@@ -15,6 +15,6 @@ export interface Port {
   /** Serves a gRPC server at this host and port. Rejects if it cannot listen there. */
   listen(server: Server, host: string, port: number, extra?: ExtraProtocol): Promise<void>;
   readonly dialling: Dialling;
-  /** Accepts no more connections. Existing ones belong to the gRPC server. */
+  /** Accepts no more connections until the next `listen`. Existing ones belong to the gRPC server. */
   close(): void;
 }

@@ -39,6 +39,7 @@ export async function openPorts(): Promise<Ports> {
   return {
     clients: plainPort,
     peers: plainPort,
+    joining: plainPort.dialling,
     http: undefined,
     onClientConnection: () => undefined,
     guardHttp: () => undefined,

@@ -1,12 +1,12 @@
-import { copyFileSync, renameSync } from "node:fs";
+import { chmodSync, chownSync, copyFileSync, renameSync, statSync } from "node:fs";
 import { join } from "node:path";
 import { CommandFailure } from "../../errors/command-failure.js";
 import { exitCode } from "../../errors/exit-code.js";
 import { makeFolder } from "../../files/folder.js";
 
 /**
- * Copies files into a folder, keyed by their new names. Each is replaced atomically, and keeps its
- * permissions.
+ * Copies files into a folder, keyed by their new names. An existing file is replaced atomically, and keeps its
+ * owner and permissions, so that a node that runs as another user can still read it.
  * @throws CommandFailure (usage).
  */
 export function copyTo(folder: string, files: ReadonlyMap<string, string>): void {
@@ -15,6 +15,11 @@ export function copyTo(folder: string, files: ReadonlyMap<string, string>): void
     for (const [name, file] of files) {
       const draft = join(folder, `.${name}.new`);
       copyFileSync(file, draft);
+      const old = statSync(join(folder, name), { throwIfNoEntry: false });
+      if (old !== undefined) {
+        chownSync(draft, old.uid, old.gid);
+        chmodSync(draft, old.mode);
+      }
       renameSync(draft, join(folder, name));
     }
   } catch (cause) {

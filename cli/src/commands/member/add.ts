@@ -72,7 +72,8 @@ function neighbours(peerAddress: string): { readonly client: string; readonly ht
   return { client: `${host}:${port - 1}`, http: `${host}:${port + 1}` };
 }
 
-function startCommand(name: string, peerAddress: string, join: readonly string[]): string {
+/** The command that starts the node of a new member. */
+export function startCommand(name: string, peerAddress: string, join: readonly string[]): string {
   const { client, http } = neighbours(peerAddress);
   return [
     `quorate server --name ${name} --join ${join.join(",")}`,

@@ -8,6 +8,8 @@ import { lostTolerance } from "../../output/lost-tolerance.js";
 import { memberJson, memberTable } from "../../output/member-table.js";
 import type { Terminal } from "../../terminal.js";
 import { memberAdd } from "./add.js";
+import { memberReplace } from "./replace.js";
+import { memberScale } from "./scale.js";
 
 const memberList = defineCommand({
   name: "member list",
@@ -155,13 +157,23 @@ const memberLead = defineCommand({
 export const member: CommandGroup = {
   name: "member",
   summary: "Manage cluster membership and leadership",
-  commands: [memberList, memberAdd, memberPromote, memberUpdate, memberRemove, memberLead],
+  commands: [
+    memberList,
+    memberAdd,
+    memberPromote,
+    memberUpdate,
+    memberRemove,
+    memberReplace,
+    memberScale,
+    memberLead,
+  ],
   examples: [
     ["quorate member list", "List the members"],
     ["quorate member add n4 10.0.0.4:7401", "Add a learner, and print how to start its node"],
     ["quorate member promote n4", "Promote the learner to a voter once it has caught up"],
     ["quorate member update n2 --peer-address 10.0.0.9:7401", "Change the peer address of n2"],
     ["quorate member remove n1", "Remove a member permanently"],
+    ["quorate member replace n2", "Replace a member that has lost its data"],
     ["quorate member lead n2", "Transfer leadership to n2"],
   ],
 };

@@ -1,7 +1,8 @@
+{{- $name := include "quorate.fullname" . -}}
 apiVersion: policy/v1
 kind: PodDisruptionBudget
 metadata:
-  name: {{ .Release.Name }}
+  name: {{ $name }}
   labels: {{- include "quorate.labels" . | nindent 4 }}
 spec:
   maxUnavailable: 1

@@ -1,11 +1,19 @@
+{{- $name := include "quorate.fullname" . -}}
+{{- $memory := printf "%sMi" (include "quorate.memory" .) -}}
+{{- $secrets := dict -}}
+{{- range $volume, $secret := dict "tls" (.Values.tlsSecret | default (.Values.tls).clientSecret) "peer-tls" (.Values.tls).peerSecret "auth" (.Values.auth).existingSecret -}}
+{{- if $secret }}{{ $_ := set $secrets $volume $secret }}{{ end -}}
+{{- end -}}
 apiVersion: apps/v1
 kind: StatefulSet
 metadata:
-  name: {{ .Release.Name }}
+  name: {{ $name }}
   labels: {{- include "quorate.labels" . | nindent 4 }}
+  annotations:
+    quorate/members: {{ include "quorate.replicas" . | quote }}
 spec:
-  serviceName: {{ .Release.Name }}-peers
-  replicas: {{ .Values.replicas | default .Values.founders | int }}
+  serviceName: {{ $name }}-peers
+  replicas: {{ include "quorate.replicas" . }}
   selector:
     matchLabels: {{- include "quorate.labels" . | nindent 6 }}
   # Pods start in parallel, because a new cluster needs all its members. Updates still replace one ready pod at a time.
@@ -14,12 +22,11 @@ spec:
   persistentVolumeClaimRetentionPolicy: { whenDeleted: Retain, whenScaled: Retain }
   template:
     metadata:
-      labels: {{- include "quorate.labels" . | nindent 8 }}
+      labels: {{- merge (include "quorate.labels" . | fromYaml) (.Values.podLabels | default dict) | toYaml | nindent 8 }}
       annotations:
-        prometheus.io/scrape: "true"
-        prometheus.io/port: "7402"
-        # Nodes read their options at startup, so a change triggers a rolling restart.
-        checksum/configuration: {{ include (print $.Template.BasePath "/configuration.yaml") . | sha256sum }}
+        {{- mergeOverwrite (dict "prometheus.io/scrape" "true" "prometheus.io/port" "7402") (.Values.podAnnotations | default dict) | toYaml | nindent 8 }}
+        # Nodes read their options at startup, so a change triggers a rolling restart. Scaling does not.
+        checksum/configuration: {{ print (include "quorate.options" .) (toJson .Values.options) | sha256sum }}
     spec:
       automountServiceAccountToken: false
       # Otherwise Kubernetes sets variables for each service's address, and their names collide with options.
@@ -51,25 +58,21 @@ spec:
             matchLabels: {{- include "quorate.labels" . | nindent 14 }}
       containers:
         - name: quorate
-          image: {{ .Values.image.repository }}:{{ .Values.image.tag | default .Chart.AppVersion }}
+          image: {{ include "quorate.image" . }}
           imagePullPolicy: {{ .Values.image.pullPolicy }}
-          command: [sh, -c]
-          args:
-            - |
-              # A node that is not a founder joins after `quorate member add`. This matters only for its first start.
-              case ",$QUORATE_INITIAL_CLUSTER" in
-                *",$QUORATE_NAME="*) ;;
-                *) unset QUORATE_INITIAL_CLUSTER; export QUORATE_JOIN={{ .Release.Name }}:7400 ;;
-              esac
-              exec quorate server
-          envFrom: [{ configMapRef: { name: {{ .Release.Name }} } }]
+          args: [server]
+          envFrom: [{ configMapRef: { name: {{ $name }} } }]
           env:
             - { name: QUORATE_NAME, valueFrom: { fieldRef: { fieldPath: metadata.name } } }
             - { name: NAMESPACE, valueFrom: { fieldRef: { fieldPath: metadata.namespace } } }
-            - { name: QUORATE_CLIENT_ADVERTISE, value: $(QUORATE_NAME).{{ .Release.Name }}-peers.$(NAMESPACE).svc:7400 }
+            - { name: QUORATE_CLUSTER_SCOPE, value: $(NAMESPACE) }
+            - { name: QUORATE_CLIENT_ADVERTISE, value: $(QUORATE_NAME).{{ $name }}-peers.$(NAMESPACE).svc:7400 }
             {{- if .Values.etcd }}
             - { name: QUORATE_ETCD_LISTEN, value: "0.0.0.0:7403" }
-            - { name: QUORATE_ETCD_ADVERTISE, value: $(QUORATE_NAME).{{ .Release.Name }}-peers.$(NAMESPACE).svc:7403 }
+            - { name: QUORATE_ETCD_ADVERTISE, value: $(QUORATE_NAME).{{ $name }}-peers.$(NAMESPACE).svc:7403 }
+            {{- end }}
+            {{- if (.Values.auth).existingSecret }}
+            - {{ include "quorate.tokenVariable" . }}
             {{- end }}
           ports:
             - { name: client, containerPort: 7400 }
@@ -81,8 +84,8 @@ spec:
           # Liveness does not depend on other nodes: restarting nodes that wait for a quorum would prevent one from forming.
           startupProbe:
             httpGet: { path: /livez, port: http{{ if .Values.options.QUORATE_HTTP_TLS_CERT }}, scheme: HTTPS{{ end }} }
-            periodSeconds: 2
-            failureThreshold: 150
+            periodSeconds: 1
+            failureThreshold: 300
           livenessProbe:
             httpGet: { path: /livez, port: http{{ if .Values.options.QUORATE_HTTP_TLS_CERT }}, scheme: HTTPS{{ end }} }
             periodSeconds: 10
@@ -90,30 +93,30 @@ spec:
             failureThreshold: 6
           readinessProbe:
             httpGet: { path: /readyz, port: http{{ if .Values.options.QUORATE_HTTP_TLS_CERT }}, scheme: HTTPS{{ end }} }
-            periodSeconds: 5
+            periodSeconds: 2
             timeoutSeconds: 2
-            failureThreshold: 2
+            failureThreshold: 4
           # No CPU limit, because a throttled node loses its leadership.
           resources:
-            requests: { cpu: {{ .Values.cpu }}, memory: {{ int .Values.memoryMebibytes }}Mi }
-            limits: { memory: {{ int .Values.memoryMebibytes }}Mi }
+            {{- $resources := dict "requests" (dict "cpu" (toString .Values.cpu) "memory" $memory) "limits" (dict "memory" $memory) }}
+            {{- mergeOverwrite $resources (.Values.resources | default dict) | toYaml | nindent 12 }}
           securityContext:
             allowPrivilegeEscalation: false
             readOnlyRootFilesystem: true
             capabilities: { drop: [ALL] }
           volumeMounts:
-            {{- if .Values.tlsSecret }}
-            - { name: tls, mountPath: /tls, readOnly: true }
+            {{- range $volume, $_ := $secrets }}
+            - { name: {{ $volume }}, mountPath: /{{ $volume }}, readOnly: true }
             {{- end }}
             - { name: data, mountPath: /data }
             {{- range .Values.mounts }}
             - {{ toJson .mount }}
             {{- end }}
-      {{- if or .Values.tlsSecret .Values.mounts }}
+      {{- if or $secrets .Values.mounts }}
       volumes:
-        {{- if .Values.tlsSecret }}
-        - name: tls
-          secret: { secretName: {{ .Values.tlsSecret }}, defaultMode: 0440 }
+        {{- range $volume, $secret := $secrets }}
+        - name: {{ $volume }}
+          secret: { secretName: {{ quote $secret }}, defaultMode: 0440 }
         {{- end }}
         {{- range .Values.mounts }}
         - {{ toJson .volume }}

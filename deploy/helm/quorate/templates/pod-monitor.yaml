@@ -1,8 +1,9 @@
+{{- $name := include "quorate.fullname" . -}}
 {{- if .Values.podMonitor }}
 apiVersion: monitoring.coreos.com/v1
 kind: PodMonitor
 metadata:
-  name: {{ .Release.Name }}
+  name: {{ $name }}
   labels: {{- include "quorate.labels" . | nindent 4 }}
 spec:
   selector:

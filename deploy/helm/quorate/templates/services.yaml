@@ -1,7 +1,8 @@
+{{- $name := include "quorate.fullname" . -}}
 apiVersion: v1
 kind: Service
 metadata:
-  name: {{ .Release.Name }}
+  name: {{ $name }}
   labels: {{- include "quorate.labels" . | nindent 4 }}
 spec:
   selector: {{- include "quorate.labels" . | nindent 4 }}
@@ -14,7 +15,7 @@ spec:
 apiVersion: v1
 kind: Service
 metadata:
-  name: {{ .Release.Name }}-peers
+  name: {{ $name }}-peers
   labels: {{- include "quorate.labels" . | nindent 4 }}
 spec:
   clusterIP: None

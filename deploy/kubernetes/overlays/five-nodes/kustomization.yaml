@@ -1,4 +1,4 @@
-# A new cluster of five nodes, which tolerates two failures. To grow a running cluster, use `quorate member add` instead.
+# A new cluster of five nodes, which tolerates two failures. To grow a running cluster, use `quorate member scale` instead.
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
 resources: [../../base]

@@ -13,7 +13,15 @@ it("the audit log has whatever changes something or gives somebody a secret", ()
   expect(recorded.sort()).toEqual(
     [
       ...["Put", "Delete", "Txn", "Grant", "Revoke", "SetQuota"],
-      ...["AddMember", "PromoteMember", "UpdateMember", "RemoveMember", "TransferLeadership", "Join"],
+      ...[
+        "AddMember",
+        "PromoteMember",
+        "UpdateMember",
+        "RemoveMember",
+        "ReplaceMember",
+        "TransferLeadership",
+        "Join",
+      ],
       ...[
         "RaiseRevision",
         "Import",

@@ -62,6 +62,7 @@ const cluster: Calls<typeof ClusterService> = {
   addMember: changes("administrator"),
   promoteMember: changes("administrator"),
   updateMember: changes("administrator"),
+  replaceMember: changes("administrator"),
   removeMember: changes("administrator"),
   transferLeadership: changes("administrator"),
   raiseRevision: changes("administrator"),

@@ -30,6 +30,10 @@ class Acquaintance {
     const admission = {
       clusterId: CLUSTER,
       self: this.id,
+      incarnation: "11",
+      historyId: "",
+      incarnationOf: () => undefined,
+      mistakenBy: () => undefined,
       otherIncarnationOf: () => undefined,
       namesOf: () => undefined,
       knownLeader: 0,
@@ -106,7 +110,9 @@ it("fails when one member knows another data directory, whatever the others know
   for (const other of others) await other.listen();
   others[1]?.notes.note(1, "aa");
   await expect(form("bb")).rejects.toThrow(UnusableDataDirectory);
-  await expect(form("bb")).rejects.toThrow(/n3 knows a different one for this member.*quorate member remove/);
+  await expect(form("bb")).rejects.toThrow(
+    /n3 knows a different one for this member.*quorate member replace/,
+  );
 });
 
 it("fails when the member was removed", async () => {

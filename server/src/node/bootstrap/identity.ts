@@ -9,6 +9,7 @@ import type { Dialling } from "../../transport/dialling.js";
 import { NONCES_MAX } from "../../transport/life.js";
 import { addWords, disownedWords, memberWords, replaceWords } from "../members/directory-words.js";
 import { clusterIdOf, memberIdOf } from "../members/first-members.js";
+import { needsEnrollment } from "./enrollment.js";
 import { freshIncarnation, freshNonce } from "./incarnation.js";
 import { joinCluster } from "./joining.js";
 
@@ -67,6 +68,7 @@ export function knownIdentity(directory: DataDirectory, options: ServerOptions):
   }
   switch (identity.standing) {
     case "removed":
+      if (needsEnrollment(options, identity)) return identity;
       throw new UnusableDataDirectory(
         `${path} belongs to a member that was removed from its cluster, ${member}. To rejoin the cluster, ${addWords(name)}`,
       );
@@ -138,12 +140,14 @@ export async function establishIdentity(
 function tellIgnored(
   { path }: DataDirectory,
   known: Identity,
-  { join, clusterToken }: ServerOptions,
+  { join, clusterToken, autoReplace }: ServerOptions,
   logger: Logger,
 ): void {
   const ignored = [
     ...(join.length > 0 ? ["--join"] : []),
-    ...(known.founders.length === 0 && clusterToken !== CLUSTER_TOKEN_DEFAULT ? ["--cluster-token"] : []),
+    ...(autoReplace === "off" && known.founders.length === 0 && clusterToken !== CLUSTER_TOKEN_DEFAULT
+      ? ["--cluster-token"]
+      : []),
   ];
   if (ignored.length === 0) return;
   logger.warn(

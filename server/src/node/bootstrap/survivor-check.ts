@@ -21,7 +21,13 @@ export interface SurvivorCheckParts {
  * address; the names of another installation resolve to different nodes here. That is not proof, so the data
  * directory is left unchanged.
  */
-export function survivorCheck({ identity, memberList, handshake, dialling, onFatal }: SurvivorCheckParts): Admission["mistakenBy"] {
+export function survivorCheck({
+  identity,
+  memberList,
+  handshake,
+  dialling,
+  onFatal,
+}: SurvivorCheckParts): Admission["mistakenBy"] {
   const isFounder = (member: number): boolean => identity.founders.some(({ id }) => id === member);
   let isChecking = false;
   return async (caller, address) => {

@@ -247,6 +247,7 @@ function holds(
 ): boolean {
   switch (change.case) {
     case "add":
+    case "replace":
       return member !== undefined;
     case "promote":
       return member?.role === "voter";

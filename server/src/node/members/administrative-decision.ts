@@ -38,6 +38,7 @@ export type DecidingRaft = Pick<
   | "changeMembership"
   | "transferLeadership"
   | "followers"
+  | "isSilent"
 >;
 
 /**
@@ -59,6 +60,8 @@ export function decide(
       return update(raft, self, change.value.member, change.value.peerAddress);
     case "remove":
       return remove(raft, self, change.value.member);
+    case "replace":
+      return replace(raft, self, change.value.member);
     case "transfer":
       return transfer(raft, self, change.value.member, priorityOf);
   }
@@ -143,15 +146,36 @@ function addressTaken({ name, address }: Member): Failure {
 function remove(raft: DecidingRaft, self: number, named: string): Decision | Missing | Failure {
   const member = findMember(raft.configuration, named);
   if (member === undefined) return missing(named);
+  const { id, name } = member;
+  return (
+    removalProblem(raft, self, member) ?? decided(raft.changeMembership({ kind: "remove", id }), id, name)
+  );
+}
+
+function replace(raft: DecidingRaft, self: number, named: string): Decision | Missing | Failure {
+  const member = findMember(raft.configuration, named);
+  if (member === undefined) return missing(named);
+  const { id, name } = member;
+  if (!raft.isSilent(id)) {
+    return membershipRefused(
+      `"${name}" is running, or was a moment ago: stop its node before you replace it`,
+    );
+  }
+  const newId = freshMemberId(name);
+  return (
+    removalProblem(raft, self, member) ??
+    decided(raft.changeMembership({ kind: "replace", id, newId }), newId, name)
+  );
+}
+
+function removalProblem(raft: DecidingRaft, self: number, member: Member): Failure | undefined {
   const { members } = raft.configuration;
   const voters = members.filter(({ id, role }) => role === "voter" && id !== member.id);
   const short = member.role === "voter" && voters.length > 0 ? shortage(raft, [self], voters) : undefined;
-  if (short !== undefined) {
-    return membershipRefused(
-      `without "${member.name}", ${short}: restart the voters that are down, or promote learners, first`,
-    );
-  }
-  return decided(raft.changeMembership({ kind: "remove", id: member.id }), member.id, member.name);
+  if (short === undefined) return undefined;
+  return membershipRefused(
+    `without "${member.name}", ${short}: restart the voters that are down, or promote learners, first`,
+  );
 }
 
 function transfer(

@@ -17,13 +17,13 @@ export interface AutopilotParts {
 }
 
 /**
- * Makes routine membership changes automatically: promotes learners that are meant to vote, and removes dead
- * voters that were replaced.
+ * Makes routine membership changes automatically: promotes learners that are meant to vote, removes dead
+ * voters that were replaced, and replaces members that have lost their data.
  *
  * Invariants:
  * - Its requests are checked like an operator's: it never costs the cluster its majority.
  * - It requests one change at a time, and only while this node is a leader that is up to date.
- * - A member is promoted only after it has kept up with the log, and removed only after it was silent, for
+ * - A member is promoted only after it has kept up with the log, and removed or replaced only after it was silent, for
  *   long enough without a break in this leadership.
  * - It removes a voter only from an even number. So the cluster tolerates as many failures as before, and
  *   another member must be promoted before the next removal.
@@ -34,6 +34,8 @@ export class Autopilot implements Part {
   readonly #ready = new SteadyMembers();
   /** Voters that do not respond. */
   readonly #silent = new SteadyMembers();
+  /** Voters and learners that do not respond. */
+  readonly #absent = new SteadyMembers();
   #isAsking = false;
   #nextMs = 0;
   #refusal = "";
@@ -41,6 +43,8 @@ export class Autopilot implements Part {
   promotions = 0;
   /** How many it removed. */
   removals = 0;
+  /** How many it replaced. */
+  replacements = 0;
 
   constructor(parts: AutopilotParts) {
     this.#parts = parts;
@@ -49,6 +53,7 @@ export class Autopilot implements Part {
   leaderChanged(): void {
     this.#ready.clear();
     this.#silent.clear();
+    this.#absent.clear();
   }
 
   tick(nowMs: number): void {
@@ -64,11 +69,31 @@ export class Autopilot implements Part {
       nowMs,
       those(({ standing, active }) => standing === "voter" && !active),
     );
+    this.#absent.look(
+      nowMs,
+      those(({ active }) => !active),
+    );
     if (this.#isAsking || nowMs < this.#nextMs) return;
     const learner = this.#ready.find(bounds.steadyMs);
     const dead = removeDeadAfterMs > 0 ? this.#silent.find(removeDeadAfterMs) : undefined;
     if (learner !== undefined) this.#promote(learner, nowMs);
     else if (dead !== undefined && this.#isSpare) this.#remove(dead, nowMs);
+  }
+
+  /**
+   * Replaces a member at whose address a node without data was found. Returns why that is not possible yet;
+   * undefined if the change was requested.
+   */
+  replace(id: number, nowMs: number): string | undefined {
+    const silentForMs = Math.round(this.#absent.forMs(id));
+    if (silentForMs < bounds.steadyMs) return `it must be silent for ${bounds.steadyMs / 1_000} s`;
+    if (this.#isAsking) return "another membership change is in progress";
+    const value = { $typeName: "quorate.v1.ReplaceMemberRequest", member: idText(id) } as const;
+    this.#ask({ case: "replace", value }, { peer: id, silentForMs }, nowMs, () => {
+      this.replacements += 1;
+      return "replaced a member that has lost its data with a learner (--auto-replace)";
+    });
+    return undefined;
   }
 
   /** Whether the cluster tolerates as many failures with one voter fewer. */

@@ -8,7 +8,7 @@ export function memberWords({ name, memberId }: Pick<Identity, "name" | "memberI
 
 /** How to replace a member whose data are lost, command by command. */
 export function replaceWords(name: string): string {
-  return `remove the member (\`quorate member remove ${name}\`), ${addWords(name)}`;
+  return `replace the member (\`quorate member replace ${name}\`), and start it with --join and an empty --data-dir. With --auto-replace, only empty the directory`;
 }
 
 /** How to bring back a node that is no longer a member. */

@@ -254,7 +254,11 @@ export class MemberList {
 
   noteIp(id: number, ip: string): void {
     // A node that is still catching up knows the other members only as callers.
-    this.#notes.noteIp(id, ip, (other) => this.find(other) !== undefined || this.#notes.lifeOf(other) !== undefined);
+    this.#notes.noteIp(
+      id,
+      ip,
+      (other) => this.find(other) !== undefined || this.#notes.lifeOf(other) !== undefined,
+    );
   }
 
   /** The member's name or, if unknown, its id, for people. */

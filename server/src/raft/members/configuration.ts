@@ -42,6 +42,11 @@ export type MembershipChange =
   | { readonly kind: "promote"; readonly id: number }
   /** Changes a member's address. The voters stay, so any two majorities overlap as before. */
   | { readonly kind: "readdress"; readonly id: number; readonly address: string }
+  /**
+   * Removes a member, and adds a learner with its name and address. The voters change as in a removal. One
+   * entry does both, so that a change of leader cannot leave a replacement half done.
+   */
+  | { readonly kind: "replace"; readonly id: number; readonly newId: number }
   | { readonly kind: "remove"; readonly id: number };
 
 /** Why a change cannot be applied to a configuration. */
@@ -205,6 +210,16 @@ export function applyChange(
       const readdressed = movedFrom({ ...member, address, readdressed: true }, former, address);
       const others = leaving(members, address);
       return { configuration: { members: others.map((other) => (other.id === id ? readdressed : other)) } };
+    }
+    case "replace": {
+      if (member === undefined) return { reason: "unknownMember" };
+      if (members.some(({ id }) => id === change.newId)) return { reason: "memberExists" };
+      const removed = applyChange({ members }, { kind: "remove", id: member.id });
+      if ("reason" in removed) return removed;
+      const learner: Member = { ...member, id: change.newId, role: "learner" };
+      return {
+        configuration: { members: [...removed.configuration.members, learner].sort((a, b) => a.id - b.id) },
+      };
     }
     case "remove": {
       if (member === undefined) return { reason: "unknownMember" };

@@ -105,7 +105,11 @@ function notesOf(found: unknown): Record<"peers" | "lives" | "ips", [number, str
     throw new Error("it is not a list of peers");
   }
   if (found.format !== FORMAT) throw new Error(`it has format ${String(found.format)}, not ${FORMAT}`);
-  return { peers: textsOf(found.peers), lives: "lives" in found ? textsOf(found.lives) : [], ips: "ips" in found ? textsOf(found.ips) : [] };
+  return {
+    peers: textsOf(found.peers),
+    lives: "lives" in found ? textsOf(found.lives) : [],
+    ips: "ips" in found ? textsOf(found.ips) : [],
+  };
 }
 
 /** Texts by member id. */

@@ -12,7 +12,7 @@ import type { Message } from "@bufbuild/protobuf";
  * Describes the file quorate/v1/cluster.proto.
  */
 export const file_quorate_v1_cluster: GenFile = /*@__PURE__*/
-  fileDesc("ChhxdW9yYXRlL3YxL2NsdXN0ZXIucHJvdG8SCnF1b3JhdGUudjEiFQoTU2F2ZVNuYXBzaG90UmVxdWVzdCJcChRTYXZlU25hcHNob3RSZXNwb25zZRIRCgRkYXRhGAEgASgMSACIAQESGAoLdG90YWxfYnl0ZXMYAiABKARIAYgBAUIHCgVfZGF0YUIOCgxfdG90YWxfYnl0ZXMiEQoPVGltZWxpbmVSZXF1ZXN0IjsKEFRpbWVsaW5lUmVzcG9uc2USJwoFbWFya3MYASADKAsyGC5xdW9yYXRlLnYxLlRpbWVsaW5lTWFyayJECgxUaW1lbGluZU1hcmsSEAoIcmV2aXNpb24YASABKAMSDwoHdGltZV9tcxgCIAEoAxIRCglhZnRlcl9nYXAYAyABKAgiDwoNU3RhdHVzUmVxdWVzdCLbAwoOU3RhdHVzUmVzcG9uc2USDAoEbmFtZRgBIAEoCRIRCgltZW1iZXJfaWQYAiABKAQSEgoKY2x1c3Rlcl9pZBgDIAEoBBIQCghlbmRwb2ludBgEIAEoCRIeCgRyb2xlGAUgASgOMhAucXVvcmF0ZS52MS5Sb2xlEgwKBHRlcm0YBiABKAQSEQoJbGVhZGVyX2lkGAcgASgEEhAKCHJldmlzaW9uGAggASgDEhoKEmNvbXBhY3RlZF9yZXZpc2lvbhgJIAEoAxIVCg1hcHBsaWVkX2luZGV4GAogASgEEhQKDGNvbW1pdF9pbmRleBgLIAEoBBISCgpzdGF0ZV9oYXNoGAwgASgJEg8KB3ZlcnNpb24YDSABKAkSEQoJa2V5X2NvdW50GA4gASgDEhMKC2xlYXNlX2NvdW50GA8gASgDEhcKD2xvZ19maXJzdF9pbmRleBgQIAEoBBITCgt3YXRjaF9jb3VudBgRIAEoAxIPCgd1bmhlYXJkGBIgASgIEhIKCmhpc3RvcnlfaWQYEyABKAkSEAoIZGlza19sb3cYFCABKAgSEgoKbWVtb3J5X2xvdxgVIAEoCBIPCgd0aW1lX21zGBYgASgDEg8KB3N0YWxsZWQYFyABKAgiEAoOTWVtYmVyc1JlcXVlc3QiVAoPTWVtYmVyc1Jlc3BvbnNlEiMKB21lbWJlcnMYASADKAsyEi5xdW9yYXRlLnYxLk1lbWJlchISCgVzdGFsZRgCIAEoCEgAiAEBQggKBl9zdGFsZSLJAQoGTWVtYmVyEhEKCW1lbWJlcl9pZBgBIAEoBBIMCgRuYW1lGAIgASgJEhQKDHBlZXJfYWRkcmVzcxgDIAEoCRIXCg9jbGllbnRfZW5kcG9pbnQYBCABKAkSDwoHbGVhcm5lchgFIAEoCBIOCgZsZWFkZXIYBiABKAgSDgoGZm9ybWF0GAcgASgNEgwKBHpvbmUYCCABKAkSHAoPbGVhZGVyX3ByaW9yaXR5GAkgASgNSACIAQFCEgoQX2xlYWRlcl9wcmlvcml0eSI2ChBBZGRNZW1iZXJSZXF1ZXN0EgwKBG5hbWUYASABKAkSFAoMcGVlcl9hZGRyZXNzGAIgASgJIjcKEUFkZE1lbWJlclJlc3BvbnNlEiIKBm1lbWJlchgBIAEoCzISLnF1b3JhdGUudjEuTWVtYmVyIiYKFFByb21vdGVNZW1iZXJSZXF1ZXN0Eg4KBm1lbWJlchgBIAEoCSI7ChVQcm9tb3RlTWVtYmVyUmVzcG9uc2USIgoGbWVtYmVyGAEgASgLMhIucXVvcmF0ZS52MS5NZW1iZXIiOwoTVXBkYXRlTWVtYmVyUmVxdWVzdBIOCgZtZW1iZXIYASABKAkSFAoMcGVlcl9hZGRyZXNzGAIgASgJIjoKFFVwZGF0ZU1lbWJlclJlc3BvbnNlEiIKBm1lbWJlchgBIAEoCzISLnF1b3JhdGUudjEuTWVtYmVyIiUKE1JlbW92ZU1lbWJlclJlcXVlc3QSDgoGbWVtYmVyGAEgASgJIikKFFJlbW92ZU1lbWJlclJlc3BvbnNlEhEKCW1lbWJlcl9pZBgBIAEoBCIrChlUcmFuc2ZlckxlYWRlcnNoaXBSZXF1ZXN0Eg4KBm1lbWJlchgBIAEoCSJOChpUcmFuc2ZlckxlYWRlcnNoaXBSZXNwb25zZRIiCgZsZWFkZXIYASABKAsyEi5xdW9yYXRlLnYxLk1lbWJlchIMCgR0ZXJtGAIgASgEIigKFFJhaXNlUmV2aXNpb25SZXF1ZXN0EhAKCHJldmlzaW9uGAEgASgDIikKFVJhaXNlUmV2aXNpb25SZXNwb25zZRIQCghyZXZpc2lvbhgBIAEoAyIPCg1SZXBvcnRSZXF1ZXN0IpAICg5SZXBvcnRSZXNwb25zZRIPCgd0aW1lX21zGAEgASgDEhEKCXVwdGltZV9tcxgCIAEoAxIOCgZjcHVfbXMYAyABKAMSFAoMbWVtb3J5X2J5dGVzGAQgASgDEhcKCmhlYXBfc2hhcmUYBSABKA1IAIgBARIXCg9kaXNrX2ZyZWVfYnl0ZXMYBiABKAMSFgoOZGlza19taW5fYnl0ZXMYByABKAMSEwoLc3BhY2VfYnl0ZXMYCCABKAMSFwoPc3BhY2VfYnl0ZXNfbWF4GAkgASgDEhIKCmxlYXNlc19tYXgYCiABKAMSFwoPc2Vzc2lvbl9zdHJlYW1zGAsgASgDEjMKDGNlcnRpZmljYXRlcxgMIAMoCzIdLnF1b3JhdGUudjEuQ2VydGlmaWNhdGVSZXBvcnQSKgoHYmFja3VwcxgNIAEoCzIZLnF1b3JhdGUudjEuQmFja3Vwc1JlcG9ydBIvCgpvcGVyYXRpb25zGA4gAygLMhsucXVvcmF0ZS52MS5PcGVyYXRpb25SZXBvcnQSKwoIZmFpbHVyZXMYDyADKAsyGS5xdW9yYXRlLnYxLkZhaWx1cmVSZXBvcnQSLwoKbG9nX3dyaXRlcxgQIAEoCzIbLnF1b3JhdGUudjEuRHVyYXRpb25zUmVwb3J0EisKCHN1YnRyZWVzGBEgAygLMhkucXVvcmF0ZS52MS5TdWJ0cmVlUmVwb3J0EhYKDnJlY2VudF9jaGFuZ2VzGBIgASgDEjEKC2xlYWRlcnNoaXBzGBMgAygLMhwucXVvcmF0ZS52MS5MZWFkZXJzaGlwUmVwb3J0EhYKDmNsaWVudF93YXRjaGVzGBQgASgDEhoKEmNsaWVudF93YXRjaGVzX21heBgVIAEoAxIlCgV0dXJucxgWIAMoCzIWLnF1b3JhdGUudjEuVHVyblJlcG9ydBIUCgxoZWFydGJlYXRfbXMYFyABKA0SGwoTZWxlY3Rpb25fdGltZW91dF9tcxgYIAEoDRIfChJhdWRpdF9yZWNvcmRzX2xvc3QYGSABKANIAYgBARIcCg9jb25zb2xlX2V4cG9zZWQYGiABKAhIAogBARIbCg5sb2dfcGVuZGluZ19tcxgbIAEoA0gDiAEBEh0KEGFwcGx5X3BlbmRpbmdfbXMYHCABKANIBIgBARIiChVjaGVja3BvaW50X3BlbmRpbmdfbXMYHSABKANIBYgBAUINCgtfaGVhcF9zaGFyZUIVChNfYXVkaXRfcmVjb3Jkc19sb3N0QhIKEF9jb25zb2xlX2V4cG9zZWRCEQoPX2xvZ19wZW5kaW5nX21zQhMKEV9hcHBseV9wZW5kaW5nX21zQhgKFl9jaGVja3BvaW50X3BlbmRpbmdfbXMiKwoKVHVyblJlcG9ydBINCgVjYXVzZRgBIAEoCRIOCgZjcHVfdXMYAiABKAMiyQEKEUNlcnRpZmljYXRlUmVwb3J0EgwKBHBvcnQYASABKAkSEgoKZXhwaXJlc19tcxgCIAEoAxIlChhmb3JlaWduX3Jldm9jYXRpb25fbGlzdHMYAyABKAhIAIgBARIUCgdyZXZva2VkGAQgASgNSAGIAQESGgoNZmlsZXNfcHJvYmxlbRgFIAEoCUgCiAEBQhsKGV9mb3JlaWduX3Jldm9jYXRpb25fbGlzdHNCCgoIX3Jldm9rZWRCEAoOX2ZpbGVzX3Byb2JsZW0iZAoNQmFja3Vwc1JlcG9ydBIQCghldmVyeV9tcxgBIAEoAxITCgZhZ2VfbXMYAiABKANIAIgBARIQCghmYWlsdXJlcxgDIAEoAxIPCgdmYWlsaW5nGAQgASgIQgkKB19hZ2VfbXMiXgoPT3BlcmF0aW9uUmVwb3J0EgwKBG5hbWUYASABKAkSDQoFY291bnQYAiABKAMSLgoJZHVyYXRpb25zGAMgASgLMhsucXVvcmF0ZS52MS5EdXJhdGlvbnNSZXBvcnQiLAoNRmFpbHVyZVJlcG9ydBIMCgRjb2RlGAEgASgJEg0KBWNvdW50GAIgASgDIjQKD0R1cmF0aW9uc1JlcG9ydBIRCglib3VuZHNfdXMYASADKAMSDgoGY291bnRzGAIgAygDIi4KDVN1YnRyZWVSZXBvcnQSDAoEcGF0aBgBIAEoCRIPCgdjaGFuZ2VzGAIgASgDImAKEExlYWRlcnNoaXBSZXBvcnQSDwoHdGltZV9tcxgBIAEoAxIMCgR0ZXJtGAIgASgEEg4KBmxlYWRlchgDIAEoCRIOCgZyZWFzb24YBCABKAkSDQoFY2F1c2UYBSABKAkiIAoPTG9nTGV2ZWxSZXF1ZXN0Eg0KBWxldmVsGAEgASgJIiEKEExvZ0xldmVsUmVzcG9uc2USDQoFbGV2ZWwYASABKAkiWAoLSm9pblJlcXVlc3QSDAoEbmFtZRgBIAEoCRITCgtpbmNhcm5hdGlvbhgCIAEoCRIXCg9jbGllbnRfZW5kcG9pbnQYAyABKAkSDQoFbGV2ZWwYBCABKA0iRgoMSm9pblJlc3BvbnNlEhIKCmNsdXN0ZXJfaWQYASABKAQSIgoGbWVtYmVyGAIgASgLMhIucXVvcmF0ZS52MS5NZW1iZXIqZgoEUm9sZRIUChBST0xFX1VOU1BFQ0lGSUVEEAASEQoNUk9MRV9GT0xMT1dFUhABEhIKDlJPTEVfQ0FORElEQVRFEAISDwoLUk9MRV9MRUFERVIQAxIQCgxST0xFX0xFQVJORVIQBDK2CAoOQ2x1c3RlclNlcnZpY2USPwoGU3RhdHVzEhkucXVvcmF0ZS52MS5TdGF0dXNSZXF1ZXN0GhoucXVvcmF0ZS52MS5TdGF0dXNSZXNwb25zZRJCCgdNZW1iZXJzEhoucXVvcmF0ZS52MS5NZW1iZXJzUmVxdWVzdBobLnF1b3JhdGUudjEuTWVtYmVyc1Jlc3BvbnNlEkgKCUFkZE1lbWJlchIcLnF1b3JhdGUudjEuQWRkTWVtYmVyUmVxdWVzdBodLnF1b3JhdGUudjEuQWRkTWVtYmVyUmVzcG9uc2USVAoNUHJvbW90ZU1lbWJlchIgLnF1b3JhdGUudjEuUHJvbW90ZU1lbWJlclJlcXVlc3QaIS5xdW9yYXRlLnYxLlByb21vdGVNZW1iZXJSZXNwb25zZRJRCgxVcGRhdGVNZW1iZXISHy5xdW9yYXRlLnYxLlVwZGF0ZU1lbWJlclJlcXVlc3QaIC5xdW9yYXRlLnYxLlVwZGF0ZU1lbWJlclJlc3BvbnNlElEKDFJlbW92ZU1lbWJlchIfLnF1b3JhdGUudjEuUmVtb3ZlTWVtYmVyUmVxdWVzdBogLnF1b3JhdGUudjEuUmVtb3ZlTWVtYmVyUmVzcG9uc2USYwoSVHJhbnNmZXJMZWFkZXJzaGlwEiUucXVvcmF0ZS52MS5UcmFuc2ZlckxlYWRlcnNoaXBSZXF1ZXN0GiYucXVvcmF0ZS52MS5UcmFuc2ZlckxlYWRlcnNoaXBSZXNwb25zZRJUCg1SYWlzZVJldmlzaW9uEiAucXVvcmF0ZS52MS5SYWlzZVJldmlzaW9uUmVxdWVzdBohLnF1b3JhdGUudjEuUmFpc2VSZXZpc2lvblJlc3BvbnNlEj8KBkltcG9ydBIZLnF1b3JhdGUudjEuSW1wb3J0UmVxdWVzdBoaLnF1b3JhdGUudjEuSW1wb3J0UmVzcG9uc2USPwoGUmVwb3J0EhkucXVvcmF0ZS52MS5SZXBvcnRSZXF1ZXN0GhoucXVvcmF0ZS52MS5SZXBvcnRSZXNwb25zZRJFCghMb2dMZXZlbBIbLnF1b3JhdGUudjEuTG9nTGV2ZWxSZXF1ZXN0GhwucXVvcmF0ZS52MS5Mb2dMZXZlbFJlc3BvbnNlEkUKCFRpbWVsaW5lEhsucXVvcmF0ZS52MS5UaW1lbGluZVJlcXVlc3QaHC5xdW9yYXRlLnYxLlRpbWVsaW5lUmVzcG9uc2USOQoESm9pbhIXLnF1b3JhdGUudjEuSm9pblJlcXVlc3QaGC5xdW9yYXRlLnYxLkpvaW5SZXNwb25zZRJTCgxTYXZlU25hcHNob3QSHy5xdW9yYXRlLnYxLlNhdmVTbmFwc2hvdFJlcXVlc3QaIC5xdW9yYXRlLnYxLlNhdmVTbmFwc2hvdFJlc3BvbnNlMAFiBnByb3RvMw", [file_quorate_v1_import]);
+  fileDesc("ChhxdW9yYXRlL3YxL2NsdXN0ZXIucHJvdG8SCnF1b3JhdGUudjEiFQoTU2F2ZVNuYXBzaG90UmVxdWVzdCJcChRTYXZlU25hcHNob3RSZXNwb25zZRIRCgRkYXRhGAEgASgMSACIAQESGAoLdG90YWxfYnl0ZXMYAiABKARIAYgBAUIHCgVfZGF0YUIOCgxfdG90YWxfYnl0ZXMiEQoPVGltZWxpbmVSZXF1ZXN0IjsKEFRpbWVsaW5lUmVzcG9uc2USJwoFbWFya3MYASADKAsyGC5xdW9yYXRlLnYxLlRpbWVsaW5lTWFyayJECgxUaW1lbGluZU1hcmsSEAoIcmV2aXNpb24YASABKAMSDwoHdGltZV9tcxgCIAEoAxIRCglhZnRlcl9nYXAYAyABKAgiDwoNU3RhdHVzUmVxdWVzdCLbAwoOU3RhdHVzUmVzcG9uc2USDAoEbmFtZRgBIAEoCRIRCgltZW1iZXJfaWQYAiABKAQSEgoKY2x1c3Rlcl9pZBgDIAEoBBIQCghlbmRwb2ludBgEIAEoCRIeCgRyb2xlGAUgASgOMhAucXVvcmF0ZS52MS5Sb2xlEgwKBHRlcm0YBiABKAQSEQoJbGVhZGVyX2lkGAcgASgEEhAKCHJldmlzaW9uGAggASgDEhoKEmNvbXBhY3RlZF9yZXZpc2lvbhgJIAEoAxIVCg1hcHBsaWVkX2luZGV4GAogASgEEhQKDGNvbW1pdF9pbmRleBgLIAEoBBISCgpzdGF0ZV9oYXNoGAwgASgJEg8KB3ZlcnNpb24YDSABKAkSEQoJa2V5X2NvdW50GA4gASgDEhMKC2xlYXNlX2NvdW50GA8gASgDEhcKD2xvZ19maXJzdF9pbmRleBgQIAEoBBITCgt3YXRjaF9jb3VudBgRIAEoAxIPCgd1bmhlYXJkGBIgASgIEhIKCmhpc3RvcnlfaWQYEyABKAkSEAoIZGlza19sb3cYFCABKAgSEgoKbWVtb3J5X2xvdxgVIAEoCBIPCgd0aW1lX21zGBYgASgDEg8KB3N0YWxsZWQYFyABKAgiEAoOTWVtYmVyc1JlcXVlc3QiVAoPTWVtYmVyc1Jlc3BvbnNlEiMKB21lbWJlcnMYASADKAsyEi5xdW9yYXRlLnYxLk1lbWJlchISCgVzdGFsZRgCIAEoCEgAiAEBQggKBl9zdGFsZSLJAQoGTWVtYmVyEhEKCW1lbWJlcl9pZBgBIAEoBBIMCgRuYW1lGAIgASgJEhQKDHBlZXJfYWRkcmVzcxgDIAEoCRIXCg9jbGllbnRfZW5kcG9pbnQYBCABKAkSDwoHbGVhcm5lchgFIAEoCBIOCgZsZWFkZXIYBiABKAgSDgoGZm9ybWF0GAcgASgNEgwKBHpvbmUYCCABKAkSHAoPbGVhZGVyX3ByaW9yaXR5GAkgASgNSACIAQFCEgoQX2xlYWRlcl9wcmlvcml0eSI2ChBBZGRNZW1iZXJSZXF1ZXN0EgwKBG5hbWUYASABKAkSFAoMcGVlcl9hZGRyZXNzGAIgASgJIjcKEUFkZE1lbWJlclJlc3BvbnNlEiIKBm1lbWJlchgBIAEoCzISLnF1b3JhdGUudjEuTWVtYmVyIiYKFFByb21vdGVNZW1iZXJSZXF1ZXN0Eg4KBm1lbWJlchgBIAEoCSI7ChVQcm9tb3RlTWVtYmVyUmVzcG9uc2USIgoGbWVtYmVyGAEgASgLMhIucXVvcmF0ZS52MS5NZW1iZXIiOwoTVXBkYXRlTWVtYmVyUmVxdWVzdBIOCgZtZW1iZXIYASABKAkSFAoMcGVlcl9hZGRyZXNzGAIgASgJIjoKFFVwZGF0ZU1lbWJlclJlc3BvbnNlEiIKBm1lbWJlchgBIAEoCzISLnF1b3JhdGUudjEuTWVtYmVyIiUKE1JlbW92ZU1lbWJlclJlcXVlc3QSDgoGbWVtYmVyGAEgASgJIikKFFJlbW92ZU1lbWJlclJlc3BvbnNlEhEKCW1lbWJlcl9pZBgBIAEoBCImChRSZXBsYWNlTWVtYmVyUmVxdWVzdBIOCgZtZW1iZXIYASABKAkiOwoVUmVwbGFjZU1lbWJlclJlc3BvbnNlEiIKBm1lbWJlchgBIAEoCzISLnF1b3JhdGUudjEuTWVtYmVyIisKGVRyYW5zZmVyTGVhZGVyc2hpcFJlcXVlc3QSDgoGbWVtYmVyGAEgASgJIk4KGlRyYW5zZmVyTGVhZGVyc2hpcFJlc3BvbnNlEiIKBmxlYWRlchgBIAEoCzISLnF1b3JhdGUudjEuTWVtYmVyEgwKBHRlcm0YAiABKAQiKAoUUmFpc2VSZXZpc2lvblJlcXVlc3QSEAoIcmV2aXNpb24YASABKAMiKQoVUmFpc2VSZXZpc2lvblJlc3BvbnNlEhAKCHJldmlzaW9uGAEgASgDIg8KDVJlcG9ydFJlcXVlc3QiuAgKDlJlcG9ydFJlc3BvbnNlEg8KB3RpbWVfbXMYASABKAMSEQoJdXB0aW1lX21zGAIgASgDEg4KBmNwdV9tcxgDIAEoAxIUCgxtZW1vcnlfYnl0ZXMYBCABKAMSFwoKaGVhcF9zaGFyZRgFIAEoDUgAiAEBEhcKD2Rpc2tfZnJlZV9ieXRlcxgGIAEoAxIWCg5kaXNrX21pbl9ieXRlcxgHIAEoAxITCgtzcGFjZV9ieXRlcxgIIAEoAxIXCg9zcGFjZV9ieXRlc19tYXgYCSABKAMSEgoKbGVhc2VzX21heBgKIAEoAxIXCg9zZXNzaW9uX3N0cmVhbXMYCyABKAMSMwoMY2VydGlmaWNhdGVzGAwgAygLMh0ucXVvcmF0ZS52MS5DZXJ0aWZpY2F0ZVJlcG9ydBIqCgdiYWNrdXBzGA0gASgLMhkucXVvcmF0ZS52MS5CYWNrdXBzUmVwb3J0Ei8KCm9wZXJhdGlvbnMYDiADKAsyGy5xdW9yYXRlLnYxLk9wZXJhdGlvblJlcG9ydBIrCghmYWlsdXJlcxgPIAMoCzIZLnF1b3JhdGUudjEuRmFpbHVyZVJlcG9ydBIvCgpsb2dfd3JpdGVzGBAgASgLMhsucXVvcmF0ZS52MS5EdXJhdGlvbnNSZXBvcnQSKwoIc3VidHJlZXMYESADKAsyGS5xdW9yYXRlLnYxLlN1YnRyZWVSZXBvcnQSFgoOcmVjZW50X2NoYW5nZXMYEiABKAMSMQoLbGVhZGVyc2hpcHMYEyADKAsyHC5xdW9yYXRlLnYxLkxlYWRlcnNoaXBSZXBvcnQSFgoOY2xpZW50X3dhdGNoZXMYFCABKAMSGgoSY2xpZW50X3dhdGNoZXNfbWF4GBUgASgDEiUKBXR1cm5zGBYgAygLMhYucXVvcmF0ZS52MS5UdXJuUmVwb3J0EhQKDGhlYXJ0YmVhdF9tcxgXIAEoDRIbChNlbGVjdGlvbl90aW1lb3V0X21zGBggASgNEh8KEmF1ZGl0X3JlY29yZHNfbG9zdBgZIAEoA0gBiAEBEhwKD2NvbnNvbGVfZXhwb3NlZBgaIAEoCEgCiAEBEhsKDmxvZ19wZW5kaW5nX21zGBsgASgDSAOIAQESHQoQYXBwbHlfcGVuZGluZ19tcxgcIAEoA0gEiAEBEiIKFWNoZWNrcG9pbnRfcGVuZGluZ19tcxgdIAEoA0gFiAEBEiYKBWxpbmtzGB4gASgLMhcucXVvcmF0ZS52MS5MaW5rc1JlcG9ydEINCgtfaGVhcF9zaGFyZUIVChNfYXVkaXRfcmVjb3Jkc19sb3N0QhIKEF9jb25zb2xlX2V4cG9zZWRCEQoPX2xvZ19wZW5kaW5nX21zQhMKEV9hcHBseV9wZW5kaW5nX21zQhgKFl9jaGVja3BvaW50X3BlbmRpbmdfbXMiOAoLTGlua3NSZXBvcnQSKQoIcHJvYmxlbXMYASADKAsyFy5xdW9yYXRlLnYxLkxpbmtQcm9ibGVtIj0KC0xpbmtQcm9ibGVtEgwKBHBlZXIYASABKAkSDwoHYWRkcmVzcxgCIAEoCRIPCgdwcm9ibGVtGAMgASgJIisKClR1cm5SZXBvcnQSDQoFY2F1c2UYASABKAkSDgoGY3B1X3VzGAIgASgDIskBChFDZXJ0aWZpY2F0ZVJlcG9ydBIMCgRwb3J0GAEgASgJEhIKCmV4cGlyZXNfbXMYAiABKAMSJQoYZm9yZWlnbl9yZXZvY2F0aW9uX2xpc3RzGAMgASgISACIAQESFAoHcmV2b2tlZBgEIAEoDUgBiAEBEhoKDWZpbGVzX3Byb2JsZW0YBSABKAlIAogBAUIbChlfZm9yZWlnbl9yZXZvY2F0aW9uX2xpc3RzQgoKCF9yZXZva2VkQhAKDl9maWxlc19wcm9ibGVtImQKDUJhY2t1cHNSZXBvcnQSEAoIZXZlcnlfbXMYASABKAMSEwoGYWdlX21zGAIgASgDSACIAQESEAoIZmFpbHVyZXMYAyABKAMSDwoHZmFpbGluZxgEIAEoCEIJCgdfYWdlX21zIl4KD09wZXJhdGlvblJlcG9ydBIMCgRuYW1lGAEgASgJEg0KBWNvdW50GAIgASgDEi4KCWR1cmF0aW9ucxgDIAEoCzIbLnF1b3JhdGUudjEuRHVyYXRpb25zUmVwb3J0IiwKDUZhaWx1cmVSZXBvcnQSDAoEY29kZRgBIAEoCRINCgVjb3VudBgCIAEoAyI0Cg9EdXJhdGlvbnNSZXBvcnQSEQoJYm91bmRzX3VzGAEgAygDEg4KBmNvdW50cxgCIAMoAyIuCg1TdWJ0cmVlUmVwb3J0EgwKBHBhdGgYASABKAkSDwoHY2hhbmdlcxgCIAEoAyJgChBMZWFkZXJzaGlwUmVwb3J0Eg8KB3RpbWVfbXMYASABKAMSDAoEdGVybRgCIAEoBBIOCgZsZWFkZXIYAyABKAkSDgoGcmVhc29uGAQgASgJEg0KBWNhdXNlGAUgASgJIiAKD0xvZ0xldmVsUmVxdWVzdBINCgVsZXZlbBgBIAEoCSIhChBMb2dMZXZlbFJlc3BvbnNlEg0KBWxldmVsGAEgASgJIlgKC0pvaW5SZXF1ZXN0EgwKBG5hbWUYASABKAkSEwoLaW5jYXJuYXRpb24YAiABKAkSFwoPY2xpZW50X2VuZHBvaW50GAMgASgJEg0KBWxldmVsGAQgASgNIkYKDEpvaW5SZXNwb25zZRISCgpjbHVzdGVyX2lkGAEgASgEEiIKBm1lbWJlchgCIAEoCzISLnF1b3JhdGUudjEuTWVtYmVyKmYKBFJvbGUSFAoQUk9MRV9VTlNQRUNJRklFRBAAEhEKDVJPTEVfRk9MTE9XRVIQARISCg5ST0xFX0NBTkRJREFURRACEg8KC1JPTEVfTEVBREVSEAMSEAoMUk9MRV9MRUFSTkVSEAQyjAkKDkNsdXN0ZXJTZXJ2aWNlEj8KBlN0YXR1cxIZLnF1b3JhdGUudjEuU3RhdHVzUmVxdWVzdBoaLnF1b3JhdGUudjEuU3RhdHVzUmVzcG9uc2USQgoHTWVtYmVycxIaLnF1b3JhdGUudjEuTWVtYmVyc1JlcXVlc3QaGy5xdW9yYXRlLnYxLk1lbWJlcnNSZXNwb25zZRJICglBZGRNZW1iZXISHC5xdW9yYXRlLnYxLkFkZE1lbWJlclJlcXVlc3QaHS5xdW9yYXRlLnYxLkFkZE1lbWJlclJlc3BvbnNlElQKDVByb21vdGVNZW1iZXISIC5xdW9yYXRlLnYxLlByb21vdGVNZW1iZXJSZXF1ZXN0GiEucXVvcmF0ZS52MS5Qcm9tb3RlTWVtYmVyUmVzcG9uc2USUQoMVXBkYXRlTWVtYmVyEh8ucXVvcmF0ZS52MS5VcGRhdGVNZW1iZXJSZXF1ZXN0GiAucXVvcmF0ZS52MS5VcGRhdGVNZW1iZXJSZXNwb25zZRJRCgxSZW1vdmVNZW1iZXISHy5xdW9yYXRlLnYxLlJlbW92ZU1lbWJlclJlcXVlc3QaIC5xdW9yYXRlLnYxLlJlbW92ZU1lbWJlclJlc3BvbnNlElQKDVJlcGxhY2VNZW1iZXISIC5xdW9yYXRlLnYxLlJlcGxhY2VNZW1iZXJSZXF1ZXN0GiEucXVvcmF0ZS52MS5SZXBsYWNlTWVtYmVyUmVzcG9uc2USYwoSVHJhbnNmZXJMZWFkZXJzaGlwEiUucXVvcmF0ZS52MS5UcmFuc2ZlckxlYWRlcnNoaXBSZXF1ZXN0GiYucXVvcmF0ZS52MS5UcmFuc2ZlckxlYWRlcnNoaXBSZXNwb25zZRJUCg1SYWlzZVJldmlzaW9uEiAucXVvcmF0ZS52MS5SYWlzZVJldmlzaW9uUmVxdWVzdBohLnF1b3JhdGUudjEuUmFpc2VSZXZpc2lvblJlc3BvbnNlEj8KBkltcG9ydBIZLnF1b3JhdGUudjEuSW1wb3J0UmVxdWVzdBoaLnF1b3JhdGUudjEuSW1wb3J0UmVzcG9uc2USPwoGUmVwb3J0EhkucXVvcmF0ZS52MS5SZXBvcnRSZXF1ZXN0GhoucXVvcmF0ZS52MS5SZXBvcnRSZXNwb25zZRJFCghMb2dMZXZlbBIbLnF1b3JhdGUudjEuTG9nTGV2ZWxSZXF1ZXN0GhwucXVvcmF0ZS52MS5Mb2dMZXZlbFJlc3BvbnNlEkUKCFRpbWVsaW5lEhsucXVvcmF0ZS52MS5UaW1lbGluZVJlcXVlc3QaHC5xdW9yYXRlLnYxLlRpbWVsaW5lUmVzcG9uc2USOQoESm9pbhIXLnF1b3JhdGUudjEuSm9pblJlcXVlc3QaGC5xdW9yYXRlLnYxLkpvaW5SZXNwb25zZRJTCgxTYXZlU25hcHNob3QSHy5xdW9yYXRlLnYxLlNhdmVTbmFwc2hvdFJlcXVlc3QaIC5xdW9yYXRlLnYxLlNhdmVTbmFwc2hvdFJlc3BvbnNlMAFiBnByb3RvMw", [file_quorate_v1_import]);
 
 /**
  * @generated from message quorate.v1.SaveSnapshotRequest
@@ -592,6 +592,44 @@ export const RemoveMemberResponseSchema: GenMessage<RemoveMemberResponse> = /*@_
   messageDesc(file_quorate_v1_cluster, 17);
 
 /**
+ * @generated from message quorate.v1.ReplaceMemberRequest
+ */
+export type ReplaceMemberRequest = Message<"quorate.v1.ReplaceMemberRequest"> & {
+  /**
+   * The member's name, or its ID as 16 hexadecimal digits.
+   *
+   * @generated from field: string member = 1;
+   */
+  member: string;
+};
+
+/**
+ * Describes the message quorate.v1.ReplaceMemberRequest.
+ * Use `create(ReplaceMemberRequestSchema)` to create a new message.
+ */
+export const ReplaceMemberRequestSchema: GenMessage<ReplaceMemberRequest> = /*@__PURE__*/
+  messageDesc(file_quorate_v1_cluster, 18);
+
+/**
+ * @generated from message quorate.v1.ReplaceMemberResponse
+ */
+export type ReplaceMemberResponse = Message<"quorate.v1.ReplaceMemberResponse"> & {
+  /**
+   * The new member.
+   *
+   * @generated from field: quorate.v1.Member member = 1;
+   */
+  member?: Member | undefined;
+};
+
+/**
+ * Describes the message quorate.v1.ReplaceMemberResponse.
+ * Use `create(ReplaceMemberResponseSchema)` to create a new message.
+ */
+export const ReplaceMemberResponseSchema: GenMessage<ReplaceMemberResponse> = /*@__PURE__*/
+  messageDesc(file_quorate_v1_cluster, 19);
+
+/**
  * @generated from message quorate.v1.TransferLeadershipRequest
  */
 export type TransferLeadershipRequest = Message<"quorate.v1.TransferLeadershipRequest"> & {
@@ -608,7 +646,7 @@ export type TransferLeadershipRequest = Message<"quorate.v1.TransferLeadershipRe
  * Use `create(TransferLeadershipRequestSchema)` to create a new message.
  */
 export const TransferLeadershipRequestSchema: GenMessage<TransferLeadershipRequest> = /*@__PURE__*/
-  messageDesc(file_quorate_v1_cluster, 18);
+  messageDesc(file_quorate_v1_cluster, 20);
 
 /**
  * @generated from message quorate.v1.TransferLeadershipResponse
@@ -634,7 +672,7 @@ export type TransferLeadershipResponse = Message<"quorate.v1.TransferLeadershipR
  * Use `create(TransferLeadershipResponseSchema)` to create a new message.
  */
 export const TransferLeadershipResponseSchema: GenMessage<TransferLeadershipResponse> = /*@__PURE__*/
-  messageDesc(file_quorate_v1_cluster, 19);
+  messageDesc(file_quorate_v1_cluster, 21);
 
 /**
  * @generated from message quorate.v1.RaiseRevisionRequest
@@ -653,7 +691,7 @@ export type RaiseRevisionRequest = Message<"quorate.v1.RaiseRevisionRequest"> & 
  * Use `create(RaiseRevisionRequestSchema)` to create a new message.
  */
 export const RaiseRevisionRequestSchema: GenMessage<RaiseRevisionRequest> = /*@__PURE__*/
-  messageDesc(file_quorate_v1_cluster, 20);
+  messageDesc(file_quorate_v1_cluster, 22);
 
 /**
  * @generated from message quorate.v1.RaiseRevisionResponse
@@ -672,7 +710,7 @@ export type RaiseRevisionResponse = Message<"quorate.v1.RaiseRevisionResponse"> 
  * Use `create(RaiseRevisionResponseSchema)` to create a new message.
  */
 export const RaiseRevisionResponseSchema: GenMessage<RaiseRevisionResponse> = /*@__PURE__*/
-  messageDesc(file_quorate_v1_cluster, 21);
+  messageDesc(file_quorate_v1_cluster, 23);
 
 /**
  * @generated from message quorate.v1.ReportRequest
@@ -685,7 +723,7 @@ export type ReportRequest = Message<"quorate.v1.ReportRequest"> & {
  * Use `create(ReportRequestSchema)` to create a new message.
  */
 export const ReportRequestSchema: GenMessage<ReportRequest> = /*@__PURE__*/
-  messageDesc(file_quorate_v1_cluster, 22);
+  messageDesc(file_quorate_v1_cluster, 24);
 
 /**
  * @generated from message quorate.v1.ReportResponse
@@ -894,6 +932,13 @@ export type ReportResponse = Message<"quorate.v1.ReportResponse"> & {
    * @generated from field: optional int64 checkpoint_pending_ms = 29;
    */
   checkpointPendingMs?: bigint | undefined;
+
+  /**
+   * The members that the node cannot connect to. Absent if there are none.
+   *
+   * @generated from field: quorate.v1.LinksReport links = 30;
+   */
+  links?: LinksReport | undefined;
 };
 
 /**
@@ -901,7 +946,59 @@ export type ReportResponse = Message<"quorate.v1.ReportResponse"> & {
  * Use `create(ReportResponseSchema)` to create a new message.
  */
 export const ReportResponseSchema: GenMessage<ReportResponse> = /*@__PURE__*/
-  messageDesc(file_quorate_v1_cluster, 23);
+  messageDesc(file_quorate_v1_cluster, 25);
+
+/**
+ * @generated from message quorate.v1.LinksReport
+ */
+export type LinksReport = Message<"quorate.v1.LinksReport"> & {
+  /**
+   * One for each link that is down.
+   *
+   * @generated from field: repeated quorate.v1.LinkProblem problems = 1;
+   */
+  problems: LinkProblem[];
+};
+
+/**
+ * Describes the message quorate.v1.LinksReport.
+ * Use `create(LinksReportSchema)` to create a new message.
+ */
+export const LinksReportSchema: GenMessage<LinksReport> = /*@__PURE__*/
+  messageDesc(file_quorate_v1_cluster, 26);
+
+/**
+ * @generated from message quorate.v1.LinkProblem
+ */
+export type LinkProblem = Message<"quorate.v1.LinkProblem"> & {
+  /**
+   * The name of the member.
+   *
+   * @generated from field: string peer = 1;
+   */
+  peer: string;
+
+  /**
+   * The peer address that is dialled.
+   *
+   * @generated from field: string address = 2;
+   */
+  address: string;
+
+  /**
+   * Why the last attempt failed.
+   *
+   * @generated from field: string problem = 3;
+   */
+  problem: string;
+};
+
+/**
+ * Describes the message quorate.v1.LinkProblem.
+ * Use `create(LinkProblemSchema)` to create a new message.
+ */
+export const LinkProblemSchema: GenMessage<LinkProblem> = /*@__PURE__*/
+  messageDesc(file_quorate_v1_cluster, 27);
 
 /**
  * @generated from message quorate.v1.TurnReport
@@ -927,7 +1024,7 @@ export type TurnReport = Message<"quorate.v1.TurnReport"> & {
  * Use `create(TurnReportSchema)` to create a new message.
  */
 export const TurnReportSchema: GenMessage<TurnReport> = /*@__PURE__*/
-  messageDesc(file_quorate_v1_cluster, 24);
+  messageDesc(file_quorate_v1_cluster, 28);
 
 /**
  * @generated from message quorate.v1.CertificateReport
@@ -974,7 +1071,7 @@ export type CertificateReport = Message<"quorate.v1.CertificateReport"> & {
  * Use `create(CertificateReportSchema)` to create a new message.
  */
 export const CertificateReportSchema: GenMessage<CertificateReport> = /*@__PURE__*/
-  messageDesc(file_quorate_v1_cluster, 25);
+  messageDesc(file_quorate_v1_cluster, 29);
 
 /**
  * @generated from message quorate.v1.BackupsReport
@@ -1015,7 +1112,7 @@ export type BackupsReport = Message<"quorate.v1.BackupsReport"> & {
  * Use `create(BackupsReportSchema)` to create a new message.
  */
 export const BackupsReportSchema: GenMessage<BackupsReport> = /*@__PURE__*/
-  messageDesc(file_quorate_v1_cluster, 26);
+  messageDesc(file_quorate_v1_cluster, 30);
 
 /**
  * @generated from message quorate.v1.OperationReport
@@ -1048,7 +1145,7 @@ export type OperationReport = Message<"quorate.v1.OperationReport"> & {
  * Use `create(OperationReportSchema)` to create a new message.
  */
 export const OperationReportSchema: GenMessage<OperationReport> = /*@__PURE__*/
-  messageDesc(file_quorate_v1_cluster, 27);
+  messageDesc(file_quorate_v1_cluster, 31);
 
 /**
  * @generated from message quorate.v1.FailureReport
@@ -1074,7 +1171,7 @@ export type FailureReport = Message<"quorate.v1.FailureReport"> & {
  * Use `create(FailureReportSchema)` to create a new message.
  */
 export const FailureReportSchema: GenMessage<FailureReport> = /*@__PURE__*/
-  messageDesc(file_quorate_v1_cluster, 28);
+  messageDesc(file_quorate_v1_cluster, 32);
 
 /**
  * A latency histogram.
@@ -1102,7 +1199,7 @@ export type DurationsReport = Message<"quorate.v1.DurationsReport"> & {
  * Use `create(DurationsReportSchema)` to create a new message.
  */
 export const DurationsReportSchema: GenMessage<DurationsReport> = /*@__PURE__*/
-  messageDesc(file_quorate_v1_cluster, 29);
+  messageDesc(file_quorate_v1_cluster, 33);
 
 /**
  * @generated from message quorate.v1.SubtreeReport
@@ -1128,7 +1225,7 @@ export type SubtreeReport = Message<"quorate.v1.SubtreeReport"> & {
  * Use `create(SubtreeReportSchema)` to create a new message.
  */
 export const SubtreeReportSchema: GenMessage<SubtreeReport> = /*@__PURE__*/
-  messageDesc(file_quorate_v1_cluster, 30);
+  messageDesc(file_quorate_v1_cluster, 34);
 
 /**
  * @generated from message quorate.v1.LeadershipReport
@@ -1175,7 +1272,7 @@ export type LeadershipReport = Message<"quorate.v1.LeadershipReport"> & {
  * Use `create(LeadershipReportSchema)` to create a new message.
  */
 export const LeadershipReportSchema: GenMessage<LeadershipReport> = /*@__PURE__*/
-  messageDesc(file_quorate_v1_cluster, 31);
+  messageDesc(file_quorate_v1_cluster, 35);
 
 /**
  * @generated from message quorate.v1.LogLevelRequest
@@ -1194,7 +1291,7 @@ export type LogLevelRequest = Message<"quorate.v1.LogLevelRequest"> & {
  * Use `create(LogLevelRequestSchema)` to create a new message.
  */
 export const LogLevelRequestSchema: GenMessage<LogLevelRequest> = /*@__PURE__*/
-  messageDesc(file_quorate_v1_cluster, 32);
+  messageDesc(file_quorate_v1_cluster, 36);
 
 /**
  * @generated from message quorate.v1.LogLevelResponse
@@ -1213,7 +1310,7 @@ export type LogLevelResponse = Message<"quorate.v1.LogLevelResponse"> & {
  * Use `create(LogLevelResponseSchema)` to create a new message.
  */
 export const LogLevelResponseSchema: GenMessage<LogLevelResponse> = /*@__PURE__*/
-  messageDesc(file_quorate_v1_cluster, 33);
+  messageDesc(file_quorate_v1_cluster, 37);
 
 /**
  * @generated from message quorate.v1.JoinRequest
@@ -1253,7 +1350,7 @@ export type JoinRequest = Message<"quorate.v1.JoinRequest"> & {
  * Use `create(JoinRequestSchema)` to create a new message.
  */
 export const JoinRequestSchema: GenMessage<JoinRequest> = /*@__PURE__*/
-  messageDesc(file_quorate_v1_cluster, 34);
+  messageDesc(file_quorate_v1_cluster, 38);
 
 /**
  * @generated from message quorate.v1.JoinResponse
@@ -1279,7 +1376,7 @@ export type JoinResponse = Message<"quorate.v1.JoinResponse"> & {
  * Use `create(JoinResponseSchema)` to create a new message.
  */
 export const JoinResponseSchema: GenMessage<JoinResponse> = /*@__PURE__*/
-  messageDesc(file_quorate_v1_cluster, 35);
+  messageDesc(file_quorate_v1_cluster, 39);
 
 /**
  * Roles of a node.
@@ -1357,7 +1454,7 @@ export const ClusterService: GenService<{
   },
   /**
    * Adds a member as a learner, and returns after the node has applied the change. If a member with the same name and
-   * peer address exists, it is returned unchanged. Any node accepts this call and the next four, and forwards them to
+   * peer address exists, it is returned unchanged. Any node accepts this call and the next five, and forwards them to
    * the leader. A rejected change fails with ERROR_CODE_MEMBERSHIP_REFUSED.
    *
    * @generated from rpc quorate.v1.ClusterService.AddMember
@@ -1397,6 +1494,17 @@ export const ClusterService: GenService<{
     methodKind: "unary";
     input: typeof RemoveMemberRequestSchema;
     output: typeof RemoveMemberResponseSchema;
+  },
+  /**
+   * Replaces a member that has lost its data with a learner that has the same name and address, and a new ID. Rejected
+   * while the member responds to the leader.
+   *
+   * @generated from rpc quorate.v1.ClusterService.ReplaceMember
+   */
+  replaceMember: {
+    methodKind: "unary";
+    input: typeof ReplaceMemberRequestSchema;
+    output: typeof ReplaceMemberResponseSchema;
   },
   /**
    * Transfers leadership to another voter.

@@ -4,7 +4,7 @@
 
 import type { WireWriter } from "../../../wire/writer.js";
 import type { Written } from "../../../wire/written.js";
-import type { AddMemberRequest, AddMemberResponse, BackupsReport, CertificateReport, DurationsReport, FailureReport, JoinRequest, JoinResponse, LeadershipReport, LogLevelRequest, LogLevelResponse, Member, MembersRequest, MembersResponse, OperationReport, PromoteMemberRequest, PromoteMemberResponse, RaiseRevisionRequest, RaiseRevisionResponse, RemoveMemberRequest, RemoveMemberResponse, ReportRequest, ReportResponse, SaveSnapshotRequest, SaveSnapshotResponse, StatusRequest, StatusResponse, SubtreeReport, TimelineMark, TimelineRequest, TimelineResponse, TransferLeadershipRequest, TransferLeadershipResponse, TurnReport, UpdateMemberRequest, UpdateMemberResponse } from "./cluster_pb.js";
+import type { AddMemberRequest, AddMemberResponse, BackupsReport, CertificateReport, DurationsReport, FailureReport, JoinRequest, JoinResponse, LeadershipReport, LinkProblem, LinksReport, LogLevelRequest, LogLevelResponse, Member, MembersRequest, MembersResponse, OperationReport, PromoteMemberRequest, PromoteMemberResponse, RaiseRevisionRequest, RaiseRevisionResponse, RemoveMemberRequest, RemoveMemberResponse, ReplaceMemberRequest, ReplaceMemberResponse, ReportRequest, ReportResponse, SaveSnapshotRequest, SaveSnapshotResponse, StatusRequest, StatusResponse, SubtreeReport, TimelineMark, TimelineRequest, TimelineResponse, TransferLeadershipRequest, TransferLeadershipResponse, TurnReport, UpdateMemberRequest, UpdateMemberResponse } from "./cluster_pb.js";
 import type { WireReader } from "../../../wire/reader.js";
 
 export function writeSaveSnapshotRequest(w: WireWriter, m: Written<SaveSnapshotRequest>): void {
@@ -687,6 +687,58 @@ export function readRemoveMemberResponse(r: WireReader, end: number): RemoveMemb
   return m;
 }
 
+export function writeReplaceMemberRequest(w: WireWriter, m: Written<ReplaceMemberRequest>): void {
+  if (m.$unknown !== undefined) w.unknown(m.$unknown);
+  if (m.member !== "") {
+    w.string(m.member, 10);
+  }
+}
+
+export function readReplaceMemberRequest(r: WireReader, end: number): ReplaceMemberRequest {
+  const m: ReplaceMemberRequest = {
+    $typeName: "quorate.v1.ReplaceMemberRequest",
+    member: "",
+  };
+  while (r.at < end) {
+    switch (r.tag()) {
+      case 10:
+        m.member = r.string(end);
+        break;
+      default:
+        r.leave();
+    }
+  }
+  r.expect(end);
+  return m;
+}
+
+export function writeReplaceMemberResponse(w: WireWriter, m: Written<ReplaceMemberResponse>): void {
+  if (m.$unknown !== undefined) w.unknown(m.$unknown);
+  if (m.member !== undefined) {
+    const end = w.length;
+    writeMember(w, m.member);
+    w.lengthFrom(end, 10);
+  }
+}
+
+export function readReplaceMemberResponse(r: WireReader, end: number): ReplaceMemberResponse {
+  const m: ReplaceMemberResponse = {
+    $typeName: "quorate.v1.ReplaceMemberResponse",
+  };
+  while (r.at < end) {
+    switch (r.tag()) {
+      case 10:
+        if (m.member !== undefined) r.leave();
+        m.member = readMember(r, r.end(end));
+        break;
+      default:
+        r.leave();
+    }
+  }
+  r.expect(end);
+  return m;
+}
+
 export function writeTransferLeadershipRequest(w: WireWriter, m: Written<TransferLeadershipRequest>): void {
   if (m.$unknown !== undefined) w.unknown(m.$unknown);
   if (m.member !== "") {
@@ -816,6 +868,11 @@ export function readReportRequest(r: WireReader, end: number): ReportRequest {
 
 export function writeReportResponse(w: WireWriter, m: Written<ReportResponse>): void {
   if (m.$unknown !== undefined) w.unknown(m.$unknown);
+  if (m.links !== undefined) {
+    const end = w.length;
+    writeLinksReport(w, m.links);
+    w.lengthFrom(end, 242);
+  }
   if (m.checkpointPendingMs !== undefined) {
     w.int64(m.checkpointPendingMs, 232);
   }
@@ -1036,6 +1093,76 @@ export function readReportResponse(r: WireReader, end: number): ReportResponse {
         break;
       case 232:
         m.checkpointPendingMs = r.int64();
+        break;
+      case 242:
+        if (m.links !== undefined) r.leave();
+        m.links = readLinksReport(r, r.end(end));
+        break;
+      default:
+        r.leave();
+    }
+  }
+  r.expect(end);
+  return m;
+}
+
+export function writeLinksReport(w: WireWriter, m: Written<LinksReport>): void {
+  if (m.$unknown !== undefined) w.unknown(m.$unknown);
+  for (let i = m.problems.length - 1; i >= 0; i--) {
+    const end = w.length;
+    writeLinkProblem(w, m.problems[i]!);
+    w.lengthFrom(end, 10);
+  }
+}
+
+export function readLinksReport(r: WireReader, end: number): LinksReport {
+  const m: LinksReport = {
+    $typeName: "quorate.v1.LinksReport",
+    problems: [],
+  };
+  while (r.at < end) {
+    switch (r.tag()) {
+      case 10:
+        m.problems.push(readLinkProblem(r, r.end(end)));
+        break;
+      default:
+        r.leave();
+    }
+  }
+  r.expect(end);
+  return m;
+}
+
+export function writeLinkProblem(w: WireWriter, m: Written<LinkProblem>): void {
+  if (m.$unknown !== undefined) w.unknown(m.$unknown);
+  if (m.problem !== "") {
+    w.string(m.problem, 26);
+  }
+  if (m.address !== "") {
+    w.string(m.address, 18);
+  }
+  if (m.peer !== "") {
+    w.string(m.peer, 10);
+  }
+}
+
+export function readLinkProblem(r: WireReader, end: number): LinkProblem {
+  const m: LinkProblem = {
+    $typeName: "quorate.v1.LinkProblem",
+    peer: "",
+    address: "",
+    problem: "",
+  };
+  while (r.at < end) {
+    switch (r.tag()) {
+      case 10:
+        m.peer = r.string(end);
+        break;
+      case 18:
+        m.address = r.string(end);
+        break;
+      case 26:
+        m.problem = r.string(end);
         break;
       default:
         r.leave();

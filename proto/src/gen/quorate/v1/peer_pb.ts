@@ -6,7 +6,7 @@
 
 import type { GenEnum, GenFile, GenMessage, GenService } from "@bufbuild/protobuf/codegenv2";
 import { enumDesc, fileDesc, messageDesc, serviceDesc } from "@bufbuild/protobuf/codegenv2";
-import type { AddMemberRequest, PromoteMemberRequest, RemoveMemberRequest, ReportResponse, StatusResponse, TransferLeadershipRequest, UpdateMemberRequest } from "./cluster_pb.js";
+import type { AddMemberRequest, PromoteMemberRequest, RemoveMemberRequest, ReplaceMemberRequest, ReportResponse, StatusResponse, TransferLeadershipRequest, UpdateMemberRequest } from "./cluster_pb.js";
 import { file_quorate_v1_cluster } from "./cluster_pb.js";
 import type { Error, TraceContext } from "./types_pb.js";
 import { file_quorate_v1_types } from "./types_pb.js";
@@ -16,7 +16,161 @@ import type { Message } from "@bufbuild/protobuf";
  * Describes the file quorate/v1/peer.proto.
  */
 export const file_quorate_v1_peer: GenFile = /*@__PURE__*/
-  fileDesc("ChVxdW9yYXRlL3YxL3BlZXIucHJvdG8SCnF1b3JhdGUudjEiNwoOSW5zcGVjdFJlcXVlc3QSEAoIZGV0YWlsZWQYASABKAgSEwoLc2Vzc2lvbl9pZHMYAiADKAMihAEKD0luc3BlY3RSZXNwb25zZRIqCgZzdGF0dXMYASABKAsyGi5xdW9yYXRlLnYxLlN0YXR1c1Jlc3BvbnNlEioKBnJlcG9ydBgCIAEoCzIaLnF1b3JhdGUudjEuUmVwb3J0UmVzcG9uc2USGQoRc2Vzc2lvbl9hZGRyZXNzZXMYAyADKAkiEQoPQWNxdWFpbnRSZXF1ZXN0IicKEEFjcXVhaW50UmVzcG9uc2USEwoLaW5jYXJuYXRpb24YASABKAkioQIKEUFkbWluaXN0ZXJSZXF1ZXN0EisKA2FkZBgBIAEoCzIcLnF1b3JhdGUudjEuQWRkTWVtYmVyUmVxdWVzdEgAEjMKB3Byb21vdGUYAiABKAsyIC5xdW9yYXRlLnYxLlByb21vdGVNZW1iZXJSZXF1ZXN0SAASMQoGcmVtb3ZlGAMgASgLMh8ucXVvcmF0ZS52MS5SZW1vdmVNZW1iZXJSZXF1ZXN0SAASOQoIdHJhbnNmZXIYBCABKAsyJS5xdW9yYXRlLnYxLlRyYW5zZmVyTGVhZGVyc2hpcFJlcXVlc3RIABIxCgZ1cGRhdGUYBSABKAsyHy5xdW9yYXRlLnYxLlVwZGF0ZU1lbWJlclJlcXVlc3RIAEIJCgdyZXF1ZXN0IncKEkFkbWluaXN0ZXJSZXNwb25zZRIRCgltZW1iZXJfaWQYASABKAQSDQoFaW5kZXgYAiABKAQSIAoFZXJyb3IYAyABKAsyES5xdW9yYXRlLnYxLkVycm9yEg8KB21pc3NpbmcYBCABKAgSDAoEdGVybRgFIAEoBCI8Cg9FeGNoYW5nZVJlcXVlc3QSKQoIbWVzc2FnZXMYASADKAsyFy5xdW9yYXRlLnYxLlBlZXJNZXNzYWdlIhIKEEV4Y2hhbmdlUmVzcG9uc2Ui3gYKC1BlZXJNZXNzYWdlEjMKDmFwcGVuZF9lbnRyaWVzGAEgASgLMhkucXVvcmF0ZS52MS5BcHBlbmRFbnRyaWVzSAASQAoVYXBwZW5kX2VudHJpZXNfcmVzdWx0GAIgASgLMh8ucXVvcmF0ZS52MS5BcHBlbmRFbnRyaWVzUmVzdWx0SAASKgoJaGVhcnRiZWF0GAMgASgLMhUucXVvcmF0ZS52MS5IZWFydGJlYXRIABI3ChBoZWFydGJlYXRfcmVzdWx0GAQgASgLMhsucXVvcmF0ZS52MS5IZWFydGJlYXRSZXN1bHRIABIvCgxyZXF1ZXN0X3ZvdGUYBSABKAsyFy5xdW9yYXRlLnYxLlJlcXVlc3RWb3RlSAASPAoTcmVxdWVzdF92b3RlX3Jlc3VsdBgGIAEoCzIdLnF1b3JhdGUudjEuUmVxdWVzdFZvdGVSZXN1bHRIABIrCgpyZWFkX2luZGV4GAcgASgLMhUucXVvcmF0ZS52MS5SZWFkSW5kZXhIABI4ChFyZWFkX2luZGV4X3Jlc3VsdBgIIAEoCzIbLnF1b3JhdGUudjEuUmVhZEluZGV4UmVzdWx0SAASJgoHcHJvcG9zZRgJIAEoCzITLnF1b3JhdGUudjEuUHJvcG9zZUgAEjcKEHByb3Bvc2VfcmVqZWN0ZWQYCiABKAsyGy5xdW9yYXRlLnYxLlByb3Bvc2VSZWplY3RlZEgAEi8KDHJlbmV3X2xlYXNlcxgLIAEoCzIXLnF1b3JhdGUudjEuUmVuZXdMZWFzZXNIABI8ChNyZW5ld19sZWFzZXNfcmVzdWx0GAwgASgLMh0ucXVvcmF0ZS52MS5SZW5ld0xlYXNlc1Jlc3VsdEgAEi0KC3RpbWVvdXRfbm93GA0gASgLMhYucXVvcmF0ZS52MS5UaW1lb3V0Tm93SAASLwoMc3RhdGVfc2FtcGxlGA4gASgLMhcucXVvcmF0ZS52MS5TdGF0ZVNhbXBsZUgAEi8KDHN0YXRlX2Fuc3dlchgPIAEoCzIXLnF1b3JhdGUudjEuU3RhdGVBbnN3ZXJIABIxCg1zdGF0ZV92ZXJkaWN0GBAgASgLMhgucXVvcmF0ZS52MS5TdGF0ZVZlcmRpY3RIAEIJCgdtZXNzYWdlIioKC1N0YXRlU2FtcGxlEg0KBWluZGV4GAEgASgEEgwKBGhhc2gYAiABKAkiKgoLU3RhdGVBbnN3ZXISDQoFaW5kZXgYASABKAQSDAoEaGFzaBgCIAEoCSI9CgxTdGF0ZVZlcmRpY3QSDQoFaW5kZXgYASABKAQSDAoEaGFzaBgCIAEoCRIQCghtYWpvcml0eRgDIAEoCCKGAQoITG9nRW50cnkSDQoFaW5kZXgYASABKAQSDAoEdGVybRgCIAEoBBImCgRraW5kGAMgASgOMhgucXVvcmF0ZS52MS5Mb2dFbnRyeUtpbmQSDAoEZGF0YRgEIAEoDBInCgZ0cmFjZXMYBSABKAsyFy5xdW9yYXRlLnYxLkVudHJ5VHJhY2VzIjYKC0VudHJ5VHJhY2VzEicKBXNwYW5zGAEgAygLMhgucXVvcmF0ZS52MS5UcmFjZUNvbnRleHQiiQEKDUFwcGVuZEVudHJpZXMSDAoEdGVybRgBIAEoBBIWCg5wcmV2aW91c19pbmRleBgCIAEoBBIVCg1wcmV2aW91c190ZXJtGAMgASgEEhQKDGNvbW1pdF9pbmRleBgEIAEoBBIlCgdlbnRyaWVzGAUgAygLMhQucXVvcmF0ZS52MS5Mb2dFbnRyeSJrChNBcHBlbmRFbnRyaWVzUmVzdWx0EgwKBHRlcm0YASABKAQSEAoIcmVqZWN0ZWQYAiABKAgSDQoFaW5kZXgYAyABKAQSEgoKaGludF9pbmRleBgEIAEoBBIRCgloaW50X3Rlcm0YBSABKAQikwEKCUhlYXJ0YmVhdBIMCgR0ZXJtGAEgASgEEhQKDGNvbW1pdF9pbmRleBgCIAEoBBISCgpyZWFkX3JvdW5kGAMgASgEEhcKCmhlYXJkX3RpY2sYBCABKARIAIgBARIVCg1oZWxkX3JldmlzaW9uGAUgASgEEg8KB3N0YWxsZWQYBiABKAhCDQoLX2hlYXJkX3RpY2sifQoPSGVhcnRiZWF0UmVzdWx0EgwKBHRlcm0YASABKAQSEgoKcmVhZF9yb3VuZBgCIAEoBBIMCgR0aWNrGAMgASgEEhAKCGRpc2tfbG93GAQgASgIEhUKDWhlbGRfcmV2aXNpb24YBSABKAQSEQoJdW53YXRjaGVkGAYgASgIImYKC1JlcXVlc3RWb3RlEgwKBHRlcm0YASABKAQSEAoIcHJlX3ZvdGUYAiABKAgSEgoKbGFzdF9pbmRleBgDIAEoBBIRCglsYXN0X3Rlcm0YBCABKAQSEAoIdHJhbnNmZXIYBSABKAgiGgoKVGltZW91dE5vdxIMCgR0ZXJtGAEgASgEIkQKEVJlcXVlc3RWb3RlUmVzdWx0EgwKBHRlcm0YASABKAQSEAoIcHJlX3ZvdGUYAiABKAgSDwoHZ3JhbnRlZBgDIAEoCCIcCglSZWFkSW5kZXgSDwoHY29udGV4dBgBIAEoBCJDCg9SZWFkSW5kZXhSZXN1bHQSDwoHY29udGV4dBgBIAEoBBINCgVpbmRleBgCIAEoBBIQCghyZWplY3RlZBgDIAEoCCJDCgdQcm9wb3NlEg8KB2JhdGNoZXMYASADKAwSJwoGdHJhY2VzGAIgASgLMhcucXVvcmF0ZS52MS5FbnRyeVRyYWNlcyJOCg9Qcm9wb3NlUmVqZWN0ZWQSEQoJYmF0Y2hfaWRzGAEgAygEEhIKCm92ZXJsb2FkZWQYAiABKAgSFAoMdHJhbnNmZXJyaW5nGAMgASgIIj8KC1JlbmV3TGVhc2VzEg8KB2NvbnRleHQYASABKAQSEQoJbGVhc2VfaWRzGAIgAygDEgwKBHBlZWsYAyABKAgiRwoRUmVuZXdMZWFzZXNSZXN1bHQSDwoHY29udGV4dBgBIAEoBBIPCgd0dGxzX21zGAIgAygDEhAKCHJlamVjdGVkGAMgASgIIk8KCFNuYXBzaG90EhIKCmxhc3RfaW5kZXgYASABKAQSEQoJbGFzdF90ZXJtGAIgASgEEgwKBHNpemUYAyABKAQSDgoGc2hhMjU2GAQgASgMIngKE1NlbmRTbmFwc2hvdFJlcXVlc3QSDAoEdGVybRgBIAEoBBImCghzbmFwc2hvdBgCIAEoCzIULnF1b3JhdGUudjEuU25hcHNob3QSDgoGb2Zmc2V0GAMgASgEEgwKBGRhdGEYBCABKAwSDQoFY3JjMzIYBSABKAciPgoUU2VuZFNuYXBzaG90UmVzcG9uc2USEwoLbmV4dF9vZmZzZXQYASABKAQSEQoJaW5zdGFsbGVkGAIgASgIKoYBCgxMb2dFbnRyeUtpbmQSHgoaTE9HX0VOVFJZX0tJTkRfVU5TUEVDSUZJRUQQABIXChNMT0dfRU5UUllfS0lORF9OT09QEAESGwoXTE9HX0VOVFJZX0tJTkRfQ09NTUFORFMQAhIgChxMT0dfRU5UUllfS0lORF9DT05GSUdVUkFUSU9OEAMygQMKC1BlZXJTZXJ2aWNlEkcKCEV4Y2hhbmdlEhsucXVvcmF0ZS52MS5FeGNoYW5nZVJlcXVlc3QaHC5xdW9yYXRlLnYxLkV4Y2hhbmdlUmVzcG9uc2UoARJFCghBY3F1YWludBIbLnF1b3JhdGUudjEuQWNxdWFpbnRSZXF1ZXN0GhwucXVvcmF0ZS52MS5BY3F1YWludFJlc3BvbnNlEksKCkFkbWluaXN0ZXISHS5xdW9yYXRlLnYxLkFkbWluaXN0ZXJSZXF1ZXN0Gh4ucXVvcmF0ZS52MS5BZG1pbmlzdGVyUmVzcG9uc2USUQoMU2VuZFNuYXBzaG90Eh8ucXVvcmF0ZS52MS5TZW5kU25hcHNob3RSZXF1ZXN0GiAucXVvcmF0ZS52MS5TZW5kU25hcHNob3RSZXNwb25zZRJCCgdJbnNwZWN0EhoucXVvcmF0ZS52MS5JbnNwZWN0UmVxdWVzdBobLnF1b3JhdGUudjEuSW5zcGVjdFJlc3BvbnNlYgZwcm90bzM", [file_quorate_v1_cluster, file_quorate_v1_types]);
+  fileDesc("ChVxdW9yYXRlL3YxL3BlZXIucHJvdG8SCnF1b3JhdGUudjEiEQoPRGlzY292ZXJSZXF1ZXN0IqUBChBEaXNjb3ZlclJlc3BvbnNlEgwKBG5hbWUYASABKAkSEwoLY2x1c3Rlcl9pZHMYAiADKAQSDQoFc2NvcGUYAyABKAkSDgoGZm9ybWVkGAQgASgIEhMKC2luY2FybmF0aW9uGAUgASgJEhIKCmhpc3RvcnlfaWQYBiABKAkSDgoGbGVhZGVyGAcgASgJEhYKDmxlYWRlcl9hZGRyZXNzGAggASgJInMKDUVucm9sbFJlcXVlc3QSDAoEbmFtZRgBIAEoCRITCgtpbmNhcm5hdGlvbhgCIAEoCRISCgpyZW1vdmVkX2lkGAMgASgEEhsKE3JlbW92ZWRfaW5jYXJuYXRpb24YBCABKAkSDgoGZm9ybWF0GAUgASgNIjcKDkVucm9sbFJlc3BvbnNlEhIKCmNsdXN0ZXJfaWQYASABKAQSEQoJbWVtYmVyX2lkGAIgASgEIjcKDkluc3BlY3RSZXF1ZXN0EhAKCGRldGFpbGVkGAEgASgIEhMKC3Nlc3Npb25faWRzGAIgAygDIoQBCg9JbnNwZWN0UmVzcG9uc2USKgoGc3RhdHVzGAEgASgLMhoucXVvcmF0ZS52MS5TdGF0dXNSZXNwb25zZRIqCgZyZXBvcnQYAiABKAsyGi5xdW9yYXRlLnYxLlJlcG9ydFJlc3BvbnNlEhkKEXNlc3Npb25fYWRkcmVzc2VzGAMgAygJIhEKD0FjcXVhaW50UmVxdWVzdCInChBBY3F1YWludFJlc3BvbnNlEhMKC2luY2FybmF0aW9uGAEgASgJItYCChFBZG1pbmlzdGVyUmVxdWVzdBIrCgNhZGQYASABKAsyHC5xdW9yYXRlLnYxLkFkZE1lbWJlclJlcXVlc3RIABIzCgdwcm9tb3RlGAIgASgLMiAucXVvcmF0ZS52MS5Qcm9tb3RlTWVtYmVyUmVxdWVzdEgAEjEKBnJlbW92ZRgDIAEoCzIfLnF1b3JhdGUudjEuUmVtb3ZlTWVtYmVyUmVxdWVzdEgAEjkKCHRyYW5zZmVyGAQgASgLMiUucXVvcmF0ZS52MS5UcmFuc2ZlckxlYWRlcnNoaXBSZXF1ZXN0SAASMQoGdXBkYXRlGAUgASgLMh8ucXVvcmF0ZS52MS5VcGRhdGVNZW1iZXJSZXF1ZXN0SAASMwoHcmVwbGFjZRgGIAEoCzIgLnF1b3JhdGUudjEuUmVwbGFjZU1lbWJlclJlcXVlc3RIAEIJCgdyZXF1ZXN0IncKEkFkbWluaXN0ZXJSZXNwb25zZRIRCgltZW1iZXJfaWQYASABKAQSDQoFaW5kZXgYAiABKAQSIAoFZXJyb3IYAyABKAsyES5xdW9yYXRlLnYxLkVycm9yEg8KB21pc3NpbmcYBCABKAgSDAoEdGVybRgFIAEoBCI8Cg9FeGNoYW5nZVJlcXVlc3QSKQoIbWVzc2FnZXMYASADKAsyFy5xdW9yYXRlLnYxLlBlZXJNZXNzYWdlIhIKEEV4Y2hhbmdlUmVzcG9uc2Ui3gYKC1BlZXJNZXNzYWdlEjMKDmFwcGVuZF9lbnRyaWVzGAEgASgLMhkucXVvcmF0ZS52MS5BcHBlbmRFbnRyaWVzSAASQAoVYXBwZW5kX2VudHJpZXNfcmVzdWx0GAIgASgLMh8ucXVvcmF0ZS52MS5BcHBlbmRFbnRyaWVzUmVzdWx0SAASKgoJaGVhcnRiZWF0GAMgASgLMhUucXVvcmF0ZS52MS5IZWFydGJlYXRIABI3ChBoZWFydGJlYXRfcmVzdWx0GAQgASgLMhsucXVvcmF0ZS52MS5IZWFydGJlYXRSZXN1bHRIABIvCgxyZXF1ZXN0X3ZvdGUYBSABKAsyFy5xdW9yYXRlLnYxLlJlcXVlc3RWb3RlSAASPAoTcmVxdWVzdF92b3RlX3Jlc3VsdBgGIAEoCzIdLnF1b3JhdGUudjEuUmVxdWVzdFZvdGVSZXN1bHRIABIrCgpyZWFkX2luZGV4GAcgASgLMhUucXVvcmF0ZS52MS5SZWFkSW5kZXhIABI4ChFyZWFkX2luZGV4X3Jlc3VsdBgIIAEoCzIbLnF1b3JhdGUudjEuUmVhZEluZGV4UmVzdWx0SAASJgoHcHJvcG9zZRgJIAEoCzITLnF1b3JhdGUudjEuUHJvcG9zZUgAEjcKEHByb3Bvc2VfcmVqZWN0ZWQYCiABKAsyGy5xdW9yYXRlLnYxLlByb3Bvc2VSZWplY3RlZEgAEi8KDHJlbmV3X2xlYXNlcxgLIAEoCzIXLnF1b3JhdGUudjEuUmVuZXdMZWFzZXNIABI8ChNyZW5ld19sZWFzZXNfcmVzdWx0GAwgASgLMh0ucXVvcmF0ZS52MS5SZW5ld0xlYXNlc1Jlc3VsdEgAEi0KC3RpbWVvdXRfbm93GA0gASgLMhYucXVvcmF0ZS52MS5UaW1lb3V0Tm93SAASLwoMc3RhdGVfc2FtcGxlGA4gASgLMhcucXVvcmF0ZS52MS5TdGF0ZVNhbXBsZUgAEi8KDHN0YXRlX2Fuc3dlchgPIAEoCzIXLnF1b3JhdGUudjEuU3RhdGVBbnN3ZXJIABIxCg1zdGF0ZV92ZXJkaWN0GBAgASgLMhgucXVvcmF0ZS52MS5TdGF0ZVZlcmRpY3RIAEIJCgdtZXNzYWdlIioKC1N0YXRlU2FtcGxlEg0KBWluZGV4GAEgASgEEgwKBGhhc2gYAiABKAkiKgoLU3RhdGVBbnN3ZXISDQoFaW5kZXgYASABKAQSDAoEaGFzaBgCIAEoCSI9CgxTdGF0ZVZlcmRpY3QSDQoFaW5kZXgYASABKAQSDAoEaGFzaBgCIAEoCRIQCghtYWpvcml0eRgDIAEoCCKGAQoITG9nRW50cnkSDQoFaW5kZXgYASABKAQSDAoEdGVybRgCIAEoBBImCgRraW5kGAMgASgOMhgucXVvcmF0ZS52MS5Mb2dFbnRyeUtpbmQSDAoEZGF0YRgEIAEoDBInCgZ0cmFjZXMYBSABKAsyFy5xdW9yYXRlLnYxLkVudHJ5VHJhY2VzIjYKC0VudHJ5VHJhY2VzEicKBXNwYW5zGAEgAygLMhgucXVvcmF0ZS52MS5UcmFjZUNvbnRleHQiiQEKDUFwcGVuZEVudHJpZXMSDAoEdGVybRgBIAEoBBIWCg5wcmV2aW91c19pbmRleBgCIAEoBBIVCg1wcmV2aW91c190ZXJtGAMgASgEEhQKDGNvbW1pdF9pbmRleBgEIAEoBBIlCgdlbnRyaWVzGAUgAygLMhQucXVvcmF0ZS52MS5Mb2dFbnRyeSJrChNBcHBlbmRFbnRyaWVzUmVzdWx0EgwKBHRlcm0YASABKAQSEAoIcmVqZWN0ZWQYAiABKAgSDQoFaW5kZXgYAyABKAQSEgoKaGludF9pbmRleBgEIAEoBBIRCgloaW50X3Rlcm0YBSABKAQikwEKCUhlYXJ0YmVhdBIMCgR0ZXJtGAEgASgEEhQKDGNvbW1pdF9pbmRleBgCIAEoBBISCgpyZWFkX3JvdW5kGAMgASgEEhcKCmhlYXJkX3RpY2sYBCABKARIAIgBARIVCg1oZWxkX3JldmlzaW9uGAUgASgEEg8KB3N0YWxsZWQYBiABKAhCDQoLX2hlYXJkX3RpY2sifQoPSGVhcnRiZWF0UmVzdWx0EgwKBHRlcm0YASABKAQSEgoKcmVhZF9yb3VuZBgCIAEoBBIMCgR0aWNrGAMgASgEEhAKCGRpc2tfbG93GAQgASgIEhUKDWhlbGRfcmV2aXNpb24YBSABKAQSEQoJdW53YXRjaGVkGAYgASgIImYKC1JlcXVlc3RWb3RlEgwKBHRlcm0YASABKAQSEAoIcHJlX3ZvdGUYAiABKAgSEgoKbGFzdF9pbmRleBgDIAEoBBIRCglsYXN0X3Rlcm0YBCABKAQSEAoIdHJhbnNmZXIYBSABKAgiGgoKVGltZW91dE5vdxIMCgR0ZXJtGAEgASgEIkQKEVJlcXVlc3RWb3RlUmVzdWx0EgwKBHRlcm0YASABKAQSEAoIcHJlX3ZvdGUYAiABKAgSDwoHZ3JhbnRlZBgDIAEoCCIcCglSZWFkSW5kZXgSDwoHY29udGV4dBgBIAEoBCJDCg9SZWFkSW5kZXhSZXN1bHQSDwoHY29udGV4dBgBIAEoBBINCgVpbmRleBgCIAEoBBIQCghyZWplY3RlZBgDIAEoCCJDCgdQcm9wb3NlEg8KB2JhdGNoZXMYASADKAwSJwoGdHJhY2VzGAIgASgLMhcucXVvcmF0ZS52MS5FbnRyeVRyYWNlcyJOCg9Qcm9wb3NlUmVqZWN0ZWQSEQoJYmF0Y2hfaWRzGAEgAygEEhIKCm92ZXJsb2FkZWQYAiABKAgSFAoMdHJhbnNmZXJyaW5nGAMgASgIIj8KC1JlbmV3TGVhc2VzEg8KB2NvbnRleHQYASABKAQSEQoJbGVhc2VfaWRzGAIgAygDEgwKBHBlZWsYAyABKAgiRwoRUmVuZXdMZWFzZXNSZXN1bHQSDwoHY29udGV4dBgBIAEoBBIPCgd0dGxzX21zGAIgAygDEhAKCHJlamVjdGVkGAMgASgIIk8KCFNuYXBzaG90EhIKCmxhc3RfaW5kZXgYASABKAQSEQoJbGFzdF90ZXJtGAIgASgEEgwKBHNpemUYAyABKAQSDgoGc2hhMjU2GAQgASgMIngKE1NlbmRTbmFwc2hvdFJlcXVlc3QSDAoEdGVybRgBIAEoBBImCghzbmFwc2hvdBgCIAEoCzIULnF1b3JhdGUudjEuU25hcHNob3QSDgoGb2Zmc2V0GAMgASgEEgwKBGRhdGEYBCABKAwSDQoFY3JjMzIYBSABKAciPgoUU2VuZFNuYXBzaG90UmVzcG9uc2USEwoLbmV4dF9vZmZzZXQYASABKAQSEQoJaW5zdGFsbGVkGAIgASgIKoYBCgxMb2dFbnRyeUtpbmQSHgoaTE9HX0VOVFJZX0tJTkRfVU5TUEVDSUZJRUQQABIXChNMT0dfRU5UUllfS0lORF9OT09QEAESGwoXTE9HX0VOVFJZX0tJTkRfQ09NTUFORFMQAhIgChxMT0dfRU5UUllfS0lORF9DT05GSUdVUkFUSU9OEAMyiQQKC1BlZXJTZXJ2aWNlEkcKCEV4Y2hhbmdlEhsucXVvcmF0ZS52MS5FeGNoYW5nZVJlcXVlc3QaHC5xdW9yYXRlLnYxLkV4Y2hhbmdlUmVzcG9uc2UoARJFCghBY3F1YWludBIbLnF1b3JhdGUudjEuQWNxdWFpbnRSZXF1ZXN0GhwucXVvcmF0ZS52MS5BY3F1YWludFJlc3BvbnNlEksKCkFkbWluaXN0ZXISHS5xdW9yYXRlLnYxLkFkbWluaXN0ZXJSZXF1ZXN0Gh4ucXVvcmF0ZS52MS5BZG1pbmlzdGVyUmVzcG9uc2USUQoMU2VuZFNuYXBzaG90Eh8ucXVvcmF0ZS52MS5TZW5kU25hcHNob3RSZXF1ZXN0GiAucXVvcmF0ZS52MS5TZW5kU25hcHNob3RSZXNwb25zZRJCCgdJbnNwZWN0EhoucXVvcmF0ZS52MS5JbnNwZWN0UmVxdWVzdBobLnF1b3JhdGUudjEuSW5zcGVjdFJlc3BvbnNlEkUKCERpc2NvdmVyEhsucXVvcmF0ZS52MS5EaXNjb3ZlclJlcXVlc3QaHC5xdW9yYXRlLnYxLkRpc2NvdmVyUmVzcG9uc2USPwoGRW5yb2xsEhkucXVvcmF0ZS52MS5FbnJvbGxSZXF1ZXN0GhoucXVvcmF0ZS52MS5FbnJvbGxSZXNwb25zZWIGcHJvdG8z", [file_quorate_v1_cluster, file_quorate_v1_types]);
+
+/**
+ * @generated from message quorate.v1.DiscoverRequest
+ */
+export type DiscoverRequest = Message<"quorate.v1.DiscoverRequest"> & {
+};
+
+/**
+ * Describes the message quorate.v1.DiscoverRequest.
+ * Use `create(DiscoverRequestSchema)` to create a new message.
+ */
+export const DiscoverRequestSchema: GenMessage<DiscoverRequest> = /*@__PURE__*/
+  messageDesc(file_quorate_v1_peer, 0);
+
+/**
+ * @generated from message quorate.v1.DiscoverResponse
+ */
+export type DiscoverResponse = Message<"quorate.v1.DiscoverResponse"> & {
+  /**
+   * The node's name.
+   *
+   * @generated from field: string name = 1;
+   */
+  name: string;
+
+  /**
+   * The cluster ID that follows from its options and, if it differs after a recovery, the one in its data directory.
+   *
+   * @generated from field: repeated uint64 cluster_ids = 2;
+   */
+  clusterIds: bigint[];
+
+  /**
+   * Its --cluster-scope.
+   *
+   * @generated from field: string scope = 3;
+   */
+  scope: string;
+
+  /**
+   * Whether it takes part in a cluster.
+   *
+   * @generated from field: bool formed = 4;
+   */
+  formed: boolean;
+
+  /**
+   * The incarnation with which it is waiting to enroll; empty if it is not waiting.
+   *
+   * @generated from field: string incarnation = 5;
+   */
+  incarnation: string;
+
+  /**
+   * Its history ID; empty if it has none.
+   *
+   * @generated from field: string history_id = 6;
+   */
+  historyId: string;
+
+  /**
+   * The name of its leader; empty if it has none.
+   *
+   * @generated from field: string leader = 7;
+   */
+  leader: string;
+
+  /**
+   * The peer address of that leader.
+   *
+   * @generated from field: string leader_address = 8;
+   */
+  leaderAddress: string;
+};
+
+/**
+ * Describes the message quorate.v1.DiscoverResponse.
+ * Use `create(DiscoverResponseSchema)` to create a new message.
+ */
+export const DiscoverResponseSchema: GenMessage<DiscoverResponse> = /*@__PURE__*/
+  messageDesc(file_quorate_v1_peer, 1);
+
+/**
+ * @generated from message quorate.v1.EnrollRequest
+ */
+export type EnrollRequest = Message<"quorate.v1.EnrollRequest"> & {
+  /**
+   * The caller's name.
+   *
+   * @generated from field: string name = 1;
+   */
+  name: string;
+
+  /**
+   * The random ID of its new data directory.
+   *
+   * @generated from field: string incarnation = 2;
+   */
+  incarnation: string;
+
+  /**
+   * If it still has the data of a removed member, the ID of that member; otherwise 0.
+   *
+   * @generated from field: uint64 removed_id = 3;
+   */
+  removedId: bigint;
+
+  /**
+   * The incarnation of those data.
+   *
+   * @generated from field: string removed_incarnation = 4;
+   */
+  removedIncarnation: string;
+
+  /**
+   * The highest feature level that the caller supports.
+   *
+   * @generated from field: uint32 format = 5;
+   */
+  format: number;
+};
+
+/**
+ * Describes the message quorate.v1.EnrollRequest.
+ * Use `create(EnrollRequestSchema)` to create a new message.
+ */
+export const EnrollRequestSchema: GenMessage<EnrollRequest> = /*@__PURE__*/
+  messageDesc(file_quorate_v1_peer, 2);
+
+/**
+ * @generated from message quorate.v1.EnrollResponse
+ */
+export type EnrollResponse = Message<"quorate.v1.EnrollResponse"> & {
+  /**
+   * The cluster's ID.
+   *
+   * @generated from field: uint64 cluster_id = 1;
+   */
+  clusterId: bigint;
+
+  /**
+   * The member that is now bound to the caller's incarnation.
+   *
+   * @generated from field: uint64 member_id = 2;
+   */
+  memberId: bigint;
+};
+
+/**
+ * Describes the message quorate.v1.EnrollResponse.
+ * Use `create(EnrollResponseSchema)` to create a new message.
+ */
+export const EnrollResponseSchema: GenMessage<EnrollResponse> = /*@__PURE__*/
+  messageDesc(file_quorate_v1_peer, 3);
 
 /**
  * @generated from message quorate.v1.InspectRequest
@@ -42,7 +196,7 @@ export type InspectRequest = Message<"quorate.v1.InspectRequest"> & {
  * Use `create(InspectRequestSchema)` to create a new message.
  */
 export const InspectRequestSchema: GenMessage<InspectRequest> = /*@__PURE__*/
-  messageDesc(file_quorate_v1_peer, 0);
+  messageDesc(file_quorate_v1_peer, 4);
 
 /**
  * @generated from message quorate.v1.InspectResponse
@@ -75,7 +229,7 @@ export type InspectResponse = Message<"quorate.v1.InspectResponse"> & {
  * Use `create(InspectResponseSchema)` to create a new message.
  */
 export const InspectResponseSchema: GenMessage<InspectResponse> = /*@__PURE__*/
-  messageDesc(file_quorate_v1_peer, 1);
+  messageDesc(file_quorate_v1_peer, 5);
 
 /**
  * @generated from message quorate.v1.AcquaintRequest
@@ -88,7 +242,7 @@ export type AcquaintRequest = Message<"quorate.v1.AcquaintRequest"> & {
  * Use `create(AcquaintRequestSchema)` to create a new message.
  */
 export const AcquaintRequestSchema: GenMessage<AcquaintRequest> = /*@__PURE__*/
-  messageDesc(file_quorate_v1_peer, 2);
+  messageDesc(file_quorate_v1_peer, 6);
 
 /**
  * @generated from message quorate.v1.AcquaintResponse
@@ -108,7 +262,7 @@ export type AcquaintResponse = Message<"quorate.v1.AcquaintResponse"> & {
  * Use `create(AcquaintResponseSchema)` to create a new message.
  */
 export const AcquaintResponseSchema: GenMessage<AcquaintResponse> = /*@__PURE__*/
-  messageDesc(file_quorate_v1_peer, 3);
+  messageDesc(file_quorate_v1_peer, 7);
 
 /**
  * @generated from message quorate.v1.AdministerRequest
@@ -159,6 +313,14 @@ export type AdministerRequest = Message<"quorate.v1.AdministerRequest"> & {
      */
     value: UpdateMemberRequest;
     case: "update";
+  } | {
+    /**
+     * Replaces a member with a learner.
+     *
+     * @generated from field: quorate.v1.ReplaceMemberRequest replace = 6;
+     */
+    value: ReplaceMemberRequest;
+    case: "replace";
   } | { case: undefined; value?: undefined };
 };
 
@@ -167,7 +329,7 @@ export type AdministerRequest = Message<"quorate.v1.AdministerRequest"> & {
  * Use `create(AdministerRequestSchema)` to create a new message.
  */
 export const AdministerRequestSchema: GenMessage<AdministerRequest> = /*@__PURE__*/
-  messageDesc(file_quorate_v1_peer, 4);
+  messageDesc(file_quorate_v1_peer, 8);
 
 /**
  * @generated from message quorate.v1.AdministerResponse
@@ -215,7 +377,7 @@ export type AdministerResponse = Message<"quorate.v1.AdministerResponse"> & {
  * Use `create(AdministerResponseSchema)` to create a new message.
  */
 export const AdministerResponseSchema: GenMessage<AdministerResponse> = /*@__PURE__*/
-  messageDesc(file_quorate_v1_peer, 5);
+  messageDesc(file_quorate_v1_peer, 9);
 
 /**
  * @generated from message quorate.v1.ExchangeRequest
@@ -234,7 +396,7 @@ export type ExchangeRequest = Message<"quorate.v1.ExchangeRequest"> & {
  * Use `create(ExchangeRequestSchema)` to create a new message.
  */
 export const ExchangeRequestSchema: GenMessage<ExchangeRequest> = /*@__PURE__*/
-  messageDesc(file_quorate_v1_peer, 6);
+  messageDesc(file_quorate_v1_peer, 10);
 
 /**
  * @generated from message quorate.v1.ExchangeResponse
@@ -247,7 +409,7 @@ export type ExchangeResponse = Message<"quorate.v1.ExchangeResponse"> & {
  * Use `create(ExchangeResponseSchema)` to create a new message.
  */
 export const ExchangeResponseSchema: GenMessage<ExchangeResponse> = /*@__PURE__*/
-  messageDesc(file_quorate_v1_peer, 7);
+  messageDesc(file_quorate_v1_peer, 11);
 
 /**
  * One message from one node to another.
@@ -396,7 +558,7 @@ export type PeerMessage = Message<"quorate.v1.PeerMessage"> & {
  * Use `create(PeerMessageSchema)` to create a new message.
  */
 export const PeerMessageSchema: GenMessage<PeerMessage> = /*@__PURE__*/
-  messageDesc(file_quorate_v1_peer, 8);
+  messageDesc(file_quorate_v1_peer, 12);
 
 /**
  * @generated from message quorate.v1.StateSample
@@ -422,7 +584,7 @@ export type StateSample = Message<"quorate.v1.StateSample"> & {
  * Use `create(StateSampleSchema)` to create a new message.
  */
 export const StateSampleSchema: GenMessage<StateSample> = /*@__PURE__*/
-  messageDesc(file_quorate_v1_peer, 9);
+  messageDesc(file_quorate_v1_peer, 13);
 
 /**
  * @generated from message quorate.v1.StateAnswer
@@ -448,7 +610,7 @@ export type StateAnswer = Message<"quorate.v1.StateAnswer"> & {
  * Use `create(StateAnswerSchema)` to create a new message.
  */
 export const StateAnswerSchema: GenMessage<StateAnswer> = /*@__PURE__*/
-  messageDesc(file_quorate_v1_peer, 10);
+  messageDesc(file_quorate_v1_peer, 14);
 
 /**
  * @generated from message quorate.v1.StateVerdict
@@ -482,7 +644,7 @@ export type StateVerdict = Message<"quorate.v1.StateVerdict"> & {
  * Use `create(StateVerdictSchema)` to create a new message.
  */
 export const StateVerdictSchema: GenMessage<StateVerdict> = /*@__PURE__*/
-  messageDesc(file_quorate_v1_peer, 11);
+  messageDesc(file_quorate_v1_peer, 15);
 
 /**
  * One entry of the log.
@@ -531,7 +693,7 @@ export type LogEntry = Message<"quorate.v1.LogEntry"> & {
  * Use `create(LogEntrySchema)` to create a new message.
  */
 export const LogEntrySchema: GenMessage<LogEntry> = /*@__PURE__*/
-  messageDesc(file_quorate_v1_peer, 12);
+  messageDesc(file_quorate_v1_peer, 16);
 
 /**
  * The traces that commands of one log entry belong to.
@@ -552,7 +714,7 @@ export type EntryTraces = Message<"quorate.v1.EntryTraces"> & {
  * Use `create(EntryTracesSchema)` to create a new message.
  */
 export const EntryTracesSchema: GenMessage<EntryTraces> = /*@__PURE__*/
-  messageDesc(file_quorate_v1_peer, 13);
+  messageDesc(file_quorate_v1_peer, 17);
 
 /**
  * @generated from message quorate.v1.AppendEntries
@@ -599,7 +761,7 @@ export type AppendEntries = Message<"quorate.v1.AppendEntries"> & {
  * Use `create(AppendEntriesSchema)` to create a new message.
  */
 export const AppendEntriesSchema: GenMessage<AppendEntries> = /*@__PURE__*/
-  messageDesc(file_quorate_v1_peer, 14);
+  messageDesc(file_quorate_v1_peer, 18);
 
 /**
  * @generated from message quorate.v1.AppendEntriesResult
@@ -646,7 +808,7 @@ export type AppendEntriesResult = Message<"quorate.v1.AppendEntriesResult"> & {
  * Use `create(AppendEntriesResultSchema)` to create a new message.
  */
 export const AppendEntriesResultSchema: GenMessage<AppendEntriesResult> = /*@__PURE__*/
-  messageDesc(file_quorate_v1_peer, 15);
+  messageDesc(file_quorate_v1_peer, 19);
 
 /**
  * @generated from message quorate.v1.Heartbeat
@@ -703,7 +865,7 @@ export type Heartbeat = Message<"quorate.v1.Heartbeat"> & {
  * Use `create(HeartbeatSchema)` to create a new message.
  */
 export const HeartbeatSchema: GenMessage<Heartbeat> = /*@__PURE__*/
-  messageDesc(file_quorate_v1_peer, 16);
+  messageDesc(file_quorate_v1_peer, 20);
 
 /**
  * @generated from message quorate.v1.HeartbeatResult
@@ -758,7 +920,7 @@ export type HeartbeatResult = Message<"quorate.v1.HeartbeatResult"> & {
  * Use `create(HeartbeatResultSchema)` to create a new message.
  */
 export const HeartbeatResultSchema: GenMessage<HeartbeatResult> = /*@__PURE__*/
-  messageDesc(file_quorate_v1_peer, 17);
+  messageDesc(file_quorate_v1_peer, 21);
 
 /**
  * @generated from message quorate.v1.RequestVote
@@ -805,7 +967,7 @@ export type RequestVote = Message<"quorate.v1.RequestVote"> & {
  * Use `create(RequestVoteSchema)` to create a new message.
  */
 export const RequestVoteSchema: GenMessage<RequestVote> = /*@__PURE__*/
-  messageDesc(file_quorate_v1_peer, 18);
+  messageDesc(file_quorate_v1_peer, 22);
 
 /**
  * @generated from message quorate.v1.TimeoutNow
@@ -824,7 +986,7 @@ export type TimeoutNow = Message<"quorate.v1.TimeoutNow"> & {
  * Use `create(TimeoutNowSchema)` to create a new message.
  */
 export const TimeoutNowSchema: GenMessage<TimeoutNow> = /*@__PURE__*/
-  messageDesc(file_quorate_v1_peer, 19);
+  messageDesc(file_quorate_v1_peer, 23);
 
 /**
  * @generated from message quorate.v1.RequestVoteResult
@@ -857,7 +1019,7 @@ export type RequestVoteResult = Message<"quorate.v1.RequestVoteResult"> & {
  * Use `create(RequestVoteResultSchema)` to create a new message.
  */
 export const RequestVoteResultSchema: GenMessage<RequestVoteResult> = /*@__PURE__*/
-  messageDesc(file_quorate_v1_peer, 20);
+  messageDesc(file_quorate_v1_peer, 24);
 
 /**
  * @generated from message quorate.v1.ReadIndex
@@ -876,7 +1038,7 @@ export type ReadIndex = Message<"quorate.v1.ReadIndex"> & {
  * Use `create(ReadIndexSchema)` to create a new message.
  */
 export const ReadIndexSchema: GenMessage<ReadIndex> = /*@__PURE__*/
-  messageDesc(file_quorate_v1_peer, 21);
+  messageDesc(file_quorate_v1_peer, 25);
 
 /**
  * @generated from message quorate.v1.ReadIndexResult
@@ -909,7 +1071,7 @@ export type ReadIndexResult = Message<"quorate.v1.ReadIndexResult"> & {
  * Use `create(ReadIndexResultSchema)` to create a new message.
  */
 export const ReadIndexResultSchema: GenMessage<ReadIndexResult> = /*@__PURE__*/
-  messageDesc(file_quorate_v1_peer, 22);
+  messageDesc(file_quorate_v1_peer, 26);
 
 /**
  * @generated from message quorate.v1.Propose
@@ -935,7 +1097,7 @@ export type Propose = Message<"quorate.v1.Propose"> & {
  * Use `create(ProposeSchema)` to create a new message.
  */
 export const ProposeSchema: GenMessage<Propose> = /*@__PURE__*/
-  messageDesc(file_quorate_v1_peer, 23);
+  messageDesc(file_quorate_v1_peer, 27);
 
 /**
  * @generated from message quorate.v1.ProposeRejected
@@ -968,7 +1130,7 @@ export type ProposeRejected = Message<"quorate.v1.ProposeRejected"> & {
  * Use `create(ProposeRejectedSchema)` to create a new message.
  */
 export const ProposeRejectedSchema: GenMessage<ProposeRejected> = /*@__PURE__*/
-  messageDesc(file_quorate_v1_peer, 24);
+  messageDesc(file_quorate_v1_peer, 28);
 
 /**
  * @generated from message quorate.v1.RenewLeases
@@ -1001,7 +1163,7 @@ export type RenewLeases = Message<"quorate.v1.RenewLeases"> & {
  * Use `create(RenewLeasesSchema)` to create a new message.
  */
 export const RenewLeasesSchema: GenMessage<RenewLeases> = /*@__PURE__*/
-  messageDesc(file_quorate_v1_peer, 25);
+  messageDesc(file_quorate_v1_peer, 29);
 
 /**
  * @generated from message quorate.v1.RenewLeasesResult
@@ -1034,7 +1196,7 @@ export type RenewLeasesResult = Message<"quorate.v1.RenewLeasesResult"> & {
  * Use `create(RenewLeasesResultSchema)` to create a new message.
  */
 export const RenewLeasesResultSchema: GenMessage<RenewLeasesResult> = /*@__PURE__*/
-  messageDesc(file_quorate_v1_peer, 26);
+  messageDesc(file_quorate_v1_peer, 30);
 
 /**
  * Identifies the snapshot that a chunk belongs to. It is the same for every attempt to send the snapshot, in any term.
@@ -1076,7 +1238,7 @@ export type Snapshot = Message<"quorate.v1.Snapshot"> & {
  * Use `create(SnapshotSchema)` to create a new message.
  */
 export const SnapshotSchema: GenMessage<Snapshot> = /*@__PURE__*/
-  messageDesc(file_quorate_v1_peer, 27);
+  messageDesc(file_quorate_v1_peer, 31);
 
 /**
  * @generated from message quorate.v1.SendSnapshotRequest
@@ -1123,7 +1285,7 @@ export type SendSnapshotRequest = Message<"quorate.v1.SendSnapshotRequest"> & {
  * Use `create(SendSnapshotRequestSchema)` to create a new message.
  */
 export const SendSnapshotRequestSchema: GenMessage<SendSnapshotRequest> = /*@__PURE__*/
-  messageDesc(file_quorate_v1_peer, 28);
+  messageDesc(file_quorate_v1_peer, 32);
 
 /**
  * @generated from message quorate.v1.SendSnapshotResponse
@@ -1149,7 +1311,7 @@ export type SendSnapshotResponse = Message<"quorate.v1.SendSnapshotResponse"> & 
  * Use `create(SendSnapshotResponseSchema)` to create a new message.
  */
 export const SendSnapshotResponseSchema: GenMessage<SendSnapshotResponse> = /*@__PURE__*/
-  messageDesc(file_quorate_v1_peer, 29);
+  messageDesc(file_quorate_v1_peer, 33);
 
 /**
  * Kinds of LogEntry.
@@ -1252,6 +1414,26 @@ export const PeerService: GenService<{
     methodKind: "unary";
     input: typeof InspectRequestSchema;
     output: typeof InspectResponseSchema;
+  },
+  /**
+   * Describes the node. This call and the next carry no metadata, because a node without data has no member ID.
+   *
+   * @generated from rpc quorate.v1.PeerService.Discover
+   */
+  discover: {
+    methodKind: "unary";
+    input: typeof DiscoverRequestSchema;
+    output: typeof DiscoverResponseSchema;
+  },
+  /**
+   * Called on the leader by a node without data, to become the member of its name (--auto-replace).
+   *
+   * @generated from rpc quorate.v1.PeerService.Enroll
+   */
+  enroll: {
+    methodKind: "unary";
+    input: typeof EnrollRequestSchema;
+    output: typeof EnrollResponseSchema;
   },
 }> = /*@__PURE__*/
   serviceDesc(file_quorate_v1_peer, 0);

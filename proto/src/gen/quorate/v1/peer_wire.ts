@@ -6,10 +6,189 @@
 
 import type { WireWriter } from "../../../wire/writer.js";
 import type { Written } from "../../../wire/written.js";
-import type { AcquaintRequest, AcquaintResponse, AdministerRequest, AdministerResponse, AppendEntries, AppendEntriesResult, EntryTraces, ExchangeRequest, ExchangeResponse, Heartbeat, HeartbeatResult, InspectRequest, InspectResponse, LogEntry, PeerMessage, Propose, ProposeRejected, ReadIndex, ReadIndexResult, RenewLeases, RenewLeasesResult, RequestVote, RequestVoteResult, SendSnapshotRequest, SendSnapshotResponse, Snapshot, StateAnswer, StateSample, StateVerdict, TimeoutNow } from "./peer_pb.js";
+import type { AcquaintRequest, AcquaintResponse, AdministerRequest, AdministerResponse, AppendEntries, AppendEntriesResult, DiscoverRequest, DiscoverResponse, EnrollRequest, EnrollResponse, EntryTraces, ExchangeRequest, ExchangeResponse, Heartbeat, HeartbeatResult, InspectRequest, InspectResponse, LogEntry, PeerMessage, Propose, ProposeRejected, ReadIndex, ReadIndexResult, RenewLeases, RenewLeasesResult, RequestVote, RequestVoteResult, SendSnapshotRequest, SendSnapshotResponse, Snapshot, StateAnswer, StateSample, StateVerdict, TimeoutNow } from "./peer_pb.js";
 import type { WireReader } from "../../../wire/reader.js";
-import { readAddMemberRequest, readPromoteMemberRequest, readRemoveMemberRequest, readReportResponse, readStatusResponse, readTransferLeadershipRequest, readUpdateMemberRequest, writeAddMemberRequest, writePromoteMemberRequest, writeRemoveMemberRequest, writeReportResponse, writeStatusResponse, writeTransferLeadershipRequest, writeUpdateMemberRequest } from "./cluster_wire.js";
+import { readAddMemberRequest, readPromoteMemberRequest, readRemoveMemberRequest, readReplaceMemberRequest, readReportResponse, readStatusResponse, readTransferLeadershipRequest, readUpdateMemberRequest, writeAddMemberRequest, writePromoteMemberRequest, writeRemoveMemberRequest, writeReplaceMemberRequest, writeReportResponse, writeStatusResponse, writeTransferLeadershipRequest, writeUpdateMemberRequest } from "./cluster_wire.js";
 import { readError, readTraceContext, writeError, writeTraceContext } from "./types_wire.js";
+
+export function writeDiscoverRequest(w: WireWriter, m: Written<DiscoverRequest>): void {
+  if (m.$unknown !== undefined) w.unknown(m.$unknown);
+}
+
+export function readDiscoverRequest(r: WireReader, end: number): DiscoverRequest {
+  const m: DiscoverRequest = {
+    $typeName: "quorate.v1.DiscoverRequest",
+  };
+  while (r.at < end) {
+    switch (r.tag()) {
+      default:
+        r.leave();
+    }
+  }
+  r.expect(end);
+  return m;
+}
+
+export function writeDiscoverResponse(w: WireWriter, m: Written<DiscoverResponse>): void {
+  if (m.$unknown !== undefined) w.unknown(m.$unknown);
+  if (m.leaderAddress !== "") {
+    w.string(m.leaderAddress, 66);
+  }
+  if (m.leader !== "") {
+    w.string(m.leader, 58);
+  }
+  if (m.historyId !== "") {
+    w.string(m.historyId, 50);
+  }
+  if (m.incarnation !== "") {
+    w.string(m.incarnation, 42);
+  }
+  if (m.formed !== false) {
+    w.bool(m.formed, 32);
+  }
+  if (m.scope !== "") {
+    w.string(m.scope, 26);
+  }
+  if (m.clusterIds.length !== 0) {
+    const end = w.length;
+    for (let i = m.clusterIds.length - 1; i >= 0; i--) w.uint64(m.clusterIds[i]!, 0);
+    w.lengthFrom(end, 18);
+  }
+  if (m.name !== "") {
+    w.string(m.name, 10);
+  }
+}
+
+export function readDiscoverResponse(r: WireReader, end: number): DiscoverResponse {
+  const m: DiscoverResponse = {
+    $typeName: "quorate.v1.DiscoverResponse",
+    name: "",
+    clusterIds: [],
+    scope: "",
+    formed: false,
+    incarnation: "",
+    historyId: "",
+    leader: "",
+    leaderAddress: "",
+  };
+  while (r.at < end) {
+    switch (r.tag()) {
+      case 10:
+        m.name = r.string(end);
+        break;
+      case 18:
+        for (const last = r.end(end); r.at < last; ) m.clusterIds.push(r.uint64());
+        break;
+      case 26:
+        m.scope = r.string(end);
+        break;
+      case 32:
+        m.formed = r.bool();
+        break;
+      case 42:
+        m.incarnation = r.string(end);
+        break;
+      case 50:
+        m.historyId = r.string(end);
+        break;
+      case 58:
+        m.leader = r.string(end);
+        break;
+      case 66:
+        m.leaderAddress = r.string(end);
+        break;
+      default:
+        r.leave();
+    }
+  }
+  r.expect(end);
+  return m;
+}
+
+export function writeEnrollRequest(w: WireWriter, m: Written<EnrollRequest>): void {
+  if (m.$unknown !== undefined) w.unknown(m.$unknown);
+  if (m.format !== 0) {
+    w.uint32(m.format, 40);
+  }
+  if (m.removedIncarnation !== "") {
+    w.string(m.removedIncarnation, 34);
+  }
+  if (m.removedId != 0) {
+    w.uint64(m.removedId, 24);
+  }
+  if (m.incarnation !== "") {
+    w.string(m.incarnation, 18);
+  }
+  if (m.name !== "") {
+    w.string(m.name, 10);
+  }
+}
+
+export function readEnrollRequest(r: WireReader, end: number): EnrollRequest {
+  const m: EnrollRequest = {
+    $typeName: "quorate.v1.EnrollRequest",
+    name: "",
+    incarnation: "",
+    removedId: 0n,
+    removedIncarnation: "",
+    format: 0,
+  };
+  while (r.at < end) {
+    switch (r.tag()) {
+      case 10:
+        m.name = r.string(end);
+        break;
+      case 18:
+        m.incarnation = r.string(end);
+        break;
+      case 24:
+        m.removedId = r.uint64();
+        break;
+      case 34:
+        m.removedIncarnation = r.string(end);
+        break;
+      case 40:
+        m.format = r.uint32();
+        break;
+      default:
+        r.leave();
+    }
+  }
+  r.expect(end);
+  return m;
+}
+
+export function writeEnrollResponse(w: WireWriter, m: Written<EnrollResponse>): void {
+  if (m.$unknown !== undefined) w.unknown(m.$unknown);
+  if (m.memberId != 0) {
+    w.uint64(m.memberId, 16);
+  }
+  if (m.clusterId != 0) {
+    w.uint64(m.clusterId, 8);
+  }
+}
+
+export function readEnrollResponse(r: WireReader, end: number): EnrollResponse {
+  const m: EnrollResponse = {
+    $typeName: "quorate.v1.EnrollResponse",
+    clusterId: 0n,
+    memberId: 0n,
+  };
+  while (r.at < end) {
+    switch (r.tag()) {
+      case 8:
+        m.clusterId = r.uint64();
+        break;
+      case 16:
+        m.memberId = r.uint64();
+        break;
+      default:
+        r.leave();
+    }
+  }
+  r.expect(end);
+  return m;
+}
 
 export function writeInspectRequest(w: WireWriter, m: Written<InspectRequest>): void {
   if (m.$unknown !== undefined) w.unknown(m.$unknown);
@@ -133,6 +312,11 @@ export function readAcquaintResponse(r: WireReader, end: number): AcquaintRespon
 
 export function writeAdministerRequest(w: WireWriter, m: Written<AdministerRequest>): void {
   if (m.$unknown !== undefined) w.unknown(m.$unknown);
+  if (m.request.case === "replace") {
+    const end = w.length;
+    writeReplaceMemberRequest(w, m.request.value);
+    w.lengthFrom(end, 50);
+  }
   if (m.request.case === "update") {
     const end = w.length;
     writeUpdateMemberRequest(w, m.request.value);
@@ -186,6 +370,10 @@ export function readAdministerRequest(r: WireReader, end: number): AdministerReq
       case 42:
         if (m.request.case !== undefined) r.leave();
         m.request = { case: "update", value: readUpdateMemberRequest(r, r.end(end)) };
+        break;
+      case 50:
+        if (m.request.case !== undefined) r.leave();
+        m.request = { case: "replace", value: readReplaceMemberRequest(r, r.end(end)) };
         break;
       default:
         r.leave();

@@ -5,6 +5,7 @@ import {
   type MemberSchema,
   PromoteMemberResponseSchema,
   RemoveMemberResponseSchema,
+  ReplaceMemberResponseSchema,
   TransferLeadershipResponseSchema,
   UpdateMemberResponseSchema,
 } from "@quorate/proto";
@@ -17,7 +18,7 @@ import { toMember } from "./member-response.js";
 /** The calls that change the cluster's members and leader. */
 type AdministrationCalls = Methods<
   typeof ClusterService,
-  "addMember" | "promoteMember" | "updateMember" | "removeMember" | "transferLeadership"
+  "addMember" | "promoteMember" | "updateMember" | "removeMember" | "replaceMember" | "transferLeadership"
 >;
 
 export function administrationCalls(node: NodeInfo, cluster: ClusterOperations): AdministrationCalls {
@@ -41,6 +42,11 @@ export function administrationCalls(node: NodeInfo, cluster: ClusterOperations):
       cluster,
       (value) => ({ case: "remove", value }),
       (id) => create(RemoveMemberResponseSchema, { memberId: BigInt(id) }),
+    ),
+    replaceMember: administered(
+      cluster,
+      (value) => ({ case: "replace", value }),
+      (id) => create(ReplaceMemberResponseSchema, memberPart(node, id)),
     ),
     transferLeadership: administered(
       cluster,

@@ -1,0 +1,9 @@
+# `helm test`: acquiring a lock needs a quorum, a session and a write, and leaves no key behind.
+apiVersion: v1
+kind: Pod
+metadata:
+  name: {{ include "quorate.fullname" . }}-test
+  annotations:
+    helm.sh/hook: test
+    helm.sh/hook-delete-policy: before-hook-creation
+spec: {{- include "quorate.commandPod" (dict "root" . "args" (list "lock" "/helm-test" "--" "echo" "acquired a lock")) | nindent 2 }}

@@ -1,0 +1,36 @@
+{{- $name := include "quorate.fullname" . }}
+{{- $founders := int .Values.founders }}
+{{- $replicas := include "quorate.replicas" . | int }}
+{{- if le (mul 2 $replicas) $founders }}
+{{- fail (printf "replicas=%d is not a quorum of founders=%d: raise replicas, or install a new cluster with fewer founders" $replicas $founders) }}
+{{- end }}
+{{- if and .Release.IsInstall (lt $replicas $founders) }}
+{{- fail (printf "a new cluster needs all its founders: replicas=%d must be at least founders=%d" $replicas $founders) }}
+{{- end }}
+{{- if and (gt $replicas $founders) (eq "off" ((.Values.options).QUORATE_AUTO_REPLACE | default "on" | lower)) }}
+{{- fail "nodes that are not founders join through QUORATE_AUTO_REPLACE: do not turn it off with more replicas than founders" }}
+{{- end }}
+
+{{- $tls := .Values.tls | default dict }}
+{{- if and .Values.tlsSecret (or $tls.clientSecret $tls.peerSecret) }}
+{{- fail "use either tlsSecret, or tls.clientSecret and tls.peerSecret" }}
+{{- end }}
+{{- if and $tls.requireClientCertificates (not $tls.clientSecret) }}
+{{- fail "tls.requireClientCertificates needs tls.clientSecret" }}
+{{- end }}
+
+{{- if .Release.IsUpgrade }}
+{{- with (lookup "v1" "ConfigMap" .Release.Namespace $name).data }}
+{{- if ne .QUORATE_CLUSTER_TOKEN $.Values.clusterToken }}
+{{- fail (printf "clusterToken identifies the cluster, and must stay %q" .QUORATE_CLUSTER_TOKEN) }}
+{{- end }}
+{{- $installed := splitList "," .QUORATE_ENDPOINTS | len }}
+{{- if ne $installed $founders }}
+{{- fail (printf "founders identifies the cluster, and must stay %d: to scale it, set replicas" $installed) }}
+{{- end }}
+{{- $running := lookup "apps/v1" "StatefulSet" $.Release.Namespace $name | dig "spec" "replicas" $replicas | int }}
+{{- if and (not .QUORATE_AUTO_REPLACE) (gt $running 0) (ne $running $replicas) }}
+{{- fail (printf "the installed version cannot scale by itself: upgrade with replicas=%d first, and then change replicas" $running) }}
+{{- end }}
+{{- end }}
+{{- end }}

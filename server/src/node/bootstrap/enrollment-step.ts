@@ -1,0 +1,48 @@
+import type { DiscoverResponse } from "@quorate/proto";
+
+/** The result of contacting a node of this installation: its description, or the problem. */
+export interface Contact {
+  readonly address: string;
+  readonly found: DiscoverResponse | string;
+}
+
+/** What a node without data does next. */
+export type EnrollmentStep =
+  | { readonly kind: "found" }
+  | { readonly kind: "enroll"; readonly address: string }
+  | { readonly kind: "wait"; readonly reason: string };
+
+/**
+ * Decides on one round of contacts with all other nodes. `isFounder`: whether this node may form a new cluster.
+ *
+ * Invariant: a cluster is founded only if every other node has responded that it is not part of one.
+ */
+export function nextStep(contacts: readonly Contact[], isFounder: boolean): EnrollmentStep {
+  const problems = contacts.flatMap(({ address, found }) =>
+    typeof found === "string" ? `${address}: ${found}` : [],
+  );
+  const wait = (reason: string): EnrollmentStep => ({
+    kind: "wait",
+    reason: [reason, ...problems].join("; "),
+  });
+  const survivors = contacts.flatMap(({ address, found }) =>
+    typeof found !== "string" && found.formed ? { ...found, address } : [],
+  );
+  if (survivors.length === 0) {
+    if (!isFounder) return wait("waiting for a running member of the cluster");
+    return problems.length === 0
+      ? { kind: "found" }
+      : wait("waiting for the other nodes: a new cluster needs all its members at its first start");
+  }
+  if (new Set(survivors.flatMap(({ historyId }) => historyId || [])).size > 1) {
+    return wait("the other nodes belong to different clusters: check their addresses and DNS");
+  }
+  const address =
+    survivors.find(({ name, leader }) => name === leader)?.address ??
+    survivors.find(({ leaderAddress }) => leaderAddress !== "")?.leaderAddress;
+  if (address !== undefined) return { kind: "enroll", address };
+  const names = [...new Set(survivors.map(({ name }) => name))].join(", ");
+  return wait(
+    `waiting for a leader: this node has no data, and the cluster continues on ${names}. If a majority of the voters has lost its data, see \`quorate runbook quorum-lost\``,
+  );
+}

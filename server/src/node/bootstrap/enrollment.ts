@@ -1,0 +1,178 @@
+import { type Server, status } from "@grpc/grpc-js";
+import { NEWEST_LEVEL } from "@quorate/common/feature-levels";
+import type { Logger } from "pino";
+import { bounds } from "../../bounds.js";
+import { hostAndPort } from "../../options/addresses.js";
+import type { ServerOptions } from "../../options/server-options.js";
+import { type DataDirectory, emptyDataDirectory } from "../../storage/data-directory.js";
+import type { Identity } from "../../storage/identity/identity-file.js";
+import type { Dialling } from "../../transport/dialling.js";
+import {
+  addDiscoveryService,
+  discover,
+  type Enrolled,
+  rejectMemberCalls,
+  requestEnrollment,
+} from "../../transport/enrollment-calls.js";
+import { callProblem, hasStatus } from "../../transport/peer-channel.js";
+import { memberWords } from "../members/directory-words.js";
+import { type Contact, nextStep } from "./enrollment-step.js";
+import { freshIncarnation } from "./incarnation.js";
+import { type Installation, installationOf, mismatchOf } from "./installation.js";
+
+/** Milliseconds between two rounds of contacting the other nodes. */
+const RETRY_MS = 500;
+/** Milliseconds for which a founder listens for survivors that its options do not list. They redial every second. */
+const LISTEN_MS = 2_500;
+/** Milliseconds for which such a caller is remembered: it may belong to another installation. */
+const CALLER_KEPT_MS = 10_000;
+/** Milliseconds after which an unchanged reason for waiting is logged again. */
+const LOG_EVERY_MS = 30_000;
+
+/** What enrolling needs. */
+export interface EnrollmentParts {
+  readonly options: ServerOptions;
+  readonly directory: DataDirectory;
+  /** The identity in the directory: of a removed member, or of an interrupted enrollment. */
+  readonly known: Identity | undefined;
+  readonly dialling: Dialling;
+  readonly logger: Logger;
+  /** Called with a description of what the node waits for. */
+  readonly onWaiting: (reason: string) => void;
+}
+
+/** Whether a node with these options and this directory starts by looking for its cluster. */
+export function needsEnrollment(
+  { autoReplace, initialCluster }: ServerOptions,
+  known: Identity | undefined,
+): boolean {
+  if (autoReplace === "off" || initialCluster.length === 0) return false;
+  return (
+    known === undefined ||
+    known.standing === "removed" ||
+    (known.standing === "fresh" && known.founders.length === 0)
+  );
+}
+
+/**
+ * Starts a node that has no usable data (--auto-replace): finds out whether its cluster exists, and if so waits
+ * until the leader has bound a new member to this node. It changes nothing on disk before that. After a crash
+ * in between, that member has no data either, and is replaced in turn.
+ */
+export class Enrollment {
+  readonly #parts: EnrollmentParts;
+  readonly #installation: Installation;
+  readonly #incarnation: string;
+  /** When members last tried to connect to this node, by their peer address. */
+  readonly #callers = new Map<string, number>();
+  #logged = { reason: "", atMs: 0 };
+
+  /** Adds its services to `server`, which must listen on the peer port during `run`. */
+  constructor(parts: EnrollmentParts, server: Server) {
+    const { options, known } = parts;
+    this.#parts = parts;
+    this.#installation = installationOf(options);
+    this.#incarnation = known?.standing === "fresh" ? known.incarnation : freshIncarnation();
+    addDiscoveryService(server, () => ({
+      ...this.#installation,
+      name: options.name,
+      incarnation: this.#incarnation,
+    }));
+    rejectMemberCalls(server, (clusterId, address) => {
+      if (
+        !this.#installation.clusterIds.map(Number).includes(clusterId) ||
+        hostAndPort(address) === undefined
+      )
+        return;
+      if (this.#callers.size < bounds.membersMax) this.#callers.set(address, performance.now());
+    });
+  }
+
+  /** Resolves to the node's new identity, which is durable; to undefined if it is to found a new cluster. */
+  async run(): Promise<Identity | undefined> {
+    const { options, known } = this.#parts;
+    const isFounder = known === undefined && options.initialCluster.some(({ name }) => name === options.name);
+    const listenUntilMs = performance.now() + LISTEN_MS;
+    for (;;) {
+      const hasListened = performance.now() >= listenUntilMs;
+      const step = nextStep(await this.#contactAll(), isFounder);
+      if (step.kind === "found" && hasListened) return undefined;
+      if (step.kind === "wait") this.#report(step.reason);
+      const enrolled = step.kind === "enroll" ? await this.#request(step.address) : undefined;
+      if (enrolled !== undefined) return this.#store(enrolled);
+      await new Promise((resolve) => setTimeout(resolve, RETRY_MS));
+    }
+  }
+
+  #contactAll(): Promise<Contact[]> {
+    const { initialCluster, addedMembers, name: self } = this.#parts.options;
+    const names = new Map<string, string | undefined>();
+    for (const [address, atMs] of this.#callers) {
+      if (performance.now() - atMs > CALLER_KEPT_MS) this.#callers.delete(address);
+      else names.set(address, undefined);
+    }
+    for (const { name, address } of [...initialCluster, ...addedMembers])
+      if (name !== self) names.set(address, name);
+    return Promise.all([...names].map(([address, name]) => this.#contact(address, name)));
+  }
+
+  async #contact(address: string, name: string | undefined): Promise<Contact> {
+    const found = await discover(address, this.#parts.dialling).then(
+      (response) => mismatchOf(this.#installation, response, name) ?? response,
+      (error: unknown) =>
+        hasStatus(error, status.UNIMPLEMENTED)
+          ? "it runs a version without --auto-replace: upgrade it"
+          : callProblem(error),
+    );
+    return { address, found };
+  }
+
+  async #request(address: string): Promise<Enrolled | undefined> {
+    const { options, known, dialling } = this.#parts;
+    try {
+      return await requestEnrollment(address, dialling, {
+        name: options.name,
+        incarnation: this.#incarnation,
+        format: options.commandFormat ?? NEWEST_LEVEL,
+        ...(known?.standing === "removed"
+          ? { removedId: BigInt(known.memberId), removedIncarnation: known.incarnation }
+          : {}),
+      });
+    } catch (error) {
+      this.#report(`waiting to join through ${address}: ${callProblem(error)}`);
+      return undefined;
+    }
+  }
+
+  #store(enrolled: Enrolled): Identity {
+    const { options, directory, known, logger } = this.#parts;
+    if (known?.memberId === enrolled.memberId) return known;
+    if (known !== undefined) {
+      logger.warn(
+        { directory: directory.path },
+        `deleting the data of ${memberWords(known)}, which was removed`,
+      );
+      emptyDataDirectory(directory, known);
+    }
+    const identity: Identity = {
+      ...enrolled,
+      name: options.name,
+      incarnation: this.#incarnation,
+      standing: "fresh",
+      starts: 0,
+      nonces: [],
+      founders: [],
+    };
+    directory.identityFile.write(identity);
+    logger.info({ clusterId: identity.clusterId }, `joined the cluster as ${memberWords(identity)}`);
+    return identity;
+  }
+
+  #report(reason: string): void {
+    this.#parts.onWaiting(reason);
+    const atMs = performance.now();
+    if (reason === this.#logged.reason && atMs - this.#logged.atMs < LOG_EVERY_MS) return;
+    this.#logged = { reason, atMs };
+    this.#parts.logger.info(reason);
+  }
+}

@@ -1,0 +1,60 @@
+import type { Server } from "@grpc/grpc-js";
+import type { Logger } from "pino";
+import { EnrollmentGate } from "./node/bootstrap/enrollment-gate.js";
+import { installationOf } from "./node/bootstrap/installation.js";
+import type { Node } from "./node/node.js";
+import { join } from "./operations/join.js";
+import type { ServerOptions } from "./options/server-options.js";
+import { addAcquaintanceService } from "./transport/acquaint-call.js";
+import { addAdministrationService } from "./transport/administration.js";
+import type { Dialling } from "./transport/dialling.js";
+import { addDiscoveryService, addEnrollmentService, discover } from "./transport/enrollment-calls.js";
+import type { FramedService } from "./transport/frames/framed-service.js";
+import { addPeerService } from "./transport/peer-service.js";
+
+/** What the services of the peer port need. */
+export interface PeerServicesParts {
+  readonly node: Node;
+  readonly options: ServerOptions;
+  readonly dialling: Dialling;
+  readonly logger: Logger;
+  /** Whether the node is a founder whose cluster had not formed when it started. */
+  readonly isFounding: boolean;
+}
+
+/** Adds the calls of other nodes to the server of the peer port. Returns what serves their frames. */
+export function addPeerServices(server: Server, parts: PeerServicesParts): FramedService {
+  const { node, options, logger } = parts;
+  const { peerCalls, memberList } = node;
+  const { admission } = peerCalls;
+  addAcquaintanceService(server, admission, logger, (id, incarnation) =>
+    memberList.acquaint(id, incarnation),
+  );
+  addAdministrationService(server, admission, (change, answer) => peerCalls.administer(change, answer));
+  addEnrollment(server, parts);
+  return addPeerService(server, peerCalls, admission, logger, options.peerFrames === "on");
+}
+
+function addEnrollment(server: Server, { node, options, dialling, isFounding }: PeerServicesParts): void {
+  const { peerCalls, memberList } = node;
+  const { clusterId } = peerCalls.admission;
+  const installation = installationOf(options, clusterId);
+  addDiscoveryService(server, () => ({
+    ...installation,
+    name: node.name,
+    formed: !isFounding || peerCalls.admission.absence === undefined,
+    historyId: memberList.historyId,
+    leader: memberList.knownName(node.leader) ?? "",
+    leaderAddress: peerCalls.link(node.leader)?.address ?? "",
+  }));
+  const gate = new EnrollmentGate({
+    clusterId,
+    installation,
+    memberList,
+    autoReplace: options.autoReplace === "on",
+    discover: (address) => discover(address, dialling),
+    replace: (id) => peerCalls.replace(id),
+    claim: async ({ name, incarnation, format }) => (await join(node, clusterId, name, incarnation, format)).id,
+  });
+  addEnrollmentService(server, async (request) => ({ clusterId, memberId: await gate.admit(request) }));
+}

@@ -1,0 +1,109 @@
+import { create, type MessageInitShape } from "@bufbuild/protobuf";
+import {
+  type handleClientStreamingCall,
+  type handleUnaryCall,
+  Metadata,
+  type Server,
+  status,
+} from "@grpc/grpc-js";
+import {
+  type DiscoverRequest,
+  DiscoverRequestSchema,
+  type DiscoverResponse,
+  DiscoverResponseSchema,
+  type EnrollRequest,
+  EnrollRequestSchema,
+  type EnrollResponse,
+  EnrollResponseSchema,
+  grpcServiceDefinition,
+  PeerService,
+} from "@quorate/proto";
+import type { Dialling } from "./dialling.js";
+import { callOnce } from "./peer-channel.js";
+
+const service = grpcServiceDefinition(PeerService);
+
+/** Milliseconds that a call may take. Enrolling includes the leader's own lookup and call, and a commit. */
+const DISCOVER_MAX_MS = 3_000;
+const ENROLL_MAX_MS = 20_000;
+
+/** What a node reports about itself. */
+export type Description = MessageInitShape<typeof DiscoverResponseSchema>;
+
+/** The member that a node has become. */
+export interface Enrolled {
+  readonly clusterId: number;
+  readonly memberId: number;
+}
+
+export function addDiscoveryService(server: Server, describe: () => Description): void {
+  const discover: handleUnaryCall<DiscoverRequest, DiscoverResponse> = (_, callback) =>
+    callback(null, create(DiscoverResponseSchema, describe()));
+  server.addService({ discover: { ...service.discover } }, { discover });
+}
+
+/** `admit` rejects with the reason why the caller must wait. */
+export function addEnrollmentService(
+  server: Server,
+  admit: (request: EnrollRequest) => Promise<Enrolled>,
+): void {
+  const enroll: handleUnaryCall<EnrollRequest, EnrollResponse> = ({ request }, callback) => {
+    admit(request).then(
+      ({ clusterId, memberId }) =>
+        callback(
+          null,
+          create(EnrollResponseSchema, { clusterId: BigInt(clusterId), memberId: BigInt(memberId) }),
+        ),
+      (error: Error) => callback({ code: status.FAILED_PRECONDITION, details: error.message }),
+    );
+  };
+  server.addService({ enroll: { ...service.enroll } }, { enroll });
+}
+
+/**
+ * Rejects the calls between members, on a node that is not one yet. `onMember` gets the cluster and the peer
+ * address of each running member that tries to connect.
+ */
+export function rejectMemberCalls(
+  server: Server,
+  onMember: (clusterId: number, address: string) => void,
+): void {
+  const refusal = {
+    code: status.FAILED_PRECONDITION,
+    details: "the node has no data, and is waiting to join",
+  };
+  const reject: handleUnaryCall<unknown, unknown> = (_, callback) => callback(refusal);
+  const exchange: handleClientStreamingCall<unknown, unknown> = ({ metadata }, callback) => {
+    onMember(Number(metadata.get("quorate-cluster-id")[0]), String(metadata.get("quorate-address")[0] ?? ""));
+    callback(refusal);
+  };
+  server.addService(
+    { exchange: { ...service.exchange }, acquaint: { ...service.acquaint }, inspect: { ...service.inspect } },
+    { exchange, acquaint: reject, inspect: reject },
+  );
+}
+
+/** Requests the description of the node at a peer address. Rejects as `callOnce` does. */
+export function discover(address: string, dialling: Dialling): Promise<DiscoverResponse> {
+  return callOnce(address, dialling, {
+    method: service.discover,
+    request: create(DiscoverRequestSchema),
+    metadata: new Metadata(),
+    timeoutMs: DISCOVER_MAX_MS,
+  });
+}
+
+/** Requests membership from the leader at a peer address. Rejects as `callOnce` does. */
+export async function requestEnrollment(
+  address: string,
+  dialling: Dialling,
+  request: MessageInitShape<typeof EnrollRequestSchema>,
+): Promise<Enrolled> {
+  const { clusterId, memberId } = await callOnce(address, dialling, {
+    method: service.enroll,
+    request: create(EnrollRequestSchema, request),
+    metadata: new Metadata(),
+    timeoutMs: ENROLL_MAX_MS,
+  });
+  return { clusterId: Number(clusterId), memberId: Number(memberId) };
+}
