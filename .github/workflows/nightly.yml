@@ -35,7 +35,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        job: [seeds, mutations, etcd, upgrades, pairings, installs, containers]
+        job: [seeds, mutations, etcd, upgrades, pairings, installs, containers, kubernetes]
     steps:
       - uses: actions/checkout@v5
         with:
@@ -49,6 +49,14 @@ jobs:
         uses: mamba-org/setup-micromamba@v2
         with:
           init-shell: none
+      - if: matrix.job == 'kubernetes'
+        uses: helm/kind-action@v1
+        with:
+          install_only: true
+          # test/kubernetes/kind.yaml patches the kubeadm configuration in the form that this version writes.
+          version: v0.30.0
+      - if: matrix.job == 'kubernetes'
+        uses: azure/setup-helm@v4
       - if: matrix.job == 'etcd'
         name: Install the version of etcd that Quorate is compared with
         env:

@@ -35,6 +35,10 @@ class Leader implements DecidingRaft {
     return { accepted: true } as const;
   }
 
+  isSilent(id: number): boolean {
+    return id !== SELF && !this.#up.includes(id);
+  }
+
   followers(): FollowerStatus[] {
     return this.configuration.members
       .filter(({ id }) => id !== SELF)
@@ -244,4 +248,17 @@ it("hands the leadership only to a voter that answers", () => {
   // That a learner cannot lead is for Raft to say, whether or not it answers.
   transfer(raft, "n4");
   expect(raft.transfers).toEqual([2, 4]);
+});
+
+it("replaces only a silent member, under a new ID, and only while the others are a majority", () => {
+  const replace = (raft: Leader, named: string) =>
+    decided(raft, {
+      case: "replace",
+      value: { $typeName: "quorate.v1.ReplaceMemberRequest", member: named },
+    });
+  const raft = new Leader(three, [2]);
+  for (const live of ["n1", "n2"]) expect(replace(raft, live)).toEqual(refused(/is running/));
+  expect(replace(new Leader(three, []), "n3")).toEqual(refused(/only 1 of 2 voters/));
+  expect(replace(raft, "n3")).not.toMatchObject({ memberId: 3 });
+  expect(raft.changes).toEqual([{ kind: "replace", id: 3, newId: expect.any(Number) }]);
 });

@@ -1,0 +1,74 @@
+import { execFileSync } from "node:child_process";
+import { setTimeout as sleep } from "node:timers/promises";
+import type { IPod } from "kubernetes-models/v1/Pod";
+
+/** Seconds after which a step has failed. */
+const STEP_SECONDS_MAX = 300;
+const OUTPUT_BYTES_MAX = 64 * 1024 * 1024;
+
+/** Runs a program, and returns its output. @throws Error with its error output. */
+export function run(program: string, args: readonly string[], input = ""): string {
+  return execFileSync(program, args, { encoding: "utf8", input, stdio: "pipe", maxBuffer: OUTPUT_BYTES_MAX });
+}
+
+/** Repeats `check` until it does not throw. Rejects with its last error. */
+export async function retry<Result>(check: () => Result): Promise<Result> {
+  const deadlineMs = performance.now() + STEP_SECONDS_MAX * 1_000;
+  for (;;) {
+    try {
+      return check();
+    } catch (error) {
+      if (performance.now() > deadlineMs) throw error;
+      await sleep(2_000);
+    }
+  }
+}
+
+/** A release named "quorate" in a namespace of its own, which is deleted on disposal. */
+export class Installation implements Disposable {
+  readonly namespace: string;
+  readonly #target: readonly string[];
+
+  /** @throws Error if the namespace exists: it is not this run's to use or delete. */
+  constructor(kubeconfig: string, namespace: string) {
+    this.namespace = namespace;
+    this.#target = ["--kubeconfig", kubeconfig, "--namespace", namespace];
+    this.kubectl("create", "namespace", namespace);
+  }
+
+  kubectl(...args: string[]): string {
+    return run("kubectl", [...this.#target, ...args]);
+  }
+
+  helm(...args: string[]): string {
+    return run("helm", [...this.#target, ...args, "--timeout", `${STEP_SECONDS_MAX}s`]);
+  }
+
+  /** Creates or updates an object of the core API. */
+  apply(kind: string, name: string, fields: object): void {
+    const object = JSON.stringify({ apiVersion: "v1", kind, metadata: { name }, ...fields });
+    run("kubectl", [...this.#target, "apply", "--server-side", "--filename", "-"], object);
+  }
+
+  /** Runs the command line in the first node's pod. */
+  quorate(...args: string[]): string {
+    return this.kubectl("exec", "quorate-0", "--", "quorate", ...args, "--timeout", "30s");
+  }
+
+  /** The pods of the nodes, in name order. */
+  pods(): IPod[] {
+    return JSON.parse(
+      this.kubectl("get", "pods", "--selector", "app.kubernetes.io/name=quorate", "--output", "json"),
+    ).items;
+  }
+
+  /** The state of the pods and the end of their logs. */
+  describe(): string {
+    const logs = this.kubectl("logs", "--selector", "!none", "--prefix", "--tail", "40", "--ignore-errors");
+    return `${this.kubectl("get", "pods", "--output", "wide")}${logs}`;
+  }
+
+  [Symbol.dispose](): void {
+    this.kubectl("delete", "namespace", this.namespace, "--ignore-not-found");
+  }
+}

@@ -1,0 +1,71 @@
+import assert from "node:assert/strict";
+import { join } from "node:path";
+import { rolldown } from "rolldown";
+import { root } from "../simulator/build/bundle.js";
+import type { ClientStatus } from "./client-pod.js";
+import { type Installation, retry } from "./installation.js";
+
+/** A client pod, and the checks of what it has observed. */
+export class Workload {
+  readonly #installation: Installation;
+  #token = "";
+
+  constructor(installation: Installation) {
+    this.#installation = installation;
+  }
+
+  /** Resolves when the client holds its lock. It runs on the Node.js of `image`. */
+  async start(image: string, isSecure: boolean): Promise<void> {
+    const installation = this.#installation;
+    const bundle = await rolldown({
+      input: join(root, "test/dist/kubernetes/client-pod.js"),
+      platform: "node",
+      transform: { target: "node20", define: { __dirname: '"/program"' } },
+    });
+    const { output } = await bundle.generate({ format: "esm", codeSplitting: false, minify: true });
+    await bundle.close();
+    installation.apply("ConfigMap", "client", { data: { "main.mjs": output[0].code } });
+    const token = { name: "QUORATE_TOKEN", valueFrom: { secretKeyRef: { name: "root", key: "token" } } };
+    const volumes = [
+      { name: "program", configMap: { name: "client" } },
+      ...(isSecure ? [{ name: "tls", secret: { secretName: "client-tls" } }] : []),
+    ];
+    const container = {
+      name: "client",
+      image,
+      imagePullPolicy: "IfNotPresent",
+      command: ["node", "/program/main.mjs"],
+      env: [{ name: "NAMESPACE", value: installation.namespace }, ...(isSecure ? [token] : [])],
+      volumeMounts: volumes.map(({ name }) => ({ name, mountPath: `/${name}` })),
+    };
+    installation.apply("Pod", "client", {
+      spec: { restartPolicy: "Never", terminationGracePeriodSeconds: 1, containers: [container], volumes },
+    });
+    this.#token = (await retry(() => this.#status())).token;
+  }
+
+  /** Checks that the client still writes, that no acknowledged write is lost, and that it has kept its lock. */
+  async check({ hadMajority }: { readonly hadMajority: boolean }): Promise<string> {
+    const { namespace } = this.#installation;
+    const before = await retry(() => this.#status());
+    const { acknowledged, token } = await retry(() => {
+      const status = this.#status();
+      assert(status.acknowledged > before.acknowledged, "the client no longer writes");
+      return status;
+    });
+    const keys = new Set(
+      (await retry(() => this.#installation.quorate("ls", "/writes"))).match(/[\w-]+\.\d+/g),
+    );
+    for (let number = 0; number < acknowledged; number++)
+      assert(keys.has(`${namespace}.${number}`), `acknowledged write ${number} is lost`);
+    for (const key of keys) assert(key.startsWith(`${namespace}.`), `${key} is from another installation`);
+    const isKept = token === this.#token;
+    assert(isKept || !hadMajority, "the lock was lost although a majority stayed up");
+    this.#token = token;
+    return `${acknowledged} writes, lock ${isKept ? "kept" : "acquired again"}`;
+  }
+
+  #status(): ClientStatus {
+    return JSON.parse(this.#installation.kubectl("logs", "client", "--tail", "1"));
+  }
+}
