@@ -21,6 +21,7 @@ const [introduction = "", ...parts] = [
   "docs/sdk.md",
   "docs/recipes.md",
   "docs/deployment.md",
+  "docs/kubernetes.md",
   "jepsen-style/MANUAL.md",
 ].flatMap((file) => readFileSync(join(root, file), "utf8").split(/^(?=## )/m));
 const [, about = ""] = introduction.split("\n\n");

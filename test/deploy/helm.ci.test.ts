@@ -19,6 +19,7 @@ const fileOf = (name: string): string => readFileSync(deployed(`helm/quorate/${n
 function essence(objects: readonly KubernetesObject[]): Record<string, unknown> {
   const plain = JSON.stringify(objects, (key, value) => {
     const ofCharts = ["imagePullPolicy", "labels", "app.kubernetes.io/instance", "checksum/configuration"];
+    if (value?.["quorate/members"] !== undefined) return undefined;
     return ofCharts.includes(key) ? undefined : value;
   });
   const named = (JSON.parse(plain) as KubernetesObject[]).map((object) => [
@@ -30,17 +31,17 @@ function essence(objects: readonly KubernetesObject[]): Record<string, unknown> 
 
 describe("the chart", () => {
   it("makes what deploy/kubernetes does, as it comes", ({ skip }) => {
-    expect(essence(renderChart({}, skip))).toEqual(essence(renderFolder("base", skip)));
+    expect(essence(renderChart({}, skip, ["--no-hooks"]))).toEqual(essence(renderFolder("base", skip)));
   });
 
   it("exposes the etcd port as the overlay does", ({ skip }) => {
-    expect(essence(renderChart({ etcd: true }, skip))).toEqual(essence(renderFolder("overlays/etcd", skip)));
+    expect(essence(renderChart({ etcd: true }, skip, ["--no-hooks"]))).toEqual(essence(renderFolder("overlays/etcd", skip)));
   });
 
   it("makes five nodes with TLS as well", ({ skip }) => {
     const five = found<Configured>(renderFolder("overlays/five-nodes", skip), "ConfigMap");
     const secured = found(renderFolder("overlays/tls", skip), "StatefulSet");
-    const chart = renderChart({ founders: 5, replicas: 3, tlsSecret: "quorate-tls" }, skip);
+    const chart = renderChart({ founders: 5, replicas: 3, tlsSecret: "quorate-tls" }, skip, ["--is-upgrade"]);
     expect(found<Configured>(chart, "ConfigMap").data).toMatchObject(five.data ?? {});
     expect(essence([found(chart, "StatefulSet")])).toEqual(essence([secured]));
   });
@@ -72,6 +73,35 @@ describe("the chart", () => {
       tolerations: [{ operator: "Exists" }],
     });
     expect(spec?.template.spec?.affinity).toBeUndefined();
+  });
+
+  it("mounts cert-manager's secrets and the administrator's token, also in its jobs", ({ skip }) => {
+    const objects = renderChart({ tls: { clientSecret: "c", peerSecret: "p" }, auth: { existingSecret: "root" } }, skip);
+    for (const object of objects) validate(object);
+    const { data } = found<Configured>(objects, "ConfigMap");
+    expect(data).toMatchObject({ QUORATE_PEER_TLS_CA: "/peer-tls/ca.crt", QUORATE_ROOT_TOKEN_FILE: "/auth/token" });
+    expect(data).not.toHaveProperty("QUORATE_CLIENT_TLS_CA");
+    const job = JSON.stringify(found(objects, "Job"));
+    expect(job).toMatch(/QUORATE_TOKEN.*"secretName":"c"/);
+    expect(job).not.toContain('"secretName":"p"');
+  });
+
+  it("follows Helm's conventions, and sizes the heap by the memory limit", ({ skip }) => {
+    const values = { fullnameOverride: "locks", enabled: true, cpu: 2, image: { tag: 20260101 }, podAnnotations: { a: "b" } };
+    const objects = renderChart({ ...values, resources: { limits: { memory: "1.5Gi" } } }, skip);
+    for (const { metadata } of objects) expect(metadata.name).toMatch(/^locks/);
+    expect(found<Configured>(objects, "ConfigMap").data?.NODE_OPTIONS).toBe("--max-old-space-size=1152");
+    expect(found<StatefulSet & KubernetesObject>(objects, "StatefulSet").spec?.template).toMatchObject({
+      metadata: { annotations: { a: "b" } },
+      spec: { containers: [{ image: "quorate:20260101", resources: { requests: { cpu: "2", memory: "1536Mi" } } }] },
+    });
+  });
+
+  it("keeps the pod template when it scales, and rejects sizes without a quorum", ({ skip }) => {
+    const templateOf = (values: object) => found<StatefulSet & KubernetesObject>(renderChart(values, skip), "StatefulSet").spec?.template;
+    expect(templateOf({ replicas: 5 })).toEqual(templateOf({}));
+    expect(() => templateOf({ replicas: 1 })).toThrow("not a quorum");
+    expect(() => templateOf({ founders: 5, replicas: 3 })).toThrow("needs all its founders");
   });
 
   it("asks nodes for their health by HTTPS when their HTTP port speaks that", ({ skip }) => {

@@ -1,5 +1,6 @@
 import { PodMonitor } from "@kubernetes-models/prometheus-operator/monitoring.coreos.com/v1/PodMonitor";
 import { StatefulSet } from "kubernetes-models/apps/v1/StatefulSet";
+import { Job } from "kubernetes-models/batch/v1/Job";
 import { NetworkPolicy } from "kubernetes-models/networking.k8s.io/v1/NetworkPolicy";
 import { PodDisruptionBudget } from "kubernetes-models/policy/v1/PodDisruptionBudget";
 import { ConfigMap } from "kubernetes-models/v1/ConfigMap";
@@ -20,7 +21,7 @@ export function found<Kind extends KubernetesObject>(objects: KubernetesObject[]
   return object as Kind;
 }
 
-const kinds = [ConfigMap, NetworkPolicy, Pod, PodDisruptionBudget, PodMonitor, Service, StatefulSet];
+const kinds = [ConfigMap, Job, NetworkPolicy, Pod, PodDisruptionBudget, PodMonitor, Service, StatefulSet];
 
 /**
  * Validates an object against the schema of Kubernetes, or of the operator that defines its kind.

@@ -1,6 +1,5 @@
 import { spawnSync } from "node:child_process";
-import { chmodSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { mkdirSync, readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import type { StatefulSet } from "kubernetes-models/apps/v1/StatefulSet";
 import type { ConfigMap } from "kubernetes-models/v1/ConfigMap";
@@ -121,35 +120,4 @@ it("refuses what Kubernetes would, and what it would ignore", () => {
   expect(() => validate({ ...service, spec: { ports: [{ ...port, prt: 1 }] } } as KubernetesObject)).toThrow(
     /no such field: \/spec\/ports\/0\/prt/,
   );
-});
-
-it("starts founders as such, and has everybody else join", ({ skip }) => {
-  const objects = renderFolder("base", skip);
-  const [container] = podOf(objects)?.containers ?? [];
-  const [script = ""] = container?.args ?? [];
-  const folder = mkdtempSync(join(tmpdir(), "quorate-deploy-"));
-  try {
-    // Says what it was started with.
-    const command = join(folder, "quorate");
-    writeFileSync(
-      command,
-      '#!/bin/sh\necho $*; [ -z "$QUORATE_INITIAL_CLUSTER" ] || echo founds; [ -z "$QUORATE_JOIN" ] || echo joins\n',
-    );
-    chmodSync(command, 0o755);
-    const started = (name: string, data = found<Configured>(objects, "ConfigMap").data): string => {
-      const env = { ...data, PATH: `${folder}:${process.env.PATH}`, QUORATE_NAME: name };
-      return spawnSync("sh", ["-c", script], { env, encoding: "utf8" }).stdout.trim().split("\n").join(" ");
-    };
-    expect(["quorate-0", "quorate-2"].map((name) => started(name))).toEqual([
-      "server founds",
-      "server founds",
-    ]);
-    expect(["quorate-3", "quorate-10"].map((name) => started(name))).toEqual([
-      "server joins",
-      "server joins",
-    ]);
-    expect(started("quorate-1", { QUORATE_INITIAL_CLUSTER: "" })).toBe("server joins");
-  } finally {
-    rmSync(folder, { recursive: true });
-  }
 });

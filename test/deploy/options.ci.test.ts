@@ -31,7 +31,7 @@ it("sets options that there are, in every file", () => {
 it.each([
   "systemd/quorate.env",
   "kubernetes/base/configuration.yaml",
-  "helm/quorate/templates/configuration.yaml",
+  "helm/quorate/templates/_settings.tpl",
 ])("turns the console off in %s, because the HTTP port is open to monitoring", (file) => {
   expect(readFileSync(deployed(file), "utf8")).toMatch(/^ *QUORATE_CONSOLE(?:=off|: "off")$/m);
 });

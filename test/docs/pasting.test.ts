@@ -10,6 +10,7 @@ const runbooks = readdirSync(join(docs, "runbooks")).map((page) => `runbooks/${p
 const pages = [
   "backup.md",
   "deployment.md",
+  "kubernetes.md",
   "operations.md",
   "security.md",
   "troubleshooting.md",

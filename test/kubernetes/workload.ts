@@ -1,5 +1,6 @@
 import assert from "node:assert/strict";
 import { join } from "node:path";
+import { gzipSync } from "node:zlib";
 import { rolldown } from "rolldown";
 import { root } from "../simulator/build/bundle.js";
 import type { ClientStatus } from "./client-pod.js";
@@ -24,7 +25,10 @@ export class Workload {
     });
     const { output } = await bundle.generate({ format: "esm", codeSplitting: false, minify: true });
     await bundle.close();
-    installation.apply("ConfigMap", "client", { data: { "main.mjs": output[0].code } });
+    // A ConfigMap holds at most 1 MiB.
+    installation.apply("ConfigMap", "client", {
+      binaryData: { "main.gz": gzipSync(output[0].code).toString("base64") },
+    });
     const token = { name: "QUORATE_TOKEN", valueFrom: { secretKeyRef: { name: "root", key: "token" } } };
     const volumes = [
       { name: "program", configMap: { name: "client" } },
@@ -34,7 +38,7 @@ export class Workload {
       name: "client",
       image,
       imagePullPolicy: "IfNotPresent",
-      command: ["node", "/program/main.mjs"],
+      command: ["sh", "-c", "gzip -d </program/main.gz | node --input-type=module"],
       env: [{ name: "NAMESPACE", value: installation.namespace }, ...(isSecure ? [token] : [])],
       volumeMounts: volumes.map(({ name }) => ({ name, mountPath: `/${name}` })),
     };

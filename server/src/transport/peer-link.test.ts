@@ -12,9 +12,10 @@ import {
   PeerService,
 } from "@quorate/proto";
 import { pino } from "pino";
-import { expect, it, vi } from "vitest";
+import { expect, it, onTestFinished, vi } from "vitest";
 import { bounds } from "../bounds.js";
-import { PeerLink } from "./peer-link.js";
+import { type Lookup, plainDialling } from "./dialling.js";
+import { type LinkOptions, PeerLink } from "./peer-link.js";
 import { SIDE_KEY } from "./side-stream.js";
 
 function caseOf({ message }: PeerMessage): PeerMessage["message"]["case"] {
@@ -376,6 +377,73 @@ it("sends on all that it is given in a turn, however long its process takes for 
   } finally {
     link.close();
     peer.end();
+  }
+});
+
+/** A link to a peer on 127.0.0.1, which is dialled by a name. Nothing listens on ::1. */
+async function linkByName(lookup: Lookup, options: LinkOptions = {}): Promise<PeerLink> {
+  const peer = new Peer();
+  const link = new PeerLink(
+    [`n2.test:${await peer.listen(0)}`],
+    handshake,
+    pino({ level: "silent" }),
+    unheard,
+    {
+      ...options,
+      dialling: (address) => ({ ...plainDialling(address), lookup }),
+    },
+  );
+  onTestFinished(() => {
+    link.close();
+    peer.end();
+  });
+  return link;
+}
+
+const soon = { timeout: 10_000 };
+
+it("resolves the name again after each failure, and names DNS in the problem", async () => {
+  let lookup: Lookup = () => Promise.reject(Object.assign(new Error(), { code: "ENOTFOUND" }));
+  const link = await linkByName(() => lookup());
+  await expect.poll(() => link.problem, soon).toBe("the DNS lookup of n2.test failed: unknown host");
+  lookup = async () => ["::1"];
+  await expect.poll(() => link.problem, soon).toContain("(DNS returned ::1)");
+  lookup = async () => ["::1", "127.0.0.1"];
+  await vi.waitUntil(() => link.isConnected, soon);
+  expect(link.problem).toBeUndefined();
+});
+
+it("uses a DNS result that arrives after the dial has timed out", async () => {
+  const pending: ((ips: string[]) => void)[] = [];
+  const link = await linkByName(() => new Promise((resolve) => pending.push(resolve)), {
+    dialTimeoutMs: 300,
+  });
+  await expect.poll(() => link.problem, soon).toBe("the DNS lookup of n2.test has not finished");
+  expect(pending).toHaveLength(1);
+  pending[0]?.(["127.0.0.1"]);
+  await vi.waitUntil(() => link.isConnected, soon);
+});
+
+it("reaches a peer where it has called from, or was last seen, while DNS is stale", async () => {
+  const seen: string[] = [];
+  const link = await linkByName(async () => ["::1"], { onSeen: (ip) => seen.push(ip) });
+  link.calledFrom("127.0.0.1");
+  await expect.poll(() => seen, soon).toEqual(["127.0.0.1"]);
+  const restarted = await linkByName(async () => ["::1"], { seenAt: seen[0] });
+  await vi.waitUntil(() => restarted.isConnected, soon);
+});
+
+it("does not suspect TLS when the port of a stopped container accepts and closes connections", async () => {
+  const proxy = createServer((socket) => socket.destroy()).listen(0, "127.0.0.1");
+  await once(proxy, "listening");
+  const bound = proxy.address();
+  const reached = `127.0.0.1:${typeof bound === "object" ? bound?.port : 0}`;
+  const link = new PeerLink([reached], handshake, pino({ level: "silent" }), unheard, { reached });
+  try {
+    await expect.poll(() => link.problem, soon).toMatch(/the node is stopped or restarting$/);
+  } finally {
+    link.close();
+    proxy.close();
   }
 });
 

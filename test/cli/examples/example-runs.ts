@@ -133,7 +133,9 @@ export const exampleRuns = ({
   "quorate config watch /config/shop -- ./reload.sh": { until: /reload\.sh ran/ },
   // The new member is never started, and only a running one can become a voter.
   "quorate member promote n4": { code: 1, prints: /not caught up/ },
+  "quorate member scale quorate 5": { code: 2, prints: /no member is named like quorate-0/ },
   // The examples need their voters.
+  "quorate member replace n2": { code: 1, prints: /is running/ },
   "quorate member remove n1": { instead: [["n1", "n4"]], prints: /^removed n4/m },
   "quorate context remove staging": {
     beside: ["quorate context set staging --endpoints s1"],

@@ -13,13 +13,13 @@ import { setBounds } from "../run/server-bounds.js";
 import { NEWEST_VERSION } from "../run/versions.js";
 import { Process } from "../world/process.js";
 import type { Random } from "../world/random.js";
-import type { World } from "../world/world.js";
+import { currentProcess, type World } from "../world/world.js";
 import { judgeDecisions } from "./decision-taps.js";
 import { describeNodes } from "./description.js";
-import { DirectoryCopies } from "./directory-copies.js";
+import { DirectoryCopies, type DirectoryCopiesParts } from "./directory-copies.js";
 import { HearingCheck } from "./hearing-check.js";
 import { observeExpiries } from "./lease-taps.js";
-import { isFault, isRemoval, isTooNew } from "./node-end.js";
+import { isDisowned, isFault, isRemoval, isTooNew } from "./node-end.js";
 import { NodeReports } from "./node-reports.js";
 import { RemovalCheck } from "./removal-check.js";
 import { loggerOf, serverOptions } from "./server-options.js";
@@ -32,6 +32,7 @@ import {
   type SimulatedNode,
 } from "./simulated-node.js";
 import { restored } from "./state-machine-taps.js";
+import { Strangers } from "./strangers.js";
 import { Unexpected } from "./unexpected.js";
 import { captureWatches } from "./watch-taps.js";
 
@@ -75,6 +76,9 @@ export class SimulatedCluster {
   readonly #removals = new RemovalCheck();
   readonly reports: NodeReports;
   readonly copies: DirectoryCopies;
+  readonly strangers: Strangers;
+  /** The IDs of members whose volumes were lost. */
+  readonly #lostIds = new Set<number | undefined>();
 
   constructor(
     world: World,
@@ -97,16 +101,23 @@ export class SimulatedCluster {
       (process) => this.#owners.get(process),
       () => world.nowMs,
     );
-    this.copies = new DirectoryCopies({
+    const outsiders: DirectoryCopiesParts = {
       world,
       failed,
       processOn: (host, disk, ended) => this.#processOn(host, disk, ended),
       serverOptions: (node, host) => this.#serverOptions(node, host),
-    });
+    };
+    this.copies = new DirectoryCopies(outsiders);
+    this.strangers = new Strangers(outsiders, random);
     observeExpiries((process, lease, underWayMs) => this.#expires(process.host, lease, underWayMs));
     captureWatches();
     this.decisions = new Decisions(options);
-    judgeDecisions({ decisions: this.decisions, failed });
+    judgeDecisions({
+      decisions: this.decisions,
+      failed,
+      hasData: (id) =>
+        this.isMember(currentProcess()) && [...this.nodes.values()].some((node) => node.id === id),
+    });
     this.hearing = new HearingCheck(options);
     this.hearing.keepLooking(world, () => this.live, failed);
     world.beforeStep = (process) => {
@@ -242,7 +253,11 @@ export class SimulatedCluster {
       this.#upgradeRefused(node, error);
       return;
     }
-    if (!isFault(error)) this.#failed(new Unexpected(node.name, error));
+    if (this.#options.autoReplace && isDisowned(error)) {
+      this.#failed(
+        new InvariantViolated("ID", `${node.name} has its data, and was stopped: ${String(error)}`, {}),
+      );
+    } else if (!isFault(error)) this.#failed(new Unexpected(node.name, error));
     this.kill(node, false);
     this.#restartLater(node);
   }
@@ -305,6 +320,16 @@ export class SimulatedCluster {
     ruin(node);
     node.damaged = true;
     this.reports.lost(node);
+  }
+
+  /** Kills the node and empties its disk. With --auto-replace, its next process must become a new member. */
+  loseVolume(node: SimulatedNode): void {
+    this.kill(node, true);
+    node.disk.wipe();
+    this.reports.lost(node);
+    this.#lostIds.add(node.id);
+    node.id = undefined;
+    node.view = undefined;
   }
 
   /** Kills the node; a supervisor restarts it later. */
@@ -380,6 +405,11 @@ export class SimulatedCluster {
     if (latencyMs > 0) this.#world.block(process, latencyMs);
     const view = this.reports.stepped(node, process);
     if (view === undefined) return;
+    if (this.#lostIds.has(view.id)) {
+      this.#failed(
+        new InvariantViolated("REPLACE", `${node.name} lost its data, and uses its old ID`, { id: view.id }),
+      );
+    }
     if (this.#options.removeDeadAfterMs > 0) this.#removals.stepped(view, this.nodes.values());
     if (isOlder(node) && !canRead(node.version, view)) {
       this.#ended(node, process, new UnknownFormat("a configuration with a changed address", node.version));

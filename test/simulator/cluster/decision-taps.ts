@@ -11,6 +11,8 @@ import { Knowledge } from "./knowledge.js";
 /** What decisions are judged with. */
 export interface DecisionCourt {
   readonly decisions: Decisions;
+  /** Whether a node of the current process's cluster has the data of that member. */
+  readonly hasData: (id: number) => boolean;
   /** Called with a violation, which must not reach the code under observation. */
   readonly failed: (error: unknown) => void;
 }
@@ -80,6 +82,10 @@ Raft.prototype.changeMembership = function (this: Raft, change) {
   const result = changeMembership.call(this, change);
   if (result.accepted && decider === "autopilot" && change.kind === "remove")
     judge(({ decisions }, knowledge, nowMs) => decisions.removes(change.id, knowledge, nowMs));
+  if (result.accepted && change.kind === "replace")
+    judge(({ decisions, hasData }, knowledge, nowMs) =>
+      decisions.replaces(change.id, hasData(change.id), knowledge, nowMs),
+    );
   return result;
 };
 

@@ -54,6 +54,7 @@ export function serverOptions(
     peerFrames: options.peerFrames[Number(node.name.replace(/\D/g, "")) % options.peerFrames.length] ?? "on",
     zone: node.zone,
     leaderPriority: node.leaderPriority,
+    autoReplace: options.autoReplace ? "on" : "off",
     promotion: options.promotion,
     removeDeadAfterMs: options.removeDeadAfterMs,
     historyRevisionsKept,

@@ -1,4 +1,5 @@
 import { type FaultKind, faultKinds } from "../run/fault-kinds.js";
+import { loseVolume, reuseAddresses, slowDns, startNamesake } from "./containers.js";
 import { contestedRemoval } from "./contested-removal.js";
 import { copyDirectory } from "./copies.js";
 import { crowdDisks, destroy, failDisk, loseDiskEarly, rotState } from "./disks.js";
@@ -71,6 +72,10 @@ const injections: Readonly<Record<FaultKind, Inject>> = {
   minority: cutOffMinority,
   lowSpace: crowdDisks,
   narrow: narrowLinks,
+  reusedAddress: reuseAddresses,
+  slowDns,
+  lostVolume: loseVolume,
+  namesake: startNamesake,
 };
 
 /** Injects faults, each kind on its own schedule, several at the same time. */

@@ -1,3 +1,4 @@
+import { bounds } from "../../../server/src/bounds.js";
 import type { Knowledge } from "../cluster/knowledge.js";
 import { violated } from "./violation.js";
 
@@ -19,6 +20,8 @@ const TICKS_MS = 60;
 export class Decisions {
   readonly #bounds: DecisionBounds;
   #judged = 0;
+  /** How many replacements were judged. */
+  replaced = 0;
 
   constructor(bounds: DecisionBounds) {
     this.#bounds = bounds;
@@ -35,6 +38,16 @@ export class Decisions {
     const silentMs = knowledge.silentForMs(id, nowMs);
     if (silentMs + TICKS_MS >= this.#bounds.removeDeadAfterMs) return;
     violated("DECISION", `a leader removes a voter that answered ${silentMs} ms ago`, { id, silentMs });
+  }
+
+  /** A leader replaces a member. REPLACE: no node has that member's data. */
+  replaces(id: number, hasData: boolean, knowledge: Knowledge, nowMs: number): void {
+    this.#judged += 1;
+    this.replaced += 1;
+    if (hasData) violated("REPLACE", "a leader replaces a member that still has its data", { id });
+    const silentMs = knowledge.silentForMs(id, nowMs);
+    if (silentMs + TICKS_MS >= bounds.steadyMs) return;
+    violated("DECISION", `a leader replaces a member that responded ${silentMs} ms ago`, { id, silentMs });
   }
 
   /** A leader without room hands over. */

@@ -51,6 +51,8 @@ export type InvariantName =
   | "JOB"
   /** A voter that nobody asked to remove is removed only after another has taken its place. */
   | "SPARE"
+  /** Only a member that has lost its data is replaced, by its own node and under a new ID. */
+  | "REPLACE"
   /** What a node decides by itself follows from what it knew. */
   | "DECISION"
   /** Without faults the leader stays, and everybody is served in time. */

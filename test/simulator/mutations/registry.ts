@@ -1,6 +1,7 @@
 import { accessMutations } from "./access.js";
 import { autopilotMutations } from "./autopilot.js";
 import { clientCallMutations } from "./client-calls.js";
+import { containerMutations } from "./containers.js";
 import { copyMutations } from "./copies.js";
 import { discoveryMutations } from "./discovery.js";
 import { diskSpaceMutations } from "./disk-space.js";
@@ -68,6 +69,7 @@ export const mutations: readonly Mutation[] = [
   ...storageMutations,
   ...diskSpaceMutations,
   ...autopilotMutations,
+  ...containerMutations,
   ...accessMutations,
   ...rightMutations,
 ];

@@ -3,6 +3,7 @@ import type { Process } from "../world/process.js";
 import type { Random } from "../world/random.js";
 import type { World } from "../world/world.js";
 import { Connection, type Keepalive } from "./connection.js";
+import { Names } from "./names.js";
 import { Replays } from "./replays.js";
 import { SlowReaders } from "./slow-readers.js";
 
@@ -63,7 +64,7 @@ export class Network {
   #narrow: readonly Link[] = [];
   readonly #acceptors = new Map<string, Acceptor>();
   /** Hosts without power: they do not answer at all, not even with a refusal. */
-  readonly #dark = new Set<string>();
+  readonly #dark = new Set<string>(["unassigned"]);
   readonly #baseMs: number;
   readonly #jitterMs: number;
   /**
@@ -93,6 +94,8 @@ export class Network {
   onTaken: (path: string, metadata: Metadata) => void = () => undefined;
   /** Faults of messages between servers, including those that join later. */
   messageFaults: MessageFaults = noFaults;
+  /** Only where servers are containers; otherwise they dial hosts directly, as clients always do. */
+  readonly names: Names | undefined;
   readonly replays: Replays;
   readonly slowReaders = new SlowReaders();
   messages = 0;
@@ -110,11 +113,13 @@ export class Network {
       readonly encoding: boolean;
       readonly largeEntryMs?: number;
       readonly grpcOnlyProxy?: boolean;
+      readonly staleNamesMs?: number;
     },
   ) {
     this.world = world;
     this.random = random;
     this.replays = new Replays(world, this);
+    this.names = options.staleNamesMs ? new Names(world, random, options.staleNamesMs) : undefined;
     this.#baseMs = options.baseMs;
     this.#jitterMs = options.jitterMs;
     this.encoding = options.encoding;
@@ -180,6 +185,7 @@ export class Network {
 
   /** Whether everything gets from one host to the other without extra delay. */
   isClear(from: string, to: string): boolean {
+    if (this.names?.isSettled === false) return false;
     const link = this.#links.get(from)?.get(to);
     return link === undefined || (!link.blocked && link.extraMs === 0 && !this.isNarrow(from, to));
   }
@@ -296,6 +302,7 @@ export class Network {
   heal(): void {
     this.messageFaults = noFaults;
     this.slowReaders.heal();
+    this.names?.heal();
     this.widen();
     const links = [...this.#links.values()].flatMap((row) => [...row.values()]);
     for (const link of [...links, ...this.#lanes.values()]) {
@@ -331,11 +338,12 @@ export class Network {
    */
   dial(
     client: Process,
-    address: string,
+    target: string,
     keepalive: Keepalive | undefined,
     done: (connection: Connection | undefined, problem: string) => void,
   ): void {
     const { world } = this;
+    const address = this.names?.route(target) ?? target;
     const host = hostOf(address);
     let answered = false;
     const answer = (connection: Connection | undefined, problem: string): void => {

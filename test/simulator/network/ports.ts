@@ -1,4 +1,5 @@
 import { ServerCredentials } from "@grpc/grpc-js";
+import { hostOf } from "@quorate/proto";
 import type { Ports } from "../../../server/src/ports/ports.js";
 import { plainDialling } from "../../../server/src/transport/dialling.js";
 import type { Port } from "../../../server/src/transport/port.js";
@@ -28,10 +29,14 @@ const plainPort: Port = {
         else reject(error);
       });
     }),
-  dialling: (address) => ({
-    ...plainDialling(address),
-    connect: () => new CallingSocket().dial(forFrames(address)),
-  }),
+  dialling: (address, target = address) => {
+    const { names } = currentNetwork();
+    return {
+      ...plainDialling(address),
+      lookup: names && (() => names.lookup(hostOf(address))),
+      connect: () => new CallingSocket().dial(forFrames(target)),
+    };
+  },
   close: () => undefined,
 };
 

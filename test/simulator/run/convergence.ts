@@ -207,6 +207,8 @@ export class Convergence {
       if (node.retired || node.damaged) continue;
       const { view, process } = node;
       if (process?.alive !== true || view === undefined) missing.push(`${node.name} does not run`);
+      else if (this.#run.options.autoReplace && !leader.view.configuration().voters.includes(view.id))
+        missing.push(`${node.name} has no vote`);
       else if (members.has(view.id) && view.appliedIndex !== leader.view.lastIndex) {
         missing.push(`${node.name} stands at ${view.appliedIndex} of ${leader.view.lastIndex}`);
       }

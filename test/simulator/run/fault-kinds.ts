@@ -33,7 +33,7 @@ export const swarmFaultKinds = [
 /**
  * All kinds of faults. Upgrades only occur where nodes start with an older version, hanging nodes only
  * without other faults, and long partitions of a minority only with few others. Low disk space, connection
- * resets and narrow links are drawn separately.
+ * resets and narrow links are drawn separately. The last four occur only among containers.
  */
 export const faultKinds = [
   ...swarmFaultKinds,
@@ -43,6 +43,10 @@ export const faultKinds = [
   "lowSpace",
   "reset",
   "narrow",
+  "reusedAddress",
+  "slowDns",
+  "lostVolume",
+  "namesake",
 ] as const;
 
 export type FaultKind = (typeof faultKinds)[number];

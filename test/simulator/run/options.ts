@@ -55,6 +55,10 @@ export interface SimulationOptions {
    * never.
    */
   readonly removeDeadAfterMs: number;
+  /** Whether nodes run with --auto-replace, beside a twin installation. Needs `staleNamesMs`. */
+  readonly autoReplace: boolean;
+  /** Maximum milliseconds for which DNS returns a server's previous IP address; 0 for a network without DNS. */
+  readonly staleNamesMs: number;
   /** Maximum bytes in one AppendEntries; with 1, each entry is sent separately. */
   readonly appendBytesMax: number;
   /** Bounds of the servers, small or as in production. */
@@ -140,6 +144,7 @@ const LARGE_SALT = 12;
 const ETCD_SALT = 20;
 const FRAMES_SALT = 21;
 const NARROW_SALT = 22;
+const CONTAINERS_SALT = 30;
 const COPY_SALT = 13;
 
 /** Share of runs that concentrate on users and their rights, replacing the drawn theme. */
@@ -150,6 +155,8 @@ const LARGE_SHARE = 0.03;
 const ETCD_SHARE = 0.1;
 /** The same for links that lose large writes. */
 const NARROW_THEME_SHARE = 0.03;
+/** The same for containers. */
+const CONTAINERS_SHARE = 0.1;
 /** Share of runs, over all kinds of faults, in which disks are sometimes low on space. */
 const LOW_SPACE_SHARE = 0.3;
 /** The same for resets of connections between running servers. */
@@ -204,6 +211,8 @@ export function drawOptions(seed: number, overrides: Overrides = {}): Simulation
     leaderPriorities: random.fork(PRIORITIES_SALT).pick(priorities),
     promotion: random.fork(PROMOTION_SALT).pick(["manual", "manual", "automatic"]),
     removeDeadAfterMs: random.fork(REMOVAL_SALT).pick([0, 0, 0, 2_000]),
+    autoReplace: false,
+    staleNamesMs: 0,
     appendBytesMax: random.pick([1, 300, 1_048_576]),
     bounds: drawBounds(random),
     clientBounds: drawClientBounds(random.fork(CLIENTS_SALT)),
@@ -234,7 +243,8 @@ export function drawOptions(seed: number, overrides: Overrides = {}): Simulation
   const ofRights = random.fork(RIGHTS_SALT).chance(RIGHTS_SHARE);
   const ofLargeValues = random.fork(LARGE_SALT).chance(LARGE_SHARE);
   const ofEtcd = random.fork(ETCD_SALT).chance(ETCD_SHARE);
-  const common = narrow.chance(NARROW_THEME_SHARE) ? "narrowLinks" : drawn.theme;
+  const base = random.fork(CONTAINERS_SALT).chance(CONTAINERS_SHARE) ? "containers" : drawn.theme;
+  const common = narrow.chance(NARROW_THEME_SHARE) ? "narrowLinks" : base;
   const usual = ofLargeValues ? "largeValues" : ofEtcd ? "etcd" : common;
   const theme = overrides.theme ?? (ofRights ? "rights" : usual);
   const concentrated = { ...drawn, theme, ...concentrate(theme, random) };

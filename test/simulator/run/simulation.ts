@@ -68,8 +68,8 @@ export class Simulation {
   constructor(options: SimulationOptions) {
     this.#options = options;
     this.#random = new Random(options.seed);
-    const { latencyMs, jitterMs, encoding, largeEntryMs, grpcOnlyProxy } = options;
-    const links = { baseMs: latencyMs, jitterMs, encoding, largeEntryMs, grpcOnlyProxy };
+    const { latencyMs, jitterMs, encoding, largeEntryMs, grpcOnlyProxy, staleNamesMs } = options;
+    const links = { baseMs: latencyMs, jitterMs, encoding, largeEntryMs, grpcOnlyProxy, staleNamesMs };
     this.#network = new Network(this.#world, this.#random.fork(1), links);
     setCurrentWorld(this.#world);
     setCurrentNetwork(this.#network);
@@ -268,6 +268,7 @@ export class Simulation {
     for (const name of names) {
       const node = this.#cluster.add(name, initialCluster);
       this.#world.after(this.#random.between(0, 50), undefined, "boot", () => this.#cluster.boot(node));
+      if (this.#options.autoReplace) this.#cluster.strangers.addTwin(node);
     }
     for (let i = 0; i < clients; i++) this.#clients.start(this.#random.between(0, 500));
     this.#clients.startOperator();
@@ -317,6 +318,7 @@ export class Simulation {
         nodesUnheard: this.#cluster.hearing.unheard,
         nodesStalled: this.#replication.stalled,
         framesRead: this.#network.framesRead,
+        membersReplaced: this.#cluster.decisions.replaced,
         decisionsJudged: this.#cluster.decisions.judged,
         accessAllowed: this.#access?.allowed ?? 0,
         accessDenied: this.#access?.denied ?? 0,

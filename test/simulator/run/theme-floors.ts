@@ -34,6 +34,7 @@ const rareCounts = [
   "nodesUnheard",
   "nodesStalled",
   "framesRead",
+  "membersReplaced",
   "leadersRotated",
   "leasesRenewedTogether",
   "lockWaitsFenced",

@@ -21,6 +21,7 @@ export const allThemes = [
   "largeValues",
   "narrowLinks",
   "identities",
+  "containers",
   "history",
   "rights",
   "etcd",

@@ -308,6 +308,30 @@ const settings: Readonly<Record<Theme, (random: Random) => Partial<SimulationOpt
     calms: [],
   }),
   identities: (random) => identities(random),
+  /** Containers that change addresses and lose volumes, beside a twin installation and without an administrator. */
+  containers: (random) => ({
+    autoReplace: true,
+    staleNamesMs: random.pick([2_000, 10_000, 30_000]),
+    clients: 2,
+    electionTimeoutMs: 500,
+    safetyMs: 40_000,
+    thinkMs: 400,
+    removeDeadAfterMs: 0,
+    versions: allNewest,
+    healAll: true,
+    faults: {
+      reusedAddress: random.pick([4_000, 12_000]),
+      lostVolume: random.pick([3_000, 15_000]),
+      ...(random.chance(0.5) ? { namesake: 8_000 } : {}),
+      ...(random.chance(0.5) ? { slowDns: 15_000 } : {}),
+      ...(random.chance(0.3) ? { partition: 8_000 } : {}),
+      ...(random.chance(0.3) ? { power: 8_000 } : {}),
+      ...(random.chance(0.3) ? { diskCrash: 5_000 } : {}),
+      ...(random.chance(0.3) ? { transfer: 8_000 } : {}),
+    },
+    workloads: random.chance(0.5) ? ["registers"] : ["registers", "locks"],
+    calms: [],
+  }),
   /**
    * Clusters that lose all their data while their clients live on. Older versions do not support histories.
    */

@@ -224,7 +224,7 @@ class ServerCall extends EventEmitter implements RemoteServerCall {
   }
 
   getPeer(): string {
-    return this.#host;
+    return currentNetwork().names?.ipOf(this.#host) ?? this.#host;
   }
 
   sendMetadata(metadata: Metadata): void {

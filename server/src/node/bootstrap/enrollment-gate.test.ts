@@ -1,0 +1,68 @@
+import { create } from "@bufbuild/protobuf";
+import { DiscoverResponseSchema, EnrollRequestSchema } from "@quorate/proto";
+import { expect, it } from "vitest";
+import { memberIdOf } from "../members/first-members.js";
+import { EnrollmentGate } from "./enrollment-gate.js";
+
+const installation = { clusterIds: [9n], scope: "prod" };
+/** Member 2 has data, 3 has just been added, and 7 was removed. */
+const incarnations = new Map([
+  [2, "aa"],
+  [7, "77"],
+]);
+
+/** What the leader does when an empty "n2" calls it, and it finds `found` at the address of member `id`. */
+async function outcome({ id = 2, autoReplace = true, request = {}, found = {} }): Promise<string> {
+  let done = "";
+  const caller = { name: "n2", incarnation: "bb" };
+  const gate = new EnrollmentGate({
+    clusterId: 9,
+    installation,
+    autoReplace,
+    memberList: {
+      applied: { index: 1, configuration: { members: [] } },
+      peersOf: () => [{ id, name: "n2", address: "n2:1" }],
+      incarnationOf: (member) => incarnations.get(member),
+      isRemoved: (member) => member === 7,
+    },
+    discover: async () => {
+      if (found instanceof Error) throw found;
+      return create(DiscoverResponseSchema, { ...installation, ...caller, ...found });
+    },
+    replace: (member) => {
+      done = `replaces ${member}`;
+      return undefined;
+    },
+    claim: async () => id,
+  });
+  return await gate.admit(create(EnrollRequestSchema, { ...caller, ...request })).then(
+    (member) => `admits as ${member}`,
+    (error: Error) => done || error.message,
+  );
+}
+
+it("replaces a member that may have voted, and gives the caller only one that never had data", async () => {
+  const founder = memberIdOf(9, "n2");
+  expect(await outcome({})).toBe("replaces 2");
+  expect(await outcome({ id: founder })).toBe(`replaces ${founder}`);
+  expect(await outcome({ id: 3 })).toBe("admits as 3");
+  expect(await outcome({ id: 3, request: { removedId: 7n, removedIncarnation: "77" } })).toBe("admits as 3");
+});
+
+it("replaces nothing unless the leader has the option", async () => {
+  expect(await outcome({ autoReplace: false })).toContain("quorate member replace n2");
+});
+
+it.each([
+  ["is not a member", { request: { name: "n9" } }],
+  ["connection refused", { found: new Error("connection refused") }],
+  ["another process", { found: { incarnation: "cc" } }],
+  ["another process", { request: { incarnation: "" }, found: { incarnation: "", formed: true } }],
+  ['is "n3"', { found: { name: "n3" } }],
+  ["--cluster-scope", { found: { scope: "staging" } }],
+  ["--cluster-token", { found: { clusterIds: [8n] } }],
+  ["of another cluster", { request: { removedId: 7n, removedIncarnation: "78" } }],
+  ["of another cluster", { request: { removedId: 2n, removedIncarnation: "aa" } }],
+])("changes nothing for a stranger: %s", async (reason, stranger) => {
+  for (const id of [2, 3]) expect(await outcome({ ...stranger, id })).toContain(reason);
+});

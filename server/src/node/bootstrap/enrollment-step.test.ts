@@ -1,0 +1,33 @@
+import { create } from "@bufbuild/protobuf";
+import { DiscoverResponseSchema } from "@quorate/proto";
+import { expect, it } from "vitest";
+import { nextStep } from "./enrollment-step.js";
+
+const node = (name: string, fields = {}) => ({
+  address: `${name}:1`,
+  found: create(DiscoverResponseSchema, { name, ...fields }),
+});
+const down = { address: "n4:1", found: "connection refused" };
+const led = { formed: true, historyId: "a", leader: "n3", leaderAddress: "proxy:1" };
+const waits = (reason: string) => ({ kind: "wait", reason: expect.stringContaining(reason) });
+
+it("founds a cluster only as a founder, and only if every other node responds without data", () => {
+  expect(nextStep([node("n2"), node("n3")], true)).toEqual({ kind: "found" });
+  expect(nextStep([node("n2"), node("n3")], false)).toEqual(waits("a running member"));
+  expect(nextStep([node("n2"), down], true)).toEqual(waits("n4:1: connection refused"));
+});
+
+it("points to the runbook if the survivors have no leader", () => {
+  expect(nextStep([node("n2"), node("n3", { formed: true })], true)).toEqual(waits("quorum-lost"));
+});
+
+it("enrolls with the leader, preferably at the address where it has responded", () => {
+  expect(nextStep([node("n2", led), node("n3", led)], true)).toEqual({ kind: "enroll", address: "n3:1" });
+  expect(nextStep([node("n2", led), down], true)).toEqual({ kind: "enroll", address: "proxy:1" });
+});
+
+it("waits while its addresses lead to two clusters", () => {
+  expect(nextStep([node("n2", { ...led, historyId: "b" }), node("n3", led)], true)).toEqual(
+    waits("different clusters"),
+  );
+});

@@ -1,0 +1,23 @@
+import { execFileSync } from "node:child_process";
+import { expect, it } from "vitest";
+
+const compiled = new URL("../../dist/observability/young-generation.js", import.meta.url);
+
+/** The heap limit and the young generation of a process with these flags, in MiB. */
+function measure(flags: string): number[] {
+  const script = `import("${compiled}").then(async (m) => console.log("" + [v8.getHeapStatistics().heap_size_limit, await m.youngGenerationBytes()]))`;
+  const output = execFileSync(process.execPath, ["-e", script], {
+    env: { NODE_OPTIONS: flags },
+    encoding: "utf8",
+  });
+  return output.split(",").map((bytes) => Number(bytes) / 2 ** 20);
+}
+
+it.each(["", "--max-semi-space-size=64", "--max_semi_space_size=3"])(
+  "measures what V8 adds to the old generation, with '%s'",
+  (flag) => {
+    const [limit = 0, young] = measure(`${flag} --max-old-space-size=80`);
+    expect(young).toBe(limit - 80);
+    expect(measure(flag)[1]).toBe(young);
+  },
+);

@@ -1,0 +1,89 @@
+import { readFileSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { expect, it } from "vitest";
+import { cli } from "../cli/cli-run.js";
+import { eventually } from "./eventually.js";
+import { LocalCluster } from "./local-cluster.js";
+import { waitForReadiness } from "./readiness.js";
+import { runServer, ServerRun, withFlags } from "./server-run.js";
+
+const run = (cluster: LocalCluster, ...args: string[]) =>
+  cli([...args, "--endpoints", cluster.endpoints.join()]);
+const logs = (cluster: LocalCluster, index: number, text: string) =>
+  eventually(() => cluster.log(index).includes(text), text);
+
+it("survives a twin installation's node on a member's address, which doctor reports", async () => {
+  await using twin = await LocalCluster.start({ nodes: 2 });
+  await Promise.all([twin.shutDown(0), twin.shutDown(1)]);
+  await using cluster = await LocalCluster.start({ nodes: 2 });
+  await cluster.shutDown(1);
+  {
+    await using _ = new ServerRun(withFlags(twin.flags(1), { "peer-listen": cluster.peerAddress(1) }));
+    await logs(cluster, 0, "another installation");
+    const { stdout } = await run(cluster, "doctor", "--output", "json");
+    expect(stdout).toMatch(/cannot connect to n2 at .*another installation/);
+  }
+  cluster.launch(1);
+  await waitForReadiness(cluster, 0);
+});
+
+it("replaces a member on command once it has stopped, and its node starts over as the new member", async () => {
+  await using cluster = await LocalCluster.start({ flags: ["--auto-replace", "on"] });
+  expect(await run(cluster, "member", "replace", "n3")).toMatchObject({
+    code: 1,
+    stderr: expect.stringContaining("is running"),
+  });
+  const before = await cluster.answer(2);
+  await cluster.shutDown(2);
+  await eventually(async () => (await run(cluster, "member", "replace", "n3")).code === 0, "the replacement");
+  cluster.launch(2);
+  expect(await cluster.waitForEnd(2)).toBe(0);
+  cluster.launch(2);
+  await cluster.waitForAgreement();
+  expect((await cluster.answer(2)).memberId).not.toBe(before.memberId);
+});
+
+it("keeps the data of a removed member, and does not rejoin by itself", async () => {
+  await using cluster = await LocalCluster.start({ nodes: 2, flags: ["--auto-replace", "on"] });
+  await Promise.all([cluster.waitForEnd(1), run(cluster, "member", "remove", "n2", "--yes")]);
+  cluster.launch(1);
+  await logs(cluster, 1, "is not a member that can join");
+  expect(readFileSync(join(cluster.node(1).dataDir, "identity.json"), "utf8")).toContain('"removed"');
+});
+
+it("creates the first administrator from a file, once", async () => {
+  await using cluster = await LocalCluster.start({ nodes: 1 });
+  await cluster.shutDown(0);
+  const [file, token] = [join(cluster.dir, "token"), "0123456789abcdef".repeat(4)];
+  const flags = ["--root-token-file", file];
+  writeFileSync(file, "short");
+  expect(await runServer([...cluster.flags(0), ...flags])).toMatchObject({
+    code: 2,
+    stderr: expect.stringContaining("openssl rand"),
+  });
+  writeFileSync(file, `\ufeff${token}\r\n`);
+  cluster.launch(0, flags);
+  await waitForReadiness(cluster, 0);
+  expect((await run(cluster, "put", "/a", "1")).stderr).toContain("requires authentication");
+  expect((await run(cluster, "auth", "disable", "--token", token)).code).toBe(0);
+  await cluster.shutDown(0);
+  cluster.launch(0, flags);
+  await logs(cluster, 0, "--root-token-file is ignored");
+});
+
+it("joins a cluster that has TLS without client certificates", async () => {
+  await using cluster = await LocalCluster.start({ nodes: 1 });
+  const added = await cluster.newNode();
+  await run(cluster, "member", "add", "n2", cluster.peerAddress(added));
+  await cluster.shutDown(0);
+  for (const args of [["init"], ["node", "all"]]) await cli(["cert", ...args, "--dir", cluster.dir]);
+  const tls = [
+    "--client-tls-cert",
+    join(cluster.dir, "all.crt"),
+    "--client-tls-key",
+    join(cluster.dir, "all.key"),
+  ];
+  cluster.launch(0, tls);
+  cluster.launch(added, [...tls, "--join-tls-ca", join(cluster.dir, "ca.crt")]);
+  await waitForReadiness(cluster, added);
+});

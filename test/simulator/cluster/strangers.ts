@@ -1,0 +1,98 @@
+import { startServer } from "../../../server/src/server.js";
+import { SimulatedDisk } from "../disk/simulated-disk.js";
+import { simulatedStorage } from "../disk/simulated-storage.js";
+import { InvariantViolated } from "../invariants/violation.js";
+import { TWIN_PREFIX } from "../network/names.js";
+import type { Process } from "../world/process.js";
+import type { Random } from "../world/random.js";
+import type { DirectoryCopiesParts } from "./directory-copies.js";
+import { nodeOf } from "./hearing-check.js";
+import { loggerOf } from "./server-options.js";
+import { DATA_ROOT, type SimulatedNode } from "./simulated-node.js";
+
+interface Stranger {
+  /** The member whose name and options it has. */
+  readonly model: SimulatedNode;
+  readonly disk: SimulatedDisk;
+  process?: Process;
+}
+
+/**
+ * Servers that look like members and are not. The twins form a second installation with the same names and
+ * token, and so the same IDs. A namesake is an empty node with all the options of a member, at another address.
+ * The observer is not told what they do.
+ *
+ * ID: none of them is ever stopped by another node. REPLACE: no namesake becomes a member.
+ */
+export class Strangers {
+  readonly #parts: DirectoryCopiesParts;
+  readonly #random: Random;
+  readonly #hosts = new Map<string, Stranger>();
+
+  constructor(parts: DirectoryCopiesParts, random: Random) {
+    this.#parts = parts;
+    this.#random = random;
+  }
+
+  /** The hosts of the twin installation. */
+  get twins(): string[] {
+    return [...this.#hosts.keys()].filter((host) => host.startsWith(TWIN_PREFIX));
+  }
+
+  /** Whether every twin takes part in its cluster. */
+  get areTwinsFormed(): boolean {
+    return this.twins.every((host) => {
+      const process = this.#hosts.get(host)?.process;
+      return process !== undefined && nodeOf(process) !== undefined;
+    });
+  }
+
+  addTwin(model: SimulatedNode): void {
+    this.#add(TWIN_PREFIX + model.name, model);
+  }
+
+  /** Returns its host. */
+  addNamesake(model: SimulatedNode): string {
+    const host = `namesake-${this.#hosts.size}`;
+    this.#add(host, model);
+    return host;
+  }
+
+  restart(host: string, { losesVolume }: { readonly losesVolume: boolean }): void {
+    const stranger = this.#hosts.get(host);
+    if (stranger === undefined) return;
+    this.kill(host);
+    if (losesVolume) stranger.disk.wipe();
+    this.#boot(host, stranger);
+  }
+
+  kill(host: string): void {
+    const { process, disk } = this.#hosts.get(host) ?? {};
+    if (process?.alive !== true) return;
+    this.#parts.world.end(process, "exit");
+    disk?.crash({ power: false });
+  }
+
+  #add(host: string, model: SimulatedNode): void {
+    this.#hosts.set(host, { model, disk: new SimulatedDisk({ root: DATA_ROOT, random: this.#random.next }) });
+    this.restart(host, { losesVolume: false });
+  }
+
+  #boot(host: string, stranger: Stranger): void {
+    const { world, processOn, serverOptions, failed } = this.#parts;
+    const isTwin = host.startsWith(TWIN_PREFIX);
+    const ended = (error: unknown): void => {
+      if (process.alive)
+        failed(new InvariantViolated("ID", `${host} was stopped: ${String(error)}`, { host }));
+    };
+    const process = processOn(host, stranger.disk, ended);
+    stranger.process = process;
+    const options = { ...serverOptions(stranger.model, host), clusterScope: isTwin ? "twin" : "" };
+    world.trace.note(world.nowMs, host, "boots");
+    world.runIn(process, () => {
+      startServer(options, loggerOf(world, process), ended, simulatedStorage).then(() => {
+        if (!isTwin) failed(new InvariantViolated("REPLACE", `${host} became a member`, { host }));
+      }, ended);
+    });
+  }
+}

@@ -1,0 +1,77 @@
+import { nodeOf } from "../cluster/hearing-check.js";
+import { pickSome, type Scene, someLive } from "./scene.js";
+
+/** Maximum milliseconds until a container is recreated. */
+const DOWN_MAX_MS = 1_500;
+/** Milliseconds for which a member is down while its namesake runs: long enough for a replacement. */
+const NAMESAKE_MS = 6_000;
+
+const formed = new WeakSet<Scene>();
+
+/** Whether both installations have formed. Before that, nothing but their addresses distinguishes their nodes. */
+function hasFormed(scene: Scene): boolean {
+  const { nodes, strangers } = scene.cluster;
+  if (strangers.areTwinsFormed && [...nodes.values()].every(({ process }) => process && nodeOf(process)))
+    formed.add(scene);
+  return formed.has(scene);
+}
+
+/** Recreates some containers, each on the address of the next. Often a member and its twin swap addresses. */
+export function reuseAddresses(scene: Scene): boolean {
+  const {
+    cluster,
+    network: { names },
+    random,
+  } = scene;
+  if (names === undefined || !hasFormed(scene)) return false;
+  const { twins } = cluster.strangers;
+  const members = [...cluster.nodes.keys()];
+  const all = random.shuffled([...members, ...twins]);
+  const name = random.pick(members);
+  const hosts = random.chance(0.5)
+    ? all.filter((host) => host.endsWith(name))
+    : all.slice(0, random.pick([1, 2, 3, all.length]));
+  const ips = hosts.map((host) => names.ipOf(host));
+  if (hosts.length > 1) ips.push(...ips);
+  for (const [at, host] of hosts.entries()) {
+    names.move(host, ips[at + 1] ?? names.freeIp());
+    const node = cluster.nodes.get(host);
+    if (node !== undefined) cluster.killForAWhile(node, false, random.between(0, DOWN_MAX_MS));
+    // Only one twin ever loses its volume, so that they keep their majority.
+    else cluster.strangers.restart(host, { losesVolume: host === twins[0] && random.chance(0.5) });
+  }
+  return true;
+}
+
+export function slowDns({ network: { names }, random }: Scene): boolean {
+  names?.slowDown(random.pick([500, 5_000]), random.exponential(6_000));
+  return names !== undefined;
+}
+
+/** Empties the disk of a node, if the others are a majority in every configuration that a node uses. */
+export function loseVolume(scene: Scene): boolean {
+  const { cluster, random } = scene;
+  const nodes = [...cluster.nodes.values()];
+  const node = someLive(scene);
+  if (node === undefined || !hasFormed(scene)) return false;
+  const left = new Set(nodes.filter((other) => other !== node).map(({ id }) => id));
+  const keepsMajority = nodes.every(({ id, view }) => {
+    const voters = view?.configuration().voters ?? [];
+    return id === undefined || 2 * voters.filter((voter) => left.has(voter)).length > voters.length;
+  });
+  if (!keepsMajority) return false;
+  cluster.loseVolume(node);
+  cluster.killForAWhile(node, true, random.between(0, DOWN_MAX_MS));
+  return true;
+}
+
+/** Starts an empty node with a member's name and options, usually while that member is down. */
+export function startNamesake(scene: Scene): boolean {
+  const { cluster, random, world } = scene;
+  const node = pickSome(cluster.live, random);
+  if (node === undefined || !hasFormed(scene)) return false;
+  if (random.chance(0.7)) cluster.killForAWhile(node, false, NAMESAKE_MS);
+  const host = cluster.strangers.addNamesake(node);
+  world.after(NAMESAKE_MS, undefined, "namesake ends", () => cluster.strangers.kill(host));
+  return true;
+}

@@ -1,0 +1,159 @@
+import type { Mutation } from "./mutation.js";
+
+/** Mistakes about reused addresses, and about the conditions for replacing a member. */
+export const containerMutations: readonly Mutation[] = [
+  {
+    name: "twin-is-believed",
+    wrong: "a node treats a caller from a twin installation as a member of its own cluster",
+    trips: ["ID"],
+    court: "simulator",
+    theme: "containers",
+    edits: [
+      {
+        file: "server/src/transport/handshake.ts",
+        find: "const evidence = compareEvidence(metadata, admission);",
+        replace: 'const evidence = compareEvidence(metadata, admission).replace("different", "same");',
+      },
+    ],
+  },
+  {
+    name: "name-resolved-once",
+    wrong: "a link never resolves the name of its peer again",
+    trips: ["LIVE", "PROGRESS"],
+    court: "simulator",
+    theme: "containers",
+    edits: [
+      {
+        file: "server/src/transport/dial-targets.ts",
+        find: "|| this.#isResolving) return;",
+        replace: "|| this.#isResolving || this.#resolved.length > 0) return;",
+      },
+    ],
+  },
+  {
+    name: "replacement-without-call-back",
+    wrong: "the leader replaces a member without finding the empty node at the member's address",
+    trips: ["REPLACE"],
+    court: "simulator",
+    theme: "containers",
+    edits: [
+      {
+        file: "server/src/node/bootstrap/enrollment-gate.ts",
+        find: "await this.#verify(member, incarnation);",
+        replace: "await this.#verify(member, incarnation).catch(() => undefined);",
+      },
+    ],
+  },
+  {
+    name: "replacement-admits-namesake",
+    wrong: "any empty node at the member's address vouches for the caller",
+    trips: ["REPLACE"],
+    court: "simulator",
+    theme: "containers",
+    edits: [
+      {
+        file: "server/src/node/bootstrap/enrollment-gate.ts",
+        find: "found.incarnation === incarnation",
+        replace: 'found.incarnation !== ""',
+      },
+    ],
+  },
+  {
+    name: "replacement-without-silence",
+    wrong: "the leader replaces a member that responded a moment ago",
+    trips: ["DECISION"],
+    court: "simulator",
+    theme: "containers",
+    edits: [
+      {
+        file: "server/src/node/members/autopilot.ts",
+        find: "if (silentForMs < bounds.steadyMs)",
+        replace: "if (silentForMs < 0)",
+      },
+    ],
+  },
+  {
+    name: "replacement-keeps-id",
+    wrong: "an empty node gets the ID, and so the vote, of the old member",
+    trips: ["REPLACE", "DUR", "MONO"],
+    court: "simulator",
+    theme: "containers",
+    edits: [
+      {
+        file: "server/src/node/bootstrap/enrollment-gate.ts",
+        find: "    const obstacle = replace(member.id);",
+        replace: "    if (member.id > 0) return member.id;\n    const obstacle = replace(member.id);",
+      },
+    ],
+  },
+  {
+    name: "empty-node-founds-beside-survivors",
+    wrong: "an empty node starts as a founder although members of its cluster respond",
+    trips: ["REPLACE", "DUR", "MONO"],
+    court: "simulator",
+    theme: "containers",
+    edits: [
+      {
+        file: "server/src/node/bootstrap/enrollment-step.ts",
+        find: "if (survivors.length === 0) {",
+        replace: "if (survivors.length >= 0) {",
+      },
+    ],
+  },
+  {
+    name: "empty-node-founds-without-responses",
+    wrong: "an empty node starts as a founder although other nodes have not responded",
+    trips: ["REPLACE"],
+    court: "unit tests",
+    tests: ["server/src/node/bootstrap/enrollment-step.test.ts"],
+    edits: [
+      {
+        file: "server/src/node/bootstrap/enrollment-step.ts",
+        find: "problems.length === 0",
+        replace: "problems.length >= 0",
+      },
+    ],
+  },
+  {
+    name: "replacement-across-scopes",
+    wrong: "an empty node of a twin installation replaces the member whose address it has",
+    trips: ["REPLACE"],
+    court: "unit tests",
+    tests: ["server/src/node/bootstrap/enrollment-gate.test.ts"],
+    edits: [
+      {
+        file: "server/src/node/bootstrap/installation.ts",
+        find: "found.scope !== own.scope",
+        replace: "found.scope !== found.scope",
+      },
+    ],
+  },
+  {
+    name: "foreign-data-deleted",
+    wrong: "a node is admitted, and so deletes its data, although another cluster removed it",
+    trips: ["REPLACE"],
+    court: "unit tests",
+    tests: ["server/src/node/bootstrap/enrollment-gate.test.ts"],
+    edits: [
+      {
+        file: "server/src/node/bootstrap/enrollment-gate.ts",
+        find: "if (id === 0 ||",
+        replace: "if (id >= 0 ||",
+      },
+    ],
+  },
+  {
+    name: "live-member-replaced",
+    wrong: "the leader replaces a member that responds",
+    trips: ["REPLACE"],
+    court: "unit tests",
+    tests: ["server/src/node/members/administrative-decision.test.ts"],
+    edits: [
+      {
+        file: "server/src/node/members/administrative-decision.ts",
+        find: "if (!raft.isSilent(id)) {",
+        replace: "if (id === 0) {",
+      },
+    ],
+  },
+];

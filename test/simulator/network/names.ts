@@ -1,0 +1,90 @@
+import type { Random } from "../world/random.js";
+import { currentProcess, type World } from "../world/world.js";
+
+/** The hosts of the twin installation start with this. Its nodes resolve the same names to those hosts. */
+export const TWIN_PREFIX = "twin-";
+
+/** Share of slow lookups that fail. */
+const FAILURE_SHARE = 0.3;
+
+/** The IP addresses of containers, and a DNS that is stale for a while after they change, or slow. */
+export class Names {
+  readonly #world: World;
+  readonly #random: Random;
+  readonly #staleMsMax: number;
+  readonly #ips = new Map<string, string>();
+  /** Outdated records, by the host that resolves and the host that is resolved. */
+  readonly #stale = new Map<string, { readonly ip: string; readonly untilMs: number }>();
+  #allocated = 0;
+  #slow = { delayMs: 0, untilMs: 0 };
+  #settledAtMs = 0;
+
+  constructor(world: World, random: Random, staleMsMax: number) {
+    this.#world = world;
+    this.#random = random;
+    this.#staleMsMax = staleMsMax;
+  }
+
+  /** Whether every lookup is prompt and correct. */
+  get isSettled(): boolean {
+    return this.#world.nowMs >= this.#settledAtMs;
+  }
+
+  ipOf(host: string): string {
+    const ip = this.#ips.get(host) ?? this.freeIp();
+    this.#ips.set(host, ip);
+    return ip;
+  }
+
+  freeIp(): string {
+    this.#allocated += 1;
+    return `10.0.${this.#allocated >> 8}.${this.#allocated & 255}`;
+  }
+
+  /** The address with the current owner in place of its IP address; the host "unassigned" if there is none. */
+  route(address: string): string {
+    return address.replace(
+      /^10\.[\d.]+/,
+      (ip) => [...this.#ips].find(([, own]) => own === ip)?.[0] ?? "unassigned",
+    );
+  }
+
+  /** Gives a host another IP address. Each other host learns of it at a different time. */
+  move(host: string, ip: string): void {
+    const { nowMs } = this.#world;
+    for (const resolver of this.#ips.keys()) {
+      const untilMs = nowMs + this.#random.between(0, this.#staleMsMax);
+      this.#stale.set(`${resolver} ${host}`, { ip: this.#record(resolver, host), untilMs });
+      this.#settledAtMs = Math.max(this.#settledAtMs, untilMs);
+    }
+    this.#ips.set(host, ip);
+  }
+
+  slowDown(delayMs: number, forMs: number): void {
+    this.#slow = { delayMs, untilMs: this.#world.nowMs + forMs };
+    this.#settledAtMs = Math.max(this.#settledAtMs, this.#slow.untilMs + delayMs);
+  }
+
+  /** Resolves a name in the current process. */
+  lookup(name: string): Promise<string[]> {
+    const process = currentProcess();
+    const ip = this.#record(process.host, process.host.startsWith(TWIN_PREFIX) ? TWIN_PREFIX + name : name);
+    const isSlow = this.#world.nowMs < this.#slow.untilMs;
+    return new Promise((resolve, reject) => {
+      this.#world.after(isSlow ? this.#slow.delayMs : 1, process, "lookup", () => {
+        if (isSlow && this.#random.chance(FAILURE_SHARE)) reject(new Error("EAI_AGAIN"));
+        else resolve([ip]);
+      });
+    });
+  }
+
+  heal(): void {
+    this.#stale.clear();
+    this.#slow = { delayMs: 0, untilMs: 0 };
+  }
+
+  #record(resolver: string, host: string): string {
+    const stale = this.#stale.get(`${resolver} ${host}`);
+    return stale !== undefined && this.#world.nowMs < stale.untilMs ? stale.ip : this.ipOf(host);
+  }
+}
