@@ -35,7 +35,9 @@ describe("the chart", () => {
   });
 
   it("exposes the etcd port as the overlay does", ({ skip }) => {
-    expect(essence(renderChart({ etcd: true }, skip, ["--no-hooks"]))).toEqual(essence(renderFolder("overlays/etcd", skip)));
+    expect(essence(renderChart({ etcd: true }, skip, ["--no-hooks"]))).toEqual(
+      essence(renderFolder("overlays/etcd", skip)),
+    );
   });
 
   it("makes five nodes with TLS as well", ({ skip }) => {
@@ -76,10 +78,16 @@ describe("the chart", () => {
   });
 
   it("mounts cert-manager's secrets and the administrator's token, also in its jobs", ({ skip }) => {
-    const objects = renderChart({ tls: { clientSecret: "c", peerSecret: "p" }, auth: { existingSecret: "root" } }, skip);
+    const objects = renderChart(
+      { tls: { clientSecret: "c", peerSecret: "p" }, auth: { existingSecret: "root" } },
+      skip,
+    );
     for (const object of objects) validate(object);
     const { data } = found<Configured>(objects, "ConfigMap");
-    expect(data).toMatchObject({ QUORATE_PEER_TLS_CA: "/peer-tls/ca.crt", QUORATE_ROOT_TOKEN_FILE: "/auth/token" });
+    expect(data).toMatchObject({
+      QUORATE_PEER_TLS_CA: "/peer-tls/ca.crt",
+      QUORATE_ROOT_TOKEN_FILE: "/auth/token",
+    });
     expect(data).not.toHaveProperty("QUORATE_CLIENT_TLS_CA");
     const job = JSON.stringify(found(objects, "Job"));
     expect(job).toMatch(/QUORATE_TOKEN.*"secretName":"c"/);
@@ -87,18 +95,27 @@ describe("the chart", () => {
   });
 
   it("follows Helm's conventions, and sizes the heap by the memory limit", ({ skip }) => {
-    const values = { fullnameOverride: "locks", enabled: true, cpu: 2, image: { tag: 20260101 }, podAnnotations: { a: "b" } };
+    const values = {
+      fullnameOverride: "locks",
+      enabled: true,
+      cpu: 2,
+      image: { tag: 20260101 },
+      podAnnotations: { a: "b" },
+    };
     const objects = renderChart({ ...values, resources: { limits: { memory: "1.5Gi" } } }, skip);
     for (const { metadata } of objects) expect(metadata.name).toMatch(/^locks/);
     expect(found<Configured>(objects, "ConfigMap").data?.NODE_OPTIONS).toBe("--max-old-space-size=1152");
     expect(found<StatefulSet & KubernetesObject>(objects, "StatefulSet").spec?.template).toMatchObject({
       metadata: { annotations: { a: "b" } },
-      spec: { containers: [{ image: "quorate:20260101", resources: { requests: { cpu: "2", memory: "1536Mi" } } }] },
+      spec: {
+        containers: [{ image: "quorate:20260101", resources: { requests: { cpu: "2", memory: "1536Mi" } } }],
+      },
     });
   });
 
   it("keeps the pod template when it scales, and rejects sizes without a quorum", ({ skip }) => {
-    const templateOf = (values: object) => found<StatefulSet & KubernetesObject>(renderChart(values, skip), "StatefulSet").spec?.template;
+    const templateOf = (values: object) =>
+      found<StatefulSet & KubernetesObject>(renderChart(values, skip), "StatefulSet").spec?.template;
     expect(templateOf({ replicas: 5 })).toEqual(templateOf({}));
     expect(() => templateOf({ replicas: 1 })).toThrow("not a quorum");
     expect(() => templateOf({ founders: 5, replicas: 3 })).toThrow("needs all its founders");

@@ -27,12 +27,23 @@ export function renderFolder(folder: string, skip: TestContext["skip"]): Kuberne
  * The objects that `helm install quorate` would send, with values that override the chart's. Skips the test
  * without helm.
  */
-export function renderChart(values: object, skip: TestContext["skip"], flags: readonly string[] = []): KubernetesObject[] {
+export function renderChart(
+  values: object,
+  skip: TestContext["skip"],
+  flags: readonly string[] = [],
+): KubernetesObject[] {
   const folder = mkdtempSync(join(tmpdir(), "quorate-helm-"));
   try {
     const file = join(folder, "values.yaml");
     writeFileSync(file, JSON.stringify(values));
-    const text = outputOf("helm", ["template", "quorate", deployed("helm/quorate"), "--values", file, ...flags]);
+    const text = outputOf("helm", [
+      "template",
+      "quorate",
+      deployed("helm/quorate"),
+      "--values",
+      file,
+      ...flags,
+    ]);
     return objectsOf(text) ?? skip("helm is not installed");
   } finally {
     rmSync(folder, { recursive: true });

@@ -1,4 +1,5 @@
-// The program of a client pod. It holds a lock, writes numbered keys, and prints a `ClientStatus` after each write.
+// The program of a client pod. It holds a lock, writes numbered keys, and prints a `ClientStatus` after each
+// write.
 import { readFileSync } from "node:fs";
 import { setTimeout as sleep } from "node:timers/promises";
 import { connect } from "@quorate/sdk";

@@ -12,7 +12,9 @@ const REUSE_ROUNDS_MAX = 4;
 const readiness = ({ status }: IPod) => status?.conditions?.find(({ type }) => type === "Ready");
 const uids = (pods: readonly IPod[]) => pods.map(({ metadata }) => metadata?.uid);
 
-/** Resolves to the member IDs when exactly `count` pods are ready and vote, and none of the `deleted` is left. */
+/**
+ * Resolves to the member IDs when exactly `count` pods are ready and vote, and none of the `deleted` is left.
+ */
 export async function awaitVoters(
   installation: Installation,
   count: number,

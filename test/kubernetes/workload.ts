@@ -48,7 +48,9 @@ export class Workload {
     this.#token = (await retry(() => this.#status())).token;
   }
 
-  /** Checks that the client still writes, that no acknowledged write is lost, and that it has kept its lock. */
+  /**
+   * Checks that the client still writes, that no acknowledged write is lost, and that it has kept its lock.
+   */
   async check({ hadMajority }: { readonly hadMajority: boolean }): Promise<string> {
     const { namespace } = this.#installation;
     const before = await retry(() => this.#status());

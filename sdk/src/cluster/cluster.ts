@@ -58,8 +58,8 @@ export interface Cluster {
    */
   updateMember(member: string, peerAddress: string, options?: CallOptions): Promise<Member>;
   /**
-   * Replaces a member that has lost its data, given by name or ID. Resolves to a learner with the same name and
-   * peer address, and a new ID. Rejects while the member is running.
+   * Replaces a member that has lost its data, given by name or ID. Resolves to a learner with the same name
+   * and peer address, and a new ID. Rejects while the member is running.
    */
   replaceMember(member: string, options?: CallOptions): Promise<Member>;
   /**

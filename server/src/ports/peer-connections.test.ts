@@ -39,7 +39,7 @@ async function peerPort(proxy?: (frames: Socket) => void) {
     timing: { heartbeatMs: 100, electionTimeoutMs: 1_000 },
     incarnation: "11",
     historyId: "",
-    incarnationOf: () => undefined,
+    incarnationOf: () => "aa",
     mistakenBy: () => undefined,
     otherIncarnationOf: () => undefined,
     meet: () => undefined,

@@ -147,7 +147,7 @@ it("names members and clusters as logs and `quorate member list` do, to whoever 
     return "code" in refusal && refusal.details;
   };
   expect(toldTo({ to: 0xabc })).toBe(
-    "this node is member 0000000000000001, but the caller wanted member 0000000000000abc: check the addresses",
+    "this node is member 0000000000000001, but the caller wanted member 0000000000000abc: check the addresses and DNS",
   );
   expect(toldTo({ clusterId: 0xdef })).toMatch(
     /^this node belongs to cluster 0000000000000009, but the caller belongs to 0000000000000def:/,

@@ -41,8 +41,8 @@ export interface Handshake {
 export interface Caller {
   readonly id: number;
   /**
-   * Whether it has shown that it belongs to this very cluster. Invariant: no other caller that has data gets a
-   * refusal that stops it permanently.
+   * Whether it has shown that it belongs to this very cluster. Invariant: no other caller that has data gets
+   * a refusal that stops it permanently.
    */
   readonly isVerified: boolean;
   readonly incarnation: string;
@@ -235,7 +235,8 @@ export function heed(admission: Admission, caller: Caller, life: StartLineage): 
 
 /**
  * Who the caller claims to be, if it belongs to this cluster and means this node, and its certificate, if it
- * has one, agrees. Its incarnation is not checked. `isEmpty` is for calls that only a node without data makes.
+ * has one, agrees. Its incarnation is not checked. `isEmpty` is for calls that only a node without data
+ * makes.
  */
 export function identify(
   call: IncomingCall,

@@ -206,8 +206,8 @@ export class PeerLink {
 
   /** Why the link is down; undefined while it is connected, or until the first dial has failed. */
   get problem(): string | undefined {
-    const [any] = this.#lastProblems.values();
-    return this.#lastProblems.get(this.#dialled) ?? any;
+    const [other] = this.#lastProblems.values();
+    return this.#lastProblems.get(this.#dialled) ?? other;
   }
 
   /** Abandons the current dial, and starts another one. */

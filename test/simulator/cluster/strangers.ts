@@ -19,8 +19,8 @@ interface Stranger {
 
 /**
  * Servers that look like members and are not. The twins form a second installation with the same names and
- * token, and so the same IDs. A namesake is an empty node with all the options of a member, at another address.
- * The observer is not told what they do.
+ * token, and so the same IDs. A namesake is an empty node with all the options of a member, at another
+ * address. The observer is not told what they do.
  *
  * ID: none of them is ever stopped by another node. REPLACE: no namesake becomes a member.
  */

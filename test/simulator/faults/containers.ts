@@ -8,7 +8,9 @@ const NAMESAKE_MS = 6_000;
 
 const formed = new WeakSet<Scene>();
 
-/** Whether both installations have formed. Before that, nothing but their addresses distinguishes their nodes. */
+/**
+ * Whether both installations have formed. Before that, nothing but their addresses distinguishes their nodes.
+ */
 function hasFormed(scene: Scene): boolean {
   const { nodes, strangers } = scene.cluster;
   if (strangers.areTwinsFormed && [...nodes.values()].every(({ process }) => process && nodeOf(process)))

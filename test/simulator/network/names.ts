@@ -41,7 +41,9 @@ export class Names {
     return `10.0.${this.#allocated >> 8}.${this.#allocated & 255}`;
   }
 
-  /** The address with the current owner in place of its IP address; the host "unassigned" if there is none. */
+  /**
+   * The address with the current owner in place of its IP address; the host "unassigned" if there is none.
+   */
   route(address: string): string {
     return address.replace(
       /^10\.[\d.]+/,

@@ -57,7 +57,9 @@ export interface SimulationOptions {
   readonly removeDeadAfterMs: number;
   /** Whether nodes run with --auto-replace, beside a twin installation. Needs `staleNamesMs`. */
   readonly autoReplace: boolean;
-  /** Maximum milliseconds for which DNS returns a server's previous IP address; 0 for a network without DNS. */
+  /**
+   * Maximum milliseconds for which DNS returns a server's previous IP address; 0 for a network without DNS.
+   */
   readonly staleNamesMs: number;
   /** Maximum bytes in one AppendEntries; with 1, each entry is sent separately. */
   readonly appendBytesMax: number;

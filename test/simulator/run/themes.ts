@@ -308,7 +308,10 @@ const settings: Readonly<Record<Theme, (random: Random) => Partial<SimulationOpt
     calms: [],
   }),
   identities: (random) => identities(random),
-  /** Containers that change addresses and lose volumes, beside a twin installation and without an administrator. */
+  /**
+   * Containers that change addresses and lose volumes, beside a twin installation and without an
+   * administrator.
+   */
   containers: (random) => ({
     autoReplace: true,
     staleNamesMs: random.pick([2_000, 10_000, 30_000]),

@@ -5,8 +5,8 @@ import { exitCode } from "../../errors/exit-code.js";
 import { makeFolder } from "../../files/folder.js";
 
 /**
- * Copies files into a folder, keyed by their new names. An existing file is replaced atomically, and keeps its
- * owner and permissions, so that a node that runs as another user can still read it.
+ * Copies files into a folder, keyed by their new names. An existing file is replaced atomically, and keeps
+ * its owner and permissions, so that a node that runs as another user can still read it.
  * @throws CommandFailure (usage).
  */
 export function copyTo(folder: string, files: ReadonlyMap<string, string>): void {

@@ -14,7 +14,10 @@ export interface EnrollmentGateParts {
   readonly discover: (address: string) => Promise<DiscoverResponse>;
   /** See `Autopilot.replace`. */
   readonly replace: (id: number) => string | undefined;
-  /** Binds the member of that name to the incarnation through the log, unless it may have voted. Resolves to its ID. */
+  /**
+   * Binds the member of that name to the incarnation through the log, unless it may have voted. Resolves to
+   * its ID.
+   */
   readonly claim: (request: EnrollRequest) => Promise<number>;
 }
 

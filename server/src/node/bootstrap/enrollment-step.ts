@@ -13,7 +13,8 @@ export type EnrollmentStep =
   | { readonly kind: "wait"; readonly reason: string };
 
 /**
- * Decides on one round of contacts with all other nodes. `isFounder`: whether this node may form a new cluster.
+ * Decides on one round of contacts with all other nodes. `isFounder`: whether this node may form a new
+ * cluster.
  *
  * Invariant: a cluster is founded only if every other node has responded that it is not part of one.
  */

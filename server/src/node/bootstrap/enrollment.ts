@@ -22,7 +22,10 @@ import { type Installation, installationOf, mismatchOf } from "./installation.js
 
 /** Milliseconds between two rounds of contacting the other nodes. */
 const RETRY_MS = 500;
-/** Milliseconds for which a founder listens for survivors that its options do not list. They redial every second. */
+/**
+ * Milliseconds for which a founder listens for survivors that its options do not list. They redial every
+ * second.
+ */
 const LISTEN_MS = 2_500;
 /** Milliseconds for which such a caller is remembered: it may belong to another installation. */
 const CALLER_KEPT_MS = 10_000;
@@ -55,9 +58,9 @@ export function needsEnrollment(
 }
 
 /**
- * Starts a node that has no usable data (--auto-replace): finds out whether its cluster exists, and if so waits
- * until the leader has bound a new member to this node. It changes nothing on disk before that. After a crash
- * in between, that member has no data either, and is replaced in turn.
+ * Starts a node that has no usable data (--auto-replace): finds out whether its cluster exists, and if so
+ * waits until the leader has bound a new member to this node. It changes nothing on disk before that. After a
+ * crash in between, that member has no data either, and is replaced in turn.
  */
 export class Enrollment {
   readonly #parts: EnrollmentParts;

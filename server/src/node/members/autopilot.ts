@@ -23,8 +23,8 @@ export interface AutopilotParts {
  * Invariants:
  * - Its requests are checked like an operator's: it never costs the cluster its majority.
  * - It requests one change at a time, and only while this node is a leader that is up to date.
- * - A member is promoted only after it has kept up with the log, and removed or replaced only after it was silent, for
- *   long enough without a break in this leadership.
+ * - A member is promoted only after it has kept up with the log, and removed or replaced only after it was
+ *   silent, for long enough without a break in this leadership.
  * - It removes a voter only from an even number. So the cluster tolerates as many failures as before, and
  *   another member must be promoted before the next removal.
  */

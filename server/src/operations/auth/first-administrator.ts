@@ -8,7 +8,10 @@ import { ConfigurationError, NotThereYet } from "../../options/configuration-err
 import { AuthAdministration } from "./auth-administration.js";
 import { type AuthNode, AuthStore } from "./auth-store.js";
 
-/** Tokens are stored with a fast hash, so they must be too long to guess. A dot would make one look like a JWT. */
+/**
+ * Tokens are stored with a fast hash, so they must be too long to guess. A dot would make one look like a
+ * JWT.
+ */
 const tokenForm = /^[\w+/=-]{32,256}$/;
 
 /** The hash of the token in `--root-token-file`. @throws ConfigurationError */
