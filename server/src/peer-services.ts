@@ -54,7 +54,8 @@ function addEnrollment(server: Server, { node, options, dialling, isFounding }: 
     autoReplace: options.autoReplace === "on",
     discover: (address) => discover(address, dialling),
     replace: (id) => peerCalls.replace(id),
-    claim: async ({ name, incarnation, format }) => (await join(node, clusterId, name, incarnation, format)).id,
+    claim: async ({ name, incarnation, format }) =>
+      (await join(node, clusterId, name, incarnation, format)).id,
   });
   addEnrollmentService(server, async (request) => ({ clusterId, memberId: await gate.admit(request) }));
 }

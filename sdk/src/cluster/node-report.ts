@@ -121,7 +121,11 @@ export interface NodeReport {
    */
   readonly checkpointPendingMs?: number;
   /** The members that the node cannot connect to, by name, and why. Absent if there are none. */
-  readonly linkProblems?: readonly { readonly peer: string; readonly address: string; readonly problem: string }[];
+  readonly linkProblems?: readonly {
+    readonly peer: string;
+    readonly address: string;
+    readonly problem: string;
+  }[];
   /** The subtrees that had the most of the last `recentChanges` key changes, busiest first. */
   readonly subtrees: readonly { readonly path: string; readonly changes: number }[];
   readonly recentChanges: number;
@@ -178,7 +182,9 @@ export function nodeReport(response: ReportResponse): NodeReport {
     ...(response.checkpointPendingMs === undefined
       ? {}
       : { checkpointPendingMs: Number(response.checkpointPendingMs) }),
-    ...(response.links && { linkProblems: response.links.problems.map(({ peer, address, problem }) => ({ peer, address, problem })) }),
+    ...(response.links && {
+      linkProblems: response.links.problems.map(({ peer, address, problem }) => ({ peer, address, problem })),
+    }),
     ...(response.logPendingMs === undefined ? {} : { logPendingMs: Number(response.logPendingMs) }),
     logWrites: durationCounts(response.logWrites),
     subtrees: response.subtrees.map(({ path, changes }) => ({ path, changes: Number(changes) })),

@@ -44,7 +44,9 @@ export async function startSingleNode(
   });
   try {
     noteStart(directory, read, identity);
-    await new NodeStartup(node, identity, directory, logger, plainDialling).begin((error) => fatal.push(error));
+    await new NodeStartup(node, identity, directory, logger, plainDialling).begin((error) =>
+      fatal.push(error),
+    );
   } catch (error) {
     await node.stop();
     throw error;

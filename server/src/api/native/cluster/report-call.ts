@@ -14,7 +14,10 @@ import { busySubtrees } from "./busy-subtrees.js";
 
 /** The sources of a report. */
 export interface Reported {
-  readonly node: Pick<NodeInfo, "disk" | "memory" | "logWrites" | "logPendingMs" | "progress" | "linkProblems" | "leadership">;
+  readonly node: Pick<
+    NodeInfo,
+    "disk" | "memory" | "logWrites" | "logPendingMs" | "progress" | "linkProblems" | "leadership"
+  >;
   readonly timing: Pick<ServerOptions, "heartbeatMs" | "electionTimeoutMs">;
   readonly operations: {
     readonly counts: ReadonlyMap<string, number>;
