@@ -88,7 +88,11 @@ func (w *worker) chooseOptions(each *watch, n int, prefix, single string, start 
 // writeChanges creates thousands of keys, deletes them in one revision, and then creates and deletes `last`.
 func (w *worker) writeChanges(ctx context.Context, prefix, last string) (written []event) {
 	const batchKeys = 100
-	value, batches := strings.Repeat("v", 700), 30+w.random.Intn(10)
+	// Many keys make Quorate send several fragments. Large values fill the stream, and make etcd fragment too.
+	value, batches := "v", 90+w.random.Intn(20)
+	if w.round%2 == 1 {
+		value, batches = strings.Repeat("v", 700), 30
+	}
 	for batch := 0; batch < batches; batch++ {
 		var puts []clientv3.Op
 		for n := 0; n < batchKeys; n++ {
