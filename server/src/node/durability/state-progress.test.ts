@@ -32,10 +32,14 @@ it("reports a stall by the age of a single unapplied entry", () => {
     false,
   ]);
   flusher.isBehind = true;
+  pass(1);
   expect(progress.isWriterStalled).toBe(true);
   status.appliedIndex = 6;
   pass(1);
-  expect([progress.applyPendingMs, progress.isWriterStalled]).toEqual([1_000, false]);
+  expect([progress.applyPendingMs, progress.isWriterStalled]).toEqual([2_000, false]);
+  status.commitIndex = 99;
+  for (; status.appliedIndex < 20; pass(1)) status.appliedIndex += 1;
+  expect([progress.isStalled, progress.isWriterStalled]).toEqual([true, false]);
 });
 
 it("warns once a minute while no checkpoint completes", () => {

@@ -29,6 +29,9 @@ export class StateProgress {
   /** Advances by ticks, so that a pause of the process is not a stall. */
   #clockMs = 0;
   #durableIndex = 0;
+  #appliedIndex = 0;
+  /** For how long the storage has kept the next entry from being applied. */
+  #blockedMs = 0;
   #nextWarningMs = 0;
 
   constructor(parts: StateProgressParts) {
@@ -42,16 +45,18 @@ export class StateProgress {
     );
   }
 
-  /** Whether this node's storage is the cause. A large entry, in contrast, delays every node alike. */
+  /** Whether this node's storage is the cause, rather than a large entry or a backlog that is shrinking. */
   get isWriterStalled(): boolean {
-    return this.isStalled && this.#parts.state.flusher.isBehind;
+    return this.isStalled && this.#blockedMs >= this.#parts.electionTimeoutMs;
   }
 
   /** To be called on every tick, also between the steps of an entry. */
   measure(): void {
     const { raft, state, logger, tickMs } = this.#parts;
     const { commitIndex, appliedIndex } = raft.status();
-    const { durableIndex } = state.flusher;
+    const { durableIndex, isBehind } = state.flusher;
+    this.#blockedMs = isBehind && appliedIndex === this.#appliedIndex ? this.#blockedMs + tickMs : 0;
+    this.#appliedIndex = appliedIndex;
     this.#clockMs += tickMs;
     this.#committed.note(commitIndex, this.#clockMs);
     this.applyPendingMs = this.#clockMs - (this.#committed.passedMs(appliedIndex) ?? this.#clockMs);

@@ -29,7 +29,7 @@ export interface LeadershipNote {
 const LATEST_MAX = 8;
 
 const DISK_STALLED =
-  "a sync of the log has stalled: rejecting writes and linearizable reads. See `quorate runbook slow-disk`";
+  "a write to this node's disk has stalled: rejecting writes and linearizable reads. See `quorate runbook slow-disk`";
 
 /** Older CLIs recognize planned changes by the words "handed over" and "has just started". */
 const reasons: Readonly<Record<ElectionCause, string>> = {
