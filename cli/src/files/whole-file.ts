@@ -1,17 +1,8 @@
-import {
-  closeSync,
-  existsSync,
-  fsyncSync,
-  openSync,
-  realpathSync,
-  renameSync,
-  rmSync,
-  statSync,
-} from "node:fs";
+import { closeSync, existsSync, fsyncSync, openSync, realpathSync, renameSync, statSync } from "node:fs";
 import { dirname } from "node:path";
 import { CommandFailure } from "../errors/command-failure.js";
 import { exitCode } from "../errors/exit-code.js";
-import { endingSignals } from "../signals/signals.js";
+import { temporaryPath } from "../signals/temporary-path.js";
 
 /**
  * Writes a file atomically, and syncs it before resolving: `write` gets the path of a draft, which then
@@ -37,25 +28,13 @@ export async function writeWhole<Result>(
   }
   // Other processes may be writing it, too.
   const draft = `${file}.${process.pid}.part`;
-  const end = (signal: NodeJS.Signals): void => {
-    rmSync(draft, { force: true });
-    // The listener is gone by now, so the signal has its default effect.
-    process.kill(process.pid, signal);
-  };
-  for (const signal of endingSignals) process.once(signal, end);
-  try {
-    const result = await write(draft);
-    const opened = openSync(draft, "r+");
-    fsyncSync(opened);
-    closeSync(opened);
-    renameSync(draft, file);
-    return result;
-  } catch (error) {
-    rmSync(draft, { force: true });
-    throw error;
-  } finally {
-    for (const signal of endingSignals) process.off(signal, end);
-  }
+  using _ = temporaryPath(draft);
+  const result = await write(draft);
+  const opened = openSync(draft, "r+");
+  fsyncSync(opened);
+  closeSync(opened);
+  renameSync(draft, file);
+  return result;
 }
 
 /** The path with links resolved, which need not exist; undefined for anything but a regular file. */

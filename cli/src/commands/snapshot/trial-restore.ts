@@ -1,7 +1,8 @@
-import { mkdtempSync, rmSync } from "node:fs";
+import { mkdtempSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { loadRepair } from "../../server-main.js";
+import { temporaryPath } from "../../signals/temporary-path.js";
 
 /** The member of the restored directory, which is never started. */
 const MEMBER = { name: "verify", peerAddress: "127.0.0.1:7401", raisedBy: undefined };
@@ -19,6 +20,7 @@ export async function tryRestore(
   try {
     const repair = await loadRepair();
     to = mkdtempSync(join(tmpdir(), "quorate-verify-"));
+    using _ = temporaryPath(to);
     // Without `return`, so that a failure does not close the input.
     const borrowed = { [Symbol.asyncIterator]: () => ({ next: () => pieces.next() }) };
     await repair.restoreSnapshot({ from, to, ...MEMBER }, borrowed);
@@ -26,8 +28,6 @@ export async function tryRestore(
   } catch (error) {
     if (error instanceof Error && (to === undefined || isLimitOfMachine(error))) return error.message;
     throw error;
-  } finally {
-    if (to !== undefined) rmSync(to, { recursive: true, force: true });
   }
 }
 
