@@ -40,7 +40,7 @@ const inProcess = {
   env: { NODE_EXTRA_CA_CERTS: "" },
   // Node.js loads compiled files much faster than vitest transforms them.
   server: { deps: { external: [/\/dist\//] } },
-  globalSetup: ["scripts/sqlite.mjs"],
+  globalSetup: ["scripts/sqlite.mjs", "test/ci/state-worker.setup.ts"],
   exclude: excluded,
   // More workers than cores, since most tests wait for a process, a lease or an election.
   maxWorkers: 4,

@@ -91,7 +91,13 @@ export const optionalTools: readonly OptionalTool[] = [
     { path: "test/runbooks/full-disk.nightly.test.ts" },
     { path: "test/cluster/backups.ci.test.ts", title: "disk is full" },
   ),
-  tool("linux", () => process.platform === "linux", { path: "test/etcd/moving.ci.test.ts", title: "TLS" }),
+  tool(
+    "linux",
+    () => process.platform === "linux",
+    { path: "test/etcd/moving.ci.test.ts", title: "TLS" },
+    { path: "test/fuzz/large-store.nightly.test.ts" },
+    { path: "test/cluster/disk-faults.ci.test.ts" },
+  ),
   tool("/proc", () => existsSync("/proc/self/fd"), { path: "server/src/storage/background-freeing.test.ts" }),
   tool(
     "/dev/full",

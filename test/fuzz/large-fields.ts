@@ -40,9 +40,13 @@ export function kindsOf(path: FieldPath): { readonly isLong: boolean; readonly i
 /** Encodes requests that are ordinary but for one field. No text in them is the address of a machine. */
 export class LargeRequests {
   readonly #lease: number;
+  readonly #readsSubtree: boolean;
 
-  /** `lease` exists. */
-  constructor(lease: number) {
+  /**
+   * `lease` exists. Requests name the key /a, and with `readsSubtree` etcd's reads cover the keys below it.
+   */
+  constructor(lease: number, readsSubtree = false) {
+    this.#readsSubtree = readsSubtree;
     this.#lease = lease;
   }
 
@@ -73,10 +77,15 @@ export class LargeRequests {
   #ordinary(type: DescMessage, choosesOperation: boolean): Buffer {
     const fields = type.fields.flatMap((field) => {
       if (field.fieldKind === "list") return [];
+      // A delete whose range ends at a long key would empty that subtree.
+      if (this.#readsSubtree && field.name === "key" && type.name === "DeleteRangeRequest")
+        return [delimited(field, Buffer.from("/b"))];
       if (isText(field) && /^(?:path|key)$/.test(field.name)) return [delimited(field, Buffer.from("/a"))];
       if (isText(field) && /^(?:name|user|role)$/.test(field.name))
         return [delimited(field, Buffer.from("a"))];
       if (field.name === "lease" && field.oneof === undefined) return [varint(field, this.#lease)];
+      if (field.name === "range_end" && this.#readsSubtree && !type.name.startsWith("Delete"))
+        return [delimited(field, Buffer.from("/a0"))];
       if (field.name === "sequence") return [varint(field, 1)];
       if (field.name === "version" && field.oneof !== undefined) return [varint(field, 1)];
       if (field.name === "hello") return [delimited(field, Buffer.alloc(0))];

@@ -3,7 +3,7 @@ import { Client, type ClientDuplexStream, credentials, Metadata } from "@grpc/gr
 import type { GrpcMethod } from "@quorate/proto";
 
 /** Maximum bytes of a message: by etcd's API, one answer has everything. */
-const MESSAGE_BYTES_MAX = 134_217_728;
+const MESSAGE_BYTES_MAX = 268_435_456;
 
 /**
  * A connection of its own to one node of Quorate or etcd, without the bookkeeping of a client library, which

@@ -1,0 +1,114 @@
+import type { DescMethod, DescService } from "@bufbuild/protobuf";
+import { Client, credentials, type StatusObject, status } from "@grpc/grpc-js";
+import * as native from "@quorate/proto";
+import * as etcd from "@quorate/proto/etcd";
+import {
+  counts,
+  type FieldPath,
+  FLOOD,
+  kindsOf,
+  type LargeRequests,
+  largeFieldsOf,
+  lengths,
+} from "./large-fields.js";
+
+/** Milliseconds after which a request counts as lost. */
+const ANSWER_TIMEOUT_MS = 30_000;
+/** Milliseconds after which a stream that only reports changes is closed: it need not respond. */
+const OBSERVED_MS = 200;
+
+/** Takes the fields of one API to their limits. */
+export interface FieldSweep {
+  /** The module that exports the API's services. */
+  readonly api: object;
+  readonly endpoint: string;
+  readonly requests: LargeRequests;
+  /** Throws if the cluster is not healthy. */
+  readonly afterRequest: () => void | Promise<void>;
+}
+
+/** The methods of all services that clients call. Turning authentication on would end the experiment. */
+function methodsIn(exported: object): DescMethod[] {
+  const isService = (value: unknown): value is DescService =>
+    Reflect.get(Object(value), "kind") === "service";
+  return Object.values(exported)
+    .filter(isService)
+    .filter((service) => service !== native.PeerService && !service.typeName.startsWith("grpc."))
+    .flatMap(({ methods }) => methods)
+    .filter((method) => method !== native.AuthService.method.enable);
+}
+
+/** "ok", Quorate's error code, or else what gRPC reports. A stream's first response decides. */
+function send(client: Client, method: DescMethod, request: Buffer, [first]: FieldPath): Promise<string> {
+  const same = (bytes: Buffer): Buffer => bytes;
+  const path = `/${method.parent.typeName}/${method.name}`;
+  const call = client.makeBidiStreamRequest(path, same, same, { deadline: Date.now() + ANSWER_TIMEOUT_MS });
+  return new Promise<string>((resolve) => {
+    call.on("data", (reply: Buffer) => {
+      if (first === native.SessionRequestSchema.field.operations) {
+        const [answer] = native.codecOf(native.SessionReplySchema).decode(reply).results;
+        const { result } = answer ?? {};
+        if (result !== undefined)
+          resolve(result.case === "error" ? String(native.ErrorCode[result.value.code]) : "ok");
+      } else if (method.methodKind !== "unary") resolve("ok");
+    });
+    // The status carries the same error.
+    call.on("error", () => undefined);
+    call.on("status", ({ code, details, metadata }: StatusObject) => {
+      const own = metadata.get("quorate-error")[0]?.toString();
+      resolve(code === status.OK ? "ok" : (own ?? `gRPC ${status[code]}: ${details.slice(0, 100)}`));
+    });
+    call.write(
+      request,
+      () => method === etcd.Election.method.observe && setTimeout(resolve, OBSERVED_MS, "ok"),
+    );
+    if (method.methodKind !== "bidi_streaming") call.end();
+  }).finally(() => call.cancel());
+}
+
+/** Sends larger and larger requests, until one is rejected; returns those with an untyped outcome. */
+async function findingsOf(
+  { requests, afterRequest }: FieldSweep,
+  client: Client,
+  method: DescMethod,
+  path: FieldPath,
+): Promise<string[]> {
+  const findings: string[] = [];
+  const isAccepted = async (size: string, request: Buffer): Promise<boolean> => {
+    const outcome = await send(client, method, request, path);
+    await afterRequest();
+    if (/^(?:gRPC|INTERNAL)/.test(outcome)) {
+      findings.push(`${method.name} ${path.map(({ name }) => name).join(".")}, ${size}: ${outcome}`);
+    }
+    return outcome === "ok";
+  };
+  const { isLong, isList } = kindsOf(path);
+  for (const length of isLong ? lengths : []) {
+    // A field that was rejected at the length of a path gets one long value, too: an error may quote it.
+    if (!(await isAccepted(`${length} bytes`, requests.long(path, length))) && length > 1_025) break;
+  }
+  for (const count of isList ? counts : []) {
+    if (!(await isAccepted(`${count} items`, requests.many(path, count)))) break;
+  }
+  if (isList && (await isAccepted("a flood", requests.many(path, FLOOD)))) {
+    findings.push(`${method.name} accepts ${FLOOD} items`);
+  }
+  return findings;
+}
+
+/** Returns the number of fields, and the requests that had an untyped outcome. */
+export async function sweepFields(sweep: FieldSweep): Promise<{ fields: number; findings: string[] }> {
+  const client = new Client(sweep.endpoint, credentials.createInsecure(), {
+    "grpc.max_receive_message_length": -1,
+  });
+  const fields = methodsIn(sweep.api).flatMap((method) =>
+    largeFieldsOf(method.input).map((path) => ({ method, path })),
+  );
+  const findings: string[] = [];
+  try {
+    for (const { method, path } of fields) findings.push(...(await findingsOf(sweep, client, method, path)));
+  } finally {
+    client.close();
+  }
+  return { fields: fields.length, findings };
+}
