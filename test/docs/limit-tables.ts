@@ -215,6 +215,11 @@ export const limitTables: Readonly<Record<string, readonly (readonly [string, st
       "`SESSION_FULL` until some are acknowledged or their sessions expire",
     ],
     [
+      "The same, for a write that returns values over 1 KiB",
+      "a quarter of the node's free memory",
+      "`SPACE_EXCEEDED`",
+    ],
+    [
       "Later operations during which an unknown outcome can be queried",
       `${count(sdk.doubtSpanMax)}, or fewer if the retained results reach their limit`,
       "the outcome is `forgotten`",

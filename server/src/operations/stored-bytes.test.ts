@@ -7,6 +7,7 @@ import { finish, omitsValues, type Relation, type Result, type Txn } from "../st
 import { compareValue, del, put, range, TestMachine, txn } from "../state-machine/machine.test-support.js";
 import { refusalOfRetaining } from "./limits/retained-results.js";
 import { readingTxn } from "./reads/txn-read.js";
+import { readingWhole } from "./reads/whole-read.js";
 
 const MIB = 2 ** 20;
 const LEVEL = levelOf("valueReadLimits");
@@ -86,15 +87,24 @@ it.each([
   });
 });
 
-it("sessions retain no more stored values once their results exceed the free memory", () => {
+it("sessions retain no more stored values once their results exceed a quarter of the free memory", () => {
   const codeAt = (freeBytes: number, returnedBytes: number) =>
     refusalOfRetaining(
       { machine: { roughResultBytes: 200 * MIB }, memory: { freeBytes } },
       { usedBytes: 0, returnedBytes },
     )?.code;
-  expect([codeAt(100 * MIB, MIB), codeAt(100 * MIB, 0), codeAt(300 * MIB, MIB)]).toEqual([
-    "SESSION_FULL",
+  expect([codeAt(100 * MIB, MIB), codeAt(100 * MIB, 0), codeAt(900 * MIB, MIB)]).toEqual([
+    "SPACE_EXCEEDED",
     undefined,
     undefined,
   ]);
+});
+
+it("a range that is too large is rejected after loading only its first values", () => {
+  const read = (limit: number) =>
+    finish(readingWhole(() => t.machine, range("/k/", { end: "/k0", limit }), 64 * MIB));
+  const load = vi.spyOn(t.disk, "change");
+  expect(read(0)).toMatchObject({ code: "TOO_LARGE" });
+  expect(load.mock.calls.length).toBeLessThan(8);
+  expect(read(63).kind).toBe("range");
 });

@@ -9,7 +9,7 @@ export { asWrite } from "./import.js";
 export { ChangeLog } from "./keys/change-log.js";
 export type { Change, Entry, HistoryReader } from "./keys/entry.js";
 export { isSequential, type Key, sequentialKey, subtreeEnd, subtreeStart } from "./keys/key.js";
-export { loaded, StoredEntry } from "./keys/stored-entry.js";
+export { loaded, StoredEntry, valueLength } from "./keys/stored-entry.js";
 export { compareValues, type Value } from "./keys/value.js";
 export { IdTable } from "./leases/id-table.js";
 export type { KeylessLease, LeaseInfo } from "./leases/lease.js";

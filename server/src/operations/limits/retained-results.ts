@@ -1,25 +1,33 @@
 import { bounds } from "../../bounds.js";
 import type { ErrorResult, StateMachine, StoredCost } from "../../state-machine/index.js";
 
+/** A result is also copied for its response and for each write of its session. */
+const FREE_MEMORY_SHARE = 1 / 4;
+
 interface RetainingNode {
   readonly machine: Pick<StateMachine, "roughResultBytes">;
   readonly memory: { readonly freeBytes: number };
 }
 
 /**
- * Rejects a session's write that returns stored values while retained results take more memory than is free.
- * Their replicated limit is the same for every cluster, and more than a small node has.
+ * Rejects a session's write that returns stored values while retained results take much of the free memory.
+ * Their replicated limit is the same for every cluster, and more than a small node has. The code is not
+ * SESSION_FULL, which the SDK retries under a sequence that this rejection has used up.
  */
 export function refusalOfRetaining(
   node: RetainingNode,
   { returnedBytes }: StoredCost,
 ): ErrorResult | undefined {
   const bytes = node.machine.roughResultBytes;
-  if (returnedBytes === 0 || bytes <= bounds.sessionResultBytesMax || bytes < node.memory.freeBytes)
+  if (
+    returnedBytes === 0 ||
+    bytes <= bounds.sessionResultBytesMax ||
+    bytes < FREE_MEMORY_SHARE * node.memory.freeBytes
+  )
     return undefined;
   return {
     kind: "error",
-    code: "SESSION_FULL",
+    code: "SPACE_EXCEEDED",
     revision: 0,
     message: `sessions retain ${bytes} bytes of results for retries, and this node has no memory for more: acknowledge results, or read large values outside of writes`,
   };

@@ -1,12 +1,13 @@
 import { bounds } from "../../bounds.js";
-import type {
-  Entry,
-  Key,
-  Range,
-  RangeEntry,
-  RangeResult,
-  StateMachine,
-  Steps,
+import {
+  type Entry,
+  type Key,
+  type Range,
+  type RangeEntry,
+  type RangeResult,
+  type StateMachine,
+  type Steps,
+  valueLength,
 } from "../../state-machine/index.js";
 import { type Problem, RequestError } from "../errors.js";
 import { keyRange } from "../ranges.js";
@@ -78,6 +79,8 @@ function* readingAt(
   let readCount = 0;
   let key: Key = range.key;
   let more = true;
+  // A selection with a limit keeps only some entries, so the size of the range says nothing.
+  let mustMeasure = (selection?.limit ?? 0) === 0;
   while (more && readCount < limit) {
     const wanted = Math.min(STEP_ENTRIES, limit - readCount);
     const page = machine().read({
@@ -106,6 +109,11 @@ function* readingAt(
     more = page.more;
     const last = page.entries.at(-1);
     if (last !== undefined) key = `${last.key}\0`;
+    if (mustMeasure && more && bytes - entries.length * ENTRY_BYTES > bounds.answerBytesMax) {
+      mustMeasure = false;
+      const rest = { ...range, key, revision, limit: limit - readCount };
+      if (yield* exceeding(machine, rest, bytesMax - bytes, selection)) return new ResponseTooLarge(bytesMax);
+    }
     // Only a small result is complete after the first step.
     yield* step.spending(page.entries.length, readBytes);
   }
@@ -121,6 +129,31 @@ function* readingAt(
     more: !range.countOnly && count > readCount,
     count,
   };
+}
+
+/** Whether the large values of a range exceed `bytesMax`. It loads none, so a rejection takes no memory. */
+function* exceeding(
+  machine: () => Read,
+  range: Range,
+  bytesMax: number,
+  selection: Selection | undefined,
+): Steps<boolean> {
+  const lengths = { ...range, uncounted: true, defersValues: true, bytesMax } as const;
+  const step = new ReadStep();
+  let bytes = 0;
+  for (let { key, limit } = range; limit > 0 && bytes <= bytesMax; ) {
+    const page = machine().read({ ...lengths, key, limit: Math.min(STEP_ENTRIES, limit) });
+    // The read itself reports it.
+    if (page.kind === "error") break;
+    for (const { entry } of page.entries) {
+      const length = entry === undefined || selection?.matches(entry) === false ? 0 : valueLength(entry);
+      if (length > bounds.inlineValueBytesMax) bytes += length;
+    }
+    limit = page.more ? limit - page.entries.length : 0;
+    key = `${page.entries.at(-1)?.key}\0`;
+    yield* step.spending(page.entries.length);
+  }
+  return bytes > bytesMax;
 }
 
 /** Whether an entry has a value of its own, because it is large or its key has changed since. */
