@@ -67,12 +67,13 @@ export function loseVolume(scene: Scene): boolean {
   return true;
 }
 
-/** Starts an empty node with a member's name and options, usually while that member is down. */
+/** Starts an empty node with a member's name and options, usually while that member is down or empty too. */
 export function startNamesake(scene: Scene): boolean {
   const { cluster, random, world } = scene;
-  const node = pickSome(cluster.live, random);
+  const empty = cluster.live.find(({ id }) => id === undefined);
+  const node = empty ?? pickSome(cluster.live, random);
   if (node === undefined || !hasFormed(scene)) return false;
-  if (random.chance(0.7)) cluster.killForAWhile(node, false, NAMESAKE_MS);
+  if (empty === undefined && random.chance(0.7)) cluster.killForAWhile(node, false, NAMESAKE_MS);
   const host = cluster.strangers.addNamesake(node);
   world.after(NAMESAKE_MS, undefined, "namesake ends", () => cluster.strangers.kill(host));
   return true;

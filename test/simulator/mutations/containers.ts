@@ -19,7 +19,7 @@ export const containerMutations: readonly Mutation[] = [
   {
     name: "name-resolved-once",
     wrong: "a link never resolves the name of its peer again",
-    trips: ["LIVE", "PROGRESS"],
+    trips: ["LIVE", "PROGRESS", "LEASE"],
     court: "simulator",
     theme: "containers",
     edits: [
@@ -33,6 +33,7 @@ export const containerMutations: readonly Mutation[] = [
   {
     name: "replacement-without-call-back",
     wrong: "the leader replaces a member without finding the empty node at the member's address",
+    options: { faults: { namesake: 8_000 } },
     trips: ["REPLACE"],
     court: "simulator",
     theme: "containers",
@@ -47,6 +48,7 @@ export const containerMutations: readonly Mutation[] = [
   {
     name: "replacement-admits-namesake",
     wrong: "any empty node at the member's address vouches for the caller",
+    options: { faults: { namesake: 3_000, lostVolume: 3_000 } },
     trips: ["REPLACE"],
     court: "simulator",
     theme: "containers",

@@ -171,6 +171,11 @@ export const durabilityMutations: readonly Mutation[] = [
         find: "  if (known !== undefined) {\n    return estrangement(",
         replace: '  if (known === "") {\n    return estrangement(',
       },
+      {
+        file: "server/src/transport/handshake.ts",
+        find: 'if (evidence === "different") {',
+        replace: 'if (evidence === "different" && from === 0) {',
+      },
       // The second lock on that door: a directory that is new has none of the lives that its peers noted.
       {
         file: "server/src/transport/life.ts",
