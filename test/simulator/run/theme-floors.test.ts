@@ -18,6 +18,7 @@ const enough = {
   nodesUnheard: 1,
   nodesStalled: 1,
   framesRead: 1,
+  membersReplaced: 1,
   leadersRotated: 1,
   leasesRenewedTogether: 1,
   leasesRenewedOverdue: 1,
