@@ -30,7 +30,8 @@ const kv = grpcServiceDefinition(KVService);
 const grant = create(GrantRequestSchema, { ttlMs: BigInt(LEASE_TTL_SECONDS * 1_000) });
 const list = (call: number) => create(ListRequestSchema, { path: DIRECTORY, after: beforeFirstKey(call) });
 
-const connect = async (target: Target): Promise<Quorate> => (await sdkOf(target)).connect(target.endpoints, { connectTimeoutMs: 60_000 });
+const connect = async (target: Target): Promise<Quorate> =>
+  (await sdkOf(target)).connect(target.endpoints, { connectTimeoutMs: 60_000 });
 
 /** One client with one session, shared by all workers. */
 function shared(operation: (client: Quorate, sdk: Sdk) => Promise<unknown>): Scenario {
