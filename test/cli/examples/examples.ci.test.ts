@@ -80,6 +80,7 @@ async function numberedAsPrinted(): Promise<void> {
 /** What the examples find there. */
 async function furnish(): Promise<void> {
   for (const key of ["db", "logo", "nginx.conf", "blue/a"]) await client.put(`/app/${key}`, "{}");
+  await client.put("/app/url", "postgres://db");
   await client.put("/app/config", JSON.stringify({ furnished: ++furnished }));
   await client.put("/owner", "me");
   for (const key of ["/app/owner", "/app/green"]) await client.delete(key, { recursive: true });

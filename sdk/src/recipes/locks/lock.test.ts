@@ -37,6 +37,13 @@ function replaceUnseen(node: FakeNode, path: string): void {
   node.store.apply({ case: "put", value: create(PutRequestSchema, { path }) });
 }
 
+/** Delays welcomes until the condition holds, because resuming a session renews it as a keepalive does. */
+async function withoutResuming(node: Awaited<ReturnType<typeof startNode>>, condition: () => boolean) {
+  node.welcomeAfter = until(condition);
+  await node.welcomeAfter;
+  node.welcomeAfter = undefined;
+}
+
 describe("a lock", () => {
   it("is waited for as long as was said, also while no node answers", async () => {
     const node = await startNode();
@@ -317,7 +324,7 @@ describe("a lock", () => {
     await until(() => queue(node).length === 2);
     node.onOperation = (operation) =>
       operation.operation.case === "keepAlive" ? { kind: "ignore" } : { kind: "serve" };
-    await until(() => lock.signal.aborted);
+    await withoutResuming(node, () => lock.signal.aborted);
     expect(lock.signal.reason).toMatchObject({ code: "SESSION_EXPIRED" });
     expect(lock.signal.reason).toBeInstanceOf(OwnershipLost);
     node.store.endLease(BigInt(owner.sessionId));
@@ -336,7 +343,7 @@ describe("a lock", () => {
     await until(() => queue(node).length === 2);
     node.onOperation = (operation) =>
       operation.operation.case === "keepAlive" ? { kind: "ignore" } : { kind: "serve" };
-    await until(() => lock.signal.aborted);
+    await withoutResuming(node, () => lock.signal.aborted);
     node.onOperation = () => ({ kind: "serve" });
     await using next = await waits;
     expect(next.token).toBeGreaterThan(lock.token);
@@ -421,7 +428,7 @@ describe("a lock", () => {
     const owner = await open(node, { sessionTtlMs: 200, requestTimeoutMs: 500 });
     const lock = await owner.lock("/l");
     node.onOperation = () => ({ kind: "ignore" });
-    await until(() => owner.sessionSignal.aborted);
+    await withoutResuming(node, () => owner.sessionSignal.aborted);
     await expect(lock.release()).rejects.toMatchObject({ code: "OUTCOME_UNKNOWN" });
     expect(queue(node)).toEqual([lock.path]);
     // Goes on in the background, and is done with before the client is closed.
