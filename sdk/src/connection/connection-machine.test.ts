@@ -206,7 +206,7 @@ it("resumes after an outage during which one endpoint belonged to another cluste
   world.run(small.ttlMs);
   expect(world.machine.state).toBe("ready");
   const reported = world.actions.flatMap((action) => (action.kind === "report" ? action.error.code : []));
-  expect(new Set(reported)).toEqual(new Set(["UNAVAILABLE"]));
+  expect(new Set(reported)).toEqual(new Set(["UNAVAILABLE", "HISTORY_CHANGED"]));
 });
 
 it("redials a Service address first, since the members' own may be unreachable", () => {

@@ -75,9 +75,10 @@ export class ConnectionMachine {
 
   /**
    * The error to show callers for a failed attempt. Applications treat HistoryChanged as final, so a few
-   * endpoints that lead to another cluster count as unavailable.
+   * responses of another cluster count as unavailable.
    */
   reportable(error: QuorateError): QuorateError {
+    if (this.#rejections.isPersistentlyForeign) return error;
     const isStray = error.code === "HISTORY_CHANGED" && !this.#isHistoryLost(error);
     return isStray ? new Unavailable(error.message, { cause: error }) : error;
   }

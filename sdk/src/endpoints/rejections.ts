@@ -51,6 +51,13 @@ export class Rejections {
     );
   }
 
+  /** Whether an endpoint has responded for another cluster several times in a row. */
+  get isPersistentlyForeign(): boolean {
+    return [...this.#last.values()].some(
+      ({ error, repeats }) => error.code === "HISTORY_CHANGED" && repeats >= bounds.foreignResponsesMin,
+    );
+  }
+
   /** Moves the endpoints that seem to belong to another cluster to the end. */
   sorted(endpoints: string[]): string[] {
     const rank = (endpoint: string): number =>
