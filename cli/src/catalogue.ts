@@ -67,7 +67,9 @@ export function loadCatalogue(): Promise<Catalogue> {
   return Promise.all(Object.values(loaders).map((load) => load()));
 }
 
-/** The commands to search for this word: the one it names, or all, since it may be a synonym. */
+/**
+ * Loads the command with this name. If there is none, loads all commands, because the word may be an alias.
+ */
 export async function commandsFor(word: string | undefined): Promise<Catalogue> {
   const named = Object.entries(loaders).filter(([name]) => name.split(" ")[0] === word);
   return named.length === 0 ? loadCatalogue() : Promise.all(named.map(([, load]) => load()));

@@ -3,7 +3,7 @@
  * longer than parsing the command line.
  */
 export const performance = {
-  /** Milliseconds since some moment; never goes back. */
+  /** Monotonic milliseconds since an arbitrary origin. */
   now(): number {
     const [seconds, nanoseconds] = process.hrtime();
     return seconds * 1_000 + nanoseconds / 1_000_000;

@@ -5,7 +5,7 @@ import type { ExitCode } from "./errors/exit-code.js";
 import type { Output, OutputFormats } from "./output/output.js";
 import type { Terminal } from "./terminal.js";
 
-/** What a command runs in. */
+/** The environment in which a command runs. */
 export interface CommandContext {
   /** Its input and output. */
   readonly terminal: Terminal;
@@ -25,15 +25,15 @@ export interface CommandContext {
   exitWith(code: ExitCode): void;
 }
 
-/** A command line that works, and what it does. */
+/** An example command line and its description. */
 export type Example = readonly [line: string, does: string];
 
 /** A command. Parsing, the help, the reference and completion are all derived from this definition. */
 export interface Command {
   readonly name: string;
-  /** What it does, in a clause that fits a list of commands. */
+  /** A one-line description for the list of commands. */
   readonly summary: string;
-  /** More about it, in full sentences. */
+  /** A longer description, in full sentences. */
   readonly details?: string;
   readonly positionals?: Positionals;
   readonly options?: Options;
@@ -43,14 +43,14 @@ export interface Command {
   readonly local?: true | "prints";
   /** Manages contexts, and so ignores the one that the environment names. */
   readonly keepsContexts?: true;
-  /** For programs; not listed in the help. */
+  /** Whether the command is internal, and omitted from the help. */
   readonly hidden?: true;
   /**
-   * Its output formats; by default all but raw. The first replaces an unsupported one that comes only from
-   * the environment.
+   * The supported output formats; by default all but raw. If the environment selects an unsupported format,
+   * the first of these is used.
    */
   readonly formats?: OutputFormats;
-  /** Its output ends but may be long: on a terminal it goes through a pager. */
+  /** Whether the output is finite but possibly long, and so goes through a pager on a terminal. */
   readonly paged?: true;
   readonly examples: readonly Example[];
   run(input: Readonly<Record<string, ArgumentValue>>, context: CommandContext): Promise<void>;

@@ -19,12 +19,12 @@ describe("durations", () => {
     ["2h", 7_200_000],
     ["3", 3_000],
     ["24h", DURATION_MS_MAX],
-  ])("%s is %i ms", (text, ms) => {
+  ])("parses the duration %s as %i ms", (text, ms) => {
     expect(parseDurationMs("timeout", text)).toBe(ms);
   });
 
   it.each(["", "0", "-1s", "5 s5", "s", "2d", "25h", "0.1ms", "1e3", "Infinity", "2000"])(
-    '"%s" is refused',
+    'rejects the invalid argument "%s"',
     (text) => {
       expect(() => parseDurationMs("timeout", text)).toThrow(/--timeout/);
     },
@@ -32,7 +32,7 @@ describe("durations", () => {
 });
 
 describe("endpoints", () => {
-  it("are read from lists, once each and in order", () => {
+  it("parses endpoint lists in order and removes duplicates", () => {
     expect(parseEndpoints(["b:2, a:1", "b:2;[::1]:3"])).toEqual(["b:2", "a:1", "[::1]:3"]);
   });
 
@@ -45,12 +45,12 @@ describe("endpoints", () => {
     ["dns:///host:9", "host:9"],
     ["::1", "[::1]:7400"],
     ["[fe80::1]", "[fe80::1]:7400"],
-  ])("may be written as %s", (text, endpoint) => {
+  ])("accepts the endpoint syntax %s", (text, endpoint) => {
     expect(parseEndpoints([text])).toEqual([endpoint]);
   });
 
   it.each(["", ",", "host:", "host:0", "host:65536", ":1", "a b", "ftp://host", "http://host/path"])(
-    '"%s" is refused',
+    'rejects the invalid argument "%s"',
     (text) => {
       expect(() => parseEndpoints([text])).toThrow(/--endpoints/);
     },
@@ -58,7 +58,7 @@ describe("endpoints", () => {
 });
 
 describe("global options", () => {
-  it("say where a token is from that can be none, and do not show it", () => {
+  it("reports the source of a malformed token without printing the token", () => {
     const env = { QUORATE_TOKEN: "a secret" };
     expect(() => readGlobalOptions({}, env)).toThrow(
       /^--token: a token consists of ASCII characters.* \(from QUORATE_TOKEN\)$/,
@@ -66,7 +66,7 @@ describe("global options", () => {
     expect(() => readGlobalOptions({ token: "" }, {})).toThrow(/^--token: /);
   });
 
-  it("come from the command line, else the environment, else are those for a local cluster", () => {
+  it("reads options from the command line, then the environment, then the defaults for a local cluster", () => {
     const env = { QUORATE_ENDPOINTS: "env:1", QUORATE_TIMEOUT: "2s", QUORATE_OUTPUT: "json" };
     expect(readGlobalOptions({ endpoints: "option:1", history: "h" }, env)).toEqual({
       endpoints: ["option:1"],
@@ -85,7 +85,7 @@ describe("global options", () => {
     });
   });
 
-  it("are what was meant, where a file of variables was passed on with quotes and Windows line ends", () => {
+  it("strips quotes and Windows line endings from environment variables", () => {
     const env = {
       QUORATE_ENDPOINTS: '"a:1"\r',
       QUORATE_TOKEN: "'secret' ",
@@ -103,12 +103,12 @@ describe("global options", () => {
     });
   });
 
-  it("turn TLS on where an endpoint asks for it", () => {
+  it("enables TLS for an https endpoint", () => {
     expect(readGlobalOptions({ endpoints: "https://a:1,b:2" }, {}).tls).toEqual({});
     expect(readGlobalOptions({ endpoints: "http://a:1" }, {}).tls).toBeUndefined();
   });
 
-  it("say where a wrong one was given", () => {
+  it("reports the source of an invalid option", () => {
     expect(() => readGlobalOptions({ timeout: "soon" }, {})).toThrow(
       /^--timeout: "soon" is not a duration.* 1m$/,
     );
@@ -134,14 +134,14 @@ describe("a context", () => {
 
   afterEach(() => rmSync(directory, { recursive: true }));
 
-  it("gives the options that neither the command line nor the environment does", () => {
+  it("uses the context for options that are not set on the command line or in the environment", () => {
     expect(readGlobalOptions({}, env)).toMatchObject({ endpoints: ["near:7400"], timeoutMs: 9_000 });
     const both = { ...env, QUORATE_ENDPOINTS: "env:1" };
     expect(readGlobalOptions({}, both)).toMatchObject({ endpoints: ["env:1"], timeoutMs: 9_000 });
     expect(readGlobalOptions({ endpoints: "given:1" }, both).endpoints).toEqual(["given:1"]);
   });
 
-  it("goes before the environment when it is named on the command line", () => {
+  it("gives a context named on the command line precedence over the environment", () => {
     const both = { ...env, QUORATE_ENDPOINTS: "env:1" };
     expect(readGlobalOptions({ context: "far" }, both)).toMatchObject({
       endpoints: ["far:1"],
@@ -153,7 +153,7 @@ describe("a context", () => {
     );
   });
 
-  it("keeps its token and TLS settings from other endpoints, unless it is named", async () => {
+  it("does not use a context's token and TLS settings for other endpoints unless --context is given", async () => {
     const near = { endpoints: "near", token: "secret", "tls-ca": "system", timeout: "9s" };
     await writeContexts(env, { current: "near", contexts: { near } });
     const whole = { token: "secret", tls: {}, reserved: undefined };
@@ -177,7 +177,7 @@ describe("a context", () => {
     });
   });
 
-  it("gives its token to any endpoint if it names none, and to localhost for 127.0.0.1", async () => {
+  it("uses the token of a context without endpoints anywhere, and treats localhost as 127.0.0.1", async () => {
     await writeContexts(env, { current: "me", contexts: { me: { token: "secret" } } });
     expect(readGlobalOptions({}, { ...env, QUORATE_ENDPOINTS: "far" }).token).toBe("secret");
     await writeContexts(env, {
@@ -188,7 +188,7 @@ describe("a context", () => {
     expect(readGlobalOptions({ endpoints: "localhost:2" }, env).token).toBeUndefined();
   });
 
-  it("is said when something in it is wrong, as is a file that is none", async () => {
+  it("names the context that has an invalid setting, and rejects a malformed contexts file", async () => {
     await writeContexts(env, { current: "near", contexts: { near: { timeout: "soon" } } });
     expect(() => readGlobalOptions({}, env)).toThrow(/--timeout.*\(from the context near\)$/);
     writeFileSync(join(directory, "contexts.json"), "[");
@@ -197,16 +197,19 @@ describe("a context", () => {
 });
 
 describe("whole numbers", () => {
-  it("are read as they are written", () => {
+  it("parses whole numbers", () => {
     expect(wholeNumber("revision", "42", 1)).toBe(42);
     expect(wholeNumber("revision", undefined, 1)).toBeUndefined();
   });
 
-  it.each(["", "0", "-1", "1.5", "1e3", "0x10", "9007199254740993", "abc"])('"%s" is refused', (text) => {
-    expect(() => wholeNumber("revision", text, 1)).toThrow(/--revision/);
-  });
+  it.each(["", "0", "-1", "1.5", "1e3", "0x10", "9007199254740993", "abc"])(
+    'rejects the invalid argument "%s"',
+    (text) => {
+      expect(() => wholeNumber("revision", text, 1)).toThrow(/--revision/);
+    },
+  );
 
-  it("are called as the help calls them where they have their place and no name", () => {
+  it("names an invalid positional argument as the help does", () => {
     expect(() => wholeNumber("ID", "abc", 1)).toThrow(/^ID: "abc"/);
     expect(() => parseDurationMs("TTL", "soon")).toThrow(/^TTL: "soon"/);
   });

@@ -8,10 +8,10 @@ it.each([
   ["1Gi", 1_073_741_824],
   ["1.5 kB", 1_500],
   ["2gb", 2_000_000_000],
-])("%j is %j bytes", (text, bytes) => {
+])("parses %j as %j bytes", (text, bytes) => {
   expect(byteCount("bytes", text)).toBe(bytes);
 });
 
-it.each(["", "0", "-1", "1.5", "16M", "1,5GB", "99999TB"])("%j is no amount of bytes", (text) => {
+it.each(["", "0", "-1", "1.5", "16M", "1,5GB", "99999TB"])("rejects %j as a byte count", (text) => {
   expect(() => byteCount("bytes", text)).toThrow(`--bytes: "${text}" is not`);
 });

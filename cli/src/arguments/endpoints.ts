@@ -4,7 +4,7 @@ import { exitCode } from "../errors/exit-code.js";
 /** Where `quorate dev` listens by default. */
 export const defaultEndpoints: readonly string[] = ["127.0.0.1:7400", "127.0.0.1:7410", "127.0.0.1:7420"];
 
-/** An option that takes endpoints, and the port that they have unless another is given. */
+/** An option that takes endpoints, and their default port. */
 interface EndpointOption {
   readonly name: string;
   readonly port: number;
@@ -30,7 +30,7 @@ export function parseEndpoints(lists: readonly string[], option = ownEndpoints):
   return [...new Set(named)];
 }
 
-/** Whether an endpoint asks for TLS, as `https://host:port` does. */
+/** Whether any endpoint requires TLS, as `https://host:port` does. */
 export function askForTls(lists: string): boolean {
   return /(?:^|[,;\s])https:/i.test(lists);
 }

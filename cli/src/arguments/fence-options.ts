@@ -4,7 +4,7 @@ import { exitCode } from "../errors/exit-code.js";
 import type { Options } from "./option.js";
 import { wholeNumber } from "./whole-number.js";
 
-/** The options that name the ownership a mutation depends on. */
+/** The options that specify the lock and fencing token that guard a write. */
 export const fenceOptions = {
   fenceKey: {
     type: "string",
@@ -20,7 +20,7 @@ export const fenceOptions = {
   },
 } as const satisfies Options;
 
-/** The fence that the options name, as an option for the mutation; empty without one. */
+/** Converts the fence options to SDK write options. Returns an empty object if no fence is given. */
 export function readFence(
   key: string | undefined,
   tokenText: string | undefined,

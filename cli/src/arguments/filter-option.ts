@@ -1,6 +1,6 @@
 import type { Options } from "./option.js";
 
-/** The option of lists that can be filtered. */
+/** The `--filter` option of list commands. */
 export const filterOption = {
   filter: { type: "string", value: "TEXT", describe: "Show only rows that contain this text, ignoring case" },
 } as const satisfies Options;

@@ -111,15 +111,16 @@ export interface GlobalOptions {
   /** The context in use. */
   readonly context: string | undefined;
   /**
-   * What the context in use has for its own cluster alone, where endpoints were given that are not its own.
+   * The context's credentials and TLS settings, if they are withheld because the given endpoints are not the
+   * context's.
    */
   readonly reserved: Reserved | undefined;
 }
 
-/** Options of a context by which its user is known, and its cluster recognised. */
+/** The options of a context that authenticate its user and verify its cluster. */
 export interface Reserved extends Pick<GlobalOptions, "endpoints" | "token" | "tls"> {
   readonly context: string;
-  /** Their flags, for messages. */
+  /** The flag names of these options, for error messages. */
   readonly flags: readonly string[];
 }
 
@@ -142,7 +143,7 @@ export const contextualOptions = [
   "token",
 ] as const;
 
-/** Those that go to the cluster of the context alone, unless `--context` names it. */
+/** Options that apply only to the context's own cluster, unless the context is selected with `--context`. */
 const reservedOptions = ["tlsCa", "tlsCert", "tlsKey", "tlsServerName", "token"] as const;
 
 /** The value of an option, and where it was given, for messages. */
@@ -227,7 +228,7 @@ export function readGlobalOptions(
     history: read("history", (text) => text),
     color: read("color", (text) => choiceOf("color", colorChoices, text)) ?? globalOptions.color.usual,
     token: who.token,
-    // The authorities that the machine trusts, unless others are named.
+    // Use the system's trusted CAs unless others are configured.
     tls: who.tls ?? (read("endpoints", askForTls) === true ? {} : undefined),
     context: context?.name,
     reserved,
@@ -261,9 +262,9 @@ function tokenOf(text: string): string {
   );
 }
 
-/** Whether a key is that of another certificate. What cannot be read at all is for the SDK to refuse. */
+/** Whether the private key does not match the certificate. Unparsable input is left for the SDK to reject. */
 function isOtherKey(cert: string, key: string): boolean {
-  // Not imported: every command would wait for it to load.
+  // Loaded lazily, because a static import would slow the startup of every command.
   const { createPrivateKey, X509Certificate } = process.getBuiltinModule("node:crypto");
   try {
     return !new X509Certificate(cert).checkPrivateKey(createPrivateKey(key));
@@ -273,9 +274,9 @@ function isOtherKey(cert: string, key: string): boolean {
 }
 
 /**
- * The value of a variable as it was meant; undefined for an empty one, as in most programs. Files of
- * variables are often passed on as they are, with quotes, blanks and Windows line ends as parts of the
- * values. A file that exists under that very name is meant, though.
+ * Normalizes an environment variable; an empty one counts as unset. Env files are often passed on verbatim,
+ * so quotes, whitespace and Windows line endings are stripped, unless the raw value is the name of an
+ * existing file.
  */
 function meant(text: string | undefined): string | undefined {
   if (text === undefined) return undefined;

@@ -6,15 +6,15 @@ export type Completes = "key" | "member" | "lease" | "context" | "file";
 
 /** A positional argument. */
 export interface Positional {
-  /** What it is, in a clause. */
+  /** A short description for the help. */
   readonly describe: string;
   /** Whether the command needs it. */
   readonly required?: true;
-  /** Whether it takes all words that are left; only the last one may. */
+  /** Whether it consumes all remaining words. Only the last positional argument may do so. */
   readonly repeated?: true;
   /** Its value when it is absent. */
   readonly default?: string;
-  /** The values that it may have; any without. */
+  /** The allowed values. If omitted, any value is allowed. */
   readonly choices?: readonly string[];
   readonly completes?: Completes;
   /** Whether it names a directory, and so may end with a slash: always, or only with `--recursive`. */
@@ -31,14 +31,14 @@ export interface Option {
   readonly short?: string;
   /** The placeholder for its value in the help. */
   readonly value?: string;
-  /** The values that it may have; any without. */
+  /** The allowed values. If omitted, any value is allowed. */
   readonly choices?: readonly string[];
   /** Whether it may be given several times. */
   readonly multiple?: true;
   readonly default?: string;
   /** How the help describes a default that is determined only after the command line is parsed. */
   readonly usual?: string;
-  /** What it does, in a clause. */
+  /** A short description for the help. */
   readonly describe: string;
   readonly completes?: Completes;
 }
@@ -75,7 +75,10 @@ export function flagOf(key: string): string {
   return key.replace(/[A-Z]/g, (letter) => `-${letter.toLowerCase()}`);
 }
 
-/** `/app/` as `/app`. The name of a key that is not a path, such as `etcd:app/`, keeps its slash. */
+/**
+ * Removes a trailing slash: `/app/` becomes `/app`. A key that is not a path, such as `etcd:app/`, keeps its
+ * slash.
+ */
 export function withoutSlash(path: string): string {
   return path.replace(/^(\/.*[^/])\/$/s, "$1");
 }

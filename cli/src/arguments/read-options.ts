@@ -19,7 +19,7 @@ export const readOptions = {
   },
 } as const satisfies Options;
 
-/** The options as the SDK takes them. */
+/** Converts the arguments to SDK read options. */
 export function readOf(argv: ArgumentsOf<Record<never, never>, typeof readOptions>): ReadOptions {
   const revision = wholeNumber("revision", argv.revision, 1);
   const minRevision = wholeNumber("min-revision", argv.minRevision, 1);

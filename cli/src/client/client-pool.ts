@@ -1,6 +1,6 @@
 import type { Quorate } from "@quorate/sdk";
 
-/** Clients that several commands share, one for each way of connecting. */
+/** Clients shared between commands, one for each set of connection options. */
 export class ClientPool implements AsyncDisposable {
   readonly #clients = new Map<string, Promise<Quorate>>();
   #connecting = new AbortController();

@@ -20,8 +20,7 @@ export interface ClientNeeds {
 }
 
 /**
- * What opening a client takes: how to reach the cluster, where to report trouble, and the clients already
- * open.
+ * The inputs for opening a client: connection options, where to report errors, and the pool of open clients.
  */
 export interface ClientContext {
   readonly options: GlobalOptions;
@@ -67,7 +66,7 @@ async function open(options: GlobalOptions, needs: ClientNeeds): Promise<Quorate
     session: needs.session !== "none",
     applicationName: "quorate",
     followLeader: needs.session === "lasting",
-    // Commands that hold something say themselves when it is lost.
+    // Commands that hold a lock or a leadership report its loss themselves.
     onStateChange: () => undefined,
     requestTimeoutMs: options.timeoutMs,
     connectTimeoutMs: options.timeoutMs,

@@ -3,16 +3,16 @@ import type { GlobalOptions } from "../arguments/global-options.js";
 import { span } from "../output/quantity.js";
 import type { Terminal } from "../terminal.js";
 
-/** How long to wait before telling, in milliseconds. A healthy cluster answers long before. */
+/** The delay before the warning, in milliseconds. A healthy cluster responds much sooner. */
 const PATIENCE_MS = 500;
 /** How long an endpoint may take to refuse a connection, in milliseconds: one round trip. */
 const PROBE_TIMEOUT_MS = 1_000;
 
 /**
- * Tells a person early that nothing listens at any endpoint, while the client keeps trying until its timeout.
- * Says nothing if one might answer.
+ * Warns the user early if every endpoint refuses connections, while the client keeps retrying until its
+ * timeout.
  *
- * @returns a controller to abort once the command has its answer.
+ * @returns a controller to abort once the command has received a response.
  */
 export function tellRefusal({ endpoints, timeoutMs }: GlobalOptions, terminal: Terminal): AbortController {
   const answered = new AbortController();

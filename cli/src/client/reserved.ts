@@ -1,14 +1,14 @@
 import { areAmong } from "../arguments/endpoints.js";
 import type { GlobalOptions, Reserved } from "../arguments/global-options.js";
 
-/** How long to ask who the members of a context's cluster are, in milliseconds: it may be out of reach. */
+/** The timeout for listing the members of a context's cluster, which may be unreachable, in milliseconds. */
 const ASK_MS = 1_000;
 
 const known = new WeakMap<GlobalOptions, Promise<GlobalOptions>>();
 
 /**
- * The options to connect with. A context's token and TLS settings go to the endpoints of the context, and to
- * those that its cluster calls members, which only that cluster is asked.
+ * Resolves the connection options. A context's token and TLS settings are used only for the context's
+ * endpoints, and for endpoints that the context's own cluster lists as members.
  */
 export function admitted(options: GlobalOptions): Promise<GlobalOptions> {
   const { reserved } = options;
@@ -37,10 +37,10 @@ async function areMembers(endpoints: readonly string[], reserved: Reserved): Pro
   }
 }
 
-/** Failures that a missing token or TLS setting can be the reason for. */
+/** Errors that a missing token or TLS setting can cause. */
 const suspicious: ReadonlySet<unknown> = new Set(["UNAUTHENTICATED", "PERMISSION_DENIED", "UNAVAILABLE"]);
 
-/** Adds to an error what was not sent, if that may be its reason. */
+/** Adds a note about withheld credentials to an error that their absence may have caused. */
 export function explain(error: unknown, { endpoints, reserved }: GlobalOptions): void {
   if (reserved === undefined || !(error instanceof Error && "code" in error && suspicious.has(error.code)))
     return;

@@ -4,7 +4,10 @@ import { hasCode } from "../errors/has-code.js";
 /** Up to this many sessions are looked up one by one. For more, listing all sessions is cheaper. */
 const LOOKUPS_MAX = 50;
 
-/** The processes of sessions, by ID. Omits those that the user may not see, and those that sent none. */
+/**
+ * Returns the client process information of each session, by ID. Omits sessions that the user may not see or
+ * that reported none.
+ */
 export async function clientsOf(
   client: Quorate,
   sessions: Iterable<number>,

@@ -2,7 +2,7 @@ import type { Member, Quorate } from "@quorate/sdk";
 import type { GlobalOptions } from "../arguments/global-options.js";
 import { type Answer, type ClusterView, isStatus, viewOf } from "./cluster-view.js";
 
-/** What was found out about a cluster. */
+/** The status collected from a cluster's nodes. */
 export interface ClusterStatus extends ClusterView {
   /**
    * Why the member list is missing, so that only configured endpoints are known; undefined if it is there.
@@ -17,10 +17,10 @@ type Reach = Pick<GlobalOptions, "endpoints" | "tls" | "token">;
 export const NODE_STATUS_TIMEOUT_MS = 1_000;
 
 /**
- * The status of every node that is configured or known to be a member, all asked at once.
+ * Requests the status of all configured endpoints and known members concurrently.
  *
- * A node is listed once, under the configured endpoint it answered at if there is one. A node that does not
- * answer is listed as unreachable; it never makes this throw.
+ * Each node is listed once, preferably under the configured endpoint at which it responded. A node that does
+ * not respond is listed as unreachable, and does not cause an error.
  */
 export async function clusterStatus({ endpoints, tls, token }: Reach): Promise<ClusterStatus> {
   const { connect } = await import("@quorate/sdk");
@@ -39,7 +39,7 @@ export async function clusterStatus({ endpoints, tls, token }: Reach): Promise<C
   }
 }
 
-/** Asks only one endpoint, which has just answered: of several, the first one tried might hang. */
+/** Lists the members through one endpoint that has just responded, because another endpoint might hang. */
 async function membersKnownAt(
   endpoint: string,
   { tls, token }: Pick<Reach, "tls" | "token">,
@@ -55,7 +55,7 @@ async function membersKnownAt(
   }
 }
 
-/** Asks every endpoint for its status, all at once. */
+/** Requests the status of all endpoints concurrently. */
 export async function askAll(client: Quorate, endpoints: readonly string[]): Promise<Map<string, Answer>> {
   const answers = endpoints.map(async (endpoint) => {
     const answer: Answer = await client

@@ -44,7 +44,7 @@ const summary = (members: readonly Member[], answers: readonly (readonly [string
   viewOf(members, new Map(answers)).nodes.map(({ name, endpoint, role }) => `${name} ${endpoint} ${role}`);
 
 describe("the status of a cluster", () => {
-  it("lists every member in the order of names, whether it answered or not", () => {
+  it("lists all members sorted by name, including unreachable ones", () => {
     const members = [member("n10", "h:10"), member("n2", "h:2"), member("n1", "h:1")];
     expect(
       summary(members, [
@@ -64,7 +64,7 @@ describe("the status of a cluster", () => {
     expect(summary([member("n1", "h:1")], answers)).toEqual(["n1 h:1 leader", "n1 h:9 leader"]);
   });
 
-  it("tells a follower that the leader does not hear from one that is led", () => {
+  it("distinguishes a follower that cannot reach the leader from a healthy follower", () => {
     const answers = [
       ["h:1", status("n1", "leader")],
       ["h:2", { ...status("n2", "follower"), unheard: true }],
@@ -72,7 +72,7 @@ describe("the status of a cluster", () => {
     expect(summary([], answers)).toEqual(["n1 h:1 leader", "n2 h:2 unheard"]);
   });
 
-  it("lists a node once, under the endpoint asked first, though it advertises another", () => {
+  it("lists a node once, under the first configured endpoint, even if it advertises another", () => {
     expect(
       summary(
         [member("n1", "inside:1")],
@@ -84,7 +84,7 @@ describe("the status of a cluster", () => {
     ).toEqual(["n1 outside:1 leader"]);
   });
 
-  it("tells apart an endpoint that answers nothing and is no member's, as that of a removed one", () => {
+  it("separately reports an unreachable endpoint that belongs to no member", () => {
     const members = [member("n1", "h:1"), member("n2", "h:2")];
     const answers = new Map<string, Answer>([
       ["h:1", status("n1", "leader")],
@@ -95,7 +95,7 @@ describe("the status of a cluster", () => {
     expect(viewOf(members, answers).strangers).toEqual(["removed:1"]);
   });
 
-  it("takes an endpoint for that of a member whose peers reach it there, as in a network of containers", () => {
+  it("matches an endpoint to a member by its peer address, as in a container network", () => {
     const inside = (name: string, port: number): Member => {
       return { ...member(name, `127.0.0.1:${port}`), peerAddress: `${name}:7401` };
     };
@@ -109,12 +109,12 @@ describe("the status of a cluster", () => {
     expect(viewOf(members, answers).strangers).toEqual(["q3:7400", "q1:7499"]);
   });
 
-  it("lists every endpoint while nobody says who the members are", () => {
+  it("lists every endpoint while the member list is unavailable", () => {
     expect(summary([], [["h:1", refused]])).toEqual(["null h:1 unreachable"]);
     expect(viewOf([], new Map([["h:1", refused]])).strangers).toEqual([]);
   });
 
-  it("knows who leads, also by those who reach the leader, and a cluster that has not begun", () => {
+  it("identifies the leader, even from its followers' reports, and detects a cluster that has not formed", () => {
     const leadership = (...answers: readonly Answer[]): unknown =>
       viewOf(
         [{ ...member("n1", "h:1"), memberId: "m1" }],
@@ -128,7 +128,7 @@ describe("the status of a cluster", () => {
     });
     expect(leadership(refused, led)).toEqual({ state: "led", leader: "n1", isReachable: false });
     expect(leadership({ ...led, leaderId: "m9" })).toMatchObject({ leader: "m9" });
-    // It hears a leader that does not hear it, or did once: others know better.
+    // This node's view of the leader is one-way or stale, so the other nodes' reports take precedence.
     const elsewhere = { ...led, name: "n3", leaderId: "m3", term: 1 };
     expect(leadership({ ...led, unheard: true }, elsewhere)).toMatchObject({ leader: "m3" });
     expect(leadership(elsewhere, led)).toMatchObject({ leader: "n1" });

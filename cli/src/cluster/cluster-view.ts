@@ -1,10 +1,13 @@
 import { type Leadership, leadershipOf } from "@quorate/common/health/survey";
 import type { Member, NodeStatus } from "@quorate/sdk";
 
-/** A node's role, as far as known; an `unheard` node follows a leader that does not hear it. */
+/**
+ * A node's role, if known. An `unheard` node receives the leader's messages, but its responses do not reach
+ * the leader.
+ */
 export type NodeRole = NodeStatus["role"] | "unheard" | "unreachable";
 
-/** One line of the cluster's status; null where an unreachable node told nothing. */
+/** One row of the cluster status. Fields are null if they are unknown because the node is unreachable. */
 export interface NodeLine {
   readonly name: string | null;
   readonly endpoint: string;
@@ -16,16 +19,16 @@ export interface NodeLine {
   readonly history: string | null;
   /** Whether the disk of its data directory is below the minimum of free space. */
   readonly diskLow: boolean | null;
-  /** Whether its state fills its memory; null when it does not answer. */
+  /** Whether the node is low on memory; null if it is unreachable. */
   readonly memoryLow: boolean | null;
-  /** Why it cannot be reached, for people; null when it answers. */
+  /** A human-readable reason why the node is unreachable; null if it responded. */
   readonly problem: string | null;
 }
 
-/** An endpoint's answer to a status request, or why there is none. */
+/** An endpoint's status response, or the reason why the request failed. */
 export type Answer = NodeStatus | { readonly problem: string };
 
-/** The answers of a cluster's nodes, put together. */
+/** The combined status responses of a cluster's nodes. */
 export interface ClusterView {
   readonly nodes: readonly NodeLine[];
   /** Configured endpoints that did not answer and belong to no member. */
@@ -33,7 +36,7 @@ export interface ClusterView {
   readonly leadership: Leadership;
 }
 
-/** Puts together what is known of a cluster; `members` is empty while they are unknown. */
+/** Combines the member list and the status responses. `members` is empty if the list is unavailable. */
 export function viewOf(members: readonly Member[], answers: ReadonlyMap<string, Answer>): ClusterView {
   return {
     nodes: nodeLines(members, answers),

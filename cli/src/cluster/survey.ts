@@ -11,7 +11,7 @@ export interface SurveyedNode extends NodeSurvey, Pick<NodeLine, "role"> {
   readonly report: NodeReport | undefined;
 }
 
-/** What was found out about a cluster at one moment. */
+/** The state of a cluster's nodes, collected in one round of requests. */
 export interface Survey extends Omit<ClusterView, "nodes"> {
   /** In monotonic milliseconds. */
   readonly atMs: number;
@@ -47,7 +47,7 @@ export class Surveyor implements AsyncDisposable {
     );
   }
 
-  /** The client that it asks with. */
+  /** The client that sends the survey's requests. */
   get client(): Quorate {
     return this.#client;
   }
@@ -84,7 +84,7 @@ async function reportOf(
   try {
     const report = await client.report(endpoint, { timeoutMs: NODE_STATUS_TIMEOUT_MS });
     const answeredMs = Date.now();
-    // The node read its clock at some moment in between.
+    // The node read its clock at some point between the request and the response.
     const errorMs = (answeredMs - askedMs) / 2;
     return { report, clock: { aheadMs: report.time.getTime() - askedMs - errorMs, errorMs } };
   } catch (error) {

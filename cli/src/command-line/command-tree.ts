@@ -3,7 +3,7 @@ import { globalOptions, globalOptionsOf } from "../arguments/global-options.js";
 import { flagOf, type Options, type Positional } from "../arguments/option.js";
 import type { Catalogue, Command, CommandGroup } from "../command.js";
 
-/** What the first words of a command line name; undefined for `quorate` itself. */
+/** The command or group that a command line selects; undefined for `quorate` itself. */
 export type Topic = Command | CommandGroup | undefined;
 
 /** Values stay as they were typed: commands parse numbers themselves, and keys contain dots. */
@@ -47,7 +47,7 @@ export function parserOf(args: readonly string[], options: Options = {}): Argv {
     .parserConfiguration(parserConfiguration)
     .exitProcess(false)
     .fail(() => {})
-    // The built-in help takes a last word `help` for a request, even in `quorate put /topic help`.
+    // The built-in help treats a trailing `help` as a help request, even in `quorate put /topic help`.
     .help(false)
     .version(false)
     .wrap(null);

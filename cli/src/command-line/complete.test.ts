@@ -42,7 +42,7 @@ describe("completion", () => {
       ["dev", "--nodes", ""],
       ["1", "3", "5"],
     ],
-  ])("after %j offers %j", (typed, offered) => {
+  ])("completes %j with %j", (typed, offered) => {
     expect(words(...typed)).toEqual(offered);
   });
 });

@@ -5,7 +5,7 @@ import { parseArguments, parseCommandLine } from "./parse.js";
 
 const catalogue = await loadCatalogue();
 
-it("sends users of other services to commands that there are", () => {
+it("suggests only existing commands as equivalents of other tools' commands", () => {
   const commands = habits.flatMap(([, , here]) => [...here.matchAll(/quorate ([a-z][a-z ]*)/g)]);
   const unknown = commands.filter(([, words = ""]) => {
     const { topic } = parseArguments(words.trim().split(" "), catalogue);
@@ -14,7 +14,7 @@ it("sends users of other services to commands that there are", () => {
   expect(unknown.map(([command]) => command)).toEqual([]);
 });
 
-it.each(habits)("answers `%s %s`, whatever options follow", (_, typed) => {
+it.each(habits)("suggests the equivalent of `%s %s` regardless of its options", (_, typed) => {
   const words = [...typed.split(" "), "-recurse", "x", "--peer-urls=http://n4:2380"];
   expect(() => parseCommandLine(words, catalogue)).toThrow(`"${typed}" is a command of`);
 });

@@ -1,6 +1,6 @@
 /**
- * What people type from habit: commands of other services, and what does the same here. The documentation has
- * them as a table.
+ * Commands of other tools that users may type from habit, with their Quorate equivalents. The documentation
+ * lists them in a table.
  */
 export const habits: readonly (readonly [service: string, typed: string, here: string])[] = [
   ["etcdctl", "endpoint status", "quorate status"],
@@ -80,13 +80,14 @@ export const habits: readonly (readonly [service: string, typed: string, here: s
   ["kubectl", "logs", "journalctl, or the log that the node writes to stderr"],
 ];
 
-/** What does the same here, in words: commands stand out. */
+/** Describes the Quorate equivalent, with commands marked up. */
 export function answerOf([, , here]: (typeof habits)[number]): string {
   return here.replace(/^quorate [^;,]+/, "`$&`");
 }
 
 /**
- * What the words that somebody typed do here, with the service that has them; undefined if they are of none.
+ * Looks up the typed words among other tools' commands to find the tool and the Quorate equivalent; undefined
+ * if none matches.
  */
 export function habitOf(words: readonly string[]): (typeof habits)[number] | undefined {
   const typed = `${words.join(" ")} `;
@@ -96,7 +97,7 @@ export function habitOf(words: readonly string[]): (typeof habits)[number] | und
   );
 }
 
-/** Options of other services, and ours that mean the same. */
+/** Maps options of other tools to their Quorate equivalents. */
 export const optionHabits: ReadonlyMap<string, string> = new Map([
   ["--prefix", "--recursive"],
   ["--recurse", "--recursive"],
@@ -116,7 +117,7 @@ export const optionHabits: ReadonlyMap<string, string> = new Map([
   ["--request-timeout", "--timeout"],
 ]);
 
-/** Options of other services that have no equal here, and what to do instead. */
+/** Advice for options of other tools that have no Quorate equivalent. */
 export const optionAnswers: ReadonlyMap<string, string> = new Map([
   ["--json", "use --output json"],
   ["--keys-only", "`quorate ls PATH --recursive` prints only the keys"],

@@ -5,7 +5,7 @@ import { parseArguments, parseCommandLine } from "./parse.js";
 
 const catalogue = await loadCatalogue();
 
-/** What the command gets of these arguments, and what follows `--`. */
+/** Returns the parsed arguments, including those after `--`. */
 function read(...argv: string[]): Record<string, unknown> {
   const request = parseCommandLine(argv, catalogue);
   if (request.kind !== "run") return { kind: request.kind };
@@ -29,7 +29,7 @@ describe("a command line", () => {
     [["put", "/a", '--file="x"'], { file: '"x"' }],
     [["txn", "--then", "--x", '--then="y"', "--then", ""], { then: ["--x", '"y"', ""] }],
     [["get", "/a", "--revision", "-5"], { revision: "-5" }],
-  ])("%j keeps values as they were typed", (argv, values) => {
+  ])("preserves the values in %j exactly as typed", (argv, values) => {
     expect(read(...argv)).toMatchObject(values);
   });
 
@@ -43,11 +43,11 @@ describe("a command line", () => {
     [["get", "/a", "--long", "--long=false"], { long: false }],
     [["get", "--long", "true"], { long: true, key: "true" }],
     [["get", "/a", "--output", "json", "--output=yaml"], { output: "yaml" }],
-  ])("%j has options in any usual spelling", (argv, values) => {
+  ])("accepts the option syntax in %j", (argv, values) => {
     expect(read(...argv)).toMatchObject(values);
   });
 
-  it("takes the options of etcdctl for a connection, unless the command has one of that name", () => {
+  it("accepts etcdctl's connection options unless the command has an option of the same name", () => {
     const theirs = ["--cacert=ca", "--cert", "ann", "--key", "k", "--command-timeout=9s"];
     expect(read("status", ...theirs)).toMatchObject({
       tlsCa: "ca",
@@ -64,12 +64,12 @@ describe("a command line", () => {
     expect(read("service", "pick", "/s", "--key", "k")).toMatchObject({ key: "k", tlsKey: undefined });
   });
 
-  it("says what to do instead of options of other services that have no equal", () => {
+  it("gives advice for other tools' options that have no equivalent", () => {
     expect(() => read("get", "/a", "--prefix", "--keys-only")).toThrow("`quorate ls PATH --recursive`");
     expect(() => read("get", "/a", "--user=root:secret")).toThrow(/no option --user; .*quorate login USER/);
   });
 
-  it("takes options that mean the same in other services", () => {
+  it("accepts other tools' names for equivalent options", () => {
     expect(read("ls", "/a", "--prefix", "-w", "json")).toMatchObject({ recursive: true, output: "json" });
     expect(read("watch", "/a", "--prefix", "--write-out=yaml")).toMatchObject({
       recursive: true,
@@ -83,11 +83,11 @@ describe("a command line", () => {
     [["user", "add", "ann"], "`quorate user set NAME --role ROLE`"],
     [["kv", "get", "a"], "`quorate get KEY`"],
     [["defrag"], "has no equivalent in Quorate"],
-  ])("%j is answered with the command that does it", (argv, answer) => {
+  ])("suggests the equivalent command for %j", (argv, answer) => {
     expect(() => read(...argv)).toThrow(answer);
   });
 
-  it("may have global options around the words of the command", () => {
+  it("accepts global options before and after the command name", () => {
     expect(read("--context", "lease", "lease", "-o", "json", "ls", "--timeout", "3s")).toMatchObject({
       command: "lease ls",
       context: "lease",
@@ -96,7 +96,7 @@ describe("a command line", () => {
     });
   });
 
-  it("takes any usual word for listing, deleting and writing, in every group", () => {
+  it("accepts the common aliases for list, delete and put in every command group", () => {
     for (const group of catalogue) {
       for (const { name } of "commands" in group ? group.commands : [group]) {
         const words = name.split(" ");
@@ -127,7 +127,7 @@ describe("a command line", () => {
     expect(clashes).toEqual([]);
   });
 
-  it("leaves what follows -- alone", () => {
+  it("does not parse the arguments after --", () => {
     expect(read("lock", "/l", "--", "env", "--help", "--", "-5", "")).toMatchObject({
       afterDashes: ["env", "--help", "--", "-5", ""],
     });
@@ -143,7 +143,7 @@ describe("a command line", () => {
     ["--long.x", /^get: there is no option --long\.x;/],
     ["-x", /^get: there is no option -x;/],
     ["--more=/b", /^get: there is no option --more;/],
-  ])("has no option %s", (option, message) => {
+  ])("rejects the unknown option %s", (option, message) => {
     expect(() => read("get", "/a", option)).toThrow(message);
   });
 });

@@ -42,7 +42,7 @@ export function parseCommandLine(argv: readonly string[], catalogue: Catalogue):
   const args = dashes < 0 ? argv : argv.slice(0, dashes);
   const { topic, input, unknown, problem } = parseArguments(args, catalogue);
   if (topic === undefined || "commands" in topic) {
-    // Before the options are checked, since they belong to the other tool too.
+    // Detect another tool's command before validating the options, which would belong to that tool too.
     rejectHabit(plainWords(args), topic);
   }
   if (unknown !== undefined) throw unknownOption(unknown, topic);

@@ -4,6 +4,6 @@ import { reference } from "./reference.js";
 
 const catalogue = await loadCatalogue();
 
-it("is the page of the documentation; `npx vitest run --project unit reference -u` writes it", async () => {
+it("docs/cli.md matches the generated reference (update it with `npx vitest run --project unit reference -u`)", async () => {
   await expect(reference(catalogue)).toMatchFileSnapshot("../../../docs/cli.md");
 });

@@ -5,10 +5,10 @@ import { formatRules } from "../output/output.js";
 import { usageLine } from "./command-tree.js";
 import { environment, exitCodes, type Row } from "./help.js";
 
-/** Commands that must have an option or argument in common for it to be described only once. */
+/** An option or argument that at least this many commands share is described only once. */
 const SHARING_MIN = 3;
 
-/** Keys and the like, which the page describes once. */
+/** Matches the descriptions of path arguments, which the reference explains only once. */
 const pathArgument = /\ban absolute path$/i;
 
 /** The reference of the command line as Markdown: `docs/cli.md`, kept in sync by a test. */
@@ -64,10 +64,7 @@ const argumentsOf = (command: Command): Row[] =>
 
 type Rows = ReadonlyMap<string, Row>;
 
-/**
- * The options or arguments that several commands have with the same description, by their terms: of each,
- * what most of them say.
- */
+/** The options or arguments that several commands share, by term, each with its most common description. */
 function sharedRows(commands: readonly Command[], rowsOf: (command: Command) => Row[]): Rows {
   const counts = new Map<string, number>();
   const rows = commands.flatMap(rowsOf);

@@ -12,10 +12,10 @@ it.each([
   ["put /a b#c", ["put", "/a", "b#c"]],
   ["# a comment", []],
   ["", []],
-])("takes %j apart", (line, words) => {
+])("splits %j into shell words", (line, words) => {
   expect(wordsOf(line)).toEqual(words);
 });
 
-it("refuses a quote that stays open", () => {
+it("rejects an unterminated quote", () => {
   expect(() => wordsOf("put /a 'x")).toThrow("a quote is not closed: 'x");
 });

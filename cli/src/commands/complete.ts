@@ -7,7 +7,7 @@ import { type Completion, completionOf, type Word } from "../command-line/comple
 
 /** How long a suggestion may take, in milliseconds. */
 const SUGGESTION_TIMEOUT_MS = 700;
-/** The most candidates to show: nobody reads more. */
+/** The maximum number of completion candidates to show. */
 const CANDIDATES_MAX = 200;
 
 /** `quorate complete -- WORDS`: candidates for the last word. The scripts of `quorate completion` call it. */

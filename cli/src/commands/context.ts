@@ -65,7 +65,7 @@ const set = defineCommand({
     ["quorate context set production --endpoints q1,q2,q3 --timeout 10s", "Save a cluster under a name"],
   ],
   async run(argv, { terminal, output }) {
-    // Refuse now what every use would refuse.
+    // Validate the settings now instead of failing on every later use.
     readGlobalOptions(argv, {});
     const given: Readonly<Record<string, unknown>> = argv;
     const settings = Object.fromEntries(
@@ -158,7 +158,7 @@ function known(wanted: string, contexts: Contexts): Contexts {
   );
 }
 
-/** `quorate context …`: clusters by name. */
+/** `quorate context …`: manages named connection settings. */
 export const context: CommandGroup = {
   name: "context",
   summary: "Save connection options for clusters, and choose the default",

@@ -30,7 +30,8 @@ const enable = defineCommand({
         () => `the token of ${enabled.user}, who has full access:\n  export QUORATE_TOKEN=${enabled.token}\n`,
       );
     await withClient(context, single, async (client) => {
-      // Printed first: if nobody got the token, nobody could do anything any more.
+      // Print the token before enabling authentication: if printing failed afterwards, all users would be
+      // locked out.
       const isOff = !(await client.auth.whoAmI()).enabled;
       if (isOff) {
         tell({ user, token });
@@ -128,7 +129,7 @@ const regain = defineCommand({
   },
 });
 
-/** `quorate auth …`: whether the cluster authenticates callers, and as whom it knows you. */
+/** `quorate auth …`: manages authentication and shows the caller's identity. */
 export const auth: CommandGroup = {
   name: "auth",
   summary: "Turn authentication on and off, and check permissions",

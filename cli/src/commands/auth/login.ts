@@ -6,7 +6,7 @@ import { adviseOnPassword, passwordFile, readPassword } from "./password.js";
 /** The longest TTL that servers allow, in milliseconds: a day. */
 const TTL_MS_MAX = 24 * 60 * 60 * 1_000;
 
-/** `quorate login`: a token for a password. */
+/** `quorate login`: exchanges a password for a token. */
 export const login = defineCommand({
   name: "login",
   summary: "Exchange your password for a token that expires, and print the token",

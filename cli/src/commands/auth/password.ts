@@ -18,9 +18,10 @@ export const passwordFile = {
 
 /**
  * Reads the password from a file, from the terminal without echo, or else from stdin. A trailing newline is
- * dropped. Other blanks around it count, since such passwords have been set, but stderr tells of them.
+ * dropped. Other surrounding whitespace is kept, since existing passwords may contain it, but causes a
+ * warning on stderr.
  *
- * @throws CommandFailure (usage) when there is none.
+ * @throws CommandFailure (usage) when no password is given.
  */
 export async function readPassword(
   terminal: Terminal,

@@ -50,10 +50,12 @@ const set = defineCommand({
   },
 });
 
-/** Tells when a rule is about a single key and leaves out what lies below it, as a forgotten slash does. */
+/**
+ * Warns when a rule covers a single key but not the keys below it, which suggests a missing trailing slash.
+ */
 async function noteOnReach(client: Quorate, rule: Required<RoleRule>): Promise<string | undefined> {
   if (rule.recursive || isRange(rule.path) || rule.path.includes("$")) return undefined;
-  // Who may change roles need not be let to look.
+  // A user who may change roles does not necessarily have read permission.
   const below = await client.list(rule.path, { limit: 1 }).catch(() => undefined);
   return below === undefined || below.nodes.length === 0
     ? undefined
@@ -97,7 +99,7 @@ const list = defineCommand({
   },
 });
 
-/** `quorate role …`: what users may do. */
+/** `quorate role …`: manages roles and their permissions. */
 export const role: CommandGroup = {
   name: "role",
   summary: "Manage roles and their permissions",

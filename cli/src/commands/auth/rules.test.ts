@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
 import { parseRules, patternWarning } from "./rules.js";
 
-it("a rule is about a key, or with a slash at its end about everything below it, too", () => {
+it("a rule covers one key, or the whole subtree if its path ends with a slash", () => {
   expect(parseRules("deny", ["read,watch:/orders", `write:/home/\${user}/`, "list:/"])).toEqual([
     { rights: ["read", "watch"], path: "/orders", recursive: false, deny: true },
     // biome-ignore lint/suspicious/noTemplateCurlyInString: the place of the user's name

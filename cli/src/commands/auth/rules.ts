@@ -16,8 +16,8 @@ export const ruleSyntax =
   'RIGHTS:PATH, where RIGHTS is "all" or a comma-separated list of list, read, watch, write, delete and quota. A path that ends with a slash also covers everything below it. Instead of a path, prefix:BYTES or range:FROM,TO selects a range of keys';
 
 /**
- * What other services understand in a path, and what would mean a key of that very name here: the rule would
- * reach nothing.
+ * Path patterns of other services. Quorate treats them literally, so a rule that uses one would not match the
+ * intended keys.
  */
 const slips: readonly (readonly [pattern: RegExp, why: string])[] = [
   [

@@ -7,7 +7,7 @@ import { entry } from "../../../test-support/entry.js";
 import { memoryTerminal } from "../../../test-support/memory-terminal.js";
 import { backupLines, openBackup } from "./archive.js";
 
-it("is read as it was written, whatever ends a line elsewhere, and however long the lines are", async () => {
+it("round-trips a backup with Unicode line separators and very long lines", async () => {
   const values = ["a\u2028b\u2029c\u0085d", "\r\n\v\f", "x".repeat(200_000), ""];
   async function* entries() {
     for (const [at, value] of values.entries()) yield entry(`/line\u2028/${at}`, value);
@@ -26,7 +26,7 @@ it("is read as it was written, whatever ends a line elsewhere, and however long 
     const found: string[] = [];
     for await (const { key, value } of backup.keys) found.push(`${key} ${Buffer.from(value)}`);
     expect(found).toEqual(values.map((value, at) => `/line\u2028/${at} ${value}`));
-    // What is missing at the very end, or follows it, is noticed as well.
+    // Truncation at the very end and trailing data are detected too.
     const packed = gzipSync(text);
     for (const other of [packed.subarray(0, -1), packed.subarray(0, -9), Buffer.concat([packed, packed])]) {
       writeFileSync(file, other);
@@ -41,7 +41,7 @@ it("is read as it was written, whatever ends a line elsewhere, and however long 
   }
 });
 
-it("is told from an export", async () => {
+it("distinguishes a backup from an export", async () => {
   const terminal = memoryTerminal({}, '{"key":"/a","value":"1"}\n');
   await expect(openBackup("-", terminal)).rejects.toThrow("use `quorate import` for");
 });

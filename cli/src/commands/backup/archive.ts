@@ -22,8 +22,8 @@ export const PIECE_LENGTH = 65_536;
 const FOR_SNAPSHOTS = "use `quorate snapshot verify` or `quorate snapshot restore`";
 
 /**
- * The lines of a backup: the head, users and the like as the cluster saves them, one line per key as in
- * `quorate export`, and the checksum.
+ * Generates the lines of a backup: the header, the auth records, one line per key as in `quorate export`, and
+ * the checksum.
  */
 export async function* backupLines(
   head: Omit<BackupHeader, "quorateBackup" | "auth">,
@@ -49,7 +49,7 @@ export async function* backupLines(
   yield checksum.trailerLine(keys);
 }
 
-/** A backup being read: first the head, then users and the like, then the keys. */
+/** A backup that is being read in order: the header, the auth records, then the keys. */
 export interface OpenBackup {
   readonly head: BackupHeader;
   /**
@@ -61,7 +61,7 @@ export interface OpenBackup {
   readonly keys: AsyncIterable<SavedKey>;
 }
 
-/** A key in a backup, with its line, which is that of `quorate export`. */
+/** A key in a backup, with its raw line in the format of `quorate export`. */
 export interface SavedKey extends ExportedKey {
   readonly line: string;
   /** The id of its lease; 0 for none. */
@@ -117,7 +117,7 @@ async function* textOf(
     yield* source.pipe(unpacked).setEncoding("utf8");
   } catch (error) {
     const why = error instanceof Error ? error.message : String(error);
-    // What zlib says of anything that is not in gzip.
+    // zlib reports this message for any input that is not gzip.
     throw broken(why === "incorrect header check" ? otherKind : why, error);
   }
 }

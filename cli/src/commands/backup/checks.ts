@@ -34,7 +34,7 @@ export async function checkBackup(file: string, terminal: Terminal): Promise<Che
       problem ??= `key ${keys}: ${error instanceof Error ? error.message : String(error)}`;
     }
   }
-  // Only after the checksum, which explains damage better.
+  // Reported only after the checksum is verified, because a checksum error explains corruption better.
   problem ??= problemOfHead(backup.head) ?? problemOfUsers(backup);
   if (problem === undefined) return { ...backup, keys };
   throw new CommandFailure(

@@ -19,7 +19,7 @@ import { allKeys } from "../keys/all-keys.js";
 import { backupLines, PIECE_LENGTH } from "./archive.js";
 import { usersIn, withUsers } from "./users.js";
 
-/** `quorate backup create FILE`: saves every key as of one revision, and who may do what. */
+/** `quorate backup create FILE`: saves all keys at one revision, with users and permissions. */
 export const backupCreate = defineCommand({
   name: "backup create",
   summary: "Back up all keys at one revision, with users, roles and tokens",
@@ -65,7 +65,8 @@ async function save(
   context: CommandContext,
 ): Promise<Saved> {
   const { root, revision: now } = await allKeys(client, context.terminal);
-  // Name the revision from the first page on: the cluster keeps a named revision while there is more to read.
+  // Pass an explicit revision from the first page on: the cluster retains such a revision while more pages
+  // remain.
   const walk = client.walk(root, { revision: as.revision ?? now });
   const first = await walk.next();
   const { revision = 0 } = walk;

@@ -4,7 +4,7 @@ import { exitCode } from "../../errors/exit-code.js";
 import { subtreeOf, wholeStore } from "../keys/foreign-names.js";
 import { openBackup } from "./archive.js";
 
-/** `quorate backup export FILE PATH`: a subtree as a backup has it, without a cluster to restore it into. */
+/** `quorate backup export FILE PATH`: extracts a subtree from a backup, without a cluster. */
 export const backupExport = defineCommand({
   name: "backup export",
   summary: "Print a subtree from a backup",

@@ -72,7 +72,10 @@ async function contestedLeases(client: Quorate, keys: readonly LeasedKey[]): Pro
 
 type WriteKeys = (keys: readonly LeasedKey[]) => Promise<void>;
 
-/** Imports the keys that the cluster lacks, and overwrites the others: revisions of a key never fall. */
+/**
+ * Imports the keys that the cluster lacks, and overwrites the others, because a key's revisions must never
+ * decrease.
+ */
 async function keyWriter(client: Quorate, all: readonly LeasedKey[]): Promise<WriteKeys> {
   const { op } = await import("@quorate/sdk");
   const importer = new Importer(client);

@@ -5,7 +5,7 @@ import { CommandFailure } from "../../errors/command-failure.js";
 import { exitCode } from "../../errors/exit-code.js";
 import { hasFeature } from "../cluster/feature-level.js";
 
-/** Users and roles that an error message names. */
+/** The maximum number of users and roles listed in an error message. */
 const NAMED_MAX = 20;
 
 /** The lowest feature level of a cluster that accepts these users and roles as they are. */

@@ -77,7 +77,7 @@ export const backupRestore = defineCommand({
         : [];
       // First, so that no client sees a revision reused that had other contents in the old cluster.
       if (raisedBy > 0) await raiseRevision(client, backup.head.revision + raisedBy, context.terminal);
-      // Before any key, so that nobody can read keys without the right to.
+      // Restore users before keys, so that the keys are never readable without permission.
       return hasUsers ? await beginUsers(client, { ...backup, authRecords }) : undefined;
     });
     const able = knownBy(users?.token?.secret, context);
@@ -152,7 +152,7 @@ async function write(
   // So the quotas come before the keys, and their limits after them.
   for (const { path } of head.quotas) await client.quota.set(path, { keysMax: Number.MAX_SAFE_INTEGER });
   await putAll(client, lasting());
-  // Last, because their time runs from now on.
+  // Restore leases last, because their TTLs start counting down immediately.
   const restored = await restoreLeases(client, leases, onLeases, force);
   if (restored.leases < leases.length) {
     terminal.error(
@@ -176,7 +176,7 @@ async function putAll(client: Quorate, keys: AsyncIterable<ExportedKey>): Promis
       const bytes = batch.reduce((sum, { key, value }) => sum + key.length + value.length, 0);
       while (inFlight.length > 0 && !hasRoomFor(bytes)) await inFlight.shift()?.done;
       const done = client.txn({ then: batch.map(({ key, value }) => op.put(key, value)) });
-      // A failure is thrown when its turn comes.
+      // A failure is thrown later, when this promise is awaited.
       done.catch(() => undefined);
       inFlight.push({ done, bytes });
     }

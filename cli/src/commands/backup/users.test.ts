@@ -3,7 +3,7 @@ import { expect, it } from "vitest";
 import type { OpenBackup } from "./archive.js";
 import { beginUsers } from "./users.js";
 
-it("has the administrators in the first step, with all by which they are known, and others after their roles", async () => {
+it("restores administrators and their credentials first, and other users after their roles", async () => {
   const steps: (readonly string[])[] = [];
   const restore: Quorate["auth"]["restore"] = async (records) => {
     steps.push(records.map((line) => JSON.parse(line)).map(({ auth, name }) => `${auth} ${name}`));

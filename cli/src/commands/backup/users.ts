@@ -17,7 +17,7 @@ export function usersIn(records: readonly string[]): number {
   return records.filter((line) => readRecord(line).auth === "user").length;
 }
 
-/** How a line for people mentions the users, after the number of keys; null if they were left out. */
+/** The phrase about users that follows the key count in a summary. `users` is null if they were omitted. */
 export function withUsers(users: number | null): string {
   if (users === null) return ", without users,";
   return users === 0 ? "" : ` and ${count(users, "user")}`;
@@ -61,7 +61,7 @@ export async function restoresUsers(
 export interface BegunUsers {
   /** An administrator's token for the rest of the restore; undefined if authentication is off. */
   readonly token: { readonly id: string; readonly secret: string } | undefined;
-  /** Adds the records that did not fit. */
+  /** Restores the records that did not fit in the first request. */
   finish(able: Quorate): Promise<void>;
 }
 

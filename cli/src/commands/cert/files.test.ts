@@ -9,7 +9,7 @@ import { runCli } from "../../program.js";
 import { library } from "./authority.js";
 import "./cert.js";
 
-// Loaded here, where a busy machine may take its time.
+// Load the library in advance, because that can be slow on a busy machine.
 await library();
 
 let dir = "";
@@ -55,7 +55,7 @@ it.each<[string, (text: string) => string | Buffer]>([
   expect(list.includes(bob.serialNumber, 0, "hex")).toBe(true);
 });
 
-it("authorities are read in DER, and from files that were joined without a line end", () => {
+it("reads CA certificates from DER, and from PEM files concatenated without a newline", () => {
   writeFileSync(file("der"), new X509Certificate(read("ca.crt")).raw);
   expect(tlsOf("der", "client-ann.crt", "client-ann.key")).toMatchObject({ ca: read("ca.crt") });
   writeFileSync(file("both"), read("ca.crt").trimEnd() + read("peer-ca.crt"));
@@ -63,7 +63,7 @@ it("authorities are read in DER, and from files that were joined without a line 
   expect(tlsOf("both", "client-ann.crt", "client-ann.key")).toMatchObject({ ca });
 });
 
-it("a wrong file for a connection is refused with what is wrong, rather than taken for none", () => {
+it("rejects an invalid TLS file with the reason instead of ignoring it", () => {
   writeFileSync(file("empty"), "");
   writeFileSync(file("cut"), read("ca.crt").slice(0, 200));
   const locked = { type: "pkcs8", format: "pem", cipher: "aes-128-cbc", passphrase: "secret" } as const;
@@ -79,7 +79,7 @@ it("a wrong file for a connection is refused with what is wrong, rather than tak
   }
 });
 
-it("a wrong file of an authority is named, and nothing is signed", async () => {
+it("names an invalid CA file and signs nothing", async () => {
   const refused = (reason: string): unknown => ({ code: 2, stderr: `quorate: ${reason}\n` });
   expect(await cert("show", file("ca.crl"))).toEqual(
     refused("ca.crl: it contains a revocation list, but no certificate"),
@@ -94,14 +94,14 @@ it("a wrong file of an authority is named, and nothing is signed", async () => {
   );
 });
 
-it("a certificate that would outlive its authority is made, with a warning", async () => {
+it("issues a certificate that outlives its CA, with a warning", async () => {
   const stderr = expect.stringMatching(/^quorate: ca.crt expires at /);
   expect(await cert("client", "bob", "--days", "5000")).toEqual({ code: 0, stderr });
   expect(await cert("node", "n1", "--days", "5000")).toEqual({ code: 0, stderr });
   expect(await cert("node", "n2", "--days", "3650")).toEqual(done);
 });
 
-it("a node's certificate fits the hosts of the endpoints that were given", async () => {
+it("a node certificate covers the hosts of the given endpoints", async () => {
   expect(await cert("node", "n1", "--host", "10.0.0.1:7400,https://q.example,10.0.0.0/24")).toEqual({
     code: 0,
     stderr: 'quorate: --host: "10.0.0.0/24" is neither a host name nor an IP address, and is ignored\n',

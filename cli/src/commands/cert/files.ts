@@ -36,11 +36,11 @@ export function readDays(text: string): number {
 }
 
 /**
- * Writes NAME.crt, and NAME.key readable only by its owner. Returns their paths. With `force` they replace
- * older ones.
+ * Writes NAME.crt, and NAME.key readable only by its owner, and returns their paths. `force` overwrites
+ * existing files.
  *
- * @throws CommandFailure (usage) when a file is in the way; nothing is written then. Not even `force`
- * replaces somebody else's certificate: a node may be called "ca".
+ * @throws CommandFailure (usage), without writing anything, when a file already exists. Even `force` does not
+ * overwrite a certificate with a different subject, since a node may be named "ca".
  */
 export function writeIssued(
   dir: string,
@@ -88,7 +88,7 @@ export function readAuthority(dir: string, name: string): Issued {
     const message = `there is no ${paths.cert}; \`quorate cert init --dir ${dir}\` creates it`;
     throw new CommandFailure(exitCode.usage, message);
   }
-  // No word of `cert init` here: a new authority would shut out everybody that this one has signed for.
+  // Do not suggest `cert init`: a new CA would invalidate every certificate that this one has signed.
   if (!existsSync(paths.key)) {
     const message = `there is no ${paths.key}: run this command on the machine where the CA's key is kept`;
     throw new CommandFailure(exitCode.usage, message);
@@ -107,8 +107,8 @@ export function readAuthority(dir: string, name: string): Issued {
 }
 
 /**
- * Says so when a new certificate's authority expires more than a day before it. Nothing else would: nodes and
- * `cert show` tell of the certificate's own date.
+ * Warns if the CA expires more than a day before the new certificate. Nodes and `cert show` report only the
+ * certificate's own expiry.
  */
 export function warnIfOutlived(authorityFile: string, days: number, terminal: Terminal): void {
   const until = new Date(readCertificate(authorityFile).validTo);
@@ -124,7 +124,7 @@ export function readCertificate(file: string): X509Certificate {
   return parsed(file, () => new X509Certificate(text));
 }
 
-/** What `parse` makes of the contents of a file. @throws CommandFailure (usage) when it fails. */
+/** Reads a file and parses it with `parse`. @throws CommandFailure (usage) on failure. */
 export function parsed<Value>(file: string, parse: () => Value): Value {
   try {
     return parse();

@@ -12,10 +12,13 @@ it.each([
   ["DNS:n1,IP:10.0.0.1,dns:7400", ["n1", "10.0.0.1", "dns"]],
   ["bücher.example", ["xn--bcher-kva.example"]],
   ["", []],
-])("%j names the hosts %j", (given, hosts) => {
+])("parses %j as the hosts %j", (given, hosts) => {
   expect(readHosts([given])).toEqual({ hosts, others: [] });
 });
 
-it.each(["10.0.0.0/24", "10.0.0.256", "10.0.1", "root@n1", "n1..example"])("%j names no host", (given) => {
-  expect(readHosts([given])).toEqual({ hosts: [], others: [given] });
-});
+it.each(["10.0.0.0/24", "10.0.0.256", "10.0.1", "root@n1", "n1..example"])(
+  "finds no valid host in %j",
+  (given) => {
+    expect(readHosts([given])).toEqual({ hosts: [], others: [given] });
+  },
+);

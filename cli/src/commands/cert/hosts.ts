@@ -1,15 +1,15 @@
 import { isIP } from "node:net";
 import { domainToASCII } from "node:url";
 
-/** The hosts for a certificate, and the words that name none. */
+/** The hosts for a certificate, and the inputs that are not valid hosts. */
 export interface Hosts {
   readonly hosts: readonly string[];
   readonly others: readonly string[];
 }
 
 /**
- * Reads hosts as people have them at hand: in lists, as endpoints or URLs, or as OpenSSL writes them. A
- * certificate would take any text, and then fit no connection.
+ * Parses hosts from lists, endpoints, URLs or OpenSSL syntax. Without this, any text could end up in a
+ * certificate, which would then fail host verification.
  */
 export function readHosts(given: readonly string[]): Hosts {
   const words = given.flatMap((list) => list.split(/[\s,;]+/)).filter((word) => word !== "");

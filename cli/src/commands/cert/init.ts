@@ -22,7 +22,7 @@ export const certInit = defineCommand({
     for (const name of Object.values(authorities)) {
       const issued = await makeAuthority(`Quorate ${name}`, validDays);
       made.push(...Object.values(writeIssued(dir, name, issued, force)));
-      // A list left by the authority that this one replaces does not apply to it.
+      // The previous CA's revocation list does not apply to the new CA.
       rmSync(revocationListPath(dir, name), { force: true });
       made.push(await revoke(dir, name, issued, []));
     }

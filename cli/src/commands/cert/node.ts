@@ -97,7 +97,7 @@ function hostsOf(file: string): string[] {
   return (
     names
       .map((each) => each.replace(/^(DNS|IP Address):/, ""))
-      // A name with a comma or the like is in JSON.
+      // Names with special characters, such as commas, are JSON-encoded.
       .map((each) => (each.startsWith('"') ? String(JSON.parse(each)) : each).toLowerCase())
       .filter((each) => each !== "0:0:0:0:0:0:0:1")
   );

@@ -14,7 +14,7 @@ import { parsed } from "./files.js";
  */
 const longList = { berOptions: { maxNodes: 200_000 } };
 
-/** The extension with the number of a list, which each new one makes greater (RFC 5280, section 5.2.3). */
+/** The OID of the CRL number extension. The number increases with each new list (RFC 5280, section 5.2.3). */
 const listNumber = "2.5.29.20";
 
 /** The path of an authority's revocation list. */

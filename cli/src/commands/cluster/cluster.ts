@@ -1,7 +1,7 @@
 import type { CommandGroup } from "../../command.js";
 import { clusterLevel } from "./level.js";
 
-/** `quorate cluster …`: what concerns all members together. */
+/** `quorate cluster …`: cluster-wide commands. */
 export const cluster: CommandGroup = {
   name: "cluster",
   summary: "Show the features that all members support",

@@ -16,7 +16,7 @@ const member = (name: string, format: number, learner = false): Member => {
   };
 };
 
-it("is what the oldest member understands, and tells what waits for it", () => {
+it("uses the oldest member's feature level, and lists the features that it blocks", () => {
   expect(featureLevelOf([member("n1", 7), member("n2", 7)])).toEqual({
     level: 7,
     newest: 7,
@@ -28,7 +28,7 @@ it("is what the oldest member understands, and tells what waits for it", () => {
   expect(mixed.waiting.map(({ level }) => level)).toEqual([6, 7]);
 });
 
-it("counts a voter that has not joined, and no learner that has not", () => {
+it("includes voters but not learners that have not joined yet in the feature level", () => {
   expect(featureLevelOf([member("n1", 7), member("n2", 0)])).toMatchObject({ level: 0, heldBackBy: ["n2"] });
   expect(featureLevelOf([member("n1", 7), member("n2", 0, true)])).toMatchObject({
     level: 7,

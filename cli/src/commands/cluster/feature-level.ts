@@ -10,7 +10,7 @@ export interface FeatureLevel {
   readonly newest: number;
   /** Names of the members that do not support that level. */
   readonly heldBackBy: readonly string[];
-  /** The features that have to wait for them. */
+  /** The features that are unavailable until those members are upgraded. */
   readonly waiting: readonly LevelDescription[];
 }
 
@@ -27,8 +27,8 @@ export function featureLevelOf(members: readonly Member[]): FeatureLevel {
 }
 
 /**
- * Whether a cluster has a feature. One whose members have not reported their level yet is taken for a new
- * one.
+ * Whether a cluster supports a feature. If its members have not reported their levels yet, it is assumed to
+ * be new.
  */
 export async function hasFeature(client: Quorate, feature: Feature): Promise<boolean> {
   const { level } = featureLevelOf(await client.members());

@@ -60,14 +60,14 @@ it("an unquoted word in JSON from stdin is read as a string, with a warning", as
   expect(warnings).toEqual([expect.stringContaining("tru is not a JSON value")]);
 });
 
-it("a no-break space does not turn a field or an element into a text", async () => {
+it("a no-break space does not silently turn a YAML field or list item into a string", async () => {
   for (const text of ["limits:\n  requests:\u00a0100", "hosts:\n  -\u00a0db1"]) {
     await expect(parsed(text)).rejects.toThrow("would be read as a string; it has no-break spaces");
   }
   expect(await parsed("a: 'b:\u00a0c'\nprice: 5\u00a0€")).toEqual({ a: "b:\u00a0c", price: "5\u00a0€" });
 });
 
-it("what keeps a document from being read is named", async () => {
+it("reports why a document cannot be parsed", async () => {
   await expect(parsed("a: 1\rb: 2\r")).rejects.toThrow("CR-only line endings");
   await expect(parsed("```yaml\na: 1\n```\n")).rejects.toThrow("Markdown code fence");
 });

@@ -51,8 +51,8 @@ export function presentStateOf(config: AnyConfig, path: string): ConfigVersion {
 }
 
 /**
- * Numbers in YAML that are likely texts, since they lose characters as numbers: with leading zeros or a plus,
- * as in postal codes and telephone numbers, in other bases, with exponents, and versions such as 1.10.
+ * YAML numbers that were probably meant as strings, because parsing would lose characters: a leading zero or
+ * plus (postal codes, phone numbers), other bases, exponents, and versions such as 1.10.
  */
 const losesDigits = /^(?:[-+]?0\d|\+|[-+]?0[xo]|.*e|[1-9]\d*\.\d*[1-9]0+$)/i;
 
@@ -76,7 +76,7 @@ export async function parseDocument(
     if (problem !== undefined) throw problem;
     const misread = misreadJson(yaml, document, /\.json[c5]?$/i.test(what));
     if (misread !== undefined) throw new CommandFailure(exitCode.usage, `${what}: ${misread}`);
-    // In a JSON object or list numbers are written by programs.
+    // A valid JSON object or array was probably generated, so its numbers are intentional.
     const byProgram = /^\s*[[{]/.test(text) && isJson(text);
     yaml.visit(document, {
       Pair(_, { key, value }, path) {
@@ -89,7 +89,7 @@ export async function parseDocument(
           warn(`quorate: ${what}: ${value.value} is not a JSON value, and is read as a string`);
       },
       Scalar(place, { value, source, type }) {
-        // YAML takes the whole line for one text.
+        // With a no-break space after the colon or dash, YAML parses the whole line as one string.
         if (type === "PLAIN" && /^(?:[\w.-]+:|-)\u00a0/.test(source ?? "")) {
           const message = `${what}: "${source}" would be read as a string${slipsIn("\u00a0")}, or put it in quotes`;
           throw new CommandFailure(exitCode.usage, message);
@@ -124,7 +124,10 @@ function isJson(text: string): boolean {
   }
 }
 
-/** The value in JSON. Refuses, naming its place in the document, a value that JSON would change. */
+/**
+ * Converts a value to JSON. Rejects a value that JSON cannot represent exactly, and reports its location in
+ * the document.
+ */
 function jsonOf(value: unknown, what: string, place: string): unknown {
   const refused = (why: string): CommandFailure =>
     new CommandFailure(exitCode.usage, `${what}: ${place === "" ? "the document" : place} ${why}`);

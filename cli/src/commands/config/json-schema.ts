@@ -19,8 +19,8 @@ export const schemaOptions = {
 } as const satisfies Options;
 
 /**
- * The check that a file with a JSON Schema describes, of draft 7 or 2020-12; `format` is ignored. Without a
- * file everything is valid.
+ * Builds a validator from a JSON Schema file (draft 7 or 2020-12; `format` is ignored). Without a file, the
+ * validator accepts everything.
  *
  * @throws CommandFailure (usage) when the file cannot be read or is not a JSON Schema.
  */
@@ -46,8 +46,8 @@ export async function schemaIn(file: string, what: string, terminal: Terminal): 
 }
 
 /**
- * The check that a JSON Schema describes. @throws CommandFailure (usage), which begins with `what`, when it
- * is none.
+ * Builds a validator from a JSON Schema. @throws CommandFailure (usage), prefixed with `what`, when the
+ * schema is invalid.
  */
 export async function checkOf(schema: JsonSchema, what: string): Promise<SchemaValidator> {
   try {
@@ -58,7 +58,7 @@ export async function checkOf(schema: JsonSchema, what: string): Promise<SchemaV
   }
 }
 
-/** @throws CommandFailure when something is wrong with the documents. */
+/** @throws CommandFailure when the documents fail validation. */
 export function mustBeRight(
   path: string,
   check: SchemaValidator,

@@ -38,7 +38,7 @@ export async function publish(context: CommandContext, publication: Publication)
     const [present] = config.versions();
     const change = publication.change(Object.keys(present?.documents ?? {}));
     mustBeRight(path, check, withoutDeleted({ ...present?.documents, ...change }));
-    // So that a document that is not JSON can be repaired.
+    // Fall back to the revision of the invalid state, so that a document that is not JSON can be repaired.
     const ifRevision = given ?? config.problem?.revision;
     const published = await config.publish(change, { ifRevision, note, ...fenced });
     return { revision: published.revision, names: Object.keys(change) };

@@ -6,7 +6,7 @@ import { exitCode } from "../../errors/exit-code.js";
 import { openConfig } from "./documents.js";
 import { schemaIn } from "./json-schema.js";
 
-/** `quorate config schema PATH [FILE]`: the schema that everybody who publishes keeps to. */
+/** `quorate config schema PATH [FILE]`: shows or sets the schema that published documents must satisfy. */
 export const configSchema = defineCommand({
   name: "config schema",
   summary: "Set or print the JSON Schema that all published documents must match",

@@ -40,7 +40,7 @@ async function firstThatAnswers(addresses: readonly string[]): Promise<string> {
       await fetch(new URL("/livez", address), { signal: AbortSignal.timeout(ANSWER_MS) });
       return new URL("/", address).href;
     } catch (error) {
-      // A certificate that only the browser knows is no reason against it.
+      // Ignore certificate errors: the browser may trust a certificate that this process does not.
       if (address.startsWith("https:") && /certificate/i.test(String((error as Error).cause))) return address;
       problems.push(new URL(address).host);
     }

@@ -1,6 +1,6 @@
 import { spawn } from "node:child_process";
 
-/** The program of each system that opens an address with whatever its user prefers. */
+/** The command on each platform that opens a URL in the default browser. */
 const openers: Readonly<Record<string, readonly [program: string, ...args: string[]]>> = {
   darwin: ["open"],
   win32: ["rundll32", "url.dll,FileProtocolHandler"],
@@ -10,7 +10,7 @@ const openers: Readonly<Record<string, readonly [program: string, ...args: strin
 export function openBrowser(address: string): void {
   const [program, ...args] = openers[process.platform] ?? ["xdg-open"];
   const child = spawn(program, [...args, address], { stdio: "ignore", detached: true });
-  // The address was printed: whoever has no such program opens it by hand.
+  // The URL has been printed, so the user can open it manually if the command is missing.
   child.on("error", () => undefined);
   child.unref();
 }

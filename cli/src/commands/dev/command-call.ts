@@ -3,10 +3,7 @@ import { delimiter, dirname, join, relative } from "node:path";
 import { shellWord } from "../../output/shell-word.js";
 import type { Terminal } from "../../terminal.js";
 
-/**
- * How to give an option to this command: npm would keep it for itself, if it stood directly behind `npm
- * start`.
- */
+/** Formats an option as the user must type it. npm consumes options that directly follow `npm start`. */
 export function optionCall(env: Terminal["env"], option: string): string {
   return env.npm_lifecycle_event === "start" ? `\`npm start -- ${option}\`` : option;
 }

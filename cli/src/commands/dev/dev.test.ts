@@ -25,7 +25,7 @@ const line = (role: NodeLine["role"], revision: number): NodeLine => ({
 });
 
 describe("a local cluster", () => {
-  it("gives the k-th node ports ten apart and names every peer", () => {
+  it("spaces the nodes' ports ten apart and passes each node the full peer list", () => {
     const plan = planCluster({ nodes: 5, port: 7400, dataDir: "/d" });
     expect(plan.nodes.map((node) => node.endpoint)).toEqual(
       [7400, 7410, 7420, 7430, 7440].map((p) => `127.0.0.1:${p}`),
@@ -54,7 +54,7 @@ describe("a local cluster", () => {
     await checkPortsFree({ ...plan, nodes: [taken] });
   });
 
-  it("finds room for its ports, and takes no data of a cluster of another size", async () => {
+  it("finds a free port range, and rejects the data directory of a cluster of a different size", async () => {
     const port = await freePort(3);
     const directory = mkdtempSync(join(tmpdir(), "quorate-dev-"));
     try {
@@ -68,7 +68,7 @@ describe("a local cluster", () => {
     }
   });
 
-  it("tells how the command is called from the shell that started it", () => {
+  it("determines how to invoke the CLI from the parent shell", () => {
     const directory = mkdtempSync(join(tmpdir(), "quorate-call-"));
     try {
       const bin = join(directory, "node_modules", ".bin");
@@ -88,17 +88,17 @@ describe("a local cluster", () => {
     }
   });
 
-  it("names options as they have to be given to npm, if that started it", () => {
+  it("prints options in npm's syntax when started by npm", () => {
     expect(optionCall({}, "--port PORT")).toBe("--port PORT");
     expect(optionCall({ npm_lifecycle_event: "start" }, "--port PORT")).toBe("`npm start -- --port PORT`");
   });
 
-  it("keeps what belongs to one node out of the environment of all", () => {
+  it("removes node-specific variables from the environment that all nodes inherit", () => {
     const env = { PATH: "/bin", QUORATE_NAME: "x", QUORATE_ENDPOINTS: "x:1", QUORATE_LOG_LEVEL: "debug" };
     expect(nodeEnvironment(env)).toEqual({ PATH: "/bin", QUORATE_LOG_LEVEL: "debug" });
   });
 
-  it("finds a node's last words in a log of JSON or of plain text", () => {
+  it("finds a node's last message in a JSON or plain-text log", () => {
     const directory = mkdtempSync(join(tmpdir(), "quorate-log-"));
     const log = join(directory, "n1.log");
     try {
@@ -123,7 +123,7 @@ describe("the display of a local cluster", () => {
     );
   });
 
-  it("draws a table over itself on a screen, and only when it changed", () => {
+  it("redraws the table in place on a terminal, and only when it changes", () => {
     const terminal = memoryTerminal();
     const display = new LiveTable(terminal, "footer");
     display.show([line("follower", 1)]);

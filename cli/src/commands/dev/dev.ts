@@ -82,8 +82,8 @@ export const dev = defineCommand({
 });
 
 /**
- * Makes sure that nothing was asked for that `--memory` cannot do: a node that starts again would find
- * nothing, and the others could not tell it what it missed.
+ * Rejects options that are incompatible with `--memory`: a restarted node would have lost its data, and could
+ * not catch up from the others.
  *
  * @throws CommandFailure (usage)
  */
@@ -129,7 +129,7 @@ async function announceStop(cluster: LocalCluster, display: Display, inMemory: b
   display.say(inMemory ? "stopped; nothing is kept" : "stopped; the data is kept for the next start");
 }
 
-/** Says how to use the cluster, once it can be used. */
+/** Prints usage instructions once the cluster is ready. */
 function introduce(plan: ClusterPlan, display: Display, call: string): void {
   const endpoints = plan.nodes.map((node) => node.endpoint).join(",");
   const [first] = plan.nodes;

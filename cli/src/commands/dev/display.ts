@@ -5,11 +5,11 @@ import type { Terminal } from "../../terminal.js";
 
 /** Shows the state of a local cluster. */
 export interface Display {
-  /** Prints a line that stays. */
+  /** Prints a line that later updates do not overwrite. */
   say(line: string): void;
   /** Shows the present state of the nodes. */
   show(nodes: readonly NodeLine[]): void;
-  /** Takes the state away, which has ended, and restores the terminal. */
+  /** Clears the status display and restores the terminal. */
   close(): void;
 }
 
@@ -21,7 +21,7 @@ export function displayFor(terminal: Terminal, footer: string, colors?: Colors):
   return terminal.interactive ? new LiveTable(terminal, footer, colors) : new ChangeLines(terminal);
 }
 
-/** A table at the bottom of the terminal, drawn over itself. */
+/** A table at the bottom of the terminal, redrawn in place. */
 export class LiveTable implements Display {
   readonly #terminal: Terminal;
   readonly #footer: string;

@@ -2,7 +2,7 @@ import { Server } from "node:net";
 import { expect, it, vi } from "vitest";
 import { freePort } from "./free-ports.js";
 
-it("the search for free ports tries those of etcd's API too", async () => {
+it("the search for free ports also checks the etcd API ports", async () => {
   const listen = vi.spyOn(Server.prototype, "listen");
   const first = await freePort(2, true);
   for (const port of [first + 3, first + 13]) {
@@ -10,6 +10,6 @@ it("the search for free ports tries those of etcd's API too", async () => {
   }
 });
 
-it("the search for free ports stays below those of outgoing connections", async () => {
+it("the search for free ports stays below the ephemeral port range", async () => {
   for (let tried = 0; tried < 10; tried += 1) expect((await freePort(5, true)) + 43).toBeLessThan(32_768);
 });

@@ -5,8 +5,8 @@ import { exitCode } from "../../errors/exit-code.js";
 import { type ClusterPlan, localHost, planCluster } from "./node-plan.js";
 
 /**
- * Where a first port is chosen: below the ports that systems give to outgoing connections (32,768 up), one of
- * which could take a node's port before the node listens, or while it is stopped.
+ * The range for the base port. It is below the ephemeral ports (32,768 and up), where an outgoing connection
+ * could take a node's port before the node listens or while it is stopped.
  */
 const PORT_MIN = 20_000;
 const PORT_MAX = 32_000;
@@ -18,7 +18,8 @@ const PORT_MAX = 32_000;
 const RANGES_TRIED_MAX = 20;
 
 /**
- * A first port with room for a local cluster, and with `etcd` for its ports of etcd's API.
+ * Finds a base port for which all ports of a local cluster are free, including the etcd API ports if `etcd`
+ * is set.
  *
  * @throws CommandFailure (usage) when none is found.
  */

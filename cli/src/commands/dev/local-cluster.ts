@@ -54,13 +54,13 @@ export class LocalCluster {
   /**
    * Shows the state of the nodes until `stop` is called.
    *
-   * @throws CommandFailure when a node refuses to start before the cluster has ever been ready, or when one
-   * ends that has its data in memory.
+   * @throws CommandFailure when a node fails to start before the cluster first becomes ready, or when an
+   * in-memory node exits.
    */
   async watch(): Promise<void> {
     const endpoints = this.#plan.nodes.map((node) => node.endpoint);
     const { connect } = await import("@quorate/sdk");
-    // Without looking for other members, which takes a token once authentication is on.
+    // Skip member discovery, which requires a token once authentication is enabled.
     const client = await connect(endpoints, { session: false, followLeader: false });
     try {
       while (!this.#stopping.signal.aborted) {

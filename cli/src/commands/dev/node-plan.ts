@@ -16,7 +16,7 @@ export interface NodePlan {
   readonly name: string;
   /** The endpoint for clients. */
   readonly endpoint: string;
-  /** That for clients of etcd, if there is one. */
+  /** The endpoint for etcd clients, if enabled. */
   readonly etcdEndpoint: string | undefined;
   readonly ports: readonly PlannedPort[];
   /** The server's command line. */
@@ -25,7 +25,7 @@ export interface NodePlan {
   readonly logPath: string;
 }
 
-/** What a local cluster looks like. */
+/** The configuration of a local cluster. */
 export interface ClusterPlan {
   readonly dataDir: string;
   /** Whether the nodes keep their data in memory only. */

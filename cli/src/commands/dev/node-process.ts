@@ -6,7 +6,7 @@ import type { NodePlan } from "./node-plan.js";
 export interface NodeExit {
   readonly code: number | null;
   readonly signal: NodeJS.Signals | null;
-  /** Its last log message, for people. */
+  /** The node's last log message, for display. */
   readonly lastWords: string;
 }
 

@@ -6,38 +6,38 @@ import { count } from "../../output/quantity.js";
 import { wholeStore } from "../keys/foreign-names.js";
 
 /**
- * Directories that are looked at in search of shared work, the upper ones first: a second's work on a usual
- * cluster.
+ * The maximum number of directories searched for partitioned work, breadth first. This takes about a second
+ * on a typical cluster.
  */
 const DIRECTORIES_MAX = 1_000;
-/** Direct children of one that are looked at: in larger ones there are data. */
+/** The maximum number of children examined per directory. Larger directories are assumed to hold data. */
 const CHILDREN_MAX = 200;
 /** Requests spent on finding the top-level directories of keys without a leading slash. */
 const TOP_LEVEL_PAGES_MAX = 100;
-/** Directories that are looked at together. */
+/** The number of directories listed concurrently. */
 const AT_ONCE = 16;
 /**
- * Pause before partitions without an owner are looked at again, in milliseconds: some may just be changing
- * hands.
+ * The delay before unowned partitions are checked again, in milliseconds, since a handover may be in
+ * progress.
  */
 const HAND_OVER_MS = 2_000;
-/** The most partitions that workers can share: a larger number is somebody else's value. */
+/** The maximum partition count. A key with a larger count is not a partition assignment. */
 const PARTITIONS_MAX = 10_000;
-/** Partitions that a finding names. */
+/** The maximum number of partitions listed in a finding. */
 const NAMED_MAX = 10;
 
 const listOptions = { keysOnly: true, limit: CHILDREN_MAX, consistency: "serializable" } as const;
 
 type Reader = Pick<Quorate, "get" | "list">;
 
-/** Work that workers share, below `root`, as `partitions` of the SDK stores it. */
+/** A set of partitions that the SDK's `partitions` recipe stores below `root`. */
 interface SharedWork {
   readonly root: string;
   readonly partitions: number;
   readonly workers: number;
 }
 
-/** Partitions of shared work that nobody owns. Empty where the caller may not read. */
+/** Reports partitions that have no owner. Returns nothing if the caller lacks read permission. */
 export async function workFindings(client: Reader): Promise<Finding[]> {
   try {
     const idle = await unowned(client, await sharedWork(client));
@@ -124,7 +124,7 @@ async function partitionsOf(client: Reader, path: string): Promise<number> {
   return partitions <= PARTITIONS_MAX ? partitions : 0;
 }
 
-/** The partitions without an owner, of each work that has some. */
+/** Returns the unowned partitions of each partition set that has any. */
 async function unowned(
   client: Reader,
   works: readonly SharedWork[],
@@ -138,7 +138,7 @@ async function unowned(
   return idle;
 }
 
-/** The partitions below a path whose lock somebody holds. */
+/** The partitions below a path whose locks are held. */
 async function ownedOf(client: Reader, path: string): Promise<Set<number>> {
   const owned = new Set<number>();
   let after: string | undefined;

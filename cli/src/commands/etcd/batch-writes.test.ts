@@ -19,7 +19,7 @@ function limitedTo(bytesMax: number, written: string[]) {
   };
 }
 
-it("leaves room for framing in a batch", () => {
+it("reserves space for framing in a batch", () => {
   // 120 of these have 1,572,000 bytes of keys and values, just below etcd's default limit.
   const changes = Array.from({ length: 130 }, (_, at) => change(`/docs/${1_000 + at}`, 13_090));
   expect(changeBatches(changes, 2).map(({ length }) => length)).toEqual([119, 11]);

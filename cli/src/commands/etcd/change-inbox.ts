@@ -1,7 +1,7 @@
 import { bytesOf } from "./change-batches.js";
 import type { EtcdChange, EtcdChanges } from "./etcd-watch.js";
 
-/** Changes, and their bytes, that may wait to be taken before no more are read from the watch. */
+/** The maximum number and size of buffered changes. Reading from the watch pauses at either limit. */
 const WAITING_MAX = 100_000;
 const WAITING_BYTES_MAX = 268_435_456;
 
@@ -36,7 +36,7 @@ export class ChangeInbox<Watch extends AsyncIterable<EtcdChanges>> {
     return this.#received.find(({ changes }) => changes.length > 0)?.changes[0];
   }
 
-  /** Resolves when there is something to take, or after this many milliseconds. */
+  /** Resolves when changes are available, or after `waitMs`. */
   async any(waitMs: number, signal?: AbortSignal): Promise<void> {
     if (this.#received.length > 0 || this.#failure !== undefined || signal?.aborted === true) return;
     await new Promise<void>((resolve) => {

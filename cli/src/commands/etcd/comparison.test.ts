@@ -20,11 +20,11 @@ it.each([
   [{ version: 1 }, "version 1 instead of 5"],
   [{ lease: 0 }, "no lease"],
   [{ exactLease: "9223372036854775806" }, "lease 9223372036854775806 instead of 9223372036854775807"],
-] as const)("finds the difference of %o", (changed, difference) => {
+] as const)("detects that a copied key differs in %o", (changed, difference) => {
   expect(differenceOf({ ...copy, ...changed }, original, true)).toBe(difference);
 });
 
-it("compares only the value, and whether there is a lease, of a key that was written anew", () => {
+it("compares only the value and the presence of a lease for a rewritten key", () => {
   expect(
     differenceOf({ value, createRevision: 90, modRevision: 90, version: 1, lease: 4 }, original, false),
   ).toBeUndefined();

@@ -8,11 +8,11 @@ import { isMirrorKey, mirrorKeys } from "./mirror-side.js";
 /** Keys in which two stores differ. */
 export interface Differing {
   count: number;
-  /** The names of the first of them, with what differs. */
+  /** The first few of these keys, each with its difference. */
   readonly examples: string[];
 }
 
-/** What two stores have in common, and what not. */
+/** The result of comparing two stores. */
 export interface Comparison {
   /** Keys that are equal in both. */
   same: number;
@@ -32,7 +32,7 @@ export interface ComparisonScope {
   readonly isPreserved: boolean;
 }
 
-/** Differences that a message names. */
+/** The maximum number of differences listed in a message. */
 export const EXAMPLES_MAX = 5;
 
 /**
@@ -56,7 +56,7 @@ export async function compareWithEtcd(
   };
   const here = keysHere(client, path);
   let own = await here.next();
-  // Both come in the order of their bytes.
+  // Both stores return keys in byte order.
   for await (const original of keysOf(etcd, path, revision)) {
     const { key } = original;
     for (; own.done !== true && Buffer.compare(own.value.key, key) < 0; own = await here.next())

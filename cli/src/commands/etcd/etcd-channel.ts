@@ -22,7 +22,7 @@ export function clientOf(endpoint: string, tls: EtcdAccess["tls"]): Client {
   return new Client(endpoint, secured, { ...options, "grpc.ssl_target_name_override": name });
 }
 
-/** Why a connection failed, without what grpc-js puts around it. */
+/** Extracts the cause of a connection failure from a grpc-js error message. */
 export function reasonIn(details: string): string {
   return details
     .replace(/^No connection established\. Last error: (?:Error: )?/, "")

@@ -24,18 +24,18 @@ const { leaseGrant, leaseKeepAlive, leaseLeases, leaseRevoke, leaseTimeToLive } 
 const { watch } = etcdServiceDefinition(Watch);
 
 /**
- * Bytes that a page should have, and entries that it may have. The first one is small, since their size is
- * unknown.
+ * The target size of a page in bytes, and its entry limits. The first page is small, since entry sizes are
+ * not yet known.
  */
 const PAGE_BYTES = 2_097_152;
 const PAGE_ENTRIES_MAX = 1_000;
 const FIRST_PAGE_ENTRIES = 16;
 
-/** Some keys in their order, and the revision that they were read at. */
+/** A page of sorted keys, and the revision at which they were read. */
 export interface Page {
   readonly entries: readonly KeyValue[];
   readonly revision: number;
-  /** Whether others follow. */
+  /** Whether more keys follow. */
   readonly more: boolean;
 }
 
@@ -48,7 +48,7 @@ export interface EtcdLease {
 
 export type WatchStream = ClientDuplexStream<WatchRequest, WatchResponse>;
 
-/** The requests to a cluster of etcd. */
+/** A client for an etcd cluster. */
 export class EtcdClient implements Disposable {
   readonly connection: EtcdConnection;
   /** Identifies the cluster, once {@link revision} was called. */
