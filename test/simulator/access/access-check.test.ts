@@ -21,7 +21,7 @@ const SESSION = "/quorate.v1.SessionService/Connect";
 const WATCH = "/quorate.v1.WatchService/Watch";
 const GET = "/quorate.v1.KVService/Get";
 
-/** A server at which anna may read and watch "/a", and nobody else anything. */
+/** A server on which the only permission is anna's, to read and watch "/a". */
 class Server {
   readonly process = new Process("n1", new Random(1), 0, () => undefined);
   revision = 0;
@@ -53,7 +53,7 @@ class Server {
     this.change(authKey("role", "some"), authValue<"role">({ administrator: false, rules }));
   }
 
-  /** Time goes on, and somebody looks from time to time. */
+  /** Advances time, and runs the periodic check along the way. */
   pass(ms: number): void {
     for (let left = ms; left > 0; left -= 250) {
       this.nowMs += 250;
@@ -110,8 +110,8 @@ beforeEach(() => {
   server.pass(2_000);
 });
 
-describe("an answer", () => {
-  it("is for who had the right at its revision", () => {
+describe("AUTH for responses", () => {
+  it("accepts a response to a user who had permission at its revision", () => {
     server.reads("/a/b");
     const { revision } = server;
     server.allow();
@@ -120,13 +120,13 @@ describe("an answer", () => {
     expect(() => server.answersRead()).toThrow("AUTH: n1 lets anna get without the right at revision");
   });
 
-  it("is for nobody else", () => {
+  it("reports a response to a user without permission", () => {
     server.asked(GET, create(GetRequestSchema, { path: "/a" }), "");
     const response = create(GetResponseSchema, { revision: BigInt(server.revision) });
     expect(() => server.answers(GET, response)).toThrow("AUTH: n1 lets nobody get");
   });
 
-  it("may reject a retry because its first attempt had no permission", () => {
+  it("accepts the denial of a retry whose first attempt had no permission", () => {
     server.allow();
     server.reads("/a/b");
     server.refusesRead(ErrorCode.NO_QUORUM);
@@ -137,7 +137,7 @@ describe("an answer", () => {
     expect(() => server.refusesRead()).toThrow("AUTH: n1 refuses anna");
   });
 
-  it("is not refused to who had the right all the time", () => {
+  it("reports a denial when the user had permission throughout the request", () => {
     server.reads("/b");
     server.refusesRead();
     server.reads("/a");
@@ -150,13 +150,13 @@ describe("an answer", () => {
   });
 });
 
-describe("a watch", () => {
-  it("does not begin without the right", () => {
+describe("AUTH for watches", () => {
+  it("reports a watch that starts without permission", () => {
     server.watches("/b");
     expect(() => server.tells("created")).toThrow("a watch of /b at n1 begins, and anna has no right to it");
   });
 
-  it("ends within a second after its right", () => {
+  it("requires a watch to end within a second of losing its permission", () => {
     server.watches("/a");
     server.tells("created");
     server.pass(5_000);
@@ -168,7 +168,7 @@ describe("a watch", () => {
     server.pass(5_000);
   });
 
-  it("may go on where its server stands still, until it does not any more", () => {
+  it("lets a watch outlive its permission only while its server is blocked", () => {
     server.watches("/a");
     server.process.blockedUntilMs = server.nowMs + 5_000;
     server.allow();
@@ -177,7 +177,7 @@ describe("a watch", () => {
   });
 });
 
-it("a call ends within a second after its token, wherever authentication is on", () => {
+it("requires a call to end within a second of its token's removal when authentication is on", () => {
   server.reads("/a");
   server.answersRead();
   server.change(authKey("token", hash("secret")), undefined);

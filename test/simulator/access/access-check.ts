@@ -20,12 +20,12 @@ const WATCH = "/quorate.v1.WatchService/Watch";
 const UNARY = "/quorate.v1.KVService/";
 
 /**
- * Milliseconds of true time that a session or watch may outlive its user, token or right on a server that
- * knows they are gone, as docs/security.md promises.
+ * Milliseconds of true time that a session or watch may outlive its user, token or permission, once the
+ * server has applied the removal. docs/security.md guarantees this limit.
  */
 const ENDS_MS = 1_000;
 
-/** An unanswered operation. */
+/** An operation that awaits its response. */
 interface Pending {
   readonly asked: Asked;
   /** The newest revision of the server when it received the operation. */
@@ -45,8 +45,8 @@ interface OpenCall {
   /** SHA-256 of the token sent with the call; undefined for none. */
   readonly token: string | undefined;
   /**
-   * Whether refusals can be checked. Not on a call accepted while authentication was off, which counts as
-   * anonymous whatever its token, nor on a resumed session, which repeats earlier refusals.
+   * Whether denials can be checked. False for a call accepted while authentication was off, which is
+   * anonymous regardless of its token, and for a resumed session, which replays earlier denials.
    */
   freshRefusals: boolean;
   readonly pending: Map<bigint, Pending>;
@@ -54,21 +54,24 @@ interface OpenCall {
 }
 
 /**
- * AUTH, checked on the requests and answers of servers while authentication is on:
+ * AUTH, checked on the requests and responses of servers while authentication is on:
  *
- * - An operation that is answered was requested by a user with all the rights it needs, as of the revision of
- *   a read, or the one before that of a change.
- * - No operation is refused for lack of a right that its user had all the time.
- * - A server that knows that a token, user or right is gone ends the sessions and watches that depend on it
- *   within a second, and does not send them any later change.
+ * - An operation succeeds only if its user has all required permissions, at the revision of a read or the
+ *   revision before a write.
+ * - No operation is denied if its user had permission throughout.
+ * - Once a server has applied the removal of a token, user or permission, it ends the dependent sessions and
+ *   watches within a second, and sends them no later change.
  */
 export class AccessCheck {
   readonly #book: RightsBook;
   readonly #nodes: NodeRights;
   readonly #calls = new Map<object, OpenCall>();
-  /** When a server's process was last seen blocked: whatever it ends in its next turn is not late. */
+  /**
+   * When each server process was last seen blocked. A call that it ends right after resuming does not count
+   * as late.
+   */
   readonly #stoodStillMs = new WeakMap<Process, number>();
-  /** Operations allowed, operations refused for lack of a right, and watches ended for that reason. */
+  /** Counts of allowed operations, denied operations, and watches cancelled for lack of permission. */
   allowed = 0;
   denied = 0;
   revoked = 0;
@@ -128,7 +131,7 @@ export class AccessCheck {
     };
   }
 
-  /** A server answers. */
+  /** Checks a response that a server sends. */
   answered(path: string, message: unknown, call: object, nowMs: number): void {
     const open = this.#calls.get(call);
     if (open === undefined) return;
@@ -155,7 +158,7 @@ export class AccessCheck {
       this.#nodes.now(process, nowMs);
       if (process.blockedUntilMs > nowMs) this.#stoodStillMs.set(process, nowMs);
       if (!process.alive) this.#calls.delete(call);
-      // A unary call is authenticated when it begins, and may wait for its answer for as long as that takes.
+      // A unary call is authenticated only when it starts, however long its response takes.
       else if (!open.pending.has(0n) && this.#isDue(process, openedMs, nowMs)) {
         const states = this.#nodes.since(process, nowMs - ENDS_MS, nowMs);
         if (states.length > 0 && !states.some((state) => isKnown(state, open.token))) {
@@ -185,8 +188,8 @@ export class AccessCheck {
   }
 
   /**
-   * At some time since the latest of these changes, as far as the server knew, the user must have had the
-   * right.
+   * Checks that the user had permission, in the server's state, at some time since the latest of these
+   * changes.
    */
   #checkEvents(open: OpenCall, { need }: OpenWatch, { events }: WatchEvents, nowMs: number): void {
     const changed = Number(events.at(-1)?.entry?.modRevision ?? 0n);
@@ -196,7 +199,7 @@ export class AccessCheck {
     this.#checkRight(open, need, states, `is told of revision ${changed}`);
   }
 
-  /** At some time within the last second, as far as the server knew, the user must have had the right. */
+  /** Checks that the user had permission, in the server's state, at some time within the last second. */
   #checkWatch(open: OpenCall, { need, sinceMs }: OpenWatch, what: string, nowMs: number): void {
     const { process } = open;
     if (!process.alive || !this.#isDue(process, sinceMs, nowMs)) return;
@@ -241,7 +244,7 @@ export class AccessCheck {
     violated("AUTH", message, { needs, ...this.#about(open, [state]) });
   }
 
-  /** At some time since the request the user must have lacked a right. */
+  /** Checks a denial: the user must have lacked a permission at some time since the request. */
   #refused(
     open: OpenCall,
     { revision, asked }: Pending,
@@ -286,14 +289,14 @@ function tokenIn(metadata: Metadata): string | undefined {
     : createHash("sha256").update(String(given).replace("Bearer ", "")).digest("hex");
 }
 
-/** The operation, if it is one on the store; otherwise undefined. */
+/** Returns the operation if it is a key-value operation, and otherwise undefined. */
 function ofStore({ case: name, value }: { readonly case: string | undefined; readonly value?: unknown }) {
   const isOfStore =
     name === "get" || name === "list" || name === "put" || name === "delete" || name === "txn";
   return isOfStore ? ({ case: name, value } as Asked) : undefined;
 }
 
-/** The revision whose rights apply to an answer: that of a read, or the one before a change. */
+/** The revision whose permissions apply to a response: the revision of a read, or the one before a write. */
 function revisionOf(result: OperationResult["result"]): number | undefined {
   switch (result.case) {
     case "get":

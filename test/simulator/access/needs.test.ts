@@ -19,7 +19,7 @@ const role = fc.record({
   rules: fc.array(rule, { maxLength: 4 }),
 });
 
-it("rights mean to the checker what they mean to the servers, though neither knows the other's code", () => {
+it("the checker's independent permission logic agrees with the server's", () => {
   const seen = { allowed: 0, denied: 0 };
   fc.assert(
     fc.property(

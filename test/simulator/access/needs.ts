@@ -1,7 +1,7 @@
 import type { Compare, Fence, TxnOperation, TxnOperationResult, TxnRequest } from "@quorate/proto";
 import type { RightsState, RuleSeen } from "./rights-book.js";
 
-/** A right to a path or, with `recursive`, to a whole subtree. */
+/** A required permission on a path or, with `recursive`, on a whole subtree. */
 export interface Need {
   readonly right: "list" | "read" | "watch" | "write" | "delete";
   readonly path: string;
@@ -11,7 +11,7 @@ export interface Need {
 /** An operation on the store, as encoded in a message. */
 export type Asked = TxnOperation["operation"];
 
-/** All rights that an operation needs, according to docs/security.md. */
+/** All permissions that an operation requires, according to docs/security.md. */
 export function needsOf(asked: Asked): Need[] {
   switch (asked.case) {
     case "get":
@@ -57,7 +57,7 @@ function ofFence(fence: Fence | undefined): Need[] {
   return fence === undefined ? [] : [{ right: "list", path: fence.key, recursive: true }];
 }
 
-/** Whether any of the results is that of a change. */
+/** Whether any of the results comes from a write. */
 export function hasChanged(result: TxnOperationResult["result"]): boolean {
   if (result.case === "put") return true;
   if (result.case === "delete") return result.value.deleted > 0n;
@@ -65,7 +65,8 @@ export function hasChanged(result: TxnOperationResult["result"]): boolean {
 }
 
 /**
- * Whether a user has all of these rights: each must be granted by a single rule, and no part of it denied.
+ * Whether a user has all of these permissions. Each must be granted by a single rule, with no part of it
+ * denied.
  */
 export function mayDo(state: RightsState, user: string, needs: readonly Need[]): boolean {
   const roles = (state.users.get(user)?.roles ?? []).flatMap((role) => state.roles.get(role) ?? []);
@@ -89,14 +90,14 @@ function isAbout({ deny, rights }: RuleSeen, { right }: Need): boolean {
   return (right === "read" && list) || (right === "watch" && (list || read));
 }
 
-/** Whether the rule covers all of what is needed. */
+/** Whether the rule covers all the required keys. */
 function isWhole({ path, recursive }: Need, rule: RuleSeen, user: string): boolean {
   const [wanted, ruled] = [segmentsOf(path), placeOf(rule, user)];
   if (rule.recursive) return beginsWith(wanted, ruled);
   return !recursive && wanted.length === ruled.length && beginsWith(wanted, ruled);
 }
 
-/** Whether the rule covers any part of what is needed. */
+/** Whether the rule covers any of the required keys. */
 function isPart({ path, recursive }: Need, rule: RuleSeen, user: string): boolean {
   const [wanted, ruled] = [segmentsOf(path), placeOf(rule, user)];
   if (wanted.length === ruled.length) return beginsWith(wanted, ruled);

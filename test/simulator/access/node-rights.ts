@@ -1,16 +1,13 @@
 import type { Process } from "../world/process.js";
 import type { RightsBook, RightsState } from "./rights-book.js";
 
-/** The rights as known to a server's process, and since when, in true milliseconds. */
+/** The permissions that a server process has applied, and since when, in true milliseconds. */
 interface Known {
   readonly state: RightsState;
   readonly sinceMs: number;
 }
 
-/**
- * The rights as each server knows them, from the state it has applied. A server that lags behind is judged by
- * what it knows.
- */
+/** The permissions in each server's applied state. A lagging server is checked against its own state. */
 export class NodeRights {
   readonly #book: RightsBook;
   readonly #revisionAt: (process: Process) => number | undefined;
@@ -22,7 +19,7 @@ export class NodeRights {
     this.#revisionAt = revisionAt;
   }
 
-  /** The rights that the server knows now; undefined before its state was first seen. */
+  /** The server's current permissions; undefined until its state has been observed. */
   now(process: Process, nowMs: number): RightsState | undefined {
     const revision = this.#revisionAt(process);
     if (revision === undefined) return undefined;
@@ -33,7 +30,7 @@ export class NodeRights {
     return state;
   }
 
-  /** Every version of the rights that it has known since then, including the current one. */
+  /** Every version of the permissions that the server has had since `sinceMs`, including the current one. */
   since(process: Process, sinceMs: number, nowMs: number): readonly RightsState[] {
     this.now(process, nowMs);
     const known = this.#known.get(process) ?? [];

@@ -26,16 +26,16 @@ export interface RightsState {
 
 const nobody: RightsState = { revision: 0, on: false, users: new Map(), roles: new Map(), tokens: new Map() };
 
-/** Prefix of the keys under which the cluster stores them. */
+/** Key prefix under which the cluster stores users, roles and tokens. */
 const PREFIX = "\0auth/";
 
 /**
- * Every version of the rights in a run, read from the log by the first node to apply it: all access is
- * checked against this.
+ * Every version of the permissions in a run, recorded when the first node applies it. All access is checked
+ * against this history.
  */
 export class RightsBook {
   readonly #states: RightsState[] = [nobody];
-  /** Every user who ever had a token, by its SHA-256. */
+  /** The owner of every token ever issued, keyed by the token's SHA-256. */
   readonly #owners = new Map<string, string>();
   /** Whether authentication was ever on. */
   wasOn = false;
@@ -44,7 +44,7 @@ export class RightsBook {
     return this.#states[this.#states.length - 1] ?? nobody;
   }
 
-  /** The user whose token it is or was; "" for an unknown one. */
+  /** The user to whom the token was issued; "" for an unknown token. */
   ownerOf(token: string): string {
     return this.#owners.get(token) ?? "";
   }
@@ -74,12 +74,12 @@ export class RightsBook {
     this.#states.push({ revision, on, users: tables.user, roles: tables.role, tokens: tables.token });
   }
 
-  /** The rights as of a revision. */
+  /** The permissions at a revision. */
   at(revision: number): RightsState {
     return this.#states[this.#positionAt(revision)] ?? nobody;
   }
 
-  /** Every version of the rights from one revision to another. */
+  /** Every version of the permissions between two revisions. */
   between(from: number, to: number): readonly RightsState[] {
     return this.#states.slice(this.#positionAt(from), this.#positionAt(to) + 1);
   }

@@ -146,7 +146,7 @@ export async function withBundleFolder<Result>(work: (folder: string) => Promise
  */
 export async function bundleSimulation(folder: string, mutation?: Mutation): Promise<string> {
   const bundle = await rolldown({
-    // Makes the file paths in the bundle, and so its name, independent of where it is built.
+    // Makes the file paths in the bundle, and so its hash, independent of the build directory.
     cwd: root,
     input: inSimulator("run/worker.ts"),
     platform: "node",
@@ -161,15 +161,13 @@ export async function bundleSimulation(folder: string, mutation?: Mutation): Pro
     treeshake: false,
   });
   const file = join(folder, `${mutation?.name ?? "simulation"}.mjs`);
-  // Changing a comment must not change the name of the code.
+  // Changing a comment must not change the bundle's hash.
   await bundle.write({ file, format: "esm", codeSplitting: false, sourcemap: "inline", comments: false });
   await bundle.close();
   return file;
 }
 
-/**
- * A short name for the code of a bundle: runs of identical code add up, whenever and wherever they were made.
- */
+/** A short hash of a bundle's code. Runs with the same hash can be combined, even across machines. */
 export async function nameOfCode(bundle: string): Promise<string> {
   const text = await readFile(bundle, "utf8");
   const code = text.slice(0, text.lastIndexOf("//# sourceMappingURL="));

@@ -40,16 +40,16 @@ export interface ClientSummary {
   readonly etcdGranted: number;
   /** Waits that ended with FENCED because their entries were deleted. */
   readonly lockWaitsFenced: number;
-  /** How often a client was told, while it worked, that it still owned something. */
+  /** How often a working client received confirmation that it was still the owner. */
   readonly stillOwned: number;
   readonly sharedGranted: number;
-  /** Service instances that were registered again after being lost without having left. */
+  /** Service instances that re-registered after losing their registration unintentionally. */
   readonly instancesRestored: number;
   /** Transactions that began with reads. */
   readonly transactions: number;
   /** How often work on a partition ended. */
   readonly partitionsTaken: number;
-  /** How many deliveries of messages were repetitions. */
+  /** Number of message redeliveries. */
   readonly messagesRedelivered: number;
   readonly jobsBegun: number;
   /** Rounds of barriers whose end a client saw. */
@@ -64,7 +64,7 @@ export interface ClientSummary {
   readonly pathsUndecided: number;
 }
 
-/** What the checks at the end of a run need to know about it: see ObserverOptions. */
+/** The limits used by the checks at the end of a run: see ObserverOptions. */
 export interface ClientBounds {
   readonly partitionStepsMax: number;
   readonly watchServedMsMax: number;
@@ -252,7 +252,7 @@ export class ClientChecks {
     }
   }
 
-  /** The client can no longer receive events or answers. */
+  /** Records that the client can no longer receive events or responses. */
   #outOfReach(client: string): void {
     this.#mutualExclusion.outOfReach(client);
     this.#lockWaits.outOfReach(client);

@@ -14,7 +14,7 @@ function found(run: HandMadeRun, path: string, revision = 0): Answer {
 }
 
 describe("a legal run", () => {
-  it("trips nothing, whatever the outcomes", () => {
+  it("a legal run violates no invariant, however its operations end", () => {
     const run = new HandMadeRun();
     const first = run.invoke(put("/r", "a"));
     const early = run.invoke(get("/r"));
@@ -62,7 +62,7 @@ describe("a legal run", () => {
 });
 
 describe("LIN by revisions", () => {
-  it("trips on a read of what some node had overwritten before", () => {
+  it("reports a read of a value that a node had already overwritten", () => {
     const run = new HandMadeRun();
     const revision = run.put("/r", "a");
     const stale = found(run, "/r");
@@ -71,14 +71,14 @@ describe("LIN by revisions", () => {
     expect(tripped(() => run.client(returned(run.invoke(get("/r")), stale)))).toBe("LIN");
   });
 
-  it("trips on a read that finds nothing where something is", () => {
+  it("reports a read that misses an existing key", () => {
     const run = new HandMadeRun();
     run.put("/r", "a");
     const nothing: Answer = { f: "get", entry: undefined, revision: undefined };
     expect(tripped(() => run.client(returned(run.invoke(get("/r")), nothing)))).toBe("LIN");
   });
 
-  it("trips on a read of what was never written", () => {
+  it("reports a read of a value that was never written", () => {
     const run = new HandMadeRun();
     run.put("/r", "a");
     const entry = run.see("/r");
@@ -87,7 +87,7 @@ describe("LIN by revisions", () => {
     expect(tripped(() => run.client(returned(run.invoke(get("/r")), other)))).toBe("LIN");
   });
 
-  it("trips on a serializable read below the revision asked for, and not on an old one otherwise", () => {
+  it("reports a stale serializable read only if it is below the requested revision", () => {
     const read = (minRevision: number): Call => ({
       f: "get",
       path: "/r",
@@ -102,7 +102,7 @@ describe("LIN by revisions", () => {
     expect(tripped(() => run.client(returned(run.invoke(read(2)), old)))).toBe("LIN");
   });
 
-  it("trips on a list that is stale, lacks a child, or has one that was not there", () => {
+  it("reports a list that is stale, omits a child, or includes a nonexistent one", () => {
     const list = (minRevision?: number): Call => {
       const serializable = minRevision === undefined ? undefined : { minRevision };
       return { f: "list", path: "/d", serializable };
@@ -125,7 +125,7 @@ describe("LIN by revisions", () => {
     expect(listed(list(2), ["/d/b", "/d/a"], 2)).toBe("LIN");
   });
 
-  it("trips when two operations are told one revision, or one of before its invocation", () => {
+  it("reports a write whose revision is shared with another write or precedes its invocation", () => {
     const run = new HandMadeRun();
     const [first, second] = [run.invoke(put("/r", "a")), run.invoke(put("/r", "a"))];
     const revision = run.put("/r", "a");
@@ -136,7 +136,7 @@ describe("LIN by revisions", () => {
     expect(tripped(() => other.client(returned(other.invoke(put("/r", "a")), wrote(1))))).toBe("LIN");
   });
 
-  it("trips when a compare-and-swap ends as it must not", () => {
+  it("reports a compare-and-swap with the wrong outcome", () => {
     const run = new HandMadeRun();
     run.put("/r", "a");
     const vain: Answer = { f: "cas", revision: 1, swapped: false };
@@ -148,7 +148,7 @@ describe("LIN by revisions", () => {
     expect(tripped(() => other.client(returned(operation, swapped)))).toBe("LIN");
   });
 
-  it("trips when an append loses another, or a transaction reads an old state", () => {
+  it("reports a lost append, and a transaction that reads stale state", () => {
     const run = new HandMadeRun();
     run.put("/s", "1;");
     const lossy = run.invoke(append("/s", "2;"));
@@ -170,15 +170,15 @@ describe("LIN by revisions", () => {
   });
 });
 
-describe("DUR, of answers", () => {
-  it("trips when an acknowledged write is not in the history", () => {
+describe("DUR for responses", () => {
+  it("reports an acknowledged write that is missing from the history", () => {
     const run = new HandMadeRun();
     expect(tripped(() => run.client(returned(run.invoke(put("/r", "a")), wrote(1))))).toBe("DUR");
   });
 });
 
 describe("written values", () => {
-  it("trip LIN when an operation that failed for certain took effect", () => {
+  it("reports LIN when an operation that definitely failed took effect", () => {
     for (const [call, text] of [
       [put("/r", "a"), "a"],
       [append("/s", "9;"), "1;9;"],
@@ -190,7 +190,7 @@ describe("written values", () => {
     }
   });
 
-  it("trip EO when a value or a tag is there twice", () => {
+  it("reports EO when a value or tag is written twice", () => {
     const run = new HandMadeRun();
     run.client({ kind: "unknown", operation: run.invoke(put("/r", "a")), code: "OUTCOME_UNKNOWN" });
     for (const text of ["a", "b", "a"]) run.put("/r", text);
@@ -204,14 +204,14 @@ describe("written values", () => {
 
 describe("LIN by search", () => {
   // The reference history is made to agree with what the clients saw, so that only the search can object.
-  it("trips on registers and strings that no order explains", () => {
+  it("reports register and string histories that are not linearizable", () => {
     const run = new HandMadeRun();
     const later = run.invoke(put("/r", "b"));
     run.put("/r", "a");
     const early = run.invoke({ f: "get", path: "/r", serializable: undefined, revision: 0 });
     run.client(returned(early, found(run, "/r")));
     run.client(returned(later, wrote(run.put("/r", "b"))));
-    // Nobody is known to have written "a".
+    // No recorded operation wrote "a".
     expect(tripped(() => run.finish())).toBe("LIN");
     const other = new HandMadeRun();
     const appended = other.invoke(append("/s", "1;"));

@@ -3,7 +3,7 @@ import { HandMadeRun, tripped } from "../invariants/hand-made-run.test-support.j
 
 const [left, right] = ["/c/left", "/c/right"];
 
-it("COPY trips for a publication that replaces what its publisher had not seen", () => {
+it("reports COPY when a publish overwrites a version that the publisher had not seen", () => {
   const run = new HandMadeRun();
   const seen = run.put(left, "1");
   const unseen = run.put(left, "2");
@@ -13,14 +13,14 @@ it("COPY trips for a publication that replaces what its publisher had not seen",
   expect(tripped(() => run.client({ ...published, ifRevision: seen }))).toBe("COPY");
 });
 
-it("COPY trips for a publication that is stored otherwise", () => {
+it("reports COPY when the stored document differs from the published one", () => {
   const run = new HandMadeRun();
   const revision = run.put(right, "3");
   const published = { kind: "configPublished", copy: 1, revision, ifRevision: 0 } as const;
   expect(tripped(() => run.client({ ...published, documents: { right: 4 } }))).toBe("COPY");
 });
 
-it("COPY trips for a cache that shows another state than that of its revision, or an earlier one than it told", () => {
+it("reports COPY when a cache differs from the state at its revision, or is behind the revision it announced", () => {
   const run = new HandMadeRun();
   const revision = run.put("/r/a", "1");
   const entries = [run.see("/r/a")].filter((entry) => entry !== undefined);

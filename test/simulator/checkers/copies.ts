@@ -12,12 +12,12 @@ type ConfigPublished = Extract<ClientEvent, { kind: "configPublished" }>;
 /**
  * COPY, for local copies of a subtree:
  *
- * - Whenever its owner reads it, a cache equals the subtree at the cache's revision: no entry is missing or
- *   left over, and no transaction is split.
- * - The documents of a configuration are those of its revision, and valid.
- * - What is published replaces only what its publisher had seen, and is stored as published.
- * - A cache that is told to have reached a revision shows it.
- * - The revision of neither ever decreases.
+ * - Whenever it is read, a cache equals the subtree at the cache's revision: no entry is missing or left
+ *   over, and no transaction is split.
+ * - The documents of a configuration are valid and match its revision.
+ * - A publish overwrites only versions that the publisher had seen, and is stored unchanged.
+ * - A cache that reports having reached a revision reflects that revision.
+ * - The revision of a cache or configuration never decreases.
  * - At the end of a settled run, a cache has every change.
  */
 export class Copies {
@@ -94,7 +94,7 @@ export class Copies {
     for (const [copy, seen] of this.#seen) if (seen.client === client) this.#seen.delete(copy);
   }
 
-  /** At the end of the run, with all faults healed. */
+  /** Checks that every cache is up to date. Called at the end of the run, with all faults healed. */
   checkComplete(): void {
     for (const seen of this.#seen.values()) {
       if (seen.kind === "cacheSeen") this.#checkWhole(seen, this.#history.revision);

@@ -16,14 +16,14 @@ describe("CODE", () => {
     ["another call", (run, code) => run.client({ kind: "callFailed", what: "session", code })],
   ];
 
-  it.each(told)("trips on a defect, or what nobody provoked, told by %s", (_, tell) => {
+  it.each(told)("reports an internal or unexpected error code from %s", (_, tell) => {
     for (const code of ["INTERNAL", "INVALID_ARGUMENT", "TOO_LARGE", "SEQUENCE_FORGOTTEN", "UNHEARD_OF"]) {
       expect(tripped(() => tell(new HandMadeRun(), code))).toBe("CODE");
     }
     expect(tripped(() => tell(new HandMadeRun(), "NO_QUORUM"))).toBeUndefined();
   });
 
-  it("leaves a watch alone that its client ended", () => {
+  it("accepts a watch that its own client cancelled", () => {
     const run = new HandMadeRun();
     expect(tripped(() => run.client({ kind: "watchEnded", watch: 1, code: undefined }))).toBeUndefined();
   });

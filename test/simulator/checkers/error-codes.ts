@@ -22,7 +22,7 @@ const expected: ReadonlySet<string> = new Set<QuorateErrorCode>([
   "SPACE_EXCEEDED",
   "SESSION_FULL",
   "COMPARE_FAILED",
-  // For a configuration that somebody edited by hand.
+  // Occurs when a configuration's keys are edited directly.
   "INVALID_DOCUMENT",
   "CLOSED",
 ]);
@@ -31,8 +31,8 @@ const expected: ReadonlySet<string> = new Set<QuorateErrorCode>([
 const ofUsers: ReadonlySet<string> = new Set<QuorateErrorCode>(["PERMISSION_DENIED", "UNAUTHENTICATED"]);
 
 /**
- * CODE: every error that a client gets is documented, and is neither a defect of the service nor the fault of
- * a client that made no mistake. `wasAsked` says whether authentication was ever on.
+ * CODE: every error that a client receives is documented, is not an internal error, and does not blame a
+ * valid request. `wasAsked` says whether authentication was ever on.
  */
 export function checkCode(event: ClientEvent, wasAsked: boolean): void {
   const code = codeOf(event);

@@ -16,18 +16,17 @@ import type { OperationRecord } from "./operation-book.js";
 
 /** Result of a linearizability check that found no violation. */
 export interface LinearizabilitySummary {
-  /** Operations that took part. */
+  /** Number of operations checked. */
   readonly operations: number;
-  /** Paths that they accessed. */
+  /** Number of paths that the operations accessed. */
   readonly paths: number;
   /** Paths on which the search was given up. */
   readonly undecided: readonly string[];
 }
 
 /**
- * LIN by search: whether the operations on each path can be put into a legal order, using only what clients
- * called and were told. It relies neither on revisions nor on the reference history, and so checks those as
- * well.
+ * LIN by search: checks that the operations on each path have a legal order, using only the clients' requests
+ * and responses. It relies on neither revisions nor the reference history, so it cross-checks both.
  */
 export function checkLinearizability(
   records: Iterable<OperationRecord>,

@@ -25,12 +25,12 @@ export class OperationBook {
   readonly #records = new Map<number, OperationRecord>();
   #position = 0;
 
-  /** All of them, in the order of their invocations. */
+  /** All operations, in invocation order. */
   all(): Iterable<OperationRecord> {
     return this.#records.values();
   }
 
-  /** How many operations ended that way. */
+  /** Number of operations with the given outcome. */
   count(kind: Ending["kind"]): number {
     let count = 0;
     for (const { ending } of this.#records.values()) if (ending.kind === kind) count += 1;

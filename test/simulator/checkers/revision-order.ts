@@ -10,25 +10,25 @@ type CallOf<F extends Call["f"]> = Extract<Call, { f: F }>;
 type AnswerOf<F extends Answer["f"]> = Extract<Answer, { f: F }>;
 
 /**
- * LIN by revisions. The history orders all changes, so each answer can be checked at once, without a search:
+ * LIN by revisions. The history orders all changes, so each response can be checked immediately, without a
+ * search:
  *
- * - An acknowledged write is the change at its revision, as requested, and belongs to no other operation.
- * - A read returns the state at its revision, or at one at which the entry that it found was current.
- * - Real time: an operation takes effect after its invocation. So the revision of a write is above, and that
- *   of a read not below, every revision that some node had reached by then. This is stricter than what
- *   clients could ever prove, but the service owes it: a node has only what is committed, and a read index is
- *   taken after the invocation.
+ * - An acknowledged write matches the change at its revision, which belongs to no other operation.
+ * - A read returns the state at its revision, or at a revision at which the returned entry was current.
+ * - An operation takes effect after its invocation. So a write's revision is above, and a read's not below,
+ *   every revision that any node had reached by then. This is stricter than clients could observe, but it
+ *   must hold: nodes apply only committed entries, and a read index is taken after the invocation.
  */
 export class RevisionOrder {
   readonly #history: ReferenceHistory;
-  // By revision: the operation whose change was acknowledged with it.
+  // Maps each revision to the write that was acknowledged with it.
   readonly #claims = new Map<number, number>();
 
   constructor(history: ReferenceHistory) {
     this.#history = history;
   }
 
-  /** An operation has just returned. */
+  /** Checks the response of an operation that has just returned. */
   check(record: OperationRecord, answer: Answer): void {
     const { call } = record;
     switch (call.f) {

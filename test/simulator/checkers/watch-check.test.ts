@@ -4,7 +4,7 @@ import type { WatchEventSeen } from "../observation.js";
 import { WatchRun } from "./watch-run.test-support.js";
 
 describe("a legal watch", () => {
-  it("delivers every change once, from the first revision asked for", () => {
+  it("accepts a watch that delivers every change once, from the requested revision", () => {
     const run = new WatchRun();
     run.open();
     run.deliver(...run.all());
@@ -15,7 +15,7 @@ describe("a legal watch", () => {
     expect(run.observer.summary).toMatchObject({ watches: 2, watchEvents: 7 });
   });
 
-  it("may start anywhere after it was opened, or with the state", () => {
+  it("accepts a watch that starts at any revision after it was opened, or with a snapshot", () => {
     const run = new WatchRun();
     run.open({ fromRevision: undefined });
     run.put("/w/x", "6");
@@ -29,7 +29,7 @@ describe("a legal watch", () => {
     expect(other.finish()).toBeUndefined();
   });
 
-  it("may start in the future, and with an empty state", () => {
+  it("accepts a watch that starts at a future revision, or with an empty snapshot", () => {
     const run = new WatchRun();
     run.open({ fromRevision: 7 });
     run.put("/w/x", "6");
@@ -66,7 +66,7 @@ describe("WATCH", () => {
     ],
     ["an initial entry, unasked", (run, all) => [run.initial("/w/a", 1), ...all]],
   ];
-  it.each(wrong)("trips on %s", (_, events) => {
+  it.each(wrong)("reports a watch violation for %s", (_, events) => {
     const run = new WatchRun();
     run.open();
     expect(
@@ -77,7 +77,7 @@ describe("WATCH", () => {
     ).toBe("WATCH");
   });
 
-  it("trips on revisions of before its start", () => {
+  it("reports events from before the watch's start revision", () => {
     const run = new WatchRun();
     run.open({ fromRevision: 3 });
     expect(tripped(() => run.deliver(run.change("/w/a", 1)))).toBe("WATCH");
@@ -90,7 +90,7 @@ describe("WATCH", () => {
     expect(tripped(() => future.deliver(future.change("/w/x", 6)))).toBe("WATCH");
   });
 
-  it("trips when one from now on leaves out what was applied when it had to be served", () => {
+  it("reports a watch without a start revision that omits changes made after it should have started", () => {
     const end = (run: WatchRun, settledMs: number) => () =>
       run.observer.finish({ healed: run.nodes, healedMs: 0, settledMs, trueMs: run.trueMs });
     for (const delivers of [false, true]) {
@@ -104,13 +104,13 @@ describe("WATCH", () => {
       run.put("/w/x", "7");
       run.put("/w/x", "8");
       if (delivers) run.deliver(run.change("/w/x", 8));
-      // Had it settled later, it might have been served later.
+      // If the cluster had settled later, the watch could legally have started later.
       expect(tripped(end(run, settledMs + 500))).toBeUndefined();
       expect(tripped(end(run, settledMs))).toBe("WATCH");
     }
   });
 
-  it("asks nothing more of one whose client cannot be reached, and everything of before", () => {
+  it("requires a watch to be complete only up to when its client became unreachable", () => {
     for (const kind of ["killed", "stranded"] as const) {
       const run = new WatchRun();
       run.open();
@@ -123,7 +123,7 @@ describe("WATCH", () => {
     }
   });
 
-  it("trips on a revision in parts, unless the client takes its time", () => {
+  it("reports a revision delivered in parts, unless the client is a slow reader", () => {
     for (const eager of [true, false]) {
       const run = new WatchRun();
       run.open({ eager });
@@ -134,7 +134,7 @@ describe("WATCH", () => {
     }
   });
 
-  it("trips on a wrong or missing entry before the change", () => {
+  it("reports an event whose previous entry is wrong or missing", () => {
     for (const revision of [undefined, 2]) {
       const run = new WatchRun();
       run.open({ path: "/w/a", recursive: false, fromRevision: 3, previous: true });
@@ -143,7 +143,7 @@ describe("WATCH", () => {
     }
   });
 
-  it("trips on a state that is incomplete, old, or followed by a gap", () => {
+  it("reports an initial snapshot that is incomplete, stale, or followed by a gap", () => {
     const initial = { fromRevision: undefined, initial: true };
     const incomplete = new WatchRun();
     incomplete.open(initial);
@@ -160,7 +160,7 @@ describe("WATCH", () => {
     expect(tripped(() => gap.deliver(gap.change("/w/y", 7)))).toBe("WATCH");
   });
 
-  it("trips when it ends as compacted and its next revision is not, and not when it is", () => {
+  it("reports a watch that fails as compacted only if its next revision still exists", () => {
     const run = new WatchRun();
     run.open();
     run.run(command({ kind: "compact", revision: 4 }));
@@ -172,8 +172,8 @@ describe("WATCH", () => {
   });
 });
 
-describe("WATCH, of a watch with a filter,", () => {
-  it("asks for the changes of its kinds, and no others", () => {
+describe("WATCH with a filter", () => {
+  it("requires a filtered watch to deliver exactly the requested event kinds", () => {
     for (const [kind, missing] of [
       ["put", 3],
       ["delete", 5],
@@ -202,7 +202,7 @@ describe("WATCH, of a watch with a filter,", () => {
     }
   });
 
-  it("asks for initial entries only with puts, which they are", () => {
+  it("requires initial entries only if the filter includes puts", () => {
     const initial = { fromRevision: undefined, initial: true };
     for (const [kind, expected] of [
       ["put", undefined],
@@ -224,38 +224,41 @@ describe("WATCH, of a watch with a filter,", () => {
   });
 });
 
-describe("WATCH, of marks and bookmarks,", () => {
+describe("WATCH for progress marks and bookmarks", () => {
   const told = (kind: "watchProgress" | "watchBookmark", revision: number) =>
     ({ kind, watch: 1, revision }) as const;
 
-  it.each(["watchProgress", "watchBookmark"] as const)("%s: is of what was delivered", (kind) => {
-    const run = new WatchRun();
-    run.open();
-    const all = run.all();
-    run.deliver(...all.slice(0, 4));
-    run.client(told(kind, 3));
-    run.client(told(kind, 4));
-    run.deliver(...all.slice(4));
-    run.client(told(kind, 5));
-    expect(run.finish()).toBeUndefined();
-    const cases: readonly [string, number, number][] = [
-      ["is ahead", 4, 5],
-      ["is of a revision in parts", 2, 2],
-      ["falls back", 4, 2],
-      ["has not happened", 5, 6],
-    ];
-    for (const [what, delivered, revision] of cases) {
-      const wrong = new WatchRun();
-      wrong.open();
-      wrong.deliver(...wrong.all().slice(0, delivered));
-      expect(
-        tripped(() => wrong.client(told(kind, revision))),
-        what,
-      ).toBe("WATCH");
-    }
-  });
+  it.each(["watchProgress", "watchBookmark"] as const)(
+    "%s: the revision must match the delivered events",
+    (kind) => {
+      const run = new WatchRun();
+      run.open();
+      const all = run.all();
+      run.deliver(...all.slice(0, 4));
+      run.client(told(kind, 3));
+      run.client(told(kind, 4));
+      run.deliver(...all.slice(4));
+      run.client(told(kind, 5));
+      expect(run.finish()).toBeUndefined();
+      const cases: readonly [string, number, number][] = [
+        ["is ahead", 4, 5],
+        ["is of a revision in parts", 2, 2],
+        ["falls back", 4, 2],
+        ["has not happened", 5, 6],
+      ];
+      for (const [what, delivered, revision] of cases) {
+        const wrong = new WatchRun();
+        wrong.open();
+        wrong.deliver(...wrong.all().slice(0, delivered));
+        expect(
+          tripped(() => wrong.client(told(kind, revision))),
+          what,
+        ).toBe("WATCH");
+      }
+    },
+  );
 
-  it("a bookmark may be before a revision that was taken in part; a mark may not", () => {
+  it("a bookmark may precede a partly consumed revision, but a progress mark may not", () => {
     for (const [kind, expected] of [
       ["watchBookmark", undefined],
       ["watchProgress", "WATCH"],
@@ -271,7 +274,7 @@ describe("WATCH, of marks and bookmarks,", () => {
     expect(tripped(() => run.client({ kind: "watchBookmark", watch: 1, revision: undefined }))).toBe("WATCH");
   });
 
-  it("a mark does not regress, and says where a watch from now on started", () => {
+  it("a progress mark never decreases, and fixes the start of a watch without a start revision", () => {
     const run = new WatchRun();
     run.open({ fromRevision: undefined });
     run.put("/other", "6");

@@ -15,7 +15,7 @@ interface Changes {
 
 /** The state of a watch. */
 type Stage =
-  /** Nothing delivered so far shows where it starts. */
+  /** The start revision cannot be inferred yet from the delivered events. */
   | { readonly kind: "starting" }
   /** The entries of the snapshot at this revision are being delivered. */
   | { readonly kind: "initial"; readonly revision: number; readonly paths: Set<string> }
@@ -39,10 +39,10 @@ export class WatchCheck {
   readonly #watched: Watched;
   readonly #history: ReferenceHistory;
   readonly #relist: RelistCheck;
-  /** The highest revision of any node when it was opened: it cannot start earlier. */
+  /** The highest revision of any node when the watch was opened: it cannot start earlier. */
   readonly #openedRevision: number;
   #stage: Stage;
-  /** Whether it has been served the history from its start on. */
+  /** Whether the watch has received history from its start revision. */
   #served = false;
   /** The first revision delivered by a watch whose start is unknown. */
   #firstRevision: number | undefined;
@@ -54,12 +54,12 @@ export class WatchCheck {
     this.#relist = new RelistCheck(this.#watched);
     this.#openedRevision = history.revision;
     const { fromRevision } = opened;
-    // One that starts in the future is positioned at the end of history; its revisions are checked against
-    // its start.
+    // A watch with a future start revision is positioned at the end of history. Its events are checked
+    // against that start revision.
     this.#stage = fromRevision === undefined ? { kind: "starting" } : this.#after(fromRevision - 1);
   }
 
-  /** The client that opened it. */
+  /** The client that opened the watch. */
   get client(): string {
     return this.#watched.opened.client;
   }
@@ -72,7 +72,7 @@ export class WatchCheck {
     }
   }
 
-  /** The client was told that everything up to a revision was delivered. */
+  /** Checks a progress mark, which claims that all changes up to a revision were delivered. */
   progressed(revision: number): void {
     const stage = this.#started(revision, `marked revision ${revision}`);
     if (revision < stage.reached || revision > this.#history.revision) {
@@ -82,7 +82,7 @@ export class WatchCheck {
     this.#served = true;
   }
 
-  /** From where another watch would continue. */
+  /** Checks a bookmark: the revision from which a new watch would resume. */
   bookmarked(revision: number | undefined): void {
     if (revision === undefined) {
       if (this.#stage.kind === "changes") this.#watched.wrong("has no bookmark, and was delivered changes");
@@ -104,7 +104,7 @@ export class WatchCheck {
     if (revision >= stage.reached && !isBeforeRelist) this.#passed(stage, revision, what);
   }
 
-  /** It ended with an error of this code, or was ended by its client. */
+  /** Records that the watch failed with this error code, or was cancelled by its client. */
   ended(code: string | undefined): void {
     if (code !== "COMPACTED") return;
     if (this.#watched.opened.relist) this.#watched.wrong("ended as compacted, and was to relist");
@@ -136,9 +136,8 @@ export class WatchCheck {
   }
 
   /**
-   * For a watch "from now on" nobody can say which changes preceded its start. But it must have started once
-   * a settled cluster has had time to serve it: no later change may be missing before the first revision that
-   * it delivered.
+   * The exact start of a watch without a start revision is unknown. But the watch must have started once a
+   * settled cluster has had time to serve it, so no change may be missing between then and its first event.
    */
   #checkStart(firstRevision: number, settledMs: number, servedMsMax: number): void {
     const servedMs = Math.max(this.#watched.opened.trueMs, settledMs) + servedMsMax;
@@ -186,7 +185,7 @@ export class WatchCheck {
   }
 
   #synthesized(event: WatchEventSeen): void {
-    // If the first event of a watch from now on is part of a relist, its start stays unknown.
+    // If a watch has no start revision and its first event is part of a relist, its start stays unknown.
     if (this.#stage.kind === "initial") this.#stage = this.#started(this.#stage.revision, "relists");
     const base = this.#base;
     this.#relist.delivered(event, base);
@@ -210,7 +209,7 @@ export class WatchCheck {
     this.#stage = { kind: "changes", position: next.position + 1, reached: revision };
   }
 
-  /** Up to which revision everything was delivered. */
+  /** The revision up to which all changes were delivered. */
   get #base(): RelistBase {
     const stage = this.#stage;
     if (stage.kind === "starting") return { revision: this.#openedRevision, knowledge: "unknown" };
@@ -224,9 +223,7 @@ export class WatchCheck {
     return { kind: "changes", position: this.#history.positionOf(reached + 1), reached };
   }
 
-  /**
-   * The position of the watch, which has started; at `upTo`, the latest possible, if its start is unknown.
-   */
+  /** The position of a started watch. If its start is unknown, assumes the latest possible one, `upTo`. */
   #started(upTo: number, what: string): Changes {
     const stage = this.#stage;
     switch (stage.kind) {
@@ -247,7 +244,8 @@ export class WatchCheck {
   }
 
   /**
-   * Everything due up to a revision must have been delivered, as `what` proves, or be covered by a relist.
+   * Checks that every change up to a revision was delivered or covered by a relist. `what` names the event
+   * that implies this.
    */
   #passed(stage: Changes, upTo: number, what: string): Changes {
     const due = this.#watched.nextFrom(stage.position)?.change;

@@ -3,7 +3,9 @@ import { command, tripped } from "../invariants/hand-made-run.test-support.js";
 import type { WatchEventSeen } from "../observation.js";
 import { type Opened, WatchRun } from "./watch-run.test-support.js";
 
-/** As a watch run, and /w/b is deleted at revision 6, /w/d put at 7 and history compacted to `compacted`. */
+/**
+ * Extends WatchRun: /w/b is deleted at revision 6, /w/d is put at 7, and history is compacted to `compacted`.
+ */
 class RelistRun extends WatchRun {
   constructor(options: Partial<Opened> = {}, compacted = 7) {
     super();
@@ -13,7 +15,7 @@ class RelistRun extends WatchRun {
     this.run(command({ kind: "compact", revision: compacted }));
   }
 
-  /** Delivers what was before the gap. */
+  /** Delivers the events before the gap. */
   delivered(count = 4): this {
     this.deliver(...this.past.slice(0, count));
     return this;
@@ -26,7 +28,7 @@ class RelistRun extends WatchRun {
     return { ...this.change("/w/d", 7), kind, path, entry, revision, synthesized: true };
   }
 
-  /** What it missed after revision 3. */
+  /** The events that the watch missed after revision 3. */
   missed(): WatchEventSeen[] {
     return [
       this.synthesized("put", "/w/d"),
@@ -37,7 +39,7 @@ class RelistRun extends WatchRun {
 }
 
 describe("a legal relist", () => {
-  it("delivers the difference, and then every change", () => {
+  it("accepts a relist that delivers the difference, followed by every later change", () => {
     const run = new RelistRun().delivered();
     run.deliver(...run.missed());
     run.client({ kind: "watchBookmark", watch: 1, revision: 3 });
@@ -47,7 +49,7 @@ describe("a legal relist", () => {
     expect(run.finish()).toBeUndefined();
   });
 
-  it("may be overtaken, and then be of a newer revision", () => {
+  it("accepts a relist that continues at a newer revision after another compaction", () => {
     const run = new RelistRun().delivered();
     run.deliver(run.synthesized("put", "/w/d"));
     run.put("/w/d", "8");
@@ -57,7 +59,7 @@ describe("a legal relist", () => {
     expect(run.finish()).toBeUndefined();
   });
 
-  it("delivers what is wanted alone", () => {
+  it("accepts a relist that delivers only the requested event kinds", () => {
     const puts = new RelistRun({ events: ["put"] }).delivered();
     puts.deliver(puts.synthesized("put", "/w/d"));
     expect(puts.finish()).toBeUndefined();
@@ -66,7 +68,7 @@ describe("a legal relist", () => {
     expect(deletes.finish()).toBeUndefined();
   });
 
-  it("may deliver nothing where nothing differs in the end", () => {
+  it("accepts an empty relist when there is no net change", () => {
     const run = new RelistRun({ path: "/w/x", recursive: false });
     run.put("/w/x", "8");
     run.delete("/w/x");
@@ -76,7 +78,7 @@ describe("a legal relist", () => {
     expect(run.finish()).toBeUndefined();
   });
 
-  it("may follow another, whose revision the bookmark is meanwhile", () => {
+  it("accepts consecutive relists while the bookmark stays at the first one's revision", () => {
     const run = new RelistRun().delivered();
     run.deliver(...run.missed());
     run.put("/w/d", "8");
@@ -88,7 +90,7 @@ describe("a legal relist", () => {
     expect(run.finish()).toBeUndefined();
   });
 
-  it("may follow one that delivered nothing", () => {
+  it("accepts a relist that follows an empty relist", () => {
     for (const [revision, expected] of [
       [9, undefined],
       [8, "WATCH"],
@@ -104,14 +106,14 @@ describe("a legal relist", () => {
     }
   });
 
-  it("of a start that nobody knows has a bookmark that says it", () => {
+  it("accepts a bookmark that reveals a watch's unknown start during a relist", () => {
     const run = new RelistRun({ fromRevision: undefined });
     run.deliver(run.synthesized("put", "/w/d"));
     run.client({ kind: "watchBookmark", watch: 1, revision: 6 });
     expect(run.finish()).toBeUndefined();
   });
 
-  it("of a start before history may not know what is gone, unless it was told", () => {
+  it("lets a relist from a compacted start omit deletes, unless the client supplied its keys", () => {
     const start = { fromRevision: 4 };
     for (const knows of [true, false]) {
       const run = new RelistRun(start);
@@ -124,7 +126,7 @@ describe("a legal relist", () => {
   });
 });
 
-describe("WATCH, of a relist,", () => {
+describe("WATCH for relists", () => {
   const wrong: readonly [string, Partial<Opened>, (run: RelistRun) => WatchEventSeen[]][] = [
     ["a missing put", {}, (run) => run.missed().slice(1)],
     ["a missing delete", {}, (run) => run.missed().slice(0, 2)],
@@ -145,7 +147,7 @@ describe("WATCH, of a relist,", () => {
     ["a change of before it", {}, (run) => [...run.missed(), run.change("/w/d", 7)]],
     ["a watch that is not to", { relist: false }, (run) => run.missed()],
   ];
-  it.each(wrong)("trips on %s", (_, options, events) => {
+  it.each(wrong)("reports a relist violation for %s", (_, options, events) => {
     const run = new RelistRun(options);
     const opened = run.past.filter(({ kind }) => options.events?.includes(kind) ?? true).slice(0, 4);
     expect(
@@ -157,7 +159,7 @@ describe("WATCH, of a relist,", () => {
     ).toBe("WATCH");
   });
 
-  it("trips on one that no gap explains", () => {
+  it("reports a relist that no compaction justifies", () => {
     for (const [compacted, expected] of [
       [4, "WATCH"],
       [5, undefined],
@@ -170,7 +172,7 @@ describe("WATCH, of a relist,", () => {
     }
   });
 
-  it("trips on a gap after it, a mark or bookmark of before it, and an end as compacted", () => {
+  it("reports a gap, a stale mark or bookmark, or a compaction error after a relist", () => {
     const relisted = (): RelistRun => {
       const run = new RelistRun().delivered();
       run.deliver(...run.missed());
@@ -198,7 +200,7 @@ describe("WATCH, of a relist,", () => {
     expect(tripped(() => new RelistRun().delivered().client(ended))).toBe("WATCH");
   });
 
-  it("trips when it does not compare with what the client said it holds", () => {
+  it("reports a relist that ignores the keys supplied by the client", () => {
     const told = { fromRevision: 4, knownPaths: ["/w/a"] };
     const missing = new RelistRun(told);
     missing.deliver(missing.synthesized("put", "/w/d"));

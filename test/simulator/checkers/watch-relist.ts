@@ -4,12 +4,12 @@ import type { Watched } from "./watched.js";
 
 /** The state of a watch before a relist. */
 export interface RelistBase {
-  /** Everything up to it was delivered. */
+  /** All changes up to this revision were delivered. */
   readonly revision: number;
   /**
-   * What the relist can be compared with: the keys of that revision (`keys`); the same, if the servers could
-   * still tell them without history (`keys, perhaps`); nothing, since the revision is only a lower bound of
-   * the watch's start (`unknown`).
+   * The baseline of the relist. `keys`: the keys at that revision. `keys, perhaps`: the same, but the servers
+   * may be unable to reconstruct them without history. `unknown`: none, since the revision is only a lower
+   * bound of the watch's start.
    */
   readonly knowledge: "keys" | "keys, perhaps" | "unknown";
 }
@@ -46,7 +46,10 @@ interface Delivery {
  */
 export class RelistCheck {
   readonly #watched: Watched;
-  /** The paths that the client said it holds as of this revision, until a relist was compared with them. */
+  /**
+   * The paths that the client reported holding at this revision. Cleared once a relist has been compared with
+   * them.
+   */
   #said: { readonly paths: ReadonlySet<string>; readonly revision: number } | undefined;
   #begun: Begun | undefined;
 
@@ -106,8 +109,8 @@ export class RelistCheck {
   }
 
   /**
-   * The watch continues after `upTo`: nothing may be missing from the difference between what it delivered
-   * and the state then.
+   * Ends a relist at `upTo`, and checks that it delivered the complete difference to the state at that
+   * revision.
    */
   over(upTo: number, base: RelistBase): void {
     const begun = this.#begun ?? { ...base, at: upTo, delivered: new Map() };

@@ -25,7 +25,7 @@ export class Watched {
     return this.opened.events?.includes(kind) ?? true;
   }
 
-  /** Whether it begins with the existing entries, delivered as puts. */
+  /** Whether the watch begins with the existing entries, delivered as puts. */
   get initial(): boolean {
     return this.opened.initial && this.wants("put");
   }

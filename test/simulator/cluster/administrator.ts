@@ -18,14 +18,14 @@ const CONTESTED_VOTERS_MIN = 2;
  * node may be the leader.
  */
 const MISSED_SHARE = 0.5;
-/** Maximum milliseconds for which it is down. */
+/** Maximum downtime of the member that misses an address change, in milliseconds. */
 const MISSED_MAX_MS = 10_000;
 /** Maximum milliseconds between telling the cluster about a move and restarting the node. */
 const RESTART_MAX_MS = 2_000;
 /** Maximum milliseconds between that restart and a leadership transfer to the node. */
 const LEADS_MAX_MS = 4_000;
 
-/** Decides what administrators do; programs in a process of their own carry it out. */
+/** Chooses administrative actions. Client programs in a separate process execute them. */
 export class Administrator implements Administration {
   readonly #world: World;
   readonly #cluster: SimulatedCluster;
@@ -40,7 +40,7 @@ export class Administrator implements Administration {
   /** Number of moved nodes that are still to be restarted. */
   #restarts = 0;
   #healed = false;
-  /** The only node to ask, if any. */
+  /** If set, requests go only to this node. */
   #asked: SimulatedNode | undefined;
 
   constructor(
@@ -161,7 +161,7 @@ export class Administrator implements Administration {
       promotion: this.#promotion,
       abandoned: () => this.#cluster.nodes.get(name)?.leaving ?? false,
       start: () => {
-        // Outside the administrator's process.
+        // Scheduled so that it runs outside the administrator's process.
         this.#world.after(0, undefined, "boot", () => {
           this.#cluster.boot(this.#cluster.add(name, []));
         });

@@ -45,8 +45,8 @@ const UPGRADE_MAX_MS = 5_000;
 const VERSION_SALT = 7;
 const PLACEMENT_SALT = 8;
 /**
- * Milliseconds after which a supervisor kills a process that was told to stop: twice what a server gives its
- * callers.
+ * Milliseconds after which a supervisor kills a stopping process: twice the server's grace period for open
+ * calls.
  */
 const STOP_MAX_MS = 10_000;
 /** Election timeouts within which a leader confirms a renewal or fails it. */
@@ -129,13 +129,10 @@ export class SimulatedCluster {
 
   readonly #disks = new WeakMap<Process, SimulatedDisk>();
   readonly #owners = new WeakMap<Process, SimulatedNode>();
-  /** Processes that were told to stop, each with what ends it. */
+  /** Processes that are shutting down, each with a function that kills it. */
   readonly #stops = new Map<Process, () => void>();
 
-  /**
-   * No lease expires while the leader is processing a renewal of it, within the time that this takes to
-   * succeed or fail.
-   */
+  /** Checks that no lease expires while the leader is processing its renewal, up to the renewal timeout. */
   #expires(name: string, lease: number, underWayMs: number): void {
     if (underWayMs >= this.#options.electionTimeoutMs * RENEWAL_PATIENCE) return;
     const message = `lease ${lease} is to end at ${name}, which has read a renewal of it ${underWayMs} ms ago`;
@@ -183,7 +180,7 @@ export class SimulatedCluster {
     };
     node.disk.faults = usualDisk(this.#options);
     node.disk.onCrash = () => {
-      // At once: a dead process must not do anything more, whatever its code does with the error.
+      // Kill the process immediately: it must have no further effect, even if its code catches the error.
       this.#world.trace.note(this.#world.nowMs, name, "crashes at a write");
       this.kill(node, random.chance(0.5));
       this.#restartLater(node);
@@ -248,8 +245,8 @@ export class SimulatedCluster {
       return;
     }
     if (isTooNew(error) && isOlder(node) && !this.#hasVote(node)) {
-      // As intended: the cluster does not depend on a node without a vote, and its operator upgrades it as
-      // told.
+      // Expected: the cluster does not depend on a non-voter, and the operator upgrades it as the error
+      // advises.
       this.#upgradeRefused(node, error);
       return;
     }
@@ -262,7 +259,7 @@ export class SimulatedCluster {
     this.#restartLater(node);
   }
 
-  /** Whether any node's newest configuration gives it a vote. */
+  /** Whether the node is a voter in any node's newest configuration. */
   #hasVote({ id }: SimulatedNode): boolean {
     return this.live.some(({ view }) => view?.configuration().voters.includes(id ?? 0));
   }
@@ -273,7 +270,7 @@ export class SimulatedCluster {
    */
   #upgradeRefused(node: SimulatedNode, error: unknown): void {
     this.upgrade(node, this.#random.between(RESTART_MIN_MS, UPGRADE_MAX_MS), () => {
-      // Unless it has been started in the meantime.
+      // Skip the check if the node has restarted in the meantime.
       if (node.process?.alive !== true && this.#hasVote(node)) this.#failed(new Unexpected(node.name, error));
     });
   }
@@ -361,7 +358,7 @@ export class SimulatedCluster {
     for (const over of [...this.#stops.values()]) over();
   }
 
-  /** Restarts nodes that are waiting to join: the members that they were told about may all be gone. */
+  /** Restarts nodes that are waiting to join, because all of their join endpoints may be gone. */
   restartJoining(): void {
     for (const node of this.live) {
       if (node.view !== undefined || node.initialCluster.length > 0) continue;

@@ -8,7 +8,7 @@ import type { Process } from "../world/process.js";
 import { currentProcess, currentWorld } from "../world/world.js";
 import { Knowledge } from "./knowledge.js";
 
-/** What decisions are judged with. */
+/** The dependencies of the checks on servers' automatic decisions. */
 export interface DecisionCourt {
   readonly decisions: Decisions;
   /** Whether a node of the current process's cluster has the data of that member. */
@@ -19,10 +19,10 @@ export interface DecisionCourt {
 
 let court: DecisionCourt | undefined;
 let known = new WeakMap<Process, Knowledge>();
-/** The part of a leader that is deciding, while it does. */
+/** The leader component that is currently making a decision, if any. */
 let decider: "autopilot" | "shortage" | undefined;
 
-/** From now on, judges what servers decide by themselves. */
+/** Starts checking the decisions that servers make automatically. */
 export function judgeDecisions(by: DecisionCourt): void {
   court = by;
   known = new WeakMap();
@@ -64,13 +64,13 @@ LowSpaceHandOver.prototype.tick = deciding("shortage", LowSpaceHandOver.prototyp
 
 const { step, changeMembership, transferLeadership, reportDisconnected, reportStarted } = Raft.prototype;
 
-/** Answers to a leader, and messages that only a leader sends. */
+/** Responses to a leader, and messages that only a leader sends. */
 const ofFollowers: ReadonlySet<string> = new Set(["appendEntriesResult", "heartbeatResult"]);
 const ofLeaders: ReadonlySet<string> = new Set(["appendEntries", "heartbeat", "installSnapshot"]);
 
 Raft.prototype.step = function (this: Raft, from, message): void {
   step.call(this, from, message);
-  // What is of an earlier term may be a late copy, and says nothing about now.
+  // A message from an earlier term may be a delayed duplicate, so it does not show that the sender is alive.
   if (!("term" in message) || message.term !== this.term) return;
   judge((_court, knowledge, nowMs) => {
     if (ofFollowers.has(message.kind)) knowledge.answered(from, nowMs);

@@ -21,8 +21,8 @@ export interface DirectoryCopiesParts {
 }
 
 /**
- * Processes on copies of data directories, by host. They are not members, so the observer is not told what
- * they do.
+ * Processes that run on copies of data directories, by host. They are not members, so they are not reported
+ * to the observer.
  */
 export class DirectoryCopies {
   readonly #parts: DirectoryCopiesParts;
@@ -33,8 +33,8 @@ export class DirectoryCopies {
   }
 
   /**
-   * Starts a process on a copy of a node's directory, on a host of its own or, when the node is gone for
-   * good, in its place. The process must be told that it may not run, and end by itself.
+   * Starts a process on a copy of a node's directory, on a separate host or, if the node is permanently gone,
+   * on the node's host. The cluster must reject the process, which must then exit.
    */
   boot(node: SimulatedNode, disk: SimulatedDisk, host: string): void {
     const { world, processOn, serverOptions } = this.#parts;

@@ -7,9 +7,9 @@ import type { Process } from "../world/process.js";
 import { currentProcess, currentWorld, type World } from "../world/world.js";
 import type { SimulatedNode } from "./simulated-node.js";
 
-/** Maximum delay of a leader's answer, in heartbeats. */
+/** Maximum delay of a leader's response, in heartbeats. */
 const ECHO_HEARTBEATS = 2;
-/** Tolerance for clock drift and delayed turns. */
+/** Tolerance for clock drift and event-loop delays. */
 const SLACK = 1.5;
 const SLACK_MS = 500;
 /** Milliseconds between two checks: short enough to see a node before it can be silent for too long. */
@@ -35,15 +35,15 @@ PeerCalls.prototype.receive = function (this: PeerCalls, from, messages): void {
   const status = nodes.get(currentProcess())?.status;
   if (status?.role === "leader" && !currentProcess().host.startsWith(TWIN_PREFIX)) {
     heard(from, currentProcess());
-    // It may lead for less time than passes between two checks.
+    // A leadership may begin and end between two periodic checks.
     heard(status.id, currentProcess());
   }
   plainReceive.call(this, from, messages);
 };
 
 /**
- * WATCH: a running node that no leader has heard from for longer than it takes to notice this and give up
- * serves no watches any more: otherwise they would miss changes without being told.
+ * WATCH: a running node that has been unable to reach a leader for longer than the detection timeout serves
+ * no watches. Otherwise they would silently miss changes.
  */
 export class HearingCheck {
   readonly #silentMsMax: number;

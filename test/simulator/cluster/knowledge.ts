@@ -1,18 +1,18 @@
 /**
- * What one process can know of the others: only what reached it, and when, by its own clock. Decisions are
- * judged by this, not by what is true elsewhere, nor by what the code under observation has made of it.
+ * One process's view of its peers: the messages it received, timed by its own clock. Decisions are checked
+ * against this view, rather than against global state or the bookkeeping of the code under test.
  */
 export class Knowledge {
   readonly #heardMs = new Map<number, number>();
   readonly #low = new Map<number, boolean>();
   #ledSinceMs = 0;
   /**
-   * When the process last heard from the leader that it follows; undefined while it has a reason not to wait
-   * for one.
+   * When the process last heard from its leader; undefined while it may campaign without waiting for a
+   * timeout.
    */
   leaderHeardMs: number | undefined;
 
-  /** The process begins to lead: what it knew before may be out of date. */
+  /** Records that the process became leader. Its earlier information about peers may be stale. */
   leads(nowMs: number): void {
     this.#heardMs.clear();
     this.#low.clear();
@@ -20,22 +20,22 @@ export class Knowledge {
     this.leaderHeardMs = undefined;
   }
 
-  /** A member answered this leader. */
+  /** Records a member's response to this leader. */
   answered(from: number, nowMs: number): void {
     this.#heardMs.set(from, nowMs);
   }
 
-  /** A member said whether it has too little room. */
+  /** Records whether a member reported low disk space. */
   saidLow(from: number, isLow: boolean): void {
     this.#low.set(from, isLow);
   }
 
-  /** Whether a member has too little room; undefined before it said anything. */
+  /** Whether a member is low on disk space; undefined before its first report. */
   isLow(id: number): boolean | undefined {
     return this.#low.get(id);
   }
 
-  /** Milliseconds since a member answered this leader, or since it leads if none ever came. */
+  /** Milliseconds since a member last responded to this leader, or since the election if it never has. */
   silentForMs(id: number, nowMs: number): number {
     return nowMs - (this.#heardMs.get(id) ?? this.#ledSinceMs);
   }

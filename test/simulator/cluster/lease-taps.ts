@@ -4,14 +4,14 @@ import { Requests } from "../../../server/src/node/requests/requests.js";
 import type { Process } from "../world/process.js";
 import { currentProcess, currentWorld } from "../world/world.js";
 
-/** The renewals of a lease that a process has received but not answered. */
+/** The renewals of one lease that are in flight on a process. */
 interface UnderWay {
   count: number;
-  /** Since when there has been at least one, in local milliseconds. */
+  /** Since when at least one renewal has been in flight, in local milliseconds. */
   readonly sinceMs: number;
 }
 
-/** The unanswered renewals at a server's process, by lease. */
+/** The in-flight renewals of a server process, by lease. */
 class Renewals {
   readonly #underWay = new Map<number, UnderWay>();
   /** Leases in each request forwarded by a peer, by peer and context. */

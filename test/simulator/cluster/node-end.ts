@@ -8,25 +8,27 @@ export function isTooNew(error: unknown): boolean {
   return error instanceof UnknownFormat || String(error).includes("too old for this cluster");
 }
 
-/** Whether the node was told that it is no longer a member. */
+/** Whether the error says that the node is no longer a member. */
 export function isRemoval({ leaving }: SimulatedNode, error: unknown): boolean {
   if (!leaving || !(error instanceof Error)) return false;
   const { name, message } = error;
-  // A node that had not joined yet is told that there is no such member.
+  // A node that had not joined yet gets a "no such member" error instead.
   return (
     name === "MemberRemoved" ||
     /belongs to a member that was removed|there is no member|was removed from the cluster/.test(message)
   );
 }
 
-/** Whether the node was told that it runs on a copy of a data directory, or that its member is gone. */
+/**
+ * Whether the error says that the node runs on a copied data directory, or that its member no longer exists.
+ */
 export function isDisowned(error: unknown): boolean {
   if (!(error instanceof Error)) return false;
   return (
     error.name === "MemberRemoved" ||
     (error.name === "UnusableDataDirectory" &&
       /is not the newest directory of|belongs to a member that was removed/.test(error.message)) ||
-    // When the copy runs in the place of a node that is just starting, or has just become a member.
+    // These errors occur when the copy replaces a node that is just starting, or has just become a member.
     /the port is in use|was in use by another process until now/.test(error.message)
   );
 }

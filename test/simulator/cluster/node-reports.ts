@@ -94,8 +94,8 @@ export class NodeReports {
     const { disk } = node;
     const observer = this.#observer;
     disk.onLogWrite = (hardState, entries) => observer.persisted(id, hardState, entries, this.#now());
-    // Permanently: data that an earlier process left in the page cache become durable when the next one opens
-    // the files.
+    // The callbacks stay installed across restarts: data that one process left in the page cache become
+    // durable when the next one opens the files.
     disk.onLogCut = (start) => observer.logCut(id, start, this.#now());
     disk.onStateWrite = (appliedIndex) => observer.statePersisted(id, appliedIndex, this.#now());
     disk.onLogReset = (position) => observer.snapshotInstalled(id, position, restored.hash, this.#now());

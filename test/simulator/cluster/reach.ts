@@ -14,8 +14,9 @@ interface Since {
 }
 
 /**
- * Who can reach whom during faults, and since when: determines what can be expected of a client, watch or
- * node. Polled from time to time. For anything found slow, paused or restarted, the time starts again.
+ * Tracks which processes can reach each other, and since when. This determines the progress expected of a
+ * client, watch or node. It is polled periodically, and the clock restarts for a process that is slow, paused
+ * or restarted.
  */
 export class Reach {
   readonly #world: World;
@@ -63,7 +64,7 @@ export class Reach {
     return this.#since(this.#cutOff, node.name, isCutOff ? `${node.name} ${node.boots}` : undefined);
   }
 
-  /** The same for a client: no node that it can reach has a path to a majority. */
+  /** Since when a client has been unable to reach any node that has a path to a majority. */
   lostSince(client: Process): number | undefined {
     const direct = this.#cluster.live.filter(({ name }) => this.#touches(client.host, name));
     const isLost =
@@ -91,7 +92,7 @@ export class Reach {
     return this.#runs(client) && !this.#network.slowReaders.has(client);
   }
 
-  /** Whether its disk currently has no faults. */
+  /** Whether the node's disk currently has no faults. */
   #isFast({ disk }: SimulatedNode): boolean {
     const { slowMsMax, syncError, full, crashBefore, crashUnsynced, crashAfter } = disk.faults;
     return (
@@ -124,7 +125,7 @@ export class Reach {
     return this.#electorates.every((voters) => isMajorityOf(nodes, voters));
   }
 
-  /** Whether they are a majority according to any running node's configuration. */
+  /** Whether the nodes are a majority according to any running node's configuration. */
   #mayBeMajority(nodes: readonly SimulatedNode[]): boolean {
     return this.#electorates.some((voters) => isMajorityOf(nodes, voters));
   }

@@ -11,7 +11,7 @@ export class RemovalCheck {
   #index = 0;
   #voters: readonly number[] = [];
 
-  /** A node ran a step. A node that was removed without anybody asking for it is not restarted. */
+  /** Called after each step of a node. A node that was removed automatically is not restarted. */
   stepped(view: RaftView, nodes: Iterable<SimulatedNode>): void {
     const { role, configurationIndex, commitIndex } = view;
     if (role !== "leader" || configurationIndex <= this.#index || configurationIndex > commitIndex) return;

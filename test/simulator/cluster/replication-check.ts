@@ -9,13 +9,13 @@ import type { SimulatedNode } from "./simulated-node.js";
 const CLOSED_MS = 11_000;
 /** Election timeouts: two before a broken connection counts, one for the retry, and two until watches end. */
 const TIMEOUTS = 5;
-/** Tolerance for clock drift and delayed turns. */
+/** Tolerance for clock drift and event-loop delays. */
 const SLACK = 1.25;
 
 /**
- * HEALTH: a follower that has acknowledged none of the entries that it lacks, on a link that loses large
- * writes, for longer than it takes to notice this, is not ready and serves no watches. A node does not keep
- * leading if its other followers are no majority.
+ * HEALTH: if a link drops large writes and a follower acknowledges no missing entry within the detection
+ * timeout, the follower is not ready and serves no watches. The leader steps down unless it has a majority
+ * without that follower.
  */
 export class ReplicationCheck {
   readonly #network: Network;

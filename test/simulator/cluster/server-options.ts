@@ -15,7 +15,10 @@ import {
   type SimulatedNode,
 } from "./simulated-node.js";
 
-/** Bytes to keep free on a disk: a crowded one has none, any other has more than that. */
+/**
+ * Minimum free disk space in bytes. A disk with the `crowded` fault has no free space; every other disk
+ * exceeds this minimum.
+ */
 const DISK_SPACE_MIN_BYTES = 1_000_000;
 
 /** The options for a node's process on a host; `endpoints` are the current client endpoints of the nodes. */
@@ -39,7 +42,7 @@ export function serverOptions(
     ...(node.joins
       ? {
           initialCluster: [],
-          // A node that is to join is given the members at that time.
+          // A joining node gets the endpoints of the current members.
           join: endpoints.filter((endpoint) => endpoint !== clientAddress(node.name)),
         }
       : { join: [] }),

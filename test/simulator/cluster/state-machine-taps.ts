@@ -42,8 +42,8 @@ StateKeeper.prototype.prepareInstall = async function (this: StateKeeper, ...giv
 const plainBegin = StateMachine.prototype.begin;
 
 /**
- * Reports everything that any state machine applies, once all of it is. Who reads the state between the steps
- * of an entry would stop a real node for as long as the rest takes, so here it ends the node.
+ * Reports each entry once a state machine has fully applied it. Reading the state between the steps of an
+ * entry would block a real node until the entry is finished, so the simulator treats it as a fatal error.
  */
 export function observeApply(told: ApplyTold): void {
   StateMachine.prototype.begin = function (this: StateMachine, ...given): ReturnType<StateMachine["begin"]> {

@@ -11,7 +11,7 @@ import { loggerOf } from "./server-options.js";
 import { DATA_ROOT, type SimulatedNode } from "./simulated-node.js";
 
 interface Stranger {
-  /** The member whose name and options it has. */
+  /** The member whose name and options this server copies. */
   readonly model: SimulatedNode;
   readonly disk: SimulatedDisk;
   process?: Process;
@@ -51,7 +51,7 @@ export class Strangers {
     this.#add(TWIN_PREFIX + model.name, model);
   }
 
-  /** Returns its host. */
+  /** Adds an empty node with the same name and options as `model`, and returns its host. */
   addNamesake(model: SimulatedNode): string {
     const host = `namesake-${this.#hosts.size}`;
     this.#add(host, model);

@@ -60,8 +60,8 @@ const chosen = mutations.filter(
     (given.servers === undefined || isOfServers(mutation)),
 );
 /**
- * Mutations tested at the same time. Most are caught by their first seeds, so that one thread for each wastes
- * less than several threads for one. Real servers use every CPU by themselves.
+ * Number of mutations tested concurrently. Most are caught by their first seeds, so one thread per mutation
+ * is the most efficient split. A test on real servers already uses every CPU.
  */
 const lanes = given.servers === undefined ? Math.min(given.workers, chosen.length) : 1;
 if (given.list) {
@@ -70,8 +70,8 @@ if (given.list) {
 } else process.exitCode = await withBundleFolder(hunt).catch((error: Error) => fail(undefined, error));
 
 /**
- * Notes that another invariant was violated than expected: the mutation, or a checker, does not do what it
- * says.
+ * Notes when the violated invariant is not the expected one, which suggests a mistake in the mutation or a
+ * checker.
  */
 function surprise({ trips, court }: Mutation, { by }: Caught): string {
   if (given.servers !== undefined || court !== "simulator" || trips.some((trip) => trip === by)) return "";

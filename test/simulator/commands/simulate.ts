@@ -118,7 +118,7 @@ function parseOptions(text: string | undefined): Overrides {
   throw new Error("--options takes an object in JSON, as a failure prints it");
 }
 
-/** @throws Error for a mutation that the simulation cannot show. */
+/** @throws Error for a mutation that the simulator cannot detect. */
 function simulatedMutation(name: string | undefined): Mutation | undefined {
   if (name === undefined) return undefined;
   const mutation = findMutation(name);
@@ -138,11 +138,11 @@ function isProduct(file: string): boolean {
 
 /** Returns the exit code. */
 async function simulate(folder: string): Promise<number> {
-  // At once, so that an invalid path is not reported only after an hour.
+  // Create the file now, so that an invalid path fails before a long run.
   if (given.hashes !== undefined) writeFileSync(given.hashes, "");
   const mutation = simulatedMutation(given.mutation);
   const bundle = await bundleSimulation(folder, mutation);
-  // Fewer runs, or runs with fixed options, leave so much unused that it says nothing.
+  // The report of unused code is meaningless with few runs or with fixed options.
   const isSwarm = count >= SEEDS_MIN && mutation === undefined && Object.keys(overrides).length === 0;
   const { coverage: detailed } = given;
   const reached = isSwarm || detailed ? new ReachedCode(bundle, root, isProduct) : undefined;

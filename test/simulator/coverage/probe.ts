@@ -5,12 +5,9 @@ import { type MessagePort, parentPort, workerData } from "node:worker_threads";
 /** Arguments of a thread that reports which code it ran. */
 export interface Probed {
   readonly bundle: string;
-  /**
-   * Whether to tell which blocks of a function ran, not only which functions, which costs nothing to speak
-   * of.
-   */
+  /** Whether to collect block coverage. Function coverage alone has negligible overhead. */
   readonly detailed: boolean;
-  /** Answers each message with the coverage of the bundle's functions and blocks since the thread started. */
+  /** Responds to each message with the bundle's function and block coverage since the thread started. */
   readonly port: MessagePort;
 }
 

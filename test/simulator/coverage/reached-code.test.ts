@@ -28,7 +28,7 @@ afterEach(async () => {
   if (folder !== undefined) await rm(folder, { recursive: true, force: true });
 });
 
-it("names the functions and lines of the sources that no thread ran", async () => {
+it("the coverage report lists the source functions and lines that no thread ran", async () => {
   folder = await mkdtemp(join(tmpdir(), "quorate-reached-"));
   await writeFile(join(folder, "watched.ts"), source);
   await writeFile(join(folder, "main.ts"), main);

@@ -129,8 +129,8 @@ export class ReachedCode {
   }
 
   /**
-   * The functions that never ran, by file: only outermost ones with a name, and only of files of which
-   * something ran, since the others are not simulated.
+   * The outermost named functions that never ran, by file. Files in which nothing ran are omitted, since they
+   * are not simulated.
    */
   unusedFunctions(): string[] {
     return [...this.#files]

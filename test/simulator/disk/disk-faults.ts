@@ -10,7 +10,7 @@ export interface DiskFaults {
   readonly syncError: number;
   /** The disk becomes full, and stays so for a few writes. */
   readonly full: number;
-  /** Other data on the disk take up the space that is to stay free; writes still succeed. */
+  /** Other data use up the disk's reserve of free space; writes still succeed. */
   readonly crowded: boolean;
   /** The write is slow. */
   readonly slow: number;
@@ -102,7 +102,7 @@ export class FaultSource {
     this.#faults = faults;
     const { crashBefore, crashUnsynced, crashAfter, syncError, slow } = faults;
     this.#calm = crashBefore + crashUnsynced + crashAfter + syncError + faults.full + slow === 0;
-    // A disk without this fault has space again.
+    // Clearing the fault frees the disk's space.
     if (faults.full === 0) this.#fullWrites = 0;
   }
 

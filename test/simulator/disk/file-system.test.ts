@@ -24,7 +24,7 @@ afterEach(() => setCurrentDisk(undefined));
 describe("plain files on a simulated disk", () => {
   const FILE = `${ROOT}/identity.json`;
 
-  it("survive once file and directory are synced", () => {
+  it("a file survives a power failure once it and its directory are synced", () => {
     replaceFile(FILE, "one");
     syncDirectory();
     replaceFile(FILE, "two");
@@ -34,7 +34,7 @@ describe("plain files on a simulated disk", () => {
     expect(readdirSync(ROOT)).toEqual(["identity.json"]);
   });
 
-  it("have the old or the new content after a power failure, when only the directory was not synced", () => {
+  it("a replaced file has its old or new content after a power failure if the directory was not synced", () => {
     const found = new Set<string>();
     for (let seed = 0; seed < 40; seed += 1) {
       disk = startDisk(seed);
@@ -47,7 +47,7 @@ describe("plain files on a simulated disk", () => {
     expect([...found].sort()).toEqual(["new", "old"]);
   });
 
-  it("may be torn when they were renamed before they were synced", () => {
+  it("a file that was renamed before it was synced may be torn", () => {
     const found = new Set<string>();
     for (let seed = 0; seed < 60; seed += 1) {
       disk = startDisk(seed);
@@ -62,7 +62,7 @@ describe("plain files on a simulated disk", () => {
     for (const each of found) expect("0123".startsWith(each)).toBe(true);
   });
 
-  it("lose what a sync failed for, and keep what is written and synced afterwards", () => {
+  it("a file loses the data of a failed sync, and keeps later synced writes", () => {
     const found = new Set<string>();
     for (let seed = 0; seed < 30; seed += 1) {
       disk = startDisk(seed);
@@ -80,7 +80,7 @@ describe("plain files on a simulated disk", () => {
     expect([...found].sort()).toEqual(["\0b", "ab"]);
   });
 
-  it("are all there when only the process died, and gone when the disk was wiped", () => {
+  it("files survive a process crash, but not a disk wipe", () => {
     replaceFile(FILE, "text", false);
     disk.crash({ power: false });
     expect(() => existsSync(FILE)).toThrow(SimulatedCrash);
@@ -91,7 +91,7 @@ describe("plain files on a simulated disk", () => {
     expect(existsSync(ROOT)).toBe(false);
   });
 
-  it("hold what was written, whatever becomes of the buffer it came from", () => {
+  it("a file is unaffected by later changes to the buffer that was written", () => {
     const buffer = Buffer.from("abc");
     const descriptor = openSync(FILE, "w");
     writeSync(descriptor, buffer);
@@ -104,7 +104,7 @@ describe("plain files on a simulated disk", () => {
     expect(readFileSync(FILE, "utf8")).toBe("abc");
   });
 
-  it("say what is wrong with a call in the codes of the operating system", () => {
+  it("invalid file operations fail with the operating system's error codes", () => {
     const code = (expected: string): Error => expect.objectContaining({ code: expected }) as Error;
     expect(() => readFileSync(FILE)).toThrow(code("ENOENT"));
     expect(() => rmSync(FILE)).toThrow(code("ENOENT"));
@@ -113,7 +113,7 @@ describe("plain files on a simulated disk", () => {
     expect(() => closeSync(99)).toThrow(code("EBADF"));
   });
 
-  it("leave the machine's own files to be read", () => {
+  it("real files outside the simulated disk remain readable", () => {
     expect(readFileSync(new URL("../../../server/package.json", import.meta.url), "utf8")).toContain(
       "@quorate/server",
     );

@@ -78,7 +78,7 @@ export function closeSync(descriptor: number): void {
   currentDisk().descriptors.delete(descriptor);
 }
 
-/** At once: a simulated file takes no time to be freed. */
+/** Closes the file immediately: freeing a simulated file takes no time. */
 export function close(descriptor: number, closed: () => void): void {
   closeSync(descriptor);
   closed();
@@ -92,7 +92,10 @@ export function fdatasyncSync(descriptor: number): void {
   opened(descriptor).sync();
 }
 
-/** Takes effect only when it ends, so that the process runs, and may crash, between a write and its sync. */
+/**
+ * The sync takes effect only on completion, so the process keeps running, and may crash, between a write and
+ * its sync.
+ */
 export function fdatasync(descriptor: number, done: (error: unknown) => void): void {
   const file = opened(descriptor);
   currentDisk().afterLatency(() => {

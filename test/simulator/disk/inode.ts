@@ -19,7 +19,7 @@ type Holding =
 export class Inode {
   #holding: Holding = { kind: "bytes", file: new PlainFile(), state: undefined };
 
-  /** A new file that durably holds what processes see of this one. */
+  /** Returns a new file whose durable content is this file's visible content. */
   copy(): Inode {
     const copy = new Inode();
     copy.#holding = { kind: "bytes", file: new PlainFile(this.bytes), state: undefined };

@@ -24,7 +24,7 @@ function open(segmentBytes = 4_096): LogStore {
   return new LogStore(LOG, { segmentBytes });
 }
 
-/** All that is to be known of a log. */
+/** The expected state of a log. */
 interface Model {
   readonly hardState: HardState;
   readonly start: LogPosition;
@@ -49,7 +49,7 @@ function modelOf(log: LogStore): Model {
   };
 }
 
-/** One change of a log, and what the log is to be afterwards. */
+/** An operation on a log, and the expected state afterwards. */
 interface Change {
   readonly model: Model;
   make(log: LogStore): void;
@@ -90,7 +90,7 @@ function drawChange(model: Model, random: Random): Change {
 }
 
 describe.each([1, 2, 3, 4])("the log on a simulated disk, seed %i", (seed) => {
-  it("is what was written to it through crashes, torn writes and errors, but for a write that was under way", () => {
+  it("the log keeps every completed write through crashes, torn writes and I/O errors", () => {
     const random = new Random(seed);
     disk = startDisk(seed);
     let log = open();
@@ -124,7 +124,7 @@ describe.each([1, 2, 3, 4])("the log on a simulated disk, seed %i", (seed) => {
           seen.kept += 1;
         } else if (failed) seen.lost += 1;
         if (!isDeepStrictEqual(found, model)) expect(found).toEqual(model);
-        // And nothing of that can be lost any more.
+        // The recovered log must also survive a power failure.
         failPower(disk);
         log = open();
       }
@@ -136,7 +136,7 @@ describe.each([1, 2, 3, 4])("the log on a simulated disk, seed %i", (seed) => {
   });
 });
 
-it("tells of writes once, when they become durable", () => {
+it("reports each log write once, when it becomes durable", () => {
   const told: [HardState | undefined, number[]][] = [];
   const starts: LogPosition[] = [];
   disk.onLogWrite = (hardState, entries) => told.push([hardState, entries.map(({ index }) => index)]);
@@ -163,7 +163,7 @@ it("tells of writes once, when they become durable", () => {
   ]);
 });
 
-it("is read only when nothing of it can be lost any more", () => {
+it("opening the log makes its contents durable before they are read", () => {
   for (let seed = 0; seed < 20; seed += 1) {
     disk = startDisk(seed);
     const log = open();
@@ -176,7 +176,7 @@ it("is read only when nothing of it can be lost any more", () => {
   }
 });
 
-it("is not damaged by the remains of a write, whichever sync fails in the process that finds them", () => {
+it("a torn write does not corrupt the log, whichever sync fails during recovery", () => {
   let remains = 0;
   for (let seed = 0; seed < 12; seed += 1) {
     let hasFailed = true;
@@ -188,7 +188,7 @@ it("is not damaged by the remains of a write, whichever sync fails in the proces
       log.write(undefined, [entry(1)]);
       withoutSync(disk, () => log.write(undefined, [{ ...entry(2), data: new Uint8Array(1_500).fill(7) }]));
       failPower(disk);
-      // The operating system takes for clean what this one did not write.
+      // The operating system marks the pages clean although this sync did not write them.
       drawn.push(...Array<number>(at).fill(0.9), 0, 0.5);
       disk.faults = faults({ syncError: 0.5 });
       hasFailed = isRefused(open);
@@ -207,7 +207,7 @@ it("is not damaged by the remains of a write, whichever sync fails in the proces
   expect(remains).toBeGreaterThan(12);
 });
 
-/** Whether the disk refuses it. */
+/** Whether `work` fails with a disk error. */
 function isRefused(work: () => unknown): boolean {
   try {
     work();
@@ -218,7 +218,7 @@ function isRefused(work: () => unknown): boolean {
   }
 }
 
-it("takes and gives nothing after a write or a sync that failed", () => {
+it("the log rejects reads and writes after a failed write or sync", () => {
   for (const fault of ["syncError", "full"] as const) {
     disk = startDisk(1);
     const log = open();
@@ -235,7 +235,7 @@ it("takes and gives nothing after a write or a sync that failed", () => {
   }
 });
 
-it("is for one process, which the end of the process changes", () => {
+it("the log is locked by one process until that process exits", () => {
   lockDirectory(`${ROOT}/lock`);
   expect(() => lockDirectory(`${ROOT}/lock`)).toThrow("in use by another process");
   disk.crash({ power: false });
@@ -245,7 +245,7 @@ it("is for one process, which the end of the process changes", () => {
   lockDirectory(`${ROOT}/lock`);
 });
 
-it("is refused with a damaged sector, one that is gone, or a shorter file", () => {
+it("the log fails to open with a corrupt sector, a zeroed sector, or a truncated file", () => {
   const damaged = (kind: "bits" | "sector" | "end"): void => {
     disk = startDisk(1);
     const log = open();

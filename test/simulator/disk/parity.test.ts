@@ -37,7 +37,7 @@ function outcome<Value>(call: () => Value): Value | string {
   }
 }
 
-describe.each(SEEDS)("the simulated state and the one on SQLite, seed %i", (seed) => {
+describe.each(SEEDS)("parity of the simulated state store with SQLite, seed %i", (seed) => {
   const random = new Random(seed).next;
   const below = (count: number): number => Math.floor(random() * count);
   const randomKey = (): string => `/k\xff${below(12)}`;
@@ -156,7 +156,7 @@ describe.each(SEEDS)("the simulated state and the one on SQLite, seed %i", (seed
     }
   }
 
-  it("read alike after the same deltas, restarts and copies", async () => {
+  it("the simulated and SQLite stores return the same data after the same deltas, restarts and copies", async () => {
     let states = openBoth("state.db");
     let machine = new StateMachine(states.simulated);
     compareReads(states);
@@ -191,7 +191,7 @@ describe.each(SEEDS)("the simulated state and the one on SQLite, seed %i", (seed
   });
 });
 
-it("both say the same of a directory that is not there", () => {
+it("the simulated and SQLite stores report the same error for a missing directory", () => {
   expect(outcome(() => SimulatedState.open(join(ROOT, "none/state.db")))).toBe(
     outcome(() => StateFile.open(join(directory, "none/state.db"))),
   );

@@ -44,7 +44,7 @@ describe("the server's own storage code on a simulated disk", () => {
     }
   });
 
-  it("finds the state again that it flushed, and not what it had only applied", async () => {
+  it("recovers flushed state after a crash, but not state that was only applied", async () => {
     const directory = openDataDirectory(ROOT);
     const keeper = new StateKeeper({ directory, storage: simulatedStorage, onDamage: () => undefined });
     writeKeys(keeper, 5);
@@ -57,7 +57,7 @@ describe("the server's own storage code on a simulated disk", () => {
     expect(again.machine.hash).toBe(hash);
   });
 
-  it("installs a copy of another state, whatever the moment at which the machine fails afterwards", async () => {
+  it("a snapshot installation survives a power failure at any later point", async () => {
     const directory: DataDirectory = openDataDirectory(ROOT);
     const keeper = new StateKeeper({ directory, storage: simulatedStorage, onDamage: () => undefined });
     writeKeys(keeper, 7);
@@ -73,7 +73,7 @@ describe("the server's own storage code on a simulated disk", () => {
     ).toBe(hash);
   });
 
-  it("keeps what it found in its directory, even if the process before it died before it could sync that", () => {
+  it("makes the files found at startup durable, even if the previous process died before syncing them", () => {
     for (let seed = 0; seed < 20; seed += 1) {
       openDataDirectory(ROOT);
       writeDurably(`${ROOT}/peers.json`, "one");
@@ -91,7 +91,7 @@ describe("the server's own storage code on a simulated disk", () => {
     }
   });
 
-  it("writes nothing after a write of the state that failed, even if whoever asked for it went on", async () => {
+  it("rejects further state writes after one fails, even if the caller ignores the error", async () => {
     const onDamage = vi.fn();
     const directory = openDataDirectory(ROOT);
     const keeper = new StateKeeper({ directory, storage: simulatedStorage, onDamage });

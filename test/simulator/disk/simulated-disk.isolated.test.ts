@@ -14,7 +14,7 @@ vi.mock("node:fs/promises", () => import("./file-handles.js"));
 
 let disk: SimulatedDisk;
 
-/** With segments of a few writes. */
+/** A log store whose segments hold only a few writes. */
 class LogStore extends RealLogStore {
   constructor(path: string) {
     super(path, { segmentBytes: 4_096 });
@@ -28,7 +28,7 @@ beforeEach(() => {
 afterEach(() => setCurrentDisk(undefined));
 
 describe("a crash point", () => {
-  it("may be before or after a write, or after its sync, and leaves what had happened by then", () => {
+  it("a crash before a write, after it, or after its sync preserves exactly the completed steps", () => {
     for (const rate of ["crashBefore", "crashUnsynced", "crashAfter"] as const) {
       const found = new Set<number>();
       for (let seed = 0; seed < 40; seed += 1) {
@@ -38,7 +38,7 @@ describe("a crash point", () => {
         const log = new LogStore(LOG);
         log.write(undefined, [entry(1)]);
         disk.faults = faults({ [rate]: 0.5 });
-        // Of a write or of its sync, or of neither.
+        // The crash may hit the write, its sync, or neither.
         try {
           log.write(undefined, [entry(2)]);
         } catch (error) {
@@ -55,7 +55,7 @@ describe("a crash point", () => {
     }
   });
 
-  it("leaves a process that can do nothing more, also when the next one runs", async () => {
+  it("a crashed process cannot access the disk, even after the next process starts", async () => {
     const log = new LogStore(LOG);
     const state = SimulatedState.open(STATE);
     const descriptor = openSync(`${ROOT}/plain`, "w");
@@ -78,7 +78,7 @@ describe("a crash point", () => {
 });
 
 describe("a failing disk", () => {
-  it("that is full takes nothing, says so, and has room again later", () => {
+  it("a full disk rejects writes with an error, and accepts them again later", () => {
     const machine = newMachine();
     const state = SimulatedState.open(STATE);
     run(machine, put("/a"));
@@ -93,7 +93,7 @@ describe("a failing disk", () => {
     expect(() => rmSync(STATE)).not.toThrow();
   });
 
-  it("never makes durable what a sync failed for, even if later syncs succeed", () => {
+  it("the data of a failed sync never become durable, even if later syncs succeed", () => {
     let lost = 0;
     for (let seed = 0; seed < 30; seed += 1) {
       disk = startDisk(seed);
@@ -114,7 +114,7 @@ describe("a failing disk", () => {
     expect(lost).toBeGreaterThan(0);
   });
 
-  it("that lies about syncs loses acknowledged writes, or is found out; an honest one never does", () => {
+  it("only a disk that fakes syncs loses acknowledged writes or corrupts the log", () => {
     const lostBy = (liesAboutSync: boolean): number => {
       let lost = 0;
       for (let seed = 0; seed < 60; seed += 1) lost += acknowledgedAndLost(seed, liesAboutSync);
@@ -124,7 +124,7 @@ describe("a failing disk", () => {
     expect(lostBy(true)).toBeGreaterThan(10);
   });
 
-  it("takes its time, which is told once", () => {
+  it("the latency of a slow write is reported once", () => {
     const log = new LogStore(LOG);
     disk.faults = faults({ slow: 1, slowMsMax: 100 });
     for (let index = 1; index <= 5; index += 1) log.write(undefined, [entry(index)]);
@@ -134,7 +134,7 @@ describe("a failing disk", () => {
     expect(disk.takeLatencyMs()).toBe(0);
   });
 
-  it("has a process wait for its own writes, not for those of one that died", () => {
+  it("a process does not inherit the write latency of a crashed process", () => {
     const log = new LogStore(LOG);
     disk.faults = faults({ slow: 1, slowMsMin: 100, slowMsMax: 100 });
     log.write(undefined, [entry(1)]);
@@ -144,7 +144,7 @@ describe("a failing disk", () => {
 });
 
 /**
- * Writes until the process dies of some fault; returns how many acknowledged entries a power failure took.
+ * Writes until a fault kills the process. Returns the number of acknowledged entries lost in a power failure.
  */
 function acknowledgedAndLost(seed: number, liesAboutSync: boolean): number {
   disk = startDisk(seed);
@@ -172,7 +172,7 @@ function acknowledgedAndLost(seed: number, liesAboutSync: boolean): number {
   try {
     survived = new LogStore(LOG);
   } catch (error) {
-    // A write that is missing before one that is there shows.
+    // A lost write followed by a surviving one is detected as corruption.
     if (error instanceof CorruptData) return 1;
     throw error;
   }
@@ -180,7 +180,7 @@ function acknowledgedAndLost(seed: number, liesAboutSync: boolean): number {
   return Math.max(0, acknowledged - survived.lastIndex());
 }
 
-it("does the same again for the same seed", () => {
+it("disk faults are deterministic for a given seed", () => {
   const history = (seed: number): string => {
     const told: string[] = [];
     disk = startDisk(seed);

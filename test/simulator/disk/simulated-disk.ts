@@ -30,7 +30,7 @@ export interface Crash {
   readonly power: boolean;
 }
 
-/** What a crash took from the disk. */
+/** The data lost in a crash. */
 export interface CrashLoss {
   readonly stateWrites: number;
   /** Creations, removals and renames of files. */
@@ -77,9 +77,9 @@ export interface DiskOptions {
 }
 
 /**
- * The disk of one node. It outlives the node's processes: `boot` starts the life of one, `crash` ends it.
+ * The disk of one node. It outlives the node's processes: `boot` starts a process, and `crash` ends it.
  *
- * Invariant: whatever was reported as synced survives every crash, unless the disk lies or the sync failed.
+ * Invariant: data reported as synced survive every crash, unless the disk fakes syncs or the sync failed.
  */
 export class SimulatedDisk implements LogObserver {
   readonly root: string;
@@ -124,10 +124,7 @@ export class SimulatedDisk implements LogObserver {
 
   // ---- Process life cycle ----
 
-  /**
-   * Starts the life of a process. Files opened by the previous one are closed, and pending write delays are
-   * dropped.
-   */
+  /** Starts a new process. Closes the previous process's files, and drops its pending write delays. */
   boot(): void {
     this.#endProcess();
     this.takeLatencyMs();
@@ -140,7 +137,7 @@ export class SimulatedDisk implements LogObserver {
     return this.#boot;
   }
 
-  /** Ends the life of the process; with `power`, unsynced writes are lost. All its later calls throw. */
+  /** Ends the process, whose later calls all throw. With `power`, unsynced writes are lost. */
   crash({ power }: Crash): CrashLoss {
     this.#endProcess();
     if (!power) return { stateWrites: 0, nameOperations: 0 };
@@ -236,7 +233,7 @@ export class SimulatedDisk implements LogObserver {
   }
 
   #die(point: CrashPoint): never {
-    // First, since the callback may start the next process.
+    // End the process first, since the callback may start the next one.
     this.#endProcess();
     this.onCrash?.(point);
     throw new SimulatedCrash(`the process died at a write: ${point}`);

@@ -26,7 +26,7 @@ describe("the state on a simulated disk", () => {
     return machine;
   }
 
-  it("goes back to a state that was, never to a part of one", () => {
+  it("a power failure rolls the state back to a transaction boundary", () => {
     const indexes = new Set<number | undefined>();
     for (let seed = 0; seed < 30; seed += 1) {
       disk = startDisk(seed);
@@ -47,7 +47,7 @@ describe("the state on a simulated disk", () => {
     expect([...indexes].sort()).toEqual([3, 4, 5, 6]);
   });
 
-  it("travels: copied, read in pieces, written elsewhere, put in place and opened", async () => {
+  it("a state file can be copied, transferred in chunks, installed and opened", async () => {
     const machine = stored(50);
     const store = SimulatedState.open(STATE);
     await store.backup(`${ROOT}/outgoing.db`);
@@ -80,7 +80,7 @@ describe("the state on a simulated disk", () => {
     expect(SimulatedState.open(STATE).meta()?.hash).toBe(machine.hash);
   });
 
-  it("is refused when it was torn or has decayed", async () => {
+  it("a torn or corrupt state file fails to open", async () => {
     stored(20);
     const store = SimulatedState.open(STATE);
     await store.backup(`${ROOT}/copy.db`);
@@ -93,7 +93,7 @@ describe("the state on a simulated disk", () => {
     store.close();
     disk.decay({ kind: "state" });
     expect(() => SimulatedState.open(STATE)).toThrow(CorruptData);
-    // One that was received is still the bytes it came as.
+    // A received state file is still stored as raw bytes.
     const received = openSync(STATE, "w");
     writeSync(received, bytes);
     expect(SimulatedState.open(STATE).meta()?.appliedIndex).toBe(20);
@@ -101,7 +101,7 @@ describe("the state on a simulated disk", () => {
     expect(() => SimulatedState.open(STATE)).toThrow(CorruptData);
   });
 
-  it("is the copy of one moment, though it was written to meanwhile", async () => {
+  it("a backup is a point-in-time copy despite concurrent writes", async () => {
     const machine = stored(5);
     const store = SimulatedState.open(STATE);
     const copying = store.backup(`${ROOT}/copy.db`);

@@ -31,7 +31,7 @@ export class SimulatedState implements StateStorage {
   #closed = false;
   /** Deltas that the writing thread has not committed yet. */
   readonly #unwritten: StateDelta[] = [];
-  /** These differ between nodes and their starts, so HASH shows that they do not matter. */
+  /** These limits vary between nodes and restarts, so HASH verifies that they do not affect the state. */
   readonly changeLogBytesMax: number;
   readonly inlineValueBytesMax: number;
 
@@ -86,7 +86,9 @@ export class SimulatedState implements StateStorage {
     });
   }
 
-  /** In as many steps as the real one takes, and with its effect some time after the last. */
+  /**
+   * Writes a delta in as many steps as the real store. The write takes effect some time after the last step.
+   */
   *writing(delta: StateDelta): Steps<Promise<void>> {
     const rows =
       delta.changes.length + delta.forgotten.length + delta.leases.length + delta.leasesRemoved.length;
@@ -143,9 +145,7 @@ export class SimulatedState implements StateStorage {
     return changes;
   }
 
-  /**
-   * The copy reflects one moment during the time it takes: it fully includes everything written before that.
-   */
+  /** Copies the state as of a single point in time during the call, including all earlier writes. */
   async backup(file: string, reserveBytes = 0): Promise<StateMeta | undefined> {
     this.#enter();
     const path = resolve(file);
