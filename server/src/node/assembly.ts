@@ -53,8 +53,8 @@ import { LeaderlessWatches } from "./watches/leaderless-watches.js";
 import { WatchHub } from "./watches/watch-hub.js";
 
 /**
- * Election timeouts after which a batch or a change without an answer is given up: several, since it may only
- * be slow.
+ * Election timeouts to wait for the result of a batch or a membership change. Several, since the cluster may
+ * only be slow.
  */
 const PATIENCE = 4;
 /**
@@ -124,7 +124,7 @@ export function assemble(setting: NodeSetting): NodeAssembly {
   });
   const turns = new Turns({ decommission, onFatal });
 
-  // The data on disk, and Raft, which continues from there.
+  // Storage, and Raft, which resumes from it.
   const log = storage.openLog(directory);
   // Read only now that the directory is locked: until then, another process may have written to the file.
   const knownPeers = new KnownPeers(directory.peersFile);
@@ -181,7 +181,7 @@ export function assemble(setting: NodeSetting): NodeAssembly {
   });
   const route = new ProposalRoute({ self, raft, proposals, outbox, traced });
 
-  // What depends on the state.
+  // Parts that depend on the state machine.
   const leases = new Lessor({
     self,
     raft,
@@ -198,7 +198,7 @@ export function assemble(setting: NodeSetting): NodeAssembly {
   const agreement = agreementOf({ options, raft, memberList, outbox });
   agreement.applied({ index: state.machine.appliedIndex, hash: state.machine.hash });
 
-  // The cluster, and this node's place in it.
+  // Membership and leadership.
   const leadership = new LeaderTracker({ self, raft, memberList, logger });
   const leaderlessWatches = new LeaderlessWatches({
     leadership,

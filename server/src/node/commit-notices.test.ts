@@ -20,7 +20,7 @@ beforeEach(() => {
 });
 afterEach(() => void vi.useRealTimers());
 
-it("sends the newest notice when the first has been held for as long as it may", () => {
+it("sends the newest commit notice when the first one reaches the maximum delay", () => {
   expect(notices.holds(2, append(6), 0)).toBe(true);
   vi.advanceTimersByTime(bounds.commitNoticeHeldMs - 1);
   expect(notices.holds(2, append(7), bounds.commitNoticeHeldMs - 1)).toBe(true);
@@ -29,19 +29,19 @@ it("sends the newest notice when the first has been held for as long as it may",
   expect(sent).toEqual([[2, append(7)]]);
 });
 
-it("drops a notice when entries follow, which it never holds", () => {
+it("drops a delayed commit notice when entries follow, and never delays entries", () => {
   notices.holds(2, append(7), 0);
   expect(notices.holds(2, append(7, [entry]), 1)).toBe(false);
   vi.advanceTimersByTime(1_000);
   expect(sent).toEqual([]);
 });
 
-it("holds no notice to a follower that has watches, or has not said", () => {
+it("does not delay commit notices to a follower that has watches or has not reported whether it does", () => {
   notices.heard(2, false);
   expect([2, 3].map((to) => notices.holds(to, append(7), 0))).toEqual([false, false]);
 });
 
-it("tells a follower at once that passes a request on, and for a second after that", () => {
+it("sends commit notices immediately for one second after a follower forwards a request", () => {
   notices.holds(2, append(6), 0);
   notices.asked(2, 1);
   expect(sent).toEqual([[2, append(6)]]);

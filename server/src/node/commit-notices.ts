@@ -1,7 +1,7 @@
 import { bounds } from "../bounds.js";
 import type { Message } from "../raft/index.js";
 
-/** Milliseconds after it passed a request on in which a follower counts as waiting for commits. */
+/** Milliseconds for which a follower counts as waiting for commits after it forwards a request. */
 const WAITING_MS = 1_000;
 
 /** A notice that is held, and the timer that sends it. */
@@ -11,17 +11,17 @@ interface Held {
 }
 
 /**
- * Holds back an AppendEntries without entries, which tells a follower the commit index, while nobody waits
- * for it there: the next entries tell it anyway. That saves half of the messages of a client that writes one
- * key after the other. A follower that has watches, or passes requests on, is told at once.
+ * Delays commit notices (empty AppendEntries that carry the commit index) while no client of the follower
+ * waits for them, because the next entries carry the index anyway. This halves the messages for a client that
+ * writes sequentially. A follower that has watches or forwards requests is notified immediately.
  *
- * Invariant: a notice is sent within `commitNoticeHeldMs`, unless a later AppendEntries to that follower is.
- * To Raft that is a delay or a loss.
+ * Invariant: a notice is sent within `commitNoticeHeldMs`, unless a later AppendEntries to that follower
+ * supersedes it. Raft sees only a delayed or lost message.
  */
 export class CommitNotices {
-  /** Followers that last said that they have no watches. */
+  /** Followers whose last heartbeat response reported no watches. */
   readonly #unwatched = new Set<number>();
-  /** When each follower last passed a request on. */
+  /** When each follower last forwarded a request. */
   readonly #askedMs = new Map<number, number>();
   readonly #held = new Map<number, Held>();
   readonly #send: (to: number, notice: Message) => void;
@@ -31,7 +31,7 @@ export class CommitNotices {
     this.#send = send;
   }
 
-  /** Is told of each message that Raft sends. Returns true if it keeps the message. */
+  /** Called for each message that Raft sends. Returns true if the message is delayed. */
   holds(to: number, message: Message, nowMs: number): boolean {
     if (message.kind !== "appendEntries") return false;
     const isWaiting = nowMs - (this.#askedMs.get(to) ?? Number.NEGATIVE_INFINITY) < WAITING_MS;
@@ -44,19 +44,19 @@ export class CommitNotices {
     return true;
   }
 
-  /** A follower has answered a heartbeat. */
+  /** Records a follower's heartbeat response. */
   heard(from: number, isUnwatched: boolean): void {
     if (isUnwatched) this.#unwatched.add(from);
     else this.#unwatched.delete(from);
   }
 
-  /** A follower has passed a request on, and needs the commit index to answer it. */
+  /** Records that a follower forwarded a request, and so needs the commit index to respond. */
   asked(from: number, nowMs: number): void {
     this.#askedMs.set(from, nowMs);
     this.#release(from);
   }
 
-  /** Sends what is held. */
+  /** Sends all delayed notices. */
   releaseAll(): void {
     for (const to of [...this.#held.keys()]) this.#release(to);
   }

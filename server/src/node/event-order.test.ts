@@ -30,7 +30,7 @@ const names = Object.keys({
   applyBarrier: 0,
 } satisfies Record<keyof Parts, 0>);
 
-/** Which parts are told of an event, in order. */
+/** The parts that are notified of an event, in order. */
 function told(event: keyof PartEvents): string[] {
   const calls: string[] = [];
   const call = (name: string) => () => calls.push(name);
@@ -52,7 +52,7 @@ function told(event: keyof PartEvents): string[] {
   return calls;
 }
 
-/** The sources of the node's classes that want to be told of events. */
+/** The source code of the node's classes that handle events. */
 function classesTold(folder: string): string[] {
   return readdirSync(folder, { withFileTypes: true }).flatMap((item) => {
     const path = join(folder, item.name);
@@ -63,7 +63,7 @@ function classesTold(folder: string): string[] {
   });
 }
 
-it("has every part of a node that wants to be told of anything", () => {
+it("the event order lists every part of the node that handles an event", () => {
   const node = fileURLToPath(new URL(".", import.meta.url));
   const order = readFileSync(join(node, "event-order.ts"), "utf8");
   const listed = [...order.matchAll(/^ {2}readonly \w+: (\w+);$/gm)].map(([, name = ""]) => name);
@@ -71,13 +71,13 @@ it("has every part of a node that wants to be told of anything", () => {
   expect(listed).toHaveLength(names.length);
 });
 
-it("lets the lessor know of an entry before those who proposed it", () => {
+it("notifies the lessor of an applied entry before its proposers", () => {
   const applied = told("applied");
   const before = applied.slice(0, applied.indexOf("proposals"));
   expect(before).toContain("leases");
 });
 
-it("notes that this node was removed before anybody is told so", () => {
+it("records this node's removal before reporting it to callers", () => {
   for (const event of ["applied", "installed"] as const) {
     const calls = told(event);
     expect(calls.indexOf("membership")).toBeGreaterThanOrEqual(0);
@@ -85,7 +85,7 @@ it("notes that this node was removed before anybody is told so", () => {
   }
 });
 
-it("asks a new leader for a read only after those asked of the last one have failed", () => {
+it("sends a read to a new leader only after failing the reads sent to the previous leader", () => {
   for (const event of ["leaderChanged", "leaderUnreachable"] as const) {
     const calls = told(event);
     expect(calls.indexOf("reads")).toBeGreaterThanOrEqual(0);
@@ -93,7 +93,7 @@ it("asks a new leader for a read only after those asked of the last one have fai
   }
 });
 
-it("answers who waits for want of time before the state is written to disk", () => {
+it("fails timed-out requests before writing the state to disk", () => {
   const tick = told("tick");
   const after = tick.slice(tick.indexOf("maintenance") + 1);
   expect(after).toEqual(["publisher"]);

@@ -82,7 +82,7 @@ export function orderOf(parts: Parts): PartEvents {
     proposals,
     reads,
     revisionWaits,
-    // Before administration: a removed node durably notes its removal before anybody is told of it.
+    // Before administration: a removed node durably records its removal before reporting it.
     membership,
     administration,
   });
@@ -144,8 +144,7 @@ export function orderOf(parts: Parts): PartEvents {
 
   const stop = inOrder<"stop">({
     decommission,
-    // Before the others: mutations that were not sent yet certainly did not happen, and their callers are
-    // told so.
+    // Before the others: unsent mutations were certainly not applied, and fail with an error that says so.
     proposals,
     reads,
     leases,

@@ -14,7 +14,7 @@ import { ClusterBootstrap } from "./cluster-bootstrap.js";
 const logger = pino({ level: "silent" });
 const CLUSTER = 9;
 
-/** Another member of the cluster, as far as it answers a fresh one. */
+/** A fake member that responds to the bootstrap requests of a new node. */
 class Acquaintance {
   readonly id: number;
   readonly notes: KnownPeers;
@@ -76,7 +76,10 @@ afterEach(() => {
   rmSync(dir, { recursive: true, force: true });
 });
 
-/** Forms a cluster with the others as a fresh member 1; `reasons` collects for whom it said to wait. */
+/**
+ * Bootstraps a cluster as member 1 with an empty directory. `reasons` collects the reported reasons for
+ * waiting.
+ */
 function form(incarnation: string, reasons: string[] = []): Promise<void> {
   const handshake = { clusterId: CLUSTER, from: 1, incarnation, address: "", readdressed: false };
   const addresses = others.map(({ address }) => address);
@@ -92,7 +95,7 @@ function form(incarnation: string, reasons: string[] = []): Promise<void> {
   return bootstrap.run();
 }
 
-it("ends when every other member has noted the incarnation durably", async () => {
+it("bootstrap completes when every other member has durably recorded the incarnation", async () => {
   for (const other of others) await other.listen();
   await form("aa");
   for (const id of [2, 3]) {
@@ -100,13 +103,13 @@ it("ends when every other member has noted the incarnation durably", async () =>
   }
 });
 
-it("may be repeated by the same data directory", async () => {
+it("bootstrap can be repeated with the same data directory", async () => {
   for (const other of others) await other.listen();
   await form("aa");
   await form("aa");
 });
 
-it("fails when one member knows another data directory, whatever the others know", async () => {
+it("bootstrap fails if any member has recorded a different data directory for this node", async () => {
   for (const other of others) await other.listen();
   others[1]?.notes.note(1, "aa");
   await expect(form("bb")).rejects.toThrow(UnusableDataDirectory);
@@ -115,12 +118,12 @@ it("fails when one member knows another data directory, whatever the others know
   );
 });
 
-it("fails when the member was removed", async () => {
+it("bootstrap fails if the member was removed", async () => {
   await others[0]?.listen([1]);
   await expect(form("aa")).rejects.toThrow(/was removed/);
 });
 
-it("waits for those that do not answer, and says for whom", async () => {
+it("bootstrap waits for unresponsive members and reports their names", async () => {
   await others[0]?.listen();
   const reasons: string[] = [];
   let formed = false;
@@ -138,7 +141,7 @@ it("waits for those that do not answer, and says for whom", async () => {
   expect(formed).toBe(false);
 });
 
-it("needs nobody in a cluster of one", async () => {
+it("a single-node cluster bootstraps without contacting peers", async () => {
   others = [];
   const reasons: string[] = [];
   await form("aa", reasons);

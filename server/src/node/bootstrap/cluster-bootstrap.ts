@@ -8,17 +8,17 @@ import { callProblem } from "../../transport/peer-channel.js";
 import type { PeerAddress } from "../../transport/peers.js";
 import { addWords, memberWords, replaceWords } from "../members/directory-words.js";
 
-/** Milliseconds before a member that did not answer is asked again: at first, and at most. */
+/** Initial and maximum delay, in milliseconds, before retrying an unresponsive member. */
 const RETRY_MIN_MS = 50;
 const RETRY_MAX_MS = 500;
 /** Milliseconds between two log lines about the members that the node waits for. */
 const PROGRESS_INTERVAL_MS = 5_000;
-/** The problem of a member that has not been asked yet. */
+/** The status of a member that has not been contacted yet. */
 const NOT_ASKED = "not contacted yet";
 
 /** What forming a cluster needs. */
 export interface ClusterBootstrapParts {
-  /** The other first members. */
+  /** The other initial members. */
   readonly others: readonly PeerAddress[];
   readonly handshake: Omit<Handshake, "to">;
   readonly logger: Logger;
@@ -76,7 +76,7 @@ export class ClusterBootstrap {
     }
   }
 
-  /** Stops asking. */
+  /** Stops contacting the other members. */
   stop(): void {
     this.#stopped = true;
     clearInterval(this.#progress);
@@ -94,7 +94,10 @@ export class ClusterBootstrap {
     this.#tellProgress();
   }
 
-  /** The incarnation by which that member knows this one; undefined when it did not answer. */
+  /**
+   * Returns the incarnation that the given member has recorded for this node; undefined if it did not
+   * respond.
+   */
   async #ask(address: string, id: number, name: string): Promise<string | undefined> {
     try {
       return await askAcquaintance(address, this.#dialling, { ...this.#handshake, to: id });

@@ -41,7 +41,7 @@ async function outcome({ id = 2, autoReplace = true, request = {}, found = {} })
   );
 }
 
-it("replaces a member that may have voted, and gives the caller only one that never had data", async () => {
+it("enrollment replaces a member that may have voted, and assigns the caller only a member that never had data", async () => {
   const founder = memberIdOf(9, "n2");
   expect(await outcome({})).toBe("replaces 2");
   expect(await outcome({ id: founder })).toBe(`replaces ${founder}`);
@@ -49,7 +49,7 @@ it("replaces a member that may have voted, and gives the caller only one that ne
   expect(await outcome({ id: 3, request: { removedId: 7n, removedIncarnation: "77" } })).toBe("admits as 3");
 });
 
-it("replaces nothing unless the leader has the option", async () => {
+it("replaces no member unless the leader runs with --auto-replace", async () => {
   expect(await outcome({ autoReplace: false })).toContain("quorate member replace n2");
 });
 
@@ -63,6 +63,6 @@ it.each([
   ["--cluster-token", { found: { clusterIds: [8n] } }],
   ["of another cluster", { request: { removedId: 7n, removedIncarnation: "78" } }],
   ["of another cluster", { request: { removedId: 2n, removedIncarnation: "aa" } }],
-])("changes nothing for a stranger: %s", async (reason, stranger) => {
+])("enrollment of an unverified node changes nothing: %s", async (reason, stranger) => {
   for (const id of [2, 3]) expect(await outcome({ ...stranger, id })).toContain(reason);
 });

@@ -136,7 +136,7 @@ export async function establishIdentity(
   return identity;
 }
 
-/** Warns of options that only apply to a node without an identity. */
+/** Warns about options that apply only to a node without an identity. */
 function tellIgnored(
   { path }: DataDirectory,
   known: Identity,
@@ -163,9 +163,9 @@ export function started(read: Identity): Identity {
 }
 
 /**
- * Durably counts a start on a directory: before any peer hears of it, and while no other process holds the
- * directory.
- * @throws UnusableDataDirectory when another process has used it since it was read.
+ * Durably increments the directory's start count. Call it while holding the directory lock, before contacting
+ * any peer.
+ * @throws UnusableDataDirectory if another process has used the directory since it was read.
  */
 export function noteStart({ path, identityFile }: DataDirectory, read: Identity, now: Identity): void {
   const { incarnation, standing, starts } = identityFile.read();

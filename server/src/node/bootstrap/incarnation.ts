@@ -6,8 +6,8 @@ export function freshIncarnation(): string {
 }
 
 /**
- * The random number of a start, in hexadecimal digits: short, as it only tells apart starts of copies of one
- * directory.
+ * A random hexadecimal nonce for one process start. It is short because it only distinguishes starts from
+ * copies of one directory.
  */
 export function freshNonce(): string {
   return randomBytes(4).toString("hex");

@@ -26,7 +26,7 @@ afterEach(() => {
   rmSync(folder, { recursive: true, force: true });
 });
 
-/** A member that knows a fourth one by the name "n4". Returns its client endpoint. */
+/** Starts a member whose configuration includes a fourth member, "n4". Returns its client endpoint. */
 function startMember(): Promise<string> {
   const answer: handleUnaryCall<JoinRequest, JoinResponse> = ({ request }, done) => {
     const member = { memberId: 4n, name: request.name };
@@ -42,7 +42,7 @@ function startMember(): Promise<string> {
   });
 }
 
-it("goes on after a crash between its first start and its taking part", async () => {
+it("a node resumes joining after a crash between its first start and its participation in Raft", async () => {
   const endpoint = await startMember();
   const options = {
     name: "n4",

@@ -9,7 +9,7 @@ import { memberWords } from "../members/directory-words.js";
 import { firstMemberJoins, isFirstMember } from "../members/first-members.js";
 import { freshIncarnation } from "./incarnation.js";
 
-/** Milliseconds between two rounds of asking all endpoints. */
+/** Milliseconds between two rounds of requests to all endpoints. */
 const RETRY_MS = 500;
 /** Unanswered rounds between two log lines. */
 const ROUNDS_A_LINE = 10;
@@ -27,13 +27,13 @@ export interface JoinOptions {
 }
 
 /**
- * Makes a fresh data directory that of the member added under this node's name, in three steps, each of which
- * may be repeated after a crash: the cluster says which member it is; the directory durably stores that and
- * its own incarnation; the cluster writes the incarnation to its log, as the member's for ever. Only then
- * does the node take part, so no two directories ever vote under one id.
+ * Binds an empty data directory to the member that was added under this node's name. Each of the three steps
+ * can be repeated after a crash: the cluster returns the member's id; the directory durably stores that id
+ * and its own incarnation; the cluster permanently records the incarnation in its log. The node participates
+ * only afterwards, so two directories never vote under one id.
  *
- * A refusal leaves nothing behind: the next start asks again, since the member may have been added by then.
- * @throws ConfigurationError when the cluster has no such member, or knows it with another directory.
+ * A rejection leaves no state behind. The next start retries, since the member may have been added by then.
+ * @throws ConfigurationError if the cluster has no such member, or has bound it to another directory.
  */
 export async function joinCluster(
   options: JoinOptions,

@@ -29,7 +29,7 @@ function stalled(self: number, count = 3) {
   return { network, raft, transfer, tick, progress };
 }
 
-it("a leader hands over soon after a commit that its disk lacks, however long it was idle", () => {
+it("a leader transfers leadership soon after committing an entry that its disk lacks, even after a long idle period", () => {
   const { network, transfer, tick } = stalled(1);
   tick(100);
   network.propose(1, "a");
@@ -60,18 +60,21 @@ it("a leader hands over when each sync is short, but its disk falls further and 
 it.each([
   { majorityTicks: 6, toleratedTicks: 12 },
   { majorityTicks: 600, toleratedTicks: 50 },
-])("a leader tolerates $toleratedTicks ticks if the majority needed $majorityTicks", (times) => {
-  const { network, transfer, tick } = stalled(1);
-  network.lost = ({ message }) => message.kind === "appendEntriesResult";
-  network.propose(1, "a");
-  tick(times.majorityTicks);
-  network.heal();
-  network.propose(1, "b");
-  tick(times.toleratedTicks);
-  expect(transfer).not.toHaveBeenCalled();
-  tick(4);
-  expect(transfer).toHaveBeenCalledTimes(1);
-});
+])(
+  "a leader tolerates a disk lag of $toleratedTicks ticks if the majority needed $majorityTicks",
+  (times) => {
+    const { network, transfer, tick } = stalled(1);
+    network.lost = ({ message }) => message.kind === "appendEntriesResult";
+    network.propose(1, "a");
+    tick(times.majorityTicks);
+    network.heal();
+    network.propose(1, "b");
+    tick(times.toleratedTicks);
+    expect(transfer).not.toHaveBeenCalled();
+    tick(4);
+    expect(transfer).toHaveBeenCalledTimes(1);
+  },
+);
 
 it("a follower detaches after an election timeout, until its disk has caught up", () => {
   const { network, raft, tick } = stalled(2);
@@ -85,7 +88,7 @@ it("a follower detaches after an election timeout, until its disk has caught up"
   expect(raft.isDiskStalled).toBe(false);
 });
 
-it("a leader whose state is not written hands over, and later tries another follower", () => {
+it("a leader with a stalled state writer transfers leadership, and later tries another follower", () => {
   const { network, raft, transfer, tick, progress } = stalled(1);
   network.node(1).slow = false;
   progress.isWriterStalled = true;

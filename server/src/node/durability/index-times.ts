@@ -1,4 +1,4 @@
-/** When a log index reached its values. It holds at most one mark for each entry that is still awaited. */
+/** Records when a log index reached each value, with at most one mark per pending entry. */
 export class IndexTimes {
   readonly #marks: { readonly index: number; readonly atMs: number }[] = [];
 

@@ -86,7 +86,7 @@ it.each([
   expect(written).toEqual([appended(entry(1)), { ...voted, entries: [...kept, entry(index, 2)] }]);
 });
 
-it("tells Raft of a cut when the log has made it", () => {
+it("notifies Raft of a log trim only after the log has performed it", () => {
   const { queue, written, raft, endSync } = manual();
   const cut = { index: 5, term: 1 };
   queue.cut(cut);
@@ -104,7 +104,7 @@ it("neither reports, acknowledges nor writes anything after a failed sync", () =
   expect([written.length, sent, raft.persisted.mock.calls]).toEqual([1, [], []]);
 });
 
-it("limits the bytes of a group, and is full at its own limit", () => {
+it("the log queue limits the size of a group, and reports when it is full", () => {
   const { queue, written, endSync } = manual();
   const data = new Uint8Array(bounds.logGroupBytes);
   for (let index = 1; index <= bounds.logQueueBytesMax / data.length; index += 1)

@@ -1,16 +1,15 @@
 import { bounds } from "../../bounds.js";
 
 /**
- * Lets keepalives that come at about the same time go on in one turn of the event loop, where they share one
- * message to the leader and one confirmation of its leadership. These cost several times as much as the
- * keepalive itself.
+ * Batches keepalives that arrive close together into one event-loop iteration, where they share one message
+ * to the leader and one leadership confirmation. Those cost several times as much as the keepalive itself.
  *
- * Invariant: each goes on exactly once, in the order of arrival, within `keepAlivesGatheredMs`. A lone one
- * goes on at once.
+ * Invariant: each keepalive is released exactly once, in arrival order, within `keepAlivesGatheredMs`. An
+ * isolated one is released immediately.
  */
 export class GatheredKeepAlives {
   #waiting: (() => void)[] = [];
-  /** Set for `keepAlivesGatheredMs` after any went on. */
+  /** Runs for `keepAlivesGatheredMs` after each release. */
   #timer: NodeJS.Timeout | undefined;
 
   add(goOn: () => void): void {
@@ -18,7 +17,7 @@ export class GatheredKeepAlives {
     if (this.#timer === undefined) this.#due();
   }
 
-  /** Lets those that wait go on now. */
+  /** Releases the waiting keepalives now. */
   release(): void {
     clearTimeout(this.#timer);
     this.#timer = undefined;

@@ -7,7 +7,7 @@ function timed(id: number, ttlMs: number, options: Partial<TimedLease> = {}): Ti
   return { id, ttlMs, remainingMs: 0, keyCount: 0, ...options };
 }
 
-/** Milliseconds after a lease's deadline for which a renewal under way keeps it. */
+/** Maximum milliseconds by which a pending renewal delays a lease's expiry. */
 const HELD_MS_MAX = 500;
 
 const lease = timed(1, 1_000);
@@ -23,7 +23,10 @@ function started(leases: readonly TimedLease[] = [lease]): LeaseTimers {
   return clock;
 }
 
-/** Ticks every 100 ms from `fromMs` to `toMs`; every proposal is applied at once. Returns what ran out. */
+/**
+ * Ticks every 100 ms from `fromMs` to `toMs`, applying every proposal immediately. Returns the expired
+ * leases.
+ */
 function run(clock: LeaseTimers, fromMs: number, toMs: number): LeaseId[] {
   const expired: LeaseId[] = [];
   for (let now = fromMs; now <= toMs; now += 100) {
@@ -36,13 +39,13 @@ function run(clock: LeaseTimers, fromMs: number, toMs: number): LeaseId[] {
   return expired;
 }
 
-test("a lease runs out after its full time and is named once", () => {
+test("a lease expires after its full TTL and is reported once", () => {
   const clock = started();
   expect(run(clock, 100, 900)).toEqual([]);
   expect(run(clock, 1_000, 2_000)).toEqual([1]);
 });
 
-test("a renewal gives the full time again", () => {
+test("a renewal restores the full TTL", () => {
   const clock = started();
   run(clock, 100, 900);
   expect(clock.renew([1], 900)).toEqual([1_000]);
@@ -50,24 +53,24 @@ test("a renewal gives the full time again", () => {
   expect(run(clock, 1_900, 2_000)).toEqual([1]);
 });
 
-test("a keepalive after the expiry was proposed says neither that the lease lives nor that it is gone", () => {
+test("a keepalive after a proposed expiry reports the lease as neither alive nor expired", () => {
   const clock = started();
   run(clock, 100, 900);
   expect(clock.tick(1_000, true, HELD_MS_MAX).expired).toEqual([1]);
   expect(clock.renew([1], 1_010)).toBeUndefined();
 });
 
-test("a lease does not end while a renewal is under way, nor longer after its deadline than that may take", () => {
+test("a pending renewal delays a lease's expiry, but only up to the renewal timeout", () => {
   const clock = started();
   run(clock, 100, 900);
   clock.renewalBegins([1], 3, 900);
   expect(run(clock, 1_000, 1_400)).toEqual([]);
-  // More of them do not hold it any longer.
+  // Further renewals do not extend the delay.
   clock.renewalBegins([1], 3, 1_400);
   expect(run(clock, 1_500, 1_500)).toEqual([1]);
 });
 
-test("a renewal that failed holds nothing back", () => {
+test("a failed renewal does not delay expiry", () => {
   const clock = started();
   run(clock, 100, 900);
   clock.renewalBegins([1], 3, 900);
@@ -78,7 +81,7 @@ test("a renewal that failed holds nothing back", () => {
   expect(run(clock, 1_100, 1_100)).toEqual([1]);
 });
 
-test("what becomes of a renewal of an earlier leadership counts for nothing", () => {
+test("the outcome of a renewal from an earlier term is ignored", () => {
   const clock = started();
   clock.renewalBegins([1], 3, 900);
   clock.start(stored(lease), 0, 4);
@@ -89,7 +92,7 @@ test("what becomes of a renewal of an earlier leadership counts for nothing", ()
   expect(run(clock, 100, 1_400)).toEqual([]);
 });
 
-test("a renewal that came in before the clock of its leadership was started holds the lease", () => {
+test("a renewal received before the new leader starts its lease timers delays expiry", () => {
   const clock = started();
   clock.stop();
   clock.renewalBegins([1], 4, 100);
@@ -99,7 +102,7 @@ test("a renewal that came in before the clock of its leadership was started hold
   expect(run(clock, 800, 800)).toEqual([1]);
 });
 
-test("a leader that stood still first hears what piled up", () => {
+test("a leader that stalled reads queued keepalives before expiring leases", () => {
   const clock = started();
   run(clock, 100, 400);
   expect(clock.tick(5_000, true, HELD_MS_MAX).expired).toEqual([]);
@@ -121,13 +124,13 @@ test("a lease expires although the leader stalls before every tick, and a renewe
   expect(expiredAt).toEqual([[1 + bounds.leaseStalledTicksMax, [1]]]);
 });
 
-test("nothing runs out on a node that does not lead", () => {
+test("leases do not expire on a follower", () => {
   const clock = started();
   clock.stop();
   expect(run(clock, 100, 5_000)).toEqual([]);
 });
 
-test("a new leader gives every lease its full time", () => {
+test("a new leader gives every lease its full TTL", () => {
   const clock = started();
   run(clock, 100, 900);
   clock.stop();
@@ -136,7 +139,7 @@ test("a new leader gives every lease its full time", () => {
   expect(clock.term).toBe(4);
 });
 
-test("a lease granted anew under an id has its own time", () => {
+test("a lease granted with a reused id gets a new deadline", () => {
   const clock = started();
   run(clock, 100, 900);
   clock.granted(lease, 900);
@@ -144,16 +147,16 @@ test("a lease granted anew under an id has its own time", () => {
   expect(run(clock, 1_900, 1_900)).toEqual([1]);
 });
 
-describe("more than a new leader takes over at once", () => {
+describe("more leases than a new leader takes over in one step", () => {
   const first = Array.from({ length: 2 * bounds.leasesInheritedMax }, (_, i) => timed(i + 10, 60_000));
 
-  test("run out after their full time, which began with the leadership", () => {
+  test("inherited leases expire one full TTL after the leadership began", () => {
     const clock = started([...first, lease]);
     expect(run(clock, 100, 900)).toEqual([]);
     expect(run(clock, 1_000, 1_000)).toEqual([1]);
   });
 
-  test("can be renewed, and are known, before their turn has come", () => {
+  test("inherited leases can be renewed and queried before their timers are started", () => {
     const clock = started([...first, lease, timed(2, 1_000, { remainingMs: 400 })]);
     expect(clock.renew([1, 3], 50)).toEqual([1_000, 0]);
     expect(clock.remaining(2, 50)).toBe(350);
@@ -162,7 +165,7 @@ describe("more than a new leader takes over at once", () => {
     expect(run(clock, 1_100, 1_100)).toEqual([1]);
   });
 
-  test("have their own time when they are granted anew before it", () => {
+  test("an inherited lease that is granted again before its timer starts gets a new deadline", () => {
     const clock = started([...first, lease]);
     clock.granted(timed(1, 2_000), 50);
     expect(run(clock, 100, 2_000)).toEqual([]);
@@ -170,8 +173,8 @@ describe("more than a new leader takes over at once", () => {
   });
 });
 
-describe("many at once", () => {
-  test("leases that end together are named in batches, the next when the one before is settled", () => {
+describe("many simultaneous expiries", () => {
+  test("leases that expire together are reported in batches, each after the previous one settles", () => {
     const count = bounds.leaseBatchMax + 5;
     const clock = started(Array.from({ length: count }, (_, i) => timed(i + 1, 1_000)));
     run(clock, 100, 900);
@@ -183,7 +186,7 @@ describe("many at once", () => {
     expect(clock.tick(1_050, true, HELD_MS_MAX).expired).toHaveLength(5);
   });
 
-  test("a batch has at most so many keys, but one lease at least", () => {
+  test("an expiry batch has a key limit, but always contains at least one lease", () => {
     const keyCount = bounds.leaseBatchKeysMax;
     const clock = started([
       timed(1, 1_000, { keyCount: 3 * keyCount }),
@@ -202,7 +205,7 @@ describe("many at once", () => {
     expect(batches).toEqual([[1], [2, 3], [4]]);
   });
 
-  test("an expiry that came to nothing is proposed again", () => {
+  test("a failed expiry proposal is retried", () => {
     const clock = started();
     run(clock, 100, 900);
     expect(clock.tick(1_000, true, HELD_MS_MAX).expired).toEqual([1]);
@@ -213,7 +216,7 @@ describe("many at once", () => {
   });
 });
 
-describe("a lease that was proposed to end", () => {
+describe("a lease with a proposed expiry", () => {
   const proposed = (): LeaseTimers => {
     const clock = started();
     run(clock, 100, 900);
@@ -222,13 +225,13 @@ describe("a lease that was proposed to end", () => {
     return clock;
   };
 
-  test("can be renewed again when that was refused", () => {
+  test("a lease can be renewed again after its expiry proposal is rejected", () => {
     const clock = proposed();
     clock.expirySettled([1], 3, "refused");
     expect(clock.renew([1], 1_030)).toEqual([1_000]);
   });
 
-  test("cannot be renewed while nobody knows what became of it, though a second proposal is refused", () => {
+  test("a lease cannot be renewed while the outcome of its expiry is unknown, even if a second proposal is rejected", () => {
     const clock = proposed();
     clock.expirySettled([1], 3, "unknown");
     expect(clock.renew([1], 1_020)).toBeUndefined();
@@ -238,7 +241,7 @@ describe("a lease that was proposed to end", () => {
     expect(clock.tick(1_050, true, HELD_MS_MAX).expired).toEqual([1]);
   });
 
-  test("and lives on when a later proposal was applied can be renewed: none from before it is still to come", () => {
+  test("a lease that survives a later applied expiry proposal can be renewed again", () => {
     const clock = proposed();
     clock.expirySettled([1], 3, "unknown");
     expect(clock.tick(1_025, true, HELD_MS_MAX).expired).toEqual([1]);
@@ -246,7 +249,7 @@ describe("a lease that was proposed to end", () => {
     expect(clock.renew([1], 1_030)).toEqual([1_000]);
   });
 
-  test("does not take along others that are renewed in the same call", () => {
+  test("a lease's pending expiry does not affect other leases renewed in the same call", () => {
     const clock = started([lease, timed(2, 2_000)]);
     run(clock, 100, 900);
     expect(clock.tick(1_000, true, HELD_MS_MAX).expired).toEqual([1]);
@@ -254,7 +257,7 @@ describe("a lease that was proposed to end", () => {
     expect(clock.remaining(2, 1_010)).toBe(2_000);
   });
 
-  test("has its own life when it is granted anew", () => {
+  test("a pending expiry does not affect a new lease with the same id", () => {
     const clock = proposed();
     clock.expirySettled([1], 3, "unknown");
     clock.granted(lease, 1_020);
@@ -262,7 +265,7 @@ describe("a lease that was proposed to end", () => {
   });
 });
 
-test("a lease does not run out while its renewal waits for the log", () => {
+test("a lease does not expire while its renewal waits for the log", () => {
   const clock = started();
   run(clock, 100, 900);
   clock.resetBegins([1]);
@@ -283,12 +286,12 @@ describe("checkpoints", () => {
     return found;
   };
 
-  test("of a lease nobody renews come when its time in this leadership has doubled", () => {
+  test("an unrenewed lease is checkpointed each time its age under this leader doubles", () => {
     const found = checkpointsOf(started([long]), 100, 40_000);
     expect(found).toEqual([2_000, 4_000, 8_000, 16_000, 32_000].map((atMs) => [atMs, 60_000 - atMs]));
   });
 
-  test("there are none of a lease granted or renewed in this leadership: the next one gives it its full time", () => {
+  test("a lease granted or renewed under the current leader is not checkpointed", () => {
     const clock = started([long]);
     checkpointsOf(clock, 100, 1_000);
     clock.renew([7], 1_000);
@@ -297,7 +300,7 @@ describe("checkpoints", () => {
     expect(clock.checkpointed([7, 8])).toEqual([]);
   });
 
-  test("end a lease nobody renews, though no leader lasts for its TTL", () => {
+  test("checkpoints expire an unrenewed lease even if no leader lasts for its TTL", () => {
     let remainingMs = 0;
     let elections = 0;
     const clock = new LeaseTimers(500);
@@ -312,16 +315,16 @@ describe("checkpoints", () => {
       }
       expect(elections).toBeLessThan(30);
     }
-    // Never early: all leaders together led for its TTL.
+    // The lease must not expire early: the terms add up to at least its TTL.
     expect(elections * 5_000).toBeGreaterThanOrEqual(60_000);
   });
 
-  test("are taken back in the log before a renewal counts, and none is made meanwhile", () => {
+  test("a renewal first clears the lease's checkpoint in the log, and no checkpoint is made meanwhile", () => {
     const clock = started([long]);
     expect(checkpointsOf(clock, 100, 2_000)).toHaveLength(1);
     expect(clock.checkpointed([7, 8])).toEqual([7]);
     clock.resetBegins([7]);
-    // One that came after the entry that takes it back would leave the log with too short a time.
+    // A checkpoint after the clearing entry would leave too short a remaining time in the log.
     expect(checkpointsOf(clock, 2_100, 9_000)).toEqual([]);
     clock.resetEnded([7], 2, true);
     expect(clock.checkpointed([7])).toEqual([7]);
@@ -332,21 +335,21 @@ describe("checkpoints", () => {
     expect(clock.tick(69_000, true, HELD_MS_MAX).expired).toEqual([7]);
   });
 
-  test("that an entry could not take back stay", () => {
+  test("a lease checkpoint remains if the entry that clears it fails", () => {
     const clock = started([{ ...long, remainingMs: 50_000 }]);
     clock.resetBegins([7]);
     clock.resetEnded([7], 3, false);
     expect(clock.checkpointed([7])).toEqual([7]);
   });
 
-  test("tell a new leader what is left", () => {
+  test("a new leader takes a lease's remaining time from its checkpoint", () => {
     const clock = started([{ ...lease, remainingMs: 300 }]);
     expect(run(clock, 100, 200)).toEqual([]);
     expect(clock.checkpointed([1])).toEqual([1]);
     expect(run(clock, 300, 300)).toEqual([1]);
   });
 
-  test("are not made while a member does not understand them", () => {
+  test("leases are not checkpointed while a member does not support checkpoints", () => {
     const clock = started([long]);
     for (let now = 100; now < 5_000; now += 100)
       expect(clock.tick(now, false, HELD_MS_MAX).unrenewed).toEqual([]);

@@ -10,26 +10,26 @@ export interface TimedLease {
   readonly ttlMs: number;
   /** Its remaining time according to the log, in milliseconds; 0 for its full TTL. */
   readonly remainingMs: number;
-  /** Keys that end with it. */
+  /** The number of keys attached to the lease. */
   readonly keyCount: number;
 }
 
-/** The leases of the state, in which a new leader finds those it is to time. */
+/** The stored leases, for which a new leader starts timers. */
 export interface StoredLeases {
-  /** All of them. They may be read in parts, while others are granted and end. */
+  /** Iterates over all leases. Leases may be granted and revoked during the iteration. */
   all(): Iterable<TimedLease>;
   get(id: LeaseId): TimedLease | undefined;
 }
 
 interface Inherited {
   readonly leases: StoredLeases;
-  /** Those that may not have a timer yet. */
+  /** Leases that may not have a timer yet. */
   readonly rest: Iterator<TimedLease, unknown>;
   /** When this leadership began. */
   readonly sinceMs: number;
 }
 
-/** What should be proposed now. */
+/** The expiries and checkpoints to propose now. */
 export interface DueLeases {
   /** Leases whose time is up. Each is returned only once until `expirySettled`. */
   readonly expired: readonly LeaseId[];
@@ -154,10 +154,7 @@ export class LeaseTimers {
     this.#checkpointUnderWay = false;
   }
 
-  /**
-   * Starts the timers of the next inherited leases. Their time runs since this leadership began, whenever
-   * their turn comes.
-   */
+  /** Starts the timers of the next inherited leases. Their TTL counts from the start of this leadership. */
   #inherit(): void {
     if (this.#inherited === undefined) return;
     const { rest, sinceMs } = this.#inherited;
@@ -167,14 +164,14 @@ export class LeaseTimers {
         this.#inherited = undefined;
         return;
       }
-      // It may have one already: then it was asked for, or it is a new lease.
+      // A lease already has a timer if it was accessed or newly granted.
       if (this.#timers.get(value.id) === undefined) this.#takeOver(value, sinceMs);
     }
   }
 
   /**
-   * The timer of a lease, started now if it is an inherited one whose turn has not come; undefined if there
-   * is no such lease.
+   * Returns a lease's timer, starting it first for an inherited lease without one; undefined if the lease
+   * does not exist.
    */
   #timerOf(id: LeaseId): Timer | undefined {
     const timer = this.#timers.get(id);
@@ -237,14 +234,14 @@ export class LeaseTimers {
   }
 
   /**
-   * Renewals came in at the leader of `term`, whose clock may not run yet; they count only once leadership
-   * was confirmed after that.
+   * Records renewals received as leader of `term`, possibly before the timers start. They take effect only
+   * after leadership is confirmed.
    */
   renewalBegins(ids: readonly LeaseId[], term: number, nowMs: number): void {
     this.#renewals.begin(ids, term, nowMs);
   }
 
-  /** They were confirmed in the leadership of `term`, or failed. */
+  /** Records that renewals received in `term` were confirmed or failed. */
   renewalEnded(ids: readonly LeaseId[], term: number): void {
     this.#renewals.end(ids, term);
   }
@@ -257,7 +254,7 @@ export class LeaseTimers {
     }
   }
 
-  /** That entry was applied, or is not known to have been. */
+  /** Called when the entry that clears checkpoints was applied, or its outcome is unknown. */
   resetEnded(ids: readonly LeaseId[], term: number, applied: boolean): void {
     if (term !== this.#leaderTerm) return;
     for (const id of ids) {

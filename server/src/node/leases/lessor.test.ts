@@ -16,8 +16,8 @@ interface Proposed {
 afterEach(() => vi.useRealTimers());
 
 /**
- * The keeper of a leader whose reads are confirmed at once, or by `read`, and whose proposals wait to be
- * settled.
+ * Creates a leader's lessor. Reads are confirmed immediately or by `read`, and the test settles the
+ * proposals.
  */
 function leading(
   t: TestMachine,
@@ -43,7 +43,7 @@ function leading(
   return { keeper, proposed };
 }
 
-/** Renews; the list has what was answered, so far. */
+/** Renews the leases. The returned list collects the responses. */
 function renew(keeper: Lessor, ids: readonly number[]): (readonly number[] | Failure)[] {
   const answers: (readonly number[] | Failure)[] = [];
   keeper.renew(ids, false, (outcome) => answers.push(outcome));
@@ -58,14 +58,14 @@ function checkpointed(): { t: TestMachine; lease: number; other: number } {
   return { t, lease, other };
 }
 
-test("a lease without a checkpoint is renewed without a word in the log", () => {
+test("a lease without a checkpoint is renewed without a log entry", () => {
   const { t, other } = checkpointed();
   const { keeper, proposed } = leading(t);
   expect(renew(keeper, [other, 99])).toEqual([[50_000, 0]]);
   expect(proposed).toEqual([]);
 });
 
-test("a renewal of a lease with a checkpoint is answered once the log has taken that back", () => {
+test("the renewal of a checkpointed lease completes once a log entry has cleared the checkpoint", () => {
   const { t, lease, other } = checkpointed();
   const { keeper, proposed } = leading(t);
   const answers = renew(keeper, [lease, other]);
@@ -74,7 +74,7 @@ test("a renewal of a lease with a checkpoint is answered once the log has taken 
   expect(reset?.command).toMatchObject({
     kind: "checkpoint",
     term: 1,
-    // The other one, too: it may get its first checkpoint before this entry is applied.
+    // The entry includes the other lease, which may get its first checkpoint before the entry is applied.
     leases: [
       { id: lease, remainingMs: 0 },
       { id: other, remainingMs: 0 },
@@ -89,7 +89,7 @@ test("a renewal of a lease with a checkpoint is answered once the log has taken 
   expect(proposed).toHaveLength(1);
 });
 
-test("a renewal that the log may not have fails, and the next one asks the log again", () => {
+test("a renewal fails if its log entry may be lost, and the next renewal proposes another", () => {
   const { t, lease } = checkpointed();
   const { keeper, proposed } = leading(t);
   const answers = renew(keeper, [lease]);
@@ -99,7 +99,7 @@ test("a renewal that the log may not have fails, and the next one asks the log a
   expect(proposed).toHaveLength(2);
 });
 
-test("a renewal whose leader lost office meanwhile is not answered well", () => {
+test("a renewal fails if the leader loses leadership before it completes", () => {
   const { t, lease } = checkpointed();
   const { keeper, proposed } = leading(t);
   const answers = renew(keeper, [lease]);
@@ -108,7 +108,7 @@ test("a renewal whose leader lost office meanwhile is not answered well", () => 
   expect(answers).toMatchObject([{ kind: "failure" }]);
 });
 
-test("a keepalive while an expiry is not decided fails; the lease is gone only when the log says so", () => {
+test("a keepalive fails while an expiry is pending, and reports the lease as gone only after it is applied", () => {
   const t = new TestMachine();
   const [lease, other] = [t.lease({ ttlMs: 1_000 }), t.lease({ ttlMs: 60_000 })];
   const { keeper, proposed } = leading(t);
@@ -125,7 +125,7 @@ test("a keepalive while an expiry is not decided fails; the lease is gone only w
   expect(renew(keeper, [lease])).toEqual([[0]]);
 });
 
-test("a leader that stood still ends no lease whose keepalive it has read and not confirmed yet", () => {
+test("a leader that stalled does not expire a lease with a received but unconfirmed keepalive", () => {
   vi.useFakeTimers({ toFake: ["performance"] });
   const t = new TestMachine();
   const lease = t.lease({ ttlMs: 1_000 });
@@ -138,7 +138,7 @@ test("a leader that stood still ends no lease whose keepalive it has read and no
   };
   const expiries = (): unknown[] => proposed.filter(({ command }) => command.kind === "expire");
   for (let i = 0; i < 12; i++) tick(25);
-  // It stands still until after the lease's deadline, and leads on.
+  // The leader stalls past the lease's deadline, and remains leader.
   tick(775);
   expect(expiries()).toEqual([]);
   const answers = renew(keeper, [lease]);
@@ -149,13 +149,13 @@ test("a leader that stood still ends no lease whose keepalive it has read and no
   expect(answers).toEqual([[1_000]]);
   for (let i = 0; i < 39; i++) tick(25);
   expect(expiries()).toEqual([]);
-  // A question what is left is no renewal, and one that cannot be confirmed holds nothing for ever.
+  // A TTL query is not a renewal, and an unconfirmed renewal does not delay expiry forever.
   keeper.renew([lease], true, () => undefined);
   tick(25);
   expect(expiries()).toMatchObject([{ command: { leases: [lease] } }]);
 });
 
-test("the first renewals of a leadership are served though only what confirms them makes the leader up to date", () => {
+test("a new leader serves renewals whose confirming read is what brings it up to date", () => {
   const t = new TestMachine();
   const lease = t.lease({ ttlMs: 1_000 });
   const waiting: Fresh[] = [];
@@ -166,7 +166,7 @@ test("the first renewals of a leadership are served though only what confirms th
   expect(answers).toEqual([[1_000]]);
 });
 
-test("a keepalive that nobody confirms keeps a lease no longer than reads wait", () => {
+test("an unconfirmed keepalive delays expiry by at most the read timeout", () => {
   vi.useFakeTimers({ toFake: ["performance"] });
   const t = new TestMachine();
   const lease = t.lease({ ttlMs: 1_000 });
@@ -190,7 +190,7 @@ function crowded() {
   return { first, plain, ...leading(t) };
 }
 
-test("keepalives of many sessions are confirmed together, the first one and those of other leases at once", () => {
+test("with many sessions, keepalives are batched, except for the first one and those of plain leases", () => {
   const { keeper, first, plain } = crowded();
   expect(renew(keeper, [first])).toEqual([[1_000]]);
   const later = [renew(keeper, [first + 1]), renew(keeper, [first + 2])];
@@ -203,7 +203,7 @@ test("keepalives of many sessions are confirmed together, the first one and thos
   expect(renew(keeper, [first])).toEqual([[1_000]]);
 });
 
-test("a session does not expire while its keepalive waits for others", () => {
+test("a session does not expire while its keepalive waits in a batch", () => {
   const { keeper, proposed, first } = crowded();
   for (let i = 0; i < 9; i++) {
     vi.advanceTimersByTime(111);
@@ -222,7 +222,7 @@ test("a session does not expire while its keepalive waits for others", () => {
   expect(answers).toEqual([[1_000]]);
 });
 
-test("a node that stops answers the keepalives that wait for others", () => {
+test("a stopping node responds to the keepalives that wait in a batch", () => {
   const { keeper, first } = crowded();
   renew(keeper, [first]);
   const answers = renew(keeper, [first + 1]);
@@ -230,7 +230,7 @@ test("a node that stops answers the keepalives that wait for others", () => {
   expect([answers.length, vi.getTimerCount()]).toEqual([1, 0]);
 });
 
-test("a keepalive is answered ahead of the state once, when the log up to its read index was scanned", () => {
+test("a keepalive gets one response before its read index is applied, once the log is scanned up to that index", () => {
   const { t, lease, other } = checkpointed();
   const reads: Fresh[] = [];
   let scannedIndex = 8;
@@ -249,7 +249,7 @@ test("a keepalive is answered ahead of the state once, when the log up to its re
   expect(answers).toEqual([[[50_000]], [], [[0]]]);
 });
 
-test("a leader that was replaced in the middle of an entry answers no keepalive ahead of the state", () => {
+test("a leader deposed while applying an entry responds to no keepalive before its read index is applied", () => {
   const { t, other } = checkpointed();
   const raft = { leader: 1, term: 1, leadsUpToDate: true };
   const { keeper } = leading(t, (_fresh, _ofLeases, confirmed) => confirmed?.(0), { raft });

@@ -3,7 +3,7 @@ import { IdTable, type LeaseId } from "../../state-machine/index.js";
 /** The renewals of one lease that are under way. */
 interface UnderWay {
   count: number;
-  /** When the first of them came in. */
+  /** When the first of these renewals arrived. */
   readonly sinceMs: number;
 }
 
@@ -16,7 +16,7 @@ export class RenewalsUnderWay {
   #term = 0;
   #leases = new IdTable<UnderWay>();
 
-  /** Renewals came in at the leader of `term`. */
+  /** Records renewals received as leader of `term`. */
   begin(ids: readonly LeaseId[], term: number, nowMs: number): void {
     if (term !== this.#term) {
       this.#term = term;
@@ -29,7 +29,7 @@ export class RenewalsUnderWay {
     }
   }
 
-  /** They were confirmed in the leadership of `term`, or failed. */
+  /** Records that renewals received in `term` were confirmed or failed. */
   end(ids: readonly LeaseId[], term: number): void {
     if (term !== this.#term) return;
     for (const id of ids) {

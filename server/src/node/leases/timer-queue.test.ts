@@ -1,10 +1,10 @@
 import { expect, test } from "vitest";
 import { type Queued, TimerQueue } from "./timer-queue.js";
 
-test("items come out in the order of their times, whatever was put in and taken out between", () => {
+test("the timer queue returns items in deadline order after arbitrary insertions and removals", () => {
   const queue = new TimerQueue<Queued>();
   const queued = new Set<Queued>();
-  // A fixed sequence without pattern.
+  // A deterministic pseudo-random sequence.
   let state = 12_345;
   const random = (below: number) => {
     state = (Math.imul(state, 1_103_515_245) + 12_345) & 0x7fffffff;

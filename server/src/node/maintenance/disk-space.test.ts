@@ -10,8 +10,8 @@ function watched(minBytes: number, directory = tmpdir()) {
   return { disk: new DiskSpace({ directory, minBytes, logger }), lines };
 }
 
-it("says once that less is free than is to be, with what and where", () => {
-  // No disk has so much.
+it("logs low disk space once, with the amount and the directory", () => {
+  // No disk has this much free space.
   const { disk, lines } = watched(2 ** 62);
   expect(disk.isLow).toBe(false);
   disk.tick(0);
@@ -21,7 +21,7 @@ it("says once that less is free than is to be, with what and where", () => {
   expect(lines).toHaveLength(1);
 });
 
-it("has nothing to say when there is room, when none is to stay free, or where the system does not tell", () => {
+it("logs nothing if disk space suffices, the minimum is 0, or free space is unknown", () => {
   for (const { disk, lines } of [watched(1), watched(0), watched(2 ** 62, "/no/such/directory")]) {
     disk.tick(0);
     expect([disk.isLow, disk.trouble, lines]).toEqual([false, undefined, []]);

@@ -34,7 +34,7 @@ export class DiskSpace implements Part {
     this.#logger = logger;
   }
 
-  /** Whether too little is free. */
+  /** Whether free disk space is below the minimum. */
   get isLow(): boolean {
     return this.#low;
   }
@@ -44,7 +44,7 @@ export class DiskSpace implements Part {
     return this.#seenBytes;
   }
 
-  /** The problem, for people; undefined when there is none. */
+  /** A human-readable description of the shortage; undefined if there is none. */
   get trouble(): string | undefined {
     if (!this.#low) return undefined;
     return `low on disk space: ${this.freeBytes} bytes are free in ${this.#directory}, but ${this.minBytes} must stay free (--disk-space-min-bytes)`;

@@ -11,12 +11,12 @@ beforeEach(() => {
   held = new HeldHistory();
 });
 
-/** What a heartbeat or its answer tells. */
+/** The revision as a heartbeat or heartbeat response reports it. */
 function told(revision: number): number {
   return revision === none ? 0 : revision;
 }
 
-it("keeps a revision from one page to the next, and no longer than anybody asks", () => {
+it("holds a revision between page requests, and releases it when they stop", () => {
   held.readOn(7, 0);
   held.readOn(9, 0);
   expect(held.oldest(historyHeldMs - 1)).toBe(7);
@@ -25,20 +25,20 @@ it("keeps a revision from one page to the next, and no longer than anybody asks"
   expect(held.oldest(2 * historyHeldMs)).toBe(none);
 });
 
-it("keeps what somebody reads, however many others read what is newer", () => {
+it("holds the oldest revision being read, however many newer ones are read", () => {
   held.readOn(1, 0);
   for (let revision = 2; revision < 4 * historyHeldMax; revision++) held.readOn(revision, 1);
   expect(held.oldest(2)).toBe(1);
 });
 
-it("keeps what is read until its reader is done, for as long as that takes", () => {
+it("holds a revision without a time limit until its reader releases it", () => {
   const release = held.hold(5);
   expect(held.oldest(100 * historyHeldMs)).toBe(5);
   release();
   expect(held.oldest(0)).toBe(none);
 });
 
-it("keeps at the leader what is read at a follower, until that says that it is not", () => {
+it("the leader holds a revision that is read at a follower until the follower releases it", () => {
   const follower = new HeldHistory();
   follower.readOn(7, 0);
   held.heard(2, told(follower.own(0)), 0);
@@ -48,14 +48,14 @@ it("keeps at the leader what is read at a follower, until that says that it is n
   expect(held.oldest(historyHeldMs)).toBe(none);
 });
 
-it("keeps at the next leader what was read at the last one, or at a node that is gone, until its reader had time to ask", () => {
+it("a new leader holds revisions read at the old leader or a lost node until the next page request is due", () => {
   const last = new HeldHistory();
   last.heard(3, 7, 0);
   held.heard("leader", told(last.oldest(0)), 0);
-  // The last one follows now, and nothing is read at it.
+  // The previous leader is now a follower without readers.
   held.heard(1, told(last.own(1)), 1);
   expect(held.oldest(historyHeldMs - 1)).toBe(7);
-  // What a follower heard of its leader it never tells him as its own.
+  // A follower never reports the leader's hold back as its own.
   expect(held.own(1)).toBe(none);
   expect(held.oldest(historyHeldMs)).toBe(none);
 });

@@ -33,7 +33,7 @@ export class HeldHistory {
   readOn(revision: number, nowMs: number): void {
     this.#dropEnded(nowMs);
     this.#readings.set(revision, nowMs);
-    // The older ones keep the newest, too.
+    // The newest hold can be dropped, because the older ones also protect its revision.
     if (this.#readings.size > bounds.historyHeldMax)
       this.#readings.delete(Math.max(...this.#readings.keys()));
   }

@@ -16,8 +16,8 @@ function state(revision: number, compactedRevision = 0, space: Partial<HistorySt
   };
 }
 
-describe("compaction by number", () => {
-  it("waits until a tenth more than is kept has piled up", () => {
+describe("compaction by revision count", () => {
+  it("compacts only when history exceeds the retention by 10%", () => {
     const compaction = new HistoryCompaction({ historyRevisionsKept: 100, historyKeptMs: 0 });
     expect(compaction.due(0, state(109))).toBeUndefined();
     expect(compaction.due(0, state(111))).toBe(11);
@@ -25,8 +25,8 @@ describe("compaction by number", () => {
   });
 });
 
-describe("compaction of what somebody reads", () => {
-  it("waits for him, unless the room is needed", () => {
+describe("compaction of revisions being read", () => {
+  it("compaction waits for a reader unless space is low", () => {
     const compaction = new HistoryCompaction({ historyRevisionsKept: 100, historyKeptMs: 64_000 });
     const held = { heldRevision: 50 };
     expect(compaction.due(0, state(300, 20, held))).toBe(50);
@@ -37,7 +37,7 @@ describe("compaction of what somebody reads", () => {
     expect(compaction.due(70_000, state(300, 50, full))).toBe(300);
   });
 
-  it("waits for an hour in all, however many readers follow each other", () => {
+  it("successive readers delay compaction by at most one hour in total", () => {
     const compaction = new HistoryCompaction({ historyRevisionsKept: 100, historyKeptMs: 0 });
     const { historyHeldTotalMs } = bounds;
     for (let ms = 0; ms < historyHeldTotalMs; ms += 1_000) {
@@ -45,7 +45,7 @@ describe("compaction of what somebody reads", () => {
       expect(compaction.due(ms, state(10_000, at, { heldRevision: at }))).toBeUndefined();
     }
     expect(compaction.due(historyHeldTotalMs, state(10_000, 60, { heldRevision: 60 }))).toBe(9_900);
-    // Who reads what is kept anyway has an hour of his own.
+    // A reader of a revision within the retention gets its own hour.
     expect(
       compaction.due(historyHeldTotalMs + 1, state(10_000, 9_900, { heldRevision: 9_950 })),
     ).toBeUndefined();
@@ -53,7 +53,7 @@ describe("compaction of what somebody reads", () => {
     expect(compaction.due(historyHeldTotalMs + 2, state(20_000, 9_950, later))).toBeUndefined();
   });
 
-  it("goes in steps once he is done", () => {
+  it("compaction catches up in steps after the reader finishes", () => {
     const compaction = new HistoryCompaction({ historyRevisionsKept: 100, historyKeptMs: 0 });
     const { historyForgottenMax: step } = bounds;
     expect(compaction.due(0, state(5 * step, 0))).toBe(step);
@@ -64,7 +64,7 @@ describe("compaction of what somebody reads", () => {
 describe("compaction by age", () => {
   const retention = { historyRevisionsKept: 1_000_000, historyKeptMs: 64_000 };
 
-  it("forgets what was current so long ago, and never what was current since", () => {
+  it("compacts revisions older than the retention period, and never newer ones", () => {
     const compaction = new HistoryCompaction(retention);
     const due: [number, number][] = [];
     let compacted = 0;
@@ -82,14 +82,14 @@ describe("compaction by age", () => {
     expect(compacted).toBeGreaterThan(130);
   });
 
-  it("forgets the past of a store that nobody writes to, once", () => {
+  it("compacts the history of an idle store once", () => {
     const compaction = new HistoryCompaction(retention);
     expect(compaction.due(0, state(7))).toBeUndefined();
     expect(compaction.due(64_000, state(7))).toBe(7);
     expect(compaction.due(64_500, state(7, 7))).toBeUndefined();
   });
 
-  it("starts over under a new leader, so that nothing is forgotten early", () => {
+  it("a new leader restarts the retention period, so nothing is compacted early", () => {
     const compaction = new HistoryCompaction(retention);
     compaction.due(0, state(7));
     compaction.leaderChanged();
@@ -97,26 +97,26 @@ describe("compaction by age", () => {
     expect(compaction.due(128_000, state(20))).toBe(9);
   });
 
-  it("is off at 0", () => {
+  it("a retention period of 0 disables compaction by age", () => {
     const compaction = new HistoryCompaction({ ...retention, historyKeptMs: 0 });
     compaction.due(0, state(7));
     expect(compaction.due(10_000_000, state(7))).toBeUndefined();
   });
 });
 
-describe("compaction for want of space", () => {
+describe("compaction under space pressure", () => {
   const compaction = new HistoryCompaction({ historyRevisionsKept: 1_000, historyKeptMs: 0 });
   const due = (spaceBytes: number, historyBytes: number) =>
     compaction.due(0, state(100, 50, { spaceBytes, historyBytes, spaceBytesMax: 1_000 }));
 
-  it("forgets the older half when it gets tight, and all when there is none left", () => {
+  it("compacts half of the history when space is low, and all of it when space is exhausted", () => {
     expect(due(700, 500)).toBeUndefined();
     expect(due(800, 500)).toBe(75);
     expect(due(950, 500)).toBe(100);
     expect(due(1_000, 1)).toBe(100);
   });
 
-  it("keeps a history that would free next to nothing, while there is some space", () => {
+  it("does not compact a negligible history while some space remains", () => {
     expect(due(800, 10)).toBeUndefined();
     expect(due(1_000, 0)).toBeUndefined();
   });
@@ -125,26 +125,26 @@ describe("compaction for want of space", () => {
   const refused = (curableRefusalRevision: number, revision: number, compactedRevision: number) =>
     compaction.due(0, state(revision, compactedRevision, { ...space, curableRefusalRevision }));
 
-  it("forgets all for a put that was kept out, however little that is, until that is applied", () => {
+  it("after a rejected put, proposes compacting all history, however small, until the compaction is applied", () => {
     expect(refused(100, 101, 50)).toBe(101);
-    // What was proposed is lost, and more was written since.
+    // The proposal is lost, and more writes have followed.
     compaction.leaderChanged();
     expect(refused(100, 102, 50)).toBe(102);
     expect(refused(100, 102, 102)).toBeUndefined();
     expect(refused(103, 103, 102)).toBe(103);
   });
 
-  it("forgets nothing for a put that was kept out before the last compaction, however new the leader is", () => {
+  it("a new leader does not compact for a put rejected before the last compaction", () => {
     const late = new HistoryCompaction({ historyRevisionsKept: 1_000, historyKeptMs: 0 });
     expect(late.due(0, state(120, 100, { ...space, curableRefusalRevision: 100 }))).toBeUndefined();
     expect(late.due(0, state(120, 100, { ...space, curableRefusalRevision: 0 }))).toBeUndefined();
   });
 
-  it("forgets nothing where that cannot help", () => {
+  it("does not compact if that cannot free space", () => {
     expect(refused(100, 100, 100)).toBeUndefined();
   });
 
-  it("forgets all of it where the state fills the memory, whatever space there is", () => {
+  it("compacts all history when memory is low, regardless of the space limit", () => {
     const compaction = new HistoryCompaction({ historyRevisionsKept: 1_000, historyKeptMs: 0 });
     const low = { isMemoryLow: true, spaceBytesMax: 1_000_000 };
     expect(compaction.due(0, state(120, 100, { ...low, historyBytes: 1 }))).toBe(120);

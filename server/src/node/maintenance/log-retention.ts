@@ -34,8 +34,8 @@ export function cutIndex(
   { durableIndex, heldIndex }: LogNeeds,
   { logEntriesKept, logBytesKept }: LogRetention,
 ): number {
-  // At least `logEntriesHeldMin`: keeping few entries makes no transfer shorter, and one that the log
-  // overtakes starts over, for ever.
+  // At least `logEntriesHeldMin`: a small retention does not shorten the transfer, which would restart
+  // forever if the log were trimmed past it.
   const heldEntriesMax = Math.max(HELD_LOGS_MAX * logEntriesKept, bounds.logEntriesHeldMin);
   const held = Math.max(heldIndex, durableIndex - heldEntriesMax);
   const byEntries = Math.min(durableIndex - logEntriesKept, held);

@@ -7,10 +7,10 @@ import { LowSpaceControl, type LowSpaceParts } from "./low-space-control.js";
 
 const LEADER = 1;
 
-/** A leader of so many voters, all of whom take part, and what it was asked to hand over to. */
+/** Creates a leader with `voters` active voters, and records its leadership transfers. */
 function leader(voters: number) {
   const down = new Set<number>();
-  /** Voters that have to be sent a snapshot, and such as run an older version. */
+  /** Voters that need a snapshot, and voters that run an older version. */
   const behind = new Set<number>();
   const old = new Set<number>();
   const transfers: number[] = [];
@@ -60,14 +60,14 @@ it.each<[voters: number, low: number[], down: number[], stops: boolean]>([
   [3, [1, 2], [], true],
   [3, [2, 3], [], true],
   [3, [1, 2, 3], [], true],
-  // What is committed needs the one that is low, now.
+  // Commits now depend on the voter that is low on space.
   [3, [2], [3], true],
   [3, [], [3], false],
   [5, [2, 3], [], false],
   [5, [2, 3, 4], [], true],
   [1, [1], [], true],
   [1, [], [], false],
-])("of %i voters, with %j low and %j down, growth is stopped: %s", (voters, low, down, stops) => {
+])("with %i voters, %j low on space and %j down, puts are rejected: %s", (voters, low, down, stops) => {
   const t = leader(voters);
   for (const id of down) t.down.add(id);
   t.tell(low);
@@ -75,7 +75,7 @@ it.each<[voters: number, low: number[], down: number[], stops: boolean]>([
   expect(t.lowSpace.stopsGrowth(true)).toBe(stops);
 });
 
-it("leaves it as it is agreed until every voter that takes part has told a new leader", () => {
+it("a new leader keeps the low-space decision until every active voter has reported", () => {
   const t = leader(3);
   t.lowSpace.heard(2, false);
   expect([t.lowSpace.stopsGrowth(true), t.lowSpace.stopsGrowth(false)]).toEqual([true, false]);
@@ -85,7 +85,7 @@ it("leaves it as it is agreed until every voter that takes part has told a new l
   expect(t.lowSpace.stopsGrowth(true)).toBe(true);
 });
 
-it("hands over to a voter that has room, and not again and again", () => {
+it("a leader low on space transfers leadership to a voter with space, at a limited rate", () => {
   const t = leader(3);
   t.tell([1, 3]);
   t.handOver.tick(0);
@@ -95,7 +95,7 @@ it("hands over to a voter that has room, and not again and again", () => {
   expect(t.transfers).toEqual([2, 2]);
 });
 
-it("does not hand over to a voter that cannot follow, or would not say that it is low", () => {
+it("does not transfer leadership to a voter that lags or cannot report low space", () => {
   const t = leader(3);
   t.tell([1]);
   t.behind.add(2);
@@ -107,7 +107,7 @@ it("does not hand over to a voter that cannot follow, or would not say that it i
   expect(t.transfers).toEqual([2]);
 });
 
-it("hands over no sooner for having led again in between", () => {
+it("regaining leadership does not reset the delay between low-space transfers", () => {
   const t = leader(3);
   t.tell([1, 3]);
   t.handOver.tick(0);
@@ -117,7 +117,7 @@ it("hands over no sooner for having led again in between", () => {
   expect(t.transfers).toEqual([2]);
 });
 
-it("goes on leading when nobody has more room, or nobody has said so", () => {
+it("a leader low on space stays leader if no voter has reported free space", () => {
   const t = leader(3);
   t.tell([1, 2, 3]);
   t.handOver.tick(0);

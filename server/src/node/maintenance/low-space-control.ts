@@ -40,7 +40,8 @@ export class LowSpaceControl implements Part {
   }
 
   /**
-   * Whether a follower has reported room to this leader. One whose version does not report it counts as low.
+   * Whether a follower has reported enough free space. A follower whose version cannot report it counts as
+   * low.
    */
   hasRoom(id: number): boolean {
     return this.#told.get(id) === false && this.#parts.memberList.formatOf(id) >= levelOf("lowSpaceReports");
@@ -76,7 +77,7 @@ export class LowSpaceControl implements Part {
     let low = 0;
     let ample = 0;
     for (const { id } of voters) {
-      // A silent voter takes no part. One that a new leader has yet to hear from is not silent, but unknown.
+      // Skip unresponsive voters. A voter that has not yet contacted a new leader counts as unknown instead.
       if (id !== self && raft.isSilent(id)) continue;
       const isLow = id === self ? room.isLow : this.#told.get(id);
       if (isLow === undefined) return undefined;

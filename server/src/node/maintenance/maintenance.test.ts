@@ -9,7 +9,7 @@ const SPACE_BYTES_MAX = 1_000;
 const position = { index: 0, term: 0 };
 const flusher = { durableIndex: 0, requestSync: () => undefined, separateValues: () => undefined };
 
-/** What a leader handed to the cluster, and how it is told that this was applied or is lost. */
+/** The leader's proposals, each with the callback that reports it as applied or lost. */
 let submitted: { body: CommandBody; ended: () => void }[];
 let t: TestMachine;
 
@@ -17,7 +17,7 @@ beforeEach(() => {
   submitted = [];
   short = false;
   t = new TestMachine();
-  // What a leader proposes once is in the log already.
+  // The leader's one-time proposals are already in the log.
   t.run({
     kind: "limits",
     spaceBytesMax: SPACE_BYTES_MAX,
@@ -26,7 +26,7 @@ beforeEach(() => {
   t.run({ kind: "historyId", id: "aa" });
 });
 
-/** Whether there is too little room on the disks for anything to grow. */
+/** Whether disk space is so low that puts must be rejected. */
 let short: boolean;
 
 /** The maintenance of a node that leads. */
@@ -58,7 +58,7 @@ function leader(parts: Partial<MaintenanceParts> = {}): Maintenance {
   });
 }
 
-/** A put of something large that history keeps out, of which there is little. */
+/** Makes a large put fail because a small amount of history takes the space it needs. */
 function refuseForHistory(): void {
   t.run(put("/a", "v".repeat(300)));
   t.run(put("/b", "v".repeat(100)));
@@ -68,7 +68,7 @@ function refuseForHistory(): void {
 
 const proposed = (): CommandBody[] => submitted.map(({ body }) => body);
 
-it("proposes again, with the next interval, a compaction for want of space that was lost", () => {
+it("retries a lost low-space compaction at the next interval", () => {
   refuseForHistory();
   const maintenance = leader();
   maintenance.tick(0);
@@ -97,7 +97,7 @@ it("does not read the state when a compaction fails, since another entry may be 
   expect(read).not.toHaveBeenCalled();
 });
 
-it("forgets history between two intervals where puts use up the space, and not again before the next when that was lost", () => {
+it("compacts early when puts use up the space, but retries a lost compaction only at the next interval", () => {
   const maintenance = leader();
   maintenance.tick(0);
   for (const _ of [1, 2, 3]) t.run(put("/a", "v".repeat(200)));
@@ -115,7 +115,7 @@ it("forgets history between two intervals where puts use up the space, and not a
   expect(submitted).toHaveLength(3);
 });
 
-it("forgets even a little history at once when a put was refused for it", () => {
+it("compacts even a small history immediately if it caused a put to be rejected", () => {
   const maintenance = leader();
   t.run({ kind: "limits", spaceBytesMax: 10_000, sessionResultBytesMax: bounds.sessionResultBytesMax });
   t.run(put("/a", "v".repeat(9_300)));
@@ -128,7 +128,7 @@ it("forgets even a little history at once when a put was refused for it", () => 
   expect(proposed()).toEqual([{ kind: "compact", revision: 3 }]);
 });
 
-it("keeps the little history of a store that is full of other things until the next interval", () => {
+it("does not compact early if a full store has little history", () => {
   const maintenance = leader();
   t.run({ kind: "limits", spaceBytesMax: 10_000, sessionResultBytesMax: bounds.sessionResultBytesMax });
   t.run(put("/a", "v".repeat(9_400)));
@@ -138,7 +138,7 @@ it("keeps the little history of a store that is full of other things until the n
   expect(submitted).toEqual([]);
 });
 
-it("proposes none at a new leader for a refusal that was compacted for under another one", () => {
+it("a new leader does not repeat the compaction for a rejected put", () => {
   refuseForHistory();
   t.run({ kind: "compact", revision: 3 });
   t.run(put("/d"));
@@ -146,7 +146,7 @@ it("proposes none at a new leader for a refusal that was compacted for under ano
   expect(submitted).toEqual([]);
 });
 
-it("proposes none when a snapshot that was installed since knows of no refusal", () => {
+it("does not compact for a rejected put after installing a snapshot that does not record it", () => {
   const maintenance = leader();
   refuseForHistory();
   maintenance.tick(0);
@@ -160,7 +160,7 @@ it("proposes none when a snapshot that was installed since knows of no refusal",
   expect(submitted).toHaveLength(1);
 });
 
-it("stops all growth while disks are short of room, keeps the history, and takes puts again afterwards", () => {
+it("rejects puts without compacting while disk space is low, and accepts them again afterwards", () => {
   const { sessionResultBytesMax } = bounds;
   const maintenance = leader();
   t.run(put("/a", "v".repeat(100)));
@@ -187,7 +187,7 @@ it("stops all growth while disks are short of room, keeps the history, and takes
   expect(t.run(put("/b"))).toMatchObject({ kind: "put" });
 });
 
-it("queues a cut of the log once, and tells the snapshot sender before the cut is durable", () => {
+it("queues a log trim once, and notifies the snapshot sender before the trim is durable", () => {
   const [cut, logStartsAt] = [vi.fn(), vi.fn()];
   const maintenance = leader({
     logQueue: { cut },

@@ -83,8 +83,8 @@ export class Maintenance implements Part {
   tick(nowMs: number): void {
     this.#parts.sender.tick(nowMs);
     if (this.#parts.raft.leadsUpToDate) {
-      // On every tick: until the history has an id, nothing that clients are told can be bound to it, and
-      // until the limits are agreed, clients can write more than the store may hold.
+      // Checked on every tick: responses cannot name the history until it has an id, and clients can exceed
+      // the store's limits until those are replicated.
       this.#historyId.tick();
       this.#limits.tick();
     }
@@ -107,7 +107,7 @@ export class Maintenance implements Part {
     const { spaceBytes, historyBytes, limits } = machine;
     const { spaceBytesMax } = limits;
     const isTight = spaceBytesMax > 0 && spaceBytes >= bounds.spaceTightRatio * spaceBytesMax;
-    // Or a put was refused that compacting even this little history makes room for.
+    // Also compact a small history if that frees enough space for a rejected put.
     const isWorthIt =
       historyBytes >= (1 - bounds.spaceFullRatio) * spaceBytesMax ||
       machine.curableRefusalRevision > machine.compactedRevision;

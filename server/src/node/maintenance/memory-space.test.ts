@@ -24,7 +24,7 @@ function watched() {
   return { heap, machine, isLowAt, lines };
 }
 
-it("is low from some share of the heap on, and no longer only well below that", () => {
+it("reports low memory above a heap threshold, and recovers only well below it", () => {
   const { isLowAt, lines } = watched();
   expect([undefined, 0.75, 0.8, undefined, 0.7, 0.69, 0.75].map(isLowAt)).toEqual([
     ...[false, false, true, true, true, false, false],
@@ -35,10 +35,10 @@ it("is low from some share of the heap on, and no longer only well below that", 
   ]);
 });
 
-it("looks for what was deleted when it is low and the state has shrunk, not over and over", () => {
+it("requests one garbage collection when memory is low and the state has shrunk", () => {
   const { heap, machine, isLowAt } = watched();
   isLowAt(undefined);
-  // That was to know how full it is from the start.
+  // This collection measured the initial heap usage.
   expect(heap.collections).toBe(1);
   isLowAt(0.9);
   machine.spaceBytes = 950;

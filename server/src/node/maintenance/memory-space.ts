@@ -39,7 +39,7 @@ export class MemorySpace implements Part {
     this.#parts = parts;
   }
 
-  /** Whether too little is free. */
+  /** Whether free memory is low. */
   get isLow(): boolean {
     return this.#low;
   }
@@ -54,7 +54,7 @@ export class MemorySpace implements Part {
     return this.#parts.heap?.freeBytes ?? Number.POSITIVE_INFINITY;
   }
 
-  /** The problem, for people; undefined when there is none. */
+  /** A human-readable description of the shortage; undefined if there is none. */
   get trouble(): string | undefined {
     return this.#low
       ? "low on memory: the state nearly fills the memory limit of the container or the heap limit (--max-old-space-size)"

@@ -17,7 +17,7 @@ function standing(cluster: { id: string; format: number }) {
   return { proposal, submitted };
 }
 
-it("is made once at a time, and again when it came to nothing or there is another leader", () => {
+it("a repeated proposal has one attempt in flight, and is retried after a failure or a leader change", () => {
   const { proposal, submitted } = standing({ id: "", format: FORMAT });
   proposal.tick();
   proposal.tick();
@@ -32,7 +32,7 @@ it("is made once at a time, and again when it came to nothing or there is anothe
   );
 });
 
-it("is not made when the state has what it gives", () => {
+it("a repeated proposal is skipped if the state already has its effect", () => {
   const cluster = { id: "", format: FORMAT };
   const { proposal, submitted } = standing(cluster);
   proposal.tick();
@@ -42,7 +42,7 @@ it("is not made when the state has what it gives", () => {
   expect(submitted).toHaveLength(1);
 });
 
-it("waits until every member understands it", () => {
+it("a repeated proposal waits until every member supports its format", () => {
   const cluster = { id: "", format: FORMAT - 1 };
   const { proposal, submitted } = standing(cluster);
   proposal.tick();

@@ -2,9 +2,9 @@ import type { CommandBody } from "../../state-machine/index.js";
 
 /** Something that the leader adds to the replicated state. */
 export interface RepeatedProposalParts {
-  /** Whether the state lacks it. */
+  /** Whether the state still lacks the command's effect. */
   readonly isMissing: () => boolean;
-  /** The command that adds it. */
+  /** Creates the command to propose. */
   readonly command: () => CommandBody;
   /** The format of that command. */
   readonly format: number;
@@ -14,7 +14,7 @@ export interface RepeatedProposalParts {
   readonly submit: (body: CommandBody, ended: () => void) => void;
 }
 
-/** Proposes a command, one attempt at a time, until the state has what it adds. */
+/** Proposes a command, one attempt at a time, until the state shows its effect. */
 export class RepeatedProposal {
   readonly #parts: RepeatedProposalParts;
   #isUnderWay = false;

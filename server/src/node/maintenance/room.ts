@@ -4,7 +4,7 @@ interface Supply {
   readonly isLow: boolean;
 }
 
-/** Whether a node has room for more: on its disk and in memory. */
+/** Whether a node has enough free disk space and memory. */
 export class Room implements Supply {
   readonly #supplies: readonly Supply[];
 

@@ -17,13 +17,14 @@ const without = (name: string): Configuration => ({
 });
 
 /**
- * What the asked node is: its id, what is committed, and what the leader's log says, which may be its own.
+ * The node that receives the request: its id, the committed configuration, and the leader's newest one. The
+ * node may be the leader.
  */
 interface World {
   readonly olderMember: string | undefined;
   /** The formats that the leader knows members to understand, by id; of others it has no record. */
   readonly formats: Readonly<Record<number, number>>;
-  /** The member that the leader hears nothing of. */
+  /** The member that does not respond to the leader. */
   readonly unheard: number | undefined;
   readonly self: number;
   readonly leader: number;
@@ -31,7 +32,7 @@ interface World {
   readonly committed: Configuration;
 }
 
-/** The administration of such a node, with what it asked of others so far. */
+/** Requests a change from such a node, and records the node's outgoing calls. */
 function asked(change: AdministeredChange, world: Partial<World> = {}) {
   const { self, leader, newest, committed, olderMember, unheard, formats } = {
     olderMember: undefined,
@@ -48,7 +49,7 @@ function asked(change: AdministeredChange, world: Partial<World> = {}) {
   const passedOn: ((error: Error | null, response?: AdministerResponse) => void)[] = [];
   const answers: Parameters<AdministeredDone>[0][] = [];
   let appliedIndex = 8;
-  /** Whether the other node was told to stand, or still may be. */
+  /** Whether the target was, or may still be, instructed to campaign. */
   const transfer = { told: true };
   const isPending = newest !== committed;
   const raft = {
@@ -137,18 +138,18 @@ const unknownLeader = {
 };
 const noN3 = without("n3");
 
-/** Long enough for what was passed on to be answered. */
+/** Long enough for a forwarded request to complete. */
 const turn = () => new Promise((resolve) => setImmediate(resolve));
 
 describe("a removal", () => {
-  it("of a member whose removal is not committed is not told as done", () => {
+  it("an uncommitted member removal is not reported as successful", () => {
     const { reads, answers } = asked(removalOf("n3"), { newest: noN3 });
     expect(answers).toEqual([]);
     reads[0]?.();
     expect(answers).toEqual([refusal(/"n3" is not committed yet/)]);
   });
 
-  it("of a member that is not in what is committed is refused only after a read of the cluster", () => {
+  it("removing an unknown member is rejected only after a linearizable read", () => {
     const { reads, answers, changes } = asked(removalOf("n3"), { newest: noN3, committed: noN3 });
     expect(answers).toEqual([]);
     reads[0]?.();
@@ -156,27 +157,27 @@ describe("a removal", () => {
     expect(changes).toEqual([]);
   });
 
-  it("of a member whose addition is not committed is refused for that, and not as of nobody", () => {
+  it("removing a member whose addition is uncommitted reports the pending change, not an unknown member", () => {
     const { reads, answers, changes } = asked(removalOf("n3"), { committed: noN3 });
     expect(answers).toEqual([refusal(/the previous membership change is not committed yet/)]);
     expect(reads).toEqual([]);
     expect(changes).toEqual([]);
   });
 
-  it("of a member that the leader does not know says so without a quorum, and nothing else", () => {
+  it("without a quorum, removing a member unknown to the leader reports only the missing quorum", () => {
     const { reads, answers, changes } = asked(removalOf("n3"), { newest: noN3, committed: noN3 });
     reads[0]?.(noQuorum);
     expect(answers).toEqual([noQuorum]);
     expect(changes).toEqual([]);
   });
 
-  it("is the leader's decision", () => {
+  it("the leader decides a member removal", () => {
     const { reads, answers, changes } = asked(removalOf("n3"));
     expect(changes).toEqual([{ kind: "remove", id: 3 }]);
     expect([...reads, ...answers]).toEqual([]);
   });
 
-  it("that another node decides is told from what is committed here too", async () => {
+  it("the result of a forwarded removal is also based on the locally committed configuration", async () => {
     for (const [committed, message] of [
       [three, /"n3" is not committed yet/],
       [noN3, /there is no member "n3"/],
@@ -191,7 +192,7 @@ describe("a removal", () => {
     }
   });
 
-  it("of the asked node itself is done when that node is removed, wherever the change stands, and told once", async () => {
+  it("a request to remove the local node succeeds exactly once as soon as the node is removed", async () => {
     const atLeader = asked(removalOf("n2"), { self: 2 });
     atLeader.administration.removed();
     expect(atLeader.answers).toEqual([{ kind: "done", memberId: 2 }]);
@@ -217,7 +218,7 @@ describe("a removal", () => {
   });
 });
 
-it("leaves no change without an answer when the node stops, and answers none twice", async () => {
+it("a stopping node responds to every pending membership change exactly once", async () => {
   const deciding = asked(removalOf("n3"), { self: 2 });
   deciding.administration.stop();
   expect(deciding.answers).toMatchObject([{ kind: "failure", code: "OUTCOME_UNKNOWN" }]);
@@ -238,7 +239,7 @@ describe("a change of an address", () => {
     ),
   });
 
-  it("is done once it is applied", () => {
+  it("an address change succeeds once it is applied", () => {
     const { answers, changes, apply } = asked(moveOf("n3", "new:3"));
     expect(changes).toEqual([{ kind: "readdress", id: 3, address: "new:3" }]);
     expect(answers).toEqual([]);
@@ -246,7 +247,7 @@ describe("a change of an address", () => {
     expect(answers).toEqual([{ kind: "done", memberId: 3 }]);
   });
 
-  it("is not told as done when another entry came in its place, or another change after it", () => {
+  it("an address change does not succeed if its entry was replaced or a later change superseded it", () => {
     for (const instead of [three, movedTo("other:3"), noN3]) {
       const { answers, apply } = asked(moveOf("n3", "new:3"));
       apply(instead, 10);
@@ -254,7 +255,7 @@ describe("a change of an address", () => {
     }
   });
 
-  it("waits until every member that joined can read it", () => {
+  it("an address change waits until every joined member supports it", () => {
     const { answers, changes } = asked(moveOf("n3", "new:3"), { olderMember: "n2" });
     expect(answers).toEqual([refusal(/"n2" runs a version that does not support address changes/)]);
     expect(changes).toEqual([]);
@@ -263,7 +264,7 @@ describe("a change of an address", () => {
     expect(silent.changes).toEqual([]);
   });
 
-  it("waits for the member itself to tell what it can read, unless nothing is heard of it", () => {
+  it("an address change waits for the member to report its format, unless the member is unresponsive", () => {
     const untold = { olderMember: "n3", formats: { 1: 3, 2: 3 } };
     const heard = asked(moveOf("n3", "new:3"), untold);
     expect(heard.answers).toEqual([refusal(/"n3" has not reported its version yet/)]);
@@ -272,7 +273,7 @@ describe("a change of an address", () => {
     expect(unheard.changes).toEqual([{ kind: "readdress", id: 3, address: "new:3" }]);
   });
 
-  it("that the leader's version does not know is known not to be made", async () => {
+  it("an address change that the leader's version does not support fails definitely", async () => {
     const { answers, passedOn } = asked(moveOf("n3", "new:3"), { self: 2 });
     passedOn[0]?.(Object.assign(new Error("a change of an unknown kind"), { code: 3 }));
     await turn();
@@ -280,27 +281,27 @@ describe("a change of an address", () => {
   });
 });
 
-describe("handing over to a member", () => {
-  it("whose removal is not committed says so", () => {
+describe("leadership transfer", () => {
+  it("a leadership transfer to a member with an uncommitted removal reports the pending change", () => {
     const { reads, answers } = asked(transferTo("n3"), { newest: noN3 });
     reads[0]?.();
     expect(answers).toEqual([refusal(/"n3" is not committed yet/)]);
   });
 
-  it("that is not in what is committed says so too", () => {
+  it("a leadership transfer to a member outside the committed configuration reports an unknown member", () => {
     const { reads, answers } = asked(transferTo("n3"), { newest: noN3, committed: noN3 });
     reads[0]?.();
     expect(answers).toEqual([refusal(/there is no member "n3"/)]);
   });
 
-  it("is done once that member leads", () => {
+  it("a leadership transfer succeeds once the target is leader", () => {
     const { answers, lead } = asked(transferTo("n2"));
     expect(answers).toEqual([]);
     lead(2, 5);
     expect(answers).toEqual([{ kind: "done", memberId: 2 }]);
   });
 
-  it("that was told to stand and is not heard of is of unknown outcome: it may take over later", () => {
+  it("a leadership transfer has an unknown outcome if the target was instructed to campaign and does not respond", () => {
     const { answers, administration, lead } = asked(transferTo("n2"));
     administration.tick(performance.now());
     expect(answers).toEqual([]);
@@ -310,7 +311,7 @@ describe("handing over to a member", () => {
     expect(answers).toHaveLength(1);
   });
 
-  it("that was never told to stand is known not to have happened, as long as the leader's term lasts", () => {
+  it("a leadership transfer fails definitely if the target was never instructed to campaign and the term is unchanged", () => {
     const { answers, administration, transfer } = asked(transferTo("n2"));
     transfer.told = false;
     administration.tick(performance.now());
@@ -322,7 +323,7 @@ describe("handing over to a member", () => {
     deposed.administration.tick(performance.now() + 2_000);
     expect(deposed.answers).toEqual([unknownLeader]);
 
-    // What it told whom in its new term says nothing of the term before.
+    // The leader's transfer state in a new term proves nothing about the previous term.
     const again = asked(transferTo("n2"));
     again.transfer.told = false;
     again.lead(1, 6);
@@ -330,7 +331,7 @@ describe("handing over to a member", () => {
     expect(again.answers).toEqual([unknownLeader]);
   });
 
-  it("through another node is of unknown outcome, even if that one leads meanwhile", async () => {
+  it("a forwarded leadership transfer that times out has an unknown outcome, even if the forwarding node is now leader", async () => {
     const leader = asked(transferTo(""));
     const { answers, administration, passedOn, transfer, lead } = asked(transferTo("n2"), { self: 3 });
     leader.administration.passedOn(transferTo("n2"), (response) => passedOn[0]?.(null, response));
@@ -341,7 +342,7 @@ describe("handing over to a member", () => {
     expect(answers).toEqual([unknownLeader]);
   });
 
-  it("is not taken for done by a node that hears late of an earlier leadership of that member", async () => {
+  it("a lagging node does not mistake the target's earlier term for a completed leadership transfer", async () => {
     const leader = asked(transferTo(""));
     leader.lead(1, 6);
     const { answers, passedOn, lead } = asked(transferTo("n2"), { self: 3 });
@@ -353,7 +354,7 @@ describe("handing over to a member", () => {
     expect(answers).toEqual([{ kind: "done", memberId: 2 }]);
   });
 
-  it("that leads already is told once it has confirmed that it does", () => {
+  it("a transfer to the current leader succeeds once it has confirmed its leadership", () => {
     const { reads, answers, lead } = asked(transferTo("n1"));
     expect(answers).toEqual([]);
     reads[0]?.();
@@ -371,7 +372,7 @@ describe("handing over to a member", () => {
     expect(answers).toHaveLength(1);
   });
 
-  it("that leads already, asked of another node, is confirmed by the leader", async () => {
+  it("a forwarded transfer to the current leader is confirmed by the leader", async () => {
     const leader = asked(transferTo(""));
     const { answers, passedOn } = asked(transferTo("n1"), { self: 2 });
     leader.administration.passedOn(transferTo("n1"), (response) => passedOn[0]?.(null, response));
@@ -390,19 +391,19 @@ describe("a promotion", () => {
   );
   const committed: Configuration = { members };
 
-  it("of a learner that knows what the voters know is made", () => {
+  it("promotes a learner that supports the voters' format", () => {
     const { changes } = asked(promotionOf("n3"), { newest: committed, committed });
     expect(changes).toEqual([{ kind: "promote", id: 3 }]);
   });
 
-  it("of a learner of an older version than every voter is refused: as a voter it could stop at what the log holds", () => {
+  it("rejects promoting a learner whose version is older than every voter's", () => {
     const formats = { 1: 3, 2: 3, 3: 2 };
     const { answers, changes } = asked(promotionOf("n3"), { newest: committed, committed, formats });
     expect(answers).toEqual([refusal(/"n3" runs an older version than every voter: upgrade it first/)]);
     expect(changes).toEqual([]);
   });
 
-  it("of a learner that did not say yet what it understands has to wait", () => {
+  it("defers promoting a learner that has not reported its format", () => {
     const formats = { 1: 3, 2: 3 };
     const { answers, changes } = asked(promotionOf("n3"), { newest: committed, committed, formats });
     expect(answers).toEqual([refusal(/"n3" has not caught up/)]);

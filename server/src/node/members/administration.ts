@@ -175,7 +175,7 @@ export class Administration implements Part {
     this.#answerWaits((wait) => this.#outcomeOf(wait));
   }
 
-  /** Answers the waits that have an outcome now. */
+  /** Completes the pending changes whose outcome is now known. */
   #answerWaits(answerOf: (wait: Wait) => Parameters<AdministeredDone>[0] | undefined): void {
     if (this.#waits.length === 0) return;
     const waits = this.#waits;
@@ -219,9 +219,9 @@ export class Administration implements Part {
   }
 
   /**
-   * Why to stop waiting for a change; undefined to go on. A transfer has certainly failed only if the leader
-   * that began it, which is this node if it leads in that term, never told the other node to stand for
-   * election: one that was told may still do so when nobody waits any more (thesis, section 3.10).
+   * Returns the reason to stop waiting for a change, or undefined to keep waiting. A transfer has certainly
+   * failed only if this node began it, still leads in that term, and never instructed the target to campaign.
+   * Otherwise the target may campaign after the timeout (thesis, section 3.10).
    */
   #failureOf({ change, decision, giveUpAtMs }: Wait, nowMs: number): Failure | undefined {
     const { raft } = this.#parts;

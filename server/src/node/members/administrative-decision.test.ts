@@ -10,7 +10,7 @@ function member(id: number, role: Member["role"] = "voter"): Member {
   return { id, name: `n${id}`, address: `h:${id}`, role };
 }
 
-/** A leader of these members that hears from those that are `up`, and notes what it is given to do. */
+/** A fake leader that is in contact with the members in `up`, and records the requested changes. */
 class Leader implements DecidingRaft {
   isLeader = true;
   readonly configurationIndex = 5;
@@ -90,7 +90,7 @@ const refused = (message: RegExp) => ({
 });
 
 describe("adding", () => {
-  it("gives the member an id that none had before, each time another one", () => {
+  it("each added member gets a new, unused id", () => {
     const raft = new Leader(three, [2, 3]);
     add(raft, "n4", "h:4");
     add(raft, "n4", "h:4");
@@ -99,24 +99,24 @@ describe("adding", () => {
     expect(ids.every(Number.isSafeInteger)).toBe(true);
   });
 
-  it("returns the member that is there when asked again, and refuses its name or address to another", () => {
+  it("adding a member is idempotent, and rejects a duplicate name or address", () => {
     const raft = new Leader([...three, member(4, "learner")], [2, 3]);
     expect(add(raft, "n4", "h:4")).toEqual({ kind: "decided", memberId: 4, index: 5 });
     expect(add(raft, "n3", "h:9")).toEqual(refused(/a member "n3" already exists at h:3/));
-    // A voter was not added a moment ago: who adds it again has lost it, and must remove it first.
+    // Adding an existing voter is not a retry: the operator has lost that node, and must remove it first.
     expect(add(raft, "n3", "h:3")).toEqual(refused(/a member "n3" already exists.*quorate member remove n3/));
     expect(add(raft, "n9", "h:3")).toEqual(refused(/"n3" already has the peer address h:3/));
     expect(raft.changes).toEqual([]);
   });
 
-  it("stops at the bound", () => {
+  it("rejects adding a member beyond the member limit", () => {
     const many = Array.from({ length: 16 }, (_, i) => member(i + 1, i === 0 ? "voter" : "learner"));
     expect(add(new Leader(many, []), "n99", "h:99")).toEqual(refused(/limited to 16 members/));
   });
 });
 
 describe("removing", () => {
-  it("takes a name or an id", () => {
+  it("removes a member by name or id", () => {
     const raft = new Leader(three, [2, 3]);
     expect(remove(raft, "n3")).toEqual({ kind: "decided", memberId: 3, index: 8 });
     expect(remove(raft, "0000000000000002")).toEqual({ kind: "decided", memberId: 2, index: 8 });
@@ -124,13 +124,13 @@ describe("removing", () => {
     expect(promote(raft, "n9")).toEqual({ kind: "missing", named: "n9" });
   });
 
-  it("takes an id for an id, even where another member has it for a name", () => {
+  it("a member id takes precedence over an identical member name", () => {
     const raft = new Leader([...three, { ...member(4, "learner"), name: "0000000000000002" }], [2, 3]);
     expect(remove(raft, "0000000000000002")).toMatchObject({ memberId: 2 });
     expect(remove(raft, "0000000000000009")).toMatchObject({ kind: "missing" });
   });
 
-  it("lets the dead go, and refuses what would leave no live majority", () => {
+  it("removes dead members, but rejects a removal that would leave no live majority", () => {
     const raft = new Leader(three, [2]);
     expect(remove(raft, "n2")).toEqual(refused(/without "n2", only 1 of 2 voters would be up/));
     expect(remove(raft, "n1")).toEqual(refused(/only 1 of 2/));
@@ -138,7 +138,7 @@ describe("removing", () => {
     expect(remove(raft, "n3")).toMatchObject({ kind: "decided" });
   });
 
-  it("does not count learners", () => {
+  it("learners do not count towards the majority after a removal", () => {
     const raft = new Leader([...three, member(4, "learner")], [2, 4]);
     expect(remove(raft, "n2")).toEqual(refused(/only 1 of 2/));
     expect(remove(raft, "n4")).toMatchObject({ kind: "decided" });
@@ -146,7 +146,7 @@ describe("removing", () => {
 });
 
 describe("promoting", () => {
-  it("is done when it is done, and refuses what would leave no live majority", () => {
+  it("promotion is idempotent, and is rejected if it would leave no live majority", () => {
     const two = [member(1), member(2), member(3, "learner")];
     expect(promote(new Leader(two, [2, 3]), "n3")).toMatchObject({ kind: "decided", index: 8 });
     expect(promote(new Leader(two, [2, 3]), "n2")).toMatchObject({ kind: "decided", index: 5 });
@@ -156,8 +156,8 @@ describe("promoting", () => {
   });
 });
 
-describe("moving", () => {
-  it("gives a member another address, the leader too", () => {
+describe("changing an address", () => {
+  it("changes the address of any member, including the leader", () => {
     const raft = new Leader(three, [2, 3]);
     expect(update(raft, "n2", "new:2")).toEqual({ kind: "decided", memberId: 2, index: 8 });
     expect(update(raft, "0000000000000001", "new:1")).toEqual({ kind: "decided", memberId: 1, index: 8 });
@@ -168,7 +168,7 @@ describe("moving", () => {
     expect(update(raft, "n9", "new:9")).toEqual({ kind: "missing", named: "n9" });
   });
 
-  it("is done when it is done, and refuses another member's address", () => {
+  it("an address change is idempotent, and rejects another member's address", () => {
     const moved: Member = { ...member(3), address: "new:3", readdressed: true };
     const raft = new Leader([member(1), member(2), moved], [2, 3]);
     expect(update(raft, "n3", "new:3")).toEqual({ kind: "decided", memberId: 3, index: 5 });
@@ -176,13 +176,13 @@ describe("moving", () => {
     expect(raft.changes).toEqual([]);
   });
 
-  it("makes an address of the founding everybody's", () => {
+  it("setting a member's initial address again replicates it to all nodes", () => {
     const raft = new Leader(three, [2, 3]);
     expect(update(raft, "n3", "h:3")).toMatchObject({ kind: "decided", index: 8 });
     expect(raft.changes).toEqual([{ kind: "readdress", id: 3, address: "h:3" }]);
   });
 
-  it("refuses to move a voter that the others cannot do without", () => {
+  it("rejects changing the address of a voter that the majority depends on", () => {
     const raft = new Leader(three, [2]);
     expect(update(raft, "n2", "new:2")).toEqual(
       refused(/while "n2" moves, only 1 of 3 voters would be up, and 2 are needed: restart the voters/),
@@ -192,7 +192,7 @@ describe("moving", () => {
     expect(update(raft, "n3", "new:3")).toMatchObject({ kind: "decided" });
   });
 
-  it("refuses that neither for a learner nor where there are no others", () => {
+  it("an address change skips the majority check for learners and in clusters too small to pass it", () => {
     const learning = new Leader([...three, member(4, "learner")], [4]);
     expect(update(learning, "n4", "new:4")).toMatchObject({ kind: "decided" });
     const two = new Leader([member(1), member(2)], [2]);
@@ -202,8 +202,8 @@ describe("moving", () => {
   });
 });
 
-describe("handing over", () => {
-  it("chooses the voter that has most of the log among those that answer", () => {
+describe("transferring leadership", () => {
+  it("transfers leadership to the responsive voter with the longest log", () => {
     const raft = new Leader([...three, member(4, "learner")], [2, 4]);
     expect(heirOf(raft, alike)).toBe(2);
     expect(transfer(raft, "")).toMatchObject({ kind: "decided", memberId: 2 });
@@ -212,7 +212,7 @@ describe("handing over", () => {
     expect(transfer(new Leader(three, []), "")).toEqual(refused(/no other voter/));
   });
 
-  it("chooses one that is to lead rather, if it has caught up", () => {
+  it("transfers leadership to a voter with a higher priority if it has caught up", () => {
     const raft = new Leader([...three, member(4)], [2, 3, 4]);
     const priorities = (id: number) => (id === 4 ? 10 : 100 - id);
     expect(heirOf(raft, priorities)).toBe(2);
@@ -222,30 +222,30 @@ describe("handing over", () => {
     expect(heirOf(raft, priorities)).toBe(2);
   });
 
-  it("does not say of its uncommitted configuration that there is no such member", () => {
+  it("does not report an unknown member based on an uncommitted configuration", () => {
     expect(transfer(new Leader(three, [2, 3]), "n9")).toEqual({ kind: "missing", named: "n9" });
   });
 
-  it("is done when the leader is asked to lead", () => {
+  it("a leadership transfer to the current leader is a no-op", () => {
     const raft = new Leader(three, [2, 3]);
     expect(transfer(raft, "n1")).toMatchObject({ kind: "decided", memberId: 1 });
     expect(raft.transfers).toEqual([]);
   });
 });
 
-it("decides nothing where it does not lead", () => {
+it("a follower decides no membership change", () => {
   const raft = new Leader(three, [2, 3]);
   raft.isLeader = false;
   expect(remove(raft, "n3")).toMatchObject({ kind: "failure", code: "NO_QUORUM" });
   expect(raft.changes).toEqual([]);
 });
 
-it("hands the leadership only to a voter that answers", () => {
+it("transfers leadership only to a responsive voter", () => {
   const raft = new Leader([...three, member(4, "learner")], [2]);
   expect(transfer(raft, "n3")).toEqual(refused(/"n3" is not responding/));
   expect(raft.transfers).toEqual([]);
   expect(transfer(raft, "n2")).toMatchObject({ kind: "decided", memberId: 2 });
-  // That a learner cannot lead is for Raft to say, whether or not it answers.
+  // Raft itself rejects a transfer to a learner, responsive or not.
   transfer(raft, "n4");
   expect(raft.transfers).toEqual([2, 4]);
 });

@@ -10,7 +10,7 @@ const STEADY_MS = bounds.steadyMs;
 const TICK_MS = 1_000;
 
 const DEAD_MS = 60_000;
-/** A leader with a follower that is a learner, and what the autopilot asked for. */
+/** A fake leader with one learner. It records the autopilot's requests. */
 class Leader {
   seeksVote = true;
   learner: FollowerStatus = {
@@ -38,7 +38,7 @@ class Leader {
     logger: pino({ base: null }, { write: (line: string) => this.lines.push(line) }),
   });
 
-  /** The voters are so many, this one among them, and those are silent. */
+  /** Sets the number of voters, including this node, and the unresponsive ones. */
   setVoters(count: number, ...silent: readonly number[]): void {
     const ids = Array.from({ length: count }, (_, at) => 11 + at);
     this.#configuration.members = ids.map((id) => ({
@@ -53,7 +53,7 @@ class Leader {
     });
   }
 
-  /** Time goes on for so long, tick by tick. Returns how often it has asked by then. */
+  /** Ticks for `ms`. Returns the number of changes that the autopilot has requested so far. */
   pass(ms: number): number {
     for (const untilMs = this.#nowMs + ms; this.#nowMs < untilMs; ) {
       this.#nowMs += TICK_MS;
@@ -68,8 +68,8 @@ beforeEach(() => {
   leader = new Leader();
 });
 
-describe("a learner that is to have a vote", () => {
-  it("gets it once it has kept up for a while, as if an operator had asked for it", () => {
+describe("automatic promotion", () => {
+  it("autopilot promotes a learner that has stayed caught up, with an ordinary membership request", () => {
     expect(leader.pass(STEADY_MS)).toBe(0);
     expect(leader.pass(TICK_MS)).toBe(1);
     expect(leader.asked[0]?.change).toMatchObject({ case: "promote", value: { member: idText(4) } });
@@ -78,7 +78,7 @@ describe("a learner that is to have a vote", () => {
     expect(leader.lines).toEqual([expect.stringMatching(/promoted a learner/)]);
   });
 
-  it("begins anew when it fell behind, or there is another leader", () => {
+  it("autopilot restarts the promotion delay when the learner falls behind or the leader changes", () => {
     leader.pass(STEADY_MS);
     leader.learner = { ...leader.learner, caughtUp: false };
     leader.pass(TICK_MS);
@@ -89,7 +89,7 @@ describe("a learner that is to have a vote", () => {
     expect(leader.pass(TICK_MS)).toBe(1);
   });
 
-  it("is asked for one time after the other while that is refused, and the log says so once", () => {
+  it("autopilot retries a rejected promotion one attempt at a time, and logs the rejection once", () => {
     leader.pass(STEADY_MS + TICK_MS);
     expect(leader.pass(3 * bounds.autopilotRetryMs)).toBe(1);
     for (let times = 1; times <= 3; times++) {
@@ -101,7 +101,7 @@ describe("a learner that is to have a vote", () => {
   });
 });
 
-it("leaves learners alone that are to stay so, and voters", () => {
+it("autopilot does not promote permanent learners or voters", () => {
   leader.seeksVote = false;
   expect(leader.pass(3 * STEADY_MS)).toBe(0);
   leader.seeksVote = true;
@@ -109,12 +109,12 @@ it("leaves learners alone that are to stay so, and voters", () => {
   expect(leader.pass(3 * STEADY_MS)).toBe(0);
 });
 
-describe("a voter that is silent", () => {
+describe("an unresponsive voter", () => {
   beforeEach(() => {
     leader.seeksVote = false;
   });
 
-  it("is removed after so long, if another has come in its place", () => {
+  it("autopilot removes a dead voter after the timeout if it has a replacement", () => {
     leader.setVoters(4, 13);
     expect(leader.pass(DEAD_MS)).toBe(0);
     expect(leader.pass(TICK_MS)).toBe(1);
@@ -124,12 +124,15 @@ describe("a voter that is silent", () => {
     expect(leader.lines).toEqual([expect.stringMatching(/has been replaced/)]);
   });
 
-  it.each([1, 3, 5])("stays while the cluster would bear less without it, as one of %i", (count) => {
-    leader.setVoters(count, 13);
-    expect(leader.pass(3 * DEAD_MS)).toBe(0);
-  });
+  it.each([1, 3, 5])(
+    "autopilot keeps a dead voter among %i if removing it would reduce fault tolerance",
+    (count) => {
+      leader.setVoters(count, 13);
+      expect(leader.pass(3 * DEAD_MS)).toBe(0);
+    },
+  );
 
-  it("is not followed by another before somebody has got a vote", () => {
+  it("autopilot removes no second voter until another member is promoted", () => {
     leader.setVoters(6, 13, 14);
     leader.pass(DEAD_MS + TICK_MS);
     leader.asked[0]?.done({ kind: "done", memberId: 13 });
@@ -139,7 +142,7 @@ describe("a voter that is silent", () => {
     expect(leader.pass(TICK_MS)).toBe(2);
   });
 
-  it("stays when it was heard of in between", () => {
+  it("autopilot keeps a voter that responded before the timeout", () => {
     leader.setVoters(4, 13);
     leader.pass(DEAD_MS);
     leader.setVoters(4);

@@ -41,9 +41,9 @@ export class Autopilot implements Part {
   #refusal = "";
   /** How many members this node promoted. */
   promotions = 0;
-  /** How many it removed. */
+  /** How many members this node removed. */
   removals = 0;
-  /** How many it replaced. */
+  /** How many members this node replaced. */
   replacements = 0;
 
   constructor(parts: AutopilotParts) {

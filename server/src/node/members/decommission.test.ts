@@ -28,7 +28,7 @@ function decommissionOf(directory: DataDirectory, ended: DecommissionParts["ende
   return new Decommission({ identity, directory, logger: pino({ level: "silent" }), delayMs: 200, ended });
 }
 
-it("is noted durably at once, and ends the process a little later", () => {
+it("a node durably records its removal immediately, and exits after a delay", () => {
   const write = vi.fn();
   const ended = vi.fn();
   const directory = { identityFile: { write } } as unknown as DataDirectory;
@@ -42,7 +42,7 @@ it("is noted durably at once, and ends the process a little later", () => {
   expect(ended.mock.calls).toEqual([[new MemberRemoved("its removal was committed to the log")]]);
 });
 
-it("takes a directory out of use that is a copy, but not the very one on which another process goes on", () => {
+it("disables a stale copy of a data directory, but not a directory that another process is using", () => {
   const write = vi.fn();
   let starts = 3;
   const directory = {
@@ -55,13 +55,13 @@ it("takes a directory out of use that is a copy, but not the very one on which a
     /^\/d is not the newest directory of member "n2" \(0000000000000002\): member 2 is heard/,
   );
   expect(write.mock.calls).toEqual([[{ ...identity, standing: "disowned" }]]);
-  // It is the very directory, and the other process there goes on.
+  // This is the same directory, and another process now runs on it.
   starts = 4;
   expect(decommission.disown("again").message).toMatch(/does not enforce locks/);
   expect(write).toHaveBeenCalledTimes(1);
 });
 
-it("is why the node stops when it does not understand what was written since, and of nothing else", () => {
+it("a removed node reports its removal as the cause of an unknown-format error, but not of other errors", () => {
   const directory = { identityFile: { write: () => undefined } } as unknown as DataDirectory;
   const decommission = decommissionOf(directory);
   const [tooNew, broken] = [new UnknownFormat("command format 9"), new Error("the disk failed")];

@@ -16,7 +16,7 @@ export function addWords(name: string): string {
   return `add it again (\`quorate member add ${name} PEER_HOST:PORT\`), and start it with --join and an empty --data-dir`;
 }
 
-/** What to do with a directory that is not the one the cluster knows a member by. */
+/** Advice for a data directory that differs from the one the cluster has recorded for the member. */
 export function disownedWords(name: string): string {
   return `It may lack votes and log entries of the member, so it must not be used again. If the member runs elsewhere, delete this directory; otherwise ${replaceWords(name)}`;
 }

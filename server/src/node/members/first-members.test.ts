@@ -3,7 +3,7 @@ import { clusterIdOf, freshMemberId, isFirstMember, memberIdOf } from "./first-m
 
 const names = ["n1", "n2", "n3"].map((name, i) => ({ name, address: `h:${i}` }));
 
-it("tells a first member from one of its name that was added later", () => {
+it("distinguishes an initial member from a later member with the same name", () => {
   const clusterId = clusterIdOf("token", names);
   expect(isFirstMember(clusterId, memberIdOf(clusterId, "n3"), "n3")).toBe(true);
   expect(isFirstMember(clusterId, freshMemberId("n3"), "n3")).toBe(false);

@@ -3,12 +3,12 @@ import type { Member } from "../../raft/index.js";
 import type { StateMachine } from "../../state-machine/index.js";
 
 /**
- * The newest command format that the state shows to be in use, as far as a released version may lack it; 1 if
- * it shows none.
+ * The newest command format that the state shows to be in use, among those that a released version may lack;
+ * 1 if none.
  *
- * Invariant: what a format gave the cluster is never taken back. Each mark got into the state when every
- * member knew its format, and stays there. A node that joins later and does not know it cannot read the log
- * or a snapshot, and must not bring the others down to its version.
+ * Invariant: the cluster's format never decreases. Each marker entered the state when every member supported
+ * its format, and stays there. An older node that joins later cannot read the log or a snapshot, and must not
+ * downgrade the others.
  */
 export function formatInUse(
   machine: Pick<StateMachine, "member" | "auth" | "historyId" | "clusterLevel" | "hasRandomLeaseIds">,
