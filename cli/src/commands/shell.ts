@@ -49,7 +49,7 @@ async function atPrompt(session: Session): Promise<ExitCode> {
   process.on("SIGINT", interrupt);
   try {
     for (;;) {
-      // One for each line, so that a command has the terminal to itself.
+      // Create a reader for each line, so that a running command has exclusive use of the terminal.
       const reader = createInterface({
         input: process.stdin,
         output: process.stdout,
@@ -84,7 +84,7 @@ function nextLine(reader: Interface): Promise<string | undefined> {
 async function runLine(line: string, session: Session): Promise<ExitCode> {
   try {
     const typed = wordsOf(line);
-    // Lines are often pasted from where they need it.
+    // Pasted lines often include the `quorate` prefix.
     const words = typed[0] === "quorate" ? typed.slice(1) : typed;
     return words.length === 0 ? exitCode.ok : await session.runNested(words, session.clients);
   } catch (error) {

@@ -26,11 +26,11 @@ describe("exit codes", () => {
     ["an expired session", new SessionExpired("x"), 5],
     ["another history", new HistoryChanged("x"), 7],
     ["a failure that names its own", new CommandFailure(127, "x"), 127],
-  ])("tell %s apart", (_, error, code) => {
+  ])("maps %s to its exit code", (_, error, code) => {
     expect(exitCodeOf(error)).toBe(code);
   });
 
-  it("come with advice where there is something to do", () => {
+  it("adds advice to errors that the user can act on", () => {
     expect(adviceFor(new NoQuorum("x"))).toContain("quorate status");
     expect(adviceFor(new OutcomeUnknown("x"))).toContain("may or may not");
     expect(adviceFor(new TypeError("x"))).toBeUndefined();

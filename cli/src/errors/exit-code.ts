@@ -22,7 +22,7 @@ export const exitCode = {
   output: 6,
   /** The cluster's history is not the expected one. The request had no effect. */
   historyChanged: 7,
-  /** The caller is not authenticated, or lacks the right. The request had no effect. */
+  /** The caller is not authenticated, or lacks permission. The request had no effect. */
   notAllowed: 8,
 } as const;
 

@@ -2,8 +2,8 @@ import { existsSync, mkdirSync, statSync } from "node:fs";
 import { dirname, resolve } from "node:path";
 
 /**
- * Creates a folder and its missing parents. Not by the `recursive` option: with it, Node.js 20 never returns
- * where the system allows no new folders, as in /proc or where they are mounted on demand.
+ * Creates a folder and its missing parents. Avoids the `recursive` option, with which Node.js 20 hangs where
+ * folders cannot be created, as in /proc or under an automount.
  */
 export function makeFolder(path: string, mode?: number): void {
   const parent = dirname(resolve(path));

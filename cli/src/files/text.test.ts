@@ -19,12 +19,12 @@ it.each([
   ["UTF-8 with a byte-order mark", Buffer.from(`\ufeff${text}`)],
   ["UTF-16", littleEndian],
   ["UTF-16, big-endian", Buffer.from(littleEndian).swap16()],
-])("reads %s, whole and line by line, however it arrives", async (_, bytes) => {
+])("decodes %s, whole and line by line, for any chunk size", async (_, bytes) => {
   expect(textIn(bytes, "file")).toBe(text);
   for (const chunkBytes of [1, 3, bytes.length]) expect(await linesOf(bytes, chunkBytes)).toEqual(lines);
 });
 
-it("refuses UTF-16 that is cut off, and a file of half a mark", async () => {
+it("rejects truncated UTF-16 and a partial byte order mark", async () => {
   await expect(linesOf(littleEndian.subarray(0, -1), 8)).rejects.toThrow(
     "import: the text is not valid UTF-16",
   );

@@ -23,8 +23,8 @@ export function checkArguments(argv: readonly string[]): void {
 }
 
 /**
- * Decodes UTF-8, or UTF-16 that says so. @throws CommandFailure (usage), which begins with `what`, when the
- * bytes are invalid.
+ * Decodes UTF-8, or UTF-16 with a byte order mark. @throws CommandFailure (usage), prefixed with `what`, when
+ * the bytes are invalid.
  */
 export function textIn(bytes: Uint8Array, what: string): string {
   try {
@@ -35,8 +35,8 @@ export function textIn(bytes: Uint8Array, what: string): string {
 }
 
 /**
- * What editors, web pages and chats leave in a text, and neither JSON nor YAML takes; "" if there is nothing
- * of the kind. For the end of a message.
+ * A suffix for error messages that names characters pasted from editors, web pages or chats that JSON and
+ * YAML do not accept; "" if there are none.
  */
 export function slipsIn(text: string): string {
   if (/\r[^\n]/.test(text)) return "; it has CR-only line endings: save it with LF or CRLF line endings";
@@ -47,10 +47,7 @@ export function slipsIn(text: string): string {
   return /^ *\t/m.test(text) ? "; it has lines that begin with a tab: indent with spaces" : "";
 }
 
-/**
- * A text in UTF-8, as it is read, whatever its encoding. @throws CommandFailure (usage) for UTF-16 with
- * invalid bytes.
- */
+/** Transcodes a text stream to UTF-8. @throws CommandFailure (usage) for invalid UTF-16. */
 async function* inUtf8(input: AsyncIterable<Uint8Array>, what: string): AsyncGenerator<Uint8Array> {
   let first: Uint8Array | undefined = Buffer.of();
   let utf16: InstanceType<typeof TextDecoder> | undefined;
@@ -65,7 +62,8 @@ async function* inUtf8(input: AsyncIterable<Uint8Array>, what: string): AsyncGen
     let chunk = read;
     if (first !== undefined) {
       chunk = Buffer.concat([first, read]);
-      // Half of a mark. Any other byte may be all that somebody types for now.
+      // Wait for more input only after a partial byte order mark. Any other single byte may be complete
+      // interactive input.
       if (chunk.length === 0 || (chunk.length === 1 && (chunk[0] ?? 0) >= 0xfe)) {
         first = chunk;
         continue;

@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { expect, it } from "vitest";
 import { writeWhole } from "./whole-file.js";
 
-it("names the folder that is in the way, or missing", async () => {
+it("reports an output path that is a directory or whose directory is missing", async () => {
   const write = (): void => expect.unreachable();
   await expect(writeWhole(tmpdir(), write)).rejects.toThrow(`${tmpdir()} is a directory`);
   const missing = join(tmpdir(), "quorate-no-such-folder");

@@ -10,6 +10,6 @@ it.each<[boolean, ColorChoice, boolean, Record<string, string>]>([
   [false, "auto", true, { FORCE_COLOR: "0" }],
   [true, "always", false, { NO_COLOR: "1" }],
   [false, "never", true, { FORCE_COLOR: "1" }],
-])("is %s for %s, on a terminal: %s, with %j", (colored, choice, interactive, env) => {
+])("colour is %s for --color %s (terminal: %s, environment: %j)", (colored, choice, interactive, env) => {
   expect(colorsFor(choice, { interactive, env }).red("x") !== "x").toBe(colored);
 });

@@ -3,7 +3,7 @@ import { entry } from "../../test-support/entry.js";
 import { entryFields, entryJson, valueJson, valueLine } from "./entry.js";
 
 describe("an entry in JSON", () => {
-  it("has exactly the documented fields, with a text value as it is", () => {
+  it("an entry's JSON has exactly the documented fields, with a text value unchanged", () => {
     expect(entryJson(entry("/a", "grüße"))).toEqual({
       key: "/a",
       value: "grüße",
@@ -14,25 +14,25 @@ describe("an entry in JSON", () => {
     });
   });
 
-  it("tells who made the version where that is known", () => {
+  it("includes the user who wrote the entry, if known", () => {
     const byAnna = entry("/a", "1", "anna");
     expect(entryJson(byAnna)).toMatchObject({ key: "/a", user: "anna" });
     expect(entryFields(byAnna)).toMatch(/^by +anna$/m);
     expect(entryFields(entry("/a", "1"))).not.toMatch(/^by/m);
   });
 
-  it("carries a value that is not UTF-8 as base64, and says so", () => {
+  it("encodes a non-UTF-8 value as base64 and marks the encoding", () => {
     expect(valueJson(Uint8Array.of(0xff, 0x00))).toEqual({ value: "/wA=", encoding: "base64" });
   });
 
-  it("keeps a byte order mark, so that the text is the whole value", () => {
+  it("preserves a byte order mark in a text value", () => {
     const json = valueJson(Uint8Array.of(0xef, 0xbb, 0xbf, 0x41));
     expect(Buffer.from(json.value)).toEqual(Buffer.from([0xef, 0xbb, 0xbf, 0x41]));
   });
 });
 
 describe("a value on one line", () => {
-  it("cannot steer the terminal or break the line", () => {
+  it("escapes control characters and line breaks in a value", () => {
     expect(valueLine(Buffer.from("a\u001b[2J\nb\u007f\u0085"))).not.toMatch(/\p{Cc}/u);
     expect(valueLine(Buffer.from("a\nb"))).toBe("a\\nb");
   });

@@ -15,14 +15,14 @@ const member = (number: number, learner = false): Member => ({
 });
 const voters = (count: number): Member[] => Array.from({ length: count }, (_, i) => member(i + 1));
 
-it("warns when no voter may fail any more, by name or by id", () => {
+it("warns when removing a member, by name or ID, leaves no fault tolerance", () => {
   expect(lostTolerance(voters(3), "n3")).toMatch(/without n3 there are only two voters/);
   expect(lostTolerance(voters(3), "0000000000000003")).toMatch(/without n3/);
   expect(lostTolerance(voters(2), "n2")).toMatch(/without n2 there is only one voter/);
   expect(lostTolerance([...voters(3), member(4, true)], "n3")).toMatch(/two voters/);
 });
 
-it("says nothing where one may, of learners, and of what the cluster refuses itself", () => {
+it("does not warn if fault tolerance remains, for a learner, or for a removal that the cluster rejects", () => {
   expect(lostTolerance(voters(5), "n5")).toBeUndefined();
   expect(lostTolerance(voters(4), "n4")).toBeUndefined();
   expect(lostTolerance([...voters(3), member(4, true)], "n4")).toBeUndefined();

@@ -1,8 +1,8 @@
 import type { Member } from "@quorate/sdk";
 
 /**
- * The warning that no voter may fail after the removal of this member. Undefined if one still may, if the
- * member has no vote, and if the cluster itself refuses the removal.
+ * The warning that removing this member leaves no fault tolerance. Undefined if some remains, if the member
+ * is not a voter, or if the cluster rejects the removal anyway.
  */
 export function lostTolerance(members: readonly Member[], named: string): string | undefined {
   const voters = members.filter(({ learner }) => !learner);

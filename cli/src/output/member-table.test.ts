@@ -25,7 +25,7 @@ const added: Member = {
   leaderPriority: 50,
 };
 
-it("tells the leader, voters and learners apart, and who never joined", () => {
+it("marks the leader, voters, learners and members that never joined", () => {
   expect(memberTable([voter, { ...voter, name: "n2", leader: false }, added])).toEqual([
     "NAME  ID                ROLE     PEER ADDRESS   CLIENT ENDPOINT  FORMAT",
     "n1    0000000000000001  leader   10.0.0.1:7401  10.0.0.1:7400         1",
@@ -34,7 +34,7 @@ it("tells the leader, voters and learners apart, and who never joined", () => {
   ]);
 });
 
-it("shows zones and priorities where somebody said something of them", () => {
+it("shows the zone and priority columns only if a member sets them", () => {
   expect(memberTable([{ ...voter, zone: "east" }, added])).toEqual([
     "NAME  ID                ROLE     PEER ADDRESS   CLIENT ENDPOINT  FORMAT  ZONE  PRIORITY",
     "n1    0000000000000001  leader   10.0.0.1:7401  10.0.0.1:7400         1  east        50",
@@ -43,7 +43,7 @@ it("shows zones and priorities where somebody said something of them", () => {
   expect(memberTable([voter, { ...added, leaderPriority: 0 }])[2]).toMatch(/ - +0$/);
 });
 
-it("gives scripts the role as one word", () => {
+it("reports a member's role as a single word in JSON", () => {
   expect(memberJson(added)).toEqual({
     name: "n4",
     memberId: "000000000000000f",

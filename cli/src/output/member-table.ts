@@ -38,7 +38,7 @@ function priorityOf({ leaderPriority }: Member): string {
   return leaderPriority === undefined ? "-" : String(leaderPriority);
 }
 
-/** A member for scripts. */
+/** A member's JSON representation. */
 export function memberJson(member: Member): object {
   const { name, memberId, peerAddress, clientEndpoint, format, zone, leaderPriority = null } = member;
   const role = roleOf(member);

@@ -9,10 +9,7 @@ const elements = [
   { key: "/b", modRevision: 10 },
 ];
 
-/**
- * What is printed of two elements, or of none: as a document, as a list that is read piece by piece, or as
- * events.
- */
+/** Returns the output for two elements or none, printed as a document, a streamed list or events. */
 async function printed(
   format: OutputFormat,
   as: "document" | "list" | "events",
@@ -33,7 +30,7 @@ async function printed(
 
 describe("the output of a command", () => {
   it.each(["document", "list"] as const)(
-    "is one JSON document, or a line for each element: a %s",
+    "prints a %s as one JSON document, or as one line per element",
     async (as) => {
       expect(await printed("text", as)).toBe("/a\n/b\n");
       expect(JSON.parse(await printed("json", as))).toEqual({ nodes: elements });
@@ -50,7 +47,7 @@ describe("the output of a command", () => {
     },
   );
 
-  it("has one document after the other where a command follows something", async () => {
+  it("prints one document per event for a streaming command", async () => {
     expect(await printed("text", "events")).toBe("/a\n/b\n");
     for (const format of ["json", "jsonl"] as const) {
       expect(await printed(format, "events")).toBe(
@@ -62,7 +59,7 @@ describe("the output of a command", () => {
     );
   });
 
-  it("has every field in a table that grows, and no column as wide as its widest value", async () => {
+  it("a streamed table shows every field and caps column widths", async () => {
     const rows = [{ key: "/a" }, { key: "/b", value: "x".repeat(1_000), lease: 0 }, { key: "/c", lease: 1 }];
     const lines = (await printed("table", "events", rows)).split("\n");
     expect(lines.map((line) => line.slice(0, 3).trim())).toEqual(["KEY", "/a", "KEY", "/b", "/c", ""]);
@@ -72,7 +69,7 @@ describe("the output of a command", () => {
 });
 
 describe("quantities", () => {
-  it("agree with their nouns", () => {
+  it("pluralizes nouns to match their counts", () => {
     expect([0, 1, 2].map((number) => count(number, "key"))).toEqual(["0 keys", "1 key", "2 keys"]);
   });
 
@@ -84,11 +81,11 @@ describe("quantities", () => {
     [90_000, "1m 30s"],
     [3_600_000, "1h"],
     [90_061_000, "1d 1h"],
-  ])("%i ms are %s", (ms, text) => {
+  ])("formats %i ms as %s", (ms, text) => {
     expect(span(ms)).toBe(text);
   });
 
-  it("are told as long ago, never as to come", () => {
+  it("formats relative times as past, never as future", () => {
     const now = Date.parse("2026-12-21T10:00:00Z");
     expect(ago("2026-12-21T07:30:00.000Z", now)).toBe("2h 30m ago");
     expect(ago("2026-12-21T10:00:09.000Z", now)).toBe("0ms ago");

@@ -85,7 +85,7 @@ export async function outputIn(format: OutputFormat, terminal: Terminal, colors:
 
 interface Writer {
   document(document: object, elements: readonly object[] | undefined): string;
-  /** One element of a list of that name; the first begins the list. */
+  /** Formats one element of the named list. The first element also opens the list. */
   element(name: string, element: object, first: boolean): string;
   /** What follows the last element of a list, or represents an empty one. */
   end(name: string, empty: boolean): string;

@@ -40,7 +40,7 @@ const set = defineCommand({
       await client.auth.setUser(argv.name, roles, { requestsPerSecondMax });
       return users.find((user) => user.name === argv.name);
     });
-    // A user who passes only roles or only admin status rarely intends to remove the other.
+    // Omitting the roles or the rate limit removes them, which is rarely intended.
     if (before !== undefined && roles.length === 0 && before.roles.length > 0) {
       const back = before.roles.map((role) => `--role ${role}`).join(" ");
       context.terminal.error(`note: ${argv.name} no longer has any roles; to keep them, add ${back}`);

@@ -119,7 +119,7 @@ export class EtcdClient implements Disposable {
     await this.connection.call(leaseRevoke, { $typeName: "etcdserverpb.LeaseRevokeRequest", ID: id });
   }
 
-  /** May be made twice, if the first answer is lost. */
+  /** The transaction may be applied twice if the first response is lost. */
   async txn(request: TxnRequest): Promise<TxnResponse> {
     return await this.connection.call(kv.txn, request);
   }
@@ -134,7 +134,7 @@ export class EtcdClient implements Disposable {
   }
 }
 
-/** A lease id of etcd as the SDK takes it. */
+/** Converts an etcd lease ID to the SDK's type. */
 export function leaseIdOf(id: bigint): LeaseId {
   return id >= 0n && Number.isSafeInteger(Number(id)) ? Number(id) : `${id}`;
 }

@@ -16,7 +16,7 @@ const PAUSE_MS = 250;
 const PROBE_INTERVAL_MS = 2_000;
 const PROBE_TIMEOUT_MS = 5_000;
 
-/** A method, whatever its request is. */
+/** A gRPC method with any request type. */
 export interface Method<Response> extends Pick<GrpcMethod, "path"> {
   readonly requestSerialize: (request: never) => Buffer;
   readonly responseDeserialize: (bytes: Buffer) => Response;
@@ -122,7 +122,7 @@ export class EtcdConnection implements Disposable {
   }
 
   /**
-   * Leaves a member at which an attempt has failed, and pauses before the next attempt.
+   * Switches away from a member after a failed attempt, and pauses before the retry.
    * @throws CommandFailure if the error is permanent, or attempts have failed for too long since `sinceMs`.
    */
   async failOver(member: number, error: unknown, sinceMs: number): Promise<void> {

@@ -22,9 +22,9 @@ export interface CopyTarget {
 /**
  * Copies a range of etcd's keys while they change.
  *
- * Each page is read as it is at that moment, so that the copy may take longer than etcd keeps history. A
- * watch from before the first page has what changed since. Invariant: a change is written only if its key was
- * read before it was made; a later page has the others.
+ * Each page is read at the current revision, so the copy may take longer than etcd retains history. A watch
+ * started before the first page delivers later changes. Invariant: a change is written only if its key was
+ * read before the change; otherwise a later page already includes it.
  */
 export class EtcdCopy implements Disposable {
   readonly #etcd: EtcdClient;
@@ -32,10 +32,10 @@ export class EtcdCopy implements Disposable {
   readonly #target: CopyTarget;
   #inbox: ChangeInbox<EtcdWatch> | undefined;
   #parts: ReadPart[] = [];
-  /** Keys that were copied, and changes made since. */
+  /** The number of keys copied, and of changes applied since. */
   keys = 0;
   changes = 0;
-  /** Everything up to this revision of etcd is here. */
+  /** All changes up to this etcd revision have been copied. */
   revision = 0;
 
   constructor(etcd: EtcdClient, range: KeyRange, target: CopyTarget) {
@@ -63,7 +63,7 @@ export class EtcdCopy implements Disposable {
     }
   }
 
-  /** Applies changes until everything up to a revision is here, or for ever. */
+  /** Applies changes until the revision returned by `until` has been copied, which may be never. */
   async follow(until: () => number, signal?: AbortSignal): Promise<void> {
     await this.#apply(this.#inbox?.take() ?? []);
     while (this.revision < until() && signal?.aborted !== true) {

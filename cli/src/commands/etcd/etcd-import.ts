@@ -99,7 +99,7 @@ export async function runImport(plan: ImportPlan): Promise<ImportReport> {
   if (preserving !== undefined) await patiently(() => client.raiseRevision(revision + raisedBy));
   else await raise(revision);
   if (preserving !== undefined) {
-    // Last, because the time of the leases runs from here on.
+    // Hand over the leases last, because their TTLs start counting down immediately.
     await preserving.leases.handOver(accounts === undefined ? [] : await etcd.leases());
     check(await preserving.leases.differences(), "lease");
   }

@@ -16,8 +16,8 @@ export interface EtcdAccess {
 }
 
 /**
- * Options of the commands that copy from etcd. Everything else about it is in the variables that etcdctl
- * reads.
+ * Options of the commands that copy from etcd. Other connection settings come from etcdctl's environment
+ * variables.
  */
 export const etcdOptions = {
   from: {
@@ -28,21 +28,20 @@ export const etcdOptions = {
   },
 } as const satisfies Options;
 
-/** What was given of {@link etcdOptions}. */
+/** The parsed values of {@link etcdOptions}. */
 interface EtcdGiven {
   readonly from?: string | undefined;
 }
 
-/** A cluster of etcd, and the context in which to reach this one. */
+/** The connection settings for etcd, and the command context for the Quorate cluster. */
 export interface BothSides {
   readonly access: EtcdAccess;
   readonly to: CommandContext;
 }
 
 /**
- * Reads the options. Without `--from`, `--endpoints` names the nodes of etcd, and this cluster is the usual
- * one.
- * @throws CommandFailure (usage) for an invalid one.
+ * Reads the options. Without `--from`, `--endpoints` refers to etcd, and the default Quorate cluster is used.
+ * @throws CommandFailure (usage) for an invalid option.
  */
 export async function bothSides(
   input: EtcdGiven & { readonly endpoints?: unknown },
@@ -59,7 +58,7 @@ export async function bothSides(
   };
 }
 
-/** Asks for a password that is missing. */
+/** Prompts for the password if none is given. */
 async function readEtcdAccess(
   from: string | undefined,
   { terminal }: Pick<CommandContext, "terminal">,

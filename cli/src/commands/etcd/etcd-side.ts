@@ -8,8 +8,8 @@ import { type KeyRange, single } from "./key-range.js";
 import { isLeased, LOOK_MS, type MirrorKeys, type MirrorSide, type Place } from "./mirror-side.js";
 
 /**
- * The side of etcd. A watch tells its revisions whole, so that those with the place in them are the mirror's
- * own.
+ * The etcd side of the mirror. Its watch delivers whole revisions, so a revision that writes the checkpoint
+ * key is known to be the mirror's own.
  */
 export class EtcdSide implements MirrorSide, Disposable {
   readonly #etcd: EtcdClient;
@@ -18,7 +18,7 @@ export class EtcdSide implements MirrorSide, Disposable {
   readonly #inbox: ChangeInbox<EtcdWatch>;
   #revision: number;
 
-  /** Tells the changes in a range from the revision `from` on. */
+  /** Watches a range, starting at revision `from`. */
   constructor(etcd: EtcdClient, range: KeyRange, keys: MirrorKeys, lease: CopyLease, from: number) {
     this.#etcd = etcd;
     this.#keys = keys;

@@ -166,7 +166,7 @@ it("resumes when its member fails after a long time without changes", async () =
   expect(await next()).toEqual([2, 1]);
 });
 
-it("leaves a member that keeps the stream open but responds to nothing", async () => {
+it("fails over from a member that keeps the stream open but stops responding", async () => {
   const next = await watching(
     { watch: (stream) => stream.write(event(3)), range: () => undefined },
     { watch: (stream, from) => stream.write(event(from)) },

@@ -31,7 +31,10 @@ export interface EtcdChanges {
   readonly revision: number;
 }
 
-/** Milliseconds without events after which a progress response is believed. etcd catches up every 100 ms. */
+/**
+ * A progress response is trusted only after this many milliseconds without events. etcd syncs lagging watches
+ * every 100 ms.
+ */
 const QUIET_MS = 400;
 
 /**

@@ -10,7 +10,7 @@ import { rangeBelow } from "./key-range.js";
 /** Attempts at the comparison when etcd compacts its revision, or delivers an event of it late. */
 const COMPARISONS_MAX = 3;
 
-/** Compares both sides as of the present revision of etcd, once all its changes are here. */
+/** Compares both stores at etcd's current revision, once all changes up to it have been copied. */
 export async function compared(
   client: Quorate,
   etcd: EtcdClient,
@@ -33,7 +33,7 @@ export async function compared(
   }
 }
 
-/** Names the first of these keys, or other things, and says how many there are. */
+/** Lists the first few items, and the total count. */
 export function someOf(
   { count: all, examples }: Readonly<{ count: number; examples: readonly string[] }>,
   noun = "key",

@@ -5,7 +5,7 @@ import { count } from "../../output/quantity.js";
 import { bothSides, etcdOptions, raiseByOption } from "./etcd-options.js";
 import { directoryOf } from "./key-range.js";
 
-/** `quorate import etcd`: moves a live cluster of etcd. */
+/** `quorate import etcd`: migrates a live etcd cluster. */
 export const importEtcd = defineCommand({
   name: "import etcd",
   summary: "Copy a running etcd cluster, follow its changes until you cut over, and verify the copy",

@@ -48,7 +48,10 @@ export class ImportedLeases {
     return this.#handedOver.length;
   }
 
-  /** Makes leases exist here, even those that have ended in etcd: the deletes of their keys follow. */
+  /**
+   * Creates the leases in this cluster, even those that have expired in etcd, whose key deletions arrive
+   * later.
+   */
   async hold(ids: readonly bigint[]): Promise<void> {
     const missing = [...new Set(ids)].filter((id) => !this.#held.has(id));
     if (missing.length === 0) return;

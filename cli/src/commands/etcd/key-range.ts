@@ -11,8 +11,8 @@ const zero = Buffer.from([0]);
 const slash = Buffer.from("/");
 
 /**
- * The name here of a directory that was given by that name or as etcd's clients write it, with or without a
- * slash at the end; undefined for all keys.
+ * Converts a directory, given in Quorate or etcd syntax with an optional trailing slash, to its Quorate name;
+ * undefined for all keys.
  */
 export function directoryOf(given: string | undefined): string | undefined {
   const bytes = bytesOfName(given ?? "");

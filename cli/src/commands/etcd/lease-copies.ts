@@ -18,8 +18,8 @@ interface LeaseCopy {
 }
 
 /**
- * Leases here in place of those of etcd, with the same TTL. They last as long as the copy runs, and then
- * expire unless the programs that own the keys have put them on leases of their own.
+ * Substitute leases for etcd's leases, with the same TTLs. They are kept alive while the copy runs.
+ * Afterwards the keys expire, unless their owners have attached them to new leases.
  */
 export class LeaseCopies implements CopyLeases {
   readonly #client: Quorate;

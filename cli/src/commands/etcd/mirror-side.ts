@@ -1,36 +1,38 @@
 import type { EtcdChange } from "./etcd-watch.js";
 import { rangeBelow } from "./key-range.js";
 
-/** Milliseconds after which a side is looked at again, whatever its watch tells. */
+/** The interval at which each side is polled regardless of watch events, in milliseconds. */
 export const LOOK_MS = 1_000;
 
-/** One of the two stores that are kept the same. */
+/** One of the two mirrored stores. */
 export interface MirrorSide {
   /**
-   * Changes that others than the mirror made since the last call, in their order. `revision`: everything up
-   * to it has been told. Revisions are whole.
-   * @throws what its watch has failed with.
+   * Returns the changes made since the last call, in order and in whole revisions, excluding the mirror's
+   * own. All changes up to `revision` have been delivered.
+   * @throws the watch's error if it has failed.
    */
   take(): { readonly changes: readonly EtcdChange[]; readonly revision: number };
-  /** Resolves when there is something to take, or the signal is aborted. */
+  /** Resolves when changes are available, or the signal is aborted. */
   any(signal: AbortSignal): Promise<void>;
   /** The present entry of each key, as the change that wrote it; undefined for a key that does not exist. */
   read(keys: readonly Uint8Array[]): Promise<readonly (EtcdChange | undefined)[]>;
   /**
-   * Makes these changes here in one transaction, which also notes how far the other side has been read. Keys
-   * that have a lease are put on the mirror's lease.
+   * Applies the changes in one transaction, which also records a checkpoint of how far the other side has
+   * been read. Leased keys are attached to the mirror's lease.
    */
   write(changes: readonly EtcdChange[], place: Place): Promise<void>;
 }
 
 /** A revision of a store. */
 export interface Place {
-  /** Identifies the store: a cluster that lost its data is another one. */
+  /** Identifies the store. A cluster that has lost its data gets a new identity. */
   readonly of: string;
   readonly revision: number;
 }
 
-/** Where the mirror notes its place on both sides. Its own transactions are known by it. */
+/**
+ * The key of the mirror's checkpoint on each side. A write to it identifies the mirror's own transactions.
+ */
 function placeKey(path: string | undefined): Buffer {
   const name = Buffer.from("quorate-mirror");
   return path === undefined ? name : Buffer.concat([rangeBelow(path).key, name]);

@@ -20,7 +20,7 @@ import { patiently } from "./patience.js";
 import { type CopyLeases, RewritingTarget } from "./rewriting-target.js";
 import { checkEmpty, checkOther } from "./target-checks.js";
 
-/** `quorate mirror`: keeps etcd and this cluster the same, whichever of them programs use. */
+/** `quorate mirror`: synchronizes etcd and this cluster in both directions. */
 export const mirror = defineCommand({
   name: "mirror",
   summary: "Synchronize etcd and this cluster in both directions, for a trial",
@@ -72,13 +72,16 @@ interface Mirrored {
   readonly operations: typeof op;
 }
 
-/** The revisions from which the changes of each side are due. */
+/** The revision of each side at which mirroring starts. */
 interface Start {
   readonly etcdFrom: number;
   readonly storeFrom: number;
 }
 
-/** Where an earlier mirror stopped or, once everything was copied, the present revisions. */
+/**
+ * Returns the checkpoints of an earlier run. Without any, makes the initial copy and returns the current
+ * revisions.
+ */
 async function startOf(
   mirrored: Mirrored & { readonly force: boolean; readonly raisedBy: number },
   { terminal }: CommandContext,
@@ -115,7 +118,8 @@ async function startOf(
   terminal.error(`quorate: ${count(copy.keys, "key")} copied`);
   const { revision } = await client.list("/", { limit: 1, keysOnly: true });
   if (force) {
-    // They may be new here or deleted there: only their owner knows.
+    // Keys that exist only in this cluster may have been created here or deleted in etcd; only the user can
+    // decide.
     const [{ compareWithEtcd }, { someOf }] = await Promise.all([
       import("./comparison.js"),
       import("./final-comparison.js"),

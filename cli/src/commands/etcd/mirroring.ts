@@ -4,12 +4,12 @@ import type { EtcdChange } from "./etcd-watch.js";
 import { isMirrorKey, type MirrorKeys, type MirrorSide } from "./mirror-side.js";
 
 /**
- * Milliseconds after which the place is noted though nothing was copied, so that a mirror that was away finds
- * it in the history.
+ * The interval for writing a checkpoint when idle, in milliseconds, so that a restarted mirror does not
+ * resume from a compacted revision.
  */
 const NOTE_MS = 30_000;
 
-/** Operations that the mirror adds to each transaction: its place and its marker. */
+/** Operations that the mirror adds to each transaction: its checkpoint and its lease marker. */
 const OWN_PARTS = 2;
 
 /** One direction: where changes come from, and where they go. */
@@ -25,11 +25,11 @@ export interface Direction {
 }
 
 /**
- * Copies changes both ways until the signal is aborted.
+ * Copies changes in both directions until the signal is aborted.
  *
- * Invariants: one transaction at a time, whichever way; a change is copied only while it is the newest one of
- * its key, and never if the mirror made it. So of two changes of one key that cross each other, both sides
- * end with the same one, and none comes back. The end of the mirror's own lease deletes no original.
+ * Invariants: only one transaction is in flight, in either direction. A change is copied only if it is the
+ * latest for its key, and never if the mirror made it. Concurrent changes to a key therefore converge, and no
+ * change is echoed back. Expiry of the mirror's own lease never deletes an original key.
  */
 export async function mirrorBothWays(
   directions: readonly [Direction, Direction],
@@ -40,7 +40,7 @@ export async function mirrorBothWays(
   const [one, other] = directions;
   let notedMs = Number.NEGATIVE_INFINITY;
   for (let isLast = false; !isLast; ) {
-    // Once more after the signal, so that the places are noted.
+    // Run once more after the abort, to write the checkpoints.
     isLast = signal.aborted;
     const isNoteDue = isLast || performance.now() - notedMs > NOTE_MS;
     if (isNoteDue) notedMs = performance.now();
@@ -73,7 +73,7 @@ async function copy(
   const due = newest.filter((change) => !ends.has(change.revision) || deletes.has(change));
   const batches = changeBatches(due, OWN_PARTS);
   for (const [at, batch] of batches.entries()) {
-    // Until the last one is written, the mirror would have to begin before the first.
+    // The checkpoint advances only with the last batch; until then, a restart must resume before the first.
     await writeBatch(batch, (part, isLast) =>
       to.write(part, { of, revision: isLast && at === batches.length - 1 ? revision : direction.revision }),
     );
@@ -83,7 +83,7 @@ async function copy(
   direction.revision = revision;
 }
 
-/** Of these changes, those that are the newest ones of their keys. */
+/** Keeps only the changes that are still the latest for their keys. */
 async function newestOf(side: MirrorSide, changes: readonly EtcdChange[]): Promise<EtcdChange[]> {
   const present = await side.read(changes.map(({ key }) => key));
   return changes.filter(({ value, revision }, at) => {
@@ -92,7 +92,10 @@ async function newestOf(side: MirrorSide, changes: readonly EtcdChange[]): Promi
   });
 }
 
-/** The revisions in which the mirror's lease ended. A delete of the whole range removes the place as well. */
+/**
+ * The revisions in which the mirror's lease ended. Unlike that, a delete of the whole range also removes the
+ * checkpoint.
+ */
 function leaseEnds(changes: readonly EtcdChange[], { place, marker }: MirrorKeys): ReadonlySet<number> {
   const deletesOf = (own: Buffer): number[] =>
     changes.flatMap(({ key, value, revision }) => (value === undefined && own.equals(key) ? [revision] : []));

@@ -2,8 +2,8 @@ import type { QuorateErrorCode } from "@quorate/sdk";
 import { hasCode } from "../../errors/has-code.js";
 
 /**
- * Milliseconds for which a request is made again while the cluster cannot carry it out, as after the loss of
- * its leader.
+ * How long a request is retried while the cluster is unavailable, such as after a leader failure, in
+ * milliseconds.
  */
 const PATIENCE_MS = 60_000;
 const PAUSE_MS = 250;
@@ -12,7 +12,7 @@ const passing: readonly QuorateErrorCode[] = [
   ...(["UNAVAILABLE", "NO_QUORUM", "OVERLOADED", "DEADLINE_EXCEEDED", "OUTCOME_UNKNOWN"] as const),
 ];
 
-/** Makes a request that does no harm when it is made twice, until the cluster carries it out. */
+/** Retries an idempotent request while the cluster is unavailable. */
 export async function patiently<Answer>(ask: () => Promise<Answer>): Promise<Answer> {
   for (const sinceMs = performance.now(); ; ) {
     try {

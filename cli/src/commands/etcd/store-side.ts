@@ -6,14 +6,14 @@ import type { EtcdChange, EtcdChanges } from "./etcd-watch.js";
 import { isLeased, LOOK_MS, type MirrorKeys, type MirrorSide, type Place } from "./mirror-side.js";
 import { patiently } from "./patience.js";
 
-/** The side of this cluster. The mirror's own transactions are those that the place was written by. */
+/** The Quorate side of the mirror. The mirror's own transactions are those that wrote the checkpoint key. */
 export class StoreSide implements MirrorSide, AsyncDisposable {
   readonly #client: Quorate;
   readonly #op: typeof op;
   readonly #keys: MirrorKeys;
   readonly #lease: CopyLease;
   readonly #watch: Watch<WatchEvent | WatchProgress>;
-  /** Revisions of its own that the watch has yet to tell. */
+  /** Revisions written by the mirror that the watch has not delivered yet. */
   readonly #own: Set<number>;
   readonly #inbox: ChangeInbox<AsyncIterable<EtcdChanges>>;
   #revision: number;
@@ -35,7 +35,7 @@ export class StoreSide implements MirrorSide, AsyncDisposable {
     this.#inbox = new ChangeInbox(changesIn(this.#watch, path));
   }
 
-  /** Tells the changes below a path, or all, from the revision `from` on. */
+  /** Watches the keys below a path, or all keys, starting at revision `from`. */
   static async open(client: Quorate, operations: typeof op, watched: Watched): Promise<StoreSide> {
     const own = new Set<number>();
     const versions = client.history(nameOfBytes(watched.keys.place), { fromRevision: watched.from });
@@ -89,7 +89,7 @@ export class StoreSide implements MirrorSide, AsyncDisposable {
   }
 }
 
-/** What a watch delivers below a path, as the watch of etcd tells it. */
+/** Converts the watch events below a path to the format of the etcd watch. */
 async function* changesIn(
   watch: Watch<WatchEvent | WatchProgress>,
   path: string | undefined,

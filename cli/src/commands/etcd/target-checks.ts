@@ -7,8 +7,9 @@ import { wholeStore } from "../keys/foreign-names.js";
 import type { EtcdClient } from "./etcd-client.js";
 
 /**
- * Each change that is copied would be another one to copy. `etcd` must have been asked for its revision.
- * @throws CommandFailure (usage) if what answers as etcd is this cluster.
+ * Prevents copying a cluster into itself, which would loop forever. `etcd.revision` must have been called
+ * first.
+ * @throws CommandFailure (usage) if the etcd endpoint belongs to this cluster.
  */
 export async function checkOther(
   client: Quorate,
@@ -16,7 +17,8 @@ export async function checkOther(
 ): Promise<void> {
   const { clusterId } = await client.status();
   if (BigInt(`0x${clusterId}`) !== BigInt(etcd.clusterId)) return;
-  // Two clusters of Quorate whose first members have the same names share their id, but no lease.
+  // Two Quorate clusters with the same initial member names have the same ID, so use a lease to distinguish
+  // them.
   const ttlMs = randomInt(1_000, 80_000) * 1_000;
   await using lease = await client.lease(ttlMs);
   if ((await etcd.lease(BigInt(lease.id)).catch(() => undefined))?.ttlMs !== ttlMs) return;

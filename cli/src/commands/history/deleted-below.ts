@@ -3,8 +3,8 @@ import { count } from "../../output/quantity.js";
 import { shellWord } from "../../output/shell-word.js";
 
 /**
- * How long to wait for a node that serves the history, in milliseconds: the command has its answer without
- * it.
+ * The timeout for finding a node that serves the history, in milliseconds. The history only adds a hint to
+ * the result.
  */
 const UNSERVED_TIMEOUT_MS = 5_000;
 
@@ -12,13 +12,13 @@ const UNSERVED_TIMEOUT_MS = 5_000;
 interface Deletion {
   readonly revision: number;
   readonly keys: number;
-  /** The first of them: once it is there again, they were brought back. */
+  /** The first deleted key. If it exists again, the keys are assumed to have been restored. */
   readonly first: string;
 }
 
 /**
- * How to get back what was deleted below a path, in a clause; undefined if nothing is missing there, or
- * history does not tell. Who may not watch the subtree is told nothing.
+ * Advice on restoring the keys deleted below a path. Undefined if nothing is missing, the history does not
+ * show the deletion, or the user lacks watch permission.
  */
 export async function deletedBelow(client: Quorate, path: string): Promise<string | undefined> {
   try {
@@ -31,8 +31,8 @@ export async function deletedBelow(client: Quorate, path: string): Promise<strin
 }
 
 /**
- * The change that deleted most keys below a path, of those that history holds, and the latest of equals. Keys
- * that went with a lease do not count: their owners write them again.
+ * The retained change that deleted the most keys below a path; the latest wins a tie. Keys deleted with a
+ * lease are ignored, because their owners recreate them.
  */
 async function largestDeletion(client: Quorate, path: string): Promise<Deletion | undefined> {
   const { Compacted } = await import("@quorate/sdk");
@@ -60,7 +60,7 @@ async function largestSince(
   let largest: Deletion | undefined;
   let latest: Deletion | undefined;
   for await (const change of changes) {
-    // The first mark comes when all of history was delivered.
+    // The first progress event marks the end of the history.
     if (change.kind === "progress") break;
     if (change.path === path || (change.previous?.lease ?? 0) !== 0) continue;
     latest =

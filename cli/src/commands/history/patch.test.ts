@@ -7,13 +7,13 @@ const lines = (count: number, text: string): string =>
   Array.from({ length: count }, (_, at) => `${at % 100 === 0 ? "" : text}${at}\n`).join("");
 
 describe("the difference of two texts", () => {
-  it("has the lines that changed, with some around them", () => {
+  it("a diff shows the changed lines with context", () => {
     const patch = patchBetween(names, lines(50, ""), lines(50, "").replace("20\n", "twenty\n"));
     expect(patch.split("\n").slice(0, 3)).toEqual(["--- a", "+++ b", "@@ -18,7 +18,7 @@"]);
     expect(patch).toContain("-20\n+twenty\n");
   });
 
-  it("is not looked for line by line where nearly all of a large text changed", () => {
+  it("skips the minimal diff when nearly all of a large text has changed", () => {
     const [old, now] = [lines(3_000, "old "), `${lines(2_500, "new ")}no newline`];
     const patch = patchBetween(names, old, now);
     expect(patch).toMatch(/^--- a\n\+\+\+ b\n@@ -1,3000 \+1,2501 @@\n-0\n/);

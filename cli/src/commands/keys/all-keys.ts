@@ -7,7 +7,7 @@ import { wholeStore } from "./foreign-names.js";
 /** Keys in one request. The first page usually holds only paths, which are discarded. */
 const PAGE_KEYS = 200;
 
-/** Where a command that is about all keys starts. */
+/** The root and revision for a command that reads all keys. */
 export interface AllKeys {
   /** The root to walk. */
   readonly root: string;

@@ -10,5 +10,8 @@ export const TXN_BYTES_MAX = 1_572_864;
 /** The most transactions that a restore has in flight: enough to hide round trips and share syncs. */
 export const RESTORE_TXNS_MAX = 8;
 
-/** The most bytes in them: a transaction's timeout also runs while earlier ones are being sent. */
+/**
+ * The maximum bytes in flight during a restore: a transaction's timeout also runs while earlier ones are
+ * being sent.
+ */
 export const RESTORE_BYTES_MAX = 2 * TXN_BYTES_MAX;

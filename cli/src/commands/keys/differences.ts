@@ -19,7 +19,7 @@ export async function differences(client: Quorate, keys: readonly ExportedKey[])
   );
 }
 
-/** A difference for people: the old value and the new one. */
+/** Formats a difference as the old and the new value. */
 export function differenceLine({ key, value, present }: Difference): string {
   return present === undefined
     ? `+ ${key}: ${valueLine(value)}\n`

@@ -82,17 +82,17 @@ export const edit = defineCommand({
   },
 });
 
-/** What was written, without the line end that editors add to a text that has none. */
+/** The edited value, without the final newline that editors add if the original had none. */
 function withoutAddedNewline(before: Uint8Array, after: Buffer): Uint8Array {
   const isAdded = after.at(-1) === LINE_FEED && before.at(-1) !== LINE_FEED;
-  // Who writes a new text of several lines means their ends, too.
+  // A new multi-line text keeps its final newline.
   const isNewText = before.length === 0 && after.indexOf(LINE_FEED) < after.length - 1;
   return isAdded && !isNewText ? after.subarray(0, -1) : after;
 }
 
 /** `editor` may contain arguments, so a shell parses it, as for other programs. */
 async function openEditor(editor: string, file: string): Promise<void> {
-  // Ctrl-C is for the editor: ending here would leave it alone with the terminal.
+  // Leave Ctrl-C to the editor: exiting here would orphan it on the terminal.
   const ignored = (): void => {};
   process.on("SIGINT", ignored);
   const child = spawn("sh", ["-c", `${editor} "$1"`, "sh", file], { stdio: "inherit" });

@@ -12,7 +12,7 @@ export interface ExportedKey {
 }
 
 /**
- * What a line of an export says as JSON.
+ * Parses one line of an export as JSON.
  *
  * @throws CommandFailure (usage) that names the line.
  */

@@ -2,7 +2,8 @@ import { expect, it } from "vitest";
 import { exportedKeys } from "./exported-keys.js";
 
 /**
- * The keys in a text with their values, those on a lease with an asterisk and those with flags with a flag.
+ * Parses an export into strings of keys and values, with markers for leased keys and for keys with Consul
+ * flags.
  */
 async function keysIn(text: string): Promise<string[]> {
   async function* lines(): AsyncGenerator<string> {
@@ -45,7 +46,7 @@ it("reads what Consul exports: keys without a slash, values in base64, flags and
   expect(await keysIn(JSON.stringify(http))).toEqual(["/app/db=postgres://db", "/app/none="]);
 });
 
-it("reads what etcdctl prints as JSON, whole, spread over lines or a key a line", async () => {
+it("reads etcdctl's JSON output: compact, pretty-printed or one key per line", async () => {
   const kvs = [
     { key: "L2FwcC9kYg==", create_revision: 2, mod_revision: 2, version: 1, value: "eA==" },
     { key: "YXBwL2VtcHR5", create_revision: 3, mod_revision: 3, version: 1 },
@@ -70,11 +71,11 @@ it("reads what etcdctl prints as JSON, whole, spread over lines or a key a line"
   );
 });
 
-it("says what looks like a space in YAML, and is none", async () => {
+it("reports characters in YAML that only look like spaces", async () => {
   await expect(keysIn("key: /a\nvalue:\u00a0text\nlease: 0\n")).rejects.toThrow(/it has no-break spaces/);
 });
 
-it("tells an object that ends from one within a list", async () => {
+it("distinguishes the end of a top-level JSON object from that of a list element", async () => {
   const record = (key: string): string => `{\n"key": "${key}",\n"value": "}"\n}`;
   expect(await keysIn(`[\n${record("/a")}\n,\n${record("/b")}\n]`)).toEqual(["/a=}", "/b=}"]);
   expect(await keysIn(`${record("/a")}\n${record("/b")}\n---\nkey: /c\nvalue: "1"`)).toEqual([
@@ -82,14 +83,14 @@ it("tells an object that ends from one within a list", async () => {
   ]);
 });
 
-it("keeps all keys apart that are apart in Consul", async () => {
+it("maps distinct Consul keys to distinct keys", async () => {
   const keys = ["app", "/app", "app/", "a//b"].map((key) => ({ key, flags: 0, value: "eA==" }));
   expect(await keysIn(JSON.stringify(keys))).toEqual([
     ...["/app=x", "etcd://app=x", "etcd:/app/=x", "etcd:/a//b=x"],
   ]);
 });
 
-it("names a comment, and line ends of carriage returns", async () => {
+it("reports comments and CR-only line endings in an export", async () => {
   const line = '{"key":"/a","value":"1"}';
   await expect(keysIn(`// exported\n${line}`)).rejects.toThrow("a comment with a slash");
   await expect(keysIn(`${line}\r${line}`)).rejects.toThrow("CR-only line endings");

@@ -62,7 +62,7 @@ class Document {
     this.#firstLine = firstLine;
   }
 
-  /** Whether it is an object as JSON has them. */
+  /** Whether the document starts like a JSON object. */
   get isObject(): boolean {
     return this.#lines[0]?.startsWith("{") === true;
   }
@@ -79,13 +79,13 @@ class Document {
     const text = this.#lines.join("\n");
     const said = /^\s*[[{]/.test(text) ? parsedJson(text) : undefined;
     const read = said ?? (await parsedYaml(text, line)) ?? [];
-    // To YAML, JSON behind a comment is one long text.
+    // YAML parses JSON that follows a comment as one long string.
     if (typeof read === "string") throw refused(line, `is not an object${slipsIn(text)}`);
     yield* keysIn(read, line);
   }
 }
 
-/** What a text says as JSON, which is read much faster than YAML; undefined if it is none. */
+/** Parses a text as JSON, which is much faster than YAML; undefined if it is not JSON. */
 function parsedJson(text: string): unknown {
   try {
     return JSON.parse(text);

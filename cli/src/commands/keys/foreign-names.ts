@@ -2,7 +2,7 @@ import { wholeStore } from "@quorate/common/pathless-keys";
 
 export { wholeStore };
 
-/** Begins the names of keys that are no paths. */
+/** The name prefix of keys that are not paths. */
 const byteKeys = wholeStore;
 
 /**
@@ -13,8 +13,8 @@ const path = /^(?:\/(?!\.{1,2}(?:\/|$))[^/\p{Cc}]+){1,64}$/u;
 const PATH_BYTES_MAX = 1_024;
 
 /**
- * The name here of a key of any bytes, at least one: a path, or "etcd:" and the bytes, those beyond printable
- * ASCII as %XX. Different keys have different names.
+ * The Quorate name of a non-empty byte key: a path, or "etcd:" followed by the bytes, with those outside
+ * printable ASCII as %XX. Different keys have different names.
  */
 export function nameOfBytes(bytes: Buffer): string {
   const text = bytes.toString("utf8");
@@ -35,7 +35,7 @@ export function isKeyName(name: string): boolean {
   return name !== wholeStore && !/[^ -~]|%(?![0-9a-f]{2})/i.test(name);
 }
 
-/** The path that a key becomes by a "/" in front; undefined if it begins with one, or becomes no path. */
+/** The key with a leading "/" added; undefined if it already has one, or the result is not a valid path. */
 export function pathWithSlash(name: string): string | undefined {
   if (!name.startsWith(byteKeys) || name.startsWith(`${byteKeys}/`)) return undefined;
   const slashed = nameOfBytes(Buffer.concat([Buffer.from("/"), bytesOfName(name)]));

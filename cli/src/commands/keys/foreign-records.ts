@@ -1,7 +1,7 @@
 import { refused } from "./exported-key.js";
 import { nameOfBytes } from "./foreign-names.js";
 
-/** A record as `quorate export` prints it, or what is to be refused as none. */
+/** A record converted to the format of `quorate export`, but not yet validated. */
 export interface UsualRecord {
   readonly record: unknown;
   /** Whether the key had flags, which only Consul has, so that they are lost. */
@@ -9,8 +9,8 @@ export interface UsualRecord {
 }
 
 /**
- * The records in what `quorate export`, `consul kv export`, Consul's HTTP interface or `etcdctl get
- * --write-out json` printed, as `quorate export` has them.
+ * Converts the output of `quorate export`, `consul kv export`, Consul's HTTP API or `etcdctl get --write-out
+ * json` to records in the format of `quorate export`.
  *
  * @throws CommandFailure (usage) that names the line.
  */
@@ -24,9 +24,9 @@ export function usualRecords(said: unknown, line: number): readonly UsualRecord[
   if ("create_revision" in said)
     return [{ record: record(bytesIn(key, line), value, lease), flagged: false }];
   if (flags === undefined) return asItIs;
-  // An empty folder in Consul's pages. Here a folder is there as long as a key is in it.
+  // Skip an empty folder created in Consul's UI. In Quorate, a directory exists only while it contains a key.
   if (key.endsWith("/") && (value ?? "") === "") return [];
-  // No key of Consul begins with "/". If one did, it would still be told from the one without.
+  // Consul keys never begin with "/". If one did, it would still map to a distinct key.
   return [{ record: record(Buffer.from(`/${key}`), value), flagged: flags !== 0 }];
 }
 

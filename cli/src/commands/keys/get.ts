@@ -68,7 +68,7 @@ export const get = defineCommand({
   },
 });
 
-/** Prints those keys that there are. @throws CommandFailure that names the others. */
+/** Prints the keys that exist. @throws CommandFailure that lists the missing keys. */
 async function printAll(
   keys: readonly string[],
   argv: Parameters<typeof readOf>[0] & { readonly long: boolean },

@@ -3,7 +3,7 @@ import { expect, it } from "vitest";
 import { memoryTerminal } from "../../../test-support/memory-terminal.js";
 import { runCli } from "../../program.js";
 
-it("says what a backup is for", async () => {
+it("import rejects a backup file and explains how to use it", async () => {
   const terminal = memoryTerminal({}, gzipSync('{"quorateBackup":1}\n'));
   expect(await runCli(["import", "--dry-run"], terminal)).toBe(2);
   expect(terminal.stderr()).toContain("For a backup, use `quorate backup restore`");

@@ -85,7 +85,7 @@ export const importCommand = defineCommand({
   },
 });
 
-/** What has been read of an export. */
+/** Counters for the export records read so far. */
 interface Read {
   keys: number;
   leftOut: number;
@@ -140,7 +140,7 @@ async function importKeys(
 /** The first bytes of a file in gzip. */
 const GZIP_MARK = [0x1f, 0x8b];
 
-/** The input as it is. @throws CommandFailure (usage) when it is compressed, as a backup is. */
+/** Passes the input through. @throws CommandFailure (usage) when it is gzip-compressed, like a backup. */
 async function* unlessPacked(input: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array> {
   let isFirst = true;
   for await (const chunk of input) {

@@ -1,7 +1,10 @@
 import type { ImportBatch, Quorate } from "@quorate/sdk";
 import { hasCode } from "../../errors/has-code.js";
 
-/** Attempts at a batch while other writes overtake its revision. Each doubles the distance. */
+/**
+ * The maximum attempts to import a batch while concurrent writes overtake its revision. Each retry doubles
+ * the revision offset.
+ */
 const ATTEMPTS_MAX = 24;
 
 /** Writes keys with the revisions that they had in another cluster. */

@@ -13,10 +13,10 @@ async function requestsOf(options: ListOptions): Promise<ListOptions[]> {
   return asked;
 }
 
-it("reads later pages as of the first one", async () =>
+it("reads later pages at the revision of the first page", async () =>
   expect(await requestsOf({})).toEqual([{ limit: 1_000 }, { limit: 1_000, revision: 11, after: "/1" }]));
 
-it("has a node that lags wait for the revision of the first page, if reads are serializable", async () => {
+it("makes a lagging node wait for the first page's revision in a serializable listing", async () => {
   const [, second] = await requestsOf({ consistency: "serializable" });
   expect(second).toMatchObject({ revision: 11, minRevision: 11 });
 });

@@ -3,13 +3,13 @@ import { exitCode } from "../../errors/exit-code.js";
 import type { PlacedKey } from "./exported-keys.js";
 import { pathWithSlash } from "./foreign-names.js";
 
-/** The keys whose names are held in memory, to find two that would become one: some 200 MB. */
+/** The maximum number of key names held in memory to detect collisions: about 200 MB. */
 const COMPARED_KEYS_MAX = 1_000_000;
 
 /**
- * Makes paths of keys that lack only the "/" in front.
+ * Adds a leading "/" to keys that become paths with it.
  *
- * @throws CommandFailure (usage) for two keys that would become one, before the second is passed on.
+ * @throws CommandFailure (usage) when two keys collide, before the second is yielded.
  */
 export async function* withSlashes(keys: AsyncIterable<PlacedKey>): AsyncGenerator<PlacedKey> {
   const sources = new Map<string, string>();

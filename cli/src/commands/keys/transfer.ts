@@ -18,12 +18,11 @@ export interface Transfer {
 }
 
 /**
- * Copies or moves a subtree in one transaction: nobody sees half of it, and it fails if the source changes
- * meanwhile.
+ * Copies or moves a subtree atomically. Fails if the source changes concurrently.
  *
  * @returns the number of keys, and the revision of the transaction.
- * @throws CommandFailure when there is nothing, when something is in the way, or when it is too much for one
- * transaction.
+ * @throws CommandFailure when the source is empty, the destination exists, or the subtree is too large for
+ * one transaction.
  */
 export async function transfer(
   client: Quorate,
@@ -62,7 +61,7 @@ export async function transfer(
   );
 }
 
-/** What all keys below this one begin with. In bytes: those that are no paths have names of another form. */
+/** The common prefix of all keys below this one. It is in bytes, because non-path keys have escaped names. */
 function below(path: string): Buffer {
   return bytesOfName(path === "/" ? path : `${path}/`);
 }

@@ -68,7 +68,7 @@ export const tree = defineCommand({
   },
 });
 
-/** The places of a tree. `childCount` counts only the children that are omitted. */
+/** The nodes of a tree. `childCount` counts only the omitted children. */
 interface Places {
   readonly revision: number | undefined;
   readonly places: ListedNode[];

@@ -8,10 +8,12 @@ import { leaseId, noSuchLease } from "./lease-id.js";
 
 /** Keepalives per TTL: two may fail before the lease expires. */
 const KEEP_ALIVES_PER_TTL = 3;
-/** The longest pause between two: clients of etcd grant leases for longer than any timer runs. */
+/**
+ * The maximum interval between keepalives: etcd clients can grant leases that exceed the range of a timer.
+ */
 const PAUSE_MS_MAX = 86_400_000;
 
-/** `quorate lease keep-alive ID`: renews a lease again and again, until Ctrl-C or its end. */
+/** `quorate lease keep-alive ID`: keeps renewing a lease until Ctrl-C or until the lease ends. */
 export const leaseKeepAlive = defineCommand({
   name: "lease keep-alive",
   summary: "Keep a lease alive until Ctrl-C; exits 1 if it expires or is revoked",

@@ -22,7 +22,7 @@ export function leaseId(text: string, name = "ID"): LeaseId {
   return isLeaseId(decimal) ? decimal : (wholeNumber(name, decimal, 1) ?? 0);
 }
 
-/** Whether a value is a lease id: a positive number, or the text of a 64-bit integer that is not one. */
+/** Whether a value is a lease ID: a positive number, or a string for any other 64-bit integer. */
 export function isLeaseId(value: unknown): value is LeaseId {
   if (typeof value === "number") return Number.isSafeInteger(value) && value > 0;
   if (typeof value !== "string" || !/^-?[1-9]\d{0,18}$/.test(value)) return false;

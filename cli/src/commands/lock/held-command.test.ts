@@ -10,7 +10,7 @@ beforeEach(() => {
 });
 afterEach(() => rmSync(directory, { recursive: true, force: true }));
 
-/** As compiled: node runs it. */
+/** Use the compiled file, because Node.js runs it directly. */
 const guardian = new URL("../../../dist/commands/lock/guardian.js", import.meta.url);
 const runHeldCommand = (held: HeldCommand): Promise<HeldOutcome> => run(held, guardian);
 
@@ -40,8 +40,8 @@ function runs(pid: number): boolean {
   }
 }
 
-describe("a command under an ownership", () => {
-  it("gives its exit code, and has the token in its environment", async () => {
+describe("a command run under a lock", () => {
+  it("passes the token in the command's environment and returns its exit code", async () => {
     const command = shell('[ "$QUORATE_FENCING_TOKEN" = 42 ] && exit 7');
     expect(await runHeldCommand({ ...base, command, env: { QUORATE_FENCING_TOKEN: "42" } })).toEqual({
       kind: "ended",
@@ -49,20 +49,20 @@ describe("a command under an ownership", () => {
     });
   });
 
-  it("gives 128 and the signal when a signal ended it", async () => {
+  it("returns 128 plus the signal number when a signal kills the command", async () => {
     expect(await runHeldCommand({ ...base, command: shell("kill -9 $$") })).toEqual({
       kind: "ended",
       exitCode: 137,
     });
   });
 
-  it("is reported when it cannot be started", async () => {
+  it("reports a command that cannot be started", async () => {
     await expect(runHeldCommand({ ...base, command: ["/nonexistent/command"] })).rejects.toMatchObject({
       exitCode: 127,
     });
   });
 
-  it("never starts when the ownership is lost already", async () => {
+  it("does not start the command if the lock is already lost", async () => {
     const file = join(directory, "started");
     const outcome = await runHeldCommand({
       ...base,
@@ -73,7 +73,7 @@ describe("a command under an ownership", () => {
     expect(() => readFileSync(file)).toThrow();
   });
 
-  it("is stopped with everything it started when the ownership is lost", async () => {
+  it("stops the command and its child processes when the lock is lost", async () => {
     const file = join(directory, "pid");
     const ownership = new AbortController();
     const running = runHeldCommand({
@@ -88,7 +88,7 @@ describe("a command under an ownership", () => {
     while (runs(pid)) await new Promise((resolve) => setTimeout(resolve, 10));
   });
 
-  it("is killed when it ignores being told to stop", async () => {
+  it("kills a command that ignores SIGTERM", async () => {
     const file = join(directory, "ready");
     const ownership = new AbortController();
     const running = runHeldCommand({

@@ -6,7 +6,7 @@ import { startFailure } from "../../errors/start-failure.js";
 import { forwardedSignals } from "../../signals/signals.js";
 import type { GuardianMessage } from "./guardian-message.js";
 
-/** A command that may run only while something is owned. */
+/** A command that may run only while a lock, permit or leadership is held. */
 export interface HeldCommand {
   /** The program and its arguments. */
   readonly command: readonly [program: string, ...args: string[]];

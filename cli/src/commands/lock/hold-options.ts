@@ -3,7 +3,7 @@ import type { Options } from "../../arguments/option.js";
 import { CommandFailure } from "../../errors/command-failure.js";
 import { exitCode } from "../../errors/exit-code.js";
 
-/** Options of commands that hold something. */
+/** Options of commands that hold a lock, permit or leadership. */
 export const holdOptions = {
   wait: {
     type: "string",

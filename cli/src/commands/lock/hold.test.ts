@@ -6,7 +6,7 @@ import { acquire, type Held, type Queueing } from "./hold.js";
 
 const held = {} as Held;
 
-/** What `--wait 0` comes to, with that `--timeout` and that answer of the cluster. */
+/** Returns the outcome of `--wait 0` for the given `--timeout` and cluster response. */
 async function withoutWaiting(timeoutMs: number, answer: "free" | "taken" | "none"): Promise<unknown> {
   const queue = (_: Quorate, { signal, onWait }: Queueing): Promise<Held> =>
     new Promise((resolve, reject) => {
@@ -19,11 +19,11 @@ async function withoutWaiting(timeoutMs: number, answer: "free" | "taken" | "non
   return await acquire(client, request, interruption, timeoutMs).catch((error: unknown) => error);
 }
 
-it("--wait 0 gets a free lock from a cluster that answers within --timeout", async () => {
+it("--wait 0 acquires a free lock if the cluster responds within --timeout", async () => {
   expect(await withoutWaiting(60_000, "free")).toBe(held);
 });
 
-it("--wait 0 says that a lock is not free only if somebody was seen to have it", async () => {
+it("--wait 0 reports a lock as held only if another holder was observed", async () => {
   expect(await withoutWaiting(60_000, "taken")).toMatchObject({ exitCode: exitCode.failed });
   expect(await withoutWaiting(1, "none")).toMatchObject({ exitCode: exitCode.unavailable });
 });

@@ -18,19 +18,21 @@ import type { HoldTimes } from "./hold-options.js";
 export interface Held extends Ownership {
   /** Aborted when it may have been lost. */
   readonly signal: AbortSignal;
-  /** Aborted when somebody asks for its release; the reason says who, and why. */
+  /**
+   * Aborted when another client requests the release. The abort reason identifies that client and its reason.
+   */
   readonly releaseRequested: AbortSignal;
   /** Releases it. */
   giveUp(): Promise<void>;
 }
 
-/** What ends the wait for something, and who is told that it begins. */
+/** The signal that cancels a wait, and the callback for when waiting starts. */
 export interface Queueing {
   readonly signal: AbortSignal;
   readonly onWait: () => void;
 }
 
-/** What to acquire, how, and what for. */
+/** Describes what to acquire, and the command to run while holding it. */
 export interface HoldRequest {
   /** Its name in messages: "lock", "permit" or "leadership". */
   readonly noun: string;
@@ -70,7 +72,7 @@ async function acquireAndRun(
   request: TimedRequest,
   context: CommandContext,
 ): Promise<ExitCode> {
-  // Until the end: a signal must never end this process between acquiring and releasing.
+  // Listen until the end: a signal must never kill this process between acquiring and releasing.
   const interruption = listenForInterruption();
   try {
     const held = await acquire(client, request, interruption, context.options.timeoutMs);
@@ -95,7 +97,8 @@ async function acquireAndRun(
 }
 
 /**
- * Says that somebody asks for what is held: only who started the command can tell whether it may end early.
+ * Prints a notice when a release is requested. Only the user can decide whether the command may be stopped
+ * early.
  */
 function tellOfRequest({ releaseRequested }: Held, { command }: HoldRequest, terminal: Terminal): void {
   const tell = (): void => {
@@ -108,7 +111,7 @@ function tellOfRequest({ releaseRequested }: Held, { command }: HoldRequest, ter
   else releaseRequested.addEventListener("abort", tell, { once: true });
 }
 
-/** `answerMs`: how long the cluster may take to give out what is free, however short `--wait` is. */
+/** `answerMs` is the time allowed for acquiring a free lock, however short `--wait` is. */
 export async function acquire(
   client: Quorate,
   request: Pick<TimedRequest, "acquire" | "noun" | "waitMs">,

@@ -1,8 +1,7 @@
 import { hostname, userInfo } from "node:os";
 
 /**
- * Who holds a lock or permit, for people who ask `quorate who`: user, machine, process, and when it began to
- * wait.
+ * Describes the holder of a lock or permit for `quorate who`: user, host, process, and when it began to wait.
  */
 export function ownerNote(): string {
   return `${userName()}@${hostname()} (process ${process.pid}) since ${new Date().toISOString()}`;

@@ -10,7 +10,7 @@ const name = (revision: number): string => String(revision).padStart(16, "0");
 const seen = (...entries: Entry[]): string[] =>
   contendersOf("/l", entries).map(({ state, token }) => `${state} ${token}`);
 
-it("the first in the queue of a lock holds it", () => {
+it("the first client in a lock's queue is listed as the holder", () => {
   const data = [entry("/l/report", 3), entry(`/l/${name(4)}`, 9), entry(`/l/${name(5)}`, 5, 0)];
   expect(seen(entry(`/l/${name(12)}`, 12), entry(`/l/${name(8)}`, 8), ...data)).toEqual([
     "holds 8",
@@ -30,7 +30,7 @@ it("readers before the first writer hold a read-write lock together", () => {
   expect(seen(writer, late)).toEqual(["holds 4", "waits 5"]);
 });
 
-it("permits of a semaphore are held, and turns waited for", () => {
+it("lists the holders and waiters of a semaphore", () => {
   expect(seen(entry(`/l/held/${name(6)}`, 6), entry(`/l/turn/${name(5)}`, 5))).toEqual([
     "waits 5",
     "holds 6",

@@ -15,7 +15,7 @@ import { tableLines } from "../../output/table.js";
 import { listAll } from "../keys/listing.js";
 import { lockKeyOf } from "./lock-name.js";
 
-/** One who holds something, or waits for it. */
+/** A holder or waiter of a lock, semaphore or election. */
 export interface Contender {
   readonly state: "holds" | "waits";
   /** The name that it gave; "" for none. */

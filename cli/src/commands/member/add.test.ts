@@ -7,7 +7,7 @@ const member = (name: string, clientEndpoint: string): Member => {
   return { ...rest, name, clientEndpoint, peerAddress: `${name}:7401` };
 };
 
-it("sends a new member to where it can reach the others", () => {
+it("gives a new member join addresses that it can reach", () => {
   const advertised = [member("a", "10.0.0.1:7400"), member("b", "")];
   expect(doors(advertised, "10.0.0.4:7401")).toEqual(["10.0.0.1:7400"]);
   const containers = [member("q1", "127.0.0.1:7400"), member("q2", "127.0.0.1:7410")];

@@ -50,7 +50,7 @@ export const memberAdd = defineCommand({
   },
 });
 
-/** The addresses where the new node can ask which member it is. */
+/** The endpoints that the new node can contact to join the cluster. */
 export function doors(members: readonly Member[], peerAddress: string): string[] {
   const isLocal = (address: string): boolean => /^(127\.|localhost:|\[::1\])/.test(address);
   return members

@@ -3,7 +3,7 @@ import { defineCommand } from "../../command.js";
 import { memberJson } from "../../output/member-table.js";
 import { doors, startCommand } from "./add.js";
 
-/** `quorate member replace`: gives the place of a member without data to a new learner. */
+/** `quorate member replace`: replaces a member that has lost its data with a new learner. */
 export const memberReplace = defineCommand({
   name: "member replace",
   summary: "Replace a member that has lost its data, and print how to start its node",

@@ -8,7 +8,7 @@ const plan = (names: string, count: number) =>
     count,
   );
 
-it("fills gaps, removes the highest number first, and ignores other names", () => {
+it("scaling fills gaps in member ordinals, removes the highest first, and ignores unrelated names", () => {
   expect(plan("q-0 q-10 q-2 q-4 q-05 q-east-7 backup", 4)).toEqual({
     added: ["q-1", "q-3"],
     removed: ["q-10", "q-4"],

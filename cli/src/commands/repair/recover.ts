@@ -47,7 +47,7 @@ export const recover = defineCommand({
   },
 });
 
-/** Asks for confirmation, after showing what giving up the old cluster costs. */
+/** Shows the consequences of abandoning the old cluster, and asks for confirmation. */
 async function consent(survivor: Inspection, yes: boolean, terminal: Terminal): Promise<boolean> {
   const warning = warningOf(survivor);
   terminal.error(warning);

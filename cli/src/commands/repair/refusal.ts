@@ -1,7 +1,7 @@
 import { CommandFailure } from "../../errors/command-failure.js";
 import { exitCode } from "../../errors/exit-code.js";
 
-/** Errors of the server whose message is enough, by name. */
+/** The names of server errors whose messages can be shown without a stack trace. */
 const told = new Map([
   ["ConfigurationError", exitCode.usage],
   ["UnusableDataDirectory", exitCode.usage],

@@ -20,7 +20,7 @@ export const runbookPages = [
   "lost-administrator",
 ] as const;
 
-/** `quorate runbook PAGE`: what to do in trouble, available offline. */
+/** `quorate runbook PAGE`: shows a troubleshooting guide offline. */
 export const runbook = defineCommand({
   name: "runbook",
   summary: "Print the step-by-step procedure for an incident",

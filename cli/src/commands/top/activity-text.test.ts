@@ -35,7 +35,7 @@ const activity: Activity = {
 };
 
 it.each([10, 30, 60, 80, 200])(
-  "every line fits a terminal of %i columns, or the next look would be drawn beside it",
+  "every line of top fits a terminal of %i columns without wrapping",
   (columns) => {
     const colors = colorsFor("never", { interactive: false, env: {} });
     const lines = activityLines(activity, columns, colors);

@@ -62,7 +62,7 @@ export function activityBetween(before: Survey, now: Survey): Activity {
   const earlier = (node: SurveyedNode): SurveyedNode | undefined =>
     before.nodes.find(({ name, endpoint }) => name === node.name && endpoint === node.endpoint);
   const committed = Math.max(0, ...now.nodes.map(({ status }) => status?.commitIndex ?? 0));
-  // The leader knows best; without one, use the node that reports most.
+  // Prefer the leader's report; without a leader, use the node that reports the most.
   const leader = now.nodes.find(({ role }) => role === "leader");
   const teller = leader ?? now.nodes.find(({ report }) => report !== undefined) ?? now.nodes[0];
   const revision = newest(now);

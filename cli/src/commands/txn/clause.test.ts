@@ -7,8 +7,8 @@ const exportedKey = (line: string, number: number) => exportedRecord(parsedLine(
 
 const { compare, op } = sdk;
 
-describe("a transaction in writing", () => {
-  it("has a clause a line, comments and empty lines aside", () => {
+describe("the transaction text format", () => {
+  it("parses one clause per line, and skips comments and empty lines", () => {
     const text = "# hand over\nif /owner = me \n\nthen put /owner you\r\n  then get /a\nelse get /owner\n";
     expect(clausesOf(text)).toEqual({
       if: ["/owner = me"],
@@ -30,10 +30,10 @@ describe("a transaction in writing", () => {
     ["/a missing", compare.missing("/a")],
     ["/a mod-revision = 42", compare.modRevision("/a").equals(42)],
     ["/a create-revision < 7", compare.createRevision("/a").lessThan(7)],
-    // Copied from a web page, with its spaces.
+    // Text copied from a web page, with no-break spaces.
     ["/a\u00a0=\u00a0copied text", compare.value("/a").equals("copied text")],
     ["/a version>1", compare.version("/a").greaterThan(1)],
-  ])("has the condition %s", (clause, condition) => {
+  ])("parses the condition %s", (clause, condition) => {
     expect(compareOf(clause, sdk)).toEqual(condition);
   });
 
@@ -45,11 +45,11 @@ describe("a transaction in writing", () => {
     ["list /a", op.list("/a")],
     ["delete /a", op.delete("/a", { recursive: false })],
     ["del /a recursive", op.delete("/a", { recursive: true })],
-  ])("has the operation %s", (clause, operation) => {
+  ])("parses the operation %s", (clause, operation) => {
     expect(operationOf(clause, sdk)).toEqual(operation);
   });
 
-  it("says what would be right", () => {
+  it("shows the expected syntax for an invalid clause", () => {
     for (const wrong of ["a = b", "/a", "/a is b", "/a version = x", '/a = "open']) {
       expect(() => compareOf(wrong, sdk), wrong).toThrow(/cannot parse .*; write/);
     }
@@ -60,7 +60,7 @@ describe("a transaction in writing", () => {
 });
 
 describe("a line of an export", () => {
-  it("gives the bytes that were there", () => {
+  it("decodes an export line to the original bytes", () => {
     expect(exportedKey('{"key":"/a","value":"ü","lease":0}', 1)).toEqual({
       key: "/a",
       value: Buffer.from("ü"),
@@ -74,7 +74,7 @@ describe("a line of an export", () => {
   });
 
   it.each(["{", "1", "{}", '{"key":"/a"}', '{"key":"/a","value":"","encoding":"hex"}'])(
-    "is none: %s",
+    "rejects the invalid export line %s",
     (line) => {
       expect(() => exportedKey(line, 3)).toThrow(/^import: line 3 /);
     },

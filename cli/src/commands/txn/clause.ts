@@ -25,7 +25,7 @@ export function clausesOf(text: string): Clauses {
         `txn: line ${at + 1} does not start with if, then or else: ${line}`,
       );
     }
-    // Blanks behind a text cannot be seen; a text that has some is written as a JSON string.
+    // Trailing whitespace is invisible, so it is dropped. To keep it, write the value as a JSON string.
     clauses[word].push(clause.replace(/^(\S+\s+\S+\s+\S.*?)\s+$/, "$1"));
   }
   return clauses;
@@ -44,7 +44,7 @@ const relations = { "=": "equals", "!=": "notEquals", "<": "lessThan", ">": "gre
 /**
  * Parses a condition: `/a exists`, `/a missing`, `/a = text` or `/a mod-revision > 42`.
  *
- * @throws CommandFailure (usage) when it is none.
+ * @throws CommandFailure (usage) when it is invalid.
  */
 export function compareOf(clause: string, { compare }: Sdk): TxnCompare {
   const [, path = "", rest = ""] = /^\s*(\/\S*)\s+(.*)$/.exec(clause) ?? [];
@@ -64,7 +64,7 @@ export function compareOf(clause: string, { compare }: Sdk): TxnCompare {
 /**
  * Parses an operation: `put /a text`, `get /a`, `list /a`, `delete /a` or `delete /a recursive`.
  *
- * @throws CommandFailure (usage) when it is none.
+ * @throws CommandFailure (usage) when it is invalid.
  */
 export function operationOf(clause: string, { op }: Sdk): TxnOp {
   const [, verb, path = "", rest] =
