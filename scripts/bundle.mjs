@@ -110,9 +110,23 @@ const page = {
   output: { format: "esm", minify: true },
 };
 
-for (const program of [cli, server, memory, testing, page]) {
+/** Next to the compiled checks, where it finds their worker and the report's assets. */
+const plainCheck = {
+  dir: join(root, "jepsen-style/dist/checks"),
+  isBeside: true,
+  compiled: join(root, "jepsen-style/dist"),
+  of: ["jepsen-style"],
+  input: { "plain-check": "commands/plain-check.js" },
+  external: [],
+  plugins: [],
+  output: { format: "cjs", codeSplitting: false, comments: false, entryFileNames: "plain-check.cjs" },
+};
+
+// The image is built without the checker.
+const checkers = existsSync(plainCheck.dir) ? [plainCheck] : [];
+for (const program of [cli, server, memory, testing, page, ...checkers]) {
   const [first] = Object.keys(program.input);
-  const main = join(program.dir, `${first}.js`);
+  const main = join(program.dir, program.output.entryFileNames ?? `${first}.js`);
   if (!existsSync(main) || statSync(main).mtimeMs < newestSource(program)) await write(program, main);
 }
 

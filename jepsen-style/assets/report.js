@@ -1,6 +1,6 @@
 // The timeline of a report: operations by process, which one can zoom and step through by mouse and by keys.
 (() => {
-  const { duration, isTimed, lanes, texts, operations, linesShown } = JSON.parse(
+  const { duration, isTimed, lanes, texts, operations, linesShown, labels } = JSON.parse(
     document.getElementById("data").textContent,
   );
   const canvas = document.getElementById("timeline");
@@ -9,6 +9,15 @@
   const dark = matchMedia("(prefers-color-scheme: dark)");
   const types = ["ok", "fail", "info"];
   const shown = new Set(linesShown);
+  const numbers = new Map(labels);
+  const numberOf = (operation) => numbers.get(`${texts[operation[4]]} ${operation[8]}`);
+  const isShown = (operation) => (numbers.size > 0 ? numberOf(operation) !== undefined : shown.has(operation[8]));
+  /** Width of the row labels, in pixels. */
+  const gutter = 130;
+  const plotWidth = () => canvas.clientWidth - gutter;
+  const timeAt = (x) => from + ((x - gutter) / plotWidth()) * (to - from);
+  // Every row needs the height of its label, within the size that browsers allow a canvas.
+  canvas.style.height = `${Math.min(Math.max(lanes * 16, Math.min(lanes * 40, 400)) + 22, 8000)}px`;
   /** Room for the time axis, in pixels. */
   const axis = 22;
   /** The part of the history that is seen, and the operation that is told. */
@@ -19,7 +28,7 @@
   const unit = isTimed ? " ms" : "";
   const nameOf = (time) => (isTimed ? `${(time / 1000).toFixed(3)} s` : `event ${Math.round(time)}`);
   const laneHeight = () => (canvas.clientHeight - axis) / Math.max(lanes, 1);
-  const xOf = (time) => ((time - from) / (to - from)) * canvas.clientWidth;
+  const xOf = (time) => gutter + ((time - from) / (to - from)) * plotWidth();
 
   function draw() {
     const scale = devicePixelRatio || 1;
@@ -30,20 +39,31 @@
     // A canvas does not know light-dark(), so each colour is taken from an element that has it.
     const colours = [...types, "bad"].map((name) => colourOf(name));
     const height = laneHeight();
-    operations.forEach(([lane, start, end, type, , , , , line], at) => {
+    const processes = Array.from({ length: lanes }, () => new Set());
+    context.font = "12px system-ui";
+    operations.forEach((operation, at) => {
+      const [lane, start, end, type, process] = operation;
       if (end < from || start > to) return;
-      const left = Math.max(xOf(start), -2);
+      processes[lane].add(texts[process]);
+      const left = Math.max(xOf(start), gutter);
       const width = Math.max(Math.min(xOf(end), canvas.clientWidth + 2) - left, 1);
       context.fillStyle = colours[type];
       context.fillRect(left, lane * height + height * 0.15, width, Math.max(height * 0.7, 1));
-      if (at !== chosen && !shown.has(line)) return;
+      if (at !== chosen && !isShown(operation)) return;
       context.strokeStyle = at === chosen ? style.color : colours[3];
       context.lineWidth = 3;
       context.strokeRect(left, lane * height + 1, width, Math.max(height - 2, 2));
+      context.fillStyle = style.color;
+      context.fillText(numberOf(operation) ?? "", left + 5, (lane + 0.5) * height + 4);
     });
     context.fillStyle = style.color;
-    context.font = "12px system-ui";
-    context.fillText(nameOf(from), 4, canvas.clientHeight - 6);
+    // A row passes to another process when one has ended, so it is labelled with those in view.
+    processes.forEach(([first, ...others], lane) => {
+      const more = others.length > 2 ? [`+${others.length}`] : others;
+      const label = first === undefined ? "" : `process ${[first, ...more].join(", ")}`;
+      context.fillText(label, 4, (lane + 0.5) * height + 4, gutter - 8);
+    });
+    context.fillText(nameOf(from), gutter, canvas.clientHeight - 6);
     context.textAlign = "right";
     context.fillText(nameOf(to), canvas.clientWidth - 4, canvas.clientHeight - 6);
   }
@@ -82,7 +102,7 @@
   }
 
   function showWhatShowsIt() {
-    const few = operations.filter((operation) => shown.has(operation[8]));
+    const few = operations.filter(isShown);
     const start = Math.min(...few.map((operation) => operation[1]));
     const end = Math.max(...few.map((operation) => operation[2]));
     const margin = Math.max((end - start) * 0.1, 0.01);
@@ -132,14 +152,14 @@
       event.preventDefault();
       zoom(
         event.deltaY + event.deltaX > 0 ? 1.25 : 0.8,
-        from + (event.offsetX / canvas.clientWidth) * (to - from),
+        timeAt(event.offsetX),
       );
     },
     { passive: false },
   );
   canvas.addEventListener("pointermove", (event) => {
-    if (event.buttons === 1) return move(-event.movementX / canvas.clientWidth);
-    const time = from + (event.offsetX / canvas.clientWidth) * (to - from);
+    if (event.buttons === 1) return move(-event.movementX / plotWidth());
+    const time = timeAt(event.offsetX);
     const lane = Math.floor(event.offsetY / laneHeight());
     const slack = ((to - from) / canvas.clientWidth) * 2;
     const at = operations.findIndex(

@@ -1,13 +1,7 @@
 #!/usr/bin/env node
-import { readFileSync } from "node:fs";
-import yargs from "yargs";
-import { hideBin } from "yargs/helpers";
-import { InputError } from "./checks/input-error.js";
-import { checkCommand } from "./commands/check.js";
+import { createRequire } from "node:module";
 import { EXIT_CODES } from "./commands/exit-codes.js";
-import { matrixCommand } from "./commands/matrix.js";
-import { runCommand } from "./commands/run.js";
-import { soundnessCommand } from "./commands/soundness.js";
+import type * as PlainCheck from "./commands/plain-check.js";
 
 // An internal error is not a verdict, but by default Node.js would exit with the code for an illegal history.
 process.on("uncaughtException", (error) => {
@@ -15,31 +9,16 @@ process.on("uncaughtException", (error) => {
   process.exit(EXIT_CODES.harness);
 });
 
-// yargs would find the manifest of the project that installed this package.
-const { version }: { version: string } = JSON.parse(
-  readFileSync(new URL("../package.json", import.meta.url), "utf8"),
-);
+const [command, ...args] = process.argv.slice(2);
+const isDone = command === "check" && (await bundledCheck()?.tryCheck(args));
+if (!isDone) await import("./commands/command-line.js");
 
-await yargs(hideBin(process.argv))
-  .scriptName("quorate-jepsen")
-  .version(version)
-  .usage("$0 <command>\n\nTest Quorate under faults, and check histories for linearizability.")
-  .command(checkCommand)
-  .command(runCommand)
-  .command(matrixCommand)
-  .command(soundnessCommand)
-  .demandCommand(1, "expected a command: check, run, matrix or soundness")
-  .strict()
-  .recommendCommands()
-  .fail((message, error, parser) => {
-    if (error instanceof InputError) {
-      console.error(error.message);
-    } else if (error) {
-      throw error;
-    } else {
-      parser.showHelp("error");
-      console.error(`\n${message}`);
-    }
-    process.exit(EXIT_CODES.input);
-  })
-  .parseAsync();
+/** Undefined in a checkout that was compiled but not bundled. */
+function bundledCheck(): typeof PlainCheck | undefined {
+  try {
+    return createRequire(import.meta.url)("./checks/plain-check.cjs");
+  } catch (error) {
+    if (error instanceof Error && "code" in error && error.code === "MODULE_NOT_FOUND") return undefined;
+    throw error;
+  }
+}

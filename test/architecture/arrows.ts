@@ -109,11 +109,12 @@ export const floors: ReadonlyMap<string, readonly string[]> = new Map([
     [
       ...["models", "processes", "random", "checkers", "history", "transactions", "checks", "soundness"],
       ...[
+        "reports",
+        "library",
         "index",
         "apis",
         "workloads",
         "clients",
-        "reports",
         "cluster",
         "nemeses",
         "runs",

@@ -48,6 +48,8 @@ function explainRefutation<Call>(
   locate: Locate<Call>,
 ): string {
   const { partition, definitePrefix, definiteOperations, longestPrefix, state, blocked } = refutation;
+  const verdict = `illegal: ${partition} is not linearizable`;
+  if (blocked === undefined) return verdict;
   const show = (operation: Operation<Call>): string =>
     `${model.describe(operation.call)} (${locate(operation)})`;
   const tail = longestPrefix.slice(-SHOWN_OPERATIONS_MAX);
@@ -57,11 +59,11 @@ function explainRefutation<Call>(
   const others = indeterminate === 0 ? "" : ` and ${indeterminate} with an unknown outcome`;
   const of = `${definitePrefix} of ${count(definiteOperations, "completed operation")}${others}`;
   return [
-    `illegal: ${partition} is not linearizable`,
+    verdict,
     `  longest order found: ${of}`,
     ...(omitted > 0 ? [`    ... ${omitted} earlier operations omitted`] : []),
     ...tail.map((operation) => `    ${show(operation)}`),
     `  the state is then ${state}`,
-    ...(blocked === undefined ? [] : [`  cannot be ordered after that: ${show(blocked)}`]),
+    `  cannot be ordered after that: ${show(blocked)}`,
   ].join("\n");
 }

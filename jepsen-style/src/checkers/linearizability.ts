@@ -16,6 +16,9 @@ export const CACHE_WORDS_MAX = 2 ** 27;
  */
 const TURN_WORDS_MAX = 2 ** 23;
 
+/** Candidates to try for the longest order of a partition that is already known to be illegal. */
+const EXPLANATION_STEPS_MAX = 2_000_000;
+
 /** Bounds of a check. */
 export interface CheckOptions {
   /** Candidates to try per partition in total; unlimited by default. */
@@ -66,7 +69,7 @@ export type Verdict<Call> =
 interface PartitionSearch<Call> {
   readonly partition: string;
   readonly operations: readonly Operation<Call>[];
-  readonly search: Search;
+  readonly search: Pick<Search, "advance" | "memoryWords" | "longest">;
   stepsLeft: number;
   /** Memory that it holds while it waits for its next turn, in 32-bit words. */
   words: number;
@@ -148,9 +151,28 @@ function* prepared<Call>(
 ): Iterable<PartitionSearch<Call>> {
   for (const [partition, all] of parts) {
     const operations = model.prune(all);
-    const search = new Search(model.compile(operations), operations);
-    yield { partition, operations, search, stepsLeft, words: 0 };
+    const search = (): Search => new Search(model.compile(operations), operations);
+    const isLegal = model.decide?.(operations);
+    yield {
+      partition,
+      operations,
+      search: isLegal === undefined ? search() : decided(isLegal, search),
+      stepsLeft,
+      words: 0,
+    };
   }
+}
+
+/** Stands in for the search of a decided partition. A bounded search supplies the order, on demand. */
+function decided(isLegal: boolean, start: () => Search): PartitionSearch<unknown>["search"] {
+  return {
+    advance: (steps) => (steps === 0 ? "open" : isLegal ? "linearizable" : "illegal"),
+    memoryWords: 0,
+    get longest() {
+      const search = start();
+      return search.advance(EXPLANATION_STEPS_MAX, TURN_WORDS_MAX) === "illegal" ? search.longest : undefined;
+    },
+  };
 }
 
 function refutation<Call>(

@@ -35,6 +35,8 @@ export function minimise<Call>(
 ): readonly Operation<Call>[] {
   const isIllegal = (candidate: readonly Operation<Call>[]): boolean => {
     const partitionStepsMax = Math.max(CHECK_STEPS_MIN, OPERATION_STEPS_MAX * candidate.length);
+    const isLegal = model.decide?.(model.prune(candidate));
+    if (isLegal !== undefined) return !isLegal;
     return checkLinearizability(model, candidate, { partitionStepsMax }).kind === "illegal";
   };
 

@@ -67,6 +67,9 @@ export class Search {
   #cursor: number;
   #status: SearchStatus = "open";
   #longest: LongestPrefix | undefined;
+  readonly #longestOrder: number[] = [];
+  /** How much of the stack is unchanged since that order was recorded. */
+  #recordedDepth = 0;
 
   constructor(machine: Machine, spans: readonly Span[]) {
     this.#machine = machine;
@@ -234,6 +237,7 @@ export class Search {
 
   #pop(): number {
     this.#depth -= 1;
+    this.#recordedDepth = Math.min(this.#recordedDepth, this.#depth);
     const candidate = this.#stackOps[this.#depth] ?? 0;
     this.#state = this.#stackStates[this.#depth] ?? 0;
     if (candidate < this.#events.definite) {
@@ -292,7 +296,11 @@ export class Search {
   }
 
   #record(blocked: number): void {
-    const order = Array.from(this.#stackOps.subarray(0, this.#depth), (candidate) => this.#opOf(candidate));
+    const order = this.#longestOrder;
+    for (let at = this.#recordedDepth; at < this.#depth; at++)
+      order[at] = this.#opOf(this.#stackOps[at] ?? 0);
+    order.length = this.#depth;
+    this.#recordedDepth = this.#depth;
     this.#longest = { order, definite: this.#definiteDone, blocked: this.#opOf(blocked) };
   }
 

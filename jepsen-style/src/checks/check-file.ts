@@ -5,6 +5,7 @@ import { InputError } from "./input-error.js";
 import type { CheckRequest, Progress } from "./reading.js";
 import { type CheckReport, mergeReports } from "./report.js";
 import type { Share } from "./share.js";
+import { checkIfSmall, seemsToHaveOneKey } from "./shortcuts.js";
 
 /** Memory that a check may take, in MiB: half for the history, half for the caches of its searches. */
 export const MEMORY_MIB = { min: 64, max: 65_536, standard: 2_048 } as const;
@@ -36,14 +37,17 @@ export interface FileCheckOptions {
 }
 
 /**
- * Checks a history file in separate threads, so that the caller can run out of neither time nor memory. The
- * first thread that refutes the history ends the others. Rejects with {@link InputError} when the file cannot
- * be read as a history of the model.
+ * Checks a history file. Unless it is trivial, threads do so, which protects the caller's time and memory.
+ * The first thread that refutes the history ends the others. Rejects with {@link InputError} when the file
+ * cannot be read as a history of the model.
  */
 export async function checkFile(request: CheckRequest, options: FileCheckOptions = {}): Promise<CheckReport> {
   const startedAt = performance.now();
+  const small = options.threads === undefined ? checkIfSmall(request) : undefined;
+  if (small !== undefined) return mergeReports([small], Math.round(performance.now() - startedAt));
   // Transactions connect all keys, so the work cannot be split.
-  const isOneWhole = request.model.name === "list-append";
+  const isOneWhole =
+    request.model.name === "list-append" || (options.threads === undefined && seemsToHaveOneKey(request));
   const mayHave = Math.floor((options.memoryMib ?? MEMORY_MIB.standard) / THREAD_MIB_MIN);
   const threads = isOneWhole
     ? 1

@@ -1,10 +1,9 @@
 import { getHeapStatistics } from "node:v8";
 import { parentPort, workerData } from "node:worker_threads";
-import { HistoryError } from "../history/history-error.js";
-import { InputError } from "./input-error.js";
 import type { CheckRequest, Progress } from "./reading.js";
 import type { CheckReport } from "./report.js";
-import { checkShare, type Share } from "./share.js";
+import { checkShare, isInputProblem, type Share } from "./share.js";
+import { importModel } from "./user-module.js";
 
 /** Interval between progress messages, in milliseconds. */
 const PROGRESS_INTERVAL_MS = 200;
@@ -31,11 +30,13 @@ export type WorkerMessage =
   /** The input cannot be used. */
   | { readonly kind: "refused"; readonly message: string };
 
-function perform({ request, share, timeLimitMs, cacheWordsMax }: WorkerTask): WorkerMessage {
+async function perform({ request, share, timeLimitMs, cacheWordsMax }: WorkerTask): Promise<WorkerMessage> {
   const startedAt = performance.now();
   let toldAt = startedAt;
   try {
+    const { name, module } = request.model;
     const report = checkShare(request, share, {
+      custom: name === "custom" && module !== undefined ? await importModel(module) : undefined,
       cacheWordsMax,
       isMemoryFull,
       refuted: (report) => tell({ kind: "refuted", report }),
@@ -49,8 +50,7 @@ function perform({ request, share, timeLimitMs, cacheWordsMax }: WorkerTask): Wo
     });
     return { kind: "report", report };
   } catch (error) {
-    const refused = error instanceof HistoryError || error instanceof InputError || isFileError(error);
-    if (!refused) throw error;
+    if (!isInputProblem(error)) throw error;
     return { kind: "refused", message: error.message };
   }
 }
@@ -60,12 +60,8 @@ function isMemoryFull(): boolean {
   return used > HEAP_SHARE_MAX * limit;
 }
 
-function isFileError(error: unknown): error is NodeJS.ErrnoException {
-  return error instanceof Error && "syscall" in error;
-}
-
 function tell(message: WorkerMessage): void {
   parentPort?.postMessage(message);
 }
 
-if (parentPort !== null) tell(perform(workerData as WorkerTask));
+if (parentPort !== null) tell(await perform(workerData as WorkerTask));

@@ -2,6 +2,7 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, expect, it } from "vitest";
+import { NOT_TEXT } from "../history/history-error.js";
 import { readLines } from "./lines.js";
 
 const folder = mkdtempSync(join(tmpdir(), "quorate-lines-"));
@@ -17,6 +18,6 @@ it("a file is read line by line, without its byte-order mark", () => {
   expect(linesOf(Buffer.from("\ufeffä\nö \ufffd"))).toEqual(["ä", "ö \ufffd"]);
 });
 
-it("a file in another encoding is refused by its line, since two names would become one", () => {
-  expect(() => linesOf(Buffer.from("a\nä\nö", "latin1"))).toThrow("line 2: expected text in UTF-8");
+it("bytes that are not UTF-8 are marked", () => {
+  expect(linesOf(Buffer.from("a\nä\nö", "latin1"))).toEqual(["a", NOT_TEXT, NOT_TEXT]);
 });

@@ -1,6 +1,6 @@
 import { closeSync, openSync, readSync } from "node:fs";
 import { StringDecoder } from "node:string_decoder";
-import { HistoryError } from "../history/history-error.js";
+import { HistoryError, NOT_TEXT } from "../history/history-error.js";
 
 /** Bytes read at a time: far more than a line, far less than a history. */
 const CHUNK_BYTES = 2 ** 20;
@@ -27,11 +27,9 @@ export function* readLines(path: string): Iterable<string> {
     let open = "";
     let line = 1;
     for (let size = readSync(file, chunk); size > 0; size = readSync(file, chunk)) {
-      const text = decoder.write(chunk.subarray(0, size));
+      let text = decoder.write(chunk.subarray(0, size));
       if (text.includes(REPLACEMENT) && !chunk.subarray(0, size).includes(REPLACEMENT_BYTES)) {
-        // Different names would look alike, and a right history wrong.
-        const before = text.slice(0, text.indexOf(REPLACEMENT)).split("\n").length - 1;
-        throw new HistoryError(line + before, "expected text in UTF-8: save the file in that encoding");
+        text = text.replaceAll(REPLACEMENT, NOT_TEXT);
       }
       const isFirst = line === 1 && open === "";
       const lines = (open + (isFirst && text.startsWith(BYTE_ORDER_MARK) ? text.slice(1) : text)).split("\n");
@@ -42,7 +40,7 @@ export function* readLines(path: string): Iterable<string> {
       }
       yield* lines;
     }
-    open += decoder.end();
+    open += decoder.end().replaceAll(REPLACEMENT, NOT_TEXT);
     if (open !== "") yield open;
   } finally {
     closeSync(file);

@@ -5,6 +5,7 @@ import {
   balancesOf,
   decodeBankCall,
   decodeCounterCall,
+  decodeCustomCall,
   decodeLockCall,
   decodeMultiRegisterCall,
   decodeMutexCall,
@@ -17,6 +18,7 @@ import { decodeRegisterCall } from "../history/register-history.js";
 import { appendModel } from "../models/append.js";
 import { bankModel } from "../models/bank.js";
 import { counterModel } from "../models/counter.js";
+import { type CustomModel, customModel, isCustomModel } from "../models/custom.js";
 import { lockModel } from "../models/lock.js";
 import type { Model } from "../models/model.js";
 import { multiRegisterModelFrom } from "../models/multi-register.js";
@@ -31,7 +33,7 @@ import { InputError } from "./input-error.js";
 /** The models for histories, with their descriptions for people. */
 export const MODELS = {
   register:
-    "read, write, and cas of [from, to]; a cas whose comparison failed is ok with result false; initially null",
+    "read, write, delete, and cas of [from, to]; a cas whose comparison failed is ok with result false; initially null",
   "cas-register":
     "the same as register, under its Knossos name; with another --initial, reads of null are ignored, as in Knossos",
   "multi-register":
@@ -50,7 +52,7 @@ export const MODELS = {
 } as const;
 
 /** The name of a model. */
-export type ModelName = keyof typeof MODELS;
+export type ModelName = keyof typeof MODELS | "custom";
 
 /** Whether there is a model of that name. */
 export function isModelName(name: string): name is ModelName {
@@ -64,6 +66,28 @@ export interface ModelChoice {
   readonly initial?: unknown;
   /** For transactions: whether one that ended before another began must come first; default true. */
   readonly realtime?: boolean;
+  /** For the name `custom`: the path of the module that exports the model. */
+  readonly module?: string;
+}
+
+/** Validates a name, a choice or a custom model that a program has given. Throws {@link InputError}. */
+export function choiceOf(model: string | ModelChoice | CustomModel): ModelChoice {
+  if (isCustomModel(model)) return { name: "custom" };
+  const choice = typeof model === "string" ? { name: model } : { ...model };
+  const { name } = choice;
+  if (isModelName(name)) return { ...choice, name };
+  const found = typeof name === "string" ? `; found "${name}"` : "";
+  throw new InputError(
+    `expected a model with init and step, or one of ${Object.keys(MODELS).join(", ")}${found}`,
+  );
+}
+
+/** What an ok with the result false means for a function of a model. */
+export function falseResultOf(name: ModelName, f: string): "decoded" | "failed" | "ignored" {
+  const hasTokens = name === "lock" || name === "permits";
+  if (name === "custom" || f === "cas" || f === "transfer") return "decoded";
+  if (f === "acquire" || (f === "release" && !hasTokens)) return "failed";
+  return hasTokens && f !== "release" ? "decoded" : "ignored";
 }
 
 /** The name of a model that is checked for linearizability. */
@@ -74,7 +98,14 @@ export type ObjectModelName = Exclude<ModelName, "list-append">;
  * start with the initial value, or needs one.
  */
 export function withModel<Result>(
-  { name, initial }: Pick<ModelChoice, "initial"> & { readonly name: ObjectModelName },
+  {
+    name,
+    initial,
+    custom,
+  }: Pick<ModelChoice, "initial"> & {
+    readonly name: ObjectModelName;
+    readonly custom?: CustomModel | undefined;
+  },
   use: <Call>(model: Model<Call>, decode: DecodeCall<Call>) => Result,
 ): Result {
   const refuseInitial = (): void => {
@@ -89,6 +120,11 @@ export function withModel<Result>(
       const ignoresNullReads = name === "cas-register" && first !== REGISTER_INITIAL;
       return use(registerModelFrom(first, ignoresNullReads), decodeRegisterCall);
     }
+    case "custom":
+      if (initial !== undefined)
+        throw new InputError("--initial: a custom model gets its first state from init");
+      if (custom === undefined) throw new InputError("a custom model needs the path of its module");
+      return use(customModel(custom), decodeCustomCall);
     case "append":
       refuseInitial();
       return use(appendModel, decodeAppendCall);

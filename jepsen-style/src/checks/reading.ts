@@ -1,21 +1,32 @@
 import type { DialectName } from "../history/dialect.js";
+import type { HistoryText } from "../history/event-reader.js";
 import type { HistoryReader } from "../history/operations.js";
 import { readLines } from "./lines.js";
 import type { ModelChoice } from "./model-choice.js";
 import type { CheckReport } from "./report.js";
 
-/** Lines to read between two checks of the limits. */
-const LINES_PER_LOOK = 4_096;
-
 /** What to check, as plain data. */
 export interface CheckRequest {
   /** Path of the history. */
   readonly file: string;
+  /** Further files of operations with call and return times, which are merged with it. */
+  readonly moreFiles?: readonly string[] | undefined;
   readonly model: ModelChoice;
   /** The format; detected by default. */
   readonly dialect?: DialectName | undefined;
   /** Whether values are pairs of a key and the actual value. */
   readonly independent?: boolean | undefined;
+}
+
+/** How to check a history, wherever it comes from. */
+export type CheckSettings = Omit<CheckRequest, "file" | "moreFiles">;
+
+/** The files of a request, which are opened when they are read. */
+export function textsOf({ file, moreFiles = [] }: Pick<CheckRequest, "file" | "moreFiles">): HistoryText[] {
+  return [file, ...moreFiles].map((path) => ({
+    name: moreFiles.length > 0 ? path : undefined,
+    lines: readLines(path),
+  }));
 }
 
 /** The progress of a check. */
@@ -41,26 +52,25 @@ export interface ReadingOptions {
  * system's errors.
  */
 export function readInto<Call>(
-  reader: HistoryReader<Call>,
-  { file, model }: CheckRequest,
+  { events }: HistoryReader<Call>,
+  texts: readonly HistoryText[],
+  { model }: CheckSettings,
   { shouldStop, progress }: ReadingOptions,
 ): CheckReport | undefined {
   const startedAt = performance.now();
-  for (const line of readLines(file)) {
-    reader.read(line);
-    if (reader.lines % LINES_PER_LOOK !== 0) continue;
-    progress?.({ lines: reader.lines, decided: 0, partitions: 0 });
-    if (shouldStop?.() !== true) continue;
-    return {
-      verdict: "unknown",
-      explanation: `unknown: the time limit was reached after ${reader.lines} lines, before the history was read`,
-      model: model.name,
-      operations: 0,
-      indeterminate: 0,
-      partitions: 0,
-      undecided: [],
-      durationMs: Math.round(performance.now() - startedAt),
-    };
-  }
-  return undefined;
+  const isComplete = events.read(texts, () => {
+    progress?.({ lines: events.lines, decided: 0, partitions: 0 });
+    return shouldStop?.() === true;
+  });
+  if (isComplete) return undefined;
+  return {
+    verdict: "unknown",
+    explanation: `unknown: the time limit was reached after ${events.lines} lines, before the history was read`,
+    model: model.name,
+    operations: 0,
+    indeterminate: 0,
+    partitions: 0,
+    undecided: [],
+    durationMs: Math.round(performance.now() - startedAt),
+  };
 }

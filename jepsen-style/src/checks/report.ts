@@ -1,3 +1,4 @@
+import type { Notes } from "../history/notes.js";
 import type { Counterexample } from "./counterexample.js";
 import type { ModelName } from "./model-choice.js";
 import type { ReportedAnomaly } from "./transaction-report.js";
@@ -32,6 +33,8 @@ export interface CheckReport {
   readonly illegal?: IllegalPartition;
   /** For illegal transactions: the anomalies, which no serial order explains. */
   readonly anomalies?: readonly ReportedAnomaly[];
+  /** Counts of the input that did not enter the verdict, such as failed operations; absent for none. */
+  readonly notes?: readonly string[];
   /** For an unknown verdict: the undecided partitions. */
   readonly undecided?: readonly string[];
 }
@@ -62,6 +65,11 @@ export function mergeReports(reports: readonly CheckReport[], durationMs: number
   if (reports.length === 1) return { ...first, durationMs };
   const explanation = `ok: linearizable (${count(totals.operations, "operation")}, ${count(totals.partitions, "partition")})`;
   return { ...first, ...totals, explanation };
+}
+
+/** The field `notes` of a report. */
+export function notesOf({ texts }: Notes): Pick<CheckReport, "notes"> {
+  return texts.length > 0 ? { notes: texts } : {};
 }
 
 /** A number with its noun. */

@@ -1,12 +1,16 @@
 import { explain } from "../checkers/explanation.js";
 import { type CheckOptions, checkLinearizability, type Verdict } from "../checkers/linearizability.js";
+import type { HistoryText } from "../history/event-reader.js";
+import { HistoryError } from "../history/history-error.js";
 import { type History, HistoryReader } from "../history/operations.js";
+import { type CustomModel, ModelError } from "../models/custom.js";
 import type { Model, Operation } from "../models/model.js";
 import { counterexampleOf, drawCounterexample } from "./counterexample.js";
+import { hintsFor } from "./hints.js";
 import { InputError } from "./input-error.js";
-import { type ModelName, withModel } from "./model-choice.js";
-import { type CheckRequest, type ReadingOptions, readInto } from "./reading.js";
-import type { CheckReport } from "./report.js";
+import { falseResultOf, withModel } from "./model-choice.js";
+import { type CheckRequest, type CheckSettings, type ReadingOptions, readInto, textsOf } from "./reading.js";
+import { type CheckReport, notesOf } from "./report.js";
 import { checkTransactions } from "./transaction-check.js";
 
 /** One of several shares of the keys. */
@@ -17,6 +21,9 @@ export interface Share {
   readonly of: number;
 }
 
+/** The share that has all keys. */
+export const WHOLE: Share = { index: 0, of: 1 };
+
 /** Limits for checking a share. */
 export type ShareOptions = Omit<CheckOptions, "progress"> &
   ReadingOptions & {
@@ -25,32 +32,56 @@ export type ShareOptions = Omit<CheckOptions, "progress"> &
      * or memory.
      */
     readonly refuted?: (report: CheckReport) => void;
+    /** The model for the name `custom`. */
+    readonly custom?: CustomModel | undefined;
   };
 
 /**
  * Reads a history and checks the keys of one share. Throws a HistoryError when it cannot be read, an
  * InputError for an unsuitable initial value, and the file system's errors.
  */
-export function checkShare(request: CheckRequest, { index, of }: Share, options: ShareOptions): CheckReport {
+export function checkShare(request: CheckRequest, share: Share, options: ShareOptions): CheckReport {
+  return checkTexts(textsOf(request), request, share, options);
+}
+
+/** Whether a check failed because of its files, its options or its model. */
+export function isInputProblem(error: unknown): error is Error {
+  const isOfFile = error instanceof Error && "syscall" in error;
+  return isOfFile || [HistoryError, InputError, ModelError].some((kind) => error instanceof kind);
+}
+
+/** Like {@link checkShare}, for a history from any source. */
+export function checkTexts(
+  texts: readonly HistoryText[],
+  request: CheckSettings,
+  { index, of }: Share,
+  options: ShareOptions,
+): CheckReport {
   const { dialect, independent } = request;
   const { name, initial } = request.model;
   // Transactions connect all keys, so there is only one share.
   if (name === "list-append") {
     if (initial !== undefined) throw new InputError("--initial: lists always start empty");
-    return checkTransactions(request, options);
+    return checkTransactions(texts, request, options);
   }
-  return withModel({ name, initial }, (model, decode) => {
+  return withModel({ name, initial, custom: options.custom }, (model, decode) => {
     const startedAt = performance.now();
     const wants = (key: number | string | undefined): boolean => of === 1 || hash(key) % of === index;
-    const reader = new HistoryReader(decode, { dialect, independent, wants });
-    const interrupted = readInto(reader, request, options);
+    const reader = new HistoryReader(decode, {
+      dialect,
+      independent,
+      wants,
+      falseResult: (f) => falseResultOf(name, f),
+    });
+    const interrupted = readInto(reader, texts, request, options);
     if (interrupted !== undefined) return interrupted;
     const history = reader.end();
     const verdict = checkLinearizability(model, history.operations, {
       ...options,
-      progress: (decided, partitions) => options.progress?.({ lines: reader.lines, decided, partitions }),
+      progress: (decided, partitions) =>
+        options.progress?.({ lines: reader.events.lines, decided, partitions }),
     });
-    return reportOf(name, model, history, verdict, startedAt, options.refuted);
+    return reportOf(request, model, history, verdict, startedAt, options.refuted);
   });
 }
 
@@ -63,16 +94,18 @@ function hash(key: number | string | undefined): number {
 
 /** Turns a verdict into a report. */
 function reportOf<Call>(
-  name: ModelName,
+  request: CheckSettings,
   model: Model<Call>,
-  { operations, originOf, count, indeterminate }: History<Call>,
+  history: History<Call>,
   verdict: Verdict<Call>,
   startedAt: number,
   refuted: ShareOptions["refuted"],
 ): CheckReport {
+  const { operations, originOf, count, indeterminate } = history;
   const report = {
     verdict: verdict.kind,
-    model: name,
+    model: request.model.name,
+    ...notesOf(history.notes),
     operations: count,
     indeterminate,
     partitions: verdict.kind === "illegal" ? 1 : verdict.partitions,
@@ -91,10 +124,18 @@ function reportOf<Call>(
         return `process ${process}, line ${invokeLine}`;
       };
       const found = explain(model, verdict, operations.length, locate);
-      refuted?.({ ...report, explanation: found, durationMs: since(startedAt) });
+      refuted?.({
+        ...report,
+        explanation: [found, ...hintsFor(request, history, undefined)].join("\n"),
+        durationMs: since(startedAt),
+      });
       const counterexample = counterexampleOf(model, own, originOf);
       const drawing = drawCounterexample(counterexample, own.length);
-      const explanation = [`illegal: ${partition} is not linearizable`, ...drawing].join("\n");
+      const explanation = [
+        `illegal: ${partition} is not linearizable`,
+        ...drawing,
+        ...hintsFor(request, history, counterexample),
+      ].join("\n");
       const illegal = { partition, operations: own.length, counterexample };
       return { ...report, explanation, illegal, durationMs: since(startedAt) };
     }

@@ -39,7 +39,12 @@ export class ClientProcess {
   /** Opens a client with a session in the process. Rejects with the SDK's error when that takes too long. */
   async open(workload: Workload, options: ClientOptions): Promise<Client> {
     const client = ++this.#clients;
-    const answer = await this.#ask({ client, kind: "open", workload: workload.name, options });
+    const answer = await this.#ask({
+      client,
+      kind: "open",
+      workload: workload.module ?? workload.name,
+      options,
+    });
     if (answer?.kind !== "opened") {
       throw new Unavailable(answer?.kind === "refused" ? answer.reason : "the client's process exited");
     }

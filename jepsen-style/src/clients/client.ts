@@ -46,8 +46,10 @@ export async function openLocalClient(
   const context = { timeoutMs: options.operationTimeoutMs, interruptions, random };
   if (options.api === "etcd") return etcdClient(workload, options, context);
   const endpoints = [...options.endpoints];
-  // One session per client, so that its operations stay apart from those of its successor.
-  const quorate = await connect(endpoints, { ...options.connect, reopenSession: false, signal });
+  // A built-in workload has one session per client, so that its operations stay apart from its successor's.
+  // A user's code gets the SDK's default, as in production.
+  const sessions = { reopenSession: workload.module !== undefined, onStateChange: () => undefined };
+  const quorate = await connect(endpoints, { ...options.connect, ...sessions, signal });
   const openAs = (token: string) => connect(endpoints, { ...options.connect, token });
   return {
     get isOver() {

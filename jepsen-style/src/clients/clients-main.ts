@@ -1,4 +1,5 @@
 import { QuorateError } from "@quorate/sdk";
+import { importWorkload } from "../workloads/custom.js";
 import { WORKLOADS } from "../workloads/workloads.js";
 import { type Client, openLocalClient } from "./client.js";
 import type { Answer, Order } from "./messages.js";
@@ -12,8 +13,8 @@ async function obey(order: Order): Promise<Answer> {
   const present = clients.get(client);
   switch (order.kind) {
     case "open": {
-      const workload = WORKLOADS.find(({ name }) => name === order.workload);
-      if (workload === undefined) throw new Error(`no workload ${order.workload}`);
+      const workload =
+        WORKLOADS.find(({ name }) => name === order.workload) ?? (await importWorkload(order.workload));
       try {
         clients.set(client, await openLocalClient(workload, order.options));
         return { client, kind: "opened" };

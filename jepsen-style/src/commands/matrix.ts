@@ -9,6 +9,7 @@ import { directoryOf, drawSeed, execute } from "./execution.js";
 import {
   clientsOf,
   type Hurt,
+  importWorkloads,
   type LoadArguments,
   namesOf,
   ownClusterOf,
@@ -45,7 +46,6 @@ export const matrixCommand: CommandModule<object, MatrixArguments> = {
         describe: "Use the fewest runs that cover each workload and each nemesis, instead of every pair",
       })
       .check((args) => {
-        parseWorkloads(args.workload, args.secure);
         parseNemeses(args.nemesis, hurtOf(args));
         ownClusterOf(args);
         directoryOf(args.out);
@@ -62,7 +62,12 @@ export const matrixCommand: CommandModule<object, MatrixArguments> = {
   handler: async (args) => {
     const directory = directoryOf(args.out);
     const seed = args.seed ?? drawSeed();
-    const workloads = parseWorkloads(args.workload, args.secure);
+    const workloads = parseWorkloads(
+      args.workload,
+      args.secure,
+      "native",
+      await importWorkloads(args.workload),
+    );
     const nemeses = parseNemeses(args.nemesis, hurtOf(args));
     const cluster = ownClusterOf(args);
     const pairs = args.once ? coveringPairs(workloads, nemeses, seed) : allPairs(workloads, nemeses);

@@ -1,11 +1,13 @@
 import type { Argv } from "yargs";
 import type { ApiChoice } from "../apis/api.js";
 import { InputError } from "../checks/input-error.js";
+import { isModulePath } from "../checks/user-module.js";
 import { ContainerEngine, wordsOf } from "../cluster/container-engine.js";
 import { CONTAINER_NEMESES, NEMESES } from "../nemeses/nemeses.js";
 import type { Nemesis } from "../nemeses/nemesis.js";
 import { RUN_BOUNDS } from "../runs/bounds.js";
 import type { OwnCluster } from "../runs/run.js";
+import { importWorkload } from "../workloads/custom.js";
 import type { Workload } from "../workloads/workload.js";
 import { WORKLOADS } from "../workloads/workloads.js";
 
@@ -148,20 +150,34 @@ export function parseWorkloads(
   value: string,
   secure: boolean,
   api: ApiChoice = "native",
+  custom: readonly Workload[] = [],
 ): [Workload, ...Workload[]] {
   const missingOf = ({ secureOnly, etcdClient }: Workload): string | undefined => {
     if (api !== "native" && etcdClient === undefined) return "it needs --api native";
     return secureOnly === true && !secure ? "it needs --secure" : undefined;
   };
   const possible = WORKLOADS.filter((workload) => missingOf(workload) === undefined);
-  const chosen = value.trim() === "all" ? possible : select("workload", value, WORKLOADS);
-  const lacking = chosen.find((workload) => !possible.includes(workload));
+  const names = partsOf(value)
+    .filter((part) => !isModulePath(part))
+    .join(",");
+  const chosen = [...(names === "all" ? possible : select("workload", names, WORKLOADS)), ...custom];
+  const taken = ["nemesis", ...chosen.map(({ name }) => name)].find(
+    (name, at, all) => all.indexOf(name) < at,
+  );
+  if (taken !== undefined)
+    throw new InputError(`--workload: the name ${taken} is already in use; rename the file`);
+  const lacking = chosen.find((workload) => missingOf(workload) !== undefined);
   if (lacking !== undefined)
     throw new InputError(`--workload: cannot use ${lacking.name}: ${missingOf(lacking)}`);
   const [first, ...others] = chosen;
   if (first === undefined)
     throw new InputError(`--workload: expected one or more of ${namesOf(WORKLOADS)}, or all`);
   return [first, ...others];
+}
+
+/** Loads the workloads in a list that are paths of modules, for `parseWorkloads`. */
+export function importWorkloads(value: string): Promise<Workload[]> {
+  return Promise.all(partsOf(value).filter(isModulePath).map(importWorkload));
 }
 
 /** The target of the nemeses. */

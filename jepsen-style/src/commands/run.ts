@@ -7,11 +7,13 @@ import type { Credentials } from "../cluster/security.js";
 import { NEMESES } from "../nemeses/nemeses.js";
 import type { RunResults } from "../runs/results.js";
 import type { RunOptions } from "../runs/run.js";
+import type { Workload } from "../workloads/workload.js";
 import { WORKLOADS } from "../workloads/workloads.js";
 import { endpointsOf } from "./endpoint-arguments.js";
 import { directoryOf, drawSeed, execute } from "./execution.js";
 import {
   clientsOf,
+  importWorkloads,
   type LoadArguments,
   NODES_STANDARD,
   namesOf,
@@ -50,7 +52,7 @@ export const runCommand: CommandModule<object, RunArguments> = {
       .option("workload", {
         type: "string",
         default: "register",
-        describe: `Workloads to run concurrently: ${namesOf(WORKLOADS)}; or all`,
+        describe: `Workloads to run concurrently: ${namesOf(WORKLOADS)}; all; or the path of your own module`,
       })
       .option("api", {
         choices: API_CHOICES,
@@ -104,10 +106,7 @@ export const runCommand: CommandModule<object, RunArguments> = {
         default: "human" as const,
         describe: "Format",
       })
-      .check((args) => {
-        optionsOf(args);
-        return true;
-      })
+      .example("$0 run --workload ./mine.mjs --nemesis client-pause", "Run your own code on the SDK")
       .example("$0 run --nemesis kill,partition --nodes 5 --time-limit 120", "two minutes, five nodes")
       .example("$0 run --workload all --nemesis all", "Run all workloads under all faults")
       .example(
@@ -133,14 +132,14 @@ export const runCommand: CommandModule<object, RunArguments> = {
         "Everything that clients write is below /jepsen; `quorate del /jepsen --recursive` removes it from an existing cluster.\nExit codes: 0 ok, 1 illegal, 2 unknown (undecided, or the run proves nothing), 3 input error, 4 the experiment failed.",
       ),
   handler: async (args) => {
-    const code = await execute([optionsOf(args)], (results) =>
+    const code = await execute([optionsOf(args, await importWorkloads(args.workload))], (results) =>
       console.log(args.output === "json" ? JSON.stringify(results) : summary(results)),
     );
     process.exit(code);
   },
 };
 
-function optionsOf(args: RunArguments): RunOptions {
+function optionsOf(args: RunArguments, custom: readonly Workload[]): RunOptions {
   const { endpoints, nemesis, server, "unsafe-test": unsafeTest, "nemesis-command": command } = args;
   if (command !== undefined && endpoints === undefined) {
     throw new InputError(
@@ -194,7 +193,7 @@ function optionsOf(args: RunArguments): RunOptions {
     throw new InputError(`--api ${args.api}: only for --with processes`);
   const running = endpointsOf(args.api, endpoints, args["etcd-endpoints"]);
   const isOwn = running === undefined;
-  const workloads = parseWorkloads(args.workload, args.secure, args.api);
+  const workloads = parseWorkloads(args.workload, args.secure, args.api, custom);
   return {
     workloads,
     api: args.api,

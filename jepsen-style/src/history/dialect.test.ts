@@ -146,8 +146,3 @@ describe("a log as porcupine has them", () => {
     expect(() => read("INFO  jepsen.util - hello")).toThrow(/^line 1: expected "jepsen.util - PROCESS/);
   });
 });
-
-test("an array of JSON is called that, though it begins like EDN", () => {
-  const text = JSON.stringify([{ process: 0, type: "invoke", f: "read" }], undefined, 2);
-  expect(() => read(text)).toThrow("found a JSON array");
-});

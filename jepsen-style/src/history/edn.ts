@@ -32,12 +32,22 @@ export function parseEdn(text: string): unknown {
   return value;
 }
 
+/** Parses the value at the start of the text, and returns it with the number of its characters. */
+export function parseFirstEdn(text: string): { readonly value: unknown; readonly length: number } {
+  const parser = new EdnParser(text);
+  return { value: parser.value(0), length: parser.position };
+}
+
 class EdnParser {
   readonly #text: string;
   #at = 0;
 
   constructor(text: string) {
     this.#text = text;
+  }
+
+  get position(): number {
+    return this.#at;
   }
 
   /** Throws if anything but white space is left. */

@@ -16,11 +16,13 @@ export interface HistoryEvent {
   /** The function called. */
   readonly f: string;
   /** The object called; absent when there is only one. */
-  readonly key?: number | string;
+  readonly key?: number | string | undefined;
   /** The argument, and for an ok read the value read. */
   readonly value?: unknown;
+  /** In place of `value` in a completion: what the call returned, which is never just its argument. */
+  readonly output?: unknown;
   /** For an ok compare-and-swap: whether it swapped; absent means that it did. */
-  readonly result?: boolean;
+  readonly result?: boolean | undefined;
   /** For a failed operation or an unknown outcome: why. Checkers ignore it. */
   readonly error?: unknown;
   /** How the operation was performed, for people. Checkers ignore it. */
@@ -28,7 +30,7 @@ export interface HistoryEvent {
   /**
    * The time, as any number that never decreases from line to line; a run writes nanoseconds since its start.
    */
-  readonly time?: number;
+  readonly time?: number | undefined;
 }
 
 /** An event with its line in the file, from 1. */
@@ -37,7 +39,12 @@ export interface LocatedEvent {
   readonly event: HistoryEvent;
   /** Whether the file marks the value as a pair of a key and the actual value. */
   readonly independent?: boolean;
+  /** Pairs the two events of a record, since the operations of its process may overlap. */
+  readonly pair?: number | undefined;
 }
+
+/** An event or a record as it is in a file, before validation. */
+export type Fields = Readonly<Record<string, unknown>>;
 
 const TYPES: readonly string[] = ["invoke", "ok", "fail", "info"] satisfies EventType[];
 
@@ -54,36 +61,31 @@ function show(value: unknown): string {
 }
 
 /** Makes an event from the fields in a file; throws {@link HistoryError} if they are invalid. */
-export function eventOf(fields: ReadonlyMap<string, unknown>, line: number): HistoryEvent {
-  const field = (name: string): unknown => fields.get(name) ?? undefined;
-  const process = field("process");
+export function eventOf(fields: Fields, line: number): HistoryEvent {
+  const process = fields.process;
   if (!isName(process))
     throw new HistoryError(line, `expected "process" as a number or string, found ${show(process)}`);
-  const type = field("type");
+  const type = fields.type;
   if (!isEventType(type)) {
     throw new HistoryError(line, `expected "type" as one of ${TYPES.join(", ")}, found ${show(type)}`);
   }
-  const f = field("f");
+  // Elle's transactions need no function.
+  const f = fields.f ?? "txn";
   if (typeof f !== "string") throw new HistoryError(line, `expected "f" as a string, found ${show(f)}`);
-  const key = field("key");
+  const key = fields.key ?? undefined;
   if (key !== undefined && !isName(key)) {
     throw new HistoryError(line, `expected "key" as a number or string, or absent, found ${show(key)}`);
   }
-  const result = field("result");
+  const result = fields.result ?? undefined;
   if (result !== undefined && typeof result !== "boolean") {
     throw new HistoryError(line, `expected "result" as true or false, or absent, found ${show(result)}`);
   }
-  const time = field("time");
+  const time = fields.time ?? undefined;
   if (time !== undefined && (typeof time !== "number" || !Number.isFinite(time))) {
     throw new HistoryError(line, `expected "time" as a number, found ${show(time)}`);
   }
-  return {
-    process,
-    type,
-    f,
-    ...(key === undefined ? {} : { key }),
-    ...(fields.has("value") ? { value: fields.get("value") } : {}),
-    ...(result === undefined ? {} : { result }),
-    ...(time === undefined ? {} : { time }),
-  };
+  const { value, output } = fields;
+  return value === undefined
+    ? { process, type, f, key, value: type === "invoke" ? fields.input : output, output, result, time }
+    : { process, type, f, key, value, output: undefined, result, time };
 }

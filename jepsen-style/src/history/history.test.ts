@@ -69,7 +69,7 @@ describe("a malformed history is refused with its line and what was expected", (
     [
       "a function the model does not have",
       [{ ...invokeWrite, f: "append" }],
-      /^line 1: .*read, write or cas/,
+      /^line 1: .*read, write, delete or cas/,
     ],
     ["two invocations of one process", [invokeWrite, invokeWrite], /^line 2: process 0 invokes write/],
     ["a completion without an invocation", [ok], /^line 1: ok of process 0, which has no operation open/],

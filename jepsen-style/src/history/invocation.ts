@@ -26,8 +26,8 @@ export class OpenInvocations {
    * Throws a HistoryError for a second invocation while one is open, or a completion without an invocation.
    */
   add(located: LocatedEvent, position: number): Invocation | undefined {
-    const { line, event } = located;
-    const pending = this.#open.get(event.process);
+    const { line, event, pair = event.process } = located;
+    const pending = this.#open.get(pair);
     if (event.type === "invoke") {
       if (pending !== undefined) {
         throw new HistoryError(
@@ -36,7 +36,7 @@ export class OpenInvocations {
             "completed; expected its ok, fail or info first",
         );
       }
-      this.#open.set(event.process, { line, event, position });
+      this.#open.set(pair, { line, event, position });
       return undefined;
     }
     if (pending === undefined) {
@@ -58,7 +58,7 @@ export class OpenInvocations {
           JSON.stringify(event.key),
       );
     }
-    this.#open.delete(event.process);
+    this.#open.delete(pair);
     return { line: pending.line, position: pending.position, invoke: pending.event, completion: located };
   }
 

@@ -1,53 +1,55 @@
-import { nameOf, parseEdnAt } from "./edn-history.js";
-import { eventOf, type LocatedEvent } from "./event.js";
-import { HistoryError } from "./history-error.js";
+import { parseFirstEdn } from "./edn.js";
+import { atLine, type Dialect, INDEPENDENT, type OnFields } from "./formats.js";
+import { HistoryError, requireText } from "./history-error.js";
 
-/**
- * A line about an operation, with tabs or spaces: `INFO  jepsen.util - 3 :invoke :cas [0 2]` or, since 2018,
- * `INFO [2022-02-15 15:18:33,098] jepsen worker 3 - jepsen.util 3 :invoke :cas [0 2]` in the log, and only
- * what follows the name in history.txt.
- */
-const OPERATION = /(?:\bjepsen\.util(?::| -)?\s+|^\s*)(:?\w+)\s+:(\w+)\s+:([\w-]+)\s*(.*)$/;
-
+/** What precedes an event in jepsen.log, as in `INFO jepsen.util - `. history.txt has only the events. */
+const LOGGER = /\bjepsen\.(?:util|print)(?::| -)?\s+/;
+/** Process, type and function, with tabs or spaces. The value and perhaps an error follow. */
+const EVENT = /^\s*(\S+)\s+:(invoke|ok|fail|info)\s+(?::(\S+)|nil)\s*(.*)$/s;
+/** A line that seems to be a damaged event. */
+const DAMAGED = /^\s*(?:\d+\s+:|\S+\s+:(?:invoke|ok|fail|info)\b)/;
 /** A hint for the checker at the end of a line in porcupine's longer logs, not needed here. */
 const HINT = /\s+:hint\s+\d+\s*$/;
 
-/**
- * Reads the log of a Jepsen test, the format of porcupine's register histories. Other lines of the log are
- * skipped. In this format, a failed `cas` is one whose comparison was false.
- */
-export class JepsenLog {
-  readonly #told: (event: LocatedEvent) => void;
+/** Reads jepsen.log or history.txt. A `cas` that failed without an error is a comparison that was false. */
+export class JepsenLog implements Dialect {
+  readonly #onFields: OnFields;
+  readonly #onOtherLine: (line: number) => void;
+  /** Whether the events have a logger's prefix. Other lines then belong to messages, such as the analysis. */
+  #isPrefixed = false;
 
-  constructor(told: (event: LocatedEvent) => void) {
-    this.#told = told;
+  constructor(onFields: OnFields, onOtherLine: (line: number) => void) {
+    this.#onFields = onFields;
+    this.#onOtherLine = onOtherLine;
   }
 
-  /** Reads one line. Throws a HistoryError for an operation that cannot be read. */
   read(text: string, line: number): void {
-    const [, process = "", type = "", f = "", rest = ""] = OPERATION.exec(text.trimEnd()) ?? [];
-    if (process === "") {
-      if (!text.includes("jepsen.util")) return;
-      throw new HistoryError(
-        line,
-        `expected "jepsen.util - PROCESS :TYPE :F VALUE", found ${JSON.stringify(text)}`,
-      );
+    const logger = LOGGER.exec(text);
+    const isBare = logger === null || EVENT.test(text);
+    const message = isBare ? text : text.slice(logger.index + logger[0].length);
+    const mayBeEvent = !isBare || (!this.#isPrefixed && !/^\s+\D/.test(text));
+    const [, name, type, f, rest = ""] = (mayBeEvent && EVENT.exec(message.trimEnd())) || [];
+    if (name === undefined) {
+      if (mayBeEvent && DAMAGED.test(message)) {
+        throw new HistoryError(
+          line,
+          `expected "jepsen.util - PROCESS :TYPE :F VALUE", found ${JSON.stringify(text)}`,
+        );
+      }
+      this.#onOtherLine(line);
+      return;
     }
-    // The nemesis is not a client.
-    if (!/^\d+$/.test(process)) return;
-    const value = rest.replace(HINT, "");
-    const comparedFalse = f === "cas" && type === "fail";
-    const fields = new Map<string, unknown>([
-      ["process", Number(process)],
-      ["type", comparedFalse ? "ok" : nameOf(type)],
-      ["f", f],
-      // After an unknown outcome comes its reason, not a value.
-      ["value", value === "" || type === "info" ? null : parseEdnAt(value, line)],
-    ]);
-    if (comparedFalse) fields.set("result", false);
-    this.#told({ line, event: eventOf(fields, line) });
+    this.#isPrefixed ||= !isBare;
+    const process = /^\d+$/.test(name) ? Number(name) : name;
+    // What follows is a reason, or the description of a fault, and need not be EDN.
+    if (type === "info" || (type === "fail" && f !== "cas") || name === ":nemesis") {
+      this.#onFields({ process, type, f, value: null, error: rest }, line);
+      return;
+    }
+    const columns = rest.replace(HINT, "") || "nil";
+    const { value, length } = atLine(line, () => parseFirstEdn(columns));
+    requireText(columns.slice(0, length), line);
+    const outcome = type === "fail" && length === columns.length ? { type: "ok", result: false } : { type };
+    this.#onFields({ process, f, value, ...outcome }, line, columns.startsWith(INDEPENDENT));
   }
-
-  /** Nothing to do: every line is complete in itself. */
-  end(): void {}
 }

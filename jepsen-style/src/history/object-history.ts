@@ -1,5 +1,6 @@
 import type { Balances, BankCall } from "../models/bank.js";
 import type { CounterCall } from "../models/counter.js";
+import { type CustomCall, jsonOf } from "../models/custom.js";
 import type { LockCall } from "../models/lock.js";
 import type { Access, MultiRegisterCall } from "../models/multi-register.js";
 import type { MutexCall } from "../models/mutex.js";
@@ -10,7 +11,26 @@ import { canonical } from "./canonical.js";
 import { HistoryError } from "./history-error.js";
 import type { Invocation } from "./invocation.js";
 import type { Outcome } from "./operations.js";
-import { argumentOf, list, map, partitionOf, returnedBy, unknownFunction, wholeNumber } from "./values.js";
+import {
+  argumentOf,
+  list,
+  map,
+  partitionOf,
+  returnedBy,
+  succeededOf,
+  unknownFunction,
+  wholeNumber,
+} from "./values.js";
+
+/** Decodes any function. The output is the completion's `result`, if it has one, or else its value. */
+export function decodeCustomCall(invocation: Invocation, outcome: Outcome): CustomCall {
+  const { invoke, completion } = invocation;
+  const values = [invoke.value, completion?.event.result ?? completion?.event.value];
+  // Rejects numbers that lost their precision.
+  canonical(values);
+  const [input, output]: unknown[] = JSON.parse(jsonOf(values));
+  return { f: invoke.f, key: partitionOf(invocation), input, output: outcome === "ok" ? output : undefined };
+}
 
 /** Decodes `add` and `read` of whole numbers. */
 export function decodeCounterCall(invocation: Invocation, outcome: Outcome): CounterCall {
@@ -99,7 +119,7 @@ export function decodeLockCall(invocation: Invocation, outcome: Outcome): LockCa
     }
     case "write":
     case "confirm": {
-      const accepted = outcome === "ok" && completion?.event.result !== false ? true : undefined;
+      const accepted = outcome === "ok" && succeededOf(invocation) ? true : undefined;
       const kind = invoke.f === "confirm" ? ({ byLease: true } as const) : {};
       return { f: "write", key, token: wholeNumber(argumentOf(invocation), line), accepted, ...kind };
     }
@@ -147,7 +167,7 @@ export function decodeBankCall(invocation: Invocation, outcome: Outcome): BankCa
         from: account("from"),
         to: account("to"),
         amount: wholeNumber(fields.get("amount"), line, 0),
-        succeeded: outcome === "unknown" ? undefined : (completion?.event.result ?? true),
+        succeeded: outcome === "unknown" ? undefined : succeededOf(invocation),
       };
     }
     case "read": {

@@ -1,9 +1,11 @@
 import type { Operation } from "../models/model.js";
 import { canonical, InexactNumber } from "./canonical.js";
-import { type Dialect, type DialectName, dialectOf, readerOf } from "./dialect.js";
-import type { LocatedEvent } from "./event.js";
+import type { DialectName } from "./dialect.js";
+import type { EventType, LocatedEvent } from "./event.js";
+import { EventReader } from "./event-reader.js";
 import { HistoryError } from "./history-error.js";
 import { type Invocation, OpenInvocations } from "./invocation.js";
+import type { Notes } from "./notes.js";
 
 /** The outcome of an operation whose call is to be decoded. */
 export type Outcome = "ok" | "unknown";
@@ -34,6 +36,9 @@ export interface History<Call> {
   readonly count: number;
   /** How many of them have an unknown outcome. */
   readonly indeterminate: number;
+  readonly notes: Notes;
+  /** Whether no invocation has a key, and every argument could be a pair of a key and a value. */
+  readonly looksIndependent: boolean;
 }
 
 /** How to read a history. */
@@ -49,50 +54,40 @@ export interface ReadOptions {
    * Whether operations on the key are wanted; by default all are. The others are still read and validated.
    */
   readonly wants?: (key: number | string | undefined) => boolean;
+  /** What a result of false means for a function; by default the decoder handles it. */
+  readonly falseResult?: (f: string) => "decoded" | "failed" | "ignored";
 }
 
 /** Reads a history for a model, line by line, keeping only its operations in memory. */
 export class HistoryReader<Call> {
+  readonly events: EventReader;
   readonly #decode: DecodeCall<Call>;
   readonly #options: ReadOptions;
   readonly #open = new OpenInvocations();
   readonly #operations: Operation<Call>[] = [];
   /** By the operation's id. */
   readonly #origins: Origin[] = [];
-  #dialect: Dialect | undefined;
+  #looksIndependent = true;
   #events = 0;
-  #line = 0;
   #count = 0;
   #indeterminate = 0;
 
   constructor(decode: DecodeCall<Call>, options: ReadOptions = {}) {
     this.#decode = decode;
     this.#options = options;
-  }
-
-  /** Lines read so far. */
-  get lines(): number {
-    return this.#line;
-  }
-
-  /** Reads the next line. Throws a {@link HistoryError} with the line and what was expected. */
-  read(text: string): void {
-    this.#line += 1;
-    if (text.trim() === "") return;
-    this.#dialect ??= readerOf(this.#options.dialect ?? dialectOf(text, this.#line), (event) =>
-      this.#add(event),
-    );
-    this.#dialect.read(text, this.#line);
+    this.events = new EventReader({ event: (located) => this.#add(located) }, options.dialect);
   }
 
   /** Ends the history. Throws a {@link HistoryError} if it has no events, since that proves nothing. */
   end(): History<Call> {
-    this.#dialect?.end(this.#line);
-    if (this.#events === 0) throw new HistoryError(this.#line, "expected a history, found no operation");
+    if (this.#events === 0)
+      throw new HistoryError(this.events.lines, "expected a history, found no operation");
     for (const invocation of this.#open.rest()) this.#take(invocation);
     return {
       operations: this.#operations,
       originOf: ({ id }) => this.#originOf(id),
+      notes: this.events.notes,
+      looksIndependent: this.#looksIndependent,
       count: this.#count,
       indeterminate: this.#indeterminate,
     };
@@ -104,17 +99,27 @@ export class HistoryReader<Call> {
     return origin;
   }
 
-  #add({ line, event, independent = false }: LocatedEvent): void {
+  #add({ line, event, pair, independent = false }: LocatedEvent): void {
     this.#events += 1;
     const own = (this.#options.independent ?? independent) ? withKey(event, line) : event;
+    if (own.type === "invoke") this.#looksIndependent &&= own.key === undefined && isPair(own.value);
     // One line may contain several events, so they are ordered by number, not by line.
-    const invocation = this.#open.add({ line, event: own }, this.#events);
+    const invocation = this.#open.add({ line, event: own, pair }, this.#events);
     if (invocation !== undefined) this.#take(invocation);
+  }
+
+  #typeOf({ completion }: Invocation): EventType {
+    if (completion === undefined) return "info";
+    const { type, f, result, output } = completion.event;
+    if (type !== "ok" || (result ?? output) !== false) return type;
+    const meaning = this.#options.falseResult?.(f);
+    if (meaning === "ignored" && result === false) this.events.notes.add("ignoredResult", completion.line);
+    return meaning === "failed" ? "fail" : "ok";
   }
 
   #take(invocation: Invocation): void {
     const { completion, line, invoke } = invocation;
-    const type = completion?.event.type ?? "info";
+    const type = this.#typeOf(invocation);
     let call: Call;
     try {
       call = this.#decode(invocation, type === "ok" ? "ok" : "unknown");
@@ -123,7 +128,10 @@ export class HistoryReader<Call> {
       throw error;
     }
     // Operations that did not happen are decoded as well, so that no malformed line goes unnoticed.
-    if (type === "fail") return;
+    if (type === "fail") {
+      this.events.notes.add("failed", completion?.line ?? line);
+      return;
+    }
     this.#count += 1;
     if (type === "info") this.#indeterminate += 1;
     if (this.#options.wants?.(invoke.key) === false) return;
@@ -135,11 +143,17 @@ export class HistoryReader<Call> {
   }
 }
 
+function isPair(value: unknown): value is [unknown, unknown] {
+  return Array.isArray(value) && value.length === 2;
+}
+
 function withKey(event: LocatedEvent["event"], line: number): LocatedEvent["event"] {
   const pair: unknown = event.value;
   // A completion need not repeat the pair.
   if (event.type !== "invoke" && (pair === null || pair === undefined)) return event;
-  if (!Array.isArray(pair) || pair.length !== 2) {
+  if (!isPair(pair)) {
+    // Jepsen may write the reason in place of the value.
+    if (event.type === "fail" || event.type === "info") return event;
     throw new HistoryError(
       line,
       `expected "value" as [key, value], found ${pair === undefined ? "nothing" : canonical(pair)}`,
@@ -159,6 +173,6 @@ export function readHistory<Call>(
   options: ReadOptions = {},
 ): History<Call> {
   const reader = new HistoryReader(decode, options);
-  for (const line of text.split("\n")) reader.read(line);
+  reader.events.read([{ lines: text.split("\n") }]);
   return reader.end();
 }

@@ -3,9 +3,9 @@ import { canonical } from "./canonical.js";
 import { HistoryError } from "./history-error.js";
 import type { Invocation } from "./invocation.js";
 import type { Outcome } from "./operations.js";
-import { argumentOf, partitionOf, unknownFunction } from "./values.js";
+import { argumentOf, partitionOf, succeededOf, unknownFunction } from "./values.js";
 
-/** Decodes `read`, `write` and `cas` with `[from, to]`. Values are any JSON. */
+/** Decodes `read`, `write`, `delete`, which writes null, and `cas` with `[from, to]`. Values are any JSON. */
 export function decodeRegisterCall(invocation: Invocation, outcome: Outcome): RegisterCall {
   const { invoke, line, completion } = invocation;
   const key = partitionOf(invocation);
@@ -22,16 +22,18 @@ export function decodeRegisterCall(invocation: Invocation, outcome: Outcome): Re
       if (invoke.value === undefined) throw new HistoryError(line, 'expected the value to write in "value"');
       return { f: "write", key, value: canonical(argumentOf(invocation)) };
     }
+    case "delete":
+      return { f: "write", key, value: canonical(null) };
     case "cas": {
       const pair: unknown = argumentOf(invocation);
       if (!Array.isArray(pair) || pair.length !== 2) {
         throw new HistoryError(line, `expected "value" as [from, to] for cas, found ${canonical(pair)}`);
       }
       const [from, to]: unknown[] = pair;
-      const succeeded = outcome === "unknown" ? undefined : (completion?.event.result ?? true);
+      const succeeded = outcome === "unknown" ? undefined : succeededOf(invocation);
       return { f: "cas", key, from: canonical(from), to: canonical(to), succeeded };
     }
     default:
-      throw unknownFunction(invocation, "read, write or cas");
+      throw unknownFunction(invocation, "read, write, delete or cas");
   }
 }

@@ -9,7 +9,10 @@ import type { Outcome } from "./operations.js";
  * instead.
  */
 export function argumentOf({ invoke, line, completion }: Invocation): unknown {
-  const repeated = completion?.event.type === "ok" ? completion.event.value : undefined;
+  const repeated =
+    completion?.event.type === "ok" && completion.event.output === undefined
+      ? completion.event.value
+      : undefined;
   const repeats =
     repeated === undefined ||
     repeated === null ||
@@ -31,6 +34,16 @@ export function returnedBy({ invoke, line, completion }: Invocation, outcome: Ou
   const value = completion?.event.value;
   if (value !== undefined) return value;
   throw new HistoryError(completion?.line ?? line, `expected the result of ${invoke.f} in "value"`);
+}
+
+/** Whether a conditional operation succeeded: by its `result` or its `output`, and by default it did. */
+export function succeededOf({ invoke, completion }: Invocation): boolean {
+  const result = completion?.event.result ?? completion?.event.output ?? true;
+  if (typeof result === "boolean") return result;
+  throw new HistoryError(
+    completion?.line ?? 0,
+    `expected the output of ${invoke.f} as true or false, found ${canonical(result)}`,
+  );
 }
 
 /** The value as a whole number of at least `min`; throws a HistoryError otherwise. */

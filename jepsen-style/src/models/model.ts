@@ -64,6 +64,8 @@ export interface Model<Call> {
   prune(operations: readonly Operation<Call>[]): Operation<Call>[];
   /** Absent for indivisible objects. */
   readonly parts?: Parts<Call> | undefined;
+  /** Whether a pruned partition is linearizable, without a search; undefined if that takes one. */
+  readonly decide?: ((operations: readonly Operation<Call>[]) => boolean | undefined) | undefined;
   /** Prepares the operations of one pruned partition. */
   compile(operations: readonly Operation<Call>[]): Machine;
   /** The call for people, such as `write 3`. */

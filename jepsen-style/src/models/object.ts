@@ -23,6 +23,7 @@ export interface ObjectKind<Call> {
   describeStateAfter(calls: readonly Call[]): string;
   /** Leaves out indeterminate mutations that cannot change the verdict; without it, all stay. */
   prune?(operations: readonly Operation<Call>[]): Operation<Call>[];
+  readonly decide?: Model<Call>["decide"];
   readonly parts?: Parts<Call>;
 }
 
@@ -56,6 +57,7 @@ export function modelOf<Call extends { readonly key: string }>(kind: ObjectKind<
         calls.length,
       );
     },
+    decide: kind.decide,
     parts: kind.parts,
     describe: (call) => kind.describe(call),
     describeStateAfter: (calls) => kind.describeStateAfter(calls),

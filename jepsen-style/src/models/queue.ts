@@ -1,3 +1,4 @@
+import { decideQueue } from "./distinct-queue.js";
 import type { Model, Operation } from "./model.js";
 import { modelOf } from "./object.js";
 import { Vocabulary } from "./vocabulary.js";
@@ -67,4 +68,5 @@ export const queueModel: Model<QueueCall> = modelOf<QueueCall>({
     return `[${waiting.slice(0, SHOWN_VALUES_MAX).join(", ")}${more > 0 ? ` and ${more} more` : ""}]`;
   },
   prune,
+  decide: (operations) => decideQueue(operations, QUEUE_EMPTY),
 });

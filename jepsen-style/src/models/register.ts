@@ -1,4 +1,6 @@
+import { decideRegister } from "./distinct-register.js";
 import { ILLEGAL, type Machine, type Model, type Operation } from "./model.js";
+import { Vocabulary } from "./vocabulary.js";
 
 /**
  * A call on a register. Values are compared by their text: a caller with typed values passes canonical JSON,
@@ -56,6 +58,7 @@ const PRUNING_PASSES_MAX = 8;
  * A compare-and-swap that is left out no longer compares with anything, so another pass may leave out more.
  */
 function prune(operations: readonly Operation<RegisterCall>[]): Operation<RegisterCall>[] {
+  if (operations.every(({ completedAt }) => completedAt !== undefined)) return [...operations];
   let lastFailedComparison = Number.NEGATIVE_INFINITY;
   for (const { call, completedAt } of operations) {
     if (call.f === "cas" && call.succeeded === false && completedAt !== undefined) {
@@ -82,21 +85,8 @@ function compile(operations: readonly Operation<RegisterCall>[], initial: string
   for (const value of observedValues(operations)) states.set(value, UNOBSERVED + 1 + states.size);
   const stateOf = (value: string): number => states.get(value) ?? UNOBSERVED;
 
-  const classes = new Map<string, number>();
-  const classOfOp = new Int32Array(operations.length);
-  const steps: Step[] = [];
-  for (const [op, { call }] of operations.entries()) {
-    const step = stepOf(call, stateOf);
-    steps.push(step);
-    const text =
-      step.kind === "exchange" ? `${step.kind} ${step.from} ${step.to}` : `${step.kind} ${step.value}`;
-    let found = classes.get(text);
-    if (found === undefined) {
-      found = classes.size;
-      classes.set(text, found);
-    }
-    classOfOp[op] = found;
-  }
+  const steps = operations.map(({ call }) => stepOf(call, stateOf));
+  const classes = new Vocabulary();
 
   return {
     initial: stateOf(initial),
@@ -116,7 +106,7 @@ function compile(operations: readonly Operation<RegisterCall>[], initial: string
       }
     },
     readOnly: (op) => steps[op]?.kind === "expect" || steps[op]?.kind === "differ",
-    classOf: (op) => classOfOp[op] ?? 0,
+    classOf: (op) => classes.numberOf(JSON.stringify(steps[op])),
     // There are only as many states as values in the operations.
     memoryWords: () => 0,
   };
@@ -169,6 +159,7 @@ export function registerModelFrom(initial: string, ignoresNullReads = false): Mo
     name: "register",
     partition: (call) => call.key,
     prune: (operations) => prune(ignoresNullReads ? operations.filter(isTelling) : operations),
+    decide: (operations) => decideRegister(operations, initial),
     compile: (operations) => compile(operations, initial),
     describe,
     describeStateAfter: (calls) => describeStateAfter(calls, initial),

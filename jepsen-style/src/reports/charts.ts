@@ -20,7 +20,7 @@ interface Bucket {
 /** Throughput, latency and error rate over time, with the faults in effect behind them. */
 export function drawCharts({ operations, faults, duration, isTimed }: RunRecord): Markup {
   if (!isTimed || duration === 0)
-    return html`<p>The history has no timestamps, so there are no rates to draw.</p>`;
+    return html`${drawFaults(faults, duration || 1, false)}<p>The history has no timestamps, so there are no rates to draw.</p>`;
   const buckets = Array.from({ length: BUCKETS }, (): Bucket => ({ ok: 0, fail: 0, info: 0, latencies: [] }));
   for (const { type, startedAt, endedAt } of operations) {
     const bucket = buckets[Math.min(BUCKETS - 1, Math.floor((endedAt / duration) * BUCKETS))];
@@ -35,7 +35,7 @@ export function drawCharts({ operations, faults, duration, isTimed }: RunRecord)
     buckets.map(({ latencies }) => quantile(latencies, share));
   const errors = buckets.map(({ ok, fail, info }) => (100 * (fail + info)) / Math.max(1, ok + fail + info));
   const shading = shade(faults, duration);
-  return html`${drawFaults(faults, duration)}
+  return html`${drawFaults(faults, duration, true)}
 ${drawLines("Operations per second", "/s", shading, [
   { name: "ok", values: rate(({ ok }) => ok) },
   { name: "fail", values: rate(({ fail }) => fail) },
@@ -66,15 +66,16 @@ function shade(faults: readonly RecordedFault[], duration: number): Markup[] {
   });
 }
 
-function drawFaults(faults: readonly RecordedFault[], duration: number): Markup {
+function drawFaults(faults: readonly RecordedFault[], duration: number, isTimed: boolean): Markup {
+  const moment = (at: number): string => (isTimed ? `${(at / 1_000).toFixed(1)} s` : `event ${at}`);
   const names = [...new Set(faults.map(({ nemesis }) => nemesis))];
-  if (names.length === 0) return html`<p>No faults.</p>`;
+  if (names.length === 0) return html`<p>No faults were recorded.</p>`;
   const height = names.length * LANE_HEIGHT;
   const bars = faults.map(({ nemesis, description, startedAt, endedAt }) => {
     const width = Math.max(2, Number(x(endedAt, duration)) - Number(x(startedAt, duration)));
     const y = names.indexOf(nemesis) * LANE_HEIGHT + 2;
     const place = html`x="${x(startedAt, duration)}" y="${y}" width="${width}" height="${LANE_HEIGHT - 4}"`;
-    return html`<rect class="strike" ${place}><title>${description}, ${(startedAt / 1_000).toFixed(1)} s to ${(endedAt / 1_000).toFixed(1)} s</title></rect>`;
+    return html`<rect class="strike" ${place}><title>${description}, ${moment(startedAt)} to ${moment(endedAt)}</title></rect>`;
   });
   const labels = names.map((name, lane) => html`<text x="0" y="${lane * LANE_HEIGHT + 12}">${name}</text>`);
   return html`<figure><figcaption>Faults</figcaption><svg viewBox="0 0 ${WIDTH} ${height}" role="img" aria-label="Faults over time">${labels}${bars}</svg></figure>`;

@@ -23,7 +23,7 @@ export function drawCounterexample({ abridged, operations, orders }: Counterexam
   const figures = orders.map(({ order, state, blocked }, number) => {
     const moments = momentsOf(order.flatMap((at) => operations[at] ?? []));
     const dots = order.flatMap((at, place) =>
-      at < hidden ? [] : [{ x: x(moments[place] ?? 0), y: (at - hidden) * ROW_HEIGHT + 15, place }],
+      at < hidden ? [] : [{ x: x(moments[place] ?? 0), y: (at - hidden) * ROW_HEIGHT + 15, at }],
     );
     const bars = rows.map(({ call, process, begins, ends, invokeLine }, row) => {
       const at = hidden + row;
@@ -39,7 +39,7 @@ export function drawCounterexample({ abridged, operations, orders }: Counterexam
     const way = dots.map((dot) => `${dot.x.toFixed(1)},${dot.y}`).join(" ");
     const marks = dots.map(
       (dot) =>
-        html`<circle cx="${dot.x.toFixed(1)}" cy="${dot.y}" r="9"/><text class="moment" x="${dot.x.toFixed(1)}" y="${dot.y + 4}" text-anchor="middle">${dot.place + 1}</text>`,
+        html`<circle cx="${dot.x.toFixed(1)}" cy="${dot.y}" r="9"/><text class="moment" x="${dot.x.toFixed(1)}" y="${dot.y + 4}" text-anchor="middle">${dot.at + 1}</text>`,
     );
     const after = order.length === 0 ? "At first" : `After ${numbersOf(order)}`;
     const summary = `${after} the state is ${shorten(state)}, so ${numbersOf(blocked)} cannot come next.`;

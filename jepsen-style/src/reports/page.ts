@@ -1,10 +1,12 @@
 import { readFileSync } from "node:fs";
 import type { CheckReport } from "../checks/report.js";
+import type { DialectName } from "../history/dialect.js";
+import type { HistoryText } from "../history/event-reader.js";
 import { drawCharts, tabulate } from "./charts.js";
 import { drawCounterexample } from "./counterexample-drawing.js";
 import { drawAnomaly } from "./cycle-drawing.js";
 import { html, type Markup } from "./markup.js";
-import type { RunRecord } from "./run-record.js";
+import { type RunRecord, recordOfTexts } from "./run-record.js";
 import { timelineOf } from "./timeline-data.js";
 
 /** The contents of a report. */
@@ -31,6 +33,28 @@ function asset(name: string): Markup {
   return { html: readFileSync(new URL(`../../assets/${name}`, import.meta.url), "utf8") };
 }
 
+/** The report on a history that does not come from a run. */
+export function renderCheck(
+  title: string,
+  texts: readonly HistoryText[],
+  check: CheckReport,
+  dialect?: DialectName,
+): string {
+  const { verdict, model, operations, indeterminate, partitions, explanation, notes } = check;
+  return renderReport({
+    title,
+    verdict,
+    check,
+    reasons: verdict === "ok" ? [] : [explanation],
+    facts: {
+      Model: model,
+      Operations: `${operations}, ${indeterminate} of them with an unknown outcome, on ${partitions} objects`,
+      ...(notes && { Notes: notes.join("; ") }),
+    },
+    record: recordOfTexts(texts, undefined, dialect),
+  });
+}
+
 /** The report as a self-contained HTML file. */
 export function renderReport({ title, verdict, reasons, facts, check, record }: Report): string {
   const { illegal, anomalies } = check;
@@ -39,8 +63,15 @@ export function renderReport({ title, verdict, reasons, facts, check, record }: 
     ...(anomalies ?? []).flatMap(({ transactions }) => transactions),
   ];
   const linesShown = showing.map(({ invokeLine }) => invokeLine);
+  // Lines alone are ambiguous among several files. Transactions have their own names.
+  const labels = (illegal?.counterexample.operations ?? []).map(({ process, invokeLine }, at) => [
+    `${process} ${invokeLine}`,
+    at + 1,
+  ]);
   // Within a script element only "<" could end it.
-  const data = { html: JSON.stringify({ ...timelineOf(record), linesShown }).replaceAll("<", "\\u003c") };
+  const data = {
+    html: JSON.stringify({ ...timelineOf(record), linesShown, labels }).replaceAll("<", "\\u003c"),
+  };
   const page = html`<!doctype html>
 <html lang="en">
 <head>

@@ -1,8 +1,9 @@
 import { existsSync, readFileSync } from "node:fs";
 import { readLines } from "../checks/lines.js";
 import { textOf } from "../history/canonical.js";
-import { type Dialect, type DialectName, dialectOf, readerOf } from "../history/dialect.js";
-import type { EventType, HistoryEvent } from "../history/event.js";
+import type { DialectName } from "../history/dialect.js";
+import type { EventType, Fields, LocatedEvent } from "../history/event.js";
+import { EventReader, type HistoryText } from "../history/event-reader.js";
 import { type Invocation, OpenInvocations } from "../history/invocation.js";
 import { type OutcomeCounts, outcomeOf, Tally } from "./tally.js";
 
@@ -66,8 +67,13 @@ interface NemesisLine {
  * Reads a history and, if there is one, the log of its faults. Throws a HistoryError and the file system's
  * errors.
  */
-export function readRecord(
-  historyPath: string,
+export function readRecord(historyPath: string, nemesisPath: string | undefined): RunRecord {
+  return recordOfTexts([{ lines: readLines(historyPath) }], nemesisPath);
+}
+
+/** The same for a history from any source. */
+export function recordOfTexts(
+  texts: readonly HistoryText[],
   nemesisPath: string | undefined,
   dialect?: DialectName,
 ): RunRecord {
@@ -87,29 +93,38 @@ export function readRecord(
     if (operations.length < OPERATIONS_MAX) operations.push(recordOf(invocation, began, endedAt));
     else omitted += 1;
   };
-  const told = ({ event, line }: { event: HistoryEvent; line: number }): void => {
+  const onEvent = (located: LocatedEvent): void => {
+    const { event } = located;
     events += 1;
     if (event.time === undefined) isTimed = false;
     const time = isTimed && event.time !== undefined ? event.time / NS_PER_MS : events;
     first ??= time;
     last = time - first;
     if (event.type === "invoke") startedAt.set(events, last);
-    const invocation = open.add({ event, line }, events);
+    const invocation = open.add(located, events);
     if (invocation !== undefined) take(invocation, last);
   };
-  let reader: Dialect | undefined;
-  let line = 0;
-  for (const text of readLines(historyPath)) {
-    line += 1;
-    if (text.trim() === "") continue;
-    reader ??= readerOf(dialect ?? dialectOf(text, line), told);
-    reader.read(text, line);
-  }
-  reader?.end(line);
+  const marks: RecordedFault[] = [];
+  const onFault = ({ f = "nemesis", value, error = "", time }: Fields): void => {
+    const at = isTimed && first !== undefined && typeof time === "number" ? time / NS_PER_MS - first : last;
+    const description = shortened(
+      `${f} ${value === undefined || value === null ? error : textOf(value)}`.trim(),
+    );
+    if (marks.length < OPERATIONS_MAX)
+      marks.push({ nemesis: String(f), description, startedAt: at, endedAt: at });
+  };
+  new EventReader({ event: onEvent, fault: onFault }, dialect).read(texts);
   for (const invocation of open.rest()) take(invocation, last);
   const faults =
     isTimed && nemesisPath !== undefined ? readFaults(nemesisPath, (first ?? 0) * NS_PER_MS, last) : [];
-  return { operations, faults, duration: last, isTimed, omitted, counts: tally.byFunction() };
+  return {
+    operations,
+    faults: [...faults, ...withPeriods(marks)],
+    duration: last,
+    isTimed,
+    omitted,
+    counts: tally.byFunction(),
+  };
 }
 
 /** How an operation ended; one that never did may have happened. */
@@ -126,12 +141,31 @@ function recordOf(invocation: Invocation, startedAt: number, endedAt: number): R
     process: String(invoke.process),
     f: invoke.f,
     key: invoke.key === undefined ? "" : String(invoke.key),
-    value: text.length > VALUE_CHARACTERS_MAX ? `${text.slice(0, VALUE_CHARACTERS_MAX)}...` : text,
+    value: shortened(text),
     type: outcomeOf(answerOf(invocation)),
     startedAt,
     endedAt,
     line,
   };
+}
+
+function shortened(text: string): string {
+  return text.length > VALUE_CHARACTERS_MAX ? `${text.slice(0, VALUE_CHARACTERS_MAX)}...` : text;
+}
+
+/** Extends each `start-NAME` to the `stop-NAME` that follows it, as Jepsen's nemeses name their events. */
+function withPeriods(marks: readonly RecordedFault[]): RecordedFault[] {
+  const periods = [...marks];
+  const started = new Map<string, readonly [index: number, start: RecordedFault]>();
+  for (const [index, mark] of marks.entries()) {
+    const [, verb, name = ""] = /^(start|stop)(.*)$/.exec(mark.nemesis) ?? [];
+    const open = started.get(name);
+    if (verb === "start") started.set(name, [index, mark]);
+    if (verb !== "stop" || open === undefined) continue;
+    periods[open[0]] = { ...open[1], endedAt: mark.startedAt };
+    started.delete(name);
+  }
+  return periods;
 }
 
 function readFaults(path: string, beganAtNs: number, end: number): RecordedFault[] {

@@ -46,9 +46,8 @@ export async function recordOperation(
   const object = invoke.key === undefined ? {} : { key: invoke.key };
   switch (completion.type) {
     case "ok": {
-      const result = completion.result === undefined ? {} : { result: completion.result };
-      const note = completion.note === undefined ? {} : { note: completion.note };
-      history.append({ process, type: "ok", f, ...object, value: completion.value, ...result, ...note });
+      const { value, output, result, note } = completion;
+      history.append({ process, type: "ok", f, ...object, value, output, result, ...(note && { note }) });
       break;
     }
     case "fail":

@@ -16,7 +16,13 @@ export interface Invoke {
 
 /** How an operation ended, as recorded in the history. */
 export type Completion =
-  | { readonly type: "ok"; readonly value: unknown; readonly result?: boolean; readonly note?: string }
+  | {
+      readonly type: "ok";
+      readonly value: unknown;
+      readonly output?: unknown;
+      readonly result?: boolean;
+      readonly note?: string;
+    }
   | { readonly type: "fail" | "info"; readonly error: unknown };
 
 /** The operations of one worker, one after the other. */
@@ -56,6 +62,8 @@ export type EtcdPerform = (session: EtcdSession, invoke: Invoke, context: CallCo
 export interface Workload {
   /** The name people choose it by. */
   readonly name: string;
+  /** For a user's workload: the path of its module. */
+  readonly module?: string;
   /** The functions it calls; a run in which one never succeeds proves nothing. */
   readonly functions: readonly string[];
   /** How many operations each one counts as, because it makes at least as many calls; default 1. */

@@ -1,42 +1,94 @@
-import { mkdtempSync, rmSync } from "node:fs";
+import { spawnSync } from "node:child_process";
+import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
-import { join } from "node:path";
+import { basename, join } from "node:path";
 import { parseArgs } from "node:util";
-import { checkFile } from "@quorate/jepsen-style";
+import { root } from "../../cli/cli-run.js";
 import { inDigits, median } from "../statistics.js";
 import { table } from "../table.js";
 import { writeHistory } from "./generated-history.js";
 import { histories } from "./histories.js";
 
 const USAGE = `npm run bench -- checker [options]
-  --rounds 3          histories of each kind; the medians count`;
+  --rounds 3          histories of each kind; the medians count
+  --only TEXT         only the histories whose title contains this text
+  --baseline FOLDER   also run the checker of another built checkout`;
 
-/** Measures how long the history checker takes for large histories. Fails when a verdict is wrong. */
-export async function benchChecker(args: string[]): Promise<void> {
+const TIME_LIMIT_S = 60;
+/** Makes a process report its own resource usage as its last line of errors. */
+const USAGE_REPORTER = `if (require("node:worker_threads").isMainThread)
+  process.on("exit", () => require("node:fs").writeSync(2, JSON.stringify(process.resourceUsage())));`;
+
+/** Measures `quorate-jepsen check` as a whole process. Fails when a verdict is wrong. */
+export function benchChecker(args: string[]): void {
   const { values } = parseArgs({
     args,
-    options: { rounds: { type: "string", default: "3" }, help: { type: "boolean", default: false } },
+    options: {
+      rounds: { type: "string", default: "3" },
+      only: { type: "string", default: "" },
+      baseline: { type: "string", multiple: true, default: [] },
+      help: { type: "boolean", default: false },
+    },
   });
   if (values.help) {
     process.stdout.write(`${USAGE}\n`);
     return;
   }
   const dir = mkdtempSync(join(tmpdir(), "quorate-checker-"));
-  const rows = [["history", "verdict", "s", "each"]];
+  const [file, reporter] = [join(dir, "history.jsonl"), join(dir, "usage.cjs")];
+  writeFileSync(reporter, USAGE_REPORTER);
+  const seeds = Array.from({ length: Number(values.rounds) }, (_, round) => round + 1);
+  const checkouts = [root, ...values.baseline];
+  const rows = [
+    ["history", "verdict", "s", "CPU s", "peak MiB"],
+    rowOf(
+      "empty Node.js",
+      seeds.map(() => measure([reporter])),
+    ),
+  ];
   try {
-    for (const { title, model, verdict, shape } of histories) {
-      const seconds: number[] = [];
-      for (let seed = 1; seed <= Number(values.rounds); seed++) {
-        const file = join(dir, "history.jsonl");
+    for (const { title, model, verdict, shape } of histories.filter((each) =>
+      each.title.includes(values.only),
+    )) {
+      const command = ["check", "--model", model, "--time-limit", String(TIME_LIMIT_S), file];
+      const rounds = seeds.map((seed) => {
         writeHistory(file, seed, shape());
-        const report = await checkFile({ file, model: { name: model } });
-        if (report.verdict !== verdict) throw new Error(`${title}, seed ${seed}: ${report.explanation}`);
-        seconds.push(report.durationMs / 1_000);
-      }
-      rows.push([title, verdict, inDigits(median(seconds)), seconds.map(inDigits).join(" ")]);
+        const runs = checkouts.map((at) =>
+          measure(["--require", reporter, join(at, "jepsen-style/dist/main.js"), ...command]),
+        );
+        if (runs[0]?.verdict !== verdict)
+          throw new Error(`${title}, seed ${seed}: the verdict is "${runs[0]?.verdict}"`);
+        return runs;
+      });
+      rows.push(
+        ...checkouts.map((at, index) =>
+          rowOf(
+            index === 0 ? title : `  ${basename(at)}`,
+            rounds.flatMap((runs) => runs[index] ?? []),
+          ),
+        ),
+      );
     }
   } finally {
     rmSync(dir, { recursive: true });
   }
   process.stdout.write(`${table(rows)}\n`);
+}
+
+function measure(args: readonly string[]) {
+  const startMs = performance.now();
+  // Reading extra certificates would add the same time to every process, and flatter the ratios.
+  const env = { ...process.env, NODE_EXTRA_CA_CERTS: "" };
+  const { stdout, stderr } = spawnSync(process.execPath, args, { env, encoding: "utf8" });
+  const seconds = (performance.now() - startMs) / 1_000;
+  const usage: NodeJS.ResourceUsage = JSON.parse(stderr.slice(stderr.lastIndexOf("{")));
+  const cpuSeconds = (usage.userCPUTime + usage.systemCPUTime) / 1e6;
+  return { verdict: stdout.split(":", 1).join(), seconds, cpuSeconds, peakMiB: usage.maxRSS / 1_024 };
+}
+
+function rowOf(title: string, runs: readonly ReturnType<typeof measure>[]): string[] {
+  const figures = (["seconds", "cpuSeconds", "peakMiB"] as const).map((name) =>
+    median(runs.map((run) => run[name])),
+  );
+  return [title, [...new Set(runs.map(({ verdict }) => verdict))].join(" "), ...figures.map(inDigits)];
 }

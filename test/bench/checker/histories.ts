@@ -15,19 +15,34 @@ export interface Measured {
 const NEVER = -1;
 
 /** Reads and writes of registers, each checked independently. */
-function registers(): HistoryShape {
+function registers(
+  operations: number,
+  keys: number,
+  clients: number,
+  distinctValues = operations,
+): HistoryShape {
   const values = new Map<string, number>();
   const write = (key: string, value: number): number => {
     values.set(key, value);
     return value;
   };
   const next = (random: Random, number: number): Call => {
-    const key = String(random.integer(1, 10_000));
+    const key = String(random.integer(1, keys));
+    const value = number % distinctValues;
     return random.chance(0.5)
       ? { f: "read", key, value: null, apply: () => values.get(key) ?? null }
-      : { f: "write", key, value: number, apply: () => write(key, number) };
+      : { f: "write", key, value, apply: () => write(key, value) };
   };
-  return { operations: 1_000_000, clients: 10, next };
+  return { operations, clients, next };
+}
+
+function queue(): HistoryShape {
+  const items: number[] = [];
+  const next = (random: Random, value: number): Call =>
+    random.chance(0.5)
+      ? { f: "dequeue", value: null, apply: () => items.shift() ?? null }
+      : { f: "enqueue", value, apply: () => void items.push(value) };
+  return { operations: 100_000, clients: 5, next };
 }
 
 /** As many operations and clients as porcupine's history c10, on ten keys that are checked as one object. */
@@ -108,7 +123,31 @@ const wrongGet = { f: "get", key: "0", value: null };
 
 /** In the order in which they are measured. */
 export const histories: readonly Measured[] = [
-  { title: "1,000,000 on 10,000 registers, 10 clients", model: "register", verdict: "ok", shape: registers },
+  { title: "ten lines", model: "register", verdict: "ok", shape: () => registers(5, 1, 2) },
+  ...[100_000, 1_000_000].flatMap((count) =>
+    // Repeated values need the search.
+    [count, 5].map(
+      (values): Measured => ({
+        title: `${count.toLocaleString("en")} on one register, 5 clients, ${values === count ? "distinct" : values} values`,
+        model: "register",
+        verdict: "ok",
+        shape: () => registers(count, 1, 5, values),
+      }),
+    ),
+  ),
+  {
+    title: "1,000,000 on 10,000 registers, 10 clients",
+    model: "register",
+    verdict: "ok",
+    shape: () => registers(1_000_000, 10_000, 10),
+  },
+  { title: "100,000 on a queue, 5 clients", model: "queue", verdict: "ok", shape: queue },
+  {
+    title: "the same queue, with a repeated value",
+    model: "queue",
+    verdict: "illegal",
+    shape: spoiled(queue, { f: "dequeue", value: null }, 0),
+  },
   {
     title: "350 on one store of ten keys, 10 clients",
     model: "multi-register",

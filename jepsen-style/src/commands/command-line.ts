@@ -1,0 +1,41 @@
+import { readFileSync } from "node:fs";
+import yargs from "yargs";
+import { hideBin } from "yargs/helpers";
+import { InputError } from "../checks/input-error.js";
+import { checkCommand } from "./check.js";
+import { EXIT_CODES } from "./exit-codes.js";
+
+// yargs would find the manifest of the project that installed this package.
+const { version }: { version: string } = JSON.parse(
+  readFileSync(new URL("../../package.json", import.meta.url), "utf8"),
+);
+
+const argv = hideBin(process.argv);
+const parser = yargs(argv)
+  .scriptName("quorate-jepsen")
+  .version(version)
+  .usage("$0 <command>\n\nTest Quorate under faults, and check histories for linearizability.")
+  .command(checkCommand);
+// These load the SDK and gRPC, which takes longer than most checks.
+if (argv[0] !== "check") {
+  parser
+    .command((await import("./run.js")).runCommand)
+    .command((await import("./matrix.js")).matrixCommand)
+    .command((await import("./soundness.js")).soundnessCommand);
+}
+await parser
+  .demandCommand(1, "expected a command: check, run, matrix or soundness")
+  .strict()
+  .recommendCommands()
+  .fail((message, error, failed) => {
+    if (error instanceof InputError) {
+      console.error(error.message);
+    } else if (error) {
+      throw error;
+    } else {
+      failed.showHelp("error");
+      console.error(`\n${message}`);
+    }
+    process.exit(EXIT_CODES.input);
+  })
+  .parseAsync();

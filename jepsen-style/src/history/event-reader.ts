@@ -1,0 +1,125 @@
+import { type DialectName, dialectOf } from "./dialect.js";
+import { eventOf, type Fields, type LocatedEvent } from "./event.js";
+import { type Dialect, forms, jsonLines, nameOf, type OnFields } from "./formats.js";
+import { HistoryError, requireText } from "./history-error.js";
+import { JepsenLog } from "./jepsen-log.js";
+import { Notes } from "./notes.js";
+import { isRecord, TimedRecords } from "./timed-records.js";
+
+/** The text of one file of a history. */
+export interface HistoryText {
+  /** Set if the history has several files. */
+  readonly name?: string | undefined;
+  readonly lines: Iterable<string>;
+}
+
+/** Receives a history in order. */
+export interface EventSink {
+  event(located: LocatedEvent): void;
+  /** An event of a nemesis. */
+  fault?(fields: Fields): void;
+}
+
+/** Lines to read between two checks of the limits. */
+const LINES_PER_CHECK = 4_096;
+
+/**
+ * Reads the events of a history in any format.
+ *
+ * Invariant: every line that is not blank reaches the sink, is counted in `notes`, or causes a HistoryError.
+ */
+export class EventReader {
+  readonly notes = new Notes();
+  /** Lines read so far, in all files. */
+  lines = 0;
+  readonly #sink: EventSink;
+  readonly #dialect: DialectName | undefined;
+  readonly #records = new TimedRecords();
+  /** Processes with a name that have invoked something, and so are clients. */
+  readonly #namedClients = new Set<string>();
+  #hasEvents = false;
+  #file: string | undefined;
+  #latestTime = Number.NEGATIVE_INFINITY;
+
+  constructor(sink: EventSink, dialect: DialectName | undefined) {
+    this.#sink = sink;
+    this.#dialect = dialect;
+  }
+
+  /** Returns false if `shouldStop`, which is called now and then, ended the reading. */
+  read(texts: readonly HistoryText[], shouldStop = (): boolean => false): boolean {
+    try {
+      for (const { name, lines } of texts) {
+        this.#file = name;
+        if (!this.#readFile(lines, shouldStop)) return false;
+      }
+      for (const event of this.#records.sorted()) {
+        this.#file = event.file;
+        this.#sink.event(event);
+      }
+      return true;
+    } catch (error) {
+      if (error instanceof HistoryError && this.#file !== undefined)
+        error.message = `${this.#file}: ${error.message}`;
+      throw error;
+    }
+  }
+
+  #readFile(lines: Iterable<string>, shouldStop: () => boolean): boolean {
+    let parser: Dialect | undefined;
+    let line = 0;
+    for (const text of lines) {
+      line += 1;
+      if (++this.lines % LINES_PER_CHECK === 0 && shouldStop()) return false;
+      if (text.trim() === "") continue;
+      parser ??= this.#parserOf(this.#dialect ?? dialectOf(text, line));
+      // A log may hold any bytes outside its events.
+      if (!(parser instanceof JepsenLog)) requireText(text, line);
+      parser.read(text, line);
+    }
+    parser?.end?.(line);
+    return true;
+  }
+
+  #parserOf(dialect: DialectName): Dialect {
+    const onFields: OnFields = (fields, line, independent = false) => {
+      if (this.#isFault(fields)) {
+        this.notes.add("fault", line);
+        this.#sink.fault?.(fields);
+      } else if (!this.#hasEvents && isRecord(fields)) this.#records.add(fields, line, this.#file);
+      else if (this.#file !== undefined || !this.#records.isEmpty) {
+        throw new HistoryError(
+          line,
+          'expected an operation with "call" and "return" times; events cannot be merged with those, or across files',
+        );
+      } else this.#event({ line, event: eventOf(fields, line), independent }, dialect);
+    };
+    if (dialect === "log") return new JepsenLog(onFields, (line) => this.notes.add("otherLine", line));
+    return dialect === "jsonl" ? jsonLines(onFields) : forms(onFields);
+  }
+
+  #isFault(fields: Fields): boolean {
+    const { process, type } = fields;
+    if (typeof process !== "string") return false;
+    if (type === "invoke") this.#namedClients.add(process);
+    return (
+      nameOf(process) === "nemesis" ||
+      (type === "info" && !this.#namedClients.has(process) && !isRecord(fields))
+    );
+  }
+
+  #event(located: LocatedEvent, dialect: DialectName): void {
+    const { time = this.#latestTime } = located.event;
+    if (time < this.#latestTime) {
+      if (dialect === "jsonl") {
+        const message = `expected "time" of at least ${this.#latestTime}, as on an earlier line, found ${time}`;
+        throw new HistoryError(located.line, message);
+      }
+      // Jepsen's threads read the clock before they append an event, so its times may be out of order.
+      this.notes.add("earlierTime", located.line);
+    }
+    this.#latestTime = time;
+    this.#hasEvents = true;
+    this.#sink.event(located);
+  }
+}

@@ -1,0 +1,65 @@
+import { textOf } from "./canonical.js";
+import { eventOf, type Fields, type LocatedEvent } from "./event.js";
+import { HistoryError } from "./history-error.js";
+
+/** An event of a record, with what is needed to merge files. */
+export interface TimedEvent extends LocatedEvent {
+  readonly at: number;
+  readonly file: string | undefined;
+}
+
+/** Whether the fields describe a whole operation instead of one event. */
+export function isRecord(fields: Fields): boolean {
+  const hasCall = fields.call !== undefined || fields.Call !== undefined;
+  return hasCall && (fields.type === undefined || fields.return !== undefined || fields.type === "info");
+}
+
+/** Collects operations that have a call time and a return time, in any order and from several files. */
+export class TimedRecords {
+  readonly #events: TimedEvent[] = [];
+
+  /** Also accepts the capitalized fields of porcupine's `Operation`. */
+  add(given: Fields, line: number, file: string | undefined): void {
+    const fields: Fields = Object.fromEntries(
+      Object.entries(given).map(([name, value]) => [name.toLowerCase(), value]),
+    );
+    const { f = "call", key, value, input = value, output = value, result, error } = fields;
+    const own = fields.process ?? fields.client ?? fields.clientid;
+    const process = file === undefined ? (own ?? 0) : own === undefined ? file : `${own} of ${file}`;
+    const calledAt = timeOf("call", fields.call, line);
+    const hasReturned = fields.return !== undefined && fields.return !== null;
+    const returnedAt = hasReturned ? timeOf("return", fields.return, line) : calledAt;
+    if (returnedAt < calledAt) throw new HistoryError(line, 'expected "return" to be no earlier than "call"');
+    const type = fields.type ?? (hasReturned && !error ? "ok" : "info");
+    if (type === "invoke" || (type === "ok" && !hasReturned)) {
+      throw new HistoryError(line, 'expected "type" as fail, info, or ok together with "return"');
+    }
+    const place = { line, file, pair: this.#events.length };
+    const returned = "output" in fields ? { output } : { value };
+    this.#events.push(
+      { ...place, at: calledAt, event: eventOf({ process, type: "invoke", f, key, value: input }, line) },
+      { ...place, at: returnedAt, event: eventOf({ process, type, f, key, result, ...returned }, line) },
+    );
+  }
+
+  get isEmpty(): boolean {
+    return this.#events.length === 0;
+  }
+
+  /** At equal times calls come first, so that a coarse clock cannot make a legal history illegal. */
+  sorted(): readonly TimedEvent[] {
+    const rank = ({ event }: TimedEvent): number => Number(event.type !== "invoke");
+    return this.#events.sort((a, b) => a.at - b.at || rank(a) - rank(b));
+  }
+}
+
+function timeOf(name: string, value: unknown, line: number): number {
+  const text = String(value);
+  const time = /^\d{4}-\d\d-\d\d[T ]/.test(text)
+    ? Date.parse(text)
+    : text.trim() === ""
+      ? Number.NaN
+      : Number(text);
+  if (Number.isFinite(time)) return time;
+  throw new HistoryError(line, `expected "${name}" as a number or an ISO 8601 time, found ${textOf(value)}`);
+}

@@ -1,0 +1,48 @@
+import { InputError } from "../checks/input-error.js";
+import { choiceOf, type ModelChoice, type ModelName } from "../checks/model-choice.js";
+import { type CheckReport, mergeReports } from "../checks/report.js";
+import { checkTexts, isInputProblem, WHOLE } from "../checks/share.js";
+import type { HistoryEvent } from "../history/event.js";
+import type { HistoryText } from "../history/event-reader.js";
+import { type CustomModel, isCustomModel, jsonOf } from "../models/custom.js";
+import { renderCheck } from "../reports/page.js";
+import type { Recorder } from "./recorder.js";
+
+/** A recorder, or the events of a history in order. */
+export type RecordedHistory = Recorder | readonly HistoryEvent[];
+
+const TIME_LIMIT_MS = 60_000;
+
+/**
+ * Checks a history against a built-in or custom model, in the calling thread. The verdict is `unknown` after
+ * `timeLimitMs`, by default a minute. Throws InputError if the history does not fit the model.
+ */
+export function check<State, Input>(
+  history: RecordedHistory,
+  model: ModelName | ModelChoice | CustomModel<State, Input>,
+  { timeLimitMs = TIME_LIMIT_MS }: { readonly timeLimitMs?: number } = {},
+): CheckReport {
+  const startMs = performance.now();
+  const elapsedMs = (): number => Math.round(performance.now() - startMs);
+  const options = {
+    custom: isCustomModel(model) ? model : undefined,
+    shouldStop: () => elapsedMs() > timeLimitMs,
+  };
+  try {
+    return mergeReports(
+      [checkTexts(textsOf(history), { model: choiceOf(model) }, WHOLE, options)],
+      elapsedMs(),
+    );
+  } catch (cause) {
+    throw isInputProblem(cause) ? new InputError(cause.message, { cause }) : cause;
+  }
+}
+
+/** A self-contained HTML page about a history and the result of its check. */
+export function report(history: RecordedHistory, result: CheckReport, title = "history"): string {
+  return renderCheck(title, textsOf(history), result);
+}
+
+function textsOf(history: RecordedHistory): HistoryText[] {
+  return [{ lines: "lines" in history ? history.lines : history.map((event) => jsonOf(event)) }];
+}

@@ -1,0 +1,21 @@
+import type { Quorate } from "@quorate/sdk";
+import type { ModelChoice, ModelName } from "../checks/model-choice.js";
+import type { CustomModel } from "../models/custom.js";
+import type { Random } from "../random/seeded-random.js";
+import type { AttemptOptions, Invocation } from "./attempt.js";
+
+/** What the module of `quorate-jepsen run --workload ./mine.mjs` exports. */
+export interface CustomWorkload extends AttemptOptions {
+  /** The model against which the history is checked. */
+  readonly model: ModelName | ModelChoice | CustomModel;
+  /** Chooses a client's next operation. `random` follows the run's seed, and `keys` has `--keys` names. */
+  next(context: {
+    readonly random: Random;
+    readonly keys: readonly string[];
+    readonly client: number;
+  }): Invocation;
+  /** Performs it, and returns its output. With client faults, this runs in other processes than `next`. */
+  perform(quorate: Quorate, operation: Invocation, signal: AbortSignal): unknown;
+  /** Functions that must each succeed at least once, or else the verdict is `unknown`. */
+  readonly functions?: readonly string[];
+}

@@ -1,0 +1,63 @@
+import { writeFile } from "node:fs/promises";
+import { jsonOf } from "../models/custom.js";
+import { type AttemptOptions, attempt, type Invocation } from "./attempt.js";
+
+/**
+ * Records concurrent calls as a history. Inputs and outputs are copied as JSON.
+ *
+ * @example
+ * const recorder = new Recorder({ timeoutMs: 1_000 });
+ * await recorder.record({ f: "write", key: "x", input: 1 }, () => store.set("x", 1));
+ * await recorder.record({ f: "read", key: "x" }, () => store.get("x"));
+ * const { verdict } = check(recorder, "register");
+ */
+export class Recorder {
+  readonly #options: AttemptOptions;
+  readonly #lines: string[] = [];
+  /** Process numbers without an open operation. */
+  readonly #idle: number[] = [];
+  readonly #startMs = performance.now();
+  #processes = 0;
+
+  constructor(options: AttemptOptions = {}) {
+    this.#options = options;
+  }
+
+  /** The history so far, in JSON Lines. Reports refer to these line numbers. */
+  get lines(): readonly string[] {
+    return this.#lines;
+  }
+
+  /**
+   * Runs `call`, and resolves or rejects as it does; after the timeout, rejects with a TimeoutError. A call
+   * that threw or timed out may still take effect, and is recorded as such.
+   */
+  async record<Output>(
+    { f, key, input = null }: Invocation,
+    call: (signal: AbortSignal) => Output | PromiseLike<Output>,
+  ): Promise<Output> {
+    const process = this.#idle.pop() ?? this.#processes++;
+    this.#add({ process, type: "invoke", f, key, value: input });
+    const outcome = await attempt(call, this.#options);
+    const details =
+      outcome.type === "ok" ? { output: outcome.output ?? null } : { error: String(outcome.error) };
+    this.#add({ process, type: outcome.type, f, key, ...details });
+    if (outcome.type !== "info") this.#idle.push(process);
+    if (outcome.type === "ok") return outcome.output;
+    throw outcome.error;
+  }
+
+  /** Marks a fault for the report. `stop-NAME` ends the period that `start-NAME` began. */
+  fault(name: string, details?: unknown): void {
+    this.#add({ process: "nemesis", type: "info", f: name, value: details });
+  }
+
+  /** Writes the history for `quorate-jepsen check`. */
+  save(file: string): Promise<void> {
+    return writeFile(file, `${this.#lines.join("\n")}\n`);
+  }
+
+  #add(event: object): void {
+    this.#lines.push(jsonOf({ ...event, time: Math.round((performance.now() - this.#startMs) * 1e6) }));
+  }
+}

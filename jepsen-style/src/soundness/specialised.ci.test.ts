@@ -1,0 +1,47 @@
+import { expect, it } from "vitest";
+import { checkLinearizability } from "../checkers/linearizability.js";
+import type { RegisterCall } from "../models/register.js";
+import { seededRandom } from "../random/seeded-random.js";
+import { confuse, generateHistory } from "./generated-history.js";
+import type { Reference } from "./reference.js";
+import { queueReference, registerReference } from "./references.js";
+
+const HISTORIES = 100_000;
+
+/** Compares `decide` with the search, until `decide` has given that many verdicts. */
+function expectAgreement<Call extends { readonly f: string }>(reference: Reference<Call>): void {
+  const { model } = reference;
+  const seen = { legal: 0, illegal: 0, withUnknown: 0 };
+  for (let seed = 0; seen.legal + seen.illegal < HISTORIES; seed++) {
+    const random = seededRandom(seed);
+    const shape = { operations: 4 + random.below(8), clients: 2 + random.below(3), keys: 1, values: 100 };
+    const legal = generateHistory(reference, random, { ...shape, indeterminate: random.below(3) * 0.15 });
+    // Swapping two calls keeps the values distinct. Minimisation forgets completions but not results.
+    const [a, b] = [random.pick(legal), random.pick(legal)];
+    const swapped = legal.map((one) => ({
+      ...one,
+      call: one === a ? b.call : one === b ? a.call : one.call,
+    }));
+    const changed = random.chance(0.7) ? swapped : confuse(random, legal);
+    const operations = changed.map((one) => (random.chance(0.05) ? { ...one, completedAt: undefined } : one));
+    const isLegal = model.decide?.(model.prune(operations));
+    if (isLegal === undefined) continue;
+    const { kind } = checkLinearizability({ ...model, decide: undefined }, operations);
+    if (kind !== (isLegal ? "ok" : "illegal"))
+      expect.unreachable(`seed ${seed}: ${JSON.stringify(operations)}`);
+    seen[isLegal ? "legal" : "illegal"] += 1;
+    if (operations.some(({ completedAt }) => completedAt === undefined)) seen.withUnknown += 1;
+  }
+  expect(Math.min(...Object.values(seen))).toBeGreaterThan(HISTORIES / 10);
+}
+
+it("the algorithm for queues with distinct values agrees with the search", () => {
+  expectAgreement(queueReference);
+});
+
+it("the algorithm for registers with distinct writes agrees with the search", () => {
+  expectAgreement<RegisterCall>({
+    ...registerReference,
+    draw: (random, key, value) => ({ f: random.chance(0.5) ? "read" : "write", key, value }),
+  });
+});

@@ -1,0 +1,39 @@
+import { spawnSync } from "node:child_process";
+import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { afterAll, beforeAll, expect, it } from "vitest";
+import { root } from "../cli/cli-run.js";
+import { installQuorate } from "../packages/quorate-package.js";
+import { codeBlocks } from "../readme/code-block.js";
+
+const dir = mkdtempSync(join(tmpdir(), "quorate-own-code-"));
+const installed = join(dir, "node_modules/quorate/packages/jepsen-style");
+const jepsen = join(installed, "dist/main.js");
+const node = (args: string[], env = {}) =>
+  spawnSync(process.execPath, args, { cwd: dir, env: { ...process.env, ...env }, encoding: "utf8" });
+
+beforeAll(() => installQuorate(dir, []));
+afterAll(() => rmSync(dir, { recursive: true, force: true }));
+
+it("the manual's model and recorder find a lost update, in a project that installed the package", () => {
+  const manual = codeBlocks(readFileSync(join(root, "jepsen-style/MANUAL.md"), "utf8"));
+  const [model, program] = manual.filter(({ language }) => language === "js");
+  writeFileSync(join(dir, "counter.mjs"), model?.code ?? "");
+  writeFileSync(join(dir, "program.mjs"), program?.code ?? "");
+  expect(node(["program.mjs"]).stdout).toMatch(/^illegal/);
+  expect(node([jepsen, "check", "--model", "./counter.mjs", "history.jsonl"]).status).toBe(1);
+});
+
+it.each([
+  ["0", "illegal"],
+  ["1", "ok"],
+])("the ticket example with FENCE=%s is %s", (FENCE, verdict) => {
+  cpSync(join(installed, "examples/tickets.mjs"), join(dir, "tickets.mjs"));
+  const [, command = ""] =
+    /quorate-jepsen (run .*)/.exec(readFileSync(join(dir, "tickets.mjs"), "utf8")) ?? [];
+  const { stdout, stderr } = node([jepsen, ...command.split(" "), "--seed", "1", "--output", "json"], {
+    FENCE,
+  });
+  expect(JSON.parse(stdout || "{}").verdict, stdout + stderr).toBe(verdict);
+});
