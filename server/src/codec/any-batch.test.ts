@@ -53,6 +53,7 @@ const command: fc.Arbitrary<Command> = fc.record(
     sessionId: number,
     sequence: number,
     lowestPending: number,
+    after: fc.option(number, { nil: undefined }),
     user: fc.constantFrom(undefined, "anna"),
     attributed: fc.constantFrom(undefined, true as const),
     byOperator: fc.constantFrom(undefined, true as const),

@@ -19,5 +19,5 @@ it("names a stalled disk as the reason why a follower detaches", () => {
   const changed = vi.fn();
   tracker.notice(changed);
   expect(changed).toHaveBeenCalledTimes(1);
-  expect(lines).toEqual([expect.stringContaining("a sync of the log has stalled")]);
+  expect(lines).toEqual([expect.stringContaining("disk has stalled")]);
 });
