@@ -11,7 +11,8 @@
   const shown = new Set(linesShown);
   const numbers = new Map(labels);
   const numberOf = (operation) => numbers.get(`${texts[operation[4]]} ${operation[8]}`);
-  const isShown = (operation) => (numbers.size > 0 ? numberOf(operation) !== undefined : shown.has(operation[8]));
+  const isShown = (operation) =>
+    numbers.size > 0 ? numberOf(operation) !== undefined : shown.has(operation[8]);
   /** Width of the row labels, in pixels. */
   const gutter = 130;
   const plotWidth = () => canvas.clientWidth - gutter;
@@ -150,10 +151,7 @@
       // A page that cannot be scrolled past its timeline is a trap.
       if (!event.ctrlKey && !event.shiftKey) return;
       event.preventDefault();
-      zoom(
-        event.deltaY + event.deltaX > 0 ? 1.25 : 0.8,
-        timeAt(event.offsetX),
-      );
+      zoom(event.deltaY + event.deltaX > 0 ? 1.25 : 0.8, timeAt(event.offsetX));
     },
     { passive: false },
   );

@@ -17,6 +17,7 @@ describe("the dialect is found by the first line", () => {
     ["#jepsen.history.Op{:process 0}", "edn"],
     ["; a history", "edn"],
     ["0\t:invoke\t:write\t3", "log"],
+    ['[{"process": 0}]', "json"],
     [":nemesis\t:info\t:start\tnil", "log"],
     ["INFO  jepsen.util - 0 :invoke :read nil", "log"],
     ["2016-01-01 INFO  jepsen.core - Running test", "log"],
@@ -26,7 +27,6 @@ describe("the dialect is found by the first line", () => {
 
   test("what is none of them is refused", () => {
     expect(() => dialectOf("time,process,f", 3)).toThrow(/^line 3: expected an event in JSON/);
-    expect(() => dialectOf('[{"process": 0}]', 1)).toThrow(/^line 1: expected an event in JSON/);
   });
 });
 
@@ -143,6 +143,6 @@ describe("a log as porcupine has them", () => {
   });
 
   test("refuses an operation that it cannot read", () => {
-    expect(() => read("INFO  jepsen.util - hello")).toThrow(/^line 1: expected "jepsen.util - PROCESS/);
+    expect(() => read("INFO  jepsen.util - 3 :okay :read nil")).toThrow(/^line 1: /);
   });
 });

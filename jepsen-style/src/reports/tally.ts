@@ -1,5 +1,3 @@
-import type { Completion } from "../workloads/workload.js";
-
 /** The number of operations by outcome. */
 export interface OutcomeCounts {
   ok: number;
@@ -8,7 +6,11 @@ export interface OutcomeCounts {
 }
 
 /** An answer as histories have it. */
-type Answer = Pick<Completion, "type"> & { readonly value?: unknown; readonly result?: boolean | undefined };
+type Answer = {
+  readonly type: keyof OutcomeCounts;
+  readonly value?: unknown;
+  readonly result?: boolean | undefined;
+};
 
 /**
  * How an operation counts. One that the cluster refused, such as a write by a former owner, counts as failed.
@@ -32,12 +34,12 @@ export class Tally {
   }
 
   /** How many calls of the function ended this way. */
-  of(f: string, type: Completion["type"]): number {
+  of(f: string, type: keyof OutcomeCounts): number {
     return this.#counts.get(f)?.[type] ?? 0;
   }
 
   /** How many calls of all functions ended this way. */
-  total(type: Completion["type"]): number {
+  total(type: keyof OutcomeCounts): number {
     return [...this.#counts.values()].reduce((sum, counts) => sum + counts[type], 0);
   }
 
