@@ -1,4 +1,4 @@
-/** Resolves in the next turn of the event loop, after other work had one. */
+/** Yields to other work, and resolves in the next iteration of the event loop. */
 export async function nextTurn(): Promise<void> {
   await new Promise<void>((resolve) => {
     setImmediate(resolve);

@@ -11,7 +11,7 @@ export interface WatchedHeap {
   readonly share: number | undefined;
   /** Bytes that the process can still allocate, in the heap and in its container; garbage counts as used. */
   readonly freeBytes: number;
-  /** Collects the garbage to find out, which is slow. */
+  /** Runs a garbage collection to update `share`. This is slow. */
   collect(): void;
 }
 

@@ -7,7 +7,7 @@ import { ClusterBootstrap } from "./bootstrap/cluster-bootstrap.js";
 import { survivorCheck } from "./bootstrap/survivor-check.js";
 import type { Node } from "./node.js";
 
-/** Takes a node from listening to taking part in its cluster: at once, or when a new cluster has formed. */
+/** Starts a listening node's participation in its cluster: immediately, or once a new cluster has formed. */
 export class NodeStartup {
   readonly #node: Node;
   readonly #identity: Identity;

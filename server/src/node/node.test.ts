@@ -39,13 +39,13 @@ function freshRead(node: Node): Promise<Failure | undefined> {
   return new Promise((resolve) => node.read(resolve));
 }
 
-it("applies what it is asked for, answers with its result, and has it after a restart", async () => {
+it("a node applies a write, returns its result, and retains it across a restart", async () => {
   const node = await start();
   await ready(node);
   const answers = await Promise.all([submit(node, put("/a", "1")), submit(node, put("/a", "2"))]);
   expect(answers).toMatchObject([{ kind: "put" }, { kind: "put" }]);
   expect(await freshRead(node)).toBeUndefined();
-  // What a leader proposes by itself may just have been committed.
+  // The leader's own initial proposals may have just been committed.
   await ready(node);
   expect([node.disk.isLow, node.readiness.reason]).toEqual([false, "ok"]);
   const { hash, appliedIndex } = node.machine;
@@ -59,7 +59,7 @@ it("applies what it is asked for, answers with its result, and has it after a re
   expect(fatal).toEqual([]);
 });
 
-it("answers keepalives between the steps of a large delete, but not for a lease whose revocation is committed", async () => {
+it("responds to keepalives during a large delete, except for a lease whose revocation is committed", async () => {
   const node = await start();
   await ready(node);
   const keys = Array.from({ length: 16 * bounds.applyStepKeysMax }, (_, key) => `/big/${key}`);
@@ -84,7 +84,7 @@ it("answers keepalives between the steps of a large delete, but not for a lease 
   expect(fatal).toEqual([]);
 }, 60_000);
 
-it("knows what the process before it noted of other members until it gave up the directory", async () => {
+it("reads the peer records that the previous process wrote up to releasing the directory lock", async () => {
   const directory = {
     ...openDataDirectory(folder),
     get lockFile(): string {
@@ -96,7 +96,7 @@ it("knows what the process before it noted of other members until it gave up the
   expect(node.memberList.incarnationOf(7)).toBe("aa");
 });
 
-it("refuses puts when its disk is low on room, and nothing else", async () => {
+it("rejects only puts when disk space is low", async () => {
   const low = await start(["--disk-space-min-bytes", String(Number.MAX_SAFE_INTEGER)]);
   const isRefused = async (): Promise<boolean> => {
     const outcome = await submit(low, put("/a", "v"));
@@ -111,7 +111,7 @@ it("refuses puts when its disk is low on room, and nothing else", async () => {
   expect(low.readiness.reason).toContain("low on disk space");
 });
 
-it("answers whoever waits when it stops, and takes nothing more", async () => {
+it("a stopping node fails pending requests and rejects new ones", async () => {
   const node = await start();
   await ready(node);
   const waiting = [submit(node, put("/a", "1")), freshRead(node)];
@@ -125,7 +125,7 @@ it("answers whoever waits when it stops, and takes nothing more", async () => {
   expect(node.readiness).toEqual({ ready: false, reason: "stopping" });
 });
 
-it("does nothing more after an error that it must not survive, and tells it once", async () => {
+it("a node reports a fatal error once and does no further work", async () => {
   const node = await start();
   await ready(node);
   const broken = new Error("the disk failed");

@@ -68,9 +68,9 @@ export class Node {
   #unapplied: readonly LogEntry[] = [];
   /** Whether the parts have yet to be notified of a tick. */
   #isTickDue = false;
-  /** What was taken from Raft while an entry was being applied, and needs the state. */
+  /** Readies taken while an entry was being applied, whose reads and snapshots wait for the state. */
   readonly #unanswered: Ready[] = [];
-  /** Why the node takes no part yet; undefined when it does. */
+  /** Why the node does not participate in the cluster yet; undefined once it does. */
   #absence: string | undefined = "this node is starting";
   readonly #stopListeners = new Set<() => void>();
 
@@ -101,7 +101,7 @@ export class Node {
     return node;
   }
 
-  // ---- The turn ----
+  // ---- Main loop ----
 
   /** What a node does once per turn of the event loop. */
   #turn(): void {
@@ -137,10 +137,10 @@ export class Node {
   }
 
   /**
-   * A turn between two steps of an entry. Heartbeats, votes and replication go on, which need nothing of the
-   * state, and so do keepalives. All else waits for the end of the entry: no part is told of anything
-   * meanwhile, not even of the time. So it is for them as if the process had stalled, and in particular no
-   * lease runs out before the keepalives of that time were read.
+   * Runs between two steps of an entry. Heartbeats, votes, replication and keepalives continue, because they
+   * do not need the state. Everything else waits for the entry to finish, and no part receives events or
+   * ticks. To the parts this looks like a process stall, so no lease expires before the keepalives of that
+   * period are read.
    */
   #turnWhileApplying(): void {
     const raft = this.#raft;
@@ -150,7 +150,7 @@ export class Node {
     if (raft.hasReadyWithoutEntries && !raft.hasSnapshotToInstall) {
       const ready = raft.ready(0);
       this.#dispatch(ready);
-      // Only these: a Ready also holds the entries that it wrote.
+      // Keep a Ready only if needed, because it also references the entries that it wrote.
       if (ready.reads.length > 0 || ready.snapshotsTo.length > 0) this.#unanswered.push(ready);
     }
     this.#renewAhead();
@@ -196,7 +196,7 @@ export class Node {
     for (const late of this.#unanswered.splice(0)) this.#answer(late);
   }
 
-  /** Does what a Ready asks for that needs the state. */
+  /** Handles the parts of a Ready that need the state: reads and outgoing snapshots. */
   #answer({ reads, snapshotsTo, term }: Ready): void {
     if (reads.length > 0) this.#parts.reads.answered(reads, this.machine.appliedIndex);
     for (const peer of snapshotsTo) this.#parts.outgoingSnapshots.send(peer, term);
@@ -221,7 +221,7 @@ export class Node {
     reads.announce(ready.reads);
   }
 
-  /** Applies an entry, in steps if it changes much, and then tells the parts. */
+  /** Applies an entry, in steps if it is large, and then notifies the parts. */
   *#applying({ index, term, kind, data }: LogEntry): Generator<void, void> {
     const { machine } = this;
     const { applyBarrier, watches, proposals, traced, options, order } = this.#parts;
@@ -267,7 +267,7 @@ export class Node {
     this.#turn();
   }
 
-  // ---- From start to stop ----
+  // ---- Lifecycle ----
 
   /** Sets the reason why the node takes no part yet. */
   waitFor(absence: string): void {
@@ -322,7 +322,7 @@ export class Node {
     return () => this.#stopListeners.delete(listener);
   }
 
-  // ---- What clients ask for ----
+  // ---- Client requests ----
 
   /**
    * Submits a mutation to the cluster. `done` is called once, with the result when this node has applied it,
@@ -332,7 +332,7 @@ export class Node {
     this.#parts.requests.submit(command, done, false, trace);
   }
 
-  /** The batch whose callers are being answered right now: see {@link Proposals.settling}. */
+  /** The batch whose results are being delivered: see {@link Proposals.settling}. */
   get settling(): SettledBatch | undefined {
     return this.#parts.proposals.settling;
   }
@@ -354,16 +354,16 @@ export class Node {
   }
 
   /**
-   * Calls `read` when no entry is applied in part: at once, unless a large one is. Reads of the state that
-   * come neither by `read` nor by `readAt` belong in it, or they would end the steps of that entry, and so
-   * stop this node for as long as it takes.
+   * Calls `read` once no entry is partly applied, which is usually immediately. Use it for all state access
+   * outside `read` and `readAt`: direct access would run the entry's remaining steps synchronously and block
+   * the node.
    */
   afterApply(read: Fresh): void {
     if (this.#turns.over) read(stopping);
     else this.#parts.applyBarrier.add(read);
   }
 
-  /** Resolves when `afterApply` would make a read, or the node has stopped. */
+  /** Resolves when no entry is partly applied, or the node has stopped. */
   async whole(): Promise<void> {
     await new Promise<void>((resolve) => this.afterApply(() => resolve()));
   }
@@ -388,7 +388,7 @@ export class Node {
     else this.#turns.guard(() => this.#parts.administration.change(change, done));
   }
 
-  // ---- What is known here ----
+  // ---- Status ----
 
   get machine(): StateMachine {
     return this.#parts.state.machine;
@@ -411,7 +411,10 @@ export class Node {
     return !this.#turns.over && this.#raft.isHeard;
   }
 
-  /** Milliseconds since this node last had a leader that hears it; 0 while it has one, or never had one. */
+  /**
+   * Milliseconds since this node last had a leader that received its messages; 0 while it has one, or never
+   * had one.
+   */
   get leaderlessMs(): number {
     return this.#parts.leadership.leaderlessMs(performance.now());
   }

@@ -23,7 +23,7 @@ export interface PartEvents {
   applied(entry: AppliedEntry): void;
   /** A snapshot has replaced state and log. */
   installed(state: StatePosition): void;
-  /** There is another leader or term, or the leader began or ceased to hear this node. */
+  /** The leader or term changed, or the leader started or stopped receiving this node's messages. */
   leaderChanged(): void;
   /** Messages to the leader were lost, so requests to it may never be answered. It may still lead. */
   leaderUnreachable(): void;

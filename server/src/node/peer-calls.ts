@@ -35,7 +35,7 @@ export class PeerCalls implements PeerReceiver {
     this.#parts.turns.guardAndSchedule(() => this.#parts.inbox.receive(from, messages));
   }
 
-  /** A caller began to send. An entry that this node lacks may have made it a member. */
+  /** Called when a peer opens its stream. An entry that this node lacks may have made the peer a member. */
   greeted(caller: Caller, source: string): void {
     this.#parts.outbox.peers?.accepted(caller, source);
   }
@@ -54,7 +54,10 @@ export class PeerCalls implements PeerReceiver {
     return await this.#parts.snapshotInstallation.receive(from, piece);
   }
 
-  /** A change of the membership or the leader, forwarded by a node that takes this one for the leader. */
+  /**
+   * Handles a membership change or leadership transfer forwarded by a node that considers this one the
+   * leader.
+   */
   administer(change: AdministeredChange, answer: (response: AdministerResponse) => void): void {
     this.#parts.turns.guard(() => this.#parts.administration.passedOn(change, answer));
   }

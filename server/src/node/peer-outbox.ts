@@ -15,9 +15,9 @@ export type PeerMessageContent = NonNullable<MessageInitShape<typeof PeerMessage
 /** What the outbox needs. */
 export interface PeerOutboxParts {
   readonly turns: Turns;
-  /** Every heartbeat response tells the leader whether it is low. */
+  /** Every heartbeat response tells the leader whether this node is low on space. */
   readonly room: { readonly isLow: boolean };
-  /** Every heartbeat response tells the leader whether there are any. */
+  /** Every heartbeat response tells the leader whether this node has watches. */
   readonly watches: { readonly count: number };
   /**
    * Heartbeats and their responses carry the oldest revision being read, by this node's clients or by any.

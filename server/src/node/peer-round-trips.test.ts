@@ -6,7 +6,7 @@ const trips = (): { readonly all: PeerRoundTrips; readonly sumOf: (id: number) =
   return { all, sumOf: (id) => all.durations.get(id)?.sumMs };
 };
 
-it("times each heartbeat while they are answered one by one, each member apart", () => {
+it("measures the round trip of each non-overlapping heartbeat, per member", () => {
   const { all, sumOf } = trips();
   for (const id of [2, 3]) all.sent(id, 0);
   all.answered(2, 1);
@@ -16,7 +16,7 @@ it("times each heartbeat while they are answered one by one, each member apart",
   expect([sumOf(2), sumOf(3)]).toEqual([3, 40]);
 });
 
-it("times none that left while another was on its way: an answer would be taken for one of a later heartbeat", () => {
+it("does not time a heartbeat sent while another is in flight", () => {
   const { all, sumOf } = trips();
   for (const ms of [0, 10, 20]) all.sent(2, ms);
   for (const ms of [30, 40]) all.answered(2, ms);
@@ -29,7 +29,7 @@ it("times none that left while another was on its way: an answer would be taken 
   expect(sumOf(2)).toBe(32);
 });
 
-it("goes on after heartbeats that were lost, and passes over answers to none", () => {
+it("round-trip timing recovers from lost heartbeats and ignores unmatched responses", () => {
   const { all, sumOf } = trips();
   all.answered(2, 0);
   for (let ms = 0; ms < 10_000; ms += 100) all.sent(2, ms);
@@ -38,7 +38,7 @@ it("goes on after heartbeats that were lost, and passes over answers to none", (
   expect(sumOf(2)).toBe(1);
 });
 
-it("forgets who is no member any more, with an answer that is still under way", () => {
+it("drops a removed member's round-trip times, even with a response in flight", () => {
   const { all } = trips();
   for (const id of [1, 2]) {
     all.sent(id, 0);

@@ -24,7 +24,7 @@ export class PeerRoundTrips {
   readonly durations = new Map<number, Durations>();
   readonly #exchanges = new Map<number, Exchange>();
 
-  /** Forgets all others: they are no members any more. */
+  /** Drops the data of nodes that are not in `members`. */
   keep(members: ReadonlySet<number>): void {
     for (const known of [this.durations, this.#exchanges]) {
       for (const id of known.keys()) if (!members.has(id)) known.delete(id);

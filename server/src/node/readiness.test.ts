@@ -25,12 +25,12 @@ function tick(afterMs = 100): void {
   readiness.tick(nowMs);
 }
 
-it("is not ready before it has heard from its leader how far it must go, and got there", () => {
+it("a node is not ready until it has received and applied the leader's read index", () => {
   tick();
   expect(readiness.state).toEqual({ ready: false, reason: "no leader" });
   expect(questions).toEqual([]);
   lead(2);
-  // All that it knows to be committed is applied, which says nothing of what it does not know.
+  // The node has applied up to its own commit index, but that may be far behind the leader's.
   expect(readiness.state).toEqual({ ready: false, reason: "catching up with the leader" });
   tick();
   expect(questions).toHaveLength(1);
@@ -40,7 +40,7 @@ it("is not ready before it has heard from its leader how far it must go, and got
   expect(questions).toHaveLength(1);
 });
 
-it("asks again when there was no answer", () => {
+it("the readiness check retries a failed read index request", () => {
   lead(2);
   questions[0]?.(noQuorum);
   expect(readiness.state.ready).toBe(false);
@@ -49,7 +49,7 @@ it("asks again when there was no answer", () => {
   expect(readiness.state.ready).toBe(true);
 });
 
-it("asks every leader: an answer to a question of before is none", () => {
+it("the readiness check queries each new leader and ignores responses to earlier requests", () => {
   lead(2);
   lead(0);
   expect(questions).toHaveLength(1);
@@ -62,14 +62,14 @@ it("asks every leader: an answer to a question of before is none", () => {
   expect(readiness.state.ready).toBe(false);
 });
 
-it("is not ready while its leader does not hear it", () => {
+it("a node is not ready while the leader does not receive its messages", () => {
   lead(2);
   questions[0]?.();
   status.unheard = true;
   expect(readiness.state).toEqual({ ready: false, reason: "this node's messages do not reach the leader" });
 });
 
-it("is ready with some entries under way, as a busy node always has, and not when it falls far behind", () => {
+it("a node stays ready with a small apply backlog, but not with a large one", () => {
   lead(2);
   questions[0]?.();
   status.commitIndex = 9;
@@ -78,7 +78,7 @@ it("is ready with some entries under way, as a busy node always has, and not whe
   expect(readiness.state).toEqual({ ready: false, reason: "applying entry 7 of 2000" });
 });
 
-it("asks again when it stood still: its leader may have gone far ahead, and it may have noticed nothing", () => {
+it("the readiness check requests a new read index after a process stall", () => {
   lead(2);
   questions[0]?.();
   tick(1_000);
@@ -89,7 +89,7 @@ it("asks again when it stood still: its leader may have gone far ahead, and it m
   expect(readiness.state.ready).toBe(true);
 });
 
-it("asks a leader that was out of reach with the next tick, not at once: the question would be lost, and asked again", () => {
+it("the readiness check retries an unreachable leader on the next tick, not immediately", () => {
   lead(2);
   questions[0]?.();
   readiness.leaderUnreachable();

@@ -3,7 +3,7 @@ import type { RaftStatus } from "../raft/index.js";
 import type { Part } from "./part.js";
 import type { Fresh } from "./requests/reads.js";
 
-/** Whether a node can serve; if not, why, for people. */
+/** Whether a node can serve, with a human-readable reason if it cannot. */
 export interface ReadinessState {
   readonly ready: boolean;
   readonly reason: string;
@@ -36,7 +36,7 @@ export class Readiness implements Part {
     this.#parts = parts;
   }
 
-  /** Another leader, another term, or none. */
+  /** Called when the leader or term changes, or the leader is lost. */
   leaderChanged(): void {
     this.leaderUnreachable();
     this.#ask();
@@ -51,7 +51,10 @@ export class Readiness implements Part {
     this.#asked = undefined;
   }
 
-  /** Asks unless a request is pending. After a stall, this node counts as behind and asks anew. */
+  /**
+   * Requests a read index unless a request is pending. After a stall, the node counts as behind and sends a
+   * new one.
+   */
   tick(nowMs: number): void {
     const stalled = nowMs - this.#tickedAtMs > this.#parts.stallMs;
     this.#tickedAtMs = nowMs;

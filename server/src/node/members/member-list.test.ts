@@ -70,7 +70,7 @@ function introduce(
   machine.apply(machine.appliedIndex + 1, 1, [command]);
 }
 
-it("begins with the first members, and follows what was applied", () => {
+it("the member list starts with the initial members, and follows applied configurations", () => {
   const known = memberList();
   expect(known.applied).toMatchObject({ index: 0, configuration: { members: [voter(1), voter(2)] } });
   expect(memberList({ ...identity, founders: [] }).applied.configuration.members).toEqual([]);
@@ -83,7 +83,7 @@ it("begins with the first members, and follows what was applied", () => {
   ]);
 });
 
-it("knows who was removed from who is not a member yet", () => {
+it("distinguishes a removed member from one that has not been added yet", () => {
   const known = memberList();
   expect(known.isRemoved(2)).toBe(false);
   configure(voter(1), voter(2));
@@ -92,26 +92,26 @@ it("knows who was removed from who is not a member yet", () => {
   expect([known.isRemoved(1), known.isRemoved(2), known.isRemoved(3)]).toEqual([false, true, false]);
 });
 
-it("knows that a first member was removed which never told anything of itself", () => {
+it("detects the removal of an initial member that never published its record", () => {
   const known = memberList();
   expect(known.isRemoved(2)).toBe(false);
   configure(voter(1));
   expect([known.isRemoved(1), known.isRemoved(2), known.isRemoved(3)]).toEqual([false, true, false]);
 });
 
-it("knows a member by its own notes as well as by the log, and takes neither for the other", () => {
+it("checks a member's incarnation against the local record and the log independently", () => {
   const known = memberList();
   known.acquaint(2, "bb");
   expect(known.otherIncarnationOf(2, "bb")).toBeUndefined();
   expect(known.otherIncarnationOf(2, "cc")).toBe("bb");
-  // Let in by somebody who did not know better.
+  // Admitted by a node that did not know the earlier incarnation.
   introduce(2, "cc");
   expect(known.otherIncarnationOf(2, "cc")).toBe("bb");
   expect(known.otherIncarnationOf(2, "bb")).toBe("cc");
   expect(known.acquaint(2, "cc")).toBe("bb");
 });
 
-it("heeds the newest life of a member for ever", () => {
+it("permanently remembers the newest start lineage of a member", () => {
   const [first, twin, next] = [
     { number: 4, nonce: "aa", before: [] },
     { number: 4, nonce: "bb", before: [] },
@@ -126,12 +126,12 @@ it("heeds the newest life of a member for ever", () => {
   expect(memberList().meet(2, { number: 5, nonce: "dd", before: [] })).toEqual(next);
 });
 
-/** Callers of whom nobody else ever heard, each in a life of its own. */
+/** Records calls from unknown peers, each with its own start lineage. */
 function crowd(known: MemberList, from: number, count: number): void {
   for (let id = from; id < from + count; id++) known.meet(id, { number: 1, nonce: "ff", before: [] });
 }
 
-it("heeds one life of a caller that may be a member by an entry that this node lacks, also once it has started again", () => {
+it("enforces the start lineage of a peer that is not yet known as a member, also after a restart", () => {
   expect(memberList().meet(7, { number: 4, nonce: "aa", before: [] })).toBeUndefined();
   notes = new KnownPeers(join(dir, "peers.json"));
   expect(memberList().meet(7, { number: 4, nonce: "bb", before: [] })).toMatchObject({
@@ -140,7 +140,7 @@ it("heeds one life of a caller that may be a member by an entry that this node l
   });
 });
 
-it("remembers callers a while when it has noted as many as it may, and notes them when they are members", () => {
+it("keeps unknown peers in memory once the disk limit is reached, and persists them when they become members", () => {
   const known = memberList();
   crowd(known, 1_000, 64);
   const life = { number: 4, nonce: "aa", before: [] };
@@ -148,17 +148,17 @@ it("remembers callers a while when it has noted as many as it may, and notes the
   expect(known.meet(7, { number: 4, nonce: "bb", before: [] })).toEqual(life);
   expect(notes.lifeOf(7)).toBeUndefined();
   configure(voter(1), voter(2), voter(7));
-  // Its connection may last until this node starts again, and it does not call anew before.
+  // The peer's connection may last until this node restarts, so there may be no second handshake.
   known.noteNewMembers();
   expect(notes.lifeOf(7)).toBe("4-aa");
   expect(known.meet(7, life)).toBeUndefined();
-  // Anybody may call: of so many strangers, the least recent are forgotten.
+  // Any host can connect, so the least recent unknown peers are evicted.
   crowd(known, 100, 100);
   expect(known.meet(100, { number: 1, nonce: "cc", before: [] })).toBeUndefined();
   expect(known.meet(199, { number: 1, nonce: "cc", before: [] })).toMatchObject({ nonce: "ff" });
 });
 
-it("notes who calls while it joins, when it cannot know who the members are, within a bound", () => {
+it("a joining node records a bounded number of peers before it knows the members", () => {
   const joining = memberList({ ...identity, memberId: 9, founders: [] });
   expect(joining.meet(2, { number: 4, nonce: "aa", before: [] })).toBeUndefined();
   notes = new KnownPeers(join(dir, "peers.json"));
@@ -168,11 +168,11 @@ it("notes who calls while it joins, when it cannot know who the members are, wit
   expect(notes.lifeCount).toBe(64);
 });
 
-it("heeds one life of a member that was noted, though its log does not say yet who the members are", () => {
+it("enforces a recorded start lineage before any configuration is applied", () => {
   configure(voter(1), voter(2), voter(7));
   expect(memberList().meet(7, { number: 4, nonce: "aa", before: [] })).toBeUndefined();
   crowd(memberList(), 1_000, 64);
-  // It starts again, and has applied nothing so far.
+  // The node restarts, and has applied nothing yet.
   machine = new StateMachine({ change: () => undefined });
   notes = new KnownPeers(join(dir, "peers.json"));
   const next = { number: 5, nonce: "bb", before: ["aa"] };
@@ -182,7 +182,7 @@ it("heeds one life of a member that was noted, though its log does not say yet w
   expect(notes.lifeOf(7)).toBe("5-bb");
 });
 
-it("forgets the lives of members that were removed", () => {
+it("drops the start lineages of removed members", () => {
   const known = memberList();
   known.meet(2, { number: 1, nonce: "aa", before: [] });
   configure(voter(1), voter(3));
@@ -190,7 +190,7 @@ it("forgets the lives of members that were removed", () => {
   expect([notes.lifeOf(2), notes.lifeOf(3)]).toEqual([undefined, "1-bb"]);
 });
 
-it("knows a member's data directory from the log, or from when the cluster formed", () => {
+it("looks up a member's incarnation in the log or in the bootstrap records", () => {
   const known = memberList();
   expect(known.acquaint(2, "bb")).toBe("bb");
   expect(known.acquaint(2, "cc")).toBe("bb");
@@ -199,24 +199,24 @@ it("knows a member's data directory from the log, or from when the cluster forme
   expect(known.incarnationOf(4)).toBeUndefined();
 });
 
-it("dials first members where it was told to, and others where the configuration says", () => {
+it("dials initial members at the addresses in the options, and later members at those in the configuration", () => {
   const book = [
     ["n2", "proxy:2"],
     ["n3", "proxy:3"],
   ] as const;
   const addresses = (known: MemberList): string[] =>
     known.peersOf({ members: [voter(1), voter(2), voter(3)] }).map(({ address }) => address);
-  // Its third member is a later one under the name of a first one that was removed.
+  // The third member was added later, under the name of a removed initial member.
   expect(addresses(memberList(identity, book))).toEqual(["proxy:2", "h:3"]);
   expect(addresses(memberList({ ...identity, founders: [] }, book))).toEqual(["proxy:2", "proxy:3"]);
 });
 
-it("dials a member that was moved where the log says, whatever it was told of it at its start", () => {
+it("a replicated address change overrides the address in the node's options", () => {
   const book = [
     ["n1", "old:1"],
     ["n2", "old:2"],
   ] as const;
-  // Where the first leader had another list, so that the log's address differs from the node's own before any
+  // The first leader had a different member list, so the log's address differs from this node's before any
   // change.
   const founded = [voter(1), { ...voter(2), address: "leaders:2" }];
   const moved = founded.map(
@@ -237,7 +237,7 @@ it("dials a member that was moved where the log says, whatever it was told of it
   }
 });
 
-it("looks for a member also where it was: before the change is committed, and when it is, since it may not have moved yet", () => {
+it("also dials a member's previous address, before and after the address change is committed", () => {
   const known = memberList();
   const moved = [
     voter(1),
@@ -252,7 +252,7 @@ it("looks for a member also where it was: before the change is committed, and wh
   ]);
 });
 
-it("knows a member that joined and lacks a format", () => {
+it("reports a joined member that does not support a format", () => {
   const known = memberList();
   introduce(1, "aa", 2);
   expect(known.lacking(2)).toBeUndefined();
@@ -261,11 +261,11 @@ it("knows a member that joined and lacks a format", () => {
   expect(known.lacking(2)?.name).toBe("n2");
 });
 
-it("waits for a first member that takes part to tell, itself among them, but not for one that cannot", () => {
+it("waits for the format of every participating initial member, including itself, unless it is unreachable", () => {
   const known = memberList();
   expect(known.lacking(1)?.name).toBe("n1");
   introduce(1, "aa", 1);
-  // Whoever takes part has made itself known to all the others before.
+  // A participating member has already registered with all the others.
   expect(known.lacking(1)).toBeUndefined();
   known.acquaint(2, "bb");
   expect(known.lacking(1)?.name).toBe("n2");
@@ -274,9 +274,9 @@ it("waits for a first member that takes part to tell, itself among them, but not
   expect(known.lacking(1)).toBeUndefined();
 });
 
-it("waits for every first member where it is none itself: nobody made himself known to it", () => {
+it("a node that joined later waits for the format of every initial member", () => {
   const known = memberList({ ...identity, memberId: 3, founders: [] });
-  // Nobody waits for a learner that never came.
+  // A learner that never started is ignored.
   configure(voter(1), voter(2), voter(3), { ...voter(4), role: "learner" });
   introduce(1, "aa", 1);
   introduce(3, "cc", 1);
@@ -286,11 +286,11 @@ it("waits for every first member where it is none itself: nobody made himself kn
   expect(known.lacking(1)).toBeUndefined();
 });
 
-it("does not know what a voter understands that joined and has not told", () => {
+it("assumes no format support for a joined voter that has not announced its format", () => {
   const known = memberList();
   introduce(1, "aa", 1);
   configure(voter(1), voter(2), { ...voter(3), role: "learner" });
-  // What a node is given that joins; it may run any version.
+  // The initial record of a joining node, which may run any version.
   introduce(3, "cc", 0);
   expect(known.lacking(1)).toBeUndefined();
   configure(voter(1), voter(2), voter(3));
@@ -299,23 +299,23 @@ it("does not know what a voter understands that joined and has not told", () => 
   expect(known.lacking(1)).toBeUndefined();
 });
 
-it("takes back no format that the state is in for a learner that came too late for it", () => {
+it("a learner too old for the state's format does not lower the cluster's format", () => {
   const known = memberList();
   const placement = { zone: "", leaderPriority: 50, seeksVote: false };
   configure(voter(1), voter(2), { ...voter(3), role: "learner" });
   introduce(1, "aa", 10);
   introduce(2, "bb", 10);
   introduce(3, "cc", 5);
-  // Nothing shows yet that the others ever spoke to each other in a newer format.
+  // The state does not show yet that a newer format was ever used.
   expect([known.understands(10), known.lacking(10)?.name]).toEqual([false, "n3"]);
   introduce(1, "aa", 10, placement);
   expect([known.understands(10), known.lacking(10)?.name]).toEqual([true, undefined]);
-  // It knows the state's format, so the others speak as it understands.
+  // The learner supports the state's format, so the cluster uses the learner's format.
   introduce(3, "cc", 9);
   expect([known.understands(10), known.lacking(10)?.name]).toEqual([false, "n3"]);
 });
 
-it("does not wait for a learner that has not come yet, when all others understand a format", () => {
+it("a learner that has not started does not block a format that all other members support", () => {
   const known = memberList();
   configure(voter(1), voter(2), { ...voter(3), role: "learner" });
   introduce(1, "aa", 5);
@@ -326,13 +326,13 @@ it("does not wait for a learner that has not come yet, when all others understan
   expect(known.understands(5)).toBe(false);
 });
 
-it("knows a learner of an older version than every voter", () => {
+it("detects a learner whose version is older than every voter's", () => {
   const known = memberList();
   configure(voter(1), voter(2), { ...voter(3), role: "learner" });
-  // Before anybody said anything, nothing is in the log that an older version would not understand.
+  // Until a member announces a format, an older version can read everything in the log.
   expect(known.isOlderThanVoters(3)).toBe(false);
   introduce(1, "aa", 3);
-  // Of a voter that has told nothing yet nothing follows.
+  // A voter that has not announced its format is ignored.
   expect(known.isOlderThanVoters(3)).toBe(true);
   introduce(2, "bb", 2);
   expect(known.isOlderThanVoters(3)).toBe(true);
@@ -346,7 +346,7 @@ it("keeps a recorded feature level, whatever members announce and whichever are 
   const known = memberList();
   configure(voter(1), voter(2), { ...voter(3), role: "learner" });
   introduce(2, "bb", 14);
-  // The learner's record overtakes that of the level.
+  // The learner's record is applied before the feature level's.
   introduce(3, "cc", 13);
   introduce(1, "aa", 14, undefined, 14);
   introduce(1, "aa", 14);

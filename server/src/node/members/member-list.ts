@@ -16,8 +16,8 @@ import type { StateKeeper } from "../state/state-keeper.js";
 import { formatInUse } from "./format-in-use.js";
 
 /**
- * While fewer lives than this are on disk, those of unknown callers are stored there, too; after that, up to
- * as many are kept in memory. More than any cluster adds at once.
+ * The start lineages of unknown peers are persisted while fewer than this many are on disk. After that, up to
+ * as many are kept in memory. It exceeds the number of members that a cluster adds at once.
  */
 const STRANGERS_MAX = 64;
 
@@ -43,7 +43,7 @@ export class MemberList {
   readonly #founding: Configuration;
   readonly #addressBook: ReadonlyMap<string, string>;
   readonly #notes: KnownPeers;
-  /** The lives of callers that are not members as of the applied index, least recent first. */
+  /** The start lineages of peers that are not members as of the applied index, least recent first. */
   readonly #strangers = new Map<number, StartLineage>();
   #decodedFrom: Uint8Array | undefined;
   #decoded: ConfigurationAt;
@@ -83,12 +83,14 @@ export class MemberList {
   }
 
   /**
-   * A member that is not known to understand this format, although it could have said so; undefined when
-   * there is none. A first member without a record may never have started: before it takes part, it tells
-   * every other first member its incarnation. A node that joined later cannot know that, and waits for it.
-   * Three kinds of members are not waited for: the one that `cannotTell`, since nothing reaches it, learners
-   * that have not announced a format, which may be unreachable, and those too old for the state. A voter that
-   * joined was promoted because it had the log, so it will announce its format even if it has not yet.
+   * Returns a member that could have announced support for this format but has not; undefined if there is
+   * none.
+   *
+   * An initial member without a record is ignored if it never registered its incarnation here, because then
+   * it has not participated. A node that joined later cannot know that, and waits for it. Also ignored are
+   * the unreachable member `cannotTell`, learners that have not announced a format, and learners too old for
+   * the state. A voter that joined was promoted because it had the log, so it will announce its format
+   * eventually.
    */
   lacking(format: number, cannotTell?: number): Member | undefined {
     const { members } = this.applied.configuration;
@@ -203,10 +205,9 @@ export class MemberList {
   }
 
   /**
-   * Stores durably that a member has this life, or returns the newer one that takes precedence. A caller that
-   * is not known as a member may be one that this node has not heard of yet, and an old copy of it must not
-   * be accepted after a restart either. But anybody may call, so beyond a limit these lives are only kept in
-   * memory for a while.
+   * Durably records a member's start lineage, or returns the newer one that takes precedence. An unknown peer
+   * may be a member that this node has not learned of yet, so a stale copy of it must be rejected after a
+   * restart too. But any host can connect, so beyond a limit these lineages are only cached in memory.
    */
   meet(id: number, life: StartLineage): StartLineage | undefined {
     const text = lifeText(life);
@@ -227,8 +228,8 @@ export class MemberList {
   }
 
   /**
-   * Another configuration was applied: durably stores the lives of new members that called before they were
-   * known.
+   * Called after a configuration is applied. Persists the start lineages of new members that connected before
+   * they were known.
    */
   noteNewMembers(): void {
     for (const [id, life] of [...this.#strangers]) {
@@ -261,7 +262,7 @@ export class MemberList {
     );
   }
 
-  /** The member's name or, if unknown, its id, for people. */
+  /** The member's name for messages, or its id if the name is unknown. */
   nameOf(id: number): string {
     if (id === 0) return "none";
     return this.knownName(id) ?? idText(id);

@@ -40,7 +40,7 @@ class FakeNode {
 
 const about = { memberId: 1, name: "n1", clientEndpoint: "c:1", format: 3, incarnation: "aa" };
 
-it("tells the cluster until it knows, and again when there is something new", () => {
+it("publishes the member record until it is applied, and again when it changes", () => {
   const node = new FakeNode();
   const publisher = node.publisher();
   publisher.tick(0);
@@ -56,7 +56,7 @@ it("tells the cluster until it knows, and again when there is something new", ()
   expect(node.proposed).toHaveLength(1);
 });
 
-it("tries again after a while when it came to nothing, and at once under another leader", () => {
+it("retries a failed member record after a delay, or immediately after a leader change", () => {
   const node = new FakeNode();
   const publisher = node.publisher();
   publisher.tick(0);
@@ -68,13 +68,13 @@ it("tries again after a while when it came to nothing, and at once under another
   expect(node.proposed).toHaveLength(1);
 });
 
-it("tells its placement once every member understands that, and does not take it back for one that does not", () => {
+it("publishes the placement once every member supports it, and keeps it when an older member joins", () => {
   const node = new FakeNode();
   node.understood = 8;
   const east = { zone: "east", leaderPriority: 70, seeksVote: false };
   const publisher = node.publisher(east);
   let nowMs = 0;
-  /** What is told in the next moments, which is then applied. */
+  /** Returns the next published record, and applies it. */
   const told = (): unknown => {
     nowMs += 5_000;
     publisher.tick(nowMs);
@@ -93,14 +93,14 @@ it("tells its placement once every member understands that, and does not take it
   expect(node.proposed).toMatchObject([{ body: { placement: undefined } }]);
 });
 
-it("says nothing while it does not know where it is dialled", () => {
+it("publishes no member record while the node's peer address is unknown", () => {
   const node = new FakeNode();
   node.peerAddress = "";
   node.publisher().tick(0);
   expect(node.proposed).toEqual([]);
 });
 
-it("learns that its member is another data directory", () => {
+it("detects that the cluster has bound the member to another data directory", () => {
   const node = new FakeNode();
   node.apply({ kind: "member", ...about, incarnation: "bb", peerAddress: "h:1", format: 1 });
   const publisher = node.publisher();

@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
 import { SteadyMembers } from "./steady-members.js";
 
-it("counts from when a member was first seen so, without a break", () => {
+it("measures how long a member has continuously met the condition", () => {
   const steady = new SteadyMembers();
   steady.look(1_000, [1, 2]);
   steady.look(2_000, [1]);
@@ -11,7 +11,7 @@ it("counts from when a member was first seen so, without a break", () => {
   expect([steady.find(2_000), steady.find(2_001)]).toEqual([1, undefined]);
 });
 
-it("knows nothing of a time in which nobody looked, however long", () => {
+it("does not count a long gap between observations towards a member's duration", () => {
   const steady = new SteadyMembers();
   steady.look(1_000, [1]);
   steady.look(3_600_000, [1]);

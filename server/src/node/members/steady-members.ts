@@ -4,12 +4,12 @@
  */
 const GAP_MS_MAX = 5_000;
 
-/** For how long members have been in some condition, without an observed break. */
+/** Tracks how long each member has continuously met a condition. */
 export class SteadyMembers {
   readonly #sinceMs = new Map<number, number>();
   #lookedAtMs = 0;
 
-  /** Takes all members that are in that condition now. To be called regularly; `nowMs` is monotonic. */
+  /** Records the members that meet the condition now. Call it regularly; `nowMs` is monotonic. */
   look(nowMs: number, ids: readonly number[]): void {
     if (nowMs - this.#lookedAtMs > GAP_MS_MAX) this.clear();
     this.#lookedAtMs = nowMs;
@@ -17,22 +17,22 @@ export class SteadyMembers {
     for (const id of ids) if (!this.#sinceMs.has(id)) this.#sinceMs.set(id, nowMs);
   }
 
-  /** Whether the member is in that condition, as of the last look. */
+  /** Whether the member met the condition at the last observation. */
   has(id: number): boolean {
     return this.#sinceMs.has(id);
   }
 
-  /** For how many milliseconds it has been; 0 when it is not. */
+  /** Milliseconds for which the member has met the condition; 0 if it does not. */
   forMs(id: number): number {
     return this.#lookedAtMs - (this.#sinceMs.get(id) ?? this.#lookedAtMs);
   }
 
-  /** A member that has been in it for at least that long; undefined when there is none. */
+  /** A member that has met the condition for `atLeastMs`; undefined if there is none. */
   find(atLeastMs: number): number | undefined {
     return [...this.#sinceMs.keys()].find((id) => this.forMs(id) >= atLeastMs);
   }
 
-  /** Starts all times over. */
+  /** Resets all durations. */
   clear(): void {
     this.#sinceMs.clear();
   }

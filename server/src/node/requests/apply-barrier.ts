@@ -3,28 +3,28 @@ import { overloaded, stopping } from "../failure.js";
 import type { Part } from "../part.js";
 import type { Fresh } from "./reads.js";
 
-/** Reads that are made in one turn after an entry: each may take as long as a small list. */
+/** Maximum queued reads to run per event-loop iteration. Each may take as long as a small list. */
 const READS_AT_ONCE = 64;
 
 /**
- * Reads that wait while an entry is applied in steps. The state machine shows no reader a part of an entry:
- * it would take all steps that are left at once, while the node stands still.
+ * Queues reads while an entry is applied in steps. The state machine never exposes a partly applied entry, so
+ * a direct read would run all remaining steps and block the node.
  */
 export class ApplyBarrier implements Part {
   #waiting: Fresh[] = [];
   #whole = true;
 
-  /** Whether the state is that after an entry, and every part of the node was told of it. */
+  /** Whether the last entry is fully applied and all parts of the node have been notified. */
   get isWhole(): boolean {
     return this.#whole;
   }
 
-  /** An entry is applied in part. */
+  /** Marks an entry as partly applied. */
   begin(): void {
     this.#whole = false;
   }
 
-  /** The entry is applied. Makes the reads that wait, in steps, before the next entry may begin. */
+  /** Called once the entry is applied. Runs the queued reads, in steps, before the next entry may begin. */
   *ending(): Generator<void, void> {
     this.#whole = true;
     while (this.#waiting.length > 0) {
@@ -33,7 +33,7 @@ export class ApplyBarrier implements Part {
     }
   }
 
-  /** Makes a read, now or at the end of the entry. */
+  /** Runs a read now, or once the current entry is applied. */
   add(read: Fresh): void {
     if (this.#whole) read();
     else if (this.#waiting.length < bounds.pendingReadsMax) this.#waiting.push(read);

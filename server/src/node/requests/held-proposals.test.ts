@@ -14,7 +14,7 @@ function leader() {
   };
 }
 
-it("a proposal waits for the backlog that it found, and not for later entries", () => {
+it("a forwarded proposal waits only for the backlog that existed when it arrived", () => {
   const { progress, held, proposed, add } = leader();
   add("a");
   progress.applicableIndex = 200;
@@ -28,7 +28,7 @@ it("a proposal waits for the backlog that it found, and not for later entries", 
   expect(proposed).toEqual(["a", "b", "c"]);
 });
 
-it("holds a bounded number of bytes, and nothing once the leadership is lost", () => {
+it("held proposals are limited in bytes, and released when leadership is lost", () => {
   const { progress, held, proposed, add } = leader();
   add("a", bounds.uncommittedBytesMax);
   add("b");

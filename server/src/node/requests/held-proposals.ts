@@ -39,7 +39,7 @@ export class HeldProposals {
     this.release();
   }
 
-  /** Proposes what need not wait any longer. Returns whether there was anything. */
+  /** Submits the proposals whose backlog is applied. Returns whether there were any. */
   release(): boolean {
     const before = this.#held.length;
     for (let [first] = this.#held; first !== undefined; [first] = this.#held) {

@@ -16,10 +16,7 @@ const CODES: readonly (readonly [Reason, Failure["code"]])[] = [
   ["transferring", "NO_QUORUM"],
 ];
 
-/**
- * Nodes 1, the leader, and 2, whose Raft refuses everything for `reason`; what one sends the other gets at
- * once.
- */
+/** Leader 1 and follower 2, with instant message delivery. Raft rejects every proposal with `reason`. */
 function refusing(reason: Reason) {
   const outcomes: (Result | Failure)[] = [];
   const nodes = [1, 2].map((self) => {
@@ -42,8 +39,8 @@ function refusing(reason: Reason) {
   return { nodes, outcomes };
 }
 
-describe("a mutation that the leader's log does not take", () => {
-  it.each(CODES)("for the reason %s fails with %s, at the leader and at a follower alike", (reason, code) => {
+describe("a proposal that Raft rejects", () => {
+  it.each(CODES)("a proposal rejected as %s fails with %s on both leader and follower", (reason, code) => {
     const { nodes, outcomes } = refusing(reason);
     for (const { put, proposals } of nodes) {
       put();
@@ -56,8 +53,8 @@ describe("a mutation that the leader's log does not take", () => {
   });
 });
 
-describe("a mutation asked of a leader that hands over", () => {
-  /** A node that leads and hands over, and what it sends to whom. */
+describe("a write during a leadership transfer", () => {
+  /** A leader that is transferring leadership, and the messages that it sends. */
   function handingOver() {
     const sent: number[] = [];
     const outcomes: (Result | Failure)[] = [];
@@ -70,7 +67,7 @@ describe("a mutation asked of a leader that hands over", () => {
     return { sent, outcomes, raft, route };
   }
 
-  it("waits until the next leader is known, and goes there", () => {
+  it("a write during a leadership transfer waits and is forwarded to the new leader", () => {
     const { sent, outcomes, raft, route } = handingOver();
     route.propose(10);
     Object.assign(raft, { leader: 0, isLed: false, isTransferring: false });
@@ -81,7 +78,7 @@ describe("a mutation asked of a leader that hands over", () => {
     expect([sent, outcomes]).toEqual([[2], []]);
   });
 
-  it("is refused when there is none for too long", () => {
+  it("a write during a leadership transfer is rejected if no new leader appears in time", () => {
     const { outcomes, raft, route } = handingOver();
     Object.assign(raft, { leader: 0, isLed: false, isTransferring: false });
     route.propose(10_000);

@@ -8,8 +8,8 @@ import { HeldProposals } from "./held-proposals.js";
 import type { Proposals } from "./proposals.js";
 
 /**
- * Milliseconds for which proposals at a leader that is handing over wait for the next one: many times as long
- * as a transfer takes, but short enough for an impatient caller.
+ * Milliseconds for which proposals wait for the new leader during a transfer: many times a transfer's
+ * duration, but short enough for callers with short timeouts.
  */
 const HAND_OVER_MS = 250;
 
@@ -55,7 +55,7 @@ export class ProposalRoute {
     const proposals = this.#proposals;
     if (this.#isHandingOver(nowMs) || !proposals.hasCollected) return;
     const batches = proposals.takeBatches(nowMs);
-    // Messages to a leader that does not hear this node are lost.
+    // Treat a leader that does not receive this node's messages as absent.
     const leader = raft.isLed ? raft.leader : 0;
     if (leader === this.#self) {
       for (const { id, bytes, ofLeases, traces } of batches) {
@@ -93,12 +93,12 @@ export class ProposalRoute {
     return nowMs - this.#handingOverSinceMs < HAND_OVER_MS;
   }
 
-  /** Proposes the batches of other nodes that waited for this one. Returns whether there were any. */
+  /** Proposes forwarded batches that waited for this node's backlog. Returns whether there were any. */
   resume(): boolean {
     return this.#held.release();
   }
 
-  /** Batches from another node, which takes this one for the leader. */
+  /** Handles batches forwarded by a node that considers this one the leader. */
   proposed(from: number, message: Pick<Propose, "batches" | "traces">): void {
     const bytes = message.batches.reduce((sum, { length }) => sum + length, 0);
     this.#held.add(bytes, () => this.#proposeFor(from, message));

@@ -9,7 +9,7 @@ const good: CommandBody = { kind: "revoke", lease: 1 };
 const bad: CommandBody = { kind: "revoke", lease: 2 ** 63 };
 
 describe("proposals", () => {
-  it("are refused while too many wait to be applied, and taken again when fewer do", () => {
+  it("proposals are rejected while too many are pending, and accepted again afterwards", () => {
     vi.spyOn(bounds, "pendingCommandsMax", "get").mockReturnValue(2);
     const proposals = new Proposals({ origin: 1n, firstBatchId: 1, patienceMs: 1_000 });
     const outcomes: (Result | Failure)[] = [];
@@ -26,7 +26,7 @@ describe("proposals", () => {
     expect(proposals.pending).toBe(1);
   });
 
-  it("about leases are taken however many wait, before the others and in a batch of their own", () => {
+  it("lease proposals bypass the pending limit and go first, in a separate batch", () => {
     vi.spyOn(bounds, "pendingCommandsMax", "get").mockReturnValue(1);
     const proposals = new Proposals({ origin: 1n, firstBatchId: 1, patienceMs: 1_000 });
     const outcomes: (Result | Failure)[] = [];
@@ -37,14 +37,14 @@ describe("proposals", () => {
     expect(proposals.hasCollected).toBe(false);
     proposals.collect(sessionless(good), (outcome) => outcomes.push(outcome), true);
     proposals.stop();
-    // What was not sent certainly did not happen.
+    // Unsent commands were certainly not applied.
     expect(outcomes.map((outcome) => "code" in outcome && outcome.code)).toEqual([
       ...["UNAVAILABLE", "OUTCOME_UNKNOWN", "OUTCOME_UNKNOWN"],
     ]);
     expect(proposals.pending).toBe(0);
   });
 
-  it("fail a batch that cannot be encoded, and no other", () => {
+  it("an encoding error fails only its own batch", () => {
     const proposals = new Proposals({ origin: 1n, firstBatchId: 1, patienceMs: 1_000 });
     const outcomes: (Result | Failure)[] = [];
     proposals.collect(sessionless(bad), (outcome) => outcomes.push(outcome));
@@ -57,7 +57,7 @@ describe("proposals", () => {
     expect(proposals.pending).toBe(1);
   });
 
-  it("are failed in parts when the leader changes, unless they are applied first", async () => {
+  it("after a leader change, pending proposals are failed in chunks unless they are applied first", async () => {
     const proposals = new Proposals({ origin: 1n, firstBatchId: 1, patienceMs: 1_000 });
     const outcomes: string[] = [];
     const commands = 3 * bounds.batchCommandsMax;
@@ -94,7 +94,7 @@ describe("after a change of leader", () => {
     return { proposals, plain, ofSession };
   }
 
-  it("by a hand-over, a write gets its result, unless its session can retry it", () => {
+  it("after a leadership transfer, a pending write gets its result unless its session can retry it", () => {
     const { proposals, plain, ofSession } = interrupted(true);
     proposals.leaderChanged();
     const batch = { origin: 1n, batchId: 1, commands: [] };
@@ -106,13 +106,13 @@ describe("after a change of leader", () => {
     ]);
   });
 
-  it("by a hand-over, a write fails once the successor's first entry is applied without it", () => {
+  it("after a leadership transfer, a pending write fails once the successor's first entry is applied without it", () => {
     const { proposals, plain } = interrupted(true);
     proposals.applied({ batch: undefined, results: [] });
     expect(plain.mock.calls).toEqual([[leaderLost]]);
   });
 
-  it("by an election, a write fails immediately", () => {
+  it("after an election, a pending write fails immediately", () => {
     expect(interrupted(false).plain.mock.calls).toEqual([[leaderLost]]);
   });
 });

@@ -13,7 +13,7 @@ import type { AppliedEntry, Part } from "../part.js";
 import type { OperationTrace } from "../traces/operation-trace.js";
 import { type WeighedCommand, weight } from "./command-weight.js";
 
-/** A batch that has ended and whose callers are being answered. Times are monotonic milliseconds. */
+/** A finished batch whose results are being delivered. Times are monotonic milliseconds. */
 export interface SettledBatch {
   /** When it was proposed. */
   readonly proposedMs: number;
@@ -191,7 +191,7 @@ export class Proposals implements Part {
     }
   }
 
-  /** The batch whose callers are being answered right now; undefined at any other time. */
+  /** The batch whose results are being delivered; undefined at any other time. */
   get settling(): SettledBatch | undefined {
     return this.#settledBatch;
   }
@@ -246,7 +246,7 @@ export class Proposals implements Part {
   /** An answer that is so late may have been lost: the outcome of the batch is unknown. */
   tick(nowMs: number): void {
     for (const [id, { sentAtMs }] of this.#waiting) {
-      // In the order in which they were sent.
+      // Batches are ordered by send time, so the rest have not timed out either.
       if (nowMs - sentAtMs < this.#patienceMs) return;
       this.fail(id, leaderLost);
     }
@@ -258,8 +258,8 @@ export class Proposals implements Part {
   }
 
   /**
-   * Fails all batches under way: some in each turn of the event loop, unless they are applied before it is
-   * theirs.
+   * Fails all pending batches, a limited number per event-loop iteration. A batch that is applied meanwhile
+   * gets its results.
    */
   #failAll(failure: Failure): void {
     this.#failSome([...this.#waiting.keys()].values(), failure);
@@ -319,7 +319,7 @@ interface WaitingBatch {
   readonly traces: readonly OperationTrace[] | undefined;
 }
 
-/** A command outside any session, for a user or for nobody. */
+/** A command outside any session, with or without a user. */
 export function sessionless(body: CommandBody, fence?: Fence, user?: string): Command {
   return { sessionId: 0, sequence: 0, lowestPending: 0, user, fence, body };
 }

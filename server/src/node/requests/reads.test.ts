@@ -3,7 +3,7 @@ import { bounds } from "../../bounds.js";
 import type { Failure } from "../failure.js";
 import { Reads } from "./reads.js";
 
-/** Reads, and a Raft that notes the contexts in which it is asked for an index. */
+/** Creates `Reads` with a fake Raft that records the context of each read index request. */
 function asking(): { reads: Reads; contexts: number[]; begin: () => number } {
   const contexts: number[] = [];
   const raft = { isDetached: false, isLed: true, readIndex: (context: number) => contexts.push(context) };
@@ -31,7 +31,7 @@ test("a read is served once its index is applied, not before", () => {
   expect(outcomes).toEqual(["fresh"]);
 });
 
-test("an answer that takes longer than until the next attempt serves the read, once", () => {
+test("a read index response that arrives after a retry serves the read exactly once", () => {
   const { reads, contexts } = asking();
   const outcomes = collect(reads);
   reads.request(0);
@@ -45,7 +45,7 @@ test("an answer that takes longer than until the next attempt serves the read, o
   expect(outcomes).toEqual(["fresh"]);
 });
 
-test("an answer to earlier reads does not serve those that began later", () => {
+test("the read index of earlier reads does not serve later reads", () => {
   const { reads, begin } = asking();
   const earlier = collect(reads);
   const context = begin();
@@ -55,7 +55,7 @@ test("an answer to earlier reads does not serve those that began later", () => {
   expect([earlier, later]).toEqual([["fresh"], []]);
 });
 
-test("a refusal counts only if the last attempt got it", () => {
+test("a rejected read index fails the read only if it belongs to the latest attempt", () => {
   const { reads, contexts } = asking();
   const outcomes = collect(reads);
   reads.request(0);
@@ -67,7 +67,7 @@ test("a refusal counts only if the last attempt got it", () => {
   expect(outcomes).toMatchObject([{ code: "NO_QUORUM" }]);
 });
 
-test("a new leader is asked at once what the one before has not answered", () => {
+test("pending read index requests are resent immediately to a new leader", () => {
   const { reads, contexts, begin } = asking();
   const outcomes = collect(reads);
   begin();
@@ -77,7 +77,7 @@ test("a new leader is asked at once what the one before has not answered", () =>
   expect(outcomes).toEqual(["fresh"]);
 });
 
-test("a read that is never confirmed, or confirmed and never applied, fails for want of a quorum", () => {
+test("a read fails with NO_QUORUM if its index is never confirmed or never applied", () => {
   const { reads, begin } = asking();
   const unconfirmed = collect(reads);
   begin();
@@ -94,7 +94,7 @@ test("a refused read index fails its reads", () => {
   expect(outcomes).toMatchObject([{ code: "NO_QUORUM" }]);
 });
 
-test("a read that a keepalive waits for is never one too many", () => {
+test("a keepalive's read is exempt from the limit on pending reads", () => {
   vi.spyOn(bounds, "pendingReadsMax", "get").mockReturnValue(1);
   const { reads, begin } = asking();
   collect(reads);
@@ -106,7 +106,7 @@ test("a read that a keepalive waits for is never one too many", () => {
   vi.restoreAllMocks();
 });
 
-test("reads are refused while too many wait, and taken again when some are served", () => {
+test("reads are rejected while too many are pending, and accepted again afterwards", () => {
   vi.spyOn(bounds, "pendingReadsMax", "get").mockReturnValue(2);
   const { reads, begin } = asking();
   const taken = [collect(reads), collect(reads)];
@@ -117,7 +117,7 @@ test("reads are refused while too many wait, and taken again when some are serve
   vi.restoreAllMocks();
 });
 
-test("very many reads are failed in parts when the leader is lost, and all at once when the node stops", async () => {
+test("many pending reads are failed in chunks when the leader is lost, and all at once when the node stops", async () => {
   const { reads, begin } = asking();
   const count = 3 * bounds.failedAtOnceMax;
   const failed = vi.fn();

@@ -11,12 +11,12 @@ export type Confirmed = (index: number) => void;
 
 interface ReadBatch {
   readonly callers: readonly Fresh[];
-  /** Those that have not been given the read index yet. */
+  /** Listeners that have not received the read index yet. */
   readonly listeners: Confirmed[];
   readonly startedAtMs: number;
   /** When the last attempt was made. */
   attemptedAtMs: number;
-  /** Those of all its attempts, the last one at the end. */
+  /** The contexts of all attempts, oldest first. */
   readonly contexts: number[];
 }
 
@@ -32,10 +32,10 @@ export interface ReadsParts {
 }
 
 /**
- * Linearizable reads: those of one turn of the event loop share one read index.
+ * Linearizable reads. The reads of one event-loop iteration share one read index.
  *
- * Invariant: an attempt's context is that of no other reads, so its answer was found out after they began.
- * The answer to any attempt serves them: where the way to the leader is long, each comes only after the next
+ * Invariant: each attempt has a unique context, so its read index was determined after the reads began. The
+ * response to any attempt serves them, because with high latency each response may arrive only after the next
  * attempt.
  */
 export class Reads implements Part {
@@ -75,7 +75,10 @@ export class Reads implements Part {
     else this.requestUrgent(nowMs);
   }
 
-  /** The same for only the reads that have a `Confirmed`: the timeout of the others does not start yet. */
+  /**
+   * Like `request`, but only for reads with a `Confirmed` callback. The timeout of the others does not start
+   * yet.
+   */
   requestUrgent(nowMs: number): void {
     if (this.#urgent.length > 0) this.#request([], nowMs);
   }
@@ -107,7 +110,7 @@ export class Reads implements Part {
     for (const { context, index } of states) {
       const batch = this.#attempts.get(context);
       if (batch === undefined) continue;
-      // Whoever refused an earlier attempt may lead no more, and the last one may reach another leader.
+      // Ignore the rejection of an earlier attempt: the latest attempt may reach a different leader.
       if (index === undefined && context !== batch.contexts.at(-1)) continue;
       this.#forget(batch);
       if (index === undefined) this.#finish(batch.callers, noQuorum);

@@ -19,7 +19,7 @@ export interface RevisionWaitsParts {
 export class RevisionWaits implements Part {
   readonly #state: RevisionWaitsParts["state"];
   #waits: Wait[] = [];
-  /** No wait is for a lower revision. */
+  /** A lower bound on the awaited revisions. */
   #lowest = Number.POSITIVE_INFINITY;
 
   constructor({ state }: RevisionWaitsParts) {

@@ -7,7 +7,7 @@ import type { StateKeeper } from "../state/state-keeper.js";
 
 /** A copy of the state in its own file, made to be sent. */
 export class SnapshotCopy {
-  /** How it is described to its receivers. */
+  /** The metadata that is sent to receivers. */
   readonly snapshot: Snapshot;
   /** Index of the last log entry in it. */
   readonly index: number;

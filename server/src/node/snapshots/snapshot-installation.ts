@@ -25,7 +25,7 @@ export interface SnapshotInstallationParts {
   readonly logger: Logger;
 }
 
-/** A snapshot that Raft wants. */
+/** A received snapshot that Raft has accepted. */
 interface Offered {
   /** Replaces the state with the one in the received file. */
   readonly replaceState: () => void;

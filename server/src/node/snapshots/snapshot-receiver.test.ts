@@ -35,7 +35,7 @@ interface Sent {
 
 const snapshot: Sent = { term: 2, index: 10, content: "abcdef" };
 
-/** The piece of a snapshot between two offsets; the question where to go on when there is none. */
+/** The snapshot piece between two offsets. An empty piece queries the resume offset. */
 function piece({ term, index, content }: Sent, from = 0, to = from): SendSnapshotRequest {
   const data = Buffer.from(content.slice(from, to));
   return create(SendSnapshotRequestSchema, {
@@ -74,7 +74,7 @@ test("a snapshot is installed once, when its last piece is there and the whole i
   expect(existsSync(receiver.file)).toBe(false);
 });
 
-test("a transfer that broke goes on where it stood, in whatever term", async () => {
+test("an interrupted snapshot transfer resumes at its offset, even in another term", async () => {
   await receive(piece(snapshot));
   await receive(piece(snapshot, 0, 2));
   const later = { ...snapshot, term: 5 };
@@ -83,14 +83,14 @@ test("a transfer that broke goes on where it stood, in whatever term", async () 
   expect(installed).toEqual([{ snapshot: { term: 5, lastIndex: 10, lastTerm: 1 }, content: "abcdef" }]);
 });
 
-test("a piece whose leader's term is over still counts, and is not taken for one of the present leader", async () => {
+test("a snapshot piece from an earlier term is accepted, but not attributed to the current leader", async () => {
   await receive(piece({ ...snapshot, term: 5 }));
   await receive(piece({ ...snapshot, term: 5 }, 0, 2));
   expect(await receive(piece(snapshot, 2, 6))).toEqual({ nextOffset: 6, installed: true });
   expect(installed[0]?.snapshot.term).toBe(2);
 });
 
-test("a damaged piece is refused, and is taken when it comes again intact", async () => {
+test("a corrupt snapshot piece is rejected, and accepted when resent intact", async () => {
   await receive(piece(snapshot));
   await receive(piece(snapshot, 0, 2));
   const damaged = piece(snapshot, 2, 6);
@@ -110,7 +110,7 @@ test("a snapshot of a later term than its sender's is refused, and what was rece
   expect(await receive(piece(snapshot))).toEqual({ nextOffset: 2, installed: false });
 });
 
-test("a snapshot that does not match its checksum is refused, and begins anew", async () => {
+test("a snapshot with a wrong checksum is rejected, and its transfer restarts", async () => {
   const announced = piece(snapshot).snapshot;
   const wrong = piece({ ...snapshot, content: "abcxyz" }, 0, 6);
   if (announced !== undefined) wrong.snapshot = announced;
@@ -120,7 +120,7 @@ test("a snapshot that does not match its checksum is refused, and begins anew", 
   expect(await receive(piece(snapshot))).toEqual({ nextOffset: 0, installed: false });
 });
 
-test("a piece that is out of order, too long or of no transfer leaves what was received as it is", async () => {
+test("an out-of-order, oversized or unknown snapshot piece leaves the received data unchanged", async () => {
   await expect(receive(piece(snapshot, 0, 3))).rejects.toThrow("not in progress");
   await receive(piece(snapshot));
   await receive(piece(snapshot, 0, 3));
@@ -155,7 +155,7 @@ test("a new leader's snapshot replaces its predecessor's, even if it covers less
   expect(contents()).toEqual(["other"]);
 });
 
-test("a snapshot that holds nothing new is answered as installed, and what was received of it is removed", async () => {
+test("an obsolete snapshot is acknowledged as installed, and its partial file is removed", async () => {
   await receive(piece(snapshot));
   await receive(piece(snapshot, 0, 3));
   committed = 10;
@@ -164,7 +164,7 @@ test("a snapshot that holds nothing new is answered as installed, and what was r
   expect(existsSync(receiver.file)).toBe(false);
 });
 
-test("a whole snapshot that cannot be installed now is kept, and is installed when it is asked for again", async () => {
+test("a complete snapshot that cannot be installed yet is kept and installed on retry", async () => {
   willing = false;
   await receive(piece(snapshot));
   expect(await receive(piece(snapshot, 0, 6))).toEqual({ nextOffset: 6, installed: false });
@@ -184,7 +184,7 @@ test("a transfer that begins while another one ends does not touch the file that
   expect(contents()).toEqual(["abcdef"]);
 });
 
-test("a receiver that was restarted begins anew, whatever its file holds", async () => {
+test("a restarted receiver ignores its partial snapshot file and starts over", async () => {
   await receive(piece(snapshot));
   await receive(piece(snapshot, 0, 4));
   writeFileSync(receiver.file, "left behind, and longer than the snapshot");

@@ -46,11 +46,11 @@ interface Announced {
 
 interface Transfer {
   readonly announced: Announced;
-  /** The newest term of a call for it. */
+  /** The newest term among the requests of this transfer. */
   term: number;
   /** Bytes written to the file and added to `hash`. */
   offset: number;
-  /** How many of them are durable. */
+  /** How many of the written bytes are durable. */
   synced: number;
   readonly hash: Hash;
   verified: boolean;

@@ -18,7 +18,7 @@ import { type SnapshotLimits, type SnapshotLink, SnapshotSender } from "./snapsh
 const logger = pino({ level: "silent" });
 const { sendSnapshot } = grpcServiceDefinition(PeerService);
 const LEADER = 1;
-/** Small pieces, so that there are many; the kept times are for the tests that move the clock. */
+/** Small pieces, so that there are many. The retention times are for the tests that advance the clock. */
 const limits: SnapshotLimits = {
   snapshotChunkBytesMax: 16_384,
   snapshotPieceTimeoutMs: 10_000,
@@ -27,13 +27,13 @@ const limits: SnapshotLimits = {
   snapshotCatchUpMs: 60_000,
 };
 
-/** A follower that takes snapshots on a port of its own, and refuses or does not answer when told so. */
+/** A follower that receives snapshots on its own port. Tests can make it reject or ignore requests. */
 class Follower {
   readonly link: SnapshotLink;
   readonly receiver: SnapshotReceiver;
   /** The calls that came in: the offset of each piece, or "ask". */
   readonly calls: (number | "ask")[] = [];
-  /** Decides what happens to a call; without an answer it is taken. */
+  /** Injects a fault into a request. By default the request is accepted. */
   disturb: (piece: SendSnapshotRequest) => Promise<SnapshotProgress> | undefined = () => undefined;
   committed = 0;
   readonly #server: Server;
@@ -116,7 +116,7 @@ afterEach(async () => {
   rmSync(dir, { recursive: true, force: true });
 });
 
-/** Applies so many entries, each with a value of some kilobytes. */
+/** Applies `entries` entries, each with a value of a few kilobytes. */
 function write(entries: number, term = 1): void {
   for (let i = 0; i < entries; i++) {
     const index = state.machine.appliedIndex + 1;
@@ -135,7 +135,7 @@ async function follower(id: number): Promise<Follower> {
 
 const refuse = (): Promise<SnapshotProgress> => Promise.reject(new Error("the link is broken"));
 
-test("a follower gets the state in pieces, and the copy is gone afterwards while the log is held for a while", async () => {
+test("sends a snapshot in pieces, then deletes the copy and retains the log for a while", async () => {
   const behind = await follower(2);
   expect(await sender.send(behind.link, 3)).toBe(40);
   expect(behind.committed).toBe(40);
@@ -146,7 +146,7 @@ test("a follower gets the state in pieces, and the copy is gone afterwards while
   expect(sender.heldIndex).toBe(Number.POSITIVE_INFINITY);
 });
 
-test("a transfer that broke goes on with the same copy where the follower stands", async () => {
+test("an interrupted transfer resumes with the same copy at the follower's offset", async () => {
   const behind = await follower(2);
   behind.disturb = ({ offset }) => (offset >= 65_536n ? refuse() : undefined);
   await expect(sender.send(behind.link, 3)).rejects.toThrow("the link is broken");
@@ -154,12 +154,12 @@ test("a transfer that broke goes on with the same copy where the follower stands
   write(5);
   behind.disturb = () => undefined;
   behind.calls.length = 0;
-  // The leader was elected again meanwhile: that is no reason to begin anew.
+  // The leader was re-elected meanwhile, which must not restart the transfer.
   expect(await sender.send(behind.link, 4)).toBe(40);
   expect(behind.calls.slice(0, 3)).toEqual(["ask", 65_536, 81_920]);
 });
 
-test("a lost answer costs nothing but time", async () => {
+test("a snapshot transfer resumes after a lost response", async () => {
   const behind = await follower(2);
   let lost = false;
   behind.disturb = (piece) => {
@@ -175,7 +175,7 @@ test("a lost answer costs nothing but time", async () => {
   expect(behind.calls.slice(0, 2)).toEqual(["ask", 49_152]);
 });
 
-test("followers are served in turn, and one that does not answer gives way to the next", async () => {
+test("snapshots are sent to one follower at a time, and an unresponsive one yields to the next", async () => {
   sender = new SnapshotSender({
     state,
     file: outgoing,
@@ -204,16 +204,16 @@ test("a follower that is being sent a snapshot is not sent a second one", async 
   expect(behind.calls.filter((call) => call === "ask")).toEqual(["ask"]);
 });
 
-test("a state of a later term than the one it was wanted in is not sent, and is when it is wanted in that term", async () => {
+test("a snapshot with entries from a later term is sent only when it is requested in that term", async () => {
   const behind = await follower(2);
-  // This node led in term 3, was asked, and learned of term 4 as a follower before the copy was made.
+  // The snapshot was requested in term 3, and this node became a follower in term 4 before the copy was made.
   write(1, 4);
   await expect(sender.send(behind.link, 3)).rejects.toThrow("snapshot cancelled: requested in term 3");
   expect(behind.calls).toEqual([]);
   expect(await sender.send(behind.link, 4)).toBe(41);
 });
 
-test("the copy of a broken transfer is given up when nobody has asked for it for long", async () => {
+test("the snapshot copy of an interrupted transfer is deleted after an idle timeout", async () => {
   const behind = await follower(2);
   behind.disturb = ({ offset }) => (offset > 0n ? refuse() : undefined);
   await expect(sender.send(behind.link, 3)).rejects.toThrow();
@@ -224,7 +224,7 @@ test("the copy of a broken transfer is given up when nobody has asked for it for
   expect(sender.heldIndex).toBe(Number.POSITIVE_INFINITY);
 });
 
-test("a copy that the log no longer reaches back to is replaced by a newer one", async () => {
+test("a snapshot copy older than the start of the log is replaced", async () => {
   const behind = await follower(2);
   behind.disturb = ({ offset }) => (offset >= 32_768n ? refuse() : undefined);
   await expect(sender.send(behind.link, 3)).rejects.toThrow();
@@ -238,7 +238,7 @@ test("a copy that the log no longer reaches back to is replaced by a newer one",
   expect(behind.committed).toBe(45);
 });
 
-test("a copy that arrives whole and is damaged all the same is made anew", async () => {
+test("a snapshot copy that the follower finds corrupt is recreated", async () => {
   const behind = await follower(2);
   let takes = 0;
   const damaged = { committedIndex: () => 0, install: async () => Promise.reject(new Error("no state")) };

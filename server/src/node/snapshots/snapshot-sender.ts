@@ -21,7 +21,7 @@ import { SnapshotCopy } from "./snapshot-copy.js";
 const { sendSnapshot } = grpcServiceDefinition(PeerService);
 const GIB = 2 ** 30;
 const NOTHING = new Uint8Array(0);
-/** If it recurs, the follower never catches up; so it names the options that help. */
+/** If this recurs the follower never catches up, so the message names the options that help. */
 const OVERTAKEN =
   "the log entries that follow the snapshot were discarded: writes during the transfer exceeded --log-bytes-kept or --log-entries-kept";
 
@@ -125,7 +125,7 @@ export class SnapshotSender {
     return ended;
   }
 
-  /** Drops what is no longer needed. */
+  /** Releases the snapshot copy and the log hold once they are no longer needed. */
   tick(nowMs: number): void {
     if (nowMs >= this.#delivered.untilMs) this.#delivered = { index: Number.POSITIVE_INFINITY, untilMs: 0 };
     if (this.#jobs.length === 0 && (nowMs >= this.#keptUntilMs || this.#usesReserve)) this.#dropCopy();
@@ -255,7 +255,7 @@ export class SnapshotSender {
     throw new Error("the peer received the snapshot but did not install it");
   }
 
-  /** Sends a piece, or without data the question where to resume. Fails when there is no answer in time. */
+  /** Sends a piece, or an empty request that queries the resume offset. Fails on timeout. */
   #call(
     { link, term, encode }: Job,
     copy: SnapshotCopy,

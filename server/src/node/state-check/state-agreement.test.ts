@@ -4,7 +4,10 @@ import { put, TestMachine } from "../../state-machine/machine.test-support.js";
 import type { StateDivergence } from "../state-divergence.js";
 import { type AgreementMessage, StateAgreement } from "./state-agreement.js";
 
-/** Nodes with machines of their own, that talk at once; a node that stops is cut off, and its error kept. */
+/**
+ * Nodes with separate state machines and instant message delivery. A node that stops is disconnected, and its
+ * error is recorded.
+ */
 class Nodes {
   readonly stopped = new Map<number, StateDivergence>();
   readonly machines = new Map<number, TestMachine>();
@@ -34,7 +37,8 @@ class Nodes {
   }
 
   /**
-   * Every node that is up applies the same entry; `corrupt` first changes something behind the log's back.
+   * Applies the same entry on every running node. The nodes in `corrupt` first get a change that is not in
+   * the log.
    */
   apply(corrupt: readonly number[] = [], lagging: readonly number[] = []): void {
     for (const [id, t] of this.machines) {
@@ -79,8 +83,8 @@ class Nodes {
   }
 }
 
-describe("states that differ", () => {
-  it("stop nobody while they are the same", () => {
+describe("state divergence", () => {
+  it("no node stops while all state hashes match", () => {
     const nodes = new Nodes(3);
     for (let n = 0; n < 50; n += 1) {
       nodes.apply();
@@ -89,7 +93,7 @@ describe("states that differ", () => {
     expect(nodes.stopped.size).toBe(0);
   });
 
-  it("stop the follower that is alone, for certain, and say where and what", () => {
+  it("a follower that diverges from the majority stops as certainly corrupt, and reports the mismatch", () => {
     const nodes = new Nodes(3);
     nodes.apply();
     nodes.apply([2]);
@@ -104,7 +108,7 @@ describe("states that differ", () => {
     expect(error?.message).toContain("empty --data-dir");
   });
 
-  it("stop the leader when it is the one that is alone", () => {
+  it("a leader that diverges from the majority stops", () => {
     const nodes = new Nodes(5);
     nodes.apply([1]);
     nodes.pass(200);
@@ -116,14 +120,14 @@ describe("states that differ", () => {
     expect(nodes.stopped.size).toBe(1);
   });
 
-  it("stop a learner, whose state does not count", () => {
+  it("a diverged learner stops, and its hash does not count towards the majority", () => {
     const nodes = new Nodes(4, 3);
     nodes.apply([4]);
     nodes.pass(200);
     expect([...nodes.stopped.keys()]).toEqual([4]);
   });
 
-  it("stop those that differ from the leader when no majority can decide, but not for certain", () => {
+  it("without a majority hash, nodes that differ from the leader stop but are not marked corrupt", () => {
     const nodes = new Nodes(3);
     nodes.down.add(3);
     nodes.apply([2]);
@@ -135,7 +139,7 @@ describe("states that differ", () => {
     expect(nodes.stopped.get(2)?.message).toContain("it is not yet known which one is correct");
   });
 
-  it("are found at a follower that applies the entry later", () => {
+  it("detects divergence on a follower that applies the entry later", () => {
     const nodes = new Nodes(3);
     nodes.apply([], [3]);
     nodes.pass(200);
@@ -143,7 +147,7 @@ describe("states that differ", () => {
     expect([...nodes.stopped.keys()]).toEqual([3]);
   });
 
-  it("are found after a snapshot that brought no entries", () => {
+  it("detects divergence after a snapshot with no following entries", () => {
     const nodes = new Nodes(3);
     const lagging = nodes.agreements.get(3);
     for (let n = 0; n < 5; n += 1) nodes.apply([], [3]);
@@ -153,14 +157,14 @@ describe("states that differ", () => {
     expect([...nodes.stopped.keys()]).toEqual([3]);
   });
 
-  it("are remembered within bounds, whatever does not answer", () => {
+  it("pending hash comparisons stay bounded when nodes do not respond", () => {
     const nodes = new Nodes(3);
     const silent = nodes.agreements.get(3);
     for (let n = 0; n < bounds.stateSamplesKept * 3; n += 1) {
       nodes.apply([], [3]);
       nodes.pass(100);
     }
-    // Of the samples that it waits for, the oldest were dropped: it differs at one of those, unseen.
+    // The oldest pending samples were dropped, so a divergence at one of them goes undetected.
     const asked: number[] = [];
     const counting = new StateAgreement({
       self: 3,
@@ -178,7 +182,7 @@ describe("states that differ", () => {
     expect(silent).toBeDefined();
   });
 
-  it("are no reason to heed a node that does not lead", () => {
+  it("ignores state comparison messages from a node that is not the leader", () => {
     const nodes = new Nodes(3);
     nodes.apply();
     const verdict = { kind: "verdict", index: 1, hash: "other", majority: true } as const;

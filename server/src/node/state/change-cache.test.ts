@@ -20,7 +20,7 @@ function isHit(cache: ChangeCache, seq: number): boolean {
   return hit;
 }
 
-it("holds the latest changes, and no more than its bytes allow", () => {
+it("the change cache keeps the latest changes within its byte limit", () => {
   for (let later = 0; later < 30; later += 1) {
     const cache = new ChangeCache(100_000);
     for (let seq = 0; seq <= later; seq += 1) isHit(cache, seq);

@@ -6,7 +6,7 @@ interface Position {
   readonly term: number;
 }
 
-/** A log of entries of term 1 up to `last`, behind `start`. */
+/** A log with entries of term 1, after `start` and up to `last`. */
 function logOf(start: Position, last: number, announced: Position | undefined) {
   const resets: Position[] = [];
   const log: AlignedLog = {
@@ -21,21 +21,21 @@ function logOf(start: Position, last: number, announced: Position | undefined) {
 
 const stateAt = (appliedIndex: number, appliedTerm: number) => ({ appliedIndex, appliedTerm });
 
-describe("the log and the state at a start", () => {
-  it("fit when the log holds the entry that the state stands at", () => {
+describe("aligning log and state at startup", () => {
+  it("accepts a log that contains the state's last applied entry", () => {
     const { log, resets } = logOf({ index: 2, term: 1 }, 9, undefined);
     alignLog(log, stateAt(5, 1));
     alignLog(log, stateAt(2, 1));
     expect(resets).toEqual([]);
   });
 
-  it("are made to fit after a crash between the installation of a snapshot and the reset of the log", () => {
+  it("repairs the log after a crash between snapshot installation and log reset", () => {
     const { log, resets } = logOf({ index: 0, term: 0 }, 9, { index: 20, term: 3 });
     alignLog(log, stateAt(20, 3));
     expect(resets).toEqual([{ index: 20, term: 3 }]);
   });
 
-  it("do not fit when the log begins after the state, or ends before it and no snapshot was announced", () => {
+  it("rejects a log that starts after the state, or ends before it without an announced snapshot", () => {
     expect(() => alignLog(logOf({ index: 7, term: 1 }, 9, undefined).log, stateAt(5, 1))).toThrow(
       "begins after 7",
     );

@@ -29,10 +29,7 @@ function apply(machine: StateMachine, index: number): void {
   machine.apply(index, 1, [command]);
 }
 
-/**
- * The data of a node that was killed: its log is cut as far as may be, and its state was written again and
- * again.
- */
+/** The data of a killed node, with the log trimmed as far as allowed and the state flushed many times. */
 async function killedNode(): Promise<{ readonly path: string; readonly hash: StateMachine["hash"] }> {
   const live = join(folder, "live");
   const directory = openDataDirectory(live);
@@ -54,8 +51,8 @@ async function killedNode(): Promise<{ readonly path: string; readonly hash: Sta
     apply(machine, index);
     if (index % 10 === 5) store.write(machine.takeDelta());
     if (index % 20 === 15) store.sync();
-    // Up to the durable state, as maintenance does at most: the newest of it is in both files of the
-    // database.
+    // Trim up to the durable state, the most that maintenance does. The newest state is spread over both
+    // database files.
     if (index === 58) log.cutTo(55);
   }
   const path = join(folder, "killed");
@@ -90,7 +87,7 @@ function start(path: string): StateMachine {
   }
 }
 
-it("whatever bit turns in the write-ahead log of the state, a node refuses to start or has everything", async () => {
+it("after any bit flip in the state's write-ahead log, a node either refuses to start or has all its data", async () => {
   const { path, hash } = await killedNode();
   const wal = readFileSync(join(path, "state.db-wal"));
   const frames = Math.floor((wal.length - WAL_HEADER_BYTES) / (FRAME_HEADER_BYTES + PAGE_BYTES));

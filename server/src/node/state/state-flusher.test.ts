@@ -58,23 +58,26 @@ it.each([
   ["changes", put("/a"), 4],
   ["leases", { kind: "grant", ttlMs: 60_000, lease: 0, session: false }, 4],
   ["bytes", put("/b", "v".repeat(10_000)), 1],
-] as const)("is behind while too many %s wait for a write to end", async (_, body, count) => {
-  vi.spyOn(bounds, "unwrittenChangesMax", "get").mockReturnValue(4);
-  vi.spyOn(bounds, "unwrittenBytesMax", "get").mockReturnValue(10_000);
-  const { flusher, apply, endWrite, onIdle } = slowFlusher();
-  flusher.requestSync();
-  apply();
-  for (let at = 0; at < count; at += 1) {
+] as const)(
+  "the flusher reports a backlog while too many %s wait for a running write",
+  async (_, body, count) => {
+    vi.spyOn(bounds, "unwrittenChangesMax", "get").mockReturnValue(4);
+    vi.spyOn(bounds, "unwrittenBytesMax", "get").mockReturnValue(10_000);
+    const { flusher, apply, endWrite, onIdle } = slowFlusher();
+    flusher.requestSync();
+    apply();
+    for (let at = 0; at < count; at += 1) {
+      expect(flusher.isBehind).toBe(false);
+      apply(body);
+    }
+    expect(flusher.isBehind).toBe(true);
+    await endWrite();
     expect(flusher.isBehind).toBe(false);
-    apply(body);
-  }
-  expect(flusher.isBehind).toBe(true);
-  await endWrite();
-  expect(flusher.isBehind).toBe(false);
-  expect(onIdle).toHaveBeenCalledOnce();
-});
+    expect(onIdle).toHaveBeenCalledOnce();
+  },
+);
 
-it("writes many bytes early, and keeps them in memory until the write has ended", async () => {
+it("flushes a large delta early, and keeps it in memory until the write completes", async () => {
   const { machine, flusher, apply, endWrite } = slowFlusher();
   apply(put("/large", new Uint8Array(bounds.flushBytesMax)));
   apply();
@@ -85,16 +88,19 @@ it("writes many bytes early, and keeps them in memory until the write has ended"
   expect(flusher.durableIndex).toBe(0);
 });
 
-it.each(["sync", "maintain"] as const)("reports a failure to %s, and writes nothing more", async (call) => {
-  const { store, flusher, apply, endWrite, onFailure } = slowFlusher();
-  const error = new Error("I/O error");
-  vi.spyOn(store, call).mockRejectedValueOnce(error);
-  for (let round = 0; round < 2; round += 1) {
-    flusher.requestSync();
-    apply();
-    await endWrite();
-  }
-  flusher.stop();
-  expect(onFailure.mock.calls).toEqual([[error]]);
-  expect(store.meta()?.appliedIndex).toBe(1);
-});
+it.each(["sync", "maintain"] as const)(
+  "the flusher reports a failure to %s, and stops writing",
+  async (call) => {
+    const { store, flusher, apply, endWrite, onFailure } = slowFlusher();
+    const error = new Error("I/O error");
+    vi.spyOn(store, call).mockRejectedValueOnce(error);
+    for (let round = 0; round < 2; round += 1) {
+      flusher.requestSync();
+      apply();
+      await endWrite();
+    }
+    flusher.stop();
+    expect(onFailure.mock.calls).toEqual([[error]]);
+    expect(store.meta()?.appliedIndex).toBe(1);
+  },
+);

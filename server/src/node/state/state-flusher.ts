@@ -100,7 +100,8 @@ export class StateFlusher {
   }
 
   /**
-   * Hands over all that is left. If writing it fails, or an entry is partly applied, the log still has it.
+   * Passes the remaining changes to the storage. If the write fails, or an entry is partly applied, the log
+   * still has them.
    */
   stop(): void {
     if (this.#isStopped) return;

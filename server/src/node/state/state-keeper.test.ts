@@ -32,7 +32,7 @@ afterEach(async () => {
   rmSync(dir, { recursive: true, force: true });
 });
 
-it("gives other work its turns while it checks a large state", async () => {
+it("yields to the event loop while verifying a large state", async () => {
   const changes = 3 * bounds.snapshotVerifiedChangesMax + 1;
   const commands = Array.from({ length: changes }, (_, at) => ({
     sessionId: 0,
@@ -82,7 +82,7 @@ function largeEntry(): Command[] {
   }));
 }
 
-it("copies only what is written whole, while a large write is under way", async () => {
+it("a state copy made during a large write contains only complete writes", async () => {
   state.machine.apply(1, 1, largeEntry());
   beginFlush(state);
   const { hash } = state.machine;
@@ -90,7 +90,7 @@ it("copies only what is written whole, while a large write is under way", async 
   expect((await state.verify(directory.incomingFile)).machine).toMatchObject({ appliedIndex: 1, hash });
 });
 
-it("is copied though entries come so fast that each write takes several steps", async () => {
+it("a state copy completes under continuous multi-step writes", async () => {
   vi.spyOn(bounds, "stateStepRowsMax", "get").mockReturnValue(8);
   vi.spyOn(bounds, "flushChangesMax", "get").mockReturnValue(8);
   vi.spyOn(bounds, "unwrittenChangesMax", "get").mockReturnValue(64);
@@ -109,7 +109,7 @@ it("is copied though entries come so fast that each write takes several steps", 
   expect((await state.verify(directory.incomingFile)).meta.appliedIndex).toBeGreaterThanOrEqual(1);
 });
 
-it("has everything after a stop in the middle of a large write", async () => {
+it("loses no state when stopped during a large write", async () => {
   state.machine.apply(1, 1, largeEntry());
   beginFlush(state);
   state.machine.apply(2, 1, largeEntry().slice(0, 1));
@@ -119,7 +119,7 @@ it("has everything after a stop in the middle of a large write", async () => {
   expect([state.machine.appliedIndex, state.machine.hash]).toEqual([2, hash]);
 });
 
-it("leaves an entry that is applied in part to the log when the node stops", async () => {
+it("does not flush a partly applied entry when the node stops", async () => {
   state.machine.apply(1, 1, largeEntry().slice(0, 1));
   beginFlush(state);
   const { hash } = state.machine;
@@ -130,7 +130,7 @@ it("leaves an entry that is applied in part to the log when the node stops", asy
   expect([state.machine.appliedIndex, state.machine.hash]).toEqual([1, hash]);
 });
 
-it("drops its state before it builds a received one that does not fit beside it", async () => {
+it("drops the current state before loading a snapshot if both do not fit in memory", async () => {
   const command = { sessionId: 0, sequence: 0, lowestPending: 0, fence: undefined, body: put("key", "v") };
   state.machine.apply(1, 1, [command]);
   state.machine.apply(2, 1, [command]);

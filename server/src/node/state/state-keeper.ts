@@ -35,7 +35,7 @@ export interface ReceivedState {
   readonly machine: StateMachine | undefined;
 }
 
-/** What keeping the state needs. */
+/** Dependencies of {@link StateKeeper}. */
 export interface StateKeeperParts {
   readonly directory: DataDirectory;
   readonly storage: Pick<NodeStorage, "openState" | "upgradeState">;
@@ -47,7 +47,7 @@ export interface StateKeeperParts {
   readonly onDamage: (error: unknown) => void;
   /** Called when a write has ended, so that more can be applied. */
   readonly onIdle?: () => void;
-  /** Gets messages about long work at the start. */
+  /** Receives progress messages about slow startup work. */
   readonly report?: (message: string) => void;
 }
 

@@ -4,8 +4,8 @@ import type { FollowerStatus, Raft } from "../../../raft/index.js";
 export type PriorityOf = (id: number) => number;
 
 /**
- * The voter that should lead next, among those that respond and are fit: one that has caught up before one
- * that has not, then by priority, then by how complete its log is.
+ * Picks the next leader among the responsive, eligible voters. It prefers a voter that has caught up, then
+ * the highest priority, then the longest log.
  */
 export function heirOf(
   raft: Pick<Raft, "followers">,

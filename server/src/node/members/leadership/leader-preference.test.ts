@@ -8,7 +8,7 @@ const SELF = 1;
 const FIT_MS = bounds.steadyMs;
 const TICK_MS = 1_000;
 
-/** A leader of priority 50, and what of its followers is not as usual. */
+/** A fake leader with priority 50. Tests override the status of its followers. */
 class Leader {
   leadsUpToDate = true;
   accepts = true;
@@ -46,7 +46,7 @@ class Leader {
     return { accepted: true } as const;
   }
 
-  /** Time goes on to this moment, tick by tick. */
+  /** Ticks until the time `ms`. */
   until(ms: number): readonly number[] {
     for (; this.#nowMs <= ms; this.#nowMs += TICK_MS) this.preference.tick(this.#nowMs);
     return this.transfers;
@@ -58,23 +58,26 @@ beforeEach(() => {
   leader = new Leader({ 2: 80, 3: 90, 4: 50, 5: 0 });
 });
 
-describe("a leader", () => {
-  it("hands over to the voter of the highest priority once that has been fit for a while", () => {
+describe("leader priority", () => {
+  it("transfers leadership to the highest-priority voter once it has been healthy for a while", () => {
     expect(leader.until(FIT_MS - TICK_MS)).toEqual([]);
     expect(leader.until(FIT_MS)).toEqual([3]);
     expect(leader.preference.transfers).toBe(1);
   });
 
-  it("stays where nobody has a higher priority than its own", () => {
+  it("keeps leadership if no voter has a higher priority", () => {
     expect(new Leader({ 2: 50, 3: 0 }).until(9 * FIT_MS)).toEqual([]);
   });
 
-  it.each(["low", "behind", "learners"] as const)("passes over those that are %s", (unfit) => {
-    leader[unfit].add(3);
-    expect(leader.until(FIT_MS)).toEqual([2]);
-  });
+  it.each(["low", "behind", "learners"] as const)(
+    "does not transfer leadership to higher-priority members that are %s",
+    (unfit) => {
+      leader[unfit].add(3);
+      expect(leader.until(FIT_MS)).toEqual([2]);
+    },
+  );
 
-  it("has a voter that was unfit for a moment, or fit in an earlier leadership, show it anew", () => {
+  it("restarts a preferred voter's waiting period after it was unhealthy or the leader changed", () => {
     leader.learners.add(2);
     leader.until(FIT_MS - 2 * TICK_MS);
     leader.behind.add(3);
@@ -86,7 +89,7 @@ describe("a leader", () => {
     expect(leader.until(3 * FIT_MS)).toEqual([3]);
   });
 
-  it("waits twice as long each time that it leads again soon, and not for ever", () => {
+  it("doubles the delay between priority transfers, up to a limit, when leadership returns quickly", () => {
     const handedOverMs: number[] = [];
     for (let ms = 0; ms <= 2 * bounds.preferenceRememberedMs; ms += TICK_MS) {
       if (leader.until(ms).length === handedOverMs.length) continue;
@@ -100,7 +103,7 @@ describe("a leader", () => {
     expect(handedOverMs.at(-1)).toBeGreaterThan(bounds.preferenceRememberedMs);
   });
 
-  it("does nothing while it is not up to date, or hands over already", () => {
+  it("starts no priority transfer while the leader is not up to date or is already transferring", () => {
     leader.leadsUpToDate = false;
     leader.until(FIT_MS);
     leader.leadsUpToDate = true;

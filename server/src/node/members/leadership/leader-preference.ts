@@ -6,12 +6,12 @@ import type { MemberList } from "../member-list.js";
 import { SteadyMembers } from "../steady-members.js";
 import { heirOf } from "./heir.js";
 
-/** What preferring a leader needs. */
+/** Dependencies of {@link LeaderPreference}. */
 export interface LeaderPreferenceParts {
   readonly self: number;
   readonly raft: Pick<Raft, "leadsUpToDate" | "followers" | "transferLeadership">;
   readonly memberList: Pick<MemberList, "priorityOf">;
-  /** Whether a follower has room, on disk and in memory. */
+  /** Whether a follower has enough free disk space and memory. */
   readonly hasRoom: (id: number) => boolean;
   readonly logger: Logger;
 }
@@ -40,7 +40,7 @@ export class LeaderPreference implements Part {
     this.#parts = parts;
   }
 
-  /** Another leadership: voters have to prove fit again. */
+  /** After a leader change, every voter's waiting period restarts. */
   leaderChanged(): void {
     this.#fit.clear();
   }

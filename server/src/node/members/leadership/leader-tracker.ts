@@ -21,7 +21,7 @@ export interface LeadershipNote {
   readonly leader: string;
   /** Why the previous leadership ended. */
   readonly cause: ElectionCause;
-  /** The same as a sentence. */
+  /** The cause as a human-readable sentence. */
   readonly reason: string;
 }
 
@@ -55,14 +55,14 @@ export class LeaderTracker implements Part {
   #seenTerm = 0;
   #seenLeader = 0;
   #seenDetached = false;
-  /** The last known leader, and how often it was a different one from before. */
+  /** The last known leader, and the number of leader changes. */
   #lastLeader = 0;
   #leaderChanges = 0;
   #seenEndpoint = "";
   #members: readonly string[] = [];
   #seenMembers = this.#members;
   #latest: readonly LeadershipNote[] = [];
-  /** When this node last had a leader that hears it, in monotonic milliseconds; 0 for never. */
+  /** When this node last had a leader that received its messages, in monotonic milliseconds; 0 for never. */
   #ledAtMs = 0;
 
   constructor({ self, raft, memberList, logger }: LeaderTrackerParts) {
@@ -72,7 +72,7 @@ export class LeaderTracker implements Part {
     this.#logger = logger;
   }
 
-  /** How often the leader was a different member from before, as far as this node saw. */
+  /** The number of leader changes that this node has observed. */
   get changes(): number {
     return this.#leaderChanges;
   }
@@ -100,8 +100,8 @@ export class LeaderTracker implements Part {
   }
 
   /**
-   * Checks Raft for changes. Calls `changed` when there is another leader or term, or this node became or
-   * ceased to be detached from the leader; and the listeners then, or when an endpoint changed.
+   * Checks Raft for changes. Calls `changed` when the leader or term changed, or this node detached from or
+   * reattached to the leader. Calls the listeners in the same cases, and when an endpoint changed.
    */
   notice(changed: () => void): void {
     const { term, leader, isDetached } = this.#raft;
@@ -130,7 +130,8 @@ export class LeaderTracker implements Part {
     const name = this.#memberList.nameOf(leader);
     const reason = reasons[electionCause];
     const facts = { term, leader: name, self: leader === this.#self };
-    // First: a node that cannot sync a new term does not respond, and so becomes unheard as well.
+    // Check the disk first: a node that cannot sync a new term does not respond, so it also loses contact
+    // with the leader.
     if (isDiskStalled) this.#logger.warn(facts, DISK_STALLED);
     else if (isUnheard) this.#logger.warn(facts, "this node's messages do not reach the leader");
     else if (isStalled) this.#logger.warn(facts, "the leader's log entries do not reach this node");

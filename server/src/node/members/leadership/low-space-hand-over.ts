@@ -5,13 +5,13 @@ import type { Part } from "../../part.js";
 import type { MemberList } from "../member-list.js";
 import { heirOf } from "./heir.js";
 
-/** What handing over for lack of space needs. */
+/** Dependencies of {@link LowSpaceHandOver}. */
 export interface LowSpaceHandOverParts {
   readonly raft: Pick<Raft, "configuration" | "leadsUpToDate" | "followers" | "transferLeadership">;
   readonly memberList: Pick<MemberList, "priorityOf">;
   /** This node's disk and memory. */
   readonly room: { readonly isLow: boolean };
-  /** Whether a follower has reported that it is not low. */
+  /** Whether a follower has reported enough free space. */
   readonly hasRoom: (id: number) => boolean;
   readonly logger: Logger;
 }
