@@ -1,14 +1,14 @@
 import { type DiskFaults, noFaults } from "./disk-faults.js";
 
-/** How long a working disk takes at most, in milliseconds. */
+/** Maximum latencies of a healthy disk, in milliseconds. */
 export interface DiskTimes {
-  /** For a sync. */
+  /** Maximum duration of a sync. */
   readonly syncMs: number;
-  /** For a copy of the state; 0 for two turns of the event loop. */
+  /** Maximum duration of a copy of the state; 0 for two event-loop iterations. */
   readonly copyMs: number;
 }
 
-/** A working disk. */
+/** The fault settings of a healthy disk: latency only. */
 export function usualDisk({ syncMs, copyMs }: DiskTimes): DiskFaults {
   return { ...noFaults, slow: 1, slowMsMax: syncMs, copyMsMax: copyMs };
 }

@@ -2,7 +2,7 @@ import { dirname } from "node:path";
 import { DiskFailure, type Durability } from "./disk-faults.js";
 import { Inode, type InodeLoss } from "./inode.js";
 
-/** A change of names; a rename is a single one, since file systems make it atomic. */
+/** A change to a directory's entries. A rename is a single operation, since file systems make it atomic. */
 interface NameOperation {
   readonly removed: string | undefined;
   readonly added: { readonly path: string; readonly inode: Inode } | undefined;
@@ -21,8 +21,8 @@ class Directory {
   }
 
   /**
-   * After a failed sync the names are left for the next one: file systems keep them in a journal, or stop
-   * altogether.
+   * After a failed sync, directory changes stay pending for the next sync: real file systems journal them, or
+   * stop altogether.
    */
   sync(durability: Durability): void {
     if (durability === "durable") this.#keep(this.#unsynced.length);

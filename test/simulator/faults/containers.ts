@@ -3,7 +3,10 @@ import { pickSome, type Scene, someLive } from "./scene.js";
 
 /** Maximum milliseconds until a container is recreated. */
 const DOWN_MAX_MS = 1_500;
-/** Milliseconds for which a member is down while its namesake runs: long enough for a replacement. */
+/**
+ * Milliseconds for which a member is down while an empty node uses its name: long enough for an automatic
+ * replacement.
+ */
 const NAMESAKE_MS = 6_000;
 
 const formed = new WeakSet<Scene>();
@@ -39,7 +42,7 @@ export function reuseAddresses(scene: Scene): boolean {
     names.move(host, ips[at + 1] ?? names.freeIp());
     const node = cluster.nodes.get(host);
     if (node !== undefined) cluster.killForAWhile(node, false, random.between(0, DOWN_MAX_MS));
-    // Only one twin ever loses its volume, so that they keep their majority.
+    // Only one node of the twin installation ever loses its volume, so that it keeps a majority.
     else cluster.strangers.restart(host, { losesVolume: host === twins[0] && random.chance(0.5) });
   }
   return true;

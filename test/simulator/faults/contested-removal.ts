@@ -50,7 +50,7 @@ export function contestedRemoval(scene: Scene): boolean {
   return false;
 }
 
-/** The voters in its newest configuration, as far as their nodes exist. */
+/** The existing nodes that are voters in this node's newest configuration. */
 function votersOf(scene: Scene, { view }: SimulatedNode): SimulatedNode[] {
   const { voters = [] } = view?.configuration() ?? {};
   return touchable(scene).filter(({ id }) => id !== undefined && voters.includes(id));

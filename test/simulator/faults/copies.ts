@@ -2,25 +2,24 @@ import type { SimulatedNode } from "../cluster/simulated-node.js";
 import { SimulatedDisk } from "../disk/simulated-disk.js";
 import { pickSome, type Scene, touchable } from "./scene.js";
 
-/** Milliseconds between checks whether every node has noted the new life of the original. */
+/** Milliseconds between checks that every node has recorded the restart of the original. */
 const LOOK_INTERVAL_MS = 50;
 /** Maximum number of checks before giving up. */
 const LOOKS_MAX = 100;
-/** Starts of a copy: a supervisor does not give up after the first failure. */
+/** Number of times a copy is started, since a supervisor retries after a failure. */
 const STARTS = 3;
 
 /** Clusters in which a copy is running or planned. */
 const withCopy = new WeakSet<Scene["cluster"]>();
 
 /**
- * Copies a node's directory while the node is stopped, and restarts the node. Once every other node has noted
- * its new life, the copy is started: next to the node, like a cloned machine, or in its place, like an old
- * backup restored after the disk was lost. What the copy knows of its votes is outdated, so nobody may accept
- * its messages.
+ * Copies a stopped node's directory, and restarts the node. Once every other node has recorded that restart,
+ * the copy is started: next to the node, like a cloned machine, or in its place, like an old backup restored
+ * after a disk loss. The copy's record of its votes is stale, so every node must reject its messages.
  *
- * If it started earlier, nobody could tell it from the original. There is only one copy at a time: with
- * outdated notes, a copy of one node would take a copy of another for the newest, and tell the real node that
- * it must stop.
+ * If it started earlier, it would be indistinguishable from the original. Only one copy runs at a time: with
+ * stale peer records, a copy of one node would accept a copy of another as the newest incarnation, and order
+ * the real node to stop.
  */
 export function copyDirectory(scene: Scene): boolean {
   const { cluster, random, options, later } = scene;
@@ -73,8 +72,9 @@ function bring(scene: Scene, node: SimulatedNode, disk: SimulatedDisk): void {
 }
 
 /**
- * Whether every node that a copy might call has accepted a message from a later life than the copied one. Its
- * file is not enough: when the sync of a note failed, it may contain one that the node does not know of.
+ * Whether every node that the copy might contact has accepted a message from a later incarnation than the
+ * copied one. Reading the node's file is not enough: after a failed sync, it may hold a record that the node
+ * is not using.
  */
 function isNoted({ cluster, lifeTaken }: Scene, { id, name }: SimulatedNode, copied: number): boolean {
   return [...cluster.nodes.values()].every(

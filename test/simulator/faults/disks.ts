@@ -10,8 +10,8 @@ type Trouble = Partial<DiskFaults>;
 const troubles = new WeakMap<SimulatedNode, Set<Trouble>>();
 
 /**
- * Adds these faults to the disk of one node for a while. Returns whether the fault counts from now on: faults
- * of single writes are counted when they occur.
+ * Temporarily adds these faults to one node's disk. Returns whether to count the fault now; per-write faults
+ * are counted when they occur.
  */
 export function failDisk(scene: Scene, trouble: Trouble): boolean {
   const node = pickSome(touchable(scene), scene.random);
@@ -64,8 +64,8 @@ export function mend(world: World, node: SimulatedNode, options: DiskTimes): voi
 }
 
 /**
- * A process that writes many times in one turn, as when it starts, accumulates all delays of a stall at once.
- * None of them should outlast the stall.
+ * Unblocks a process when a stall ends. A process that writes many times in one iteration, as at startup,
+ * accumulates the delays of all those writes, which would outlast the stall.
  */
 function answerWrites(world: World, { process }: SimulatedNode): void {
   if (process?.alive === true) world.unblock(process);
@@ -106,13 +106,16 @@ export function destroy(scene: Scene, ruin: (node: SimulatedNode) => void): bool
   if (node === undefined) return false;
   if (!administration.replaceLost(node)) return false;
   cluster.destroy(node, ruin);
-  // If it is restarted all the same, as an initial or a joining member, it must be told that it cannot run.
+  // If the node is restarted anyway, as an initial or a joining member, the cluster must reject it.
   if (random.chance(0.5)) node.joins = !node.joins;
   later(random.between(500, 3_000), "start without data", () => cluster.boot(node));
   return true;
 }
 
-/** Milliseconds between checks for a leader: two or three later, the log already names the members. */
+/**
+ * Milliseconds between checks for a leader. Short, because the log records the members two or three
+ * milliseconds after the election.
+ */
 const FORMED_LOOK_MS = 0.2;
 /** Maximum milliseconds until the node that lost its disk is restarted. */
 const BACK_MAX_MS = 200;
@@ -121,8 +124,8 @@ const REPLACED_MIN_MS = 1_000;
 const REPLACED_MAX_MS = 3_000;
 
 /**
- * An initial member that follows the first leader has voted, but the log does not mention it yet: it loses
- * its disk, and the node returns as one that joins.
+ * Wipes the disk of an initial member that has voted and follows the first leader, before the log records
+ * that member. The node restarts as a joining node.
  */
 export function loseDiskEarly(scene: Scene): void {
   const { cluster, random, administration, later, happened } = scene;
@@ -133,7 +136,7 @@ export function loseDiskEarly(scene: Scene): void {
   const node = random.pick(nodes.filter((each) => each !== cluster.leader));
   cluster.destroy(node, ({ disk }) => disk.wipe());
   node.joins = true;
-  // Not at once: a removed node would be refused for that reason.
+  // Delay the replacement, or the node would be rejected merely for having been removed.
   const replace = (): void => {
     if (!administration.replaceLost(node)) later(REPLACED_MAX_MS, "replace", replace);
   };

@@ -11,8 +11,8 @@ interface Leadership {
 }
 
 /**
- * Changes the leader every few seconds in an otherwise healthy cluster: a leader passes state to its
- * successor only through the log, and whatever is missing there shows in no other way.
+ * Changes the leader every few seconds in an otherwise healthy cluster. This exposes leader state that should
+ * reach the successor through the log, but does not.
  */
 export class LeadershipRotation {
   readonly #cluster: Pick<SimulatedCluster, "leader">;
@@ -33,7 +33,7 @@ export class LeadershipRotation {
     return this.#changes;
   }
 
-  /** To be called periodically. */
+  /** Requests a leadership transfer when one is due. Must be called periodically. */
   look(nowMs: number): void {
     const term = this.#cluster.leader?.view?.term;
     if (term === undefined) return;

@@ -59,7 +59,7 @@ export function partitionSome(scene: Scene): boolean {
 export function isolateLeader(scene: Scene): boolean {
   const { leader } = scene.cluster;
   if (leader === undefined) return false;
-  // With or without its clients: a stale leader is only dangerous while somebody talks to it.
+  // Sometimes leave the clients connected: a stale leader is only dangerous while it receives requests.
   const others = scene.random.chance(0.5) ? hostsOf(scene) : serversOf(scene);
   return blockFor(
     scene,
@@ -109,8 +109,8 @@ export function slowLink(scene: Scene): boolean {
 }
 
 /**
- * Slows down every link between servers for a while, each by a different amount: answers arrive when nobody
- * waits for them any more.
+ * Temporarily slows every link between servers by a different amount, so that responses arrive after their
+ * requests have timed out.
  */
 export function congestion(scene: Scene): boolean {
   const { random, network, options, later } = scene;

@@ -6,7 +6,7 @@ import type { Decay, LogFile, SimulatedDisk } from "../disk/simulated-disk.js";
 import type { Random } from "../world/random.js";
 import { pickSome, type Scene } from "./scene.js";
 
-/** Maximum milliseconds until the node is restarted on what is left. */
+/** Maximum milliseconds until the node restarts on its damaged log. */
 const DOWN_MAX_MS = 2_000;
 
 type FileDecay = Exclude<Decay, { readonly kind: "state" }>;
@@ -35,7 +35,7 @@ export function rotLog(scene: Scene): boolean {
   return true;
 }
 
-/** Any damage to files, except one that looks as if the last write had never reached the disk. */
+/** Picks random file damage, excluding damage that looks like a last write that never reached the disk. */
 function drawDecay(disk: SimulatedDisk, random: Random): FileDecay | undefined {
   const log = contentsOf(disk);
   const file = pickSome(disk.logFiles, random);

@@ -3,7 +3,9 @@ import { type Scene, touchable } from "./scene.js";
 
 /** Limits on the size of a write, in bytes: heartbeats are smaller, and a few log entries are larger. */
 const LIMITS = [200, 400];
-/** Milliseconds that the fault lasts in runs about it: longer than nodes may take to notice it. */
+/**
+ * Duration of the fault in runs that focus on it, in milliseconds: longer than the nodes' detection timeout.
+ */
 const LASTING_MIN_MS = 22_000;
 const LASTING_MAX_MS = 28_000;
 

@@ -34,8 +34,8 @@ export type { Administration, Victims } from "./scene.js";
 type Inject = (scene: Scene) => boolean;
 
 /**
- * Injects each kind of fault. Returns whether it has happened: one that is only prepared is counted when it
- * does.
+ * The injector for each kind of fault. Each returns whether the fault occurred immediately; a scheduled fault
+ * is counted when it occurs.
  */
 const injections: Readonly<Record<FaultKind, Inject>> = {
   kill: (scene) => killSome(scene, false),
@@ -128,8 +128,8 @@ export class Nemesis {
   }
 
   /**
-   * Until the next start there are no new faults, not even prepared ones, and current ones do not end by
-   * themselves: the caller heals everything.
+   * Stops injecting faults, including scheduled ones, until the next start. Active faults no longer end on
+   * their own, so the caller must heal them.
    */
   stop(): void {
     this.#stopped = true;

@@ -2,7 +2,7 @@ import type { Lane, Pair } from "../network/network.js";
 import { pickSome, type Scene, touchable } from "./scene.js";
 
 /**
- * Picks a dialer and the host it has dialed: usually a leader and a follower, where most depends on it,
+ * Picks the two ends of a connection: usually a leader and a follower, where a fault matters most, and
  * sometimes a client and a server.
  */
 function someDialed(scene: Scene): Pair | undefined {

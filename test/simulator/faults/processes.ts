@@ -11,7 +11,7 @@ export function killSome(scene: Scene, power: boolean): boolean {
   const { cluster, random, options, happened } = scene;
   const drawDownMs = (): number => 20 + random.exponential(random.pick([200, 1_500, 6_000]) * options.tempo);
   if (random.chance(0.15)) {
-    // At the same moment: no node can react to the death of another.
+    // Kill all nodes simultaneously, so that none can react to another's failure.
     const { live } = cluster;
     for (const node of live) cluster.killForAWhile(node, power, drawDownMs());
     return live.length > 0;
@@ -20,7 +20,7 @@ export function killSome(scene: Scene, power: boolean): boolean {
   const process = node?.process;
   if (node === undefined || process === undefined) return false;
   const downMs = drawDownMs();
-  // Between two events of the process, not at a given time of the world.
+  // Kill the process after a number of its own events, rather than at a fixed time.
   process.stepAlarm = {
     at: process.steps + random.integer(1, 30),
     run: () => {
@@ -31,7 +31,7 @@ export function killSome(scene: Scene, power: boolean): boolean {
   return false;
 }
 
-/** A planned restart: the node hands over its leadership, and answers all calls before it stops. */
+/** A graceful restart: the node transfers leadership, and completes all calls before it stops. */
 export function stopSome(scene: Scene): boolean {
   const { cluster, random, options } = scene;
   const node = someLive(scene);

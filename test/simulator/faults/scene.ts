@@ -19,9 +19,7 @@ export interface Victims {
   killClient(process: Process): void;
   /** The actions of an administrator, through the SDK. */
   readonly administration: Administration;
-  /**
-   * Number of the newest life of a member from which a node accepted a message, both given by id; 0 for none.
-   */
+  /** The newest incarnation of `member` from which `node` accepted a message; 0 for none. */
   lifeTaken(node: number, member: number): number;
 }
 
@@ -43,7 +41,7 @@ export interface Administration {
 export interface Scene extends Victims {
   /** Runs something after a delay, unless everything was healed by then. */
   later(delayMs: number, label: string, run: () => void): void;
-  /** A fault that was prepared earlier has happened. */
+  /** Counts a scheduled fault when it occurs. */
   happened(kind: FaultKind): void;
 }
 

@@ -3,22 +3,22 @@ import { HistoryBook } from "./history-book.js";
 
 const old = { name: "c1", era: 1, history: "aa" };
 
-describe("the judge of histories", () => {
-  it("takes a value of the client's own era and history alone", () => {
+describe("HistoryBook", () => {
+  it("accepts only values from the client's own era and history", () => {
     const book = new HistoryBook();
     expect(() => book.seen(old, book.valueOf(old, 7), "get")).not.toThrow();
     expect(() => book.seen(old, "2/aa/7", "get")).toThrow("HISTORY");
     expect(() => book.seen(old, "1/bb/7", "get")).toThrow("HISTORY");
   });
 
-  it("takes what a cache shows for one of the history that it names alone", () => {
+  it("accepts only cached values from the history that the cache reports", () => {
     const book = new HistoryBook();
     expect(() => book.kept(old, "aa", "1/aa/7")).not.toThrow();
     expect(() => book.kept(old, "bb", "2/bb/7")).not.toThrow();
     expect(() => book.kept(old, "bb", "1/aa/7")).toThrow("HISTORY");
   });
 
-  it("takes no answer to what was asked after the era, and any to what was asked before", () => {
+  it("accepts a response only if its request was sent before the era ended", () => {
     const book = new HistoryBook();
     expect(() => book.answered(old, 5, "get")).not.toThrow();
     book.ended(1, 10);
@@ -27,7 +27,7 @@ describe("the judge of histories", () => {
     expect(() => book.answered({ ...old, era: 2 }, 11, "get")).not.toThrow();
   });
 
-  it("takes news of a change after the era alone, and then nothing else in its place", () => {
+  it("accepts HISTORY_CHANGED only after the era has ended, and then no other error", () => {
     const book = new HistoryBook();
     expect(() => book.toldOfChange(old, "get")).toThrow("HISTORY");
     expect(() => book.endedBy(old, "SESSION_EXPIRED", "session")).not.toThrow();

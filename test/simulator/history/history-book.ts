@@ -1,11 +1,11 @@
 import { violated } from "../invariants/violation.js";
 
-/** A client, as far as these checks need to know it. */
+/** The properties of a client that these checks use. */
 export interface BoundClient {
   readonly name: string;
-  /** The era in which it was started. */
+  /** The era in which the client started. */
   readonly era: number;
-  /** The first history that it was told of; "" before that. */
+  /** The first history ID that the client received; "" until then. */
   readonly history: string;
 }
 
@@ -30,7 +30,7 @@ export class HistoryBook {
     return `${era}/${history}/${number}`;
   }
 
-  /** The client received a value, through `how`. */
+  /** Checks a value that the client received; `how` names the call. */
   seen(client: BoundClient, value: string, how: string): void {
     if (value.startsWith(`${client.era}/${client.history}/`)) return;
     violated("HISTORY", `client ${client.name} was given a value of another history by ${how}`, {
@@ -40,13 +40,13 @@ export class HistoryBook {
     });
   }
 
-  /** The client's cache shows a value, as one of the history that it says it is of. */
+  /** Checks that a cached value belongs to the history that the cache reports. */
   kept({ name }: BoundClient, history: string, value: string): void {
     if (value.split("/")[1] === history) return;
     violated("HISTORY", `a cache of client ${name} shows a value of another history`, { history, value });
   }
 
-  /** A call that the client made at `sentMs` was answered; `how` describes it. */
+  /** Checks a response to a call sent at `sentMs`; `how` names the call. */
   answered(client: BoundClient, sentMs: number, how: string): void {
     const endMs = this.#ends.get(client.era);
     if (endMs === undefined || sentMs < endMs) return;
@@ -58,7 +58,7 @@ export class HistoryBook {
     });
   }
 
-  /** The client was told that the history changed, through `how`. */
+  /** Checks a HISTORY_CHANGED error that the client received; `how` names the call. */
   toldOfChange(client: BoundClient, how: string): void {
     if (this.isOver(client.era)) return;
     violated("HISTORY", `client ${client.name} was told by ${how} of a change that did not happen`, {
@@ -68,8 +68,8 @@ export class HistoryBook {
   }
 
   /**
-   * Something that the client continued ended with this code, "" for none: after its era, only
-   * HISTORY_CHANGED is right.
+   * Checks the error code ("" for none) of a call or watch that the client resumed. After its era, only
+   * HISTORY_CHANGED is correct.
    */
   endedBy(client: BoundClient, code: string, how: string): void {
     if (!this.isOver(client.era) || code === "HISTORY_CHANGED") return;

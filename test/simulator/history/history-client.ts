@@ -3,7 +3,7 @@ import type { Random } from "../world/random.js";
 import { currentWorld } from "../world/world.js";
 import type { BoundClient, HistoryBook } from "./history-book.js";
 
-/** What a program saved of an earlier run, to continue from if the history is the same. */
+/** A position saved by an earlier client, from which to resume if the history is the same. */
 export interface Bookmark {
   readonly revision: number;
   readonly history: string;
@@ -21,8 +21,8 @@ export interface HistoryClientOptions {
   readonly random: Random;
   readonly book: HistoryBook;
   /**
-   * Whether its endpoints belong to several histories: then it may be told of a change that its own nodes do
-   * not know of.
+   * Whether the client's endpoints span several histories. If so, it may get HISTORY_CHANGED while its own
+   * history still exists.
    */
   readonly mixed: boolean;
   /** Bookmarks of a past era. */
@@ -34,7 +34,7 @@ export interface HistoryClientOptions {
 const KEYS = 5;
 const REQUEST_TIMEOUT_MS = 2_000;
 
-/** A program that reads, writes and watches until its history ends, and reports everything it is told. */
+/** A client that reads, writes and watches until its history ends, and reports every response. */
 export class HistoryClient implements BoundClient {
   readonly name: string;
   readonly era: number;
@@ -56,7 +56,7 @@ export class HistoryClient implements BoundClient {
     this.#options = options;
   }
 
-  /** What it is still waiting for. */
+  /** The client's pending calls and watches. */
   get waiting(): string[] {
     return [...this.#waiting].map((what) => `${this.name}: ${what}`);
   }
@@ -71,7 +71,8 @@ export class HistoryClient implements BoundClient {
   }
 
   /**
-   * A client that learned its history during its era. Without one, it could not be judged, so there is none.
+   * Returns a client that learned its history ID during its era, or undefined: without the ID, it could not
+   * be checked.
    */
   async #connected(): Promise<Quorate | undefined> {
     const { endpoints, session, sessionTtlMs, book } = this.#options;
@@ -111,7 +112,7 @@ export class HistoryClient implements BoundClient {
     }
   }
 
-  /** Makes calls until told that the history changed. */
+  /** Makes calls until one fails with HISTORY_CHANGED. */
   async #work(quorate: Quorate): Promise<void> {
     const { random, thinkMs, book } = this.#options;
     this.#waiting.add("an end of its calls");
@@ -134,8 +135,8 @@ export class HistoryClient implements BoundClient {
     const { book, mixed } = this.#options;
     switch (error.code) {
       case "HISTORY_CHANGED":
-        // With nodes of another history among its endpoints, it may be told this for as long as its own
-        // cannot be reached.
+        // With mixed endpoints, HISTORY_CHANGED is legal whenever the nodes of the client's own history are
+        // unreachable.
         if (!mixed) book.toldOfChange(this, "a call");
         return !mixed;
       case "SESSION_EXPIRED":
@@ -168,7 +169,7 @@ export class HistoryClient implements BoundClient {
         return "list";
       }
       case "outcome":
-        // For a session that never existed, so that none of its own mutations is settled.
+        // Queries a session that never existed, so that none of the client's own mutations is affected.
         await quorate.outcome({ sessionId: 4_000_000_000, sequence: 1, history: this.history });
         return "outcome";
     }
@@ -179,7 +180,7 @@ export class HistoryClient implements BoundClient {
     return how;
   }
 
-  /** Watches until told that the history changed. */
+  /** Watches until the watch fails with HISTORY_CHANGED. */
   async #watch(quorate: Quorate, onCompacted: "fail" | "relist"): Promise<void> {
     const what = `an end of its watch (${onCompacted})`;
     this.#waiting.add(what);

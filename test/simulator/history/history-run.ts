@@ -17,9 +17,9 @@ import { type Bookmark, HistoryClient, sleep } from "./history-client.js";
 /** Milliseconds for which a cluster forms and works, with faults, before its history ends. */
 const ERA_MS = 8_000;
 /**
- * Milliseconds within which every client must be told of the end. Includes 20,000 ms for a connection whose
- * first packet was lost in a kill, and 30,000 ms for which a watch tolerates answers from other histories
- * only.
+ * Milliseconds within which every client must learn that its history ended. Includes 20,000 ms for a
+ * connection whose first packet was lost in a kill, and 30,000 ms for which a watch tolerates getting
+ * responses only from other histories.
  */
 const TOLD_MAX_MS = 80_000;
 /** Bookmarks of one era that the next tries to continue from. */
@@ -146,7 +146,7 @@ export class HistoryRun {
     }
   }
 
-  /** Kills nodes, so that clients change theirs. */
+  /** Kills nodes to force clients to fail over. */
   #accidents(): void {
     this.#world.after(this.#random.exponential(2_500), undefined, "accident", () => {
       const { live } = this.#cluster;
@@ -266,7 +266,10 @@ export class HistoryRun {
   }
 }
 
-/** LIVE: clients of a past history are told so in time, and clients that start in the new one are served. */
+/**
+ * LIVE: clients of a past history get HISTORY_CHANGED in time, and clients that start in the new history are
+ * served.
+ */
 class NotLive extends Error {
   override readonly name = "NotLive";
 }

@@ -20,7 +20,7 @@ const refused = (code: "FENCED" | "SESSION_EXPIRED" | "SEQUENCE_FORGOTTEN"): Res
 });
 
 describe("a legal run", () => {
-  it("trips nothing with sessions, leases, locks, fences and retries", () => {
+  it("a legal run with sessions, leases, locks, fences and retries violates no invariant", () => {
     const run = new HandMadeRun();
     const session = run.grant(true);
     run.client({ kind: "sessionState", session, state: "connected" });
@@ -53,11 +53,11 @@ describe("a legal run", () => {
 });
 
 describe("EO", () => {
-  it("trips when a mutation of a session takes effect again", () => {
+  it("reports a session's mutation that takes effect twice", () => {
     const run = new HandMadeRun();
     const session = run.grant(true);
     run.run(onSession(session, 1, put("/s", "1")));
-    // As if the session's results had been lost: the command takes effect like one of no session.
+    // Simulates lost session results: the command is applied as if it had no session.
     const again = onSession(session, 1, put("/s", "1"));
     const entry = run.entry(3, 1);
     const [node] = run.nodes;
@@ -68,7 +68,7 @@ describe("EO", () => {
     expect(tripped(apply)).toBe("EO");
   });
 
-  it("trips when a repeated mutation is answered differently", () => {
+  it("reports a retried mutation that returns a different result", () => {
     const run = new HandMadeRun();
     const session = run.grant(true);
     const again = onSession(session, 1, put("/s", "1"));
@@ -77,7 +77,7 @@ describe("EO", () => {
     expect(tripped(() => run.runFalsified([again], withResult(refused("FENCED"))))).toBe("EO");
   });
 
-  it("trips when a mutation is forgotten that its client waits for, and not when it does not", () => {
+  it("reports a discarded result only if its client is still waiting for it", () => {
     const run = new HandMadeRun();
     const session = run.grant(true);
     const first = onSession(session, 1, put("/s", "1"));
@@ -95,7 +95,7 @@ describe("EO", () => {
     );
   });
 
-  it("trips when a session that lives is taken for expired, or one that is over takes a mutation", () => {
+  it("reports a live session treated as expired, and an ended session that accepts a mutation", () => {
     const run = new HandMadeRun();
     const session = run.grant(true);
     const mutation = onSession(session, 1, del("/nothing"));
@@ -107,7 +107,7 @@ describe("EO", () => {
 });
 
 describe("HASH", () => {
-  it("trips on two hashes of the state at one index", () => {
+  it("reports two different state hashes at the same index", () => {
     const run = new HandMadeRun();
     run.put("/a", "1");
     run.observer.statePersisted(2, 1, run.trueMs);
@@ -116,22 +116,22 @@ describe("HASH", () => {
     expect(tripped(() => run.observer.booted(run.nodes[1], "another", run.trueMs))).toBe("HASH");
   });
 
-  it("trips when an entry has another outcome on another node", () => {
+  it("reports an entry whose outcome differs between nodes", () => {
     const run = new HandMadeRun();
     const falsify = (outcome: Applied): Applied => ({ ...outcome, leasesGranted: [7] });
     expect(tripped(() => run.runFalsified([command(put("/a", "1"))], falsify))).toBe("HASH");
   });
 });
 
-describe("LIN, of what is applied", () => {
-  it("trips when a refused command changes something", () => {
+describe("LIN for applied commands", () => {
+  it("reports a rejected command that changes the state", () => {
     const run = new HandMadeRun();
     expect(tripped(() => run.runFalsified([command(put("/a", "1"))], withResult(refused("FENCED"))))).toBe(
       "LIN",
     );
   });
 
-  it("trips when a change does not continue the version before it", () => {
+  it("reports a change that does not follow from the key's previous version", () => {
     const forget = ({ entry, ...change }: Change): Change =>
       entry === undefined ? { ...change, entry } : { ...change, entry: { ...entry, version: 1 } };
     const run = new HandMadeRun();
@@ -142,7 +142,7 @@ describe("LIN, of what is applied", () => {
 });
 
 describe("FENCE", () => {
-  it("trips when a stale token is accepted", () => {
+  it("reports a fence that accepts a stale token", () => {
     const run = new HandMadeRun();
     const token = run.put("/lock", "", { sequential: true });
     run.delete(`/lock/${String(token).padStart(16, "0")}`);
@@ -155,7 +155,7 @@ describe("FENCE", () => {
     expect(tripped(apply)).toBe("FENCE");
   });
 
-  it("trips when the owner is refused", () => {
+  it("reports a fence that rejects the current owner", () => {
     const run = new HandMadeRun();
     const token = run.put("/lock", "", { sequential: true });
     const fenced = command(del("/nothing"), { key: "/lock", token, owner: "firstQueued" });
@@ -173,7 +173,7 @@ describe("MUTEX", () => {
   }
   const granted = { kind: "lockGranted", path: "/lock" } as const;
 
-  it("trips when a lock is granted to one who waits, and not when it is its turn", () => {
+  it("reports a lock grant only if the waiter is not first in the queue", () => {
     const { run, first, second } = waitingRun();
     run.client({ ...granted, attempt: 1, token: first });
     expect(tripped(() => run.client({ ...granted, attempt: 2, token: second }))).toBe("MUTEX");
@@ -182,20 +182,20 @@ describe("MUTEX", () => {
     expect(tripped(() => other.run.client({ ...granted, attempt: 2, token: other.second }))).toBeUndefined();
   });
 
-  it("trips when a token is granted twice", () => {
+  it("reports a token that is granted twice", () => {
     const { run, first } = waitingRun();
     run.client({ ...granted, attempt: 1, token: first });
     expect(tripped(() => run.client({ ...granted, attempt: 2, token: first }))).toBe("MUTEX");
   });
 
-  it("trips when a token is older than the wait", () => {
+  it("reports a granted token that predates the lock request", () => {
     const { run, first } = waitingRun();
     run.trueMs += 10;
     run.client({ kind: "lockWaiting", attempt: 3, path: "/lock" });
     expect(tripped(() => run.client({ ...granted, attempt: 3, token: first }))).toBe("MUTEX");
   });
 
-  it("leaves the ownership where it is while an entry that was put by hand is before it, or another takes its place", () => {
+  it("a manually written queue entry does not change the lock's owner", () => {
     const { run, first, second } = waitingRun();
     run.client({ ...granted, attempt: 1, token: first });
     const byHand = run.put(sequentialKey("/lock", 0), "");
@@ -211,7 +211,7 @@ describe("MUTEX", () => {
     expect(second).toBe(other.second);
   });
 
-  it("trips when a value is announced under a token that was not held any more", () => {
+  it("reports a value proclaimed under a token that is no longer held", () => {
     const { run, first } = waitingRun();
     const proclaimed = { kind: "proclaimed", path: "/lock", attempt: 1, token: first } as const;
     run.client({ ...proclaimed, sentMs: run.trueMs });
@@ -225,7 +225,7 @@ describe("LEASE", () => {
   const expiry = (lease: number, term = 1, asOfIndex = 9) =>
     command({ kind: "expire", term, leases: [lease], asOfIndex });
 
-  it("trips when a lease expires before its time, from its grant or an answered keepalive", () => {
+  it("reports a lease that expires less than a TTL after its grant or an acknowledged keepalive", () => {
     const run = new HandMadeRun();
     const lease = run.grant();
     run.trueMs += 1_700;
@@ -247,7 +247,7 @@ describe("LEASE", () => {
   const renewal = (lease: number) =>
     command({ kind: "checkpoint", term: 1, leases: [{ id: lease, remainingMs: 0 }], asOfIndex: 9 });
 
-  it("lets it end after an entry that renewed it so late that who waited for that has been told so", () => {
+  it("lets a lease expire after a renewal entry that committed only after its keepalive timed out", () => {
     const run = new HandMadeRun();
     const lease = run.grant();
     run.commitMs = 2_500;
@@ -257,7 +257,7 @@ describe("LEASE", () => {
     expect(run.observer.summary).toMatchObject({ leasesRenewedInLog: 0, leasesExpired: 1 });
   });
 
-  it("trips when it ends right after an entry that renewed it, though nobody heard of that yet", () => {
+  it("reports a lease that expires right after a renewal entry, even before the renewal is acknowledged", () => {
     const run = new HandMadeRun();
     const lease = run.grant();
     run.trueMs += 2_100;
@@ -274,7 +274,7 @@ describe("LEASE", () => {
     expect(other.observer.summary).toMatchObject({ leasesRenewedInLog: 1, leasesRenewedOverdue: 0 });
   });
 
-  it("trips when a new leader does not give it its full time", () => {
+  it("reports a new leader that does not give a lease its full TTL", () => {
     const run = new HandMadeRun();
     const lease = run.grant();
     run.trueMs += 1_900;
@@ -283,7 +283,7 @@ describe("LEASE", () => {
     expect(tripped(() => run.run(expiry(lease, 2)))).toBe("LEASE");
   });
 
-  it("trips when the expiry of another term ends it", () => {
+  it("reports a lease ended by an expiry command from another term", () => {
     const run = new HandMadeRun();
     const lease = run.grant();
     run.trueMs += 5_000;
@@ -291,7 +291,7 @@ describe("LEASE", () => {
     expect(tripped(() => run.runFalsified([expiry(lease, 7)], falsify))).toBe("LEASE");
   });
 
-  it("trips when a keepalive sent before turns out to have been answered", () => {
+  it("reports an expired lease when a keepalive sent before the expiry later succeeds", () => {
     const run = new HandMadeRun();
     const lease = run.grant();
     const sentMs = run.trueMs + 1_500;
@@ -302,7 +302,7 @@ describe("LEASE", () => {
     ).toBe("LEASE");
   });
 
-  it("trips when a keepalive sent after its end is answered well", () => {
+  it("reports a successful keepalive that was sent after the lease ended", () => {
     const run = new HandMadeRun();
     const lease = run.grant();
     run.run(command({ kind: "revoke", lease }));
@@ -313,13 +313,13 @@ describe("LEASE", () => {
     ).toBe("LEASE");
   });
 
-  it("trips when a revoked lease lives on", () => {
+  it("reports a lease that survives its revocation", () => {
     const run = new HandMadeRun();
     const lease = run.grant();
     expect(tripped(() => run.client({ kind: "leaseRevoked", lease }))).toBe("LEASE");
   });
 
-  it("trips when a key outlives it, or is put on it after its end", () => {
+  it("reports a key that outlives its lease, or is attached to an ended lease", () => {
     const run = new HandMadeRun();
     const lease = run.grant();
     run.put("/k", "1", { lease });
@@ -341,7 +341,7 @@ describe("LEASE", () => {
 });
 
 describe("SESSION", () => {
-  it("trips when an expired session comes back", () => {
+  it("reports an expired session that becomes active again", () => {
     const run = new HandMadeRun();
     for (const state of ["connected", "suspended", "resumed", "expired"] as const) {
       run.client({ kind: "sessionState", session: 1, state });
@@ -357,7 +357,7 @@ describe("SESSION", () => {
     ["connected", "resumed"],
     ["connected", "suspended", "connected"],
     ["connected", "closed", "expired"],
-  ] as const)("trips when a session is told %s, %s, %s", (...states) => {
+  ] as const)("reports the invalid session state sequence %s, %s, %s", (...states) => {
     const run = new HandMadeRun();
     expect(
       tripped(() => {

@@ -19,7 +19,7 @@ function node(
   return Object.assign(new HandMadeNode(id, [1, 2, 3]), fields);
 }
 
-/** A put that ends after so long, as told. */
+/** Records a put with the given duration and error code. */
 function put(calm: CalmCheck, tookMs: number, code?: string, client = "c1"): void {
   const at = { client, operation: 1 };
   calm.event({ ...at, kind: "invoked", call, trueMs: 100 });
@@ -29,19 +29,19 @@ function put(calm: CalmCheck, tookMs: number, code?: string, client = "c1"): voi
     calm.event({ ...at, kind: "returned", answer: { f: "put", revision: 1, previous: undefined }, trueMs });
 }
 
-describe("while nothing goes wrong", () => {
-  it("no member stands for election, and the leader stays", () => {
+describe("CALM, during a fault-free period", () => {
+  it("reports a campaign or leader change during a fault-free period", () => {
     const calm = begun();
     expect(tripped(() => calm.stepped(node(1, { role: "leader", term: 3 })))).toBeUndefined();
     expect(tripped(() => calm.stepped(node(2, { role: "follower", term: 3 })))).toBeUndefined();
     expect(tripped(() => calm.stepped(node(1, { role: "leader", term: 3 })))).toBeUndefined();
     expect(tripped(() => calm.stepped(node(2, { role: "preCandidate", term: 3 })))).toBe("CALM");
     expect(tripped(() => calm.stepped(node(2, { role: "leader", term: 4 })))).toBe("CALM");
-    // Whoever does not belong to the cluster may do as it likes.
+    // Non-members are not checked.
     expect(tripped(() => calm.stepped(node(4, { role: "preCandidate", term: 3 })))).toBeUndefined();
   });
 
-  it("every operation ends in time, served or refused for what it asks", () => {
+  it("requires every operation to succeed or be legitimately rejected within the latency bound", () => {
     expect(tripped(() => put(begun(), atMostMs))).toBeUndefined();
     expect(tripped(() => put(begun(), 10, "SPACE_EXCEEDED"))).toBeUndefined();
     expect(tripped(() => put(begun(), atMostMs + 1))).toBe("CALM");
@@ -49,7 +49,7 @@ describe("while nothing goes wrong", () => {
     expect(tripped(() => put(begun(), 10, "NO_QUORUM", "lost"))).toBeUndefined();
   });
 
-  it("no operation waits for longer, whether or not it ends at all", () => {
+  it("reports an operation that is still pending after the latency bound", () => {
     const calm = begun();
     calm.event({ client: "c1", operation: 1, kind: "invoked", call, trueMs: 100 });
     expect(tripped(() => calm.looked([], 0, 100 + atMostMs))).toBeUndefined();
@@ -57,7 +57,7 @@ describe("while nothing goes wrong", () => {
     expect(tripped(() => calm.ends(101 + atMostMs))).toBe("CALM");
   });
 
-  it("an append may take as long as the two operations that it is", () => {
+  it("allows an append twice the latency bound, since it is a read and a put", () => {
     for (const [tookMs, expected] of [
       [2 * atMostMs, undefined],
       [2 * atMostMs + 1, "CALM"],
@@ -69,7 +69,7 @@ describe("while nothing goes wrong", () => {
     }
   });
 
-  it("every member that can catch up by the log keeps up", () => {
+  it("reports a lagging member that could catch up from the log", () => {
     const lagging = [node(1, { appliedIndex: 9 }), node(2, { appliedIndex: 4 })];
     for (const [catchesUp, expected] of [
       [true, "CALM"],
@@ -82,7 +82,7 @@ describe("while nothing goes wrong", () => {
     }
   });
 
-  it("nothing is judged before or after", () => {
+  it("checks nothing outside a fault-free period", () => {
     const calm = new CalmCheck(conditions);
     expect(tripped(() => put(calm, atMostMs + 1, "NO_QUORUM"))).toBeUndefined();
     const over = begun();

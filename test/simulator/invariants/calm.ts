@@ -8,10 +8,7 @@ import { violated } from "./violation.js";
 const HOPS = 12;
 /** Maximum number of operations in flight from all clients, each in a log entry of its own. */
 const ENTRIES_AT_ONCE = 40;
-/**
- * Milliseconds for steps with timers of their own: a first attempt that is refused, and the pause before the
- * next.
- */
+/** Milliseconds allowed for a rejected first attempt and the backoff before the retry. */
 const RETRY_MS = 250;
 /** Upper limit of a random delay, as a multiple of its mean: exceeded once in 20,000 times. */
 const LONG_DELAY = 10;
@@ -27,9 +24,9 @@ export interface CalmConditions {
 }
 
 /**
- * Maximum milliseconds for an operation while there are no faults: each of its messages has the longest
- * possible delay, and it waits for all other operations, of which a leader sends only a few entries at a
- * time, each answered after a sync. Members must apply committed entries within the same time.
+ * Maximum latency of an operation without faults, in milliseconds. Assumes that each message has the longest
+ * possible delay, and that the operation queues behind all others, which the leader replicates a few entries
+ * per sync. Members must apply committed entries within the same time.
  */
 export function calmLatencyMs(conditions: CalmConditions): number {
   const { latencyMs, jitterMs, turnDelayMs, syncMs, appendsAtOnce } = conditions;
@@ -48,7 +45,7 @@ const unserved: ReadonlySet<string> = new Set([
   "OUTCOME_UNKNOWN",
 ]);
 
-/** What to check during a calm. */
+/** What to check during a fault-free period. */
 export interface CalmScope {
   /** Ids of the members. */
   readonly members: ReadonlySet<number>;
@@ -66,9 +63,9 @@ interface Sample {
 }
 
 /**
- * CALM: without faults, and once everything has settled, the leader stays, nobody stands for election, every
- * operation succeeds or gets a legitimate refusal within a bound, and every member keeps up. Unlike after the
- * healing at the end of a run, the clients' load continues.
+ * CALM: in a settled cluster without faults, the leader is stable, no node campaigns, every operation
+ * succeeds or is legitimately rejected within a bound, and no member lags. Unlike at the end of a run, the
+ * client load continues.
  */
 export class CalmCheck {
   #scope: CalmScope | undefined;
@@ -76,7 +73,7 @@ export class CalmCheck {
   readonly #atMostMs: number;
   readonly #waiting = new Map<number, Extract<ClientEvent, { kind: "invoked" }>>();
   #samples: Sample[] = [];
-  /** Number of calms, and of operations in them. */
+  /** Number of fault-free periods, and of operations in them. */
   stretches = 0;
   operations = 0;
 
@@ -165,7 +162,7 @@ export class CalmCheck {
     for (const invoked of this.#waiting.values()) this.#checkLatency(invoked, trueMs);
   }
 
-  /** Called periodically during a calm. `committedIndex` is the highest of any node. */
+  /** Called periodically during a fault-free period. `committedIndex` is the highest of any node. */
   looked(nodes: readonly NodeView[], committedIndex: number, trueMs: number): void {
     const scope = this.#scope;
     if (scope === undefined) return;

@@ -6,7 +6,7 @@ import { violated } from "./violation.js";
 export interface CommandEffect {
   readonly command: Command;
   readonly result: Result;
-  /** Its changes: all of one revision. */
+  /** The command's changes, which all have the same revision. */
   readonly changes: readonly Change[];
 }
 

@@ -29,8 +29,8 @@ export class Configurations {
   }
 
   /**
-   * DUR: once told that a member is removed, an administrator may take its machine away, so the removal must
-   * be committed.
+   * DUR: an acknowledged member removal must be committed, because the administrator may then decommission
+   * the machine.
    */
   removalTold(nodeId: number): void {
     const newest = this.#applied.at(-1);

@@ -11,10 +11,10 @@ function committedRun(): HandMadeRun {
 }
 
 describe("a legal run", () => {
-  it("trips nothing through elections, an overwritten suffix, a restart, a cut log and a snapshot", () => {
+  it("a legal run with elections, an overwritten suffix, a restart, log truncation and a snapshot violates no invariant", () => {
     const run = committedRun();
     const [one, two, three] = run.nodes;
-    // Node 1 appends what nobody gets; node 2 is elected and replaces it.
+    // Node 1 appends an entry that is never replicated; node 2 is elected and overwrites it.
     run.append(one, run.entry(3, 1, "lost"));
     run.elect(two, 2);
     const commands = [command(put("/b", "1"))];
@@ -22,7 +22,7 @@ describe("a legal run", () => {
     for (const node of [two, three, one]) run.append(node, entry);
     for (const node of [two, three, one]) run.step(node, { commitIndex: 3 });
     for (const node of [two, one]) run.apply(node, entry, commands);
-    // Node 2 forgets its log; node 3 gets a snapshot instead of applying.
+    // Node 2 truncates its log; node 3 installs a snapshot instead of applying entries.
     run.observer.statePersisted(2, 3, run.trueMs);
     run.observer.logCut(2, { index: 3, term: 2 }, run.trueMs);
     run.observer.snapshotInstalled(3, { index: 3, term: 2 }, two.machine.hash, run.trueMs);
@@ -42,12 +42,12 @@ describe("a legal run", () => {
 });
 
 describe("ES", () => {
-  it("trips on two leaders of one term", () => {
+  it("reports two leaders in one term", () => {
     const run = committedRun();
     expect(tripped(() => run.step(run.nodes[1], { role: "leader" }))).toBe("ES");
   });
 
-  it("is remembered after the violation was caught by what was observed", () => {
+  it("a violation is still reported if the code under test catches the exception", () => {
     const run = committedRun();
     tripped(() => run.step(run.nodes[1], { role: "leader" }));
     run.step(run.nodes[2], { role: "leader" });
@@ -57,13 +57,13 @@ describe("ES", () => {
 });
 
 describe("LM", () => {
-  it("trips on one index and term with two contents", () => {
+  it("reports two different entries with the same index and term", () => {
     const run = committedRun();
     run.append(run.nodes[0], run.entry(3, 1, "x"));
     expect(tripped(() => run.append(run.nodes[1], run.entry(3, 1, "y")))).toBe("LM");
   });
 
-  it("trips on one index and term after different terms", () => {
+  it("reports entries with the same index and term but different previous terms", () => {
     const run = committedRun();
     const [one, two] = run.nodes;
     run.append(one, run.entry(3, 1, "x"));
@@ -72,21 +72,21 @@ describe("LM", () => {
     expect(tripped(() => run.append(one, run.entry(4, 3, "z")))).toBe("LM");
   });
 
-  it("trips on a gap in a log", () => {
+  it("reports a gap in a log", () => {
     const run = committedRun();
     expect(tripped(() => run.persist(run.nodes[0], undefined, run.entry(4, 1)))).toBe("LM");
   });
 });
 
 describe("LC", () => {
-  it("trips on a leader without an entry that was committed in an earlier term", () => {
+  it("reports a leader that lacks an entry committed in an earlier term", () => {
     const run = committedRun();
     const [, two] = run.nodes;
     two.log = two.log.slice(0, 1);
     expect(tripped(() => run.elect(two, 2))).toBe("LC");
   });
 
-  it("does not ask a leader of an earlier term, who was elected late, for what was committed in a later one", () => {
+  it("does not require a late-elected leader to have entries committed in a later term", () => {
     const run = new HandMadeRun();
     const [one, two, three] = run.nodes;
     run.step(three, { term: 1, vote: 3, role: "candidate" });
@@ -100,7 +100,7 @@ describe("LC", () => {
 });
 
 describe("SMS", () => {
-  it("trips when a node applies another entry", () => {
+  it("reports nodes that apply different entries at the same index", () => {
     const run = committedRun();
     const [one, two] = run.nodes;
     const first = run.entry(3, 1, "x");
@@ -109,7 +109,7 @@ describe("SMS", () => {
     expect(tripped(() => run.apply(two, run.entry(3, 1, "y"), [command(put("/x", "y"))]))).toBe("SMS");
   });
 
-  it("trips when two nodes take different entries for committed", () => {
+  it("reports nodes that commit different entries at the same index", () => {
     const run = committedRun();
     const [one, two, three] = run.nodes;
     for (const node of [one, two]) run.append(node, run.entry(3, 1, "x"));
@@ -118,12 +118,12 @@ describe("SMS", () => {
     expect(tripped(() => run.step(three, { commitIndex: 3 }))).toBe("SMS");
   });
 
-  it("trips when a node commits past the end of its log", () => {
+  it("reports a commit index past the end of the log", () => {
     const run = committedRun();
     expect(tripped(() => run.step(run.nodes[1], { commitIndex: 3 }))).toBe("SMS");
   });
 
-  it("trips on a snapshot of what was not committed", () => {
+  it("reports a snapshot that includes uncommitted entries", () => {
     const run = committedRun();
     const position = { index: 3, term: 1 };
     expect(tripped(() => run.observer.snapshotInstalled(3, position, undefined, run.trueMs))).toBe("SMS");
@@ -131,7 +131,7 @@ describe("SMS", () => {
 });
 
 describe("MONO", () => {
-  it("trips when term, commit index or applied index fall within a life", () => {
+  it("reports a term, commit index or applied index that decreases without a restart", () => {
     const falls = [{ term: 0 }, { commitIndex: 1 }, { appliedIndex: 1 }];
     for (const fall of falls) {
       const run = committedRun();
@@ -141,19 +141,19 @@ describe("MONO", () => {
     }
   });
 
-  it("trips when a vote changes within a term, in memory or on disk", () => {
+  it("reports a vote that changes within a term, in memory or on disk", () => {
     const run = committedRun();
     expect(tripped(() => run.step(run.nodes[1], { vote: 2 }))).toBe("MONO");
     expect(tripped(() => committedRun().persist(run.nodes[1], { term: 1, vote: 2 }))).toBe("MONO");
   });
 
-  it("trips when a node that was told of a newer term stays in its own", () => {
+  it("reports a node that keeps its term after receiving a newer one", () => {
     const run = committedRun();
     run.observer.termTold(run.nodes[1], 1, run.trueMs);
     expect(tripped(() => run.observer.termTold(run.nodes[1], 2, run.trueMs))).toBe("MONO");
   });
 
-  it("trips when a node starts with less than is on its disk", () => {
+  it("reports a node that starts with older state than its disk holds", () => {
     for (const less of [{ term: 0 }, { vote: 3 }, { appliedIndex: 0 }]) {
       const run = committedRun();
       run.observer.statePersisted(2, 2, run.trueMs);
@@ -163,7 +163,7 @@ describe("MONO", () => {
     }
   });
 
-  it("trips when a snapshot takes a node back, and when an entry is left out", () => {
+  it("reports a snapshot that rolls a node back, and a skipped entry", () => {
     const run = committedRun();
     const position = { index: 1, term: 1 };
     expect(tripped(() => run.observer.snapshotInstalled(3, position, undefined, run.trueMs))).toBe("MONO");
@@ -175,7 +175,7 @@ describe("MONO", () => {
     expect(tripped(apply)).toBe("MONO");
   });
 
-  it("trips when a node has not come back at the end to where it was", () => {
+  it("reports a node that ends the run below its highest applied index", () => {
     const run = committedRun();
     run.observer.died(2);
     Object.assign(run.nodes[1], { boot: 2, appliedIndex: 0 });
@@ -185,7 +185,7 @@ describe("MONO", () => {
 });
 
 describe("DUR", () => {
-  it("trips when an entry is committed that is not durable on a quorum", () => {
+  it("reports a committed entry that is not durable on a quorum", () => {
     const run = committedRun();
     const [one, two] = run.nodes;
     const entry = run.entry(3, 1);
@@ -194,7 +194,7 @@ describe("DUR", () => {
     expect(tripped(() => run.step(one, { commitIndex: 3 }))).toBe("DUR");
   });
 
-  it("counts no learner, but a disk that had the entry until a fault destroyed it", () => {
+  it("the durability quorum excludes learners, but includes a disk that was destroyed after storing the entry", () => {
     const run = committedRun();
     run.nodes[0].membership = { voters: [1, 3], learners: [2] };
     for (const node of [run.nodes[0], run.nodes[1]]) run.append(node, run.entry(3, 1));
@@ -205,7 +205,7 @@ describe("DUR", () => {
     expect(tripped(() => other.step(other.nodes[0], { commitIndex: 3 }))).toBeUndefined();
   });
 
-  it("trips when a write or a snapshot destroys a committed entry", () => {
+  it("reports a write or snapshot that destroys a committed entry", () => {
     const run = committedRun();
     expect(tripped(() => run.persist(run.nodes[1], undefined, run.entry(2, 2, "other")))).toBe("DUR");
     const other = committedRun();
@@ -216,7 +216,7 @@ describe("DUR", () => {
     expect(tripped(() => other.observer.snapshotInstalled(3, position, undefined, other.trueMs))).toBe("DUR");
   });
 
-  describe("where a leader of a later term committed what one of before may replace", () => {
+  describe("when an old leader overwrites an entry that a later leader committed", () => {
     function committedLater(): HandMadeRun {
       const run = committedRun();
       const [one, two] = run.nodes;
@@ -230,7 +230,7 @@ describe("DUR", () => {
       return run;
     }
 
-    it("lets it be replaced where the later one was not heard of", () => {
+    it("allows overwriting a committed entry on a node that has not seen the committing term", () => {
       const run = committedLater();
       const [, two, three] = run.nodes;
       run.persist(three, { term: 2, vote: 3 });
@@ -239,7 +239,7 @@ describe("DUR", () => {
       expect(tripped(() => run.persist(two, undefined, run.entry(3, 2, "other")))).toBe("DUR");
     });
 
-    it("or where it was heard of only after the entry was taken, and both are written at once", () => {
+    it("allows overwriting a committed entry if the committing term arrives afterwards and is persisted in the same write", () => {
       const run = committedLater();
       const [, , three] = run.nodes;
       run.persist(three, { term: 2, vote: 3 });
@@ -251,13 +251,13 @@ describe("DUR", () => {
     });
   });
 
-  it("trips when the log is cut before the state is on disk", () => {
+  it("reports a log that is truncated before the state is on disk", () => {
     const run = committedRun();
     run.observer.statePersisted(1, 1, run.trueMs);
     expect(tripped(() => run.observer.logCut(1, { index: 2, term: 1 }, run.trueMs))).toBe("DUR");
   });
 
-  it("trips when a removal is told that is not committed", () => {
+  it("reports a member removal that is acknowledged but not committed", () => {
     const run = committedRun();
     expect(tripped(() => run.observer.removalTold(3, run.trueMs))).toBe("DUR");
     const members = [1, 2].map((id) => ({ id, name: `n${id}`, address: `h:${id}`, role: "voter" as const }));
@@ -273,7 +273,7 @@ describe("DUR", () => {
     expect(tripped(() => third.observer.removalTold(3, third.trueMs))).toBeUndefined();
   });
 
-  it("trips when a node starts without a committed entry that its disk holds", () => {
+  it("reports a node that starts without a committed entry that its disk holds", () => {
     const run = committedRun();
     const [, two] = run.nodes;
     run.observer.died(2);
@@ -281,7 +281,7 @@ describe("DUR", () => {
     expect(tripped(() => run.observer.booted(two, undefined, run.trueMs))).toBe("DUR");
   });
 
-  it("trips when a node starts with more than its disk holds, or with another vote or state", () => {
+  it("reports a node that starts with entries, a vote or a state that its disk does not hold", () => {
     const restarted = (change: Partial<HandMadeNode>): unknown => {
       const run = committedRun();
       const [, two] = run.nodes;
@@ -304,18 +304,18 @@ describe("DUR", () => {
     expect(boots.map((boot) => restarted({ ...elected, ...boot }))).toEqual([undefined, "DUR", "DUR"]);
   });
 
-  it("trips when a node applies an entry that its disk lacks", () => {
+  it("reports a node that applies an entry before persisting it", () => {
     const run = committedRun();
     expect(tripped(() => run.apply(run.nodes[0], run.entry(3, 1), []))).toBe("DUR");
   });
 
-  it("trips when a node responds in a term that its disk lacks", () => {
+  it("reports a node that responds in a term that it has not persisted", () => {
     const { observer, trueMs } = committedRun();
     observer.promised(2, { kind: "term", term: 1 }, trueMs);
     expect(tripped(() => observer.promised(2, { kind: "term", term: 2 }, trueMs))).toBe("DUR");
   });
 
-  it("trips when a node ends in another state than the changes make", () => {
+  it("reports a final state that differs from the result of all changes", () => {
     const run = committedRun();
     const [one, two] = run.nodes;
     const commands = [command(put("/x", "x"))];

@@ -9,7 +9,7 @@ function judged(decide: (decisions: Decisions) => void): string | undefined {
 }
 
 describe("DECISION", () => {
-  it("trips for a voter that is removed before it was silent for long enough", () => {
+  it("reports a voter that is removed before it has been silent for long enough", () => {
     const knowledge = new Knowledge();
     knowledge.leads(0);
     expect(judged((by) => by.removes(2, knowledge, 2_000))).toBeUndefined();
@@ -18,7 +18,7 @@ describe("DECISION", () => {
     expect(judged((by) => by.removes(2, knowledge, 2_900))).toBe("DECISION");
   });
 
-  it("trips for a leader without room that hands over to a node that has none, or did not say so", () => {
+  it("reports a leader low on disk space that transfers to a node not known to have space", () => {
     const knowledge = new Knowledge();
     expect(judged((by) => by.makesWay(2, knowledge))).toBe("DECISION");
     knowledge.saidLow(2, true);
@@ -27,7 +27,7 @@ describe("DECISION", () => {
     expect(judged((by) => by.makesWay(2, knowledge))).toBeUndefined();
   });
 
-  it("trips for a follower that stands for election while it hears its leader", () => {
+  it("reports a follower that campaigns while in contact with its leader", () => {
     const knowledge = new Knowledge();
     expect(judged((by) => by.campaigns(knowledge, 0))).toBeUndefined();
     knowledge.leaderHeardMs = 100;

@@ -2,37 +2,37 @@ import { bounds } from "../../../server/src/bounds.js";
 import type { Knowledge } from "../cluster/knowledge.js";
 import { violated } from "./violation.js";
 
-/** What decisions are bound to, in milliseconds of the clock of whoever decides. */
+/** The timeouts that constrain decisions, in milliseconds on the deciding node's clock. */
 export interface DecisionBounds {
   readonly electionTimeoutMs: number;
   readonly removeDeadAfterMs: number;
 }
 
-/** Ticks come late, and times are rounded to them. */
+/** Tolerance for late ticks, and for times being rounded to ticks. */
 const TICKS_MS = 60;
 
 /**
- * DECISION: what a node decides by itself follows from what it knew at that moment. A leader removes only
- * voters that were silent for long enough, and hands over for want of room only to one that said that it has
- * room. A follower stands for election only when it has heard nothing from its leader for an election
- * timeout, or has lost it.
+ * DECISION: a node's automatic decisions follow from the information it had at the time. A leader removes
+ * only voters that were silent for long enough. When low on disk space, it transfers leadership only to a
+ * node that reported enough space. A follower campaigns only after an election timeout without contact, or
+ * after losing its leader.
  */
 export class Decisions {
   readonly #bounds: DecisionBounds;
   #judged = 0;
-  /** How many replacements were judged. */
+  /** Number of replacements checked. */
   replaced = 0;
 
   constructor(bounds: DecisionBounds) {
     this.#bounds = bounds;
   }
 
-  /** How many decisions were judged. */
+  /** Number of decisions checked. */
   get judged(): number {
     return this.#judged;
   }
 
-  /** A leader removes a voter that nobody asked it to remove. */
+  /** Checks a leader's automatic removal of a voter. */
   removes(id: number, knowledge: Knowledge, nowMs: number): void {
     this.#judged += 1;
     const silentMs = knowledge.silentForMs(id, nowMs);
@@ -40,7 +40,7 @@ export class Decisions {
     violated("DECISION", `a leader removes a voter that answered ${silentMs} ms ago`, { id, silentMs });
   }
 
-  /** A leader replaces a member. REPLACE: no node has that member's data. */
+  /** Checks a leader's replacement of a member. REPLACE: no node may still have that member's data. */
   replaces(id: number, hasData: boolean, knowledge: Knowledge, nowMs: number): void {
     this.#judged += 1;
     this.replaced += 1;
@@ -50,7 +50,7 @@ export class Decisions {
     violated("DECISION", `a leader replaces a member that responded ${silentMs} ms ago`, { id, silentMs });
   }
 
-  /** A leader without room hands over. */
+  /** Checks a leadership transfer caused by low disk space. */
   makesWay(id: number, knowledge: Knowledge): void {
     this.#judged += 1;
     const isLow = knowledge.isLow(id);

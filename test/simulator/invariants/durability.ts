@@ -61,7 +61,7 @@ export class Durability {
     return undefined;
   }
 
-  /** A disk was written to: it must still hold the entry that it had to keep before. */
+  /** Checks that a write did not destroy the committed entry that the disk had to keep. */
   checkKept(disk: DurableDisk, held: LogPosition | undefined, by: string): void {
     if (held === undefined || disk.holds(held.index, held.term)) return;
     violated("DUR", `node ${disk.nodeId}: ${by} destroyed committed entry ${held.index}`, {

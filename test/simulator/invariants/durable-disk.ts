@@ -1,6 +1,6 @@
 import type { HardState, LogEntry, LogPosition } from "../../../server/src/raft/index.js";
 
-/** The content of one node's disk, whatever its process believes. */
+/** The durable content of one node's disk, tracked independently of the node's process. */
 export class DurableDisk {
   readonly nodeId: number;
   term = 0;

@@ -7,7 +7,7 @@ export interface Leadership {
   readonly sinceMs: number;
 }
 
-/** ES: a term has at most one leader (Raft paper, figure 3), who becomes so only once. */
+/** ES: a term has at most one leader (Raft paper, figure 3), which is elected only once. */
 export class ElectionSafety {
   readonly #leaders = new Map<number, Leadership>();
   #lastElectionMs = 0;

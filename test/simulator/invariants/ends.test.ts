@@ -1,14 +1,14 @@
 import { describe, expect, it } from "vitest";
 import { command, HandMadeRun, tripped } from "./hand-made-run.test-support.js";
 
-/** Ends a run so long after it was healed, which was now. */
+/** Heals the run now, and ends it `ms` later. */
 function endAfter(run: HandMadeRun, ms: number): () => unknown {
   const healedMs = run.trueMs;
   return () =>
     run.observer.finish({ healed: run.nodes, healedMs, settledMs: healedMs, trueMs: healedMs + ms });
 }
 
-describe("LEASE, of leases that nobody keeps alive", () => {
+describe("LEASE for abandoned leases", () => {
   function orphan(how: "killed" | "closed" | "let go" | "never told"): HandMadeRun {
     const run = new HandMadeRun();
     const lease = run.grant(true);
@@ -21,15 +21,18 @@ describe("LEASE, of leases that nobody keeps alive", () => {
     return run;
   }
 
-  it.each(["killed", "closed", "let go", "never told"] as const)("trips when one lives on (%s)", (how) => {
-    const run = orphan(how);
-    // Twice its 2,000 ms, by a clock that is a tenth slow, and 5,000 ms.
-    expect(run.observer.ownerlessLeases(run.trueMs, run.trueMs + 9_000)).toHaveLength(1);
-    expect(tripped(() => run.observer.ownerlessLeases(run.trueMs, run.trueMs + 9_500))).toBe("LEASE");
-    expect(tripped(endAfter(orphan(how), 9_500))).toBe("LEASE");
-  });
+  it.each(["killed", "closed", "let go", "never told"] as const)(
+    "reports an abandoned lease that does not expire (%s)",
+    (how) => {
+      const run = orphan(how);
+      // The bound is twice the 2,000 ms TTL on a clock that is 10% slow, plus 5,000 ms.
+      expect(run.observer.ownerlessLeases(run.trueMs, run.trueMs + 9_000)).toHaveLength(1);
+      expect(tripped(() => run.observer.ownerlessLeases(run.trueMs, run.trueMs + 9_500))).toBe("LEASE");
+      expect(tripped(endAfter(orphan(how), 9_500))).toBe("LEASE");
+    },
+  );
 
-  it("leaves alone what its owner keeps alive, and what is over", () => {
+  it("does not count renewed or ended leases as abandoned", () => {
     const run = new HandMadeRun();
     const kept = run.grant();
     run.client({ kind: "leaseGranted", lease: kept, ttlMs: 2_000, sentMs: 1 });
@@ -39,7 +42,7 @@ describe("LEASE, of leases that nobody keeps alive", () => {
   });
 });
 
-describe("LEASE, of what clients are told", () => {
+describe("LEASE for client notifications", () => {
   function expired(): { run: HandMadeRun; lease: number } {
     const run = new HandMadeRun();
     const lease = run.grant();
@@ -49,7 +52,7 @@ describe("LEASE, of what clients are told", () => {
     return { run, lease };
   }
 
-  it("trips when a lease expired and its living client never learned of it", () => {
+  it("reports a running client that is never notified of its lease's expiry", () => {
     expect(tripped(endAfter(expired().run, 3_000))).toBeUndefined();
     expect(tripped(endAfter(expired().run, 3_500))).toBe("LEASE");
     const told = expired();
@@ -60,20 +63,20 @@ describe("LEASE, of what clients are told", () => {
     expect(tripped(endAfter(run, 3_500))).toBeUndefined();
   });
 
-  it("trips when a client that was not paused is told late", () => {
+  it("reports a late expiry notification unless the client was paused", () => {
     const late = (afterMs: number, resumes: boolean) => () => {
       const { run, lease } = expired();
       run.trueMs += afterMs;
       if (resumes) run.client({ kind: "resumed" });
       run.client({ kind: "leaseLost", lease });
     };
-    // Two clocks a tenth off measure 2,000 ms some 404 ms apart.
+    // With 10% drift in opposite directions, two clocks differ by about 404 ms over 2,000 ms.
     expect(tripped(late(400, false))).toBeUndefined();
     expect(tripped(late(420, false))).toBe("LEASE");
     expect(tripped(late(420, true))).toBeUndefined();
   });
 
-  it("trips when a keepalive is answered as if the lease were over, or with more than its TTL", () => {
+  it("reports a keepalive response that calls a live lease expired, or exceeds its TTL", () => {
     const keepalive = (afterMs: number, ttlMs: number) => () => {
       const run = new HandMadeRun();
       const lease = run.grant();
@@ -82,7 +85,7 @@ describe("LEASE, of what clients are told", () => {
       run.client({ kind: "keepaliveAnswered", lease, sentMs, ttlMs, leases: 1 });
     };
     expect(tripped(keepalive(1_700, 0))).toBe("LEASE");
-    // Though it is due: it may live on while its end is only proposed.
+    // The lease is overdue, but it may still survive while its expiry is uncommitted.
     expect(tripped(keepalive(2_000, 0))).toBe("LEASE");
     const { run, lease } = expired();
     const told = { kind: "keepaliveAnswered", lease, sentMs: run.trueMs, ttlMs: 0, leases: 1 } as const;
@@ -92,7 +95,7 @@ describe("LEASE, of what clients are told", () => {
   });
 });
 
-describe("MUTEX, of what clients are told", () => {
+describe("MUTEX for client notifications", () => {
   function lost(): HandMadeRun {
     const run = new HandMadeRun();
     run.client({ kind: "lockWaiting", attempt: 1, path: "/lock" });
@@ -102,7 +105,7 @@ describe("MUTEX, of what clients are told", () => {
     return run;
   }
 
-  it("trips when an ownership ended and its living client never learned of it", () => {
+  it("reports a running client that is never notified of losing its lock", () => {
     expect(tripped(endAfter(lost(), 5_000))).toBeUndefined();
     expect(tripped(endAfter(lost(), 6_500))).toBe("MUTEX");
     for (const kind of ["lockLost", "lockReleased"] as const) {

@@ -24,7 +24,7 @@ export class EqualState {
     }
   }
 
-  /** A node applied an entry with a different outcome than the first node. */
+  /** Checks that an entry had the same outcome on this node as on the first node to apply it. */
   checkOutcome(nodeId: number, index: number, first: Applied, again: Applied): void {
     const same =
       sameList(first.results, again.results, sameResult) &&

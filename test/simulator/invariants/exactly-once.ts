@@ -73,7 +73,10 @@ export class ExactlyOnce {
   }
 }
 
-/** Refusals before the session is consulted are not remembered: the mutation may still be applied. */
+/**
+ * Whether the session stores this result. Rejections before the session lookup are not stored, so a retry may
+ * still be applied.
+ */
 function isKept(result: Result): boolean {
   if (result.kind !== "error") return true;
   switch (result.code) {

@@ -56,7 +56,7 @@ function newMachine(): StateMachine {
   return new StateMachine({ change: () => undefined });
 }
 
-/** Three nodes and any number of clients, controlled by a test. Whatever it does by itself is legal. */
+/** Three nodes and any number of clients, scripted by a test. The default behaviour violates no invariant. */
 export class HandMadeRun {
   readonly observer = createObserver({
     clockDriftMax: 0.1,
@@ -88,7 +88,7 @@ export class HandMadeRun {
     return this.nodes[0].log;
   }
 
-  /** A node ran a step, and the observer is shown the node. */
+  /** Updates a node, and reports the step to the observer. */
   step(
     node: HandMadeNode,
     change: Partial<Pick<HandMadeNode, "role" | "term" | "vote" | "commitIndex">> = {},
@@ -141,7 +141,7 @@ export class HandMadeRun {
     return this.runFalsified(commands);
   }
 
-  /** The same, with a falsified outcome on the first node to apply them. */
+  /** Like `run`, but falsifies the outcome on the first node to apply the commands. */
   runFalsified(commands: readonly Command[], falsify?: (outcome: Applied) => Applied): Applied {
     const [first, second, third] = this.nodes;
     if (first.term === 0) this.elect(first, 1);

@@ -4,7 +4,7 @@ import { command, HandMadeRun, tripped } from "./hand-made-run.test-support.js";
 
 const path = "/m/orders/messages/ready-9/0000000000000007/claim";
 
-/** Somebody owns something on a session that lives for two seconds. */
+/** A run in which a client owns `key` through a session with a two-second TTL. */
 function owning(key: string): { run: HandMadeRun; lease: number; token: number } {
   const run = new HandMadeRun();
   const lease = run.grant(true);
@@ -16,7 +16,7 @@ function expire(run: HandMadeRun, lease: number): void {
   run.run(command({ kind: "expire", term: 1, asOfIndex: run.nodes[0].lastIndex, leases: [lease] }));
 }
 
-it("MUTEX trips for a client that is told to own what it has given up", () => {
+it("reports MUTEX when a client still claims an ownership that it released", () => {
   const { run, token } = owning(path);
   expect(tripped(() => run.client({ kind: "stillOwned", path, token }))).toBeUndefined();
   run.delete(`${path}/${String(token).padStart(16, "0")}`);
@@ -24,7 +24,7 @@ it("MUTEX trips for a client that is told to own what it has given up", () => {
   expect(tripped(() => run.client({ kind: "stillOwned", path, token }))).toBe("MUTEX");
 });
 
-it("MUTEX trips for one whose session is over, once its own clock must show that", () => {
+it("reports MUTEX when a client still claims ownership after its session has expired by its own clock", () => {
   const { run, lease, token } = owning(path);
   expire(run, lease);
   run.trueMs += 400;
@@ -33,7 +33,7 @@ it("MUTEX trips for one whose session is over, once its own clock must show that
   expect(tripped(() => run.client({ kind: "stillOwned", path, token }))).toBe("MUTEX");
 });
 
-it("MUTEX excuses a client that has yet to learn that somebody deleted its entry", () => {
+it("does not report MUTEX while a client has yet to learn that another client deleted its entry", () => {
   const { run, token } = owning(electionPath);
   run.delete(`${electionPath}/${String(token).padStart(16, "0")}`);
   run.trueMs += 1_000;

@@ -9,14 +9,13 @@ import { violated } from "./violation.js";
 
 type StillOwned = Extract<ClientEvent, { kind: "stillOwned" }>;
 
-/** Where entries are deleted by others than their owners. */
+/** The paths at which clients delete each other's queue entries. */
 const contested: readonly string[] = [...lockPaths, electionPath, jobPath];
 
 /**
- * MUTEX, for whoever works under an exclusive ownership: as long as the client tells its program that it owns
- * something, it does. An ownership that ends with its session has ended for the program before, by the
- * client's own clock; one that the program gives up is over for it at once. Only what somebody else deletes
- * is learned of late.
+ * MUTEX, for work done under exclusive ownership: whenever the SDK reports that the application is the owner,
+ * it is. If the session expires, the SDK must report the loss first, using its own clock. A release takes
+ * effect locally at once. Only a deletion by another client may be noticed late.
  */
 export class HeldOwnerships {
   readonly #history: ReferenceHistory;
@@ -28,7 +27,7 @@ export class HeldOwnerships {
     this.#leases = leases;
   }
 
-  /** How often a client was told that it still owned something. */
+  /** How often a client received confirmation that it was still the owner. */
   get count(): number {
     return this.#count;
   }

@@ -4,7 +4,7 @@ import { HandMadeRun, onSession, put, tripped } from "./hand-made-run.test-suppo
 
 const [first, second] = [1_000, 2_000];
 
-/** A session that owns the job's lock, and notes when the job begins. */
+/** Creates a session that holds the job's lock and records these start times. */
 function noting(run: HandMadeRun, ...timesMs: readonly number[]): number {
   const session = run.grant(true);
   run.run(onSession(session, 1, put(jobPath, "", { sequential: true, lease: session })));
@@ -13,7 +13,7 @@ function noting(run: HandMadeRun, ...timesMs: readonly number[]): number {
   return session;
 }
 
-it("JOB trips for a time at which a job begins twice, or before that was noted", () => {
+it("reports JOB when a scheduled run starts twice, or before its start is recorded", () => {
   const run = new HandMadeRun();
   noting(run, first);
   run.client({ kind: "jobBegun", atMs: first });
@@ -21,7 +21,7 @@ it("JOB trips for a time at which a job begins twice, or before that was noted",
   expect(tripped(() => new HandMadeRun().client({ kind: "jobBegun", atMs: second }))).toBe("JOB");
 });
 
-it("JOB trips for what is noted by somebody without the lock", () => {
+it("reports JOB when a client records a run without holding the lock", () => {
   const run = new HandMadeRun();
   noting(run, first);
   expect(tripped(() => noting(run, second))).toBe("JOB");

@@ -8,9 +8,9 @@ import { violated } from "./violation.js";
 type Begun = Extract<ClientEvent, { kind: "jobBegun" }>;
 
 /**
- * JOB: for each scheduled time a job begins at most once, on whichever client, and only after that was noted.
- * Only the owner of its lock notes anything. There is no bound on how soon it runs again on another client: a
- * machine whose clock is behind waits until it has caught up.
+ * JOB: a job starts at most once per scheduled time across all clients, and only after the start is recorded.
+ * Only the holder of the job's lock records anything. Failover time is unbounded, because a machine whose
+ * clock is behind waits until it catches up.
  */
 export class Jobs {
   readonly #queues: OwnershipQueues;
@@ -21,7 +21,7 @@ export class Jobs {
     this.#queues = queues;
   }
 
-  /** How often jobs were begun. */
+  /** Number of job runs started. */
   get begun(): number {
     return this.#begun.size;
   }

@@ -4,11 +4,11 @@ type LeaseEvent = Extract<ClientEvent, { lease: number }>;
 
 interface Holding {
   readonly client: string;
-  /** Since when its client has known of it, in true time. */
+  /** When the client learned of the lease, in true time. */
   readonly sinceMs: number;
-  /** Since when its client has no longer kept it alive, in true time; undefined while it does. */
+  /** When the client stopped renewing the lease, in true time; undefined while it still renews it. */
   releasedMs: number | undefined;
-  /** Whether its client was told that it may have ended, or ended it itself. */
+  /** Whether the client was notified that the lease may have ended, or revoked it itself. */
   told: boolean;
 }
 
@@ -67,15 +67,13 @@ export class LeaseOwners {
     }
   }
 
-  /**
-   * Since when nobody has kept a lease alive: 0 when no client ever learned of it; undefined while one does.
-   */
+  /** When a lease was abandoned: 0 if no client ever learned of it; undefined while a client renews it. */
   ownerlessSinceMs(lease: number): number | undefined {
     const holding = this.#holdings.get(lease);
     return holding === undefined ? 0 : holding.releasedMs;
   }
 
-  /** The running client that keeps a lease alive, whatever it was told. */
+  /** The running client that renews a lease, even if it was notified of a possible loss. */
   keeper(lease: number): string | undefined {
     const holding = this.#holdings.get(lease);
     return holding?.releasedMs === undefined ? holding?.client : undefined;

@@ -1,6 +1,6 @@
 /**
- * Renewals through the log: the keepalive of a lease with a checkpoint becomes an entry. Until its sender has
- * an answer or gives up, the lease must not end.
+ * Renewals through the log: the keepalive of a checkpointed lease becomes an entry. The lease must not end
+ * until that keepalive completes or times out.
  */
 export class LogRenewals {
   // By lease: when its latest renewal was first applied, in true time.
@@ -13,7 +13,7 @@ export class LogRenewals {
     return this.#count;
   }
 
-  /** Number of those that could have expired before their entry was applied. */
+  /** Number of renewed leases that could have expired before their renewal entry was applied. */
   get overdue(): number {
     return this.#overdue;
   }

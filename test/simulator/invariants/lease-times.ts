@@ -25,10 +25,7 @@ export interface LeaseBounds {
   readonly leasesKept: boolean;
   /** Milliseconds without a leader after which nodes elect one. */
   readonly electionTimeoutMs: number;
-  /**
-   * Milliseconds after which the leadership of the healed cluster is moved to another node; 0 when one leads
-   * for good.
-   */
+  /** Milliseconds between leadership transfers in the healed cluster; 0 for none. */
   readonly leadershipMs: number;
 }
 
@@ -36,8 +33,8 @@ export interface LeaseBounds {
 const ROUNDING_MS = 1;
 
 /**
- * Minimum number of election timeouts for which an entry that renews a lease, once on a disk, keeps it from
- * ending. After four of them its sender is told that the outcome is unknown, and the lease is held no longer.
+ * Minimum number of election timeouts for which a persisted renewal entry prevents its lease from expiring.
+ * After four, the keepalive fails with an unknown outcome, and the lease may expire.
  */
 const RENEWAL_HELD_TIMEOUTS_MIN = 2;
 
@@ -45,8 +42,8 @@ const RENEWAL_HELD_TIMEOUTS_MIN = 2;
 const TIMER_MS_MAX = 5;
 
 /**
- * Maximum milliseconds between the loss of a lease by the client's own clock and telling the client: a few
- * timer turns.
+ * Maximum milliseconds between a lease's expiry on the client's clock and the client's notification: a few
+ * timer callbacks.
  */
 const TOLD_MS_MAX = 1_000;
 
@@ -68,13 +65,17 @@ interface Life {
 type LeaseEvent = Extract<ClientEvent, { lease: number }>;
 
 /**
- * LEASE: a lease ends only by revocation, or by an expiry that the leader of the entry's own term proposed.
- * It expires no earlier than a TTL after the grant, after the last answered keepalive was sent, and after an
- * entry renewed it in time; nor earlier than a TTL, or the remaining time recorded in the log, after that
- * leader took office. No keepalive sent after its end succeeds, and none before it is answered as if the
- * lease were over or had more than its TTL. Where at most one node at a time fails, and only by hanging, no
- * lease that its client keeps alive expires. An abandoned lease ends in time, however often leaders change,
- * and a client whose lease expired is told.
+ * LEASE:
+ *
+ * - A lease ends only by revocation, or by an expiry proposed by the leader of the entry's own term.
+ * - It lasts at least a TTL from its grant, from the sending of its last acknowledged keepalive, and from a
+ *   timely renewal entry. It also lasts a TTL, or the remaining time recorded in the log, from that leader's
+ *   election.
+ * - No keepalive sent after its end succeeds. No earlier keepalive reports it as ended, or as having more
+ *   than its TTL.
+ * - If only one node fails at a time, and only by hanging, no lease that its client keeps alive expires.
+ * - An abandoned lease ends in time, however often the leader changes, and a client whose lease expired is
+ *   notified.
  */
 export class LeaseTimes {
   readonly #bounds: LeaseBounds;
@@ -84,7 +85,7 @@ export class LeaseTimes {
   readonly #alive = new Set<number>();
   readonly #owners = new LeaseOwners();
   readonly #renewals = new LogRenewals();
-  // For the entry being applied.
+  // The leases ended by the entry being applied.
   #ended: number[] = [];
   #expired = 0;
   #checkpoints = 0;
@@ -111,12 +112,12 @@ export class LeaseTimes {
     return this.#renewals.count;
   }
 
-  /** Number of those that could have expired before the entry was applied. */
+  /** Number of renewed leases that could have expired before their renewal entry was applied. */
   get renewedOverdue(): number {
     return this.#renewals.overdue;
   }
 
-  /** Number of leases renewed by keepalives of several at once. */
+  /** Number of leases renewed by batched keepalives. */
   get renewedTogether(): number {
     return this.#sharedKeepalives;
   }
@@ -126,7 +127,7 @@ export class LeaseTimes {
     return this.#alive.has(id);
   }
 
-  /** Whether it exists and is a session. */
+  /** Whether the lease exists and is a session. */
   sessionAlive(id: number): boolean {
     return this.#alive.has(id) && this.#lives.get(id)?.session === true;
   }
@@ -209,8 +210,8 @@ export class LeaseTimes {
   }
 
   /**
-   * When a lease expired, and when its client knows that by its own clock, at the latest; undefined while it
-   * has not expired.
+   * When a lease expired, and the latest time by which its client's own clock shows that; undefined if it has
+   * not expired.
    */
   expiry(id: number): { readonly trueMs: number; readonly knownMs: number } | undefined {
     const life = this.#lives.get(id);
@@ -243,8 +244,8 @@ export class LeaseTimes {
       if (life === undefined || sinceMs === undefined) continue;
       lingering.push(id);
       const fromMs = Math.max(sinceMs, healedMs, life.grantedMs);
-      // The current leader may have renewed it, and the last one deducts nothing before it has led for a
-      // while.
+      // The current leader may have renewed the lease, and the final leader deducts no time until it has led
+      // for a while.
       const latestMs = fromMs + 2 * life.ttlMs * (1 + clockDriftMax) + 2 * leadershipMs + leaseLateMsMax;
       if (trueMs <= latestMs) continue;
       violated("LEASE", `lease ${id}, which nobody keeps alive, lives on`, {
@@ -258,8 +259,8 @@ export class LeaseTimes {
   }
 
   /**
-   * At the end: no lease lives too long, and every client that lost one was told, by its own clock or a
-   * server.
+   * Checks at the end of a run that no lease is overdue, and that every client that lost one was notified, by
+   * its own timer or by a server.
    */
   checkEnded(healedMs: number, trueMs: number): void {
     this.ownerless(healedMs, trueMs);
@@ -267,8 +268,8 @@ export class LeaseTimes {
     for (const { id, ttlMs, end } of this.#lives.values()) {
       const client = this.#owners.unaware(id);
       if (end?.kind !== "expired" || client === undefined) continue;
-      // The client's clock tells it a TTL after its last answered keepalive, or the answer to the next
-      // keepalive does.
+      // The client notices either a TTL after its last acknowledged keepalive, or from the response to the
+      // next one.
       const latestMs = Math.max(end.trueMs, healedMs) + ttlMs * (1 + clockDriftMax) + TOLD_MS_MAX;
       if (trueMs <= latestMs) continue;
       violated("LEASE", `lease ${id} of ${client} expired, and its client was never told`, {
@@ -386,8 +387,8 @@ export class LeaseTimes {
       });
     }
     if (ttlMs > 0) return this.#renewed(life, sentMs);
-    // Such an answer is wrong until the end is applied: a leader may fail to commit the expiry that it
-    // proposed.
+    // Reporting the lease as ended is wrong until the expiry is applied, because the leader may fail to
+    // commit it.
     if (life.end !== undefined) return;
     violated("LEASE", `a keepalive of lease ${life.id} was answered as if it were over, and it is not`, {
       ...life,

@@ -2,7 +2,7 @@ import { expect, it } from "vitest";
 import { tripped } from "./hand-made-run.test-support.js";
 import { Lives } from "./lives.js";
 
-it("goes on with what descends from the life that was heard", () => {
+it("accepts messages only from descendants of the member's last accepted incarnation", () => {
   const lives = new Lives();
   for (const life of ["1-aa", "1-aa", "2-bb.aa", "4-cc.ff.bb.aa", "4-cc.ff.bb.aa"])
     lives.taken("7", "8", life);
@@ -11,6 +11,6 @@ it("goes on with what descends from the life that was heard", () => {
   }
   expect(lives.numberTaken(7, 8)).toBe(4);
   expect(lives.numberTaken(9, 8)).toBe(0);
-  // Another node may have heard less.
+  // Another node may have seen only an earlier incarnation.
   lives.taken("9", "8", "3-aa");
 });

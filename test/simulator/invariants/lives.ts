@@ -2,14 +2,15 @@ import { parseLife, type StartLineage } from "../../../server/src/transport/life
 import { violated } from "./violation.js";
 
 /**
- * ID: a node accepts a member's messages from one life only, and later only from the same life or its
- * descendants, across all restarts of the node: another life may have forgotten what this one promised.
+ * ID: once a node has accepted messages from one incarnation of a member, it accepts only that incarnation
+ * and its descendants, even across its own restarts. Any other incarnation may lack this one's votes and
+ * acknowledged entries.
  */
 export class Lives {
-  /** The newest life from which a message was accepted, by node and member. */
+  /** The newest incarnation from which a message was accepted, by node and member. */
   readonly #newest = new Map<string, StartLineage>();
 
-  /** Number of the newest life of a member from which a node accepted a message; 0 for none. */
+  /** The newest incarnation of `member` from which `node` accepted a message; 0 for none. */
   numberTaken(node: number, member: number): number {
     return this.#newest.get(`${node} ${member}`)?.number ?? 0;
   }

@@ -3,7 +3,7 @@ import { sequentialKey } from "../../../server/src/state-machine/index.js";
 import { HandMadeRun, tripped } from "./hand-made-run.test-support.js";
 import { contenderValue } from "./queue-entries.js";
 
-/** Milliseconds after which it must show. */
+/** Milliseconds just past the checker's grace period. */
 const LATER_MS = 6_001;
 
 function queued(): { run: HandMadeRun; key: string } {
@@ -21,8 +21,8 @@ function endAfter({ observer, nodes, trueMs }: HandMadeRun, ms: number): () => u
   return () => observer.finish({ healed: nodes, healedMs: trueMs, settledMs: trueMs, trueMs: trueMs + ms });
 }
 
-describe("MUTEX, of those who wait", () => {
-  it("trips when one waits on whose entry is gone, once there was time to tell it", () => {
+describe("MUTEX for waiters", () => {
+  it("reports a waiter that keeps waiting past the grace period after its entry is deleted", () => {
     const { run, key } = queued();
     run.delete(key);
     expect(tripped(endAfter(run, LATER_MS - 1))).toBeUndefined();
@@ -30,7 +30,7 @@ describe("MUTEX, of those who wait", () => {
     expect(tripped(endAfter(queued().run, LATER_MS))).toBeUndefined();
   });
 
-  it("leaves alone who was told so, and who is gone", () => {
+  it("accepts a deleted entry if its waiter was notified or is unreachable", () => {
     const told = queued();
     told.run.delete(told.key);
     told.run.client({ kind: "lockFailed", attempt: 2, path: "/lock", code: "FENCED" });
@@ -42,7 +42,7 @@ describe("MUTEX, of those who wait", () => {
     expect(tripped(endAfter(gone.run, LATER_MS))).toBeUndefined();
   });
 
-  it("trips when who gave up leaves its entry behind, unless somebody else wrote to it", () => {
+  it("reports an entry left by a cancelled waiter, unless another client overwrote it", () => {
     const gaveUp = { kind: "lockFailed", attempt: 2, path: "/lock", code: "DEADLINE_EXCEEDED" } as const;
     const { run } = queued();
     run.client(gaveUp);
@@ -54,14 +54,14 @@ describe("MUTEX, of those who wait", () => {
     expect(tripped(endAfter(other.run, LATER_MS))).toBeUndefined();
   });
 
-  it("trips when who was told of a loss stays in the queue", () => {
+  it("reports a client that stays in the queue after being notified of losing the lock", () => {
     const { run } = queued();
     run.client({ kind: "lockLost", attempt: 1, path: "/lock" });
     expect(tripped(endAfter(run, LATER_MS - 1))).toBeUndefined();
     expect(tripped(endAfter(run, LATER_MS))).toBe("MUTEX");
   });
 
-  it("trips when the first in the queue waits on, whatever lies before it that is no part of the queue", () => {
+  it("reports a waiter stuck at the head of the queue, ignoring keys that are not queue entries", () => {
     const run = new HandMadeRun();
     run.client({ kind: "lockWaiting", attempt: 1, path: "/lock" });
     run.put("/lock/-/x", "");

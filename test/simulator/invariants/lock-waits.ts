@@ -26,9 +26,9 @@ interface Attempt {
 }
 
 /**
- * MUTEX, for waiting contenders: nobody keeps waiting after its entry is gone, or for a lock it already owns;
- * and nobody that gave up, released, or was told that it may have lost the lock leaves an entry behind, for
- * which all others would wait.
+ * MUTEX, for waiters: no client keeps waiting after its entry is deleted, or for a lock that it already owns.
+ * A client that cancels, releases, or is notified of a possible loss leaves no entry behind to block the
+ * others.
  */
 export class LockWaits {
   readonly #queues: OwnershipQueues;
@@ -60,13 +60,16 @@ export class LockWaits {
     if (event.kind === "lockFailed" && !known.granted && event.code === "FENCED") this.#fenced += 1;
   }
 
-  /** A client has died or is cut off for good: it can neither be told anything nor delete its entries. */
+  /**
+   * Records that a client died or is permanently cut off, so it can neither be notified nor delete its
+   * entries.
+   */
   outOfReach(client: string): void {
     for (const [attempt, known] of this.#attempts)
       if (known.client === client) this.#attempts.delete(attempt);
   }
 
-  /** At the end of a run. */
+  /** Checks for stuck waiters and leftover entries at the end of a run. */
   finish(settledMs: number, trueMs: number): void {
     for (const [attempt, { client, path, endedMs, granted }] of this.#attempts) {
       const entry = this.#entries.of(attempt);

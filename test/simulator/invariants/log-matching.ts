@@ -9,7 +9,7 @@ interface Known {
   readonly sinceMs: number;
 }
 
-/** Above any index, so that it fits into one number with a term: together less than 2^53. */
+/** Exceeds any index, so that a term and an index can be packed into one number below 2^53. */
 const INDEX_SPAN = 2 ** 32;
 
 /**

@@ -4,7 +4,7 @@ import { HandMadeRun, tripped } from "./hand-made-run.test-support.js";
 const lane = "/m/orders/messages/ready-9";
 const nameOf = (token: number): string => `${lane}/${String(token).padStart(16, "0")}`;
 
-it("QUEUE trips for a message that is gone before any work on it has succeeded", () => {
+it("reports QUEUE when a message disappears before it is processed successfully", () => {
   const run = new HandMadeRun();
   const [done, lost] = ["a", "b"].map((text) => nameOf(run.put(lane, text, { sequential: true })));
   run.client({ kind: "messageWorkedOn", text: "a" });
@@ -12,7 +12,7 @@ it("QUEUE trips for a message that is gone before any work on it has succeeded",
   expect(tripped(() => run.delete(lost ?? ""))).toBe("QUEUE");
 });
 
-it("QUEUE trips for a second delivery that is told as the first", () => {
+it("reports QUEUE when a redelivery is marked as a first delivery", () => {
   const run = new HandMadeRun();
   run.client({ kind: "messageDelivered", text: "a", delivery: 2, token: 8 });
   run.client({ kind: "messageDelivered", text: "a", delivery: 1, token: 5 });
@@ -20,7 +20,7 @@ it("QUEUE trips for a second delivery that is told as the first", () => {
   expect(tripped(() => run.client(third))).toBe("QUEUE");
 });
 
-it("QUEUE trips for a message that nobody gets in the end", () => {
+it("reports QUEUE when a message is never delivered", () => {
   const run = new HandMadeRun();
   run.put(lane, "a", { sequential: true });
   run.client({ kind: "messageDelivered", text: "b", delivery: 1, token: 5 });
@@ -31,7 +31,7 @@ it("QUEUE trips for a message that nobody gets in the end", () => {
   expect(tripped(end(7_501))).toBe("QUEUE");
 });
 
-it("QUEUE trips for a message that was not sent, and for one that is done and still or again in the queue", () => {
+it("reports QUEUE for a message that was never sent, and for a completed message that stays in or returns to the queue", () => {
   const run = new HandMadeRun();
   const sent = nameOf(run.put(lane, "a", { sequential: true }));
   run.client({ kind: "messageSent", text: "a" });

@@ -24,18 +24,17 @@ interface Delivery {
 }
 
 /**
- * QUEUE: a message that was sent is in the queue, and stays there until work on it has succeeded. One that is
- * done is gone, and never comes again. A repeated delivery is marked as such, and in a settled cluster no
- * message waits for long.
+ * QUEUE: a sent message stays in the queue until it is processed successfully. A completed message is removed
+ * and never redelivered. A redelivery is marked as such, and in a settled cluster no message waits for long.
  */
 export class Messages {
   readonly #deliveries = new Map<string, Delivery[]>();
   readonly #workedOn = new Set<string>();
-  /** Where each message is; undefined once it is gone. */
+  /** The current key of each message; undefined once it is deleted. */
   readonly #places = new Map<string, string | undefined>();
   /** The messages that are done, according to a receiver. */
   readonly #done = new Set<string>();
-  /** Since when each message has been in its place. */
+  /** When each message was written to its current key. */
   readonly #sinceMs = new Map<string, number>();
   #redelivered = 0;
 
@@ -102,7 +101,7 @@ export class Messages {
     });
   }
 
-  /** At the end of a run. Applies only if any client receives messages. */
+  /** Checks for undelivered messages at the end of a run, if any client is a consumer. */
   finish(settledMs: number, trueMs: number): void {
     if (this.#deliveries.size === 0 || trueMs <= settledMs + WAITS_MS_MAX) return;
     for (const [key, sinceMs] of this.#sinceMs) {

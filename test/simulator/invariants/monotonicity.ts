@@ -4,10 +4,11 @@ import type { DurableDisk } from "./durable-disk.js";
 import type { NodeTrack } from "./node-track.js";
 import { violated } from "./violation.js";
 
-// MONO: within one life of a node, its term, commit index and applied index never decrease, and its vote in a
-// term never changes; on disk, the same holds for term and vote across lives. No node stays in a past term.
+// MONO: between restarts, a node's term, commit index and applied index never decrease, and its vote in a
+// term never changes. The term and vote on disk obey the same rules across restarts. No node stays in an
+// obsolete term.
 
-/** Compares `node` with its previous state `track` in the same life. */
+/** Compares `node` with `track`, the previous state of the same process. */
 export function checkStep(track: NodeTrack, node: NodeView): void {
   if (node.term < track.term) regressed(node.id, "term", track.term, node.term);
   if (node.commitIndex < track.commitIndex) {
@@ -30,7 +31,7 @@ export function checkTermTold({ id, role, term }: NodeView, told: number): void 
   });
 }
 
-/** A node starts from its disk. */
+/** Checks a starting node against its disk. */
 export function checkBoot(node: NodeView, disk: DurableDisk): void {
   if (node.term < disk.term) regressed(node.id, "term on disk", disk.term, node.term);
   if (node.term === disk.term) checkVote(node.id, node.term, disk.vote, node.vote);
@@ -40,8 +41,8 @@ export function checkBoot(node: NodeView, disk: DurableDisk): void {
 }
 
 /**
- * A node that starts again has in its log exactly what its disk holds, and the state of that disk: no more,
- * and no less. Only a sole voter has elected itself by then, and appended the first entry of that term.
+ * A restarted node's log and state match its disk exactly. The exception is a sole voter, which has already
+ * elected itself and appended the first entry of its term.
  */
 export function checkLoaded(node: NodeView, disk: DurableDisk): void {
   const found = {
@@ -103,7 +104,7 @@ export function checkInstall(track: NodeTrack, index: number): void {
   }
 }
 
-/** At the end, a healthy node must have applied everything that it had applied in any of its lives. */
+/** At the end, a healthy node must have applied everything that it had applied before any restart. */
 export function checkReached(track: NodeTrack): void {
   if (track.machineIndex < track.machineIndexMax) {
     regressed(track.id, "applied index, at the end,", track.machineIndexMax, track.machineIndex);

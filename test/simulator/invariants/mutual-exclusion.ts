@@ -22,7 +22,7 @@ export class MutualExclusion {
   readonly #queues: OwnershipQueues;
   readonly #waitingSinceMs = new Map<number, number>();
   readonly #grantedTo = new Map<string, number>();
-  // By attempt: the locks whose clients neither ended them nor were told that they may have ended.
+  // The locks that clients still believe they hold, by attempt.
   readonly #held = new Map<number, Granted>();
   readonly #appliedMs: (revision: number) => number | undefined;
 
@@ -64,12 +64,12 @@ export class MutualExclusion {
     }
   }
 
-  /** A client has died or is cut off for good, and can no longer be told anything. */
+  /** Records that a client died or is permanently cut off, so it can no longer be notified. */
   outOfReach(client: string): void {
     for (const [attempt, held] of this.#held) if (held.client === client) this.#held.delete(attempt);
   }
 
-  /** At the end: every running client that lost a lock was told so. */
+  /** Checks at the end of a run that every running client that lost a lock was notified. */
   finish(settledMs: number, trueMs: number): void {
     for (const { client, path, token } of this.#held.values()) {
       const untilMs = this.#queues.owner(path, token)?.untilMs;

@@ -2,7 +2,7 @@ import type { Role } from "../../../server/src/raft/index.js";
 import type { StateMachine } from "../../../server/src/state-machine/index.js";
 import type { Membership, NodeView } from "../observation.js";
 
-/** The last observed state of a node in its current life. */
+/** The last observed state of a node's current process. */
 export class NodeTrack {
   readonly id: number;
   boot: number;
@@ -18,14 +18,14 @@ export class NodeTrack {
   configuration: Membership;
   /** The applied index of the state machine; a crash resets it to that of the state on disk. */
   machineIndex: number;
-  /** The highest value in all its lives. */
+  /** The highest `machineIndex` across all restarts. */
   machineIndexMax: number;
-  /** Its state machine, once it has applied an entry in this life. */
+  /** The node's state machine, once the current process has applied an entry. */
   machine: StateMachine | undefined;
 
   /**
-   * Starts a node's first life. Every life begins as a follower: a node that leads after its first step was
-   * elected in it.
+   * Tracks a node from its first start. Every process starts as a follower, so a node that leads after its
+   * first step was elected in that step.
    */
   constructor(node: NodeView) {
     this.id = node.id;
@@ -40,7 +40,7 @@ export class NodeTrack {
     this.machineIndexMax = node.appliedIndex;
   }
 
-  /** A new life of the same node. */
+  /** Resets the tracked state after a restart. */
   restarted(node: NodeView): void {
     this.boot = node.boot;
     this.up = true;

@@ -15,7 +15,7 @@ function deleted(revision: number): Change {
   return { ...change, entry: undefined, previous };
 }
 
-it("trips when ownership goes back to an earlier token", () => {
+it("reports a new owner whose token is lower than an earlier owner's", () => {
   const queues = new OwnershipQueues(new Map());
   queues.follow("/lock", 0);
   queues.changed([created(5)], 1);

@@ -10,7 +10,7 @@ import { violated } from "./violation.js";
 export interface Owner {
   readonly token: number;
   readonly sinceMs: number;
-  /** Undefined while it lasts. */
+  /** When the ownership ended; undefined while it is held. */
   untilMs: number | undefined;
 }
 
@@ -91,12 +91,12 @@ class OwnershipQueue {
   }
 }
 
-/** The owners of each lock over time, in log order, for the keys that somebody asked about. */
+/** The owners of each tracked lock over time, in log order. */
 export class OwnershipQueues {
   readonly #live: ReadonlyMap<string, Entry>;
   readonly #queues = new Map<string, OwnershipQueue>();
 
-  /** `live` holds the existing keys: a queue that is first asked about later starts with them. */
+  /** `live` holds the existing keys, which initialize a queue that is first tracked mid-run. */
   constructor(live: ReadonlyMap<string, Entry>) {
     this.#live = live;
   }

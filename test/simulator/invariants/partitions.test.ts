@@ -5,7 +5,7 @@ import { HandMadeRun, tripped } from "./hand-made-run.test-support.js";
 const path = "/p/orders/partitions/0";
 const queued = { sequential: true };
 
-it("PARTITION trips for a worker that does not own what it works on, once it must know", () => {
+it("reports PARTITION when a worker keeps working on a lost partition past the grace period", () => {
   const run = new HandMadeRun();
   const token = run.put(path, "a", queued);
   const second = run.put(path, "b", queued);
@@ -13,7 +13,7 @@ it("PARTITION trips for a worker that does not own what it works on, once it mus
   expect(tripped(() => run.client({ kind: "partitionHeld", path, token: second }))).toBe("PARTITION");
 });
 
-it("PARTITION trips for a partition that is let go of amid its work", () => {
+it("reports PARTITION when a partition is released while its work is running", () => {
   const run = new HandMadeRun();
   const token = run.put(path, "a", queued);
   run.client({ kind: "partitionLeft", path, token, code: undefined });
@@ -21,7 +21,7 @@ it("PARTITION trips for a partition that is let go of amid its work", () => {
   expect(tripped(() => run.client({ kind: "partitionLeft", path, token, code: "CLOSED" }))).toBe("PARTITION");
 });
 
-it("PARTITION trips for one that nobody works on in the end, though there is a worker", () => {
+it("reports PARTITION when a partition ends up unprocessed although a worker exists", () => {
   const run = new HandMadeRun();
   const { observer, nodes, trueMs } = run;
   const end = (ms: number) => () =>
@@ -34,7 +34,7 @@ it("PARTITION trips for one that nobody works on in the end, though there is a w
   expect(tripped(end(7_501))).toBe("PARTITION");
 });
 
-it("PARTITION trips for work that goes on when its worker has left, and for a worker that never gets away", () => {
+it("reports PARTITION when work continues after its worker left, or a worker never finishes leaving", () => {
   const run = new HandMadeRun();
   const token = run.put(path, "a", queued);
   run.client({ kind: "partitionHeld", path, token });
@@ -49,7 +49,7 @@ it("PARTITION trips for work that goes on when its worker has left, and for a wo
   expect(tripped(() => other.client({ kind: "workerLeft" }))).toBe("PARTITION");
 });
 
-it("PARTITION trips for a partition with another worker than the one it is assigned to", () => {
+it("reports PARTITION when a partition is held by a worker other than its assignee", () => {
   const run = new HandMadeRun();
   run.put("/p/orders/workers", JSON.stringify({ workers: { a: [0, 1, 2], b: [3, 4] } }));
   for (let id = 0; id < PARTITION_COUNT; id += 1) run.put(`/p/orders/partitions/${id}`, "a", queued);

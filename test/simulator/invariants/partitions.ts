@@ -21,17 +21,17 @@ const SETTLED_MS_MAX = 7_500;
 
 /** The queue for a partition, by token: the first one owns it. */
 interface Queue {
-  /** With the id of the worker. */
+  /** Maps each token to its worker's ID. */
   readonly tokens: Map<number, string>;
   /** When each entry was deleted. */
   readonly goneMs: Map<number, number>;
 }
 
 /**
- * PARTITION: a worker that was not told to stop its work on a partition owns it, so there are never two, and
- * it gives the partition up only when its work has ended. Once a worker has left, nothing of its work goes
- * on. In a settled cluster every partition has the worker that it is assigned to, if there are any, none
- * moves, and whoever leaves has left.
+ * PARTITION: a worker owns a partition until it is signalled to stop, so a partition never has two workers.
+ * It releases the partition only after its work has ended, and no work continues after it leaves. In a
+ * settled cluster with workers, every partition is held by its assignee, none moves, and every leave
+ * completes.
  */
 export class Partitions {
   readonly #queues = new Map<string, Queue>();
@@ -111,7 +111,7 @@ export class Partitions {
     this.#works.delete(client);
   }
 
-  /** At the end of a run. */
+  /** Checks at the end of a run that the assignment has settled. */
   finish(settledMs: number, trueMs: number): void {
     if (trueMs <= settledMs + SETTLED_MS_MAX) return;
     for (const [client, sinceMs] of this.#leavingMs) {

@@ -6,8 +6,8 @@ const clocks = { electionTimeoutMs: 500, clockDriftMax: 0 };
 const bounds = progressBounds(clocks);
 const idle = { host: "c1", busy: true, majoritySinceMs: undefined, lostSinceMs: undefined };
 
-describe("while faults last", () => {
-  it("a client that sees a majority is served in time", () => {
+describe("PROGRESS during faults", () => {
+  it("requires a client that can reach a majority to be served in time", () => {
     const served = { client: "c1.2", operation: 1, kind: "returned" } as const;
     const answer = { f: "put", revision: 1, previous: undefined } as const;
     const progress = new Progress(clocks);
@@ -18,7 +18,7 @@ describe("while faults last", () => {
     expect(look(5_000 + bounds.progressMs)).toBeUndefined();
     expect(look(5_001 + bounds.progressMs, false)).toBeUndefined();
     expect(look(5_001 + bounds.progressMs)).toBe("PROGRESS");
-    // To be told that nobody serves it is no progress, to be refused for what it asks is.
+    // An unavailability error is not progress, but a rejection of the request itself is.
     progress.event({ ...served, kind: "failed", code: "NO_QUORUM", trueMs: 6_000 });
     expect(look(5_001 + bounds.progressMs)).toBe("PROGRESS");
     progress.event({ ...served, kind: "failed", code: "FENCED", trueMs: 6_000 });
@@ -26,13 +26,13 @@ describe("while faults last", () => {
     expect(progress.demands).toBeGreaterThan(0);
   });
 
-  it("nothing is demanded of a client that sees no majority", () => {
+  it("requires no progress of a client that cannot reach a majority", () => {
     const progress = new Progress(clocks);
     expect(tripped(() => progress.looked([idle], [], 1_000_000))).toBeUndefined();
     expect(progress.demands).toBe(0);
   });
 
-  it("a node without a way to a majority ends its watches", () => {
+  it("requires a node that cannot reach a majority to cancel its watches", () => {
     const progress = new Progress(clocks);
     const look = (watches: number, cutOffSinceMs: number | undefined, nowMs: number) =>
       tripped(() => progress.looked([], [{ name: "n1", watches, cutOffSinceMs }], nowMs));
@@ -42,7 +42,7 @@ describe("while faults last", () => {
     expect(look(2, 1_000, 1_001 + bounds.watchesEndMs)).toBe("PROGRESS");
   });
 
-  it("a watch that nobody can serve ends within what its options state", () => {
+  it("requires a watch that no node can serve to fail within its configured timeout", () => {
     const progress = new Progress(clocks);
     const sentinel = { client: "c1", sentinel: 7 };
     const look = (nowMs: number) =>
@@ -54,7 +54,7 @@ describe("while faults last", () => {
     expect(look(1_001 + bounds.endedMs(3_000))).toBeUndefined();
   });
 
-  it("a watch of a client that sees a majority hears something", () => {
+  it("requires a watch to receive events or progress marks while its client can reach a majority", () => {
     const progress = new Progress(clocks);
     const sentinel = { client: "c1", sentinel: 7 };
     const look = (nowMs: number) =>

@@ -1,7 +1,7 @@
 import type { ClientEvent } from "../observation.js";
 import { violated } from "./violation.js";
 
-/** The errors that mean an operation was not served: unlike any other answer, they are no progress. */
+/** The errors that mean an operation was not served. Every other response counts as progress. */
 const unserved: ReadonlySet<string> = new Set([
   "NO_QUORUM",
   "UNAVAILABLE",
@@ -17,7 +17,7 @@ const PEER_REDIAL_MS = 4_000;
 const PING_MS = 8_000;
 /** Milliseconds within which a client has tried every other server, and was accepted by one. */
 const CLIENT_MOVE_MS = 5_000;
-/** Milliseconds for an operation to fail without an answer, and for asking about its outcome. */
+/** Milliseconds for an operation to time out, and for querying its outcome. */
 const GIVE_UP_MS = 8_000;
 /** Milliseconds between two progress marks of a quiet watch, including the server's polling interval. */
 const MARK_MS = 6_000;
@@ -49,7 +49,7 @@ export function progressBounds({ electionTimeoutMs, clockDriftMax }: Clocks) {
   const noticedMs = (2 + LONGEST_TIMEOUT + 2) * electionTimeoutMs * slowest + 500;
   const movedMs = (PING_MS + CLIENT_MOVE_MS) * slowest;
   return {
-    /** Until a client that sees a majority gets an answer. */
+    /** Time until a client that can reach a majority gets a response. */
     progressMs: Math.max(electedMs, movedMs) + GIVE_UP_MS * slowest,
     /** Until a node without a path to a majority serves no more watches. */
     watchesEndMs: noticedMs,
@@ -65,11 +65,11 @@ export function progressBounds({ electionTimeoutMs, clockDriftMax }: Clocks) {
 export interface ClientLook {
   /** Host of the process, whatever its sessions are called. */
   readonly host: string;
-  /** Whether it makes one call after another. */
+  /** Whether the client issues calls continuously. */
   readonly busy: boolean;
-  /** Since when it has seen a healthy majority; undefined while it sees none. */
+  /** Since when the client has been able to reach a healthy majority; undefined while it cannot. */
   readonly majoritySinceMs: number | undefined;
-  /** Since when no node that it can reach has had a path to a majority; undefined while one has. */
+  /** Since when no node reachable by the client has had a path to a majority; undefined while one has. */
   readonly lostSinceMs: number | undefined;
 }
 
@@ -77,7 +77,7 @@ export interface ClientLook {
 export interface ServerLook {
   readonly name: string;
   readonly watches: number;
-  /** Since when it has had no path to a majority; undefined while it has one. */
+  /** Since when the server has had no path to a majority; undefined while it has one. */
   readonly cutOffSinceMs: number | undefined;
 }
 
@@ -95,7 +95,7 @@ interface Sentinel {
  */
 export class Progress {
   readonly #bounds: ReturnType<typeof progressBounds>;
-  /** By host: when it was last served. */
+  /** When each client host was last served. */
   readonly #servedMs = new Map<string, number>();
   readonly #sentinels = new Map<number, Sentinel>();
   /** How often a requirement applied: shows whether conditions ever lasted long enough. */

@@ -14,24 +14,24 @@ function promised(run: HandMadeRun, nodeId: number, promise: NodePromise) {
   return tripped(() => run.observer.promised(nodeId, promise, run.trueMs));
 }
 
-describe("what a message promises of its sender's disk", () => {
-  it("is, of a vote, that the vote is durable", () => {
+describe("durability required before sending a message", () => {
+  it("a vote must be durable before it is sent", () => {
     expect(promised(ledRun(), 2, { kind: "vote", term: 1, candidate: 1 })).toBeUndefined();
     expect(promised(ledRun(), 2, { kind: "vote", term: 1, candidate: 3 })).toBe("ES");
     expect(promised(ledRun(), 2, { kind: "vote", term: 2, candidate: 1 })).toBe("ES");
   });
 
-  it("is, of a candidate's or leader's message, that its own vote is durable", () => {
+  it("a candidate's or leader's own vote must be durable before it sends messages", () => {
     expect(promised(ledRun(), 1, { kind: "ownVote", term: 1 })).toBeUndefined();
     expect(promised(ledRun(), 1, { kind: "ownVote", term: 2 })).toBe("ES");
     expect(promised(ledRun(), 2, { kind: "ownVote", term: 1 })).toBe("ES");
-    // It has gone to a later term since, and says nothing of that.
+    // The node has since moved to a later term, which the message does not depend on.
     const run = ledRun();
     run.persist(run.nodes[0], { term: 2, vote: 2 });
     expect(promised(run, 1, { kind: "ownVote", term: 1 })).toBeUndefined();
   });
 
-  it("is, of an acknowledgement, that the very entry is durable", () => {
+  it("the exact entry must be durable before it is acknowledged", () => {
     const append = { kind: "append", term: 1 } as const;
     expect(promised(ledRun(), 2, { ...append, index: 2, entryTerm: 1 })).toBeUndefined();
     expect(promised(ledRun(), 2, { ...append, index: 3, entryTerm: 1 })).toBe("DUR");
@@ -43,7 +43,7 @@ describe("what a message promises of its sender's disk", () => {
     expect(promised(run, 2, { kind: "append", term: 2, index: 3, entryTerm: 2 })).toBe("DUR");
   });
 
-  it("is nothing that a node may say whose disk was destroyed", () => {
+  it("a node whose disk was destroyed must not send votes or acknowledgements", () => {
     const run = ledRun();
     run.observer.lost(2, 0);
     expect(promised(run, 2, { kind: "vote", term: 9, candidate: 1 })).toBe("DUR");

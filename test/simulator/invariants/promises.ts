@@ -3,10 +3,10 @@ import type { DurableDisk } from "./durable-disk.js";
 import { violated } from "./violation.js";
 
 /**
- * ES and DUR, at their source: a vote or an acknowledgement may leave a node only when its disk holds what it
- * promises. Sending it earlier is wrong even if no crash follows that would expose it. A node that asks for
- * votes or leads has voted for itself; a leader may send entries before they are on its own disk. A destroyed
- * disk may have held promises that nobody knows of any more, so its node must stay silent for ever.
+ * ES and DUR, checked at the sender: a node may send a vote or an acknowledgement only once it is durable.
+ * Sending it earlier is a violation even if no crash exposes it. A candidate or leader must have persisted
+ * its own vote, but a leader may send entries before persisting them. A destroyed disk may have held votes
+ * and acknowledgements, so its node must never send again.
  */
 export function checkPromise(disk: DurableDisk, promise: NodePromise): void {
   if (disk.destroyed) {
@@ -23,9 +23,8 @@ export function checkPromise(disk: DurableDisk, promise: NodePromise): void {
       return checkVote(disk, promise.term, disk.nodeId);
     case "append": {
       const { term, index, entryTerm } = promise;
-      // Appended in `term`, and replaced by a newer leader before it was written. By leader completeness no
-      // majority had it, or the new leader would have it too, so the old leader cannot commit because of this
-      // answer.
+      // The entry was appended in `term`, and replaced by a newer leader before it was written. By leader
+      // completeness no majority had it, so this response cannot let the old leader commit it.
       if (disk.term > term) return;
       const durable =
         entryTerm === undefined

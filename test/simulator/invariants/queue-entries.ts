@@ -17,7 +17,7 @@ export interface ContenderEntry {
   readonly lease: number;
   /** When it was deleted, in true time; undefined while it exists. */
   goneMs: number | undefined;
-  /** Whether somebody else wrote to it: then it may outlive its contender's session. */
+  /** Whether another client overwrote the entry, which may then outlive its contender's session. */
   rewritten: boolean;
 }
 

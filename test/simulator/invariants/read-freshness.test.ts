@@ -11,7 +11,7 @@ function run(): HandMadeRun {
 }
 
 describe("a linearizable read", () => {
-  it("is confirmed at what was committed anywhere when it began, or later", () => {
+  it("a read index must cover everything committed on any node when the read began", () => {
     const made = run();
     made.observer.readBegan(2, 7, made.trueMs);
     expect(tripped(() => made.observer.readConfirmed(1, 2, 7, 2, made.trueMs))).toBeUndefined();
@@ -20,7 +20,7 @@ describe("a linearizable read", () => {
     expect(tripped(() => made.observer.readConfirmed(1, 2, 7, 1, made.trueMs))).toBe("READ");
   });
 
-  it("is another one when it is asked for anew, or by another node", () => {
+  it("reads with different contexts or from different nodes are tracked separately", () => {
     const made = run();
     made.observer.readBegan(2, 7, made.trueMs);
     made.put("/a", "3");
@@ -33,7 +33,7 @@ describe("a linearizable read", () => {
     expect(tripped(() => other.observer.readConfirmed(1, 3, 7, 1, other.trueMs))).toBe("READ");
   });
 
-  it("is served by a node that has applied all of it", () => {
+  it("a node may serve a read only after applying everything committed when it began", () => {
     const made = run();
     const [first, , third] = made.nodes;
     const { committedIndex } = made.observer;

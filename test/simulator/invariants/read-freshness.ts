@@ -27,7 +27,9 @@ export class ReadFreshness {
     return this.#committed.index;
   }
 
-  /** A node requests a read index. If a context was reused, the answer would be that of the first request. */
+  /**
+   * Records a read index request. If a context were reused, the response would be that of the first request.
+   */
   began(nodeId: number, context: number): void {
     this.#began.set(`${nodeId} ${context}`, this.floor);
   }

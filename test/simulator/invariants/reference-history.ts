@@ -14,8 +14,8 @@ export interface AppliedEntry {
 }
 
 /**
- * What happened, according to the first node to apply each entry: every other node, watch and answer is
- * checked against this. It keeps the whole run: entries, changes and every version of every key.
+ * The history according to the first node to apply each entry. Every other node, watch and response is
+ * checked against it. It keeps the whole run: entries, changes and every version of every key.
  */
 export class ReferenceHistory {
   readonly changes: Change[] = [];
@@ -39,7 +39,7 @@ export class ReferenceHistory {
     return this.#firstChange.length - 1;
   }
 
-  /** The lowest readable revision of that state. */
+  /** The lowest readable revision of the newest state. */
   get compactedRevision(): number {
     return this.#compactedRevision;
   }

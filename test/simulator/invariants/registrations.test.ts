@@ -2,7 +2,7 @@ import { describe, expect, it } from "vitest";
 import { HandMadeRun, tripped } from "./hand-made-run.test-support.js";
 
 const path = "/d/orders/1";
-/** Milliseconds after which it must show. */
+/** Milliseconds just past the checker's grace period. */
 const LATER_MS = 6_001;
 
 function registered(): HandMadeRun {
@@ -17,7 +17,7 @@ function endAfter({ observer, nodes, trueMs }: HandMadeRun, ms: number): () => u
 }
 
 describe("DISCOVERY", () => {
-  it("is content with an instance that is there, and with one that left", () => {
+  it("accepts a registered instance that exists, and a deregistered one that is gone", () => {
     expect(tripped(endAfter(registered(), LATER_MS))).toBeUndefined();
     const run = registered();
     run.client({ kind: "instanceLeaves", path });
@@ -26,14 +26,14 @@ describe("DISCOVERY", () => {
     expect(tripped(endAfter(run, LATER_MS))).toBeUndefined();
   });
 
-  it("trips when one that lives is gone, once there was time to register it again", () => {
+  it("reports a live instance that is not re-registered within the grace period", () => {
     const run = registered();
     run.delete(path);
     expect(tripped(endAfter(run, LATER_MS - 1))).toBeUndefined();
     expect(tripped(endAfter(run, LATER_MS))).toBe("DISCOVERY");
   });
 
-  it("counts those that come back", () => {
+  it("counts instances that re-register", () => {
     const run = registered();
     run.delete(path);
     run.put(path, "1:80");
@@ -41,7 +41,7 @@ describe("DISCOVERY", () => {
     expect(tripped(endAfter(run, LATER_MS))).toBeUndefined();
   });
 
-  it("trips when one that left or died stays, once there was time for it to go", () => {
+  it("reports a deregistered or dead instance that remains past the grace period", () => {
     for (const end of [{ kind: "instanceLeft", path, deleted: false }, { kind: "killed" }] as const) {
       const run = registered();
       run.client(end);
@@ -50,7 +50,7 @@ describe("DISCOVERY", () => {
     }
   });
 
-  it("trips when who follows the service sees something else", () => {
+  it("reports a subscriber that sees the wrong set of instances", () => {
     const run = registered();
     run.client({ kind: "instancesFound", paths: [] });
     expect(tripped(endAfter(run, 2_000))).toBeUndefined();
@@ -60,7 +60,7 @@ describe("DISCOVERY", () => {
     expect(tripped(endAfter(seeing, 2_001))).toBeUndefined();
   });
 
-  it("trips when an instance is told to be registered or gone, and is not", () => {
+  it("reports a registration or deregistration that is acknowledged but not applied", () => {
     const run = new HandMadeRun();
     expect(tripped(() => run.client({ kind: "instanceRegistered", path }))).toBe("DISCOVERY");
     const left = { kind: "instanceLeft", path, deleted: true } as const;

@@ -28,13 +28,13 @@ interface Instance {
 }
 
 /**
- * DISCOVERY: an instance can be found when its program is told that it is registered, and not any more when
- * told that it has left. A running, registered instance has its key again soon after everything was healed,
- * however many sessions its program lost. Nothing remains of one that left, failed to register or died.
- * Clients that follow the service see the existing instances.
+ * DISCOVERY: an instance is visible once its registration is acknowledged, and invisible once its
+ * deregistration is. A running instance is re-registered soon after all faults are healed, however many
+ * sessions it lost. An instance that deregistered, failed to register or died leaves no key. Subscribers see
+ * the existing instances.
  */
 export class Registrations {
-  // By the path of its key.
+  // The instances, by key.
   readonly #instances = new Map<string, Instance>();
   /** Since when each key has existed, in true time. */
   readonly #presentSince = new Map<string, number>();
@@ -45,7 +45,7 @@ export class Registrations {
   #changedMs = 0;
   #restored = 0;
 
-  /** How often an instance came back after being lost without having left. */
+  /** How often an instance re-registered after losing its registration unintentionally. */
   get restored(): number {
     return this.#restored;
   }
@@ -96,14 +96,14 @@ export class Registrations {
     }
   }
 
-  /** A client is cut off for good: it can neither register nor be told anything. */
+  /** Records that a client is permanently cut off, so it can neither register nor be notified. */
   stranded(client: string): void {
     this.#found.delete(client);
     for (const instance of this.#instances.values())
       if (instance.client === client) instance.state = "leaving";
   }
 
-  /** At the end of a run. */
+  /** Checks the registrations and the subscribers' views at the end of a run. */
   finish(settledMs: number, trueMs: number): void {
     for (const [path, { client, state, endedMs }] of this.#instances) {
       const sinceMs = this.#presentSince.get(path);

@@ -2,7 +2,7 @@ import { describe, expect, it } from "vitest";
 import { barrierPath } from "../workload/rounds.js";
 import { command, HandMadeRun, put, tripped } from "./hand-made-run.test-support.js";
 
-/** Some who wait before the barrier; returns their keys. */
+/** Adds `count` parties that wait at the barrier, and returns their keys. */
 function waiting(run: HandMadeRun, count: number): string[] {
   return Array.from({ length: count }, () => {
     const revision = run.put(barrierPath, "", { sequential: true });
@@ -16,7 +16,7 @@ function begin(run: HandMadeRun, round: string, keys: readonly string[]): () => 
 }
 
 describe("BARRIER", () => {
-  it("is content with two who go on together, and have left when that is told", () => {
+  it("accepts two parties that pass the barrier together and leave before the round is reported over", () => {
     const run = new HandMadeRun();
     const keys = waiting(run, 2);
     expect(tripped(begin(run, "1", keys))).toBeUndefined();
@@ -26,7 +26,7 @@ describe("BARRIER", () => {
     expect(run.observer.summary.roundsEnded).toBe(1);
   });
 
-  it("trips when there are too many or too few in a round, or one who did not wait", () => {
+  it("reports a barrier round with the wrong number of parties, or with one that was not waiting", () => {
     for (const count of [1, 3]) {
       const run = new HandMadeRun();
       expect(tripped(begin(run, "1", waiting(run, count)))).toBe("BARRIER");
@@ -37,14 +37,14 @@ describe("BARRIER", () => {
     expect(tripped(begin(run, "1", [first, second]))).toBe("BARRIER");
   });
 
-  it("trips when somebody goes on alone, or is told too early that all have left", () => {
+  it("reports a party that passes the barrier alone, or is notified too early that all have left", () => {
     expect(tripped(() => new HandMadeRun().client({ kind: "roundEntered", round: 1 }))).toBe("BARRIER");
     const run = new HandMadeRun();
     begin(run, "1", waiting(run, 2))();
     expect(tripped(() => run.client({ kind: "roundLeft", round: 1 }))).toBe("BARRIER");
   });
 
-  it("trips when enough wait, and do not go on", () => {
+  it("reports a barrier that stays closed although enough parties are waiting", () => {
     const end = (count: number, ms: number): unknown => {
       const run = new HandMadeRun();
       waiting(run, count);
@@ -57,14 +57,14 @@ describe("BARRIER", () => {
   });
 });
 
-it("IDS trips when a number is given out twice", () => {
+it("reports IDS when an ID is allocated twice", () => {
   const run = new HandMadeRun();
   expect(tripped(() => run.client({ kind: "idTaken", allocator: 1, id: 1 }))).toBeUndefined();
   expect(tripped(() => run.client({ kind: "idTaken", allocator: 1, id: 2 }))).toBeUndefined();
   expect(tripped(() => run.client({ kind: "idTaken", allocator: 1, id: 1 }))).toBe("IDS");
 });
 
-it("IDS trips when an allocator gives out a lower number than before, which another one may", () => {
+it("reports IDS when one allocator's IDs decrease, but not for decreases across allocators", () => {
   const run = new HandMadeRun();
   run.client({ kind: "idTaken", allocator: 1, id: 6 });
   expect(tripped(() => run.client({ kind: "idTaken", allocator: 2, id: 1 }))).toBeUndefined();

@@ -15,11 +15,10 @@ function roundOf(entry: Entry): number {
 }
 
 /**
- * BARRIER: exactly the required number of parties, all of which were waiting, enter a round, at a single
- * revision; a client is told that a round is over only when nobody is left in it; and when enough are
- * waiting, they proceed.
+ * BARRIER: exactly the required number of waiting parties enter a round, at a single revision. A round is
+ * reported over only when all have left it. The barrier opens when enough parties are waiting.
  *
- * IDS: no number is given out twice, and those of an allocator rise.
+ * IDS: no ID is allocated twice, and each allocator's IDs increase.
  */
 export class Rounds {
   readonly #live: ReadonlyMap<string, Entry>;
@@ -79,7 +78,7 @@ export class Rounds {
     violated("BARRIER", `${client} was told that round ${round} is over, and ${left.length} are in it`);
   }
 
-  /** At the end of a run. */
+  /** Checks at the end of a run that the barrier is not stuck. */
   finish(settledMs: number, trueMs: number): void {
     const sinceMs = this.#enoughSinceMs;
     if (sinceMs === undefined || trueMs <= Math.max(sinceMs, settledMs) + OPENS_MS_MAX) return;
