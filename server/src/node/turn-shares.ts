@@ -1,15 +1,14 @@
-/** What can take long in a turn of the event loop. */
+/** The tasks that can make an event-loop iteration slow. */
 export const turnTasks = ["apply", "log", "state", "leases", "reads", "watches", "snapshots"] as const;
 
 export type TurnTask = (typeof turnTasks)[number];
 
 /**
- * Milliseconds that each took since they were last taken. There is one event loop, so one count for the
- * process.
+ * Milliseconds spent in each task since the last reset. It is global, because the process has one event loop.
  */
 const sharesMs = new Map<TurnTask, number>();
 
-/** Does a part of a turn, and counts its time as the task's. */
+/** Runs `work` and attributes its duration to `task`. */
 export function during<Result>(task: TurnTask, work: () => Result): Result {
   const beganMs = performance.now();
   try {

@@ -1,6 +1,6 @@
 import { StateDivergence } from "./state-divergence.js";
 
-/** What the end of a node means for its data. */
+/** Hooks for handling a fatal error. */
 interface Ending {
   /** The data are known to be wrong: no process may start on them again. */
   disqualify(reason: string): void;
@@ -8,7 +8,7 @@ interface Ending {
   causeOf(error: unknown): unknown;
 }
 
-/** What the turns of a node need. */
+/** Dependencies of {@link Turns}. */
 export interface TurnsParts {
   readonly decommission: Ending;
   /** Called once, with the error after which the node must not go on. */
@@ -35,12 +35,12 @@ export class Turns {
     return this.#isOver;
   }
 
-  /** Sets what the node does in a turn. */
+  /** Sets the function to run in each iteration of the main loop. */
   begin(turn: () => void): void {
     this.#turn = turn;
   }
 
-  /** There is something to do: the node works in the next turn. */
+  /** Schedules the next iteration of the main loop. */
   schedule(): void {
     if (this.#isScheduled || this.#isOver) return;
     this.#isScheduled = true;
@@ -50,7 +50,7 @@ export class Turns {
     });
   }
 
-  /** Does a piece of work in a turn of its own, and schedules the node's next turn. */
+  /** Runs `work` in a separate event-loop iteration, then schedules the main loop. */
   defer(work: () => void): void {
     setImmediate(() => this.guardAndSchedule(work));
   }
@@ -67,7 +67,7 @@ export class Turns {
     });
   }
 
-  /** Runs `work`; if it throws, the node must not go on. */
+  /** Runs `work`, and treats any exception as fatal. */
   guard(work: () => void): void {
     if (this.#isOver) return;
     try {
@@ -89,7 +89,7 @@ export class Turns {
     }
   }
 
-  /** Ends the turns. Returns false if they had ended before. */
+  /** Stops the main loop. Returns false if it was already stopped. */
   end(): boolean {
     if (this.#isOver) return false;
     this.#isOver = true;

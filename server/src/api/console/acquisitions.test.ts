@@ -6,7 +6,7 @@ import { fakeReader } from "./reader.test-support.js";
 
 const place = (revision: number): string => `/lock/${String(revision).padStart(16, "0")}`;
 
-/** A queue in which each has a place from one revision until before another. */
+/** A lock queue. Each entry exists from one revision up to, but not including, another. */
 const queue = [
   { path: place(100), until: 5_000 },
   { path: place(200), until: 300 },
@@ -25,14 +25,14 @@ function stateAt(revision: number, compactedRevision: number): StateReader {
   return new StateReader({ machine, read: (read) => read(), afterApply: (read) => read() });
 }
 
-it("finds when the one before left, however long ago, and nothing for who waits or came before all history", async () => {
+it("dates a lock acquisition to the predecessor's release, except for waiters and holders older than the history", async () => {
   const paths = [place(400), place(9_000), place(100), "/lock/data"];
   expect(await acquisitions({ paths }, reader, stateAt(1_000_000, 150))).toEqual({
     revisions: [5_000, 0, 0, 0],
   });
 });
 
-it("takes who found the lock free, or has a permit, for its holder from the first moment on", async () => {
+it("dates the acquisition of a free lock or a permit to the creation of its entry", async () => {
   const free = fakeReader({ list: () => ({ nodes: [{ path: place(7) }] }) });
   const permit = place(8).replace("/lock", "/pool/held");
   const shared = place(8).replace("/lock", "/rw/read");

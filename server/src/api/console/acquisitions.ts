@@ -6,12 +6,12 @@ import { hadEtcdContender } from "./held-entries.js";
 import { textIn } from "./json-request.js";
 import { each } from "./pacing.js";
 
-/** Holders in one answer: each takes up to some thirty short reads. */
+/** Maximum holders per response. Each takes up to about thirty short reads. */
 const HOLDERS_MAX = 200;
 
 /**
- * The revisions at which the holders at these places in the queues of locks or elections got them: that of
- * the place itself, or that at which the last one before it left. 0 where that is not known.
+ * Returns the revision at which each queue entry acquired its lock or election: its create revision, or the
+ * one at which its last predecessor left. 0 means unknown.
  */
 export async function acquisitions(
   { paths }: JsonObject,
@@ -28,7 +28,7 @@ async function acquired(path: string, oldest: number, newest: number, reader: Re
   if (entry === undefined || entry.revision < oldest) return 0;
   const { directory: queue, revision: created } = entry;
   const { kind } = queueAt(queue);
-  // A permit makes a place of its own. Readers and writers wait for the places of both their queues.
+  // A semaphore permit has its own entry. Readers and writers wait for the entries of both queues.
   if (kind === "held") return created;
   if (kind === "read" || kind === "write") return 0;
   // The search below compares names, and those of etcd clients do not show their order.
@@ -40,7 +40,7 @@ async function acquired(path: string, oldest: number, newest: number, reader: Re
   let waited = created;
   if (await isFirst(waited)) return waited;
   if (!(await isFirst(newest))) return 0;
-  // Who is first stays first: all who come later are behind.
+  // Binary search works because an entry that reaches the front stays there.
   let held = newest;
   while (held - waited > 1) {
     const middle = Math.floor((waited + held) / 2);

@@ -32,15 +32,15 @@ async function times(filter: JsonObject): Promise<unknown[]> {
   }
 }
 
-it("reads all records once, the newest first, over all files", async () => {
+it("reads each audit record once, newest first, across rotated files", async () => {
   expect(await times({})).toEqual(Array.from({ length: 1_000 }, (_, at) => `t${999 - at}`));
 });
 
-it("finds records by what is in their fields", async () => {
+it("filters audit records by field contents", async () => {
   expect(await times({ user: "ANN", subjects: "/k/99" })).toEqual(["t998", "t996", "t994", "t992", "t990"]);
   expect(await times({ user: "carl" })).toEqual([]);
 });
 
-it("says when the node keeps no file", async () => {
+it("reports that the node has no audit file", async () => {
   expect(await auditRecords("", {})).toEqual({ kept: false, records: [] });
 });

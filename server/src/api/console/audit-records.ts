@@ -3,15 +3,15 @@ import type { JsonObject } from "@bufbuild/protobuf";
 import { RequestError } from "../../operations/errors.js";
 import { numberIn, objectIn, textIn } from "./json-request.js";
 
-/** Bytes read in one step, and for one answer: some tens of milliseconds. */
+/** Bytes read per step and per response. The latter takes tens of milliseconds. */
 const STEP_BYTES = 262_144;
 const READ_BYTES_MAX = 4_194_304;
-/** Records in one answer. */
+/** Maximum records per response. */
 const RECORDS_MAX = 100;
 
 /**
- * The records of this node's audit log, the newest first, that contain each of the given texts in the field
- * of that name. `file` and `end` say where to go on; 1 is the newest of the files that were put aside.
+ * Returns this node's audit records, newest first, whose named fields contain the given texts. `file` and
+ * `end` are the cursor of the next page; file 1 is the newest rotated file.
  */
 export async function auditRecords(log: string, request: JsonObject): Promise<JsonObject> {
   if (log === "" || log === "-") return { kept: false, records: [] };
@@ -59,7 +59,7 @@ function recordIn(line: string): JsonObject | undefined {
 
 interface Line {
   readonly text: string;
-  /** Where it begins in the file. */
+  /** The line's offset in the file. */
   readonly at: number;
 }
 

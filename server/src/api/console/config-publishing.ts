@@ -16,7 +16,9 @@ import { checkConfig } from "./config-check.js";
 import { type Reader, valueText } from "./console-client.js";
 import { numberIn, objectIn, textIn } from "./json-request.js";
 
-/** Keys that are read of a configuration's directory, and of its versions: twice as many as there may be. */
+/**
+ * Maximum keys to read from a configuration's directory and from its versions: twice the permitted number.
+ */
 const KEYS_MAX = 2 * Math.max(configBounds.documentsMax, configBounds.versionsMax);
 /** Violations in an error message. */
 const PROBLEMS_SHOWN = 5;

@@ -15,9 +15,8 @@ const PATHS_MAX = 200;
 const DOCUMENTS_MAX = 200;
 
 /**
- * Finds the configurations below `path` that somebody has published, with their documents: the SDK keeps
- * earlier states beside these, in PATH/.versions, and a schema in PATH/.schema. Values are left out, but for
- * the feature flags.
+ * Finds the published configurations below `path`, with their documents. The SDK keeps earlier versions in
+ * PATH/.versions, and a schema in PATH/.schema. Values are omitted, except for feature flags.
  */
 export function configurations(request: JsonObject, reader: Reader): Promise<JsonObject> {
   return findDirectories(textIn(request.path, "path"), reader, async (path, children) => {

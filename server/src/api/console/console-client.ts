@@ -29,7 +29,7 @@ import { toList } from "../native/requests.js";
 import { objectIn } from "./json-request.js";
 import type { Retry } from "./pacing.js";
 
-/** Who makes a request to the console, and from where. */
+/** The credentials and address of a console request. */
 export interface ConsoleCaller extends Credentials {
   /** host:port of the browser. */
   readonly address: string;

@@ -52,7 +52,7 @@ interface Visit {
   readonly request: IncomingMessage;
   readonly response: ServerResponse;
   readonly visitor: ConsoleCaller;
-  /** Who was admitted; nobody where a route is open. */
+  /** The authenticated caller; anonymous on a public route. */
   readonly caller: Caller;
   readonly reader: Reader;
 }
@@ -85,7 +85,7 @@ export class Console {
   readonly #cookie: TokenCookie;
   readonly #guard: GuardSettings;
 
-  /** Those that need a user while authentication is on. */
+  /** The routes that require a user while authentication is enabled. */
   readonly #routes: Readonly<Record<string, Route>> = {
     search: (given, { reader }) => search(given, reader),
     "KV/children": (given, { reader }) => children(given, reader),
@@ -197,8 +197,8 @@ export class Console {
     const route = Object.hasOwn(this.#routes, name) ? this.#routes[name] : undefined;
     const method = protocolCall(name);
     const isKnown = route !== undefined || method !== undefined;
-    // Some calls are open to whoever reaches the client port. Others may reach this one: what they send is
-    // not even read, and no name that they make up is recorded.
+    // Some calls need no credentials on the client port, but this port may be reachable more widely.
+    // Authenticate first, so that an anonymous body is never read, and arbitrary route names are not audited.
     const caller = await this.#admitted(isKnown ? name : "", visitor);
     // Of the routes, only `publish` writes.
     if (this.#isReadOnly && (method === undefined ? name === "publish" : isChange(method))) {
@@ -239,7 +239,7 @@ export class Console {
   /** Identifies the caller from this node's state. A rejection is audited under the name of the request. */
   async #admitted(name: string, visitor: ConsoleCaller): Promise<Caller> {
     const policy = name === "audit" ? "administrator" : "user";
-    // What it leads to is limited and recorded call by call.
+    // The calls that the route makes are limited and audited individually.
     const call = { method: `${api.slice(1)}${name}`, policy, changes: false, isLimited: false } as const;
     return await outcomeOf<Caller>((done) =>
       this.#settings.guard.admit(call, visitor, visitor.address, done),

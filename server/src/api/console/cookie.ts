@@ -14,7 +14,7 @@ const PARTS_MAX = 3;
  * and no path, so that it fits behind a proxy that adds one.
  */
 export class TokenCookie {
-  /** Of each part. */
+  /** The cookie name of each part. */
   readonly #names: readonly string[];
 
   constructor(clusterId: number) {
@@ -22,14 +22,14 @@ export class TokenCookie {
     this.#names = Array.from({ length: PARTS_MAX }, (_, at) => (at === 0 ? name : `${name}-${at + 1}`));
   }
 
-  /** The token that a request carries; undefined for none, or for what can be none. */
+  /** The request's token; undefined if it is missing or malformed. */
   read({ headers }: IncomingMessage): string | undefined {
     return tokenIn(this.#names.map((name) => cookieIn(headers.cookie, name) ?? "").join(""));
   }
 
   /**
-   * The headers that have a browser keep the token until it is closed, or forget it.
-   * @throws RequestError if it is too long.
+   * The headers that set the token as a session cookie, or clear it.
+   * @throws RequestError if the token is too long.
    */
   write(token: string | undefined, { headers, socket }: IncomingMessage): string[] {
     const text = encodeURIComponent(token ?? "");
@@ -43,7 +43,7 @@ export class TokenCookie {
     const isSecure = "encrypted" in socket || headers["x-forwarded-proto"] === "https";
     return this.#names.flatMap((name, at) => {
       const part = text.slice(at * PART_BYTES_MAX, (at + 1) * PART_BYTES_MAX);
-      // The later parts of an earlier token must go.
+      // Clear the leftover parts of an earlier token.
       if (part === "" && at > 0 && cookieIn(headers.cookie, name) === undefined) return [];
       return [
         `${name}=${part}`,

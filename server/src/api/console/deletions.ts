@@ -4,13 +4,13 @@ import { keyOf } from "../../operations/path.js";
 import type { Reader } from "./console-client.js";
 import { textIn } from "./json-request.js";
 
-/** Revisions that are looked back over: the history of a large store takes a node minutes to read. */
+/** Maximum revisions to search. Reading the whole history of a large store takes minutes. */
 const LOOK_BACK = 200_000;
 
 /**
- * The change that deleted most keys below a path, of the recent ones, and the latest of equals: its revision
- * and the number of keys; neither if there was none. Keys that went with a lease do not count, since their
- * owners write them again.
+ * Finds the recent revision that deleted the most keys below a path, preferring the latest on a tie. Returns
+ * the revision and key count, or neither if there is none. Keys deleted with a lease do not count, since
+ * their owners recreate them.
  */
 export async function deletionBelow(
   request: JsonObject,
@@ -18,10 +18,10 @@ export async function deletionBelow(
   operations: Pick<Operations, "state" | "replay">,
 ): Promise<JsonObject> {
   const path = textIn(request.path, "path");
-  // Whoever may list what is there now may also list what was there before.
+  // Permission to list the current keys also covers past revisions.
   const { revision } = await reader.list(path, { recursive: true, keysOnly: true, limit: 1 });
   const compacted = await operations.state.afterApply((view) => view.compactedRevision);
-  // What the oldest revision deleted cannot be read as of the one before.
+  // Skip the oldest revision: the state before its deletions is compacted.
   const from = Math.max(compacted + 1, revision - LOOK_BACK, 1);
   const root = keyOf(path);
   const deletes = { previous: true, puts: false, deletes: true, progress: true };

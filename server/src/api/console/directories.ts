@@ -1,29 +1,29 @@
 import type { JsonObject } from "@bufbuild/protobuf";
 import type { Reader } from "./console-client.js";
 
-/** Directories looked into for one answer, and children of each. */
+/** Maximum directories to search per response, and children to read in each. */
 const DIRECTORIES_MAX = 300;
 const CHILDREN_MAX = 200;
 
-/** What is directly below a directory. */
+/** A direct child of a directory. */
 export interface Child {
   readonly path: string;
   readonly name: string;
   readonly isKey: boolean;
-  /** Whether the key goes with a session or lease. */
+  /** Whether the key is attached to a session or lease. */
   readonly isLeased: boolean;
   readonly isDirectory: boolean;
 }
 
 /**
- * Tells what a directory with these children is; undefined if it is nothing that is looked for, and may have
- * such below it.
+ * Describes a directory that it recognizes by its children. Returns undefined otherwise, and the search
+ * descends into it.
  */
 export type Recognizer = (path: string, children: readonly Child[]) => Promise<JsonObject | undefined>;
 
 /**
- * Finds directories at and below `path` that are something, by their children: only names are read. `isAll`
- * is false if there may be more.
+ * Finds the directories at and below `path` that a recognizer accepts. Only names are read. `isAll` is false
+ * if there may be more.
  */
 export async function findDirectories(
   path: string,
@@ -57,7 +57,7 @@ async function childrenOf(path: string, reader: Reader): Promise<{ children: Chi
   return { children, more };
 }
 
-/** The directory of a path; "/" for that of the first level. */
+/** The parent directory of a path; "/" for a top-level path. */
 export function directoryOf(path: string): string {
   return path.slice(0, path.lastIndexOf("/")) || "/";
 }

@@ -15,7 +15,7 @@ it("keys are exposed when other machines reach the console without credentials, 
   expect(exposesKeys({ ...open, console: "read-only" }, false)).toBe(true);
 });
 
-it("any one protection is enough", () => {
+it("the console does not count as exposed if any one protection is enabled", () => {
   expect(exposesKeys(open, true)).toBe(false);
   for (const protection of [
     { console: "off" },

@@ -20,7 +20,7 @@ function refusal(
 }
 
 describe("the console's guard", () => {
-  it("serves only the page itself, with authentication and without", () => {
+  it("the console API accepts requests only from its own page, with or without authentication", () => {
     for (const isSecured of [true, false]) {
       expect(refusal({ host: "127.0.0.1:7402" }, { isSecured })).toContain("same-origin");
       const elsewhere = { ...fromPage, "sec-fetch-site": "cross-site", host: "127.0.0.1:7402" };
@@ -35,24 +35,24 @@ describe("the console's guard", () => {
     "n1",
     "quorate.localhost",
     "Quorate.example.com:80",
-  ])("serves %s while authentication is off", (host) =>
+  ])("the console accepts the host %s while authentication is off", (host) =>
     expect(refusal({ ...fromPage, host })).toBeUndefined(),
   );
 
-  it("refuses a name that somebody may have made to lead here, and says how to allow it", () => {
+  it("rejects a host name that could be used for DNS rebinding, and explains how to allow it", () => {
     const host = "rebound.example.net:7402";
     expect(refusal({ ...fromPage, host })).toContain("--console-hosts rebound.example.net");
     expect(refusal({ ...fromPage, host }, { isSecured: true })).toBeUndefined();
     expect(refusal({ ...fromPage, host }, { socket: { encrypted: true } })).toBeUndefined();
   });
 
-  it("is no way around the certificates that clients need", () => {
+  it("the console does not bypass required client certificates", () => {
     const given = { ...fromPage, host: "127.0.0.1" };
     expect(refusal(given, { clientsNeedCertificates: true })).toContain("--http-tls-ca");
     expect(refusal(given, { clientsNeedCertificates: true, isSecured: true })).toBeUndefined();
   });
 
-  it("lets nobody in from another machine where the client port does not", () => {
+  it("the console rejects remote requests if the client port is local only", () => {
     const given = { ...fromPage, host: "10.0.0.1:7402" };
     const from = (remoteAddress: string): object => ({ clientsAreLocal: true, socket: { remoteAddress } });
     expect(refusal(given, from("10.0.0.9"))).toContain("--client-listen");
@@ -61,7 +61,7 @@ describe("the console's guard", () => {
       expect(refusal(given, from(here))).toBeUndefined();
   });
 
-  it("reads the host of any address", () => {
+  it("extracts the host from each form of address", () => {
     expect(["a.b:1", "[::1]:2", "A.", ""].map(hostOf)).toEqual(["a.b", "::1", "a", ""]);
   });
 });

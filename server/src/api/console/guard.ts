@@ -2,28 +2,28 @@ import type { IncomingMessage } from "node:http";
 import { isIP } from "node:net";
 import { RequestError } from "../../operations/errors.js";
 
-/** What decides whether the console serves a request at all. */
+/** The settings that determine whether the console accepts a request. */
 export interface GuardSettings {
-  /** Whether the cluster asks who calls. */
+  /** Whether authentication is enabled. */
   readonly isSecured: () => boolean;
   /** Whether the client port takes only clients with a certificate, and the HTTP port does not. */
   readonly clientsNeedCertificates: boolean;
   /** Whether the client port can be reached from this machine alone. */
   readonly clientsAreLocal: boolean;
-  /** Hosts by which browsers may reach the node, besides those that only this network knows. */
+  /** Host names that browsers may use, in addition to IP addresses and names without a domain. */
   readonly hosts: ReadonlySet<string>;
 }
 
 /**
- * The header that the page sends with each request. A page of another origin cannot: its browser would ask
- * here first, and is refused.
+ * The header that the page sends with each request. A cross-origin page cannot send it, because its CORS
+ * preflight is rejected.
  */
 export const PAGE_HEADER = "x-quorate-console";
 
 /**
- * Refuses what another site could have a browser do here. While authentication is on, its cookie is what
- * counts, and browsers send that only with requests of this site. While it is off, whoever reaches the port
- * may do everything, and that must not be a page whose name was made to lead here (DNS rebinding).
+ * Rejects cross-site requests. With authentication enabled, access depends on the cookie, which browsers send
+ * only with same-site requests. With it disabled, any client that reaches the port has full access, so host
+ * names are checked against DNS rebinding.
  *
  * @throws RequestError
  */
@@ -68,7 +68,7 @@ export function isLoopback(host: string): boolean {
   return /^(?:localhost|(?:::ffff:)?127\..*|::1)$/.test(host);
 }
 
-/** Whether nobody outside can have made a name for this host: an address, or a name without a domain. */
+/** Whether the host is safe from DNS rebinding: an IP address, or a name without a domain. */
 function isOfThisNetwork(host: string): boolean {
   return isIP(host) !== 0 || /^(?:[\w-]+|.+\.localhost)$/.test(host);
 }

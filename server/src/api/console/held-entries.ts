@@ -19,7 +19,7 @@ import type { Reader } from "./console-client.js";
 import { directoryOf } from "./directories.js";
 import { each } from "./pacing.js";
 
-/** Keys that are read of one directory at once: the first in the queue of a lock are who holds it. */
+/** Maximum keys to read from one directory. A lock's holders are at the front of its queue. */
 const DIRECTORY_KEYS_MAX = 1_000;
 
 /** For each kind of contender, the directories that can hold its rivals; "" is the key itself. */
@@ -31,7 +31,7 @@ const beside: Readonly<Record<string, readonly string[]>> = {
   turn: ["held", "turn"],
 };
 
-/** What leased keys at these paths say, for one of the purposes of `holdings`. */
+/** Reads the entries of the leased keys at these paths, as selected by the `of` parameter of `holdings`. */
 export async function heldEntries(of: string, paths: readonly string[], reader: Reader): Promise<Entry[]> {
   switch (of) {
     case "":
@@ -44,8 +44,8 @@ export async function heldEntries(of: string, paths: readonly string[], reader: 
 }
 
 /**
- * All who hold or wait for the locks in whose queues these paths are: some may be on leases of other answers.
- * With them is who asks for the release of what these paths hold.
+ * Reads all holders and waiters of the locks whose queues contain these paths, including those whose leases
+ * are on other pages, and any release requests for these paths.
  */
 async function inQueues(paths: readonly string[], reader: Reader): Promise<Entry[]> {
   const groups = new Set(paths.flatMap((path) => groupOfWorker(path) ?? []));

@@ -7,10 +7,10 @@ import { entryAt, fakeReader } from "./reader.test-support.js";
 
 const LOCK = "/locks/report";
 
-/** The place in the queue of a lock that was made at a revision. */
+/** The path of the lock queue entry created at `revision`. */
 const place = (queue: string, revision: number): string => `${queue}/${String(revision).padStart(16, "0")}`;
 
-/** Answers as a node with these keys, each on a lease of its own, and counts what it was asked for. */
+/** A fake node with these keys, each on its own lease. It counts its requests. */
 function nodeWith(paths: readonly string[]) {
   const asked: string[] = [];
   const entries = paths.map((path, at) => {
@@ -59,7 +59,7 @@ function nodeWith(paths: readonly string[]) {
 const nobody: Clients = async () => new Map();
 const pathsOf = ({ entries }: JsonObject): unknown[] => (entries as JsonObject[]).map(({ path }) => path);
 
-it("names the holder of a lock in each answer that has somebody who waits for it", async () => {
+it("includes a lock's holder in every page that lists one of its waiters", async () => {
   const queue = Array.from({ length: 150 }, (_, at) => place(LOCK, at + 1));
   const { reader } = nodeWith(queue);
   const first = await holdings({ of: "locks" }, reader, nobody);
@@ -69,7 +69,7 @@ it("names the holder of a lock in each answer that has somebody who waits for it
   for (const answer of [first, second]) expect(pathsOf(answer)).toEqual(queue);
 });
 
-it("reads both queues of a read-write lock, and takes neither messages nor partitions for locks", async () => {
+it("reads both queues of a read-write lock, and does not report messages or partitions as locks", async () => {
   const read = place("/rw/read", 1);
   const [message, worker] = [place("/q/messages/ready-9/0000000000000004/claim", 6), "/work/workers/a"];
   const { reader, asked } = nodeWith([read, message, worker, place("/work/partitions/3", 9)]);
@@ -77,7 +77,7 @@ it("reads both queues of a read-write lock, and takes neither messages nor parti
   expect(asked.filter((call) => call === "KV/list")).toHaveLength(3);
 });
 
-it("reads no keys for a list of sessions, but says whose and where they are", async () => {
+it("lists sessions with their owners and addresses, without reading keys", async () => {
   const { reader, asked } = nodeWith(["/a", "/b"]);
   const answer = await holdings({}, reader, async () => new Map([[2n, "10.0.0.7:1"]]));
   expect(answer).toMatchObject({
@@ -90,7 +90,7 @@ it("reads no keys for a list of sessions, but says whose and where they are", as
   expect(asked.some((call) => call.startsWith("KV/"))).toBe(false);
 });
 
-it("finds what others hold below a path, for those who may not see their leases", async () => {
+it("finds other users' locks below a path without permission to see their leases", async () => {
   const { reader, asked } = nodeWith([place("/shop/lock", 4), "/shop/web/a", "/bank/web/b"]);
   expect(await holdings({ of: "locks", path: "/shop" }, reader, nobody)).toMatchObject({
     leases: [],

@@ -6,7 +6,7 @@ import { heldEntries } from "./held-entries.js";
 import { messageIn, textIn } from "./json-request.js";
 import { each } from "./pacing.js";
 
-/** Leases of one answer, and keys of one lease and of all of them in it. */
+/** Maximum leases per response, keys per lease, and keys per response. */
 const LEASES_MAX = 100;
 const LEASE_KEYS_MAX = 50;
 const KEYS_MAX = 1_000;
@@ -36,7 +36,7 @@ export async function holdings(request: JsonObject, reader: Reader, clients: Cli
     return { leaseId, user, state: await reader.call(LeaseService.method.timeToLive, wanted) };
   });
   let keys = 0;
-  // One that has many keys leaves others to the next answer.
+  // A lease with many keys pushes later leases to the next page.
   const fitting = leases.filter(({ state }, at) => {
     keys += state.paths.length;
     return at === 0 || keys <= KEYS_MAX;
@@ -44,7 +44,7 @@ export async function holdings(request: JsonObject, reader: Reader, clients: Cli
   const more = listed.more || fitting.length < leases.length;
   const paths = fitting.flatMap((lease) => lease.state.paths);
   return {
-    // One that ended meanwhile has no time left.
+    // Omit leases that have expired meanwhile.
     leases: fitting
       .filter(({ state }) => state.remainingMs !== -1n)
       .map(({ leaseId, user, state }) => ({

@@ -10,11 +10,11 @@ import { errorDefinitions } from "@quorate/proto";
 import { bounds } from "../../bounds.js";
 import { problemOf, RequestError } from "../../operations/errors.js";
 
-/** Bytes of a request: the largest of the client port, as JSON writes them. */
+/** Maximum request size: the client port's limit, allowing for JSON encoding. */
 const BODY_BYTES_MAX = bounds.requestBytesMax * 1.5;
 /**
- * Bytes of a request by somebody who has not signed in, a name and password or a token, and milliseconds
- * until it must be here.
+ * The size limit and read timeout of an unauthenticated request, which holds only a name and password or a
+ * token.
  */
 const STRANGER_BYTES_MAX = 16_384;
 const STRANGER_MS = 5_000;
@@ -55,7 +55,7 @@ export async function readJson(request: IncomingMessage, bytesMax = BODY_BYTES_M
   }
 }
 
-/** Reads what somebody sends who may be a stranger. @throws RequestError */
+/** Reads the body of a possibly unauthenticated request. @throws RequestError */
 export async function readShortJson(request: IncomingMessage): Promise<JsonObject> {
   const late = setTimeout(() => request.destroy(), STRANGER_MS);
   try {
@@ -75,7 +75,7 @@ export function answer(response: ServerResponse, status: number, body: JsonValue
   response.end(JSON.stringify(body));
 }
 
-/** Answers with what was thrown: its stable code, and what to do about it. */
+/** Sends an error response with the stable error code and advice. */
 export function answerProblem(response: ServerResponse, thrown: unknown): void {
   const { code, message, revision, retryAfterMs } = problemOf(thrown);
   const status = statuses[errorDefinitions[code].grpcStatus ?? ""] ?? 500;
@@ -90,14 +90,14 @@ export function objectIn(value: JsonValue | undefined): JsonObject {
   throw new RequestError("INVALID_ARGUMENT", "the request must be a JSON object");
 }
 
-/** A text; "" where the field is missing. */
+/** Reads a string field; "" if it is missing. */
 export function textIn(value: JsonValue | undefined, name = "a field"): string {
   if (value === undefined) return "";
   if (typeof value === "string") return value;
   throw new RequestError("INVALID_ARGUMENT", `${name} must be a string`);
 }
 
-/** A number, which may come as a text; 0 where the field is missing. */
+/** Reads a number field, which may be encoded as a string; 0 if it is missing. */
 export function numberIn(value: JsonValue | undefined, name = "a field"): number {
   const number = Number(value ?? 0);
   if (Number.isSafeInteger(number) && number >= 0) return number;

@@ -2,7 +2,7 @@ import { expect, it } from "vitest";
 import { RequestError } from "../../operations/errors.js";
 import { withinRate } from "./pacing.js";
 
-it("makes calls again that were refused for their rate", async () => {
+it("retries console calls that exceed the rate limit", async () => {
   let calls = 0;
   const retry = withinRate();
   const attempt = async (call: string) => {
@@ -19,6 +19,6 @@ it.each([
   ["a rate that would take too long", new RequestError("OVERLOADED", "too fast", 0, 60_000)],
   ["another limit", new RequestError("OVERLOADED", "too many at once")],
   ["a lack of rights", new RequestError("PERMISSION_DENIED", "no")],
-])("passes on a refusal for %s", async (_, refusal) => {
+])("does not retry a console call rejected for %s", async (_, refusal) => {
   await expect(withinRate()(() => Promise.reject(refusal))).rejects.toBe(refusal);
 });

@@ -1,10 +1,10 @@
 import { setTimeout } from "node:timers/promises";
 import { RequestError } from "../../operations/errors.js";
 
-/** Makes an attempt, perhaps several times. */
+/** Runs `attempt`, and retries it if needed. */
 export type Retry = <Response>(attempt: () => Promise<Response>) => Promise<Response>;
 
-/** Milliseconds that one answer to the page may wait for its user's rate: the page gives up after 15 s. */
+/** Maximum milliseconds that one request waits for the user's rate limit. The page times out after 15 s. */
 const RATE_WAIT_MS_MAX = 8_000;
 
 /**
@@ -33,12 +33,12 @@ export function withinRate(): Retry {
     });
 }
 
-/** Whether a call was refused for its user's rate. */
+/** Whether a call was rejected by the user's rate limit. */
 export function isOverRate(thrown: unknown): thrown is RequestError & { readonly retryAfterMs: number } {
   return thrown instanceof RequestError && thrown.code === "OVERLOADED" && thrown.retryAfterMs !== undefined;
 }
 
-/** Calls made at a time, so that one page leaves room for everybody else's. */
+/** Maximum concurrent calls, so that one page does not starve other clients. */
 const AT_ONCE = 16;
 
 /** Applies `work` to all items, some at a time, and keeps their order. */

@@ -12,7 +12,7 @@ const types: Readonly<Record<string, string>> = {
   svg: "image/svg+xml",
 };
 
-/** What the page may load and do: only what comes from here, and no markup from texts. */
+/** The content security policy: only same-origin resources, and no markup built from strings. */
 const policy = [
   "default-src 'none'",
   ...["script-src 'self'", "style-src 'self'", "img-src 'self'", "connect-src 'self'"],

@@ -3,8 +3,8 @@ import { directoryKeyOf, directoryPathOf, pathOf } from "../../operations/path.j
 import type { UserPermissions } from "../../state-machine/index.js";
 
 /**
- * Where a user can look at keys. `places`: "/" for somebody who may see all, else the subtrees that the
- * user's roles name. `singleKeys`, if there are any: those that they name without what is below them.
+ * The keys that a user can browse. `places` is "/" for a user who may read everything, and otherwise the
+ * subtrees in the user's roles. `singleKeys`, if present, lists the keys granted without their subtrees.
  */
 export function placesOf(person: UserPermissions | undefined): { places: string[]; singleKeys?: string[] } {
   if (person === undefined) return { places: [] };
@@ -16,7 +16,7 @@ export function placesOf(person: UserPermissions | undefined): { places: string[
   };
 }
 
-/** What a user may change at a path: its value, all that is there and below, and how much that may be. */
+/** Whether a user may change a path's value, its whole subtree, and its quota. */
 export function rightsAt(person: UserPermissions | undefined, path: string): JsonObject {
   const key = directoryKeyOf(path);
   const below = { key, recursive: true };

@@ -7,7 +7,7 @@ import { each } from "./pacing.js";
 
 /** Lanes of a queue that are counted. */
 const LANES_MAX = 200;
-/** Looks for claims in one answer, and messages of one lane that are looked at: receivers take the first. */
+/** Maximum claim lookups per response, and messages to check per lane. Receivers claim from the front. */
 const LOOKED_MAX = 2_000;
 const LANE_LOOKED_MAX = 500;
 

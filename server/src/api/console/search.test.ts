@@ -4,7 +4,7 @@ import type { Reader } from "./console-client.js";
 import { entryAt, fakeReader } from "./reader.test-support.js";
 import { search } from "./search.js";
 
-/** Answers as a node with these keys, at most 1,000 in a list. */
+/** A fake node with these keys. A list returns at most 1,000. */
 function nodeWith(keys: readonly string[]): Reader {
   const sorted = [...keys].sort();
   return fakeReader({
@@ -17,7 +17,7 @@ function nodeWith(keys: readonly string[]): Reader {
   });
 }
 
-/** Searches on until nothing is left. */
+/** Fetches all pages of a search. */
 async function all(request: JsonObject, reader: Reader): Promise<{ found: unknown[]; answers: number }> {
   const found: unknown[] = [];
   let answers = 0;
@@ -32,7 +32,7 @@ async function all(request: JsonObject, reader: Reader): Promise<{ found: unknow
 
 const numbered = Array.from({ length: 45_000 }, (_, at) => `/data/${String(at).padStart(6, "0")}`);
 
-it("finds a part of a path, whatever its case, in answers that are bounded", async () => {
+it("search matches a path substring case-insensitively, in bounded pages", async () => {
   const reader = nodeWith([...numbered, "/data/x/Needle", "/data/000017/needle"]);
   expect(await all({ text: "needle" }, reader)).toEqual({
     found: ["/data/000017/needle", "/data/x/Needle"],
@@ -42,7 +42,7 @@ it("finds a part of a path, whatever its case, in answers that are bounded", asy
   expect(many.found).toHaveLength(numbered.filter((key) => key.includes("0000")).length + 1);
 });
 
-it("finds what begins with a path without reading anything else", async () => {
+it("a prefix search reads only the matching keys", async () => {
   const reader = nodeWith([...numbered, "/data", "/dat", "/other/a"]);
   expect((await all({ text: "/data/00001" }, reader)).found).toHaveLength(10);
   expect((await all({ text: "/dat" }, reader)).found).toHaveLength(45_002);
@@ -52,7 +52,7 @@ it("finds what begins with a path without reading anything else", async () => {
   expect((await all({ text: "/other/", path: "/other" }, reader)).found).toEqual(["/other/a"]);
 });
 
-it("refuses to search for nothing, or for too much", async () => {
+it("rejects an empty or overlong search text", async () => {
   for (const text of ["", "x".repeat(257), 7]) {
     await expect(search({ text }, nodeWith([]))).rejects.toMatchObject({ code: "INVALID_ARGUMENT" });
   }

@@ -4,19 +4,17 @@ import { RequestError } from "../../operations/errors.js";
 import type { Reader } from "./console-client.js";
 import { numberIn, textIn } from "./json-request.js";
 
-/**
- * Keys read for one answer, found or not: some tens of milliseconds of a node's time, in pages of
- * `PAGE_KEYS`.
- */
+/** Maximum keys scanned per response, in pages of `PAGE_KEYS`. This takes tens of milliseconds. */
 const SEARCHED_KEYS_MAX = 20_000;
 const PAGE_KEYS = 1_000;
-/** Keys found in one answer. */
+/** Maximum matches per response. */
 const FOUND_KEYS_MAX = 200;
 const TEXT_CHARACTERS_MAX = 256;
 
 /**
- * Finds the keys below `path` whose path contains `text`, whatever its case, or begins with it if that is a
- * path itself. An answer ends after so many keys, found or read: `after` is then where the next begins.
+ * Finds the keys below `path` that contain `text`, ignoring case. If `text` is itself a path, it is matched
+ * as a prefix. A response ends at a limit on matched or scanned keys, and `after` is then the cursor of the
+ * next page.
  */
 export async function search(request: JsonObject, reader: Reader): Promise<JsonObject> {
   const path = textIn(request.path, "path") || "/";
@@ -50,7 +48,7 @@ export async function search(request: JsonObject, reader: Reader): Promise<JsonO
   return { found, searched, after };
 }
 
-/** The keys that begin with a text: they follow each other, so no others are read. */
+/** Finds the keys with a prefix. They are contiguous, so no other keys are read. */
 async function beginning(
   path: string,
   text: string,
@@ -67,7 +65,7 @@ async function beginning(
     const entry = await reader.get(begin, { revision });
     if (entry !== undefined) found.push(begin);
   }
-  // The directory itself comes before what is listed of it.
+  // The directory's own key sorts before its descendants.
   if (after === "" && isWithin && begin !== path) after = begin;
   const { nodes, more } = await reader.list(path, {
     recursive: true,

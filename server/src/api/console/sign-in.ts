@@ -4,7 +4,7 @@ import { RequestError } from "../../operations/errors.js";
 import type { Reader } from "./console-client.js";
 import { textIn } from "./json-request.js";
 
-/** Milliseconds for which a password opens the console: a working day. */
+/** Lifetime of a password sign-in, in milliseconds: a working day. */
 const SIGNED_IN_MS = 12 * 3_600_000;
 
 /**

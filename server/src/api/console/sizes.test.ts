@@ -4,7 +4,7 @@ import type { Reader } from "./console-client.js";
 import { fakeReader } from "./reader.test-support.js";
 import { sizes } from "./sizes.js";
 
-/** Answers as a node where "/" has so many children of 10 bytes, and no more than 200 fit in an answer. */
+/** A fake node where "/" has `children` children of 10 bytes each. A response holds at most 200. */
 const nodeWith = (children: number, beforeStat = (): void => undefined): Reader =>
   fakeReader({
     stat: (path) => {
@@ -17,7 +17,7 @@ const nodeWith = (children: number, beforeStat = (): void => undefined): Reader 
     }),
   });
 
-it("measures what a directory has, part by part", async () => {
+it("reports the size of each child of a directory", async () => {
   const { others, ...whole } = await sizes({ path: "/" }, nodeWith(2));
   expect(others).toBeUndefined();
   const part = { isDirectory: false, keys: 1, bytes: 10 };
@@ -32,13 +32,13 @@ it("measures what a directory has, part by part", async () => {
   });
 });
 
-it("takes what is too much to measure alone together", async () =>
+it("reports the children beyond the limit as one combined size", async () =>
   expect(await sizes({}, nodeWith(1_000))).toMatchObject({
     keys: 1_000,
     others: { keys: 800, bytes: 8_000 },
   }));
 
-it("takes together what the user's rate leaves no time for, and stops asking", async () => {
+it("stops measuring at the rate limit, and reports the remaining children as one combined size", async () => {
   let calls = 0;
   const reader = nodeWith(100, () => {
     if (++calls > 4) throw new RequestError("OVERLOADED", "too fast", 0, 500);

@@ -5,12 +5,12 @@ import { messageJson, type Reader } from "./console-client.js";
 import { textIn } from "./json-request.js";
 import { each, isOverRate } from "./pacing.js";
 
-/** Children that are measured one by one; the others are one part. */
+/** Maximum children to measure individually. The rest are combined. */
 const PARTS_MAX = 200;
 
 /**
- * What a subtree holds, and what each of its first children has of that. `others` are the later ones
- * together, and those for which the user's rate leaves no time.
+ * The size of a subtree and of each of its first children. `others` combines the remaining children,
+ * including those skipped because of the user's rate limit.
  */
 export async function sizes(request: JsonObject, reader: Reader): Promise<JsonObject> {
   const path = textIn(request.path, "path") || "/";

@@ -7,10 +7,7 @@ import { workGroups } from "./work-groups.js";
 const entryOf = (path: string, value: unknown): Entry =>
   entryAt(path, { value: typeof value === "string" ? value : JSON.stringify(value) });
 
-/**
- * Answers as a node with a group below "/work" that has this plan, these workers and these queues of
- * partitions.
- */
+/** A fake node with a worker group at "/work" that has the given plan, workers and partition queues. */
 function nodeWith(
   plan: unknown,
   workers: Readonly<Record<string, unknown>>,
@@ -42,7 +39,7 @@ function nodeWith(
   });
 }
 
-it("tells which worker has which partitions, also of one that is gone", async () => {
+it("lists each worker's partitions, including those of a departed worker", async () => {
   const plan = { partitions: 3, workers: { a: [0, 1], gone: [2] } };
   const reader = nodeWith(plan, { a: { weight: 2, partitions: 3 } }, [["a", "gone"], ["a"], []]);
   expect(await workGroups({}, reader)).toEqual({
@@ -60,7 +57,7 @@ it("tells which worker has which partitions, also of one that is gone", async ()
   });
 });
 
-it("takes a plan that somebody wrote by hand for none", async () => {
+it("ignores a malformed partition plan", async () => {
   const { found } = await workGroups({ path: "/work" }, nodeWith("nonsense", {}, []));
   expect(found).toEqual([{ path: "/work", partitions: 0, workers: [] }]);
 });

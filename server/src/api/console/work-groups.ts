@@ -11,14 +11,13 @@ import { type Reader, valueText } from "./console-client.js";
 import { findDirectories, nameOf } from "./directories.js";
 import { textIn } from "./json-request.js";
 
-/** Workers and partitions of a group that are told of. */
+/** Maximum workers and partitions reported per group. */
 const WORKERS_MAX = 1_000;
 const PARTITIONS_MAX = 10_000;
 
 /**
- * Finds the groups of workers below `path` that share partitions. The SDK keeps who has which to do in
- * GROUP/workers, each worker in a key below, and who works on a partition now in the queue of the lock
- * GROUP/partitions/NUMBER.
+ * Finds the worker groups below `path` that share partitions. The SDK stores the assignment in GROUP/workers,
+ * each worker in a key below it, and a partition's current owner in the lock queue GROUP/partitions/NUMBER.
  */
 export function workGroups(request: JsonObject, reader: Reader): Promise<JsonObject> {
   return findDirectories(textIn(request.path, "path"), reader, async (path, children) => {
@@ -45,7 +44,7 @@ async function groupAt(path: string, reader: Reader): Promise<JsonObject> {
     partitions,
     workers: names.map((id) => ({
       id,
-      // One that is gone keeps its partitions until the others have settled.
+      // A departed worker keeps its partitions until the group rebalances.
       weight: present.get(id) ?? 0,
       isHere: present.has(id),
       leaseId: leases.get(id) ?? "0",

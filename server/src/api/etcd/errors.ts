@@ -112,7 +112,10 @@ export function answerTooLarge({ message }: { readonly message: string }): EtcdE
   return new EtcdError(RESOURCE_EXHAUSTED, `etcdserver: ${message}`, "TOO_LARGE");
 }
 
-/** The same after a write. gRPC gives etcd's clients this status for a response that is too large. */
+/**
+ * The error for an applied write whose response is too large. etcd clients get the same status from gRPC in
+ * that case.
+ */
 export function appliedButTooLarge(): EtcdError {
   return new EtcdError(
     RESOURCE_EXHAUSTED,

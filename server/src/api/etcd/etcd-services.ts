@@ -35,7 +35,7 @@ import { callFor, type StreamMethod, streaming, type UnaryMethod } from "./metho
 import { Serving } from "./serving.js";
 import { EtcdWatchStream } from "./watch/watch-stream.js";
 
-/** What etcd's API is made of. */
+/** Dependencies of the etcd API. */
 export interface EtcdParts {
   readonly node: NodeInfo;
   readonly operations: Operations;
@@ -57,7 +57,7 @@ export interface EtcdApi {
   readonly gateway: HttpServer;
 }
 
-/** `settings` are those of gRPC for clients. */
+/** `settings` are the gRPC options of the client port. */
 export function createEtcdApi(settings: GrpcOptions, parts: EtcdParts): EtcdApi {
   const { node, operations, guard, accounts, clusterId, options } = parts;
   const scheme = options.clientTlsCert === "" ? "http" : "https";
@@ -95,7 +95,7 @@ export function createEtcdApi(settings: GrpcOptions, parts: EtcdParts): EtcdApi 
     .map((method) =>
       "open" in method && method.call !== watchCall ? whileAuthenticated(method, guard.callers) : method,
     );
-  // Answers come whole, however large: the bound on a read is another.
+  // Responses have no gRPC size limit. Reads are limited separately.
   const grpc = new Server({
     ...settings,
     "grpc.max_send_message_length": -1,

@@ -1,6 +1,6 @@
 /**
- * The version of etcd whose API this is. Clients turn features on by it, such as Kubernetes its requests for
- * progress.
+ * The etcd version that this API reports. Clients enable features based on it, such as Kubernetes' watch
+ * progress requests.
  */
 export const ETCD_VERSION = "3.5.30";
 

@@ -1,6 +1,6 @@
 import type { Operations } from "../../operations/operations.js";
 
-/** An empty store of etcd is at this revision, and many of its clients take 0 for none. */
+/** The revision of an empty etcd store. Many etcd clients treat revision 0 as unset. */
 const FIRST_REVISION = 1;
 
 /** Raises an empty store to etcd's first revision before any request is served. */

@@ -57,7 +57,7 @@ export function addEtcdServices(
   }
 }
 
-/** The method, with answers that may have been written before. */
+/** Wraps a method so that it also accepts responses that are already encoded. */
 function takingReady(method: GrpcMethod): MethodDefinition<Message, Ready> {
   const responseSerialize = (answer: Ready): Buffer =>
     Buffer.isBuffer(answer) ? answer : method.responseSerialize(answer);
@@ -65,8 +65,8 @@ function takingReady(method: GrpcMethod): MethodDefinition<Message, Ready> {
 }
 
 /**
- * Four fifths of the time of a call go to gRPC and to the HTTP/2 of Node.js. That alone, with nothing above
- * it, takes about as long as etcd does for the whole call: only another HTTP/2 could get ahead of etcd.
+ * gRPC and Node.js's HTTP/2 take 80% of a call's time, about as long as etcd needs for the whole call. Only a
+ * different HTTP/2 implementation could beat etcd.
  */
 function unaryCall({ serve }: UnaryMethod, serving: Serving): handleUnaryCall<Message, Ready> {
   return (call, callback) => {
@@ -95,7 +95,8 @@ function streamingCall(
   guard: Guard,
 ): handleBidiStreamingCall<Message, AnswerBatch<Ready>> {
   return (call) => {
-    // What arrives before the store has begun waits, since nobody listens for it yet.
+    // Messages are buffered until the store has its first revision, because no listener is attached before
+    // then.
     serving
       .begin(needsLeader(call), () => {
         if (!call.cancelled) open(call, method, serving, guard);
@@ -144,7 +145,7 @@ function needsLeader({ metadata }: Pick<Duplex, "metadata">): boolean {
   return firstIn(metadata, "hasleader") === "true";
 }
 
-/** etcd's clients show their token as `token`, or as the gateway's do. */
+/** etcd clients send their token in `token`, or in `authorization` like gateway clients. */
 function credentialsOf(call: ShowingCall): Credentials {
   return {
     token: firstIn(call.metadata, "token") ?? bearerToken(firstIn(call.metadata, "authorization")),
@@ -171,7 +172,7 @@ function streamStatus(error: EtcdError, call: Pick<Duplex, "metadata">): StatusO
 
 function toStatus({ code, message, outcome }: EtcdError): StatusObject {
   const metadata = new Metadata();
-  // The audit log has it as the outcome.
+  // The audit log records this as the outcome.
   metadata.set(metadataNames.error, outcome);
   return { code, details: statusDetails(message), metadata };
 }

@@ -9,7 +9,7 @@ export class Headers {
   readonly #state: Pick<StateReader, "revision">;
   readonly #clusterId: number;
   readonly #memberId: number;
-  /** The newest revision that an answer had. */
+  /** The newest revision in any response so far. */
   #latest = 0;
 
   constructor(node: Pick<NodeInfo, "status">, state: Pick<StateReader, "revision">, clusterId: number) {
@@ -19,7 +19,7 @@ export class Headers {
     this.#memberId = node.status.id;
   }
 
-  /** For an answer as of a revision. */
+  /** The header of a response at `revision`. */
   at(revision: number): Written<ResponseHeader> {
     if (revision > this.#latest) this.#latest = revision;
     return {
@@ -31,7 +31,7 @@ export class Headers {
     };
   }
 
-  /** For an answer that is about no revision. It waits for no entry that is applied in part. */
+  /** The header of a response that is not tied to a revision. It does not wait for a partly applied entry. */
   now(): Written<ResponseHeader> {
     return this.at(this.#state.revision ?? this.#latest);
   }

@@ -10,13 +10,13 @@ const bytes = fc.oneof(
 );
 const bytesOf = (text: string): Uint8Array => Buffer.from(text, "latin1");
 
-describe("a key of etcd's clients", () => {
-  it("that is a path is the key of that path", () => {
+describe("etcd keys", () => {
+  it("an etcd key that is a valid path maps to the native key of that path", () => {
     expect(keyFromEtcd(bytesOf("/app/x"))).toBe("/app/x");
     expect(keyToEtcd("/app/x")).toBe("/app/x");
   });
 
-  it("comes back as it was given", () => {
+  it("an etcd key round-trips unchanged", () => {
     fc.assert(
       fc.property(bytes, (key) => {
         expect(bytesOf(keyToEtcd(keyFromEtcd(key)))).toEqual(Buffer.from(key));
@@ -24,7 +24,7 @@ describe("a key of etcd's clients", () => {
     );
   });
 
-  it("is never one of the cluster's own", () => {
+  it("an etcd key never maps to an internal key", () => {
     expect(keyFromEtcd(bytesOf(authOnKey)) > firstKey).toBe(true);
     fc.assert(
       fc.property(bytes, (key) => {
@@ -34,7 +34,7 @@ describe("a key of etcd's clients", () => {
     expect(authOnKey < firstKey).toBe(true);
   });
 
-  it("sorts among the others as its bytes do", () => {
+  it("mapped etcd keys keep their byte order", () => {
     fc.assert(
       fc.property(bytes, bytes, (left, right) => {
         const [one, other] = [keyFromEtcd(left), keyFromEtcd(right)];
@@ -43,7 +43,7 @@ describe("a key of etcd's clients", () => {
     );
   });
 
-  it("is in a range if its bytes are", () => {
+  it("a mapped etcd key is in a range exactly if its bytes are", () => {
     fc.assert(
       fc.property(bytes, bytes, bytes, (key, from, end) => {
         const [at, first, last] = [keyFromEtcd(key), keyFromEtcd(from), endFromEtcd(end)];

@@ -1,7 +1,7 @@
 import { bytesOfKey, keyOfBytes } from "../../operations/byte-keys.js";
 import type { Key } from "../../state-machine/index.js";
 
-/** The key here of these bytes, of which there must be at least one: `/app/x` of both APIs is one key. */
+/** Converts a non-empty etcd key to a stored key. `/app/x` is the same key in both APIs. */
 export function keyFromEtcd(bytes: Uint8Array): Key {
   return keyOfBytes(Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength).toString("latin1"));
 }

@@ -4,14 +4,14 @@ import type { TokenRecord } from "../../state-machine/index.js";
 /** Random bytes in a token, and in the id that stands for it where the token itself must not be shown. */
 const TOKEN_BYTES = 32;
 const ID_BYTES = 6;
-/** Makes a token recognizable as one, in a log or a repository where it should not be. */
+/** Makes a leaked token recognizable in a log or a repository. */
 const TOKEN_PREFIX = "quorate_";
 
 /** A new token. */
 export interface FreshToken {
   /** The token itself: shown to its owner once, and stored nowhere. */
   readonly secret: string;
-  /** The SHA-256 by which the cluster knows it. */
+  /** The token's SHA-256, which the cluster stores. */
   readonly hash: string;
   readonly record: TokenRecord;
 }
@@ -26,7 +26,7 @@ export function freshToken(user: string, userId: string, note: string, ttlMs: nu
   return { secret, hash: hashOf(secret), record: { id, user, userId, note: text, createdMs, expiresMs } };
 }
 
-/** The SHA-256 by which the cluster knows a token. */
+/** The SHA-256 under which the cluster stores a token. */
 export function hashOf(token: string): string {
   return createHash("sha256").update(token).digest("hex");
 }

@@ -26,7 +26,7 @@ export class OperationTrace {
     return this.#current;
   }
 
-  /** The answer was sent. */
+  /** Ends the trace after the response is sent. */
   end(error?: WireErrorCode): void {
     this.#current?.end();
     this.#span.end(error);

@@ -6,7 +6,7 @@ import type { LogEntry } from "../../raft/index.js";
 import { TracedEntries, tracesOf } from "./traced-entries.js";
 import type { Span, Tracer } from "./tracer.js";
 
-/** A tracer that notes when spans begin and end, each with the names of those above it. */
+/** A tracer that records the start and end of each span, with the names of its ancestors. */
 function noting() {
   const notes: string[] = [];
   const begin = (name: string): Span => {
@@ -39,7 +39,7 @@ function contextsIn({ message }: PeerMessage): (string[] | undefined)[] {
 }
 
 describe("the traces of log entries", () => {
-  it("go to followers with the entries that have some, however late", () => {
+  it("trace contexts are sent to followers with their entries, however late", () => {
     const { begin, entries } = noting();
     entries.appended(7, [begin("a"), begin("b")]);
     entries.committed(7);
@@ -48,7 +48,7 @@ describe("the traces of log entries", () => {
     expect(contextsIn(message)).toEqual([undefined, ["a", "b"]]);
   });
 
-  it("tell of a follower what it does until the entry is written, once", () => {
+  it("a follower records its spans for an entry once, up to the log write", () => {
     const { begin, taken, entries } = noting();
     const leader = noting();
     leader.entries.appended(7, [begin("a")]);
@@ -61,7 +61,7 @@ describe("the traces of log entries", () => {
     expect(entries.writing([entry(7)])).toBeUndefined();
   });
 
-  it("tell of a leader when it commits what another node took", () => {
+  it("the leader records a commit span for a forwarded entry", () => {
     const { begin, taken, entries } = noting();
     entries.appendedFor(7, tracesOf([begin("a")]));
     entries.committed(6);
@@ -70,7 +70,7 @@ describe("the traces of log entries", () => {
     expect(taken()).toEqual(["+a", "+a/commit", "-a/commit"]);
   });
 
-  it("are forgotten with the leader, whose successor may have other entries there", () => {
+  it("entry traces are dropped when the leader changes", () => {
     const { begin, taken, entries } = noting();
     entries.appendedFor(7, tracesOf([begin("a")]));
     entries.leaderChanged();
@@ -80,7 +80,7 @@ describe("the traces of log entries", () => {
     expect(contextsIn(message)).toEqual([undefined]);
   });
 
-  it("are remembered of so many entries, the newest", () => {
+  it("only a bounded number of the newest entry traces is kept", () => {
     const { begin, entries } = noting();
     for (let index = 1; index <= bounds.tracedEntriesMax + 1; index++) entries.appended(index, [begin("a")]);
     const message = append(1, 2);

@@ -7,7 +7,7 @@ import type { Span, Tracer } from "./tracer.js";
 interface TracedEntry {
   /** One per trace: the parent of the spans for what this node and its followers do with the entry. */
   readonly spans: readonly Span[];
-  /** The event at which this node ends them; "others" when somebody else does, or they have ended. */
+  /** The event at which this node ends the spans; "others" if other code ends them, or they have ended. */
   readonly endedBy: "write" | "commit" | "others";
 }
 

@@ -1,6 +1,6 @@
 import type { TraceContext, WireErrorCode } from "@quorate/proto";
 
-/** The span of whoever asked for something, as W3C Trace Context writes it in headers. */
+/** The caller's span, in the header format of W3C Trace Context. */
 export type TraceParent = Pick<TraceContext, "traceparent" | "tracestate">;
 
 /** A span under way in a sampled trace. */

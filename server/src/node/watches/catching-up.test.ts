@@ -14,7 +14,7 @@ import { beginFlush, madeDurable } from "../state/flush.test-support.js";
 import { StateKeeper } from "../state/state-keeper.js";
 import { WatchHub } from "./watch-hub.js";
 
-/** So many that their delete leaves nothing before it in memory. */
+/** Enough keys that deleting them evicts all earlier changes from memory. */
 const KEYS = CHANGE_LOG_COUNT_MAX + 1_000;
 const keys = Array.from({ length: KEYS }, (_, at) => `/large/${String(at).padStart(6, "0")}`);
 const spec = { key: "", recursive: true, previous: false, puts: true, deletes: true, progress: true };
@@ -59,14 +59,14 @@ afterEach(async () => {
   rmSync(dir, { recursive: true, force: true });
 });
 
-it("a watch gets all of a revision of which only a part is written yet", async () => {
+it("a watch receives a whole revision that is only partly flushed to disk", async () => {
   beginFlush(state);
   const told = (await watched()).flat();
   expect(told.length).toBe(KEYS + 2);
   expect(told).toEqual(["/before", ...keys, "/after"]);
 });
 
-it("a large revision is read from disk in many turns, and delivered whole", async () => {
+it("a large revision is read from disk over many event-loop iterations, and delivered completely", async () => {
   await madeDurable(state);
   const changesFrom = vi.spyOn(state, "changesFrom");
   let isLive = false;
@@ -84,7 +84,7 @@ it("a large revision is read from disk in many turns, and delivered whole", asyn
   expect((await deliveries).flat()).toEqual(["/before", ...keys, "/after"]);
 });
 
-it("a large revision is sent in many turns, also to a client that could take all of it", async () => {
+it("a large revision is sent over many event-loop iterations, even to a fast client", async () => {
   let turn = 0;
   const turnOfEach: number[] = [];
   const hub = new WatchHub(state);

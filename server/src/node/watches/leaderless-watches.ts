@@ -3,11 +3,11 @@ import type { LeaderTracker } from "../members/leadership/leader-tracker.js";
 import type { Part } from "../part.js";
 import type { WatchHub } from "./watch-hub.js";
 
-/** What detecting that a node is cut off needs. */
+/** Dependencies of {@link LeaderlessWatches}. */
 export interface LeaderlessWatchesParts {
   readonly leadership: LeaderTracker;
   readonly watches: WatchHub;
-  /** The node's watches end after this many milliseconds without a leader that hears it. */
+  /** The node's watches end after this many milliseconds without two-way contact with a leader. */
   readonly leaderlessMsMax: number;
 }
 

@@ -18,7 +18,7 @@ function holding(watches: RangeWatches<string>, key: string): string[] {
 const nameOf = ({ key, end }: KeyRange): string => `[${key},${end ?? ""})`;
 
 describe("watches by range", () => {
-  it("are found by every key that they hold, and by no other, whichever come and go", () => {
+  it("a key matches exactly the range watches that contain it, as watches are added and removed", () => {
     const watches = new RangeWatches<string>();
     const ranges = everyRange();
     // Added and taken away in orders that are neither that of the ranges nor its reverse.
@@ -47,7 +47,7 @@ describe("watches by range", () => {
     expect(watches.isEmpty).toBe(true);
   });
 
-  it("share a group when they watch the same, and leave it one by one", () => {
+  it("watches of the same range share a group, and can be removed individually", () => {
     const watches = new RangeWatches<string>();
     const range = { key: "a", end: "c" };
     watches.add(range, "first");

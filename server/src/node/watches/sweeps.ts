@@ -13,7 +13,7 @@ export class Sweeps {
   #budget = SWEPT_WATCHES_MAX;
   #isScheduled = false;
 
-  /** Calls `visit` for each item, and then `done`: before it returns, as far as the budget allows. */
+  /** Calls `visit` for each item, and then `done`. Runs synchronously as far as the budget allows. */
   run<Item>(items: Iterable<Item>, visit: (item: Item) => void, done?: () => void): void {
     const sweep = this.#sweeping(items, visit, done);
     if (!sweep.next().done) this.#pending.add(sweep);

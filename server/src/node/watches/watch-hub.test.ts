@@ -6,7 +6,7 @@ import { type WatchHistory, WatchHub } from "./watch-hub.js";
 
 const KIB = 1_024;
 const value = new Uint8Array(100 * KIB);
-/** More than one reply has, and not a multiple of it. */
+/** More changes than fit in one reply, and not a multiple of that limit. */
 const LARGE = 35;
 
 const everything: WatchSpec = {
@@ -33,7 +33,7 @@ class History implements WatchHistory {
   readonly changes: Change[] = [];
   isWhole = true;
   compactedRevision = 0;
-  /** What the store was raised to. */
+  /** The revision to which the store was raised. */
   raised = 0;
   fetched: number[] = [];
 
@@ -62,7 +62,7 @@ interface Delivery {
   readonly bytes: number;
 }
 
-/** Takes so many deliveries, then blocks until it is given room again. */
+/** Accepts a set number of deliveries, then blocks until the test allows more. */
 class Sink implements WatchSink {
   readonly deliveries: Delivery[] = [];
   room = Number.POSITIVE_INFINITY;
@@ -89,7 +89,7 @@ class Sink implements WatchSink {
     this.marks.push(revision);
   }
 
-  /** With which code, message and revision it was ended. */
+  /** The code, message and revision with which the watch was ended. */
   ended: readonly [string, string, number] | undefined;
 
   end(code: string, message: string, revision: number): void {
@@ -113,7 +113,7 @@ async function until(condition: () => boolean): Promise<void> {
   expect(condition(), `${condition}`).toBe(true);
 }
 
-/** Long enough for the hub to do whatever it would do. */
+/** Waits until the hub has finished any pending work. */
 async function turns(): Promise<void> {
   for (let i = 0; i < 50; i++) await new Promise((resolve) => setImmediate(resolve));
 }
@@ -124,7 +124,7 @@ function expectBounded({ deliveries, ended }: Sink): void {
 }
 
 describe("an entry with very many changes", () => {
-  it("is handed on in steps, once to each watch, whatever happens between them", async () => {
+  it("a large entry is dispatched in steps, exactly once per watch, regardless of events between steps", async () => {
     const { history, hub, apply } = hubOf();
     apply(revisionOf(1, 3));
     const [early, resumed, gone, one] = [new Sink(), new Sink(), new Sink(), new Sink()];
@@ -150,7 +150,7 @@ describe("an entry with very many changes", () => {
   });
 });
 
-it("tells a watch that wants marks as soon as it has all of history, and no other", async () => {
+it("sends a progress notification right after catch-up, only to watches that requested them", async () => {
   const { hub, apply } = hubOf();
   apply([1, 2, 3].flatMap((revision) => revisionOf(revision, 2)));
   const [marked, plain, nothing] = [new Sink(), new Sink(), new Sink()];
@@ -162,7 +162,7 @@ it("tells a watch that wants marks as soon as it has all of history, and no othe
   expect([marked, plain, nothing].map(({ marks }) => marks)).toEqual([[3], [], [3]]);
 });
 
-it("sends neither marks nor changes from before a start revision in the future", async () => {
+it("sends no progress notifications or events before a future start revision", async () => {
   const { hub, apply } = hubOf();
   apply(revisionOf(1, 1));
   const sink = new Sink();
@@ -175,7 +175,7 @@ it("sends neither marks nor changes from before a start revision in the future",
 });
 
 describe("a watch of a compacted history", () => {
-  it("begins at the compacted revision, whose changes are all there, and not below it", async () => {
+  it("a watch can start at the compacted revision, but not below it", async () => {
     const { history, hub, apply } = hubOf();
     apply([1, 2, 3].flatMap((revision) => revisionOf(revision, 2)));
     history.compactedRevision = 2;
@@ -200,29 +200,32 @@ describe("a watch of a range of keys", () => {
     ["from a key on", "foobar", undefined, ["foobar", "fop", "\xff"]],
     ["of all keys, whatever their shape", "", undefined, keys],
     ["that is empty", "c", "b", []],
-  ])("%s gets what changes in it, live and from history alike", async (_name, key, end, expected) => {
-    const { hub, apply } = hubOf();
-    const spec: WatchSpec = { kind: "range", key, end, ...rest };
-    const [live, late] = [new Sink(), new Sink()];
-    const watch = hub.add(spec, 1, live);
-    apply(keys.map((changed, i) => change(i + 1, changed, new Uint8Array(1))));
-    expect(live.keys).toEqual(expected);
-    hub.add(spec, 1, late);
-    await until(() => late.keys.length >= expected.length);
-    // Nothing that it is not to have comes after it.
-    await new Promise((resolve) => setImmediate(resolve));
-    expect(late.keys).toEqual(expected);
-    hub.remove(watch);
-    apply([change(keys.length + 1, "foobar", new Uint8Array(1))]);
-    expect(live.keys).toEqual(expected);
-    hub.stop();
-    expect(late.ended?.[0]).toBe("UNAVAILABLE");
-    expect(hub.count).toBe(0);
-  });
+  ])(
+    "a range watch (%s) receives the same changes live and from history",
+    async (_name, key, end, expected) => {
+      const { hub, apply } = hubOf();
+      const spec: WatchSpec = { kind: "range", key, end, ...rest };
+      const [live, late] = [new Sink(), new Sink()];
+      const watch = hub.add(spec, 1, live);
+      apply(keys.map((changed, i) => change(i + 1, changed, new Uint8Array(1))));
+      expect(live.keys).toEqual(expected);
+      hub.add(spec, 1, late);
+      await until(() => late.keys.length >= expected.length);
+      // Wait to check that no unexpected event follows.
+      await new Promise((resolve) => setImmediate(resolve));
+      expect(late.keys).toEqual(expected);
+      hub.remove(watch);
+      apply([change(keys.length + 1, "foobar", new Uint8Array(1))]);
+      expect(live.keys).toEqual(expected);
+      hub.stop();
+      expect(late.ended?.[0]).toBe("UNAVAILABLE");
+      expect(hub.count).toBe(0);
+    },
+  );
 });
 
 describe("a watch of large revisions", () => {
-  it("gets a revision over the bound in parts, and only the last one completes it", () => {
+  it("a watch receives an oversized revision in parts, and only the last part completes it", () => {
     const { hub, apply } = hubOf();
     const sink = new Sink();
     hub.add(everything, 1, sink);
@@ -238,7 +241,7 @@ describe("a watch of large revisions", () => {
     expectBounded(sink);
   });
 
-  it("gets revisions that fit whole, several in one reply", () => {
+  it("a watch receives several small revisions unsplit in one reply", () => {
     const { hub, apply } = hubOf();
     const sink = new Sink();
     hub.add(everything, 1, sink);
@@ -250,7 +253,7 @@ describe("a watch of large revisions", () => {
     expectBounded(sink);
   });
 
-  it("counts the entries before the changes when they are sent too", () => {
+  it("previous values count towards the size limit of a watch reply", () => {
     const { hub, apply } = hubOf();
     const sink = new Sink();
     hub.add({ ...everything, previous: true }, 1, sink);
@@ -259,7 +262,7 @@ describe("a watch of large revisions", () => {
     expectBounded(sink);
   });
 
-  it("gets the rest of a revision when its client reads on, and everything after it once", async () => {
+  it("an unblocked watch receives the rest of a revision, then each later change once", async () => {
     const { hub, apply } = hubOf();
     const sink = new Sink();
     sink.room = 2;
@@ -282,7 +285,7 @@ describe("a watch of large revisions", () => {
     expectBounded(sink);
   });
 
-  it("keeps nothing for a client that stopped between two revisions, and goes on from history", async () => {
+  it("a watch blocked between revisions buffers nothing, and resumes from history", async () => {
     const { history, hub, apply } = hubOf();
     const sink = new Sink();
     sink.room = 1;
@@ -297,7 +300,7 @@ describe("a watch of large revisions", () => {
     expect(sink.keys).toEqual(history.changes.map(({ key }) => key));
   });
 
-  it("gets what a snapshot brought, and nothing twice", async () => {
+  it("a watch receives the changes of an installed snapshot without duplicates", async () => {
     const { history, hub, apply } = hubOf();
     const sink = new Sink();
     hub.add(everything, 1, sink);
@@ -308,7 +311,7 @@ describe("a watch of large revisions", () => {
     expect(sink.keys).toEqual(["/1/0", "/2/0", "/3/0"]);
   });
 
-  it("passes the revisions that a store was raised over, and ends as compacted only if it lacks what was before", async () => {
+  it("a watch skips revisions that a raise jumped over, and fails as compacted only if it missed earlier changes", async () => {
     const { history, hub, apply } = hubOf();
     const sink = new Sink();
     const behind = new Sink();
@@ -319,7 +322,7 @@ describe("a watch of large revisions", () => {
     history.raised = 1_000;
     history.compactedRevision = 1_000;
     apply([]);
-    // As after a snapshot: all go on from history.
+    // As after a snapshot, all watches resume from history.
     hub.installed();
     behind.room = Number.POSITIVE_INFINITY;
     hub.drained();
@@ -330,19 +333,19 @@ describe("a watch of large revisions", () => {
     expect([behind.keys, behind.ended?.[0]]).toEqual([[], "COMPACTED"]);
   });
 
-  it("gets nothing any more once it was removed, be it in the middle of what it catches up with", async () => {
+  it("a watch removed during catch-up receives no further events", async () => {
     const { history, hub, apply } = hubOf();
     history.changes.push(...revisionOf(1, 1));
     const sink = new Sink();
     const watch = hub.add(everything, 1, sink);
-    // Whoever is to be told that much may have lost his right to it meanwhile.
+    // The client may lose its permission during a long catch-up.
     const told = vi.spyOn(sink, "events").mockImplementation(() => hub.remove(watch));
     await until(() => watch.removed);
     apply(revisionOf(2, 1));
     expect(told).toHaveBeenCalledTimes(1);
   });
 
-  it("catches up with large changes a few at a time", async () => {
+  it("a watch catches up on large changes in small batches", async () => {
     const { history, hub } = hubOf();
     for (let revision = 1; revision <= 200; revision++) history.changes.push(...revisionOf(revision, 1));
     const sink = new Sink();
@@ -358,9 +361,9 @@ describe("a watch of large revisions", () => {
   });
 });
 
-it("a watch that catches up is sent its changes on the way, also if each turn ends with a fetch", async () => {
+it("a watch receives changes during catch-up even if each fetch exhausts the iteration's budget", async () => {
   const { history, hub } = hubOf();
-  // The first fetch has as many bytes as a turn may look at.
+  // The first fetch uses the whole byte budget of one iteration.
   const large = new Uint8Array(bounds.watchCatchUpBytesMax / 16);
   for (let revision = 1; revision <= 160; revision++) history.changes.push(change(revision, "/k", large));
   const sink = new Sink();

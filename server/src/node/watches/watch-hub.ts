@@ -14,7 +14,7 @@ const PROGRESS_INTERVAL_MS = 500;
 
 /** Where the hub reads the changes that lagging watches missed. */
 export interface WatchHistory {
-  /** Whether no entry is applied in part: nothing can be read meanwhile. */
+  /** False while an entry is partly applied, when history cannot be read. */
   readonly isWhole: boolean;
   readonly revision: number;
   readonly compactedRevision: number;
@@ -91,8 +91,8 @@ export class WatchHub implements Part {
   }
 
   /**
-   * Hands on the changes of one log entry, whole revisions, in steps. Nothing else may be applied before the
-   * last one.
+   * Dispatches the changes of one log entry, which are whole revisions, in steps. No other entry may be
+   * applied until the last step.
    */
   *changed(changes: readonly Change[]): Steps<void> {
     // Not the revision of the last change: the revision can be raised without any changes.
@@ -105,7 +105,7 @@ export class WatchHub implements Part {
     }
     for (const watch of this.#touched) {
       if (budget.ends(watch.takenCount)) yield;
-      // It need not look again at changes that did not match.
+      // The watch need not rescan changes that did not match.
       watch.seenTo(this.#offeredRevision);
       if (!watch.flush()) this.#lag(watch);
     }
@@ -113,7 +113,7 @@ export class WatchHub implements Part {
   }
 
   #goLive(watch: Watch): void {
-    // Its client may have lost the right to it by the changes that it was just sent.
+    // The changes just sent may have revoked the client's permission, which removes the watch.
     if (watch.removed) return;
     this.#lagging.delete(watch);
     this.#live.add(watch);
@@ -127,7 +127,7 @@ export class WatchHub implements Part {
     this.#scheduleCatchUp();
   }
 
-  /** A client reads again. */
+  /** Called when a blocked client can receive again. */
   drained(): void {
     if (this.#lagging.size > 0) this.#scheduleCatchUp();
   }
@@ -155,7 +155,9 @@ export class WatchHub implements Part {
     });
   }
 
-  /** One slice for one lagging watch whose client can take it; the others get their turn in later slices. */
+  /**
+   * Runs one catch-up slice for one lagging watch that is not blocked. The others are served in later slices.
+   */
   #catchUp(): void {
     for (const watch of this.#lagging) {
       if (watch.blocked) continue;
@@ -217,7 +219,7 @@ export class WatchHub implements Part {
         return true;
       }
       for (const change of changes) {
-        // What was taken in an earlier turn is delivered as soon as it can be.
+        // Changes collected in an earlier iteration are delivered as soon as their revision is complete.
         if (last !== undefined && change.revision > last.revision && (isEnough() || within !== undefined)) {
           watch.seenTo(last.revision);
           return false;
@@ -242,8 +244,8 @@ export class WatchHub implements Part {
   }
 
   /**
-   * The revision up to which all of these watches were sent what they want; undefined while any of them lags,
-   * or begins later. To be asked when no entry is applied in part.
+   * The revision up to which all these watches have received their events; undefined while any of them lags
+   * or starts later. Do not call it while an entry is partly applied.
    */
   syncedRevision(watches: readonly Watch[]): number | undefined {
     const { revision } = this.#history;

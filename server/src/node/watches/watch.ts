@@ -70,8 +70,8 @@ export class Watch {
   #lastSentMs = 0;
   removed = false;
   /**
-   * The last change that it was offered from history, while that revision may have more: nothing that it has
-   * taken may be delivered meanwhile.
+   * The last change offered from history, while its revision may have more changes. Nothing may be delivered
+   * while this is set.
    */
   within: Pick<Change, "revision" | "seq"> | undefined;
 
@@ -232,8 +232,8 @@ export class Watch {
   }
 
   /**
-   * What history had for the watch, up to `revision`, was delivered: a client that wants marks is told at
-   * once.
+   * Called when the watch has caught up to `revision`. Sends a progress notification if the client requested
+   * them.
    */
   caughtUp(revision: number, nowMs: number): void {
     if (this.#takesMark(revision)) this.#mark(revision, nowMs);

@@ -10,7 +10,7 @@ const method = {
   ...{ responseSerialize: bytesOf, responseDeserialize: textOf },
 };
 
-it("a thousand answers reach the client one by one and in order, by a few writes", async () => {
+it("a thousand stream responses arrive as separate, ordered messages in a few socket writes", async () => {
   const answers = Array.from({ length: 1_000 }, (_, at) => String(at));
   const sent: string[] = [];
   let writes = 0;
@@ -18,7 +18,7 @@ it("a thousand answers reach the client one by one and in order, by a few writes
     const write = vi.spyOn(call, "write");
     const batches = new AnswerBatches<string>(call);
     for (const answer of answers) batches.write(answer, () => sent.push(answer));
-    // Flow control relies on it: nothing counts as sent before it is.
+    // Flow control requires that no response is reported as sent early.
     expect(sent).toEqual([]);
     writes = write.mock.calls.length;
     call.end();

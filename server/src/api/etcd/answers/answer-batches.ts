@@ -1,18 +1,18 @@
 import { ServerInterceptingCall, type ServerInterceptor } from "@grpc/grpc-js";
 
-// gRPC sends a message of a stream only when the system has taken the one before: one for each turn of the
-// event loop, and a system call for each. A change that a thousand watches of a stream see is a thousand
-// messages, so those that have to wait anyway go together.
+// gRPC sends a stream message only after the previous write completes, which costs one event-loop iteration
+// and one system call each. A change that matches a thousand watches of a stream produces a thousand
+// messages, so queued messages are written together.
 
 /** Answers that are serialized and sent at once: about a millisecond of work. */
 const BATCH_ANSWERS_MAX = 256;
 
-/** Answers that a stream takes as one message, and its client gets as several. */
+/** Responses that are written as one message, and that the client receives as several. */
 export class AnswerBatch<Answer> {
   readonly answers: Answer[] = [];
-  /** For each of them, what is called when the client can have read it. */
+  /** For each response, the callback to run once it is sent. */
   readonly sent: (() => void)[] = [];
-  /** Whether it still waits for its turn. */
+  /** Whether the batch is still queued. */
   isWaiting = true;
 }
 
@@ -29,7 +29,7 @@ export class AnswerBatches<Answer> {
     this.#stream = stream;
   }
 
-  /** Calls `sent` when the client can have read the answer. */
+  /** Calls `sent` once the response is sent. */
   write(answer: Answer, sent: () => void): void {
     const last = this.#last;
     const fits = last?.isWaiting === true && last.answers.length < BATCH_ANSWERS_MAX;
@@ -59,8 +59,8 @@ class BatchSendingCall extends ServerInterceptingCall {
 }
 
 /**
- * Lets the streams of a server take batches. Other calls stay as they are: gRPC's type asks for its own
- * class, of which it uses only the interface.
+ * Lets a server's streams accept batches. Other calls are not wrapped: gRPC's type requires its own class,
+ * but it uses only the interface.
  */
 export const sendingBatches: ServerInterceptor = ({ responseStream }, call) =>
   responseStream ? new BatchSendingCall(call) : (call as ServerInterceptingCall);

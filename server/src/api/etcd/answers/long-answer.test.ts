@@ -54,7 +54,7 @@ function answerTo(first: TxnResult["results"][number], second = range(2)): Writt
   return counted(answeringTxn(outer, result, header))[0];
 }
 
-it("an answer of any length is the same message, in protobuf and in JSON", () => {
+it("a response encoded in slices equals one encoded at once, in protobuf and JSON", () => {
   const short = answerTo(range(900));
   const long = answerTo(range(2_500));
   expect([short instanceof LongAnswer, long instanceof LongAnswer]).toEqual([false, true]);
@@ -71,13 +71,13 @@ it("an answer of any length is the same message, in protobuf and in JSON", () =>
   expect(equals(TxnResponseSchema, fromJson(TxnResponseSchema, json), message)).toBe(true);
 });
 
-it("many short answers in a transaction make a long one", () => {
+it("a transaction with many small results is encoded in slices", () => {
   const value = "x".repeat(700_000);
   expect(answerTo(range(1, value)) instanceof LongAnswer).toBe(false);
   expect(answerTo(range(1, value), range(1, value)) instanceof LongAnswer).toBe(true);
 });
 
-it("a long list is sorted in steps, as it would be at once", () => {
+it("sorting a long list in steps gives the same order as a plain sort", () => {
   const items = Array.from({ length: 20_000 }, (_, at) => ({ at, by: (at * 7_919) % 1_000 }));
   const compare = (left: { by: number }, right: { by: number }): number => left.by - right.by;
   const [sorted, steps] = counted(sorting([...items], compare));
@@ -85,7 +85,7 @@ it("a long list is sorted in steps, as it would be at once", () => {
   expect(steps).toBeGreaterThan(10);
 });
 
-it("answers of a stream keep their order while a long one is written", async () => {
+it("stream responses stay in order while a long one is encoded", async () => {
   const sent: unknown[] = [];
   let release = (): void => undefined;
   const answers = new OrderedAnswers(

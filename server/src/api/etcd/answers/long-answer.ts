@@ -1,14 +1,14 @@
 import type { DescMessage, Message } from "@bufbuild/protobuf";
 import type { Written } from "@quorate/proto";
 
-// Protobuf's lists have no end, and neither have etcd's answers: a range may have a million keys. What would
-// hold up other work for long is made and written in slices, in a turn of the event loop each.
+// etcd's responses have no size limit: a range may have a million keys. A response that would block the event
+// loop is built and encoded in slices, one per iteration.
 
-/** What of a list is made and written at once: some milliseconds. */
+/** The size of one slice of a list: a few milliseconds of work. */
 const SLICE_ITEMS = 1_024;
 const SLICE_BYTES = 1_048_576;
 
-/** An answer that is made while it is written: its lists come in slices. */
+/** A response whose lists are built in slices while it is encoded. */
 export class LongAnswer {
   readonly desc: DescMessage;
   /** The answer without its list. */
@@ -25,7 +25,7 @@ export class LongAnswer {
   }
 }
 
-/** A long answer that is too large to exist as a whole. Its slices can be read more than once. */
+/** A long response that is too large to hold in memory. Its slices can be read more than once. */
 export class StreamedAnswer extends LongAnswer {
   constructor({ desc, head, list, slices }: LongAnswer) {
     super(desc, head, list, slices);
@@ -46,12 +46,15 @@ export interface InnerAnswer {
 /** How to make the items of a list. */
 export interface ListOf<Item> {
   readonly items: readonly Item[];
-  /** About how many bytes one takes. */
+  /** The approximate size of an item in bytes. */
   readonly bytesOf: (item: Item) => number;
   readonly make: (item: Item) => unknown;
 }
 
-/** An answer with a list, which `head` has as an empty one: at once if it is short. */
+/**
+ * Builds a response from `head`, whose list is empty, and the list's items. A short response is built
+ * immediately.
+ */
 export function answerWith<Output extends Message, Item>(
   desc: DescMessage,
   head: Written<Output>,

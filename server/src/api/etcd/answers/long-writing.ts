@@ -9,7 +9,7 @@ import type { LongAnswer, Slice } from "./long-answer.js";
 /** Bytes copied at once: about a millisecond. */
 const COPIED_BYTES = 4_194_304;
 
-/** Makes the bytes of a long answer in steps. A form says how a message is written. */
+/** Encodes a long response in steps, in the encoding `form`. */
 export function* writing(answer: LongAnswer, form: Form): Steps<Buffer> {
   const pieces = yield* collecting(answer, form);
   const whole = Buffer.allocUnsafeSlow(lengthOf(pieces));
@@ -25,7 +25,7 @@ export function* writing(answer: LongAnswer, form: Form): Steps<Buffer> {
   return whole;
 }
 
-/** How an answer is written: each step passes about one slice to `emit`, in pieces. */
+/** An encoding of long responses. Each step passes about one slice to `emit`, in pieces. */
 export type Form = (answer: LongAnswer, emit: (piece: Buffer) => void) => Steps<void>;
 
 function* collecting(answer: LongAnswer, form: Form): Steps<Buffer[]> {
@@ -46,7 +46,7 @@ export function* measuring(answer: LongAnswer, form: Form): Steps<number> {
 /** A nested answer follows its length. It is measured once, so that its bytes need not be kept. */
 const innerLengths = new WeakMap<LongAnswer, number>();
 
-/** In protobuf's wire format, in which the lists of messages that follow each other are one. */
+/** The protobuf encoding. It relies on concatenated messages merging their repeated fields. */
 export const inProtobuf: Form = function* ({ desc, head, list, slices }, emit) {
   const codec = etcdCodecOf(desc);
   emit(codec.encode(head));
@@ -63,7 +63,7 @@ export const inProtobuf: Form = function* ({ desc, head, list, slices }, emit) {
   }
 };
 
-/** As the gateway's clients read it. */
+/** The JSON encoding of the gateway. */
 export const inJson: Form = function* ({ desc, head, list, slices }, emit) {
   const name = nameOf(desc, list);
   const begun = JSON.stringify(answerJson(desc, head)).slice(0, -1);
@@ -84,7 +84,7 @@ export const inJson: Form = function* ({ desc, head, list, slices }, emit) {
   emit(Buffer.from("]}"));
 };
 
-/** The same as a line of a stream. */
+/** The JSON encoding of one line of a gateway stream. */
 export const inJsonLine: Form = function* (answer, emit) {
   emit(Buffer.from('{"result":'));
   yield* inJson(answer, emit);

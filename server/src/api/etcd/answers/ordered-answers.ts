@@ -2,7 +2,7 @@ import type { Message } from "@bufbuild/protobuf";
 import type { Written } from "@quorate/proto";
 import { LongAnswer } from "./long-answer.js";
 
-/** An answer that can be sent: what was a long one is written already. */
+/** A response that is ready to send. A long response is already encoded. */
 export type Ready = Written<Message> | Buffer;
 
 /** What a stream sends, in order: an answer, or its end. */
@@ -11,7 +11,7 @@ interface Sending {
   readonly send: (ready: Ready | undefined) => void;
 }
 
-/** The answers of a stream, in their order, though it takes several turns to write a long one. */
+/** Keeps a stream's responses in order, although a long one takes several event-loop iterations to encode. */
 export class OrderedAnswers {
   readonly #written: (answer: LongAnswer) => Promise<Buffer>;
   readonly #failed: (thrown: unknown) => void;
@@ -24,7 +24,7 @@ export class OrderedAnswers {
     this.#failed = failed;
   }
 
-  /** Calls `send` when it is the answer's turn. */
+  /** Calls `send` after all earlier responses are sent. */
   add(answer: Written<Message> | LongAnswer, send: (ready: Ready) => void): void {
     this.#add({ answer, send: (ready) => ready !== undefined && send(ready) });
   }

@@ -3,7 +3,9 @@ import type { Caller } from "../../../operations/auth/callers.js";
 import { authKey, authValue } from "../../../state-machine/index.js";
 import { etcdError } from "../errors.js";
 
-/** Attempts at a change while others change the same record. For each that fails, another call has won. */
+/**
+ * Maximum attempts when the record is changed concurrently. Each failure means that another call succeeded.
+ */
 const ATTEMPTS_MAX = 100;
 
 type Kind = "user" | "role";
@@ -40,7 +42,7 @@ export function rolesOf(store: AuthStore, user: string): string[] {
   return roles.filter((role) => store.find("role", role) !== undefined).sort();
 }
 
-/** @throws EtcdError unless the user may do everything. */
+/** @throws EtcdError unless the user is an administrator. */
 export function checkAdministrator(store: AuthStore, user: string): void {
   if (store.isOn && !store.isAdministrator(user)) throw etcdError("permissionDenied");
 }

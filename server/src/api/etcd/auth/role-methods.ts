@@ -22,7 +22,7 @@ import { changeRecord, checkAdministrator, rolesOf } from "./record-changes.js";
 
 const { method } = Auth;
 
-/** Who may do everything, in etcd: a user of this name, by a role of this name. */
+/** The name of etcd's superuser and of its role. */
 export const ROOT = "root";
 
 export const callerOf = ({ user }: Client): Caller => ({ user, tokenHash: undefined });

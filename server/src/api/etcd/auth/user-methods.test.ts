@@ -38,6 +38,6 @@ it("authentication is enabled once root can log in, and adds no token or role", 
   await enable(true);
   expect(accounts.store.isOn).toBe(true);
   expect(await accounts.store.all("token")).toEqual([]);
-  // A role named "administrator" is one like any other to a user of etcd.
+  // To an etcd user, "administrator" is an ordinary role name.
   expect((await accounts.store.all("role")).map(({ name }) => name)).toEqual(["root"]);
 });

@@ -31,8 +31,8 @@ const { method } = Auth;
 const implicitRoot = { administrator: true, rules: [], isImplicit: true } as const;
 
 /**
- * The calls about users of etcd's Auth service, and those about the service itself. `hasCertificates`:
- * clients may show who they are by one.
+ * The methods of etcd's Auth service for users and for authentication itself. `hasCertificates`: clients may
+ * authenticate by certificate.
  */
 export function userMethods(
   state: Pick<StateReader, "auth">,
@@ -86,7 +86,7 @@ export function userMethods(
         const who = { peer: client.address, user: "", isGivenUp: () => client.isGone };
         const { token } = await logins.login(login, who).catch((thrown: unknown) => {
           if (thrown instanceof TooManyPasswords) throw tooManyPasswords(thrown);
-          // No user has a name that is refused as none.
+          // An invalid user name is reported like an unknown user.
           const isWrong =
             thrown instanceof RequestError && ["UNAUTHENTICATED", "INVALID_ARGUMENT"].includes(thrown.code);
           throw isWrong ? etcdError(store.isOn ? "authFailed" : "authNotEnabled") : thrown;
@@ -105,7 +105,7 @@ export function userMethods(
         if (store.find("user", name) !== undefined) throw etcdError("userExists");
         const caller = callerOf(client);
         const hasPassword = options?.noPassword !== true;
-        // Before a user is made for it.
+        // Validate the password before creating the user.
         if (hasPassword) logins.checkLength(password);
         if (!(await administration.setUser(caller, name, [], 0, 0))) throw etcdError("userExists");
         if (hasPassword) await logins.storePassword(caller, name, password);

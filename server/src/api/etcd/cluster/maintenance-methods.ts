@@ -24,7 +24,7 @@ import { SnapshotStream } from "./snapshot.js";
 
 const { method } = Maintenance;
 
-/** What monitoring asks must get through under any load. */
+/** Monitoring requests must succeed under any load. */
 const probe = { ...reads("user"), isLimited: false };
 
 /** The calls of etcd's Maintenance service. */
@@ -69,7 +69,7 @@ export function maintenanceMethods(
     unary(
       method.defragment,
       changes("administrator"),
-      // The file of the state needs none.
+      // The state file needs no defragmentation.
       async (): Promise<Written<DefragmentResponse>> => ({
         $typeName: "etcdserverpb.DefragmentResponse",
         header: headers.now(),

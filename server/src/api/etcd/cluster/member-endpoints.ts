@@ -9,8 +9,8 @@ import { type Key, keyOfCluster, type Put } from "../../../state-machine/index.j
 type PublishingNode = Pick<NodeInfo, "onStop" | "readiness" | "status">;
 
 /**
- * Where etcd's clients reach the members. Each member keeps its own endpoint in an entry of the cluster's
- * own, which no client can reach, so that every node can tell all of them.
+ * The members' etcd client URLs. Each member stores its URL in an internal key, which clients cannot access,
+ * so that any node can list them all.
  */
 export class MemberEndpoints {
   readonly #node: PublishingNode;
@@ -46,7 +46,7 @@ export class MemberEndpoints {
     void attempt();
   }
 
-  /** Returns whether the cluster knows. */
+  /** Returns whether the cluster now has the current value. */
   async #publishOnce(): Promise<boolean> {
     const { state, cluster } = this.#operations;
     const key = keyFor(this.#node.status.id);

@@ -45,7 +45,7 @@ it("refuses a peer URL without a port, as Quorate's own call does", async () => 
   expect(administer.mock.lastCall?.[0]).toMatchObject({ case: "update", value: { peerAddress: "foo:2380" } });
 });
 
-it("tells the new address of a member that has not heard of it, with the scheme of the peer port", async () => {
+it("lists a member's updated address before the member republishes it, with the peer port's scheme", async () => {
   const record = { peerAddress: "old:1" } as KnownMember["record"];
   const { call } = serviceWith({ address: "new:1", readdressed: true, record });
   const { members } = (await call(Cluster.method.memberList, { linearizable: false })) as MemberListResponse;

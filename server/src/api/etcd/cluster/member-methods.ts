@@ -28,7 +28,7 @@ export function memberOf(node: Pick<NodeInfo, "memberList">, id: bigint): KnownM
   return node.memberList.members().find((known) => BigInt(known.id) === id);
 }
 
-/** A member as administration names it. */
+/** The member's identifier in a membership change. */
 function nameOf(node: Pick<NodeInfo, "memberList">, id: bigint): string {
   const member = memberOf(node, id);
   if (member === undefined) throw etcdError("memberNotFound");
@@ -52,7 +52,7 @@ export function memberMethods(
       return {
         $typeName: "etcdserverpb.Member",
         ID: id,
-        // By this clients know a member that has never started.
+        // An empty name tells clients that the member has never started.
         name: record === undefined ? "" : name,
         peerURLs: [`${peerScheme}://${peerAddressOf(member)}`],
         clientURLs: client === undefined ? [] : [client],
@@ -114,7 +114,8 @@ export function memberMethods(
         if (member.role !== "learner") throw etcdError("memberNotLearner");
         const value = { $typeName: "quorate.v1.PromoteMemberRequest", member: member.name } as const;
         const now = await changed({ case: "promote", value }).catch((thrown: unknown) => {
-          // Clients ask again after just this error. All refusals of a change of members have one code.
+          // Clients retry only after this specific error, but all rejected membership changes share one
+          // native code.
           const isBehind =
             thrown instanceof RequestError && thrown.message === learnerBehind(member.name).message;
           throw isBehind ? etcdError("learnerNotReady") : thrown;

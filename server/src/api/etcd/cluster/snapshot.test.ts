@@ -70,7 +70,7 @@ it("a snapshot fails and releases its revision when the client stops reading", a
   expect(held()).toBe(Number.POSITIVE_INFINITY);
 });
 
-it("a snapshot has a length that etcd's clients take for whole, and unpacks to the same", () => {
+it("a snapshot is padded to a length that etcd clients accept, and decompresses unchanged", () => {
   for (let length = 0; length < 1_100; length += 1) {
     const packed = gzipSync(Buffer.from("x".repeat(7)), { level: 0 });
     const bytes = Buffer.concat([packed, gzipSync(Buffer.alloc(length), { level: 0 })]);

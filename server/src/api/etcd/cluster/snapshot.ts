@@ -12,7 +12,7 @@ import { toEtcdError } from "../serving.js";
 
 /** Bytes of a piece. */
 const PIECE_BYTES = 65_536;
-/** etcd's clients take a snapshot for whole if its length is that of some pages and a SHA-256. */
+/** etcd clients consider a snapshot complete if its length is a whole number of pages plus a SHA-256. */
 const PAGE_BYTES = 512;
 const SUM_BYTES = 32;
 

@@ -74,7 +74,7 @@ class Store {
 }
 
 describe("a Lock call", () => {
-  it("keeps what it was granted, however it overlaps with cancelled calls of its lease", async () => {
+  it("a granted Lock call keeps its lock in any interleaving with cancelled calls of the same lease", async () => {
     const choices = fc.array(fc.nat(5), { minLength: 16, maxLength: 16 });
     await fc.assert(
       fc.asyncProperty(choices, fc.nat(7), fc.nat(7), fc.nat(15), async (order, cancel, later, release) => {
@@ -106,7 +106,7 @@ describe("a Lock call", () => {
     );
   });
 
-  it("leaves the queue when it and its retry are cancelled", async () => {
+  it("a Lock call leaves the queue when it and its retry are cancelled", async () => {
     const store = new Store();
     const calls = [store.lock(WAITER), store.lock(WAITER)];
     await store.settle();
@@ -117,7 +117,7 @@ describe("a Lock call", () => {
     expect(store.has("/l/b00")).toBe(false);
   });
 
-  it("does not release a lock that its lease held already when it is cancelled", async () => {
+  it("a cancelled Lock call does not release a lock that its lease already held", async () => {
     const store = new Store();
     const again = store.lock(HOLDER);
     again.isGone = true;
@@ -125,7 +125,7 @@ describe("a Lock call", () => {
     expect([again.outcome, store.has("/l/a00")]).toMatchObject([{ code: "CANCELLED" }, true]);
   });
 
-  it("does not create its entry again after Unlock", async () => {
+  it("a Lock call does not recreate its entry after Unlock", async () => {
     const store = new Store();
     const abandoned = store.lock(WAITER);
     await store.settle();
@@ -134,7 +134,7 @@ describe("a Lock call", () => {
     expect([abandoned.outcome, store.has("/l/b00")]).toMatchObject([{ code: status.UNAVAILABLE }, false]);
   });
 
-  it("fails when its lease expires while it waits", async () => {
+  it("a Lock call fails if its lease expires while it waits", async () => {
     const store = new Store();
     const call = store.lock(WAITER);
     await store.settle();
@@ -164,7 +164,7 @@ describe("a Lock call during an overload", () => {
     return { store, call };
   }
 
-  it("gets the lock afterwards", async () => {
+  it("a waiting Lock call acquires the lock after an overload ends", async () => {
     const { store, call } = await overloadedWaiter();
     await pass(store, 60);
     store.isOverloaded = false;
@@ -172,18 +172,21 @@ describe("a Lock call during an overload", () => {
     expect(call.outcome).toMatchObject({ key: "/l/b00" });
   });
 
-  it.each([WAITER, 0])("enters the queue with lease %i once writes are accepted again", async (lease) => {
-    const store = new Store();
-    store.t.run(del("/l/a00"));
-    store.shedsWrites = true;
-    const call = store.lock(lease);
-    await pass(store, 5);
-    store.shedsWrites = false;
-    await pass(store, 1);
-    expect(call.outcome).toHaveProperty("createRevision");
-  });
+  it.each([WAITER, 0])(
+    "a Lock call with lease %i enters the queue once writes are accepted again",
+    async (lease) => {
+      const store = new Store();
+      store.t.run(del("/l/a00"));
+      store.shedsWrites = true;
+      const call = store.lock(lease);
+      await pass(store, 5);
+      store.shedsWrites = false;
+      await pass(store, 1);
+      expect(call.outcome).toHaveProperty("createRevision");
+    },
+  );
 
-  it("never enters the queue if it is cancelled while its write is shed", async () => {
+  it("a Lock call cancelled while its write is shed never enters the queue", async () => {
     const store = new Store();
     store.shedsWrites = true;
     const call = store.lock(WAITER);
@@ -194,7 +197,7 @@ describe("a Lock call during an overload", () => {
     expect([call.outcome, store.has("/l/b00")]).toMatchObject([{ code: "CANCELLED" }, false]);
   });
 
-  it("reclaims its entry from another call of its lease once writes are accepted again", async () => {
+  it("a Lock call reclaims its entry from another call of its lease after an overload", async () => {
     const store = new Store();
     const [first] = [store.lock(WAITER), store.lock(WAITER)];
     await store.settle();
@@ -207,7 +210,7 @@ describe("a Lock call during an overload", () => {
     expect(first.outcome).toMatchObject({ key: "/l/b00" });
   });
 
-  it("leaves the queue if it is cancelled, however long the overload lasts", async () => {
+  it("a cancelled Lock call leaves the queue, however long an overload lasts", async () => {
     const { store, call } = await overloadedWaiter();
     call.isGone = true;
     await pass(store, 60);

@@ -104,7 +104,7 @@ function leadership(leader: LeaderKey | undefined) {
   return { key, isLed: createdAt(key, numberOf(leader.rev)), lease: leaseIdOf(leader.lease) };
 }
 
-/** Tells who leads, and each time that this changes. */
+/** Streams the current leader and each change of leader. */
 class Observation implements StreamHandler<LeaderRequest> {
   readonly #stream: EtcdStream<Written<LeaderResponse>>;
   readonly #headers: Headers;
@@ -132,7 +132,7 @@ class Observation implements StreamHandler<LeaderRequest> {
       const { leader, revision } = await this.#queue.leader(election, client);
       if (leader !== undefined && leader.modRevision !== told && !this.#isOver) {
         told = leader.modRevision;
-        // The next one is read when the client has this one.
+        // Read the next leader only after this response is sent.
         await new Promise<void>((sent) => {
           this.#stream.write(
             {
@@ -148,7 +148,7 @@ class Observation implements StreamHandler<LeaderRequest> {
     }
   }
 
-  /** It goes on until the client is gone. */
+  /** The stream continues until the client disconnects. */
   finished(): void {}
 
   closed(): void {

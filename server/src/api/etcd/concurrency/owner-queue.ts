@@ -97,7 +97,7 @@ export class OwnerQueue {
   }
 }
 
-/** A compare that holds while the key has been there since a revision; with 0, while there is none. */
+/** A compare that succeeds if the key was created at `revision`; for 0, if the key does not exist. */
 export function createdAt(key: Key, revision: number): Compare {
   const target = { kind: "createRevision", number: revision } as const;
   return { key, end: undefined, subtree: false, relation: "equal", target };

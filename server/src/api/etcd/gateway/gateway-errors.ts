@@ -28,7 +28,7 @@ export function errorBody({ code, message }: EtcdError): object {
   return { error: message, code, message };
 }
 
-/** How a stream ends that failed, for older and newer clients. */
+/** The final message of a failed stream, in a form that both older and newer clients read. */
 export function streamErrorBody(error: EtcdError): object {
   const { code, message } = error;
   const http = httpStatusOf(error);

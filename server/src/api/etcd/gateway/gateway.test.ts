@@ -22,7 +22,7 @@ const open: Call = { method: "test", policy: "open", changes: false, isLimited: 
 
 let server: Server | undefined;
 let socket: Socket | undefined;
-/** The server's end of it. */
+/** The server's end of the connection. */
 let served: Socket | undefined;
 
 afterEach(() => {
@@ -48,7 +48,7 @@ async function gatewayWith(method: UnaryMethod | StreamMethod, audit?: Audit): P
   return socket;
 }
 
-/** Resolves to all that comes until its last bytes are as wanted. */
+/** Reads until the end of the received data matches `wanted`, and returns all of it. */
 async function until(from: Socket, wanted: RegExp): Promise<string> {
   const pieces: string[] = [];
   for await (const piece of from.iterator({ destroyOnReturn: false }) as AsyncIterable<string>) {
@@ -60,7 +60,7 @@ async function until(from: Socket, wanted: RegExp): Promise<string> {
 
 const chunk = (text: string): string => `${text.length.toString(16)}\r\n${text}\r\n`;
 
-it("ends a stream once, however much follows a request that it cannot read", async () => {
+it("the gateway ends a stream only once when more data follows a malformed request", async () => {
   const requests: WatchRequest[] = [];
   const to = await gatewayWith(
     streaming(Watch.method.watch, open, ({ write }) => ({
@@ -85,7 +85,7 @@ it("ends a stream once, however much follows a request that it cannot read", asy
   expect(requests.length).toBe(1);
 });
 
-it("waits for the body of a request, but as long as its call takes", async () => {
+it("the gateway's timeout applies to the request body, but not to the call", async () => {
   let timeoutMs: number | undefined;
   const to = await gatewayWith(
     unary(KV.method.compact, open, async () => {
@@ -100,7 +100,7 @@ it("waits for the body of a request, but as long as its call takes", async () =>
   expect(timeoutMs).toBe(0);
 });
 
-it("tells a client whose request is too large", async () => {
+it("the gateway responds with an error to an oversized request", async () => {
   const to = await gatewayWith(unary(KV.method.put, open, () => Promise.reject(new Error("was served"))));
   const body = "x".repeat(8 * 1024 * 1024);
   to.write(`POST /v3/kv/put HTTP/1.1\r\nhost: a\r\ncontent-length: ${body.length}\r\n\r\n${body}`);
@@ -110,7 +110,7 @@ it("tells a client whose request is too large", async () => {
   expect(await until(to, /\}$/)).toMatch(/^HTTP\/1.1 400/);
 });
 
-it("has changes of users and roles recorded, and whether they were made", async () => {
+it("the gateway audits user and role changes with their outcomes", async () => {
   const records: AuditRecord[] = [];
   const audit = new Audit({ note: (record) => void records.push(record) }, () => "n1");
   const to = await gatewayWith(

@@ -119,7 +119,7 @@ async function bodyOf(request: IncomingMessage, bytesMax: number): Promise<strin
     if (bytes <= bytesMax) parts.push(part);
     else parts.length = 0;
   }
-  // The answer may take long, as that to a lock which somebody has.
+  // The call may block for a long time, for example on a held lock.
   request.setTimeout(0);
   if (bytes > bytesMax) throw etcdError("requestTooLarge");
   return Buffer.concat(parts).toString();
@@ -198,7 +198,7 @@ function serveStream(
   authorizer.admit(method, request, response, serve).catch((thrown: unknown) => end(toEtcdError(thrown)));
 }
 
-/** Who makes a call that was admitted. */
+/** The caller of an admitted request. */
 interface Admitted {
   readonly caller: Caller;
   readonly client: RequestClient;
@@ -256,11 +256,10 @@ function isClosed(response: ServerResponse | Http2ServerResponse): boolean {
 
 function credentialsOf({ headers: { authorization } }: IncomingMessage): Credentials {
   return {
-    // Clients send the token as it is.
+    // Clients send the raw token, without a scheme.
     token:
       authorization !== undefined && /^\S+$/.test(authorization) ? authorization : bearerToken(authorization),
-    // etcd's gateway has a connection of its own to the server, so that no certificate says who its clients
-    // are.
+    // etcd's gateway proxies over its own connection, so client certificates do not identify its users.
     certificateName: () => undefined,
   };
 }

@@ -2,7 +2,7 @@ import { PutRequestSchema, RangeRequestSchema, RangeResponseSchema } from "@quor
 import { expect, it } from "vitest";
 import { answerJson, Documents, requestOf } from "./json.js";
 
-it("finds documents in a text that comes in pieces", () => {
+it("splits chunked input into JSON documents", () => {
   const text = '{"a":{"b":"}\\"{"}} \n{}{"c":1}';
   for (let length = 1; length <= text.length; length += 1) {
     const documents = new Documents();
@@ -13,7 +13,7 @@ it("finds documents in a text that comes in pieces", () => {
   }
 });
 
-it("reads numbers as texts and as numbers, enumerations by name and number, and leaves out what it does not know", () => {
+it("JSON requests accept numbers as strings and enums by name or number, and ignore unknown fields", () => {
   const read = requestOf(
     RangeRequestSchema,
     '{"key":"YQ==","limit":"2","revision":3,"sort_order":"DESCEND","sortTarget":2,"new":1}',
@@ -23,7 +23,7 @@ it("reads numbers as texts and as numbers, enumerations by name and number, and 
   expect(() => requestOf(PutRequestSchema, "[")).toThrow();
 });
 
-it("writes the names of the fields as etcd's gateway, and leaves out zeros", () => {
+it("JSON responses use the field names of etcd's gateway and omit zero values", () => {
   const kv = {
     $typeName: "mvccpb.KeyValue",
     key: "a",

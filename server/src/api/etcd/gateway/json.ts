@@ -26,7 +26,7 @@ export function answerJson(desc: DescMessage, answer: Written<Message>): JsonVal
   return toJson(desc, fromBinary(desc, codecFor(desc).lend(answer)), { useProtoFieldName: true });
 }
 
-/** @throws EtcdError for what is no such message. */
+/** @throws EtcdError if the text is not a valid message of this type. */
 export function requestOf(desc: DescMessage, text: string): Message {
   try {
     return fromJson(desc, text.trim() === "" ? {} : (JSON.parse(text) as JsonValue), {
@@ -37,17 +37,14 @@ export function requestOf(desc: DescMessage, text: string): Message {
   }
 }
 
-/**
- * Finds the documents in a text that comes in pieces, one after the other without anything between them but
- * space.
- */
+/** Splits chunked text into JSON documents, which are separated only by optional whitespace. */
 export class Documents {
   #text = "";
   #at = 0;
   #depth = 0;
   #isInString = false;
 
-  /** How much of a document has come. */
+  /** The buffered length of the incomplete document. */
   get length(): number {
     return this.#text.length;
   }

@@ -2,7 +2,7 @@ import { expect, it } from "vitest";
 import { Alarms } from "../cluster/alarms.js";
 import { Reports } from "./reports.js";
 
-/** What a healthy voter answers, unless it differs as given. */
+/** The response of a healthy voter, with `differences` overriding its status. */
 function get(url: string, differences: object = {}) {
   const room = { isLow: false };
   const node = {
@@ -47,7 +47,7 @@ it("a learner is not ready, unless that check is left out", () => {
   expect(get("/readyz?exclude=non_learner", { isLearner: true })).toEqual(ok);
 });
 
-it("names the checks on request, and knows no others", () => {
+it("a health probe lists its checks on request, and rejects unknown checks", () => {
   expect(get("/livez?verbose")).toEqual({ status: 200, body: "[+]serializable_read ok\nok\n" });
   expect(get("/livez/linearizable_read")).toBeUndefined();
 });

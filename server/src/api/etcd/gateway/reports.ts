@@ -13,7 +13,7 @@ type ReportingNode = Pick<NodeInfo, "readiness" | "leader" | "isLearner">;
 /** The checks of a probe by their names in etcd, each with why it fails; "" if it does not. */
 type Checks = Readonly<Record<string, string>>;
 
-/** What etcd tells by GET, without asking who wants to know. */
+/** etcd's unauthenticated GET endpoints. */
 export class Reports {
   readonly #node: ReportingNode;
   readonly #alarms: Pick<Alarms, "members">;

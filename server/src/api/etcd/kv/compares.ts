@@ -29,7 +29,7 @@ export function toCompare(compare: EtcdCompare): Compare {
   };
 }
 
-/** `target` decides; a value of another kind counts as none, which is 0 or empty. */
+/** `target` selects the field. A value of another kind counts as unset, that is, 0 or empty. */
 function targetOf({ target, targetUnion: given }: EtcdCompare): Compare["target"] {
   switch (target) {
     case CompareTarget.VERSION:

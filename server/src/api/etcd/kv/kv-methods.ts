@@ -88,7 +88,7 @@ export function kvMethods(operations: Operations, headers: Headers): UnaryMethod
     }),
     unary(
       KV.method.compact,
-      // It takes history away from everybody.
+      // Compaction removes history for all users.
       changes("administrator"),
       async ({ revision }, client): Promise<Written<CompactionResponse>> => ({
         $typeName: "etcdserverpb.CompactionResponse",

@@ -34,7 +34,7 @@ export function isPlain(request: RangeRequest): boolean {
   return isInKeyOrder && bounds.every((bound) => bound === 0n);
 }
 
-/** Whether the answer depends on more keys than it shows, so that the limit applies last. */
+/** Whether the response depends on more keys than it returns, so that the limit must be applied last. */
 function needsAll(request: RangeRequest): boolean {
   if (isPlain(request)) return false;
   return (
@@ -51,9 +51,9 @@ function limitOf(request: RangeRequest): number {
 }
 
 /**
- * What to read for a request; {@link answeringRange} makes the answer of it. Sorting and filters are of no
- * concern to the state machine.
- * @throws EtcdError for a request that etcd refuses.
+ * The range to read for a request. {@link answeringRange} builds the response from its result, because the
+ * state machine does not sort or filter.
+ * @throws EtcdError for a request that etcd rejects.
  */
 export function toRange(request: RangeRequest): Range {
   if (request.key.length === 0) throw etcdError("emptyKey");
@@ -61,8 +61,8 @@ export function toRange(request: RangeRequest): Range {
     throw etcdError("invalidSortOption");
   }
   const limit = limitOf(request);
-  // Without an order, etcd sorts the first keys by the target, with the one more that it reads to know
-  // whether there are any.
+  // With a sort target but no order, etcd sorts only the first `limit + 1` keys. It reads the extra key to
+  // set `more`.
   const isPartlySorted = request.sortTarget !== Target.KEY && limit > 0;
   return {
     kind: "range",
@@ -76,7 +76,7 @@ export function toRange(request: RangeRequest): Range {
   };
 }
 
-/** What can be dropped while the range of a request is read; undefined if nothing. */
+/** The selection that discards unneeded entries while the range is read; undefined if all are needed. */
 export function selectionOf(request: RangeRequest): Selection | undefined {
   if (!needsAll(request)) return undefined;
   // One more than the limit shows whether there are more.
@@ -94,7 +94,7 @@ export function selectionOf(request: RangeRequest): Selection | undefined {
   return { matches: (entry) => passes(request, entry), limit, best };
 }
 
-/** Makes the answer to a request of what {@link toRange} asked for, in steps if that is much. */
+/** Builds the response from the result of {@link toRange}, in steps if it is large. */
 export function* answeringRange(
   request: RangeRequest,
   { entries, count }: Pick<RangeResult, "entries" | "count">,
