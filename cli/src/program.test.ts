@@ -67,7 +67,7 @@ describe("the command line", () => {
     expect(stderr).toMatch(/^quorate: [^\n]*\n$/);
   });
 
-  it("completes for the script of its first version, and never disturbs whoever is typing", async () => {
+  it("supports the original completion script, and prints no errors during completion", async () => {
     const complete = (...words: string[]): ReturnType<typeof run> =>
       run(["--get-yargs-completions", "quorate", ...words]);
     expect(await complete("le")).toEqual({ code: 0, stdout: "lease\n", stderr: "" });
@@ -86,12 +86,12 @@ describe("the command line", () => {
     ["lock", "/l", "--", "true"],
     ["elect", "/e", "me", "--", "true"],
     ["status"],
-  ])("%s without a cluster says so, without a stack trace, exit 3", async (...argv) => {
+  ])("%s reports an unreachable cluster with exit code 3 and no stack trace", async (...argv) => {
     const dashes = argv.indexOf("--");
     const at = dashes < 0 ? argv.length : dashes;
     const { code, stderr } = await run([...argv.slice(0, at), ...nowhere, ...argv.slice(at)]);
     expect(code).toBe(3);
-    // Before that, `status` says why of each node.
+    // `status` first prints why each node is unreachable.
     expect(stderr).toMatch(
       /^(?:quorate: \S+ cannot be reached: [^\n]*\n)?quorate: [^\n]*--endpoints[^\n]*\n$/,
     );
@@ -150,7 +150,7 @@ describe("the command line", () => {
     expect(await commandsFor("constructor")).toEqual(catalogue);
   });
 
-  it("has examples that are right command lines", () => {
+  it("every help example is a valid command line", () => {
     for (const [line] of commands.flatMap(({ examples }) => examples)) {
       const [call = ""] = line.slice(line.indexOf("quorate ") + 8).split(/ (?:[|<>]|&&) |\)"$/);
       const argv = (call.match(/"[^"]*"|'[^']*'|[^\s"']+/g) ?? []).map((word) =>
@@ -161,7 +161,7 @@ describe("the command line", () => {
     }
   });
 
-  it("documents its exit codes", async () => {
+  it("lists the exit codes in the help", async () => {
     expect((await run(["--help"])).stdout).toMatch(/4 +outcome unknown/);
   });
 });

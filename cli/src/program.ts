@@ -34,13 +34,13 @@ export async function runCli(
   }
 }
 
-/**
- * What the script calls that `quorate completion` printed in its first version, with the whole command line
- * behind it.
- */
+/** The flag that the original `quorate completion` script passes, followed by the whole command line. */
 const installedCompletion = "--get-yargs-completions";
 
-/** Completes for that script. It shows whatever is printed to whoever is typing, so errors are not. */
+/**
+ * Handles a call from the original completion script. Errors are suppressed, because the script shows all
+ * output to the user.
+ */
 async function completeAsInstalled(words: readonly string[], terminal: Terminal): Promise<ExitCode> {
   await runCli(["complete", "--bare", "--", ...words], { ...terminal, error: () => undefined });
   return exitCode.ok;

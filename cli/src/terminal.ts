@@ -18,13 +18,13 @@ export interface Terminal {
   input(): AsyncIterable<Uint8Array>;
   /** Reads stdin to its end. @throws CommandFailure (usage) when it is longer than any request could be. */
   readInput(): Promise<Uint8Array>;
-  /** Whether a person can be asked: stdin is a terminal. */
+  /** Whether stdin is a terminal, so that the user can be prompted. */
   readonly asks: boolean;
-  /** Asks a person for a yes or no; undefined when there is nobody to ask. */
+  /** Prompts for a yes or no; undefined if stdin is not a terminal. */
   confirm(question: string): Promise<boolean | undefined>;
-  /** Asks a person for a secret, without echo; undefined when there is nobody to ask, or no answer. */
+  /** Prompts for a secret without echo; undefined if stdin is not a terminal, or the prompt is cancelled. */
   askSecret(question: string): Promise<string | undefined>;
-  /** Whether a person reads stderr: it is a terminal. */
+  /** Whether stderr is a terminal. */
   readonly tells: boolean;
   /** Whether stdout is a terminal. */
   readonly interactive: boolean;

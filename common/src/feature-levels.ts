@@ -54,7 +54,7 @@ export function levelOf(feature: Feature): number {
 /** The newest feature level that this version supports. */
 export const NEWEST_LEVEL = Math.max(...Object.values(features).map(({ level }) => level));
 
-/** What a level adds, for people. */
+/** A human-readable description of the features that a level adds. */
 export interface LevelDescription {
   readonly level: number;
   readonly feature: string;

@@ -7,11 +7,11 @@ it("interpolates a quantile within its bucket", () => {
   expect(quantileMs({ boundsMs, counts: [0, 0, 0, 0] }, 0.5)).toBeUndefined();
   expect(quantileMs({ boundsMs, counts: [10, 0, 0, 0] }, 0.5)).toBe(0.5);
   expect(quantileMs({ boundsMs, counts: [50, 0, 50, 0] }, 0.75)).toBe(6);
-  // Longer than all bounds: at least so long.
+  // A quantile above all bounds is reported as the highest bound.
   expect(quantileMs({ boundsMs, counts: [1, 0, 0, 9] }, 0.99)).toBe(10);
 });
 
-it("counts what came since, and all of it after a restart", () => {
+it("subtracts an earlier histogram reading, unless the node has restarted", () => {
   const now = { boundsMs, counts: [5, 2, 0, 0] };
   expect(countedSince(now, { boundsMs, counts: [3, 2, 0, 0] }).counts).toEqual([2, 0, 0, 0]);
   expect(countedSince(now, { boundsMs, counts: [9, 0, 0, 0] }).counts).toEqual([5, 2, 0, 0]);

@@ -13,8 +13,8 @@ it.each([
   ["2030-01-02T03:04:05Z", Date.UTC(2030, 0, 2, 3, 4, 5)],
   ["15m", NOW_MS - 900_000],
   ["1h ago", NOW_MS - 3_600_000],
-])("parses %s", (text, ms) => expect(parseTime(text, NOW_MS)).toBe(ms));
+])("parses the time %s", (text, ms) => expect(parseTime(text, NOW_MS)).toBe(ms));
 
-it.each(["", "42", "25:00", "2030-02-30", "2030-13-01", "yesterday"])("rejects %j", (text) =>
+it.each(["", "42", "25:00", "2030-02-30", "2030-13-01", "yesterday"])("rejects the invalid time %j", (text) =>
   expect(parseTime(text, NOW_MS)).toBeUndefined(),
 );

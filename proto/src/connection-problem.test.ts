@@ -37,6 +37,6 @@ it.each([
   ],
   ["Connection dropped", "Connection dropped"],
   ["a node said ECONNREFUSED", "a node said ECONNREFUSED"],
-])("%j is told as %j", (details, told) => {
+])("explains the connection error %j as %j", (details, told) => {
   expect(connectionProblem(details)).toBe(told);
 });

@@ -1,5 +1,5 @@
-// Everything generated from proto/etcd, the API of etcd v3, apart from Quorate's own protocol, whose names
-// are partly the same.
+// The code generated from proto/etcd (the etcd v3 API). It is a separate entry point because some names clash
+// with Quorate's protocol.
 import type { DescMessage, DescService, MessageShape } from "@bufbuild/protobuf";
 import { etcdWireFunctions } from "./gen/etcd-wire-functions.js";
 import { type GrpcServiceDefinition, grpcServiceDefinition } from "./grpc.js";

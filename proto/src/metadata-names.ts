@@ -4,7 +4,7 @@ export const metadataNames = {
   error: "quorate-error",
   /** The revision that an error is about, if any. */
   revision: "quorate-revision",
-  /** In a request, the history that it continues from; in an answer, that of the node. */
+  /** In a request, the history ID that the client expects; in a response, the node's history ID. */
   history: "quorate-history",
   /** Proves that the caller is the client whose session it names. */
   sessionSecret: "quorate-session-secret",

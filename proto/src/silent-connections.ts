@@ -64,9 +64,9 @@ export function endingSilentConnections<Made extends Connector, Given extends Cr
 }
 
 /**
- * Has a connection without TLS fail with {@link unansweredWithoutTls} when the other side closes it before it
- * sent anything. A port that wants TLS does that; one that does not begins with its settings, even while it
- * stops. grpc-js passes on only the text of an error.
+ * Fails a plaintext connection with {@link unansweredWithoutTls} if the server closes it without sending
+ * anything. A TLS port does that, whereas a plaintext port always sends its HTTP/2 settings first, even
+ * during shutdown. grpc-js preserves only the text of an error.
  */
 function tellUnanswered(socket: Socket, isClosedHere: () => boolean): void {
   let hasFailed = false;

@@ -14,8 +14,8 @@ const LESS = "FRX";
 /** A terminal on which long output is read a page at a time. */
 export interface PagedTerminal extends Terminal {
   /**
-   * Prints what fits the screen, or waits until the person has read enough. To be called once, whatever
-   * happened.
+   * Prints the output if it fits the screen, or waits until the user quits the pager. Call it exactly once,
+   * even after an error.
    */
   read(): Promise<void>;
 }
@@ -59,7 +59,7 @@ class Pager {
   readonly #process;
   readonly #ended: Promise<void>;
 
-  /** Aborts `enough` when the person has read enough, which is no failure. */
+  /** Aborts `enough` when the user quits the pager, which is not a failure. */
   constructor(command: string, env: Terminal["env"], enough: AbortController) {
     const child = spawn(command, {
       shell: true,
@@ -94,7 +94,7 @@ class Pager {
   }
 }
 
-/** Ctrl-C is for the pager: ending here would leave it alone with the keyboard. */
+/** Leave Ctrl-C to the pager: exiting here would orphan it on the terminal. */
 function leaveToPager(): void {}
 
 function pagerIn(env: Terminal["env"]): string | undefined {

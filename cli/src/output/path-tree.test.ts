@@ -12,7 +12,7 @@ const names = (root: string, paths: readonly string[]): string[] =>
   );
 
 describe("a tree of paths", () => {
-  it("makes the directories that no key stands for", () => {
+  it("adds the implicit parent directories of keys to the tree", () => {
     expect(names("/", ["/a/b/c", "/a/d", "/e"])).toEqual([
       "/",
       "├── a",

@@ -1,6 +1,6 @@
 import type { Entry, ListedNode } from "@quorate/sdk";
 
-/** A place in the hierarchy with everything below it. */
+/** A node of the key hierarchy, with its subtree. */
 export interface PathTree {
   /** Its last segment; the whole path for the root of the tree. */
   readonly name: string;
@@ -24,7 +24,7 @@ export function pathTree(root: string, places: Iterable<Pick<ListedNode, "path" 
       tree.entry = entry;
       continue;
     }
-    // A key of etcd's clients that is no path has no segments: it stands at the top, with its whole name.
+    // An etcd key that is not a path has no segments, so it appears at the top level with its full name.
     if (!key.startsWith(prefix)) {
       if (key.startsWith("/") && root.startsWith("/")) continue;
       tree.children.set(key, { name: key, path: key, entry, children: new Map() });

@@ -11,7 +11,10 @@ export function keyProgress(terminal: Terminal, verb: string): (keys: number) =>
   return (keys) => report(() => `${verb} ${count(keys, "key")}`);
 }
 
-/** The same for a file. Call the result with the size of each piece, and that of the file; 0 if unknown. */
+/**
+ * Reports the progress of a file transfer. Call the result with the size of each chunk and the file size (0
+ * if unknown).
+ */
 export function byteProgress(
   terminal: Terminal,
   verb: string,

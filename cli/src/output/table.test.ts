@@ -19,13 +19,13 @@ describe("a table", () => {
     ).toEqual(["NAME      N  NOTE", "a       100  x", "longer    1"]);
   });
 
-  it("may have more rows than a call may have arguments", () => {
+  it("formats a table with more rows than the engine's argument limit", () => {
     const rows = Array.from({ length: 200_000 }, (_, at) => [String(at)]);
     const lines = tableLines([{ heading: "N", align: "right" }], rows);
     expect([lines.length, lines[0], lines.at(-1)]).toEqual([200_001, "     N", "199999"]);
   });
 
-  it("leaves out what it can do without where there is no room, and marks the leader by colour", () => {
+  it("drops optional columns on a narrow terminal, and highlights the leader", () => {
     const node = {
       endpoint: "127.0.0.1:7400",
       term: 1,
@@ -53,7 +53,7 @@ describe("a table", () => {
     expect(stripVTControlCharacters(follower)).toBe(follower);
   });
 
-  it("shows a dash for what an unreachable node did not tell", () => {
+  it("shows a dash for the unknown fields of an unreachable node", () => {
     const node = {
       name: null,
       endpoint: "h:1",

@@ -29,7 +29,7 @@ export function tableLines(
 
 function allLines(columns: readonly Column[], rows: readonly (readonly string[])[]): string[] {
   const all = [columns.map((column) => column.heading), ...rows];
-  // One after the other: `Math.max(...cells)` overflows the stack at some 130,000 rows.
+  // Avoids `Math.max(...cells)`, which overflows the stack at about 130,000 rows.
   const widths = columns.map((_, at) =>
     all.reduce((widest, row) => Math.max(widest, (row[at] ?? "").length), 0),
   );

@@ -3,7 +3,7 @@ import { untilAborted } from "../signals/interruption.js";
 import type { Terminal } from "../terminal.js";
 import { type ProgramInput, type ProgramLine, runProgram } from "./run-program.js";
 
-/** Something that reports its changes. */
+/** An object that notifies listeners when it changes. */
 export interface Followed {
   /** Calls `listener` after every change; the returned function unsubscribes it. */
   onChange(listener: () => void): () => void;

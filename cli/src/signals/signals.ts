@@ -12,7 +12,7 @@ const otherSignals = [
   ...(["SIGXCPU", "SIGXFSZ", "SIGPWR", "SIGIO", "SIGURG"] as const),
 ];
 
-/** Signals forwarded to a command that runs under an ownership. SIGKILL and SIGSTOP cannot be caught. */
+/** Signals forwarded to a command that runs under a lock. SIGKILL and SIGSTOP cannot be caught. */
 export const forwardedSignals: readonly NodeJS.Signals[] = [...endingSignals, ...otherSignals].filter(
   (signal) => signal in constants.signals,
 );

@@ -85,7 +85,7 @@ const fieldsOf =
   (fields: Readonly<Record<string, Check>>): Check =>
   (given) => {
     if (typeof given !== "object" || given === null) return false;
-    // A field that this version does not know may take a right away.
+    // Reject unknown fields, since they may restrict permissions.
     const isKnown = Object.keys(given).every((field) => Object.hasOwn(fields, field));
     return isKnown && Object.entries(fields).every(([field, check]) => check(Reflect.get(given, field)));
   };
@@ -105,7 +105,7 @@ const shapes: {
       fieldsOf({
         deny: flag,
         rights: listOf((given) => rights.some((each) => each === given)),
-        // Any key of a client, also one that is not a path. Those of the cluster begin with a zero byte.
+        // Any client key, even one that is not a path. Internal keys begin with a zero byte.
         key: matching(/^(?!\0)[\0-\xff]*$/),
         recursive: flag,
         end: (given) => given === undefined || bytes(given),

@@ -22,7 +22,7 @@ function read(bytes: Buffer, pieceBytes = 1_000): object {
   return { header: reader.end(), state: Buffer.concat(parts) };
 }
 
-it.each([1, 7, 4_096, 4_200, 10_000])("reads what was written, in pieces of %i bytes", (pieceBytes) => {
+it.each([1, 7, 4_096, 4_200, 10_000])("round-trips a snapshot file in chunks of %i bytes", (pieceBytes) => {
   expect(file.length).toBe(snapshotBytes(header));
   expect(read(file, pieceBytes)).toEqual({ header, state });
 });
@@ -35,7 +35,7 @@ it("rejects every truncation, every changed byte, and trailing data", () => {
   expect(() => read(Buffer.concat([file, Buffer.alloc(1)]))).toThrow("trailing data");
 });
 
-it("asks for a newer version for a newer format", () => {
+it("rejects a snapshot in a newer format with advice to upgrade", () => {
   const newer = Buffer.from(file.toString("latin1").replace('"format":1', '"format":2'), "latin1");
   expect(() => read(newer)).toThrow("newer version");
 });

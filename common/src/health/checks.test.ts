@@ -56,10 +56,7 @@ type Change = Partial<Omit<NodeSurvey, "status" | "report">> & {
   readonly report?: Partial<ReportInfo> | undefined;
 };
 
-/**
- * Three nodes of which n1 leads, each with something that is not as it should be; undefined for one that does
- * not answer.
- */
+/** A survey of three nodes led by n1, with overrides for each node; undefined makes a node unreachable. */
 function survey(
   changes: readonly (Change | undefined)[] = [{}, {}, {}],
   zones: readonly string[] = [],
@@ -88,7 +85,7 @@ function survey(
   return { members, nodes, strangers: [], leadership };
 }
 
-/** What is found, as `severity check node`. */
+/** The findings, formatted as `severity check node`. */
 function found(given: ClusterSurvey): string[] {
   const findings = checkHealth(given);
   return findings.map(
@@ -102,7 +99,7 @@ const elections = (count: number): ReportInfo["leaderships"] =>
   });
 
 describe("the health checks", () => {
-  it("believes those who say that somebody leads whom it cannot reach, and knows a cluster that has not begun", () => {
+  it("trusts followers' reports of an unreachable leader, and detects a cluster that has not formed", () => {
     const led = { status: { leaderId: "m1" }, role: "follower" } as const;
     expect(found(survey([undefined, led, led]))).toContain("risky leader m1");
     const lost = { status: { leaderId: undefined }, role: "follower" } as const;
@@ -133,12 +130,12 @@ describe("the health checks", () => {
     expect(found(survey([{}, { report: { consoleExposed: true } }, {}]))).toEqual(["risky console n2"]);
   });
 
-  it("finds nothing in a cluster that is well", () => {
+  it("reports no findings for a healthy cluster", () => {
     expect(found(survey())).toEqual([]);
     expect(found(survey([{}, {}, {}], ["a", "b", "c"]))).toEqual([]);
   });
 
-  it("advises a new certificate for a node whose own has expired, and no new member", () => {
+  it("advises renewing a node's expired certificate instead of replacing the member", () => {
     const given = survey([{}, {}, undefined]);
     const problem = "UNAVAILABLE: certificate has expired";
     const nodes = given.nodes.map((node) => (node.status === undefined ? { ...node, problem } : node));
@@ -147,7 +144,7 @@ describe("the health checks", () => {
     expect(finding?.advice).not.toContain("new member");
   });
 
-  it("finds a zone without which no majority is left", () => {
+  it("reports a zone whose loss would break the quorum", () => {
     expect(found(survey([{}, {}, {}], ["a", "b", "b"]))).toEqual(["risky zones"]);
   });
 
@@ -249,18 +246,18 @@ describe("the health checks", () => {
     ],
     ["a leader that makes none", [{ report: { backups: undefined } }, {}, {}], ["risky backups n1"]],
     ["one that tells nothing", [{}, { report: undefined }, {}], ["note rights"]],
-  ])("finds %s", (_, changes, expected) => {
+  ])("the health checks detect %s", (_, changes, expected) => {
     expect(found(survey(changes))).toEqual(expected);
   });
 
-  it("does not call it well when the token is refused, and says why", () => {
+  it("reports a rejected token, with the reason, instead of a healthy cluster", () => {
     const refused = { report: undefined, refusal: "the token is that of root" };
     const [finding] = nodeFindings(survey([refused, refused, refused]));
     expect(finding).toMatchObject({ severity: "wrong", check: "rights" });
     expect(finding?.problem).toContain(refused.refusal);
   });
 
-  it("advises to replace a dead member only while somebody leads", () => {
+  it("advises replacing a dead member only while there is a leader", () => {
     const advice = (given: ClusterSurvey): string => JSON.stringify(clusterFindings(given));
     expect(advice(survey([{}, {}, undefined]))).toContain("runbook damaged-data-directory");
     const alone = { status: { leaderId: undefined }, role: "follower" } as const;
@@ -269,13 +266,13 @@ describe("the health checks", () => {
     expect(lost).not.toMatch(/damaged-data-directory|member (?:add|remove|promote)/);
   });
 
-  it("finds a member that does not understand what the others do, whatever its version is called", () => {
+  it("detects a member with a lower feature level regardless of its version string", () => {
     const { members, ...rest } = survey();
     const older = members.map((member) => (member.name === "n2" ? { ...member, format: 6 } : member));
     expect(found({ ...rest, members: older })).toEqual(["risky versions"]);
   });
 
-  it("notes learners, and endpoints that are nobody's", () => {
+  it("reports learners, and endpoints that belong to no member", () => {
     const { members, ...rest } = survey();
     const learner = { ...members[0], name: "n4", learner: true } as MemberInfo;
     expect(found({ ...rest, members: [...members, learner], strangers: ["x:1"] })).toEqual([

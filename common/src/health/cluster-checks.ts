@@ -16,11 +16,11 @@ import {
 const CLOCKS_APART_MS = 1_000;
 /** How many log entries a node may be behind: a busy cluster writes as many in a second. */
 const LAG_ENTRIES = 10_000;
-/** So many leader changes within this time, in milliseconds, are too many. */
+/** The threshold for frequent leader changes: a count, and a time window in milliseconds. */
 const LEADER_CHANGES_MAX = 3;
 const LEADER_CHANGES_MS = 900_000;
 
-/** An address to listen on, which for a client means its own machine. */
+/** Matches a wildcard listen address, which a client would interpret as its own machine. */
 const wildcard = /^(?:0\.0\.0\.0|\[?::\]?):\d+$/;
 
 /** Checks the cluster as a whole. */

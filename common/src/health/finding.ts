@@ -13,7 +13,7 @@ export interface Finding {
   readonly check: string;
   /** Name or endpoint of the node concerned; null for the cluster. */
   readonly node: string | null;
-  /** In a sentence. */
+  /** A one-sentence description of the problem. */
   readonly problem: string;
   /** What to do about it. */
   readonly advice: string;

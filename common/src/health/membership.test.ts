@@ -2,7 +2,7 @@ import { expect, it } from "vitest";
 import { decisiveZone } from "./membership.js";
 import type { MemberInfo } from "./survey.js";
 
-/** Voters in these zones, and learners in those. */
+/** Builds members from the zones of the voters and of the learners. */
 const members = (voters: readonly string[], learners: readonly string[] = []): MemberInfo[] =>
   [...voters, ...learners].map((zone, at) => ({
     name: `n${at}`,
@@ -22,7 +22,7 @@ it.each<[string, string[], RegExp]>([
   expect(decisiveZone(members(zones))).toMatch(sentence);
 });
 
-it("says nothing where every zone may be lost, nobody told one, or any loss is too much", () => {
+it("does not warn if any zone can fail, no zones are set, or no failure is tolerated anyway", () => {
   for (const zones of [
     ["a", "b", "c"],
     ["a", "a", "b", "b", "c"],

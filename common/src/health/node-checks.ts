@@ -11,7 +11,7 @@ import {
   type StatusInfo,
 } from "./survey.js";
 
-/** Shares of a limit from which something counts as nearly full, and as full. */
+/** The fractions of a limit at which a resource counts as nearly full, and as full. */
 const NEARLY_FULL = 0.8;
 const FULL = 0.95;
 /** Share of the heap from which memory is running out: at four fifths puts are rejected. */

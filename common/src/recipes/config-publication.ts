@@ -20,9 +20,9 @@ export function changed(stored: StoredState, change: Change = new Map()): Map<st
 }
 
 /**
- * The transaction that applies a change, if the stored state is still the same, and keeps the resulting
- * state. It also keeps the state before, if that was not published but made by other means. Returns
- * the reason instead if the configuration would be too large.
+ * Builds the transaction that applies a change if the stored state is unchanged, and saves the result as a
+ * version. It also saves the previous state if that was written directly instead of being published. Returns
+ * a reason instead if the configuration would be too large.
  */
 export function publication(
   paths: ConfigPaths,
@@ -56,7 +56,10 @@ export function publication(
   return { expected: unchanged(paths, stored, names), writes };
 }
 
-/** The transaction that keeps a schema, or none, if the documents are still those that were checked by it. */
+/**
+ * Builds the transaction that sets or removes the schema, provided the documents have not changed since they
+ * were validated.
+ */
 export function schemaChange(
   paths: ConfigPaths,
   stored: StoredState,
@@ -69,8 +72,8 @@ export function schemaChange(
 }
 
 /**
- * That the named documents and the schema are as stored, and that nobody has published a document that is
- * unknown here.
+ * The conditions that the named documents and the schema are unchanged, and that no other document has been
+ * published.
  */
 function unchanged(
   paths: ConfigPaths,

@@ -32,11 +32,11 @@ export interface StoredState {
   readonly documents: ReadonlyMap<string, StoredDocument>;
   /** The issues of documents that are not valid JSON. */
   readonly issues: readonly SchemaIssue[];
-  /** The states that are kept, newest first. */
+  /** The retained versions, newest first. */
   readonly versions: readonly ConfigVersion[];
-  /** The path of each of them, by revision. */
+  /** The path of each retained version, by revision. */
   readonly versionPaths: ReadonlyMap<number, string>;
-  /** The schema that all who publish keep to. */
+  /** The schema that published documents must satisfy. */
   readonly schema: StoredSchema | undefined;
 }
 

@@ -5,16 +5,13 @@ export const configDirectories = { versions: ".versions", schema: ".schema" } as
 
 /** The limits of a configuration. */
 export const configBounds = {
-  /** Documents of a configuration: all of them, and the kept copy of them, change in one transaction. */
+  /** The maximum number of documents. All of them and the saved version must fit in one transaction. */
   documentsMax: 32,
-  /**
-   * Earlier states of a configuration that are kept: some weeks of changes, and no more than fits easily in a
-   * cache.
-   */
+  /** The number of retained versions: enough for weeks of changes, and small enough to cache. */
   versionsMax: 20,
   /**
-   * UTF-16 units of all documents of a configuration as JSON: with the kept copy of them, they fit into a
-   * request.
+   * The maximum total size of the documents as JSON, in UTF-16 units. They must fit in one request together
+   * with the saved version.
    */
   unitsMax: 512 * 1024,
 } as const;

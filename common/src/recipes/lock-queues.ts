@@ -1,12 +1,12 @@
 // The key layout of the queues of locks, elections and semaphores.
 
-/** What decides whether an entry is in a queue. */
+/** The fields that determine whether an entry is in a lock queue. */
 export interface QueuedEntry {
   readonly path: string;
   readonly createRevision: number;
   /** The id of its lease, 0 for none; as decimal text if a number cannot hold it. */
   readonly lease: number | string;
-  /** The SDK's entries have such an id here. */
+  /** In SDK entries, the lease ID as decimal text if a number cannot hold it. */
   readonly exactLease?: string;
   /** Set by the server on the entry of an etcd client that has changed its lease. */
   readonly queued?: true;

@@ -63,7 +63,7 @@ export class QueuePaths {
     return `${this.ready}-${PRIORITY_MAX - priority}`;
   }
 
-  /** The same for messages that wait: the earliest comes first. */
+  /** The lane for delayed messages. Lanes sort by due time, earliest first. */
   laterLane({ dueMs, priority, deliveries }: Lane): string {
     return `${this.messages}/later-${String(Math.ceil(dueMs)).padStart(16, "0")}-${priority}-${deliveries}`;
   }

@@ -13,7 +13,7 @@ import { describe, expect, it } from "vitest";
 
 const { codecOf } = proto;
 const plain = { noNullPrototype: true } as const;
-/** Messages within messages up to here; a transaction can hold transactions. */
+/** The maximum nesting depth of generated messages; transactions can be nested. */
 const DEPTH_MAX = 3;
 
 const number64 = fc.oneof(
@@ -50,7 +50,7 @@ function valueFor(field: DescField, depth: number): fc.Arbitrary<unknown> {
   return scalarOf(field.scalar ?? ScalarType.BOOL);
 }
 
-/** Any message of this kind. */
+/** Generates arbitrary messages of this type. */
 function messageOf(desc: DescMessage, depth = 0): fc.Arbitrary<Message> {
   const properties: Record<string, fc.Arbitrary<unknown>> = { $typeName: fc.constant(desc.typeName) };
   for (const member of desc.members) {
@@ -76,7 +76,9 @@ function messageOf(desc: DescMessage, depth = 0): fc.Arbitrary<Message> {
   return fc.record(properties, plain) as unknown as fc.Arbitrary<Message>;
 }
 
-/** The same message, with a number for each that is one, and a string for all bytes. */
+/**
+ * Converts a message to the writer's shorthand: numbers for 64-bit integers that fit, and strings for bytes.
+ */
 function simply(value: unknown): unknown {
   if (typeof value === "bigint") return Number.isSafeInteger(Number(value)) ? Number(value) : value;
   if (value instanceof Uint8Array) return Buffer.from(value).toString("latin1");
@@ -85,7 +87,7 @@ function simply(value: unknown): unknown {
   return Object.fromEntries(Object.entries(value).map(([name, field]) => [name, simply(field)]));
 }
 
-/** Quorate's own messages, which have generated functions: the library does all others. */
+/** Quorate's own message types, which have generated codecs. The protobuf library handles all others. */
 const schemas = Object.entries(proto).flatMap(([name, value]) => {
   if (!name.endsWith("Schema") || !("members" in (value as object))) return [];
   const desc = value as DescMessage;
@@ -93,7 +95,7 @@ const schemas = Object.entries(proto).flatMap(([name, value]) => {
 });
 
 describe("an encoded message", () => {
-  it.each(schemas)("is what the library makes of it: %s", (_, desc) => {
+  it.each(schemas)("the codec for %s matches the protobuf library", (_, desc) => {
     fc.assert(
       fc.property(messageOf(desc), (message) => {
         const expected = toBinary(desc, message);
@@ -102,14 +104,14 @@ describe("an encoded message", () => {
         const read = codecOf(desc).decode(Buffer.from(expected));
         expect(read).toEqual(fromBinary(desc, Buffer.from(expected)));
         expect(Object.keys(read)).toEqual(expect.arrayContaining(Object.keys(fromBinary(desc, expected))));
-        // A message that came over the wire, too.
+        // A decoded message must also re-encode to the same bytes.
         expect(Buffer.compare(codecOf(desc).encode(fromBinary(desc, expected)), expected)).toBe(0);
       }),
       { numRuns: 40 },
     );
   });
 
-  it("is read, or refused, as the library does it when it is damaged", () => {
+  it("accepts or rejects a corrupt message exactly as the protobuf library does", () => {
     const desc = proto.SessionRequestSchema;
     const outcome = (read: () => unknown): unknown => {
       try {
@@ -129,7 +131,7 @@ describe("an encoded message", () => {
     );
   });
 
-  it("keeps what a newer version said in fields that this one does not know", () => {
+  it("preserves unknown fields from a newer version", () => {
     const newer = Buffer.from([
       ...toBinary(proto.FenceSchema, fence("/a")),
       0xf8,
@@ -146,14 +148,14 @@ describe("an encoded message", () => {
     ).toBe(0);
   });
 
-  it("is refused with the library's words when it holds what does not belong there", () => {
+  it("rejects an invalid field value with the protobuf library's error", () => {
     const wrong = { ...fence("/a"), token: "five" } as unknown as proto.Fence;
     expect(() => codecOf(proto.FenceSchema).encode(wrong)).toThrow(/quorate\.v1\.Fence\.token/);
-    // What was written of it does not come with the next one.
+    // Partial output of the failed message must not leak into the next one.
     expect(fromBinary(proto.FenceSchema, codecOf(proto.FenceSchema).encode(fence("/b"))).key).toBe("/b");
   });
 
-  it("may be larger than the room that there was", () => {
+  it("encodes a message that is larger than the initial buffer", () => {
     const value = new Uint8Array(9_000_000).fill(7);
     const message = {
       $typeName: "quorate.v1.PutRequest",

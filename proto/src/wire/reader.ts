@@ -16,7 +16,7 @@ export class WireReader {
     this.buffer = buffer;
   }
 
-  /** Leaves the message to the library: it has a field of a newer version, or is malformed. */
+  /** Falls back to the protobuf library, because the message has an unknown field or is malformed. */
   leave(): never {
     throw new Unusual();
   }

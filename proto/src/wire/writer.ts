@@ -25,7 +25,7 @@ export class WireWriter {
   /** Offset of the first written byte. */
   #at = ROOM_BYTES;
 
-  /** Leaves the message to the library: it has a value that does not belong there. */
+  /** Falls back to the protobuf library, because the message has an invalid field value. */
   leave(): never {
     throw new Unusual();
   }
@@ -79,7 +79,7 @@ export class WireWriter {
 
   fixed64(value: bigint | number, tag: number): void {
     this.#reserve(NUMBERS_BYTES_MAX);
-    // Throws for what does not fit.
+    // Throws if the value is out of range.
     this.#bytes.writeBigUInt64LE(BigInt(value), this.#at - 8);
     this.#at -= 8;
     if (tag !== 0) this.#at = this.#groups(tag, this.#at);
@@ -105,7 +105,7 @@ export class WireWriter {
     this.#number(length, tag);
   }
 
-  /** Writes fields that are not known here, or that were written before: as they are. */
+  /** Writes unknown or pre-encoded fields verbatim. */
   unknown(fields: readonly Written<UnknownField>[]): void {
     for (let i = fields.length - 1; i >= 0; i -= 1) {
       const { no, wireType, data } = fields[i] ?? this.leave();
