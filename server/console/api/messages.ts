@@ -21,11 +21,11 @@ type Json<Field> = Field extends bigint | Uint8Array
 
 export type Entry = Json<v1.Entry>;
 
-/** A place in the tree: a key, a directory, or both. */
+/** A node of the key tree: a key, a directory, or both. */
 export interface TreeNode {
   readonly path: string;
   readonly isKey?: boolean;
-  /** Whether the key goes with a session or lease. */
+  /** Whether the key is attached to a session or lease. */
   readonly isLeased?: boolean;
   readonly isDirectory?: boolean;
 }
@@ -53,9 +53,9 @@ export interface Me {
   readonly administrator?: boolean;
   /** Whether the node runs with `--console read-only`. */
   readonly readOnly?: boolean;
-  /** Where the user can begin to look at keys. */
+  /** The roots of the subtrees that the user may browse. */
   readonly places?: readonly string[];
-  /** Keys that the user may see without what is below them. */
+  /** Keys that the user may read without having access to their subtrees. */
   readonly singleKeys?: readonly string[];
   readonly node?: string;
 }
@@ -113,13 +113,13 @@ export interface Holdings {
   readonly after?: string;
 }
 
-/** Directories of one kind, and whether these are all that there are. */
+/** The directories that a search found, and whether the search was complete. */
 export interface Found<Of> {
   readonly found: readonly Of[];
   readonly isAll: boolean;
 }
 
-/** The number in such a field. */
+/** Converts a numeric JSON field, which may be a string or absent, to a number. */
 export function numberOf(field: string | number | undefined): number {
   return Number(field ?? 0);
 }

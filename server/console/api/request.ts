@@ -1,11 +1,8 @@
-/** An error that the node answered with: its stable code, and what to do about it. */
+/** An error response from the node, with its stable code and advice. */
 export class ApiError extends Error {
   readonly code: string;
   readonly revision: number;
-  /**
-   * Set if the call was refused for the user's rate, before anything was done: milliseconds until that allows
-   * it.
-   */
+  /** Set if the call was rate-limited and had no effect: the milliseconds to wait before a retry. */
   readonly retryAfterMs: number | undefined;
 
   constructor(code: string, message: string, revision = 0, retryAfterMs?: number) {
@@ -18,28 +15,33 @@ export class ApiError extends Error {
 
 type SignedOut = () => void;
 let signedOut: SignedOut = () => undefined;
-/** Set while the node does not know the user: it would refuse all else, and record that each time. */
+/**
+ * Set while the user is signed out. Other requests are not sent, since each would be rejected and audited.
+ */
 let isOut = false;
 
-/** Sets what to do when the node does not know the user any more. */
+/** Registers the callback for when the node no longer accepts the user's credentials. */
 export function onSignedOut(listener: SignedOut): void {
   signedOut = listener;
 }
 
-/** Milliseconds after which a node that says nothing counts as gone. */
+/** The response timeout, in milliseconds. */
 const RESPONSE_MS = 15_000;
-/** Characters that the slowest line takes in a millisecond: a large value needs minutes. */
+/**
+ * The slowest upload speed that the timeout allows for, in characters per millisecond. A large value may take
+ * minutes.
+ */
 const SENT_PER_MS = 8;
 
 /** The error for a node that does not respond. The page shows it once, in a banner. */
 export const NO_RESPONSE = "this node is not responding";
 
-/** Milliseconds that a call may wait for the user's rate. */
+/** The longest time that a call waits for the user's rate limit, in milliseconds. */
 const RATE_WAIT_MS_MAX = 30_000;
-/** Calls that the rate has refused wait in a row, so that a change is not kept out by the page's polling. */
+/** Rate-limited calls are queued, so that polling cannot starve a write. */
 let row: Promise<unknown> | undefined;
 
-/** Asks the node, as soon as the user's rate allows. Rejects with an ApiError. */
+/** Sends a request to the node, waiting for the user's rate limit if necessary. Rejects with an ApiError. */
 export async function call<Answer>(name: string, request: object = {}): Promise<Answer> {
   const untilMs = performance.now() + RATE_WAIT_MS_MAX;
   if (row === undefined) {
@@ -111,12 +113,12 @@ const passing: ReadonlySet<string> = new Set([
   ...["UNREACHABLE", "UNAVAILABLE", "NO_QUORUM", "DEADLINE_EXCEEDED", "OVERLOADED"],
 ]);
 
-/** Whether the same question may be answered soon. */
+/** Whether an error is transient, so that a retry may succeed. */
 export function isPassing(thrown: unknown): boolean {
   return thrown instanceof ApiError && passing.has(thrown.code);
 }
 
-/** What went wrong, for people. */
+/** The user-facing message of an error. */
 export function messageOf(thrown: unknown): string {
   return thrown instanceof Error ? thrown.message : String(thrown);
 }

@@ -24,7 +24,7 @@ export function ClusterPage({ me }: { readonly me: Me }) {
     return <p class={problem === undefined ? "hint" : "problem"}>{problem ?? "Loading…"}</p>;
   }
   const isCurrent = problem === undefined;
-  // The last survey says nothing about the present.
+  // If the last survey is stale, do not show its statuses as current.
   const nodes = isCurrent
     ? survey.nodes
     : survey.nodes.map(({ status: _, report: __, ...member }): Member => ({ ...member, isUnknown: true }));

@@ -3,7 +3,7 @@ import type { Member } from "../api/messages.js";
 import { call } from "../api/request.js";
 import { Confirm } from "../parts/dialog.js";
 
-/** What can be done with a member. */
+/** An administrative action on a member. */
 export type MemberAction =
   | { readonly kind: "lead" | "promote" | "remove" | "replace"; readonly member: Member }
   | { readonly kind: "add" };
@@ -15,7 +15,7 @@ interface MemberActionProps {
   readonly close: () => void;
 }
 
-/** Says what an action on a member will do, and does it. */
+/** The confirmation dialog for an action on a member. */
 export function MemberActionDialog({ action, members, done, close }: MemberActionProps) {
   const request = (name: string, body: object) => async (): Promise<void> => {
     await call(name, body);

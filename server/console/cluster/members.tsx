@@ -8,7 +8,7 @@ interface MembersProps {
   readonly act: (action: MemberAction) => void;
 }
 
-/** Each member, with how it is and what can be done with it. */
+/** The members, each with its status and actions. */
 export function Members({ members, mayChange, act }: MembersProps) {
   return (
     <ul class="members">

@@ -11,7 +11,7 @@ const at = (second: number, count?: number) => {
 it("measures the load between two reports", () =>
   expect(rateBetween(at(0, 10), at(2, 30))).toEqual({ perSecond: 10, p99Ms: 2 }));
 
-it("has no value, rather than zero or a spike, when a node stops or returns", () => {
+it("reports no rate, rather than zero or a spike, when a node stops or returns", () => {
   for (const rate of [rateBetween(at(0, 10), at(1)), rateBetween(at(1), at(2, 9_000))]) {
     expect(rate).toEqual({ perSecond: undefined, p99Ms: undefined });
   }

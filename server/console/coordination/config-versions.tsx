@@ -21,7 +21,7 @@ interface Version {
 
 interface ConfigVersionsProps {
   readonly path: string;
-  /** Differs whenever the documents have changed. */
+  /** A value that changes whenever the documents change. */
   readonly state: string;
   readonly changed: () => void;
 }

@@ -15,7 +15,7 @@ const states = (entries: readonly Entry[]): string[] =>
     ),
   );
 
-it("tells who holds a lock and who waits, and takes no other data for it", () => {
+it("lists a lock's holder and waiters, and ignores unrelated keys", () => {
   const data = { ...queued("/l", 9), createRevision: "12" };
   expect(states([queued("/l", 5), queued("/l", 3), data, { path: "/l/x", leaseId: "7" }])).toEqual([
     "/l 3 holds",
@@ -23,14 +23,14 @@ it("tells who holds a lock and who waits, and takes no other data for it", () =>
   ]);
 });
 
-it("tells who was asked for the lock, and why", () => {
+it("shows a release request and its reason on the holder", () => {
   const holder = queued("/l", 3);
   const request = { path: `${holder.path}/release`, value: btoa("a backup is due"), createRevision: "9" };
   const [lock] = contendedIn([holder, queued("/l", 5), request]);
   expect(lock?.contenders.map((each) => each.request?.why)).toEqual(["a backup is due", undefined]);
 });
 
-it("names who says nothing by its session, and takes the time out of what `quorate lock` says", () => {
+it("names an anonymous contender by its session, and parses the time in a `quorate lock` note", () => {
   const said = "ann@host (process 7) since 2030-01-01T00:00:00.000Z";
   expect(contendedIn([queued("/l/read", 3, said), queued("/l/write", 5)])[0]?.contenders).toMatchObject([
     { name: "ann@host (process 7)", cameMs: Date.UTC(2030, 0), mode: "read" },
@@ -38,7 +38,7 @@ it("names who says nothing by its session, and takes the time out of what `quora
   ]);
 });
 
-it("lets readers in until a writer comes, and all who have a permit", () => {
+it("counts readers ahead of the first writer, and all permit owners, as holders", () => {
   expect(
     states([queued("/rw/read", 1), queued("/rw/read", 2), queued("/rw/write", 3), queued("/rw/read", 4)]),
   ).toEqual(["/rw 1 holds", "/rw 2 holds", "/rw 3 waits", "/rw 4 waits"]);
@@ -49,7 +49,7 @@ it("lets readers in until a writer comes, and all who have a permit", () => {
   ]);
 });
 
-it("takes neither received messages nor service instances for locks", () => {
+it("does not mistake message claims or service instances for locks", () => {
   const claim = queued("/q/messages/ready-9/0000000000000004/claim", 6);
   const instance = {
     path: "/services/web/a",

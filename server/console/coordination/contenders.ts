@@ -9,19 +9,19 @@ import { isClaim } from "@quorate/common/recipes/message-queues";
 import { type Entry, numberOf } from "../api/messages.js";
 import { bytesOf, textOf } from "../keys/value.js";
 
-/** One who holds something, or waits for it. */
+/** A holder or waiter of a lock. */
 export interface Contender {
   readonly entry: Entry;
   readonly isHolding: boolean;
-  /** What it said about itself, or else its session. */
+  /** The name that the client gave, or else its session. */
   readonly name: string;
-  /** When it came, in milliseconds since 1970, if it said so. */
+  /** When it joined the queue, in Unix milliseconds, if it reported that. */
   readonly cameMs: number | undefined;
-  /** What it wants of a read-write lock. */
+  /** The requested mode, for a read-write lock. */
   readonly mode: "read" | "write" | undefined;
   /** Whether it is a client of etcd's API, which does not read release requests. */
   readonly isEtcd: boolean;
-  /** Asks it to release what it holds, and says why. */
+  /** A pending request to release the lock, with its reason. */
   readonly request: { readonly entry: Entry; readonly why: string } | undefined;
 }
 
@@ -31,10 +31,10 @@ export interface Contended {
   readonly contenders: readonly Contender[];
 }
 
-/** What `quorate lock` says about itself: who, and since when. */
+/** Matches the note that `quorate lock` writes: the owner and the start time. */
 const since = /^(.*) since (\d{4}-\d\d-\d\dT[\d:.]+Z)$/s;
 
-/** Who holds what, and who waits for it, by the entries that leases keep. */
+/** Derives the locks, with their holders and waiters, from leased entries. */
 export function contendedIn(entries: readonly Entry[]): Contended[] {
   const requests = new Map(
     entries.flatMap((entry) => {

@@ -16,7 +16,7 @@ const titles = {
   queues: "Queues",
 };
 
-/** Who holds what, who waits for it, who is there, and what is to be done. */
+/** The page for locks, sessions, services, queues and the other recipes. */
 export function CoordinationPage({ tab, me }: { readonly tab: string; readonly me: Me }) {
   const current = Object.hasOwn(titles, tab) ? tab : "locks";
   return (

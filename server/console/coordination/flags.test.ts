@@ -4,7 +4,7 @@ import { flagsIn } from "./flags.js";
 
 const entry = (value: unknown) => ({ path: "/f/flags", value: fieldOf(JSON.stringify(value)) });
 
-it("reads flags, and nothing from a document that has none", () => {
+it("parses feature flags, and returns none for other documents", () => {
   const flags = {
     dark: {
       state: "ENABLED",

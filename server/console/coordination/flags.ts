@@ -5,14 +5,14 @@ import { bytesOf, textOf } from "../keys/value.js";
 export interface Flag {
   readonly name: string;
   readonly isOn: boolean;
-  /** The variant where no rule chooses another, with its value. */
+  /** The default variant and its value. */
   readonly byDefault: string;
   readonly variants: readonly string[];
-  /** Whether rules choose for some users. */
+  /** Whether the flag has targeting rules. */
   readonly hasRules: boolean;
 }
 
-/** The flags in a document of the form that flagd has; none in any other. */
+/** The flags of a document in flagd's format; empty for any other document. */
 export function flagsIn(entry: Entry | undefined): Flag[] {
   const { flags } = objectIn(parsed(textOf(bytesOf(entry?.value)) ?? ""));
   return Object.entries(objectIn(flags)).map(([name, flag]) => {
@@ -29,7 +29,7 @@ export function flagsIn(entry: Entry | undefined): Flag[] {
   });
 }
 
-/** The value that a text is in JSON; undefined if it is none. */
+/** Parses JSON; undefined if it is invalid. */
 export function parsed(text: string): unknown {
   try {
     return JSON.parse(text);
@@ -38,7 +38,7 @@ export function parsed(text: string): unknown {
   }
 }
 
-/** The fields of an object; none of anything else. */
+/** The fields of an object; empty for any other value. */
 export function objectIn(value: unknown): Readonly<Record<string, unknown>> {
   return typeof value === "object" && value !== null && !Array.isArray(value) ? { ...value } : {};
 }

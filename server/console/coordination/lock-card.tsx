@@ -9,7 +9,7 @@ import { ReleaseLock } from "./release-lock.js";
 import type { AcquiredAt } from "./use-acquired.js";
 import type { ClientOf } from "./use-clients.js";
 
-/** Other locks that are named beside one who waits. */
+/** The maximum number of other held locks shown beside a waiter. */
 const HELD_SHOWN = 3;
 
 interface LockCardProps {
@@ -23,12 +23,12 @@ interface LockCardProps {
   readonly changed: () => void;
 }
 
-/** Who holds a lock, and who waits for it, each behind the one before. */
+/** Shows a lock's holders and its waiters, in queue order. */
 export function LockCard({ lock, me, held, times, acquired, clientOf, changed }: LockCardProps) {
   const [released, setReleased] = useState<{ holder: Contender; isForced: boolean } | undefined>();
   const { key, contenders } = lock;
   const waiting = contenders.filter(({ isHolding }) => !isHolding);
-  // The request goes on the holder's session, which is closed to other users.
+  // A release request is attached to the holder's session, which other users may not use.
   const mayAsk = ({ entry: { user }, isEtcd }: Contender): boolean =>
     !isEtcd && (me.administrator === true || user === undefined || user === me.user);
   return (
@@ -114,7 +114,7 @@ interface WhoProps {
 function Who({ clientOf, contender, times, acquired }: WhoProps) {
   const { entry, name, cameMs, mode } = contender;
   const came = cameMs ?? times(entry.createRevision);
-  // Who did not wait has it since it came.
+  // A holder that did not wait acquired the lock when it joined the queue.
   const got = acquired === entry.createRevision ? came : times(acquired);
   const facts = [
     ...[clientOf(entry.leaseId) ?? []].flat(),

@@ -10,7 +10,7 @@ import { useClients } from "./use-clients.js";
 import { useHoldings } from "./use-holdings.js";
 import { circlesIn, heldBy, type Wait } from "./waits.js";
 
-/** Locks, elections and semaphores, with who holds each and who waits behind whom. */
+/** Lists locks, elections and semaphores with their holders and waiters. */
 export function Locks({ me }: { readonly me: Me }) {
   const {
     text: sought,
@@ -65,7 +65,7 @@ export function Locks({ me }: { readonly me: Me }) {
   );
 }
 
-/** Tells of sessions that wait for each other. */
+/** Shows a deadlock between sessions. */
 function Circle({ circle }: { readonly circle: readonly Wait[] }) {
   return (
     <div class="banner risky">

@@ -1,6 +1,6 @@
 import type { Found } from "../api/messages.js";
 
-/** Says that a search by directories may have missed some. */
+/** A notice that the directory search may be incomplete. */
 export function NotAll({ isAll }: Pick<Found<unknown>, "isAll">) {
   return isAll ? null : (
     <p class="hint">This list may be incomplete: large directories are searched only in part.</p>

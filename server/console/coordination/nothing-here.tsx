@@ -3,13 +3,13 @@ import type { Me } from "../api/messages.js";
 
 interface NothingHereProps {
   readonly me: Me;
-  /** What there is none of, as a sentence without its end. */
+  /** The start of the empty-state sentence, which names what is missing. */
   readonly none: string;
-  /** How to get one, for who may. */
+  /** Instructions for creating an item, for users with permission. */
   readonly children: ComponentChildren;
 }
 
-/** Says that there is nothing to show; of the whole cluster only to who sees all of it. */
+/** An empty state. It claims that the whole cluster has no items only if the user may see everything. */
 export function NothingHere({ me, none, children }: NothingHereProps) {
   if (me.administrator !== true)
     return <p class="nothing">{none} in the keys that you have permission to read.</p>;

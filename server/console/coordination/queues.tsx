@@ -9,11 +9,11 @@ import { useFound } from "./use-found.js";
 
 interface Queue {
   readonly path: string;
-  /** Messages that are received or may be, that come later, and that failed too often. */
+  /** The counts of ready or claimed messages, delayed messages, and dead letters. */
   readonly waiting: number;
   readonly delayed: number;
   readonly dead: number;
-  /** Those of `waiting` that somebody has now. */
+  /** How many of the `waiting` messages a consumer has claimed. */
   readonly received: number;
   readonly more: boolean;
 }

@@ -5,4 +5,6 @@ it.each([
   [[], ""],
   [[4], "4"],
   [[0, 1, 2, 5, 7, 8], "0–2, 5, 7–8"],
-] as const)("writes %j as %s", (numbers, text) => expect(rangesOf(numbers)).toBe(text));
+] as const)("formats the numbers %j as the ranges %s", (numbers, text) =>
+  expect(rangesOf(numbers)).toBe(text),
+);

@@ -1,4 +1,4 @@
-/** Rising numbers, as people write them: "0–3, 7". */
+/** Formats ascending numbers as ranges: "0–3, 7". */
 export function rangesOf(numbers: readonly number[]): string {
   const ranges: { readonly from: number; to: number }[] = [];
   for (const number of numbers) {

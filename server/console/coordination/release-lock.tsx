@@ -14,12 +14,12 @@ interface ReleaseLockProps {
   readonly close: () => void;
 }
 
-/** Asks for a lock that somebody holds, or takes it away, after it has said what that means. */
+/** The confirmation dialog for requesting or forcing the release of a lock. */
 export function ReleaseLock({ lock, holder, isForced, changed, close }: ReleaseLockProps) {
   const [note, setNote] = useState("");
   const { path, createRevision = "0", leaseId = "0" } = holder.entry;
   const run = async (): Promise<void> => {
-    // Only this holder, never one that came after it.
+    // The compare ensures that only this holder is affected, not a successor.
     const compares = [{ path, relation: "RELATION_EQUAL", createRevision }];
     const change = isForced
       ? { delete: { path, recursive: true } }

@@ -16,7 +16,7 @@ const PREVIEWED_KEYS = 50;
 
 const OTHERS = "Only administrators see those of other users.";
 
-/** Sessions and leases, with whose they are, the time that each has left, and its keys. */
+/** Lists sessions and leases with their owners, remaining TTLs and keys. */
 export function Sessions({ me }: { readonly me: Me }) {
   const holdings = useHoldings(me);
   const { value, reload, pager } = holdings;

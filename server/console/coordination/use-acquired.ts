@@ -2,10 +2,13 @@ import { useRef } from "preact/hooks";
 import { call } from "../api/request.js";
 import { useLoaded } from "../parts/use-loaded.js";
 
-/** The revision at which a holder got its lock, by its place in the queue; undefined if that is not known. */
+/**
+ * Returns the revision at which a holder acquired its lock, given the path of its entry; undefined if
+ * unknown.
+ */
 export type AcquiredAt = (path: string) => string | undefined;
 
-/** Asks the node once for each of these holders: what it has waited before does not change any more. */
+/** Fetches the acquisition revision once for each holder, since it never changes. */
 export function useAcquired(paths: readonly string[]): AcquiredAt {
   const known = useRef<ReadonlyMap<string, string>>(new Map());
   useLoaded(async () => {

@@ -3,12 +3,12 @@ import type { Holdings, Me } from "../api/messages.js";
 import { call } from "../api/request.js";
 import { type Loaded, useLoaded } from "../parts/use-loaded.js";
 
-/** Milliseconds between polls, if they take little time. */
+/** The minimum interval between polls, in milliseconds. */
 const POLL_MS = 2_000;
 
 /**
- * What leases keep, some sessions at a time, or all below a path. Users may not see the leases of others: for
- * them it is found by the keys that they may see.
+ * Loads leased keys, either a page of sessions at a time or all below a path. Ordinary users may not list
+ * other users' leases, so for them the readable keys are scanned instead.
  */
 export function useHoldings(me: Me, of?: "locks", below = "") {
   const [pages, setPages] = useState<readonly string[]>(["0"]);

@@ -12,7 +12,7 @@ const lock = (key: string, ...leases: string[]): Contended => ({
   })),
 });
 
-it("finds who waits for each other in a circle, and nobody else", () => {
+it("reports exactly the sessions that form a deadlock cycle", () => {
   const locks = [lock("/a", "1", "2", "4"), lock("/b", "2", "3"), lock("/c", "3", "1"), lock("/d", "5", "1")];
   const circles = circlesIn(locks).map((circle) => circle.map(({ lock: key }) => key).sort());
   expect(circles).toEqual([["/a", "/b", "/c"]]);
@@ -20,5 +20,5 @@ it("finds who waits for each other in a circle, and nobody else", () => {
   expect(heldBy(locks).get("2")).toEqual(["/b"]);
 });
 
-it("takes no session for a circle that waits for what it holds itself", () =>
+it("does not report a session that waits for its own lock as deadlocked", () =>
   expect(circlesIn([lock("/a", "1", "1")])).toEqual([]));

@@ -1,6 +1,6 @@
 import type { Contended, Contender } from "./contenders.js";
 
-/** What the sessions in the queues of some locks hold, by lease. */
+/** The locks that each session holds, by lease ID. */
 export function heldBy(locks: readonly Contended[]): ReadonlyMap<string, readonly string[]> {
   const held = new Map<string, string[]>();
   for (const { key, contenders } of locks) {
@@ -8,7 +8,7 @@ export function heldBy(locks: readonly Contended[]): ReadonlyMap<string, readonl
       const lease = entry.leaseId;
       if (!isHolding || lease === undefined) continue;
       const others = held.get(lease) ?? [];
-      // It may have several permits, or read several times.
+      // A session may hold several permits or read locks on the same key.
       if (others.at(-1) !== key) held.set(lease, [...others, key]);
     }
   }
@@ -22,8 +22,8 @@ export interface Wait {
 }
 
 /**
- * Sessions that wait for each other in a circle, each for a lock that the next one holds. One that waits for
- * what it holds itself is none: a program may do several things at a time.
+ * Finds deadlocks: cycles of sessions in which each waits for a lock that the next holds. A session that
+ * waits for its own lock is not reported, since a program may run concurrent tasks.
  */
 export function circlesIn(locks: readonly Contended[]): readonly (readonly Wait[])[] {
   const waits = new Map<string, Wait[]>();
@@ -38,7 +38,7 @@ export function circlesIn(locks: readonly Contended[]): readonly (readonly Wait[
   }
   const circles: (readonly Wait[])[] = [];
   const done = new Set<string>();
-  /** Follows whoever `lease` waits for; `way` is how it came there. */
+  /** Follows the wait-for edges from `lease`; `way` is the path taken so far. */
   const follow = (lease: string, way: readonly Wait[]): void => {
     const begin = way.findIndex(({ contender }) => contender.entry.leaseId === lease);
     if (begin >= 0 && begin < way.length - 1) circles.push(way.slice(begin));

@@ -16,7 +16,7 @@ interface Worker {
   readonly isHere: boolean;
   readonly leaseId: string;
   readonly assigned: readonly number[];
-  /** Those that it works on now. */
+  /** The partitions that the worker currently owns. */
   readonly owned: readonly number[];
 }
 
@@ -26,7 +26,7 @@ interface WorkGroup {
   readonly workers: readonly Worker[];
 }
 
-/** Groups of workers that share partitions, with who has which. */
+/** Lists worker groups and their partition assignments. */
 export function WorkGroups({ me }: { readonly me: Me }) {
   const groups = useFound<WorkGroup>("work-groups", me);
   const { value } = groups;

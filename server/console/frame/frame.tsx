@@ -20,7 +20,7 @@ const titles: Readonly<Record<Page, string>> = {
   security: "Security",
 };
 
-/** Milliseconds until a node that did not answer is asked again. */
+/** The delay before retrying a node that did not respond, in milliseconds. */
 const RETRY_MS = 2_000;
 
 /** The whole page: who is signed in, the navigation, and one of the pages. */
@@ -39,7 +39,7 @@ export function Frame() {
       if (!isFinal) setTimeout(look, RETRY_MS);
     }
   }, []);
-  // The page asks before it is drawn, not after.
+  // A layout effect, so that the request starts before the first paint.
   useLayoutEffect(() => {
     onSignedOut(() => setOut(true));
     void look();
@@ -61,7 +61,7 @@ export function Frame() {
     setMe(next);
   };
   if (!me.signedIn) return <SignIn done={enter} />;
-  // What somebody was writing when the token ended is still there afterwards.
+  // Keep the page mounted, so that unsaved input survives an expired token.
   const page = (
     <div key={me.user} class="frame" hidden={isOut}>
       <button type="button" class="skip" onClick={toContent}>
@@ -120,7 +120,7 @@ function Shown({ route, me }: { readonly route: Route; readonly me: Me }) {
   }
 }
 
-/** Who is signed in, the colors, and the way out. */
+/** The signed-in user, the theme selector and the sign-out button. */
 function Person({ me, signedOut }: { readonly me: Me; readonly signedOut: (me: Me) => void }) {
   const [theme, setTheme] = useTheme();
   const next = themes[(themes.indexOf(theme) + 1) % themes.length] ?? "auto";

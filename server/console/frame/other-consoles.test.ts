@@ -15,6 +15,6 @@ it("finds the consoles of the other members, except of one that has never joined
   ]);
 });
 
-it("names none where the page came by a proxy", () => {
+it("lists no other consoles when the page is served through a proxy", () => {
   expect(otherConsoles(members, "n1", { protocol: "https:", port: "" })).toEqual([]);
 });

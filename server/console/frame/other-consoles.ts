@@ -7,8 +7,8 @@ export interface OtherConsole {
 }
 
 /**
- * Where the other members should have their consoles: as far from their client ports as this one has its own.
- * None if this page came by another way, such as a proxy.
+ * Infers the other members' console URLs, assuming the same offset from the client port as on this node.
+ * Empty if the page was not served directly, such as through a proxy.
  */
 export function otherConsoles(
   members: readonly Pick<Member, "name" | "clientEndpoint">[],

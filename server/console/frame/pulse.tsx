@@ -3,15 +3,15 @@ import { call, NO_RESPONSE } from "../api/request.js";
 import { useLoaded } from "../parts/use-loaded.js";
 import { otherConsoles } from "./other-consoles.js";
 
-/** Milliseconds between polls at whether the node still serves. */
+/** The interval between checks of the node's health, in milliseconds. */
 const POLL_MS = 3_000;
-/** Milliseconds between polls at who else is there. */
+/** The interval between polls of the member list, in milliseconds. */
 const MEMBERS_MS = 15_000;
 
-/** Says when what the page shows may be old: the node is silent, or nobody leads. */
+/** A banner that warns of stale data when the node does not respond or there is no leader. */
 export function Pulse({ me }: { readonly me: Me }) {
   const { value, problem } = useLoaded(() => call<Status>("Cluster/status"), [], POLL_MS);
-  // What was known stays when the node is gone.
+  // Keep the last known list when the node becomes unreachable.
   const others = useLoaded(
     () => call<{ readonly members?: readonly Member[] }>("Cluster/members"),
     [],

@@ -2,11 +2,11 @@ import { expect, it } from "vitest";
 import { addressOf, routeOf } from "./route.js";
 
 it.each(["", "/a/b c", "/etcd:x", "/100%/#?", "etcd:foo", "etcd:/app/", "etcd:%00/a"])(
-  "leads to the key %j and back",
+  "round-trips the key %j through its URL",
   (rest) => expect(routeOf(addressOf("keys", rest))).toEqual({ page: "keys", rest }),
 );
 
-it("leads to a page when the rest of an address is damaged", () => {
+it("falls back to the page when the rest of a URL is malformed", () => {
   expect(routeOf("#/keys/%")).toEqual({ page: "keys", rest: "" });
   expect(routeOf("#/nothing")).toEqual({ page: "cluster", rest: "" });
 });

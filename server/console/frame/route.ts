@@ -4,10 +4,10 @@ import { useEffect, useState } from "preact/hooks";
 export const pages = ["cluster", "keys", "coordination", "security"] as const;
 export type Page = (typeof pages)[number];
 
-/** Where somebody is: a page, and what of it. */
+/** The current location: a page, and the selection within it. */
 export interface Route {
   readonly page: Page;
-  /** On the page of keys a path, on others the name of a tab; "" for none. */
+  /** A key path on the keys page, or a tab name on other pages; "" for none. */
   readonly rest: string;
   /** On the page of keys, the past revision that is shown; absent for the present. */
   readonly revision?: number;
@@ -20,7 +20,7 @@ export function routeOf(hash: string): Route {
   try {
     decoded = decodeURIComponent(rest);
   } catch {
-    // An address that was cut or typed wrongly leads to the page itself.
+    // A truncated or mistyped URL falls back to the page itself.
   }
   const revision = Number(new URLSearchParams(query).get("revision"));
   const isPast = Number.isSafeInteger(revision) && revision > 0;
@@ -29,7 +29,7 @@ export function routeOf(hash: string): Route {
   return { page, rest: target, ...(isPast && { revision }) };
 }
 
-/** Names of keys that are no paths, such as "etcd:foo", follow two slashes: no path begins so. */
+/** Non-path keys, such as "etcd:foo", are prefixed with two slashes, which no path starts with. */
 export function addressOf(page: Page, rest = ""): string {
   const begin = rest === "" || rest.startsWith("/") ? "" : "//";
   return `#/${page}${begin}${rest.split("/").map(encodeURIComponent).join("/")}`;
@@ -45,7 +45,7 @@ export function useRoute(): Route {
   useEffect(() => {
     const follow = (): void => setRoute(routeOf(location.hash));
     addEventListener("hashchange", follow);
-    // It may have changed since the page was drawn.
+    // The URL may have changed since the page was rendered.
     follow();
     return () => removeEventListener("hashchange", follow);
   }, []);

@@ -9,7 +9,7 @@ function kept(): Theme {
   return themes.find((theme) => theme === localStorage.getItem(stored)) ?? "auto";
 }
 
-/** The colors that somebody chose for this browser, and what changes them. */
+/** The theme selected in this browser, and its setter. */
 export function useTheme(): [theme: Theme, choose: (theme: Theme) => void] {
   const [theme, setTheme] = useState(kept);
   useEffect(() => {

@@ -1,15 +1,15 @@
 import { diff3Merge, diffComm } from "node-diff3";
 
-/** Lines of both texts together that are compared: beyond, it would take seconds. */
+/** The maximum combined line count for a diff. More would take seconds. */
 const COMPARED_LINES_MAX = 10_000;
 
-/** A line that both texts have, or only the earlier or the later one. */
+/** A line of a diff: unchanged, removed or added. */
 export interface Line {
   readonly kind: "same" | "gone" | "new";
   readonly text: string;
 }
 
-/** What lies between two texts, by lines; undefined if they are too long to compare. */
+/** The line diff of two texts; undefined if they are too long to compare. */
 export function linesBetween(before: string, after: string): Line[] | undefined {
   const [earlier, later] = [linesOf(before), linesOf(after)];
   if (earlier.length + later.length > COMPARED_LINES_MAX) return undefined;
@@ -22,15 +22,12 @@ export function linesBetween(before: string, after: string): Line[] | undefined 
   });
 }
 
-/** An empty text has no line, so that one that comes or goes is only new or gone. */
+/** An empty text has no lines, so a diff against it shows only additions or only removals. */
 function linesOf(text: string): string[] {
   return text === "" ? [] : text.split("\n");
 }
 
-/**
- * Two changes of one text as one; undefined if both changed the same lines, or the texts are too long to
- * compare.
- */
+/** A three-way merge; undefined if the edits conflict, or the texts are too long to compare. */
 export function merged(mine: string, base: string, theirs: string): string | undefined {
   const parts = partsOf(mine, base, theirs);
   if (parts === undefined || parts.some(({ ok }) => ok === undefined)) return undefined;
@@ -39,10 +36,7 @@ export function merged(mine: string, base: string, theirs: string): string | und
 
 const marks = ["<<<<<<< yours", "=======", ">>>>>>> theirs"] as const;
 
-/**
- * Two changes of one text, for somebody to decide on the lines that both changed; undefined if they are too
- * long to compare.
- */
+/** A three-way merge with conflict markers; undefined if the texts are too long to compare. */
 export function marked(mine: string, base: string, theirs: string): string | undefined {
   const [before, between, after] = marks;
   const lines = partsOf(mine, base, theirs)?.flatMap(({ ok, conflict }) =>
@@ -51,7 +45,7 @@ export function marked(mine: string, base: string, theirs: string): string | und
   return lines?.join("\n");
 }
 
-/** Whether a text has lines that still wait for a decision. */
+/** Whether a text contains unresolved conflict markers. */
 export function hasMarks(text: string): boolean {
   return text.includes(marks[0]) || text.includes(marks[2]);
 }

@@ -9,7 +9,7 @@ interface DeletedBelowProps {
   readonly restore: (deletion: Deletion) => void;
 }
 
-/** Says what was deleted below a path where nothing is now, and offers the way back. */
+/** Shows what was deleted below a path that is now empty, and offers to restore it. */
 export function DeletedBelow({ path, mayWrite, restore }: DeletedBelowProps) {
   const { value } = useLoaded(
     () => call<{ readonly revision?: number; readonly keys?: number }>("deletion", { path }),

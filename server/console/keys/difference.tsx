@@ -1,10 +1,10 @@
 import { LongText } from "../parts/long-text.js";
 import { linesBetween } from "./changes.js";
 
-/** Lines around a change that are shown with it. */
+/** The number of context lines around a change. */
 const AROUND = 3;
 
-/** What lies between two texts: only the lines that changed, and some around them. */
+/** Shows the diff of two texts: the changed lines with context. */
 export function Difference({ before, after }: { readonly before: string; readonly after: string }) {
   const lines = linesBetween(before, after);
   if (lines === undefined) return <p class="hint">The values are too long to compare.</p>;

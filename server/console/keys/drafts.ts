@@ -1,7 +1,7 @@
 import { useEffect, useState } from "preact/hooks";
 import type { Entry } from "../api/messages.js";
 
-/** What somebody has written and not saved. */
+/** An unsaved edit. */
 export interface Draft {
   /** The key when the editing began. */
   readonly base: Entry;
@@ -17,8 +17,8 @@ export function draftOf(path: string): Draft | undefined {
 }
 
 /**
- * Keeps a draft while other keys are looked at, or forgets it. The browser asks before it drops one with the
- * page.
+ * Stores or discards a draft. Drafts survive navigation, and the browser prompts before closing a page that
+ * has any.
  */
 export function keepDraft(path: string, draft: Draft | undefined): void {
   const before = drafts.size;
@@ -34,7 +34,7 @@ export function hasDrafts(): boolean {
   return drafts.size > 0;
 }
 
-/** Forgets all drafts: somebody else looks at the page. */
+/** Discards all drafts when the user changes. */
 export function forgetDrafts(): void {
   for (const path of [...drafts.keys()]) keepDraft(path, undefined);
 }

@@ -146,7 +146,7 @@ export function Editor({ entry, configuration, done: left }: EditorProps) {
   );
 }
 
-/** A value as somebody edits it. */
+/** The text of a value for the editor. */
 function editable({ value }: Entry): string {
   return textOf(bytesOf(value)) ?? "";
 }

@@ -6,7 +6,7 @@ import { Advice } from "../parts/advice.js";
 import { counted } from "../parts/quantity.js";
 import { lineOf } from "./exported-key.js";
 
-/** Keys in one answer, and characters of a file that the page holds. */
+/** The number of keys per request, and the maximum size of an export in characters. */
 const PAGE_KEYS = 250;
 const FILE_CHARACTERS_MAX = 67_108_864;
 
@@ -98,7 +98,7 @@ export function ExportKeys({ paths, revision, title }: ExportKeysProps) {
   );
 }
 
-/** Milliseconds after which a browser has read the file. */
+/** The time allowed for the browser to read the download, in milliseconds. */
 const SAVED_MS = 60_000;
 
 function saveAs(name: string, content: Blob): void {

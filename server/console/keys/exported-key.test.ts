@@ -2,7 +2,7 @@ import { expect, it } from "vitest";
 import { exportedKeys, lineOf } from "./exported-key.js";
 import { fieldOf } from "./value.js";
 
-it("reads what it writes, whatever is in it", () => {
+it("round-trips arbitrary values through an export", () => {
   const entries = [
     {
       path: "/a/ä b",
@@ -24,7 +24,7 @@ it("reads what it writes, whatever is in it", () => {
   );
 });
 
-it("takes the last of a key that is there twice, and only keys and values", () => {
+it("keeps the last of duplicate keys in an export, and reads only keys and values", () => {
   expect(exportedKeys('{"key":"/a","value":"1"}\n\n{"key":"/a","value":"2"}')).toEqual([
     { path: "/a", value: btoa("2"), isLeased: false },
   ]);
@@ -37,6 +37,6 @@ it.each([
   '{"key":"/a"}',
   '{"key":"/a","value":7}',
   '{"key":"/a","value":"é","encoding":"base64"}',
-])("refuses the line %s by its number", (line) =>
+])("rejects the invalid line %s and reports its line number", (line) =>
   expect(() => exportedKeys(`{"key":"/a","value":""}\n${line}`)).toThrow("line 2"),
 );

@@ -32,10 +32,7 @@ export function lineOf({ path, value = "", user = "", ...entry }: Entry): string
   return `${JSON.stringify(record)}\n`;
 }
 
-/**
- * The keys of an export. Of one that is there twice, the last counts. Throws an Error that names the first
- * line that is none.
- */
+/** Parses an export. The last of duplicate keys wins. Throws an Error that names the first invalid line. */
 export function exportedKeys(text: string): ExportedKey[] {
   const keys = new Map<string, ExportedKey>();
   for (const [at, line] of text.split("\n").entries()) {

@@ -3,7 +3,7 @@ import { call, messageOf } from "../api/request.js";
 import { KeyLink } from "../parts/key-link.js";
 import { count, counted } from "../parts/quantity.js";
 
-/** Keys that are searched before somebody is asked whether to go on. */
+/** The number of keys searched before the user is prompted to continue. */
 const SEARCHED_AT_ONCE = 200_000;
 
 interface Found {
@@ -18,7 +18,7 @@ interface FoundKeysProps {
   readonly revision: number;
 }
 
-/** The keys that a search finds, as they are found. */
+/** Shows search results incrementally. */
 export function FoundKeys({ text, places, revision }: FoundKeysProps) {
   const [found, setFound] = useState<readonly string[]>([]);
   const [searched, setSearched] = useState(0);

@@ -17,7 +17,7 @@ interface HistoryProps {
   readonly changed: () => void;
 }
 
-/** Who changed a key, to what, and the way back, also for a key that was deleted. */
+/** A key's versions and their authors, with an action to restore one. Also works for a deleted key. */
 export function History({ path, viewed, mayWrite, changed }: HistoryProps) {
   const { value, problem, reload } = useLoaded(async () => {
     const [events, { entry }] = await Promise.all([
@@ -99,7 +99,7 @@ export function History({ path, viewed, mayWrite, changed }: HistoryProps) {
 
 interface VersionsProps {
   readonly events: readonly KeyEvent[];
-  /** The place of the one that is looked at. */
+  /** The index of the selected version. */
   readonly at: number;
   readonly times: TimeOf;
   readonly pick: (revision: string) => void;

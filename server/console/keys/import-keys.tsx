@@ -9,7 +9,7 @@ import { exportedKeys } from "./exported-key.js";
 import { type DueKey, dueKeys, write } from "./import-plan.js";
 import { versionNumbering } from "./version-paths.js";
 
-/** Bytes of a file that the page reads, and keys that are named before they are written. */
+/** The maximum file size in bytes, and the number of keys listed in the preview. */
 const FILE_BYTES_MAX = 67_108_864;
 const NAMED = 12;
 
@@ -26,15 +26,13 @@ export interface Deletion {
 }
 
 interface ImportKeysProps {
-  /** Writes what this deleted, instead of what is in a file. */
+  /** If set, restores the keys of this deletion instead of importing a file. */
   readonly deletion?: Deletion;
   readonly made: () => void;
   readonly close: () => void;
 }
 
-/**
- * Writes the keys of a file, or those that were deleted, after it has said which of them are new or differ.
- */
+/** Imports a file or restores deleted keys, after previewing which keys are new or different. */
 export function ImportKeys({ deletion, made, close }: ImportKeysProps) {
   const [plan, setPlan] = useState<Plan | undefined>();
   const [progress, setProgress] = useState<string | undefined>();
@@ -78,7 +76,7 @@ export function ImportKeys({ deletion, made, close }: ImportKeysProps) {
       });
       setProgress(undefined);
     } catch (thrown) {
-      // Another attempt goes on behind them.
+      // A retry resumes after the keys that were already written.
       setPlan({ due: due.slice(written), same: same + written, leased });
       setProgress(written === 0 ? undefined : `${counted(written, "key")} written; the rest were not.`);
       throw thrown;

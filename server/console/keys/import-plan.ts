@@ -5,15 +5,14 @@ import type { ExportedKey } from "./exported-key.js";
 import { configurationsOf, publish } from "./save.js";
 
 /**
- * Keys of one transaction, which has a compare and a write for each, and characters of their paths and
- * values.
+ * The limits of one transaction: keys (each needs a compare and a write), and characters of paths and values.
  */
 const BATCH_KEYS = 60;
 const BATCH_CHARACTERS = 1_500_000;
 
 const versionPath = new RegExp(`/\\${configDirectories.versions}/[^/]+$`);
 
-/** A key to write, and what it is in the cluster. */
+/** A key to write, with its current state in the cluster. */
 export interface DueKey {
   readonly key: ExportedKey;
   /** Revision of its last change; "0" if there is none. */
@@ -43,7 +42,7 @@ export async function dueKeys(
       const configuration = configurations[at] ?? "";
       if (configuration !== "" && documents[at] !== key.path) continue;
       const entry = results[at]?.get?.entry;
-      // One whose value was left out of the answer is written again: no harm, and rare.
+      // A key whose value was omitted from the response is rewritten, which is rare and harmless.
       if (entry !== undefined && entry.valueOmitted !== true && (entry.value ?? "") === key.value) continue;
       due.push({ key, modRevision: entry?.modRevision ?? "0", configuration });
     }
@@ -55,7 +54,7 @@ export async function dueKeys(
   );
 }
 
-/** Writes keys that are still as they were. Rejects at the first that is not; those before are written. */
+/** Writes keys that are unchanged since the preview. Rejects at the first conflict; earlier writes remain. */
 export async function write(
   due: readonly DueKey[],
   note: string,

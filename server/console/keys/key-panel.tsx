@@ -30,25 +30,27 @@ import { RemainingTtl, SetTtl } from "./ttl.js";
 import { bytesOf, textOf } from "./value.js";
 import { ValueView } from "./value-view.js";
 
-/** Milliseconds for which a key that was denied is not asked for again: each refusal is an audit record. */
+/**
+ * How long a denied key is not requested again, in milliseconds, because each denial creates an audit record.
+ */
 const DENIED_MS = 60_000;
 
-/** What can be looked at of a key. */
+/** The tabs of the key panel. */
 export type KeyTab = "value" | "history" | "changes" | "sizes";
 
 interface KeyPanelProps {
   readonly path: string;
   /** Read as of this revision; 0 for now. */
   readonly revision: number;
-  /** Differs when something may have changed. */
+  /** A counter that changes when the data may need reloading. */
   readonly version: number;
   readonly changed: () => void;
-  /** Stays the same from key to key. */
+  /** The selected tab, which persists when another key is selected. */
   readonly tab: KeyTab;
   readonly choose: (tab: KeyTab) => void;
 }
 
-/** One key: its value, what is known of it, and what can be done with it. */
+/** Shows one key: its value, metadata and actions. */
 export function KeyPanel({ path, revision, version, changed, tab, choose }: KeyPanelProps) {
   const { value, problem, reload } = useLatest(path, revision, version);
   const [edited, setEdited] = useState<Entry | undefined>(() => draftOf(path)?.base);
@@ -200,7 +202,7 @@ function About(props: AboutProps) {
 
 const NOTHING: ChildrenResponse = { nodes: [], more: false };
 
-/** The key as it is now, which stays on the page while it is read again. */
+/** Loads the key, and keeps showing the previous result while reloading. */
 function useLatest(path: string, revision: number, version: number) {
   const [kept, setKept] = useState<({ readonly revision: number } & Found) | undefined>();
   const denied = useRef<
@@ -229,7 +231,7 @@ function useLatest(path: string, revision: number, version: number) {
   return { ...loaded, value: loaded.value ?? (kept?.revision === revision ? kept : undefined) };
 }
 
-/** The directories that lead to a key. */
+/** The breadcrumbs of a key. */
 function Way({ path }: { readonly path: string }) {
   const names = path.startsWith("/") ? path.split("/").slice(1) : [];
   return (

@@ -2,10 +2,10 @@ import type { ChildrenResponse } from "../api/messages.js";
 import { KeyLink } from "../parts/key-link.js";
 import { nameOf } from "./tree.js";
 
-/** Children of a directory that are listed with it: the tree has all. */
+/** The maximum number of children listed in a directory's panel. The tree shows all of them. */
 export const BELOW_MAX = 100;
 
-/** Leads from a directory to what is directly below it. */
+/** Links to the direct children of a directory. */
 export function KeysBelow({ below: { nodes, more } }: { readonly below: ChildrenResponse }) {
   return (
     <>

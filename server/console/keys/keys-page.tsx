@@ -23,7 +23,7 @@ import { TreeView } from "./tree-view.js";
 const LIVE_MS = 2_000;
 
 interface KeysPageProps {
-  /** The key that is looked at; "" for none. */
+  /** The selected key; "" for none. */
   readonly path: string;
   /** The past revision that is shown; 0 for the present. */
   readonly revision: number;
@@ -37,7 +37,7 @@ const NOWHERE: readonly string[] = [];
  */
 const WHOLE_STORE: readonly string[] = [wholeStore];
 
-/** All keys as a tree, and one of them. */
+/** The keys page: the key tree and the panel of the selected key. */
 export function KeysPage({ path, revision, me }: KeysPageProps) {
   const { places = NOWHERE, singleKeys = NOWHERE, administrator = false } = me;
   const readable = administrator ? WHOLE_STORE : places;
@@ -76,14 +76,14 @@ export function KeysPage({ path, revision, me }: KeysPageProps) {
     if (path.startsWith("/")) void tree.reveal(path);
   }, [tree, path]);
 
-  // One small question tells whether anything changed: a stream for each tab would use up what a browser has
-  // for one host.
+  // Poll the status to detect changes. A stream per tab would exhaust the browser's connection limit for the
+  // host.
   const { value: status } = useLoaded(
     () => call<Status>("Cluster/status"),
     [isLive],
     isLive && revision === 0 ? LIVE_MS : undefined,
   );
-  // Each time that the node answers: one that did not at first may do so by now.
+  // Runs after every status response, in case the node was unavailable at first.
   useLayoutEffect(() => {
     for (const place of places) void tree.open(place);
     // Once it has a row, it stays closed if the user closes it.

@@ -5,13 +5,13 @@ import { save } from "./save.js";
 import { fieldOf } from "./value.js";
 
 interface NewKeyProps {
-  /** The directory that somebody looks at. */
+  /** The currently selected directory. */
   readonly directory: string;
   readonly made: () => void;
   readonly close: () => void;
 }
 
-/** Makes a key that does not exist yet. */
+/** The dialog for creating a key. */
 export function NewKey({ directory, made, close }: NewKeyProps) {
   const [path, setPath] = useState(directory === "/" ? "/" : `${directory}/`);
   const [text, setText] = useState("");

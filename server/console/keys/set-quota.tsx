@@ -2,7 +2,7 @@ import { numberOf } from "../api/messages.js";
 import { call } from "../api/request.js";
 import { Confirm } from "../parts/dialog.js";
 
-/** How much a subtree may hold, and holds. */
+/** A subtree's quota and its current usage. */
 export interface Quota {
   readonly path: string;
   readonly keysMax?: string;
@@ -20,7 +20,7 @@ interface SetQuotaProps {
   readonly close: () => void;
 }
 
-/** Limits what a subtree may hold. */
+/** The dialog for setting a subtree's quota. */
 export function SetQuota({ path, quota, done, close }: SetQuotaProps) {
   const run = async (fields: FormData): Promise<void> => {
     const keysMax = String(Number(fields.get("keys")));

@@ -17,11 +17,11 @@ interface Usage {
 
 interface SizesResponse extends Usage {
   readonly parts: readonly (Usage & { readonly path: string; readonly isDirectory: boolean })[];
-  /** All children that come after these parts. */
+  /** The combined usage of the remaining children. */
   readonly others?: Usage;
 }
 
-/** What takes how much room below a directory, and how much there may be. */
+/** Shows the space usage below a directory, and its quotas. */
 export function Sizes({ path }: { readonly path: string }) {
   const { value, problem, reload } = useLoaded(async () => {
     const [sizes, rights, { quotas = [] }] = await Promise.all([

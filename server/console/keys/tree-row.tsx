@@ -13,7 +13,7 @@ interface TreeRowProps {
   readonly fromStart: (path: string) => void;
 }
 
-/** One line of the tree, which stands at its place among all others. */
+/** One row of the tree, absolutely positioned in the virtual list. */
 export function TreeRow({ row, top, isSelected, isActive, toggle, fromStart }: TreeRowProps) {
   const style = { top: `${top}px`, paddingInlineStart: `${row.level * 16 - 8}px` };
   if (row.kind !== "node") {

@@ -7,13 +7,13 @@ import { ROW_PX, useScrolledRows } from "./use-scrolled-rows.js";
 
 interface TreeViewProps {
   readonly tree: Tree;
-  /** The key that is looked at. */
+  /** The selected key. */
   readonly selected: string;
-  /** Told which rows can be seen. */
+  /** Called with the visible rows. */
   readonly seen: (rows: readonly Row[]) => void;
 }
 
-/** The tree of keys. Only the rows that can be seen are elements of the page. */
+/** The key tree. Only the visible rows are rendered. */
 export function TreeView({ tree, selected, seen }: TreeViewProps) {
   const { rows } = tree;
   const [active, setActive] = useState(selected);
@@ -32,7 +32,7 @@ export function TreeView({ tree, selected, seen }: TreeViewProps) {
   const activate = (at: number): void => {
     const row = rows[at];
     if (row === undefined) return;
-    // This row moves away as soon as what it stands for is loaded.
+    // This placeholder row moves as soon as the children that it represents are loaded.
     if (row.kind === "after") void tree.more(row.directory).then(activatePath);
     else setActive(idOf(row));
     bringIntoView(at);

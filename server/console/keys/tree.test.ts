@@ -2,7 +2,7 @@ import { expect, it } from "vitest";
 import type { TreeNode } from "../api/messages.js";
 import { KEPT_NODES_MAX, type ListChildren, type Row, Tree } from "./tree.js";
 
-/** Lists children of "/" among these names, and counts what it was asked for. */
+/** A stub that lists these names as children of "/", and counts its requests. */
 function lister(names: () => readonly string[]) {
   const asked: number[] = [];
   const list: ListChildren = async (_, after, limit) => {
@@ -20,7 +20,7 @@ const million = Array.from({ length: 1_000_000 }, (_, at) => `/${String(at).padS
 const pathsOf = (rows: readonly Row[]): string[] =>
   rows.map((row) => (row.kind === "node" ? row.node.path : row.kind));
 
-it("reads a page of a directory with a million keys, and keeps some thousands of them", async () => {
+it("pages through a directory of a million keys, and keeps only a few thousand in memory", async () => {
   const { asked, list } = lister(() => million);
   const tree = new Tree(["/"], list, () => undefined);
   await tree.open("/");
@@ -35,7 +35,7 @@ it("reads a page of a directory with a million keys, and keeps some thousands of
   expect(pathsOf(tree.rows)[0]).toBe("/0000000");
 });
 
-it("shows what came and went among the rows that are looked at, and keeps the others", async () => {
+it("refreshes the visible rows after keys are added or deleted, and keeps the other rows", async () => {
   let names = million.slice(0, 1_000);
   const { list } = lister(() => names);
   const tree = new Tree(["/"], list, () => undefined);
@@ -61,7 +61,7 @@ it("shows the first key of an empty store, and the next one after all were delet
   }
 });
 
-it("goes to a key in the middle of a million, and on from there", async () => {
+it("jumps to a key among a million, and continues paging from there", async () => {
   const { asked, list } = lister(() => million);
   const tree = new Tree(["/"], list, () => undefined);
   await tree.reveal("/0654321");

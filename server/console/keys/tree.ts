@@ -1,9 +1,9 @@
 import { wholeStore } from "@quorate/common/pathless-keys";
 import type { ChildrenResponse, TreeNode } from "../api/messages.js";
 
-/** Nodes in one answer. */
+/** The number of nodes per page. */
 const PAGE_NODES = 200;
-/** Nodes of one directory that the page keeps: beyond, the next ones take the place of the first. */
+/** The maximum number of loaded nodes per directory. Beyond it, new pages evict the first ones. */
 export const KEPT_NODES_MAX = 5_000;
 
 /**
@@ -17,7 +17,7 @@ export type ListChildren = (
 ) => Promise<ChildrenResponse | undefined>;
 
 interface Directory {
-  /** Only children after this one are here; "" from the first on. */
+  /** Only the children after this path are loaded; "" if they start at the first. */
   readonly after: string;
   readonly children: readonly TreeNode[];
   readonly more: boolean;
@@ -26,12 +26,12 @@ interface Directory {
 /** One line of the tree. */
 export type Row =
   | { readonly kind: "node"; readonly node: TreeNode; readonly level: number; readonly isOpen: boolean }
-  /** Stands for children that come before or after those that are here. */
+  /** A placeholder for unloaded children before or after the loaded ones. */
   | { readonly kind: "before" | "after"; readonly directory: string; readonly level: number };
 
 /**
- * The part of the key namespace that somebody has opened: it grows with what is looked at, never with what
- * there is.
+ * The expanded part of the key namespace. Its size depends on what the user has opened, not on the size of
+ * the store.
  */
 export class Tree {
   readonly #list: ListChildren;
@@ -67,7 +67,7 @@ export class Tree {
     if (!this.#open.has(path)) await this.#load(path, "", []);
   }
 
-  /** Opens the directories that lead to a key, each where the next one is. */
+  /** Expands the ancestors of a key, and loads in each the page that contains the next path segment. */
   async reveal(path: string): Promise<void> {
     const root = this.roots.find((each) => each === "/" || path === each || path.startsWith(`${each}/`));
     if (root === undefined || path === root) return;
@@ -83,13 +83,13 @@ export class Tree {
     await this.#moveTo(path);
   }
 
-  /** Loads the children around one, if it is further on than those that are here. */
+  /** Loads the siblings around a path if it sorts after the loaded children. */
   async #moveTo(path: string): Promise<void> {
     const parent = this.#parentOf(path);
     const directory = this.#open.get(parent);
     if (directory === undefined || (directory.after === "" && !directory.more)) return;
     if (directory.children.some((node) => node.path === path)) return;
-    // Few names lie between one and the same without its last letter.
+    // Start at the name without its last character, since few names sort between the two.
     const name = Array.from(path.slice(path.lastIndexOf("/") + 1)).slice(0, -1);
     await this.#load(parent, name.length === 0 ? "" : `${parent === "/" ? "" : parent}/${name.join("")}`, []);
   }
@@ -111,7 +111,7 @@ export class Tree {
     const { children } = directory;
     const last = children.at(-1)?.path ?? "";
     if (children.length < KEPT_NODES_MAX) return await this.#load(path, last, children, directory.after);
-    // Those that are looked at stay.
+    // Keep the children that are currently visible.
     return await this.#load(path, last, children.slice(-PAGE_NODES), children.at(-PAGE_NODES - 1)?.path);
   }
 
@@ -120,7 +120,7 @@ export class Tree {
     return await this.#load(path, "", []);
   }
 
-  /** Lists again what these rows show, so that it is as of now. */
+  /** Reloads the listings that these rows belong to. */
   async refresh(shown: readonly Row[]): Promise<void> {
     const seen = new Map<string, { first: string; count: number }>();
     for (const row of shown) {
@@ -136,7 +136,7 @@ export class Tree {
         seen.set(row.node.path, { first: "", count: 1 });
       }
     }
-    // Nor have roots: all of a new store can be empty.
+    // Roots have no rows either, and a new store may be entirely empty.
     for (const root of this.roots) {
       if (this.#open.get(root)?.children.length === 0) seen.set(root, { first: "", count: 1 });
     }
@@ -153,7 +153,7 @@ export class Tree {
     const kept = before.children.slice(0, from);
     const after = kept.at(-1)?.path ?? before.after;
     const answer = await this.#list(path, after, count + PAGE_NODES);
-    // Whoever moved on meanwhile has newer children.
+    // Discard the response if the directory was reloaded or closed in the meantime.
     if (answer === undefined || this.#open.get(path) !== before) return;
     const { nodes, more } = answer;
     const last = nodes.at(-1)?.path;
@@ -167,8 +167,8 @@ export class Tree {
   }
 
   /**
-   * Resolves to the path of the first child that was loaded. While a directory is loaded, others wait for
-   * that.
+   * Resolves to the path of the first loaded child. Concurrent calls for a directory wait for the load in
+   * progress.
    */
   #load(path: string, after: string, kept: readonly TreeNode[], begin = after): Promise<string | undefined> {
     const underway = this.#loading.get(path);
@@ -211,7 +211,7 @@ export class Tree {
     const { after, children, more } = directory;
     const rows: Row[] = after === "" ? [] : [{ kind: "before", directory: path, level }];
     for (const node of children) {
-      // Most are closed: no list for each.
+      // Most nodes are collapsed, so avoid allocating a list for each.
       if (this.#open.has(node.path)) for (const row of this.#line(node, level)) rows.push(row);
       else rows.push({ kind: "node", node, level, isOpen: false });
     }
@@ -220,7 +220,7 @@ export class Tree {
   }
 }
 
-/** Names a row among all others. */
+/** The unique ID of a row. */
 export function idOf(row: Row): string {
   return row.kind === "node" ? row.node.path : `${row.kind} ${row.directory}`;
 }

@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
 import { tilesOf } from "./treemap.js";
 
-it("gives each part its share of the area, and none to what is empty", () => {
+it("sizes treemap tiles proportionally, and omits empty parts", () => {
   const parts = [
     { name: "a", bytes: 10 },
     { name: "empty", bytes: 0 },

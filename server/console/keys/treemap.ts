@@ -6,7 +6,7 @@ export interface Part {
   readonly bytes: number;
 }
 
-/** Where a part lies, in hundredths of the width and height. */
+/** The position of a tile, in percent of the width and height. */
 export interface Tile<Of extends Part> {
   readonly part: Of;
   readonly left: number;
@@ -15,10 +15,10 @@ export interface Tile<Of extends Part> {
   readonly height: number;
 }
 
-/** How much wider the map is than high. */
+/** The aspect ratio of the treemap. */
 const RATIO = 1.8;
 
-/** Divides an area among parts by their bytes, the largest first. Those without any have no place in it. */
+/** Lays out tiles in proportion to their bytes, largest first. Empty parts are omitted. */
 export function tilesOf<Of extends Part>(parts: readonly Of[]): Tile<Of>[] {
   const root = hierarchy<{ readonly part?: Of; readonly parts?: readonly { readonly part: Of }[] }>(
     { parts: parts.filter(({ bytes }) => bytes > 0).map((part) => ({ part })) },

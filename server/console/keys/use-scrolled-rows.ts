@@ -6,16 +6,15 @@ export const ROW_PX = 30;
 const SPARE_ROWS = 12;
 
 /**
- * Which rows of a tree are to be drawn, from `first` to before `last`. Whoever scrolls `scroller` calls
- * `look`.
+ * The range of rows to render, from `first` to `last` (exclusive). Call `look` whenever `scroller` scrolls.
  */
 export function useScrolledRows(tree: Tree, selected: string) {
   const { rows } = tree;
   const scroller = useRef<HTMLDivElement>(null);
   const [view, setView] = useState({ top: 0, height: 600 });
   /**
-   * The first row that can be seen whole, and how far below the upper edge it is; undefined at the beginning
-   * of the tree.
+   * The scroll anchor: the first fully visible row and its offset from the top; undefined at the start of the
+   * tree.
    */
   const held = useRef<{ readonly id: string; readonly at: number; readonly belowPx: number } | undefined>(
     undefined,
@@ -42,7 +41,7 @@ export function useScrolledRows(tree: Tree, selected: string) {
     addEventListener("resize", look);
     return () => removeEventListener("resize", look);
   }, [tree]);
-  // What is looked at stays in its place while rows come and go before it.
+  // Keep the visible rows in place when rows are inserted or removed above them.
   useLayoutEffect(() => {
     const { id, at = 0, belowPx = 0 } = held.current ?? {};
     const now = id === undefined ? -1 : rows.findIndex((row) => idOf(row) === id);
@@ -50,7 +49,7 @@ export function useScrolledRows(tree: Tree, selected: string) {
       scroller.current.scrollTop = now * ROW_PX - belowPx;
     look();
   }, [rows]);
-  /** A row that is to be seen as soon as it is there. */
+  /** A row to scroll into view once it is loaded. */
   const wanted = useRef<string | undefined>(undefined);
   useLayoutEffect(() => {
     wanted.current = selected;

@@ -6,7 +6,7 @@ import { type Form, formsOf, jsonOf, shownAs, textOf } from "./value.js";
 
 const titles = { json: "JSON", yaml: "YAML", text: "Text", hex: "Hex" } as const;
 
-/** A value in one of the forms that fit it, the best one first. */
+/** Shows a value in one of its applicable formats, by default the most suitable. */
 export function ValueView({ content }: { readonly content: Uint8Array<ArrayBuffer> }) {
   const [chosen, setChosen] = useState<Form | undefined>();
   const [forms, text] = useMemo(() => [formsOf(content), textOf(content)] as const, [content]);
@@ -33,7 +33,7 @@ export function ValueView({ content }: { readonly content: Uint8Array<ArrayBuffe
   );
 }
 
-/** JSON as YAML, or the other way round. What does that is loaded when it is first wanted. */
+/** Shows JSON as YAML or vice versa. The converter is loaded on demand. */
 function Converted({ text, to }: { readonly text: string; readonly to: "json" | "yaml" }) {
   const { value, problem } = useLoaded(async () => {
     const { jsonOfYaml, yamlOfJson } = await import("./yaml.js");

@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
 import { bytesOf, fieldOf, formsOf, jsonOf, shownAs, textOf } from "./value.js";
 
-it("indents JSON as usual", () => {
+it("indents JSON in the standard style", () => {
   const value = { a: [1, { b: 'x: "{,}" \\' }, [], {}], "": null, c: "ä\n", d: [[true]] };
   expect(jsonOf(JSON.stringify(value))).toBe(JSON.stringify(value, undefined, 2));
   expect(jsonOf(` ${JSON.stringify(value, undefined, 7)}\n`)).toBe(JSON.stringify(value, undefined, 2));
@@ -20,7 +20,7 @@ it("indents a value of a megabyte", () => {
   expect(jsonOf(text)).toBe(JSON.stringify(JSON.parse(text), undefined, 2));
 });
 
-it("tells text from bytes, and shows both", () => {
+it("distinguishes text from binary values, and displays both", () => {
   const binary = btoa("\x00\xff");
   expect(textOf(bytesOf(binary))).toBeUndefined();
   expect(formsOf(bytesOf(binary))).toEqual(["hex"]);
@@ -36,6 +36,6 @@ it.each([
   ["10.0.0.1:80", "text hex"],
   ["http://host/", "text hex"],
   ["", "text hex"],
-])("knows in which forms %s makes sense", (text, forms) =>
+])("selects the applicable display formats for %s", (text, forms) =>
   expect(formsOf(bytesOf(fieldOf(text))).join(" ")).toBe(forms),
 );

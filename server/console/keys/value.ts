@@ -1,7 +1,7 @@
 /** The forms in which a value can be shown. */
 export type Form = "json" | "yaml" | "text" | "hex";
 
-/** Characters of a text that is made JSON of YAML, or the other way round: more would take a second. */
+/** The maximum length of a text converted between JSON and YAML. More would take a second. */
 const CONVERTED_CHARACTERS_MAX = 262_144;
 
 /** Bytes of a value that are shown as hex: more is of no use on a screen. */
@@ -25,7 +25,7 @@ export function fieldOf(text: string): string {
   return btoa(binary);
 }
 
-/** The text that the bytes are in UTF-8; undefined if they are something else. */
+/** Decodes bytes as UTF-8; undefined if they are not text. */
 export function textOf(bytes: Uint8Array<ArrayBuffer>): string | undefined {
   try {
     const text = new TextDecoder("utf-8", { fatal: true, ignoreBOM: true }).decode(bytes);
@@ -51,10 +51,10 @@ export function jsonOf(text: string | undefined): string | undefined {
   return text !== undefined && isJson(text) ? indented(text) : undefined;
 }
 
-/** A string, a sign, or a number or word of JSON. */
+/** Matches a JSON token: a string, punctuation, a number or a literal. */
 const token = /"(?:[^"\\]+|\\.)*"|[{}[\],:]|[^\s{}[\],:"]+/g;
 
-/** A string as people write it: some programs escape all letters but those of English. */
+/** Unescapes non-ASCII characters in a JSON string, which some programs write as escapes. */
 function readable(part: string): string {
   return part.includes("\\u") ? JSON.stringify(JSON.parse(part)) : part;
 }
@@ -80,13 +80,10 @@ export function indented(text: string): string {
   return shown;
 }
 
-/**
- * A first line with a comment, a mark of the beginning, an item or a name, as YAML has them and hardly any
- * other text.
- */
+/** Detects YAML by a first line with a comment, a document marker, a list item or a mapping key. */
 const likeYaml = /^\s*(?:#|---\s|- |[\w./-]+:(?:\s|$))/;
 
-/** The forms in which a value can be shown: the first one says most about it. */
+/** The formats in which a value can be shown, the most informative first. */
 export function formsOf(bytes: Uint8Array<ArrayBuffer>): readonly Form[] {
   const text = textOf(bytes);
   if (text === undefined) return ["hex"];
@@ -95,7 +92,7 @@ export function formsOf(bytes: Uint8Array<ArrayBuffer>): readonly Form[] {
   return isShort && likeYaml.test(text) ? ["yaml", "json", "hex"] : ["text", "hex"];
 }
 
-/** Sixteen bytes a line: where, in hexadecimal digits, and as text. */
+/** A hex dump with sixteen bytes per line: offset, hexadecimal digits and text. */
 export function hexOf(bytes: Uint8Array): string {
   const lines: string[] = [];
   for (let at = 0; at < Math.min(bytes.length, HEX_BYTES_MAX); at += 16) {

@@ -1,10 +1,10 @@
 import { type KeyEvent, numberOf } from "../api/messages.js";
 import { call } from "../api/request.js";
 
-/** Versions that are wanted at least, and kept at most. */
+/** The target and the maximum number of versions to load. */
 const WANTED = 20;
 const KEPT = 200;
-/** Revisions looked back over first: each further look goes sixteen times as far. */
+/** The size of the first revision window to search. Each further window is sixteen times larger. */
 const LOOK_BACK = 1_000;
 
 interface HistoryResponse {
@@ -13,8 +13,8 @@ interface HistoryResponse {
 }
 
 /**
- * The latest versions of a key, the newest first: few keys are changed often, and those must not be read
- * whole.
+ * Loads the latest versions of a key, newest first, without reading the whole history of a frequently changed
+ * key.
  */
 export async function latestVersions(path: string): Promise<readonly KeyEvent[]> {
   const { revision, compactedRevision } = await call<{ revision?: string; compactedRevision?: string }>(

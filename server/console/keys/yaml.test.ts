@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
 import { jsonOfYaml, yamlOfJson } from "./yaml.js";
 
-it("shows JSON as YAML that means the same", () => {
+it("converts JSON to equivalent YAML", () => {
   const value = {
     name: "x: y",
     no: "no",
@@ -24,4 +24,5 @@ it("keeps numbers as they are written", () => {
   expect(jsonOfYaml("id: 9007199254740993\nn: 7")).toBe('{\n  "id": "9007199254740993",\n  "n": 7\n}');
 });
 
-it("says where a text is no YAML", () => expect(() => jsonOfYaml("a: [1\nb: 2")).toThrow(/line 2/));
+it("reports the position of a YAML syntax error", () =>
+  expect(() => jsonOfYaml("a: [1\nb: 2")).toThrow(/line 2/));

@@ -43,7 +43,7 @@ export function yamlOfJson(text: string): string {
   return document.toString({ lineWidth: 0 });
 }
 
-/** YAML as JSON. Throws an Error that says where it is no YAML. */
+/** Converts YAML to JSON. Throws an Error with the position of a syntax error. */
 export function jsonOfYaml(text: string): string {
   const document = parseDocument(text, { intAsBigInt: true });
   const [problem] = document.errors;

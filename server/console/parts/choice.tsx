@@ -1,14 +1,14 @@
 interface ChoiceProps<Name extends string> {
-  /** What is chosen, for those who do not see the page. */
+  /** The accessible label, for screen readers. */
   readonly label: string;
-  /** What each is called. */
+  /** The label of each option. */
   readonly titles: Partial<Readonly<Record<Name, string>>>;
   readonly current: Name;
   readonly choose: (name: Name) => void;
   readonly isSmall?: boolean;
 }
 
-/** Buttons of which one is pressed. */
+/** A group of toggle buttons, of which one is selected. */
 export function Choice<Name extends string>(props: ChoiceProps<Name>) {
   const { label, titles, current, choose, isSmall = false } = props;
   return (

@@ -10,7 +10,10 @@ interface DialogProps {
   readonly children: ComponentChildren;
 }
 
-/** A window over the page, which Escape closes. It begins in its first field, and ends where it was opened. */
+/**
+ * A modal dialog that closes on Escape. It focuses its first field, and returns the focus to its opener when
+ * it closes.
+ */
 export function Dialog({ title, close, children }: DialogProps) {
   const element = useRef<HTMLDialogElement>(null);
   useLayoutEffect(() => {
@@ -20,7 +23,7 @@ export function Dialog({ title, close, children }: DialogProps) {
     dialog?.querySelector<HTMLElement>("input, textarea, select")?.focus();
     return () => {
       dialog?.close();
-      // What it has done may take its button away.
+      // The dialog's action may have removed the button that opened it.
       const isThere = opener instanceof HTMLElement && opener.isConnected;
       (isThere ? opener : document.getElementById("content"))?.focus({ preventScroll: true });
     };
@@ -46,18 +49,18 @@ export function Dialog({ title, close, children }: DialogProps) {
 
 interface ConfirmProps {
   readonly title: string;
-  /** What the button says that does it. */
+  /** The label of the confirm button. */
   readonly action: string;
   readonly isDangerous?: boolean;
   readonly isReady?: boolean;
-  /** What will happen. */
+  /** A description of the action's effects. */
   readonly children: ComponentChildren;
-  /** Does it, with what the fields of `children` say. */
+  /** Performs the action, with the values of the form fields in `children`. */
   readonly run: (fields: FormData) => Promise<unknown>;
   readonly close: () => void;
 }
 
-/** Says what an action will do, then does it, or says why it could not be done. */
+/** A confirmation dialog that runs an action and shows its error, if any. */
 export function Confirm(props: ConfirmProps) {
   const { title, action, isDangerous = false, isReady = true, children, run, close } = props;
   const [problem, setProblem] = useState<string | undefined>();

@@ -1,4 +1,4 @@
-/** Outlines in a square of 24. */
+/** SVG paths in a 24×24 view box. */
 const outlines = {
   cluster:
     "M12 3.5a2.5 2.5 0 1 1 0 5 2.5 2.5 0 0 1 0-5M5.5 15a2.5 2.5 0 1 1 0 5 2.5 2.5 0 0 1 0-5M18.5 15a2.5 2.5 0 1 1 0 5 2.5 2.5 0 0 1 0-5M10.8 8.2 6.8 15M13.2 8.2l4 6.8M8 17.5h8",
@@ -23,7 +23,7 @@ const outlines = {
 
 export type IconName = keyof typeof outlines;
 
-/** A picture beside a text that says the same, so a screen reader passes over it. */
+/** A decorative icon, hidden from screen readers. */
 export function Icon({ name }: { readonly name: IconName }) {
   return (
     <svg class="icon" viewBox="0 0 24 24" aria-hidden="true">

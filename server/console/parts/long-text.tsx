@@ -1,6 +1,6 @@
 import type { ComponentChildren } from "preact";
 
-/** A text in lines of its own, which the keyboard can scroll. */
+/** A block of text that can be scrolled with the keyboard. */
 export function LongText({
   label,
   children,

@@ -1,11 +1,11 @@
 export { bytes, span } from "@quorate/common/format";
 
-/** 1,234,567. */
+/** Formats a number with thousands separators: 1,234,567. */
 export function count(value: number): string {
   return value.toLocaleString("en-US");
 }
 
-/** "1 key", "2 keys". */
+/** Formats a count with its noun: "1 key", "2 keys". */
 export function counted(value: number, one: string, many = `${one}s`): string {
   return `${count(value)} ${value === 1 ? one : many}`;
 }

@@ -2,14 +2,14 @@ interface SparklineProps {
   readonly label: string;
   /** Undefined where nothing was measured, which is drawn as a gap. */
   readonly values: readonly (number | undefined)[];
-  /** The latest value, for people. */
+  /** The latest value, formatted for display. */
   readonly latest: string;
 }
 
 const WIDTH = 240;
 const HEIGHT = 44;
 
-/** How a number went lately, beside its latest value. */
+/** A small chart of a metric's recent values, beside its latest value. */
 export function Sparkline({ label, values, latest }: SparklineProps) {
   const most = Math.max(...values.map((value) => value ?? 0), 1e-9);
   const step = WIDTH / Math.max(1, values.length - 1);

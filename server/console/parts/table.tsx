@@ -2,12 +2,12 @@ import type { ComponentChildren } from "preact";
 
 interface TableProps {
   readonly label: string;
-  /** What the columns are called; those of numbers begin with "#", and those of buttons have no name. */
+  /** The column headings. Numeric columns begin with "#", and button columns have an empty heading. */
   readonly columns: readonly string[];
   readonly children: ComponentChildren;
 }
 
-/** A table that scrolls where it is too wide, by the keyboard, too. */
+/** A table that scrolls horizontally if it is too wide, also with the keyboard. */
 export function Table({ label, columns, children }: TableProps) {
   return (
     // biome-ignore lint/a11y/noNoninteractiveTabindex: whoever has no mouse must reach it to scroll it

@@ -3,15 +3,15 @@ import { addressOf, type Page } from "../frame/route.js";
 
 interface TabsProps {
   readonly page: Page;
-  /** What each is called, by its name in the address. */
+  /** The title of each tab, keyed by its name in the URL. */
   readonly titles: Readonly<Record<string, string>>;
   readonly current: string;
 }
 
-/** The parts of a page, each with an address of its own. */
+/** The tabs of a page, each with its own URL. */
 export function Tabs({ page, titles, current }: TabsProps) {
   const nav = useRef<HTMLElement>(null);
-  // On a phone there is not room for all.
+  // Scroll the current tab into view, since not all tabs fit on a phone.
   useLayoutEffect(() => {
     nav.current?.querySelector("[aria-current]")?.scrollIntoView({ block: "nearest", inline: "center" });
   }, [current]);

@@ -2,8 +2,8 @@ import type { RefObject } from "preact";
 import { useLayoutEffect, useRef } from "preact/hooks";
 
 /**
- * Gives the focus to an element when `step` changes, if what had it is gone or disabled by that: else the
- * keyboard begins again at the top of the page. Not at first.
+ * Focuses an element when `step` changes, if the change removed or disabled the focused element. Otherwise
+ * keyboard navigation would restart at the top of the page. Does nothing on the first render.
  */
 export function useFocusAfter<Focused extends HTMLElement>(step: unknown): RefObject<Focused | null> {
   const element = useRef<Focused>(null);

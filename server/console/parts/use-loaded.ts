@@ -1,25 +1,25 @@
 import { useCallback, useEffect, useRef, useState } from "preact/hooks";
 import { isPassing, messageOf } from "../api/request.js";
 
-/** Milliseconds until a question is asked again that could not be answered for now. */
+/** The delay before retrying after a transient error, in milliseconds. */
 const RETRY_MS = 3_000;
 /**
- * A page waits this many times as long as an answer took before it asks again: what is much to tell is told
- * less often.
+ * The minimum pause between polls, as a multiple of the last response time, so that expensive requests are
+ * sent less often.
  */
 const PAUSE = 4;
 
-/** What a part of the page shows, while it is loaded and after. */
+/** The state of asynchronously loaded data. */
 export interface Loaded<Value> {
-  /** The latest, which stays while the next is loaded or cannot be. */
+  /** The last loaded value. It is kept while a reload is in progress or fails. */
   readonly value: Value | undefined;
   readonly problem: string | undefined;
   readonly reload: () => void;
 }
 
 /**
- * Loads something when `keys` change, and about every `everyMs` milliseconds while the page is looked at.
- * What fails for now is tried again.
+ * Loads data when `keys` change, and about every `everyMs` milliseconds while the page is visible. Retries
+ * after transient errors.
  */
 export function useLoaded<Value>(
   load: () => Promise<Value>,

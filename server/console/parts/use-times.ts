@@ -4,7 +4,7 @@ import { useLoaded } from "./use-loaded.js";
 /** When revisions were made, in milliseconds since 1970; undefined for those that this node has not seen. */
 export type TimeOf = (revision: string | undefined) => number | undefined;
 
-/** Asks the node when these revisions were made: a store itself has no times. */
+/** Fetches the times of these revisions from the node, since the store itself has no timestamps. */
 export function useTimes(revisions: readonly string[]): TimeOf {
   const { value } = useLoaded(
     async () =>

@@ -1,6 +1,6 @@
 import type { Loaded } from "./use-loaded.js";
 
-/** Stands for what is not loaded yet, or cannot be. */
+/** A placeholder for data that is loading or failed to load. */
 export function Waiting({
   of: { problem },
   text = "Loading…",

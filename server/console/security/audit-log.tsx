@@ -24,7 +24,7 @@ interface Records {
 
 const filters = { user: "User", call: "Call", subjects: "Key or name", outcome: "Outcome" } as const;
 
-/** What this node was asked to change, and what it refused: the newest first. */
+/** This node's audit log of changes and denied requests, newest first. */
 export function AuditLog() {
   const [filter, setFilter] = useState<Readonly<Record<string, string>>>({});
   const { value, problem } = useLoaded(() => call<Records>("audit", { filter }), [filter]);

@@ -8,7 +8,7 @@ interface Answer {
   readonly rule?: Rule;
 }
 
-/** Tells whether a user has a right, and which rule decides. */
+/** Shows whether a user has a permission, and which rule decides it. */
 export function Can() {
   const [answer, setAnswer] = useState<Answer | undefined>();
   const [problem, setProblem] = useState<string | undefined>();

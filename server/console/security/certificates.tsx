@@ -6,10 +6,10 @@ import { useLoaded } from "../parts/use-loaded.js";
 import { Waiting } from "../parts/waiting.js";
 
 const DAY_MS = 86_400_000;
-/** Milliseconds before its end from which on a certificate should be replaced. */
+/** How long before its expiry a certificate should be renewed, in milliseconds. */
 const SOON_MS = 30 * DAY_MS;
 
-/** The certificates of all nodes, with their ends: the first to end comes first. */
+/** Lists the certificates of all nodes, sorted by expiry. */
 export function Certificates() {
   const survey = useLoaded(() => call<Survey>("survey"), []);
   const { value } = survey;

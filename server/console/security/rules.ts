@@ -8,7 +8,7 @@ export interface Rule {
 
 export const rights = ["list", "read", "watch", "write", "delete", "quota"] as const;
 
-/** "read, watch on /app and below". */
+/** Describes a rule, such as "read, watch on /app and below". */
 export function textOfRule({ deny = false, rights: about = [], path, recursive = false }: Rule): string {
   const names = about.map((right) => right.replace("RIGHT_", "").toLowerCase()).join(", ");
   const place = !recursive ? path : path === "/" ? "all paths" : `${path} and below`;
@@ -28,7 +28,9 @@ export function wireRight(right: string): string {
   return `RIGHT_${right.toUpperCase()}`;
 }
 
-/** A place as the cluster takes it. A slash at its end means all below it, as on the command line. */
+/**
+ * Converts a path to the form that rules use. A trailing slash selects the subtree, as on the command line.
+ */
 export function placeOf(path: string, recursive = false): { path: string; recursive: boolean } {
   if (textOfRange(path) !== undefined) return { path, recursive: false };
   const isSubtree = path.length > 1 && path.endsWith("/");

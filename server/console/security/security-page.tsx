@@ -16,7 +16,7 @@ const titles = {
   certificates: "Certificates",
 };
 
-/** Who may do what, and who did what. */
+/** The security page: access control and the audit log. */
 export function SecurityPage({ tab, me }: { readonly tab: string; readonly me: Me }) {
   const current = Object.hasOwn(titles, tab) ? tab : "users";
   return (

@@ -18,7 +18,7 @@ interface Token {
   readonly expiresMs?: string;
 }
 
-/** All tokens, without what their owners have. */
+/** Lists all tokens, without their secrets. */
 export function Tokens() {
   const { value, problem, reload } = useLoaded(
     () => call<{ tokens?: readonly Token[] }>("Auth/listTokens"),

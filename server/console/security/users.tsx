@@ -104,7 +104,7 @@ function SetUser({ user, roles, done, close }: SetUserProps) {
       setSeen(held);
       throw changedMeanwhile(name, held);
     }
-    // What else the user has, such as a rate, is kept as it is now.
+    // The user's other settings, such as a rate limit, are preserved.
     const { outdated = false } = await call<{ outdated?: boolean }>("Auth/setUser", {
       user: { ...now, name, roles: chosen },
       ifModRevision: now?.modRevision ?? "0",
