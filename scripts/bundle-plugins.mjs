@@ -3,7 +3,7 @@
 import * as etcd from "../proto/dist/etcd.js";
 import * as proto from "../proto/dist/index.js";
 
-/** What the files of descriptors export. Services of the two have different names. */
+/** The exports of the descriptor modules. Quorate's and etcd's service names do not collide. */
 const exported = new Map([...Object.entries(etcd), ...Object.entries(proto)]);
 const filesOf = (module) =>
   Object.entries(module).flatMap(([name, { kind }]) => (kind === "file" ? [name] : []));

@@ -87,7 +87,7 @@ const testing = {
   output: { format: "esm" },
 };
 
-/** The page of the server's console, for browsers. After the server, whose folder it is in. */
+/** The console's browser bundle. It is built after the server, because it goes in the server's folder. */
 const page = {
   dir: join(root, "server/bundle/console"),
   copied: ["index.html", "icon.svg", "add-slash.js"].map((name) => ({

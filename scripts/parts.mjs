@@ -11,14 +11,14 @@ export const parts = {
   "jepsen-style": "jepsen-style",
 };
 
-/** Has programs in a clone find them by `import "quorate"`, too, as they do where it is installed. */
+/** Links the packages, so that `import "quorate"` works in a clone as it does when installed. */
 export function linkParts(root) {
   mkdirSync(join(root, "packages"), { recursive: true });
   for (const [name, folder] of Object.entries(parts)) {
     const link = join(root, "packages", name);
     if (lstatSync(link, { throwIfNoEntry: false })?.isSymbolicLink()) continue;
     rmSync(link, { recursive: true, force: true });
-    // A junction needs no rights on Windows; elsewhere this is a usual link.
+    // A junction needs no privileges on Windows; elsewhere this creates an ordinary symlink.
     symlinkSync(join(root, folder), link, "junction");
   }
 }

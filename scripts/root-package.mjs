@@ -1,6 +1,6 @@
-// Puts the files of all packages into `packages`, of which the package `quorate` is made: the commands, the
-// server and the SDK in one. npm runs it before packing, also for a dependency from a git URL. In a checkout
-// it runs `prepare` after each installation, too, when nothing is to be packed and nothing is done.
+// Copies the CLI, the server and the SDK into `packages`, which makes up the package `quorate`. npm runs this
+// before packing, including for a git dependency. It also runs as `prepare` after each install in a checkout,
+// where it does nothing.
 import { spawnSync } from "node:child_process";
 import { cpSync, existsSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { dirname, join, relative } from "node:path";
@@ -20,8 +20,8 @@ if (process.env.npm_lifecycle_event !== "prepare" || process.env.npm_package_res
 function build() {
   const compiler = join(root, "node_modules/typescript/bin/tsc");
   if (!existsSync(compiler)) {
-    // npm hands `--global` down to where it prepares a package from a git URL: it installs nothing there, and
-    // then links to the folder that it deletes.
+    // npm passes `--global` on when it prepares a git dependency. It then installs no dependencies there, and
+    // links to a folder that it deletes.
     const fromGit =
       "run `npm pack` with the git URL, then `npm install --global` with the file that it makes";
     const isGlobal = process.env.npm_config_global === "true";
@@ -49,8 +49,8 @@ function copy(from, to) {
 }
 
 /**
- * Has compiled files import each other by their places: inside `quorate`, the names of the packages mean
- * nothing.
+ * Rewrites imports between the packages to relative paths, because their names do not resolve inside
+ * `quorate`.
  */
 function linkImports(folder) {
   for (const file of readdirSync(folder, { withFileTypes: true, recursive: true })) {

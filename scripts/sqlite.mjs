@@ -34,7 +34,7 @@ function loads() {
   );
 }
 
-/** For vitest, which may be called before `npm start` or `npm test` ever were. */
+/** Vitest's global setup, since vitest may run before `npm start` or `npm test` has ever built SQLite. */
 export function setup() {
   if (!ensureSqlite(console.error))
     throw new Error("better-sqlite3 could not be built: `npm start` says why");

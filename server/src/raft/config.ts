@@ -18,9 +18,12 @@ export interface RaftConfig {
   readonly appendBytesMax: number;
   /** Maximum number of unanswered AppendEntries to a follower. */
   readonly inflightMessagesMax: number;
-  /** Maximum bytes of entries in them; the last message may exceed it. */
+  /** Maximum bytes of entries in flight to a follower; the last message may exceed it. */
   readonly inflightBytesMax: number;
-  /** Uncommitted bytes from which on proposals are refused; the last one accepted may exceed it. */
+  /**
+   * Proposals are rejected once this many bytes are uncommitted. The last accepted proposal may exceed the
+   * limit.
+   */
   readonly uncommittedBytesMax: number;
   /** Maximum bytes of applied entries kept in memory, for followers that lag slightly. */
   readonly cacheBytesMax: number;

@@ -86,13 +86,16 @@ export class RaftCore {
    * succeed.
    */
   toldToStand = new Set<number>();
-  /** Follower: whether the leader hears this node. */
+  /** Follower: tracks whether the leader receives this node's messages. */
   readonly hearing: LeaderContact;
-  /** Follower or candidate: whether the leader's connections were closed, and what follows from that. */
+  /** Follower or candidate: schedules early campaigns after the leader's connections close. */
   readonly early: EarlyCampaigns;
   /** Follower: the tick before which it does not campaign, after it stepped down because of a stall. */
   standsBackUntilTick = 0;
-  /** Whether the driver reported that this node's disk does not finish a write that a majority has. */
+  /**
+   * Whether the driver reported that this node's disk is stalled on entries that a majority has already
+   * persisted.
+   */
   isDiskStalled = false;
   /** Scratch array for majorityReached(). */
   readonly tally: number[] = [];
@@ -351,8 +354,8 @@ export class RaftCore {
   }
 
   /**
-   * Whether proposals are refused for the bytes that are uncommitted. The size of a proposal does not count:
-   * small ones would keep a large one out for as long as they come.
+   * Whether the limit on uncommitted bytes has been reached. The proposal's own size is ignored, so that a
+   * stream of small proposals cannot starve a large one.
    */
   get isOverloaded(): boolean {
     return this.uncommittedBytes >= this.config.uncommittedBytesMax;

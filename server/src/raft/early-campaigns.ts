@@ -7,11 +7,11 @@ const CAMPAIGNS_MAX = 2;
 /** Delay before the first campaign: time for the other followers to notice as well, or they would refuse. */
 const FIRST_DELAY = 1 / 20;
 /**
- * Delay between the first campaigns of two voters: time to be elected. They take turns so that votes are not
- * split.
+ * Delay between the first campaigns of two voters, long enough for an election. Staggering them avoids split
+ * votes.
  */
 const TURN = 1 / 16;
-/** Number of turns; in large clusters, the remaining voters share the last one. */
+/** Number of staggered campaign slots; in large clusters, the remaining voters share the last one. */
 const TURNS_MAX = 4;
 /** Random delay before the second campaign: time for an election on slow disks. */
 const SECOND_DELAY_MIN = 1 / 5;

@@ -6,7 +6,7 @@ import { Network } from "./network.test-support.js";
 /** More ticks than an election timeout and two heartbeats. */
 const PATIENCE = 15;
 
-describe("a follower whose answers do not reach its leader", () => {
+describe("a follower whose responses do not reach its leader", () => {
   let network: Network;
 
   beforeEach(() => {
@@ -26,12 +26,12 @@ describe("a follower whose answers do not reach its leader", () => {
     return network.node(id).reads.length === 0 ? -1 : network.node(id).reads[0]?.index;
   };
 
-  test("is heard while they do", () => {
+  test("a follower is not marked unheard while its responses reach the leader", () => {
     for (const id of [1, 2, 3])
       expect(network.node(id).raft).toMatchObject({ isLed: true, isUnheard: false, isHeard: true });
   });
 
-  test("knows it within an election timeout, and follows on without an election", () => {
+  test("a follower detects lost responses within an election timeout, and does not campaign", () => {
     const { term } = network.node(1).raft;
     cut(2, 1);
     network.tick([1, 2, 3], PATIENCE);
@@ -42,14 +42,14 @@ describe("a follower whose answers do not reach its leader", () => {
     expect(network.node(1).raft).toMatchObject({ isLeader: true, isLed: true, isUnheard: false });
   });
 
-  test("is refused a read at once, where one that is heard gets it", () => {
+  test("a read fails at once on a follower whose responses are lost, and succeeds on a healthy one", () => {
     cut(2, 1);
     network.tick([1, 2, 3], PATIENCE);
     expect(readAt(2)).toBeUndefined();
     expect(readAt(3)).toBeGreaterThan(0);
   });
 
-  test("does not help others to depose a leader that it hears", () => {
+  test("a follower whose responses are lost does not help depose its leader", () => {
     const { term } = network.node(1).raft;
     network.lost = ({ from, to }) => (from === 2 && to === 1) || (from === 1 && to === 3);
     network.tick([1, 2, 3], 60);
@@ -57,7 +57,7 @@ describe("a follower whose answers do not reach its leader", () => {
     expect(network.node(1).raft.term).toBe(term);
   });
 
-  test("is led again once they do reach it", () => {
+  test("a follower serves again once its responses reach the leader", () => {
     cut(2, 1);
     network.tick([1, 2, 3], 50);
     network.heal();
@@ -66,7 +66,7 @@ describe("a follower whose answers do not reach its leader", () => {
     expect(readAt(2)).toBeGreaterThan(0);
   });
 
-  test("is not told that it is heard by heartbeats of before, however often they come", () => {
+  test("replayed heartbeats do not convince a follower that the leader receives its responses", () => {
     const before: Message[] = [];
     network.lost = ({ to, message }) => {
       if (to === 2 && message.kind === "heartbeat") before.push(message);
@@ -80,7 +80,7 @@ describe("a follower whose answers do not reach its leader", () => {
     expect(network.node(2).raft.isUnheard).toBe(true);
   });
 
-  test("is not shown to be heard by a new leader before that has given something back", () => {
+  test("contact with a new leader is unconfirmed until the leader echoes a tick", () => {
     cut(2, 3);
     network.node(1).raft.transferLeadership(3);
     network.settle();
@@ -92,7 +92,7 @@ describe("a follower whose answers do not reach its leader", () => {
     expect(network.node(2).raft).toMatchObject({ leader: 3, isLed: true, isHeard: true });
   });
 
-  test("begins anew with another leader", () => {
+  test("a follower resets its contact tracking when the leader changes", () => {
     cut(2, 1);
     network.tick([1, 2, 3], 50);
     network.heal();
@@ -102,7 +102,7 @@ describe("a follower whose answers do not reach its leader", () => {
     expect(network.node(2).raft).toMatchObject({ leader: 3, isUnheard: false });
   });
 
-  test("believes itself heard, as ever, where the leader's version does not say", () => {
+  test("a follower assumes contact with an older leader that does not echo ticks", () => {
     const { raft } = network.node(2);
     const { term } = raft;
     network.isolate(2);
@@ -110,7 +110,7 @@ describe("a follower whose answers do not reach its leader", () => {
       raft.tick();
       raft.step(1, { kind: "heartbeat", term, commitIndex: 1, readRound: 0, heardTick: undefined });
     }
-    // What it had been told before counts on, since a leader's version does not change within a term.
+    // Earlier echoes still count, since a leader's version does not change within a term.
     expect(raft.isUnheard).toBe(true);
     for (let i = 0; i < 50; i++) {
       raft.tick();
@@ -126,7 +126,7 @@ describe("a follower whose answers do not reach its leader", () => {
   });
 });
 
-test("a leader that its followers do not hear steps down, though it hears them", () => {
+test("a leader steps down when only its outgoing messages are lost", () => {
   const network = new Network(3);
   network.elect(1);
   network.tick([1, 2, 3], 30);
@@ -136,11 +136,11 @@ test("a leader that its followers do not hear steps down, though it hears them",
   expect([2, 3].some((id) => network.node(id).raft.isLeader)).toBe(true);
 });
 
-describe("what a leader gives back", () => {
+describe("the tick that a leader echoes", () => {
   const hearing = (random: number): LeaderContact =>
     new LeaderContact({ electionTicks: 10, heartbeatTicks: 2, random: () => random });
 
-  test("counts when it is of this run of the process, and not when it is of an earlier one", () => {
+  test("accepts an echoed tick from this run of the process, but not from an earlier run", () => {
     const [earlier, now] = [hearing(0.9), hearing(0.1)];
     now.follows(0);
     now.echoed(0, 1);

@@ -6,7 +6,7 @@ import type { RaftConfig } from "./config.js";
  */
 const ECHO_HEARTBEATS = 2;
 /**
- * Number of possible origins: so many that numbers of an earlier run of the process are not taken for this
+ * The range of the random tick offset, large enough that echoes from an earlier run are not mistaken for this
  * run's.
  */
 const ORIGINS = 2 ** 32;
@@ -26,7 +26,7 @@ type HearingConfig = Pick<RaftConfig, "electionTicks" | "heartbeatTicks" | "rand
  */
 export class LeaderContact {
   readonly #patienceTicks: number;
-  /** The number of tick 0: never 0, which means that nothing was heard. */
+  /** The offset added to the ticks that are sent. Never 0, which means that the leader received nothing. */
   readonly #origin: number;
   /**
    * Tick at which the newest answer known to have reached the leader was sent; at first, the tick at which

@@ -2,8 +2,8 @@ import type { RaftConfig } from "./config.js";
 import { Stall } from "./stall.js";
 
 /**
- * Longest pause before a failed snapshot is retried, in ticks: some seconds. A follower may have no room for
- * it for days, and both nodes log every attempt.
+ * Longest pause before a failed snapshot is retried, in ticks (several seconds). A follower may lack disk
+ * space for days, and both nodes log every attempt.
  */
 const SNAPSHOT_PAUSE_TICKS_MAX = 255;
 

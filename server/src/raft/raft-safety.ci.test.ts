@@ -5,7 +5,7 @@ const SEEDS = 200;
 const STEPS = 1_500;
 
 describe("safety under faults (paper, Figure 3)", () => {
-  test(`holds, and there is progress once healed, for ${SEEDS} seeds`, () => {
+  test(`Raft stays safe under faults and makes progress after healing, for ${SEEDS} seeds`, () => {
     const total: ChaosCounts = {
       applied: 0,
       terms: 0,

@@ -79,7 +79,7 @@ describe("elections", () => {
     expect(network.node(1).raft.isLeader).toBe(false);
   });
 
-  test("a pre-vote that was asked for in another term is not counted", () => {
+  test("a pre-vote requested for another term is not counted", () => {
     const network = new Network(5);
     const { raft } = network.node(1);
     network.lost = isKind("requestVote");
@@ -144,7 +144,7 @@ describe("elections", () => {
 });
 
 describe("a follower whose connection broke", () => {
-  test("follows the log again at the next heartbeats, though nothing is written", () => {
+  test("replication resumes on heartbeats after a broken connection, even without new writes", () => {
     const network = new Network(3);
     network.elect(1);
     network.propose(1, "a");
@@ -243,7 +243,7 @@ describe("replication", () => {
     expect(network.node(2).raft.status().lastIndex).toBe(3);
   });
 
-  test("a follower's commit index stays within what the message vouches for", () => {
+  test("a follower's commit index does not pass the entries that the message covers", () => {
     const network = new Network(3);
     const old = { index: 1, term: 1, kind: "commands", data: encode("x") } as const;
     network.node(2).raft.step(1, {
@@ -280,7 +280,7 @@ describe("replication", () => {
     expect(network.commands(3)).toHaveLength(50);
   });
 
-  test("a follower that needs entries that were cut gets a snapshot (paper, 7)", () => {
+  test("a follower that needs compacted entries gets a snapshot (paper, 7)", () => {
     const network = new Network(3);
     network.elect(1);
     network.isolate(3);
@@ -294,7 +294,7 @@ describe("replication", () => {
     expect(network.node(3).storage.position.index).toBeGreaterThanOrEqual(15);
   });
 
-  test("what is slow on its way to a follower is not sent again with each read", () => {
+  test("reads do not cause slow in-flight entries to be resent", () => {
     const network = new Network(3);
     network.elect(1);
     const { raft } = network.node(1);
@@ -304,7 +304,7 @@ describe("replication", () => {
       appends++;
       return true;
     };
-    // More than may be on its way at once, and then where the logs match is to be found anew.
+    // Exceed the in-flight window, then force the leader to probe for the match index again.
     for (let i = 0; i < 10; i++) network.propose(1, "x".repeat(60));
     for (const isLost of [false, true]) {
       if (isLost) raft.reportUnreachable(3);
@@ -322,7 +322,7 @@ describe("replication", () => {
     expect(network.commands(3)).toHaveLength(10);
   });
 
-  test("a follower that cannot take a snapshot is offered one less and less often, and gets it once it can", () => {
+  test("failed snapshots are retried with backoff until the follower accepts one", () => {
     const network = new Network(3);
     network.elect(1);
     network.isolate(3);
@@ -336,7 +336,7 @@ describe("replication", () => {
       offers++;
       return true;
     };
-    // Each read asks the followers whether this one leads.
+    // Each read triggers a round of heartbeats.
     for (let i = 0; i < 2_000; i++) {
       leader.raft.readIndex(i);
       network.tick([1]);
@@ -386,9 +386,9 @@ describe("replication", () => {
     expect(raft.propose(encode("small"))).toEqual({ accepted: false, reason: "overloaded" });
   });
 
-  test("what a new leader finds uncommitted counts, be it of before its restart or of after it", () => {
+  test("a new leader counts uncommitted bytes from both before and after its restart", () => {
     const network = restarted();
-    // Only that they hold what is from before the restart is heard of the followers.
+    // Deliver only the acknowledgements of entries from before the restart.
     network.lost = ({ message }) => message.kind === "appendEntriesResult" && message.index > 3;
     network.elect(2);
     for (let i = 0; i < 5; i++) network.propose(2, "x".repeat(10));
@@ -402,7 +402,7 @@ describe("replication", () => {
     expect(network.node(1).raft.propose(encode("y".repeat(20_000))).accepted).toBe(true);
   });
 
-  test("a probe that may be on its way still is repeated without its entries, however often heartbeats are answered", () => {
+  test("a probe that may still be in flight is repeated without its entries on heartbeat responses", () => {
     const network = new Network(3);
     const sent: number[] = [];
     network.lost = ({ message }) => {
@@ -414,13 +414,13 @@ describe("replication", () => {
     network.tick([1, 2, 3], 5);
     expect(sent.length).toBeGreaterThan(4);
     expect(sent.slice(2).every((entries) => entries === 0)).toBe(true);
-    // If it was lost after all, the answer to the next one tells.
+    // If the probe was lost, the response to the next one reveals it.
     network.heal();
     network.tick([1, 2, 3], 5);
     expect(network.node(2).raft.status()).toMatchObject({ commitIndex: 2, lastIndex: 2 });
   });
 
-  test("a member is silent when a leader has led for an election timeout and heard nothing of it", () => {
+  test("a member counts as silent only after the leader has led for an election timeout without hearing from it", () => {
     const network = new Network(3);
     network.elect(1);
     const { raft } = network.node(1);
@@ -434,7 +434,7 @@ describe("replication", () => {
     expect(raft.isSilent(3)).toBe(false);
     network.tick([1, 2], 2);
     expect([raft.isSilent(2), raft.isSilent(3)]).toEqual([false, true]);
-    // Of a leader that has just been elected nobody can say so yet.
+    // A newly elected leader considers no member silent yet.
     raft.transferLeadership(2);
     network.settle();
     expect(network.node(2).raft.isLeader).toBe(true);
@@ -443,7 +443,7 @@ describe("replication", () => {
     expect([network.node(2).raft.isSilent(3), raft.isSilent(3)]).toEqual([true, false]);
   });
 
-  test("nothing counts as uncommitted once all is committed, be it of before a restart or of after it", () => {
+  test("uncommitted bytes drop to zero once the entries from before and after a restart are committed", () => {
     const network = restarted();
     // The new leader's first commit covers entries that only its storage has, and others that its memory has.
     network.lost = isKind("appendEntriesResult");
@@ -458,8 +458,8 @@ describe("replication", () => {
   });
 });
 
-describe("a transfer that was given up (thesis, 3.10)", () => {
-  test("certainly came to nothing when its target was never told to stand", () => {
+describe("an aborted leadership transfer (thesis, 3.10)", () => {
+  test("an aborted transfer cannot succeed if no TimeoutNow was sent", () => {
     const network = new Network(3);
     network.elect(1);
     const { raft } = network.node(1);
@@ -474,7 +474,7 @@ describe("a transfer that was given up (thesis, 3.10)", () => {
     expect(raft.cannotTakeOver(3)).toBe(true);
   });
 
-  test("may still succeed in its term once its target was told, however long ago that was", () => {
+  test("an aborted transfer may still succeed at any time in its term once TimeoutNow was sent", () => {
     const network = new Network(3);
     network.elect(1);
     const { raft } = network.node(1);
@@ -499,7 +499,7 @@ describe("a transfer that was given up (thesis, 3.10)", () => {
 });
 
 describe("reads (thesis, 6.4)", () => {
-  test("are confirmed by a round of heartbeats", () => {
+  test("a read is confirmed by a round of heartbeats", () => {
     const network = new Network(3);
     network.elect(1);
     network.node(1).raft.readIndex(7);
@@ -509,7 +509,7 @@ describe("reads (thesis, 6.4)", () => {
     expect(network.node(1).reads).toEqual([{ context: 7, index: 2 }]);
   });
 
-  test("are not confirmed by answers to heartbeats sent before the read", () => {
+  test("a read is not confirmed by responses to earlier heartbeats", () => {
     const network = new Network(3);
     network.elect(1);
     network.node(1).raft.readIndex(1);
@@ -523,7 +523,7 @@ describe("reads (thesis, 6.4)", () => {
     expect(network.node(1).reads).toEqual([{ context: 1, index: 2 }]);
   });
 
-  test("wait for the term's first commit", () => {
+  test("a read waits for the term's first commit", () => {
     const network = new Network(3);
     network.lost = isKind("appendEntriesResult");
     network.elect(1);
@@ -535,7 +535,7 @@ describe("reads (thesis, 6.4)", () => {
     expect(network.node(1).reads).toEqual([{ context: 1, index: 1 }]);
   });
 
-  test("of a follower go through the leader", () => {
+  test("a follower's read goes through the leader", () => {
     const network = new Network(3);
     network.elect(1);
     network.node(3).raft.readIndex(9);
@@ -543,7 +543,7 @@ describe("reads (thesis, 6.4)", () => {
     expect(network.node(3).reads).toEqual([{ context: 9, index: 2 }]);
   });
 
-  test("of a leader that was cut off are refused when it steps down", () => {
+  test("a partitioned leader rejects its pending reads when it steps down", () => {
     const network = new Network(3);
     network.elect(1);
     network.isolate(1);

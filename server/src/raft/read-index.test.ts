@@ -1,7 +1,7 @@
 import { describe, expect, test } from "vitest";
 import { isKind, Network } from "./network.test-support.js";
 
-/** So many voters, of whom node 1 leads. */
+/** A network of `voters` nodes, led by node 1. */
 function led(voters: number): Network {
   const network = new Network(voters);
   network.elect(1);
@@ -14,7 +14,7 @@ function read(network: Network, id: number, context: number): void {
   network.work(id);
 }
 
-/** Delivers what is in transit, but not what that causes. */
+/** Delivers the messages in transit, but not the messages that they trigger. */
 function hop(network: Network): void {
   for (const envelope of network.inTransit.splice(0)) network.deliver(envelope);
   for (const id of network.nodes.keys()) network.work(id);
@@ -26,7 +26,7 @@ const served = (network: Network, id: number): number[] =>
   network.node(id).reads.flatMap(({ context, index }) => (index === undefined ? [] : context));
 
 describe("a read at a follower", () => {
-  test("needs no heartbeats among three voters", () => {
+  test("a follower read needs no heartbeat round with three voters", () => {
     const network = led(3);
     read(network, 2, 7);
     hop(network);
@@ -35,7 +35,7 @@ describe("a read at a follower", () => {
     expect(network.node(2).reads).toEqual([{ context: 7, index: 2 }]);
   });
 
-  test("is not served among five voters when only it and the leader are left", () => {
+  test("a follower read is not served when only that follower and the leader remain of five voters", () => {
     const network = led(5);
     network.isolate(1, 2);
     read(network, 2, 7);
@@ -43,7 +43,7 @@ describe("a read at a follower", () => {
     expect(served(network, 2)).toEqual([]);
   });
 
-  test("confirms no read of a deposed leader that began after the request was sent", () => {
+  test("a follower's read request does not confirm a later read on a deposed leader", () => {
     const network = led(3);
     read(network, 2, 7);
     const late = network.inTransit.splice(0);

@@ -27,16 +27,16 @@ function confirmsItself(raft: RaftCore, from: number): boolean {
   return majorityReached(raft, 1, (progress) => Number(progress === asker)) === 1;
 }
 
-/** Has a read wait for answers to heartbeats that have yet to be sent. */
+/** Registers a read that waits for the responses to the next round of heartbeats. */
 export function openRead(raft: RaftCore, from: number, context: number): void {
   raft.reads.open(from, context, raft.log.committed);
   raft.readRoundWaiting = true;
 }
 
 /**
- * Sends each follower one heartbeat for all reads opened since the last call. To ask only the quickest, just
- * enough for a majority, gains 5 % for single reads where nodes share processors, and nothing for many; but
- * reads would stall when one of those fails.
+ * Sends each follower one heartbeat for all reads opened since the last call. Contacting only the fastest
+ * majority gains 5 % for single reads on shared CPUs and nothing under load, and reads would stall when one
+ * of those nodes fails.
  */
 export function sendReadRound(raft: RaftCore): void {
   if (!raft.readRoundWaiting) return;

@@ -1,6 +1,6 @@
 /**
- * Most reads that may wait at a leader; more are refused. Each stands for the reads that one node batched in
- * one turn.
+ * The maximum number of pending reads at a leader; more are rejected. Each represents the reads that one node
+ * batched in one event-loop iteration.
  */
 const READS_PENDING_MAX = 10_000;
 

@@ -3,7 +3,7 @@ import type { RaftCore } from "./core.js";
 import { Progress } from "./progress.js";
 import { sendEntries } from "./replication.js";
 
-test("a follower that lacks much is sent some of it at a time, the next part with each answer", () => {
+test("a lagging follower is sent entries in bounded bursts, continued on each response", () => {
   const sent: number[] = [];
   const log = {
     lastIndex: 100,

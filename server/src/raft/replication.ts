@@ -14,8 +14,8 @@ export function broadcastAppend(raft: RaftCore): void {
 }
 
 /**
- * Messages with entries that are sent to a follower at a time. To read a whole window from the disk takes a
- * tenth of a second, in which this node does nothing else; each answer lets the next ones follow.
+ * The maximum number of AppendEntries sent to a follower in one burst. Reading a whole window from disk would
+ * block this node for about 100 ms. Each response triggers the next burst.
  */
 const APPENDS_AT_ONCE = 4;
 
@@ -125,8 +125,8 @@ export function maybeCommit(raft: RaftCore): boolean {
 const matchIndexOf = (progress: Progress): number => progress.matchIndex;
 
 /**
- * Sends an AppendEntries without entries, only to announce the commit index. To leave out its answer gains
- * nothing.
+ * Sends an empty AppendEntries to announce the commit index. Suppressing its response would not improve
+ * performance.
  */
 function sendCommit(raft: RaftCore, to: number, progress: Progress): void {
   const previousIndex = progress.nextIndex - 1;
@@ -147,12 +147,12 @@ export function handleHeartbeatResult(raft: RaftCore, from: number, result: Hear
   if (progress === undefined) return;
   progress.heardAtTick = raft.ticks;
   progress.heardTick = result.tick;
-  // One that holds every entry is probed, too: only an answer to a probe moves it to `replicate`, and there
-  // may be no new entries for a long time.
+  // An up-to-date follower is probed too: only a probe response moves it to `replicate`, and there may be no
+  // new entries for a long time.
   const isUnsure = progress.state === "probe" || progress.matchIndex < raft.log.lastIndex;
-  // Heartbeats overtake entries, so the last probe may still be on its way: to send megabytes again at each
-  // heartbeat would block the way for good. A probe without them is answered after it, and if it was lost,
-  // the entries follow that answer.
+  // Heartbeats overtake entries, so the last probe may still be in flight, and resending megabytes on each
+  // heartbeat would saturate the link. An empty probe queues behind it instead. If the first probe was lost,
+  // the entries follow the response to the empty one.
   const isRepeated = progress.awaitsProbe;
   if (progress.resume() && isUnsure && !progress.paused) {
     // Sent even without entries: if an earlier message was lost, the follower's rejection tells where to

@@ -6,17 +6,17 @@ const folder = new URL("scenarios/", import.meta.url);
 const names = readdirSync(folder).filter((name) => name.endsWith(".txt"));
 
 /**
- * QUORATE_REWRITE_SCENARIOS=1 writes the output that the scenarios have into them: read the difference before
- * keeping it.
+ * QUORATE_REWRITE_SCENARIOS=1 rewrites the expected output in the scenario files. Review the diff before
+ * committing it.
  */
 const rewrite = process.env.QUORATE_REWRITE_SCENARIOS === "1";
 
 describe("scenarios", () => {
-  test("there are some", () => {
+  test("finds the scenario files", () => {
     expect(names.length).toBeGreaterThanOrEqual(16);
   });
 
-  test.each(names)("%s", (name) => {
+  test.each(names)("scenario %s produces its expected output", (name) => {
     const file = new URL(name, folder);
     const script = readFileSync(file, "utf8");
     const run = runScript(script);

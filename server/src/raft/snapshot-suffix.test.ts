@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { encode, Network } from "./network.test-support.js";
 
-test("a snapshot whose last entry the log holds commits up to it and leaves what follows (paper, section 7)", () => {
+test("a snapshot that matches the log commits up to its last entry and keeps later entries (paper, section 7)", () => {
   const network = new Network(3);
   network.elect(1);
   const { raft } = network.node(2);

@@ -15,7 +15,7 @@ describe("a leader whose heartbeats arrive while its entries do not", () => {
     network.tick(ALL, TIMEOUT);
   });
 
-  /** Holds up what node 1 sends on the connections for entries, from a new entry on. */
+  /** Proposes an entry, and blocks node 1's replication traffic to these followers. */
   const holdUp = (...followers: number[]): void => {
     network.lost = ({ from, to, message }) =>
       from === 1 && followers.includes(to) && message.kind === "appendEntries";
@@ -28,7 +28,7 @@ describe("a leader whose heartbeats arrive while its entries do not", () => {
     network.tick(ALL, 2 * TIMEOUT);
   };
 
-  test("tells the follower, which stops serving until entries arrive again", () => {
+  test("a follower that is notified of a stall stops serving until entries arrive again", () => {
     const { term } = raft(1);
     stall(2);
     expect(raft(2)).toMatchObject({ leader: 1, isStalled: true, isLed: false, isHeard: false });
@@ -45,7 +45,7 @@ describe("a leader whose heartbeats arrive while its entries do not", () => {
     expect(raft(2)).toMatchObject({ isStalled: false, isLed: true, isHeard: true, term });
   });
 
-  test("stops a follower of an older version from serving, too", () => {
+  test("a replication stall also stops a follower of an older version from serving", () => {
     const deliver = network.deliver.bind(network);
     network.deliver = ({ message, ...envelope }) =>
       deliver({
@@ -57,7 +57,7 @@ describe("a leader whose heartbeats arrive while its entries do not", () => {
     expect(raft(2)).toMatchObject({ leader: 1, isUnheard: true, isLed: false });
   });
 
-  test("steps down without a majority, and lets another node win", () => {
+  test("a leader that cannot replicate to a majority steps down, and lets another node win", () => {
     const { term } = raft(1);
     stall(2, 3);
     expect(raft(1)).toMatchObject({ isLeader: false, electionCause: "stall" });
@@ -71,7 +71,7 @@ describe("a leader whose heartbeats arrive while its entries do not", () => {
     for (const id of ALL) expect(network.commands(id)).toEqual(["next"]);
   });
 
-  test("is elected again in the end if no other node can be", () => {
+  test("a stalled leader is eventually re-elected if no other node can win", () => {
     network.crash(3);
     stall(2);
     expect(raft(1).isLeader).toBe(false);
@@ -80,7 +80,7 @@ describe("a leader whose heartbeats arrive while its entries do not", () => {
     expect(network.commands(2)).toEqual(["large"]);
   });
 
-  test("stays while the entries are only slow, even after an early reset of the connections", () => {
+  test("a leader stays in office while replication is only slow, even after an early connection reset", () => {
     const { term } = raft(1);
     holdUp(2, 3);
     network.tick(ALL, TIMEOUT);
@@ -89,7 +89,7 @@ describe("a leader whose heartbeats arrive while its entries do not", () => {
     for (const id of ALL) expect(raft(id)).toMatchObject({ leader: 1, term, isLed: true });
   });
 
-  test("stays if the next connection delivers them", () => {
+  test("a leader stays in office if a new connection delivers the entries", () => {
     const { term } = raft(1);
     holdUp(2, 3);
     network.tick(ALL, 5 * TIMEOUT);
@@ -100,7 +100,7 @@ describe("a leader whose heartbeats arrive while its entries do not", () => {
     for (const id of ALL) expect(raft(id)).toMatchObject({ leader: 1, term, isLed: true });
   });
 
-  test("stays while a snapshot makes progress over connections that keep breaking", () => {
+  test("a leader stays in office while a snapshot makes progress over connections that keep breaking", () => {
     const { term } = raft(1);
     network.crash(3);
     holdUp(2);
@@ -112,7 +112,7 @@ describe("a leader whose heartbeats arrive while its entries do not", () => {
     expect(raft(1)).toMatchObject({ isLeader: true, term });
   });
 
-  test("does not take the time in which a follower was down for a stall", () => {
+  test("a follower's downtime does not count as a replication stall", () => {
     network.crash(2);
     holdUp(2);
     network.tick(ALL, 10 * TIMEOUT);

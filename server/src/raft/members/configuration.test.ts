@@ -22,18 +22,18 @@ const entry = (index: number, configuration: Configuration): LogEntry => ({
 });
 
 describe("the encoding of a configuration", () => {
-  test("gives back what went in, also names that are not ASCII", () => {
+  test("round-trips a configuration, including non-ASCII names", () => {
     const configuration = of(voter(1), { ...learner(7), name: "nœud-√2-🗳" });
     expect(decodeConfiguration(encodeConfiguration(configuration))).toEqual(configuration);
     expect(decodeConfiguration(encodeConfiguration(of()))).toEqual(of());
   });
 
-  test("is the same bytes for the same configuration: nodes compare hashes of it", () => {
+  test("encodes equal configurations to identical bytes, because nodes compare their hashes", () => {
     const { id, name, address, role } = voter(1);
     expect(encodeConfiguration(of({ role, address, name, id }))).toEqual(encodeConfiguration(of(voter(1))));
   });
 
-  test("is what it always was without changed addresses, and of another format with one", () => {
+  test("uses the original configuration format unless an address has changed", () => {
     const text = (configuration: Configuration) =>
       JSON.parse(String.fromCharCode(...encodeConfiguration(configuration)));
     expect(text(of(voter(1)))).toEqual({ format: 1, members: [voter(1)] });
@@ -79,16 +79,16 @@ describe("the encoding of a configuration", () => {
     ],
     ["no JSON", "members", "not JSON"],
     ["nothing", "", "not JSON"],
-  ])("of %s is refused rather than guessed", (_, text, message) => {
+  ])("rejects an encoded configuration of %s", (_, text, message) => {
     expect(() => decodeConfiguration(encode(text))).toThrow(InvalidConfiguration);
     expect(() => decodeConfiguration(encode(text))).toThrow(message);
   });
 });
 
-describe("a change", () => {
+describe("a membership change", () => {
   const three = of(voter(1), voter(2), learner(5));
 
-  test("adds a learner in its place", () => {
+  test("adds a learner in ID order", () => {
     const change = { kind: "addLearner", id: 3, name: "n3", address: "host3:7401" } as const;
     expect(applyChange(three, change)).toEqual({
       configuration: of(voter(1), voter(2), learner(3), learner(5)),
@@ -104,7 +104,7 @@ describe("a change", () => {
     });
   });
 
-  test("gives a member another address, and leaves the voters as they are", () => {
+  test("changes a member's address without changing the voters", () => {
     const moved: Member = {
       ...voter(2),
       address: "new:1",
@@ -115,17 +115,17 @@ describe("a change", () => {
     expect(applyChange(three, { kind: "readdress", id: 2, address: "new:1" })).toEqual({
       configuration: withMoved,
     });
-    // The same once more changes nothing.
+    // Repeating the change has no effect.
     expect(applyChange(withMoved, { kind: "readdress", id: 2, address: "new:1" })).toEqual({
       configuration: withMoved,
     });
-    // Its own one over again: from then on it is meant for every node.
+    // Setting the current address again marks it as authoritative for every node.
     expect(applyChange(three, { kind: "readdress", id: 5, address: "host5:7401" })).toEqual({
       configuration: of(voter(1), voter(2), { ...learner(5), readdressed: true }),
     });
   });
 
-  test("forgets where a member was when another takes that address", () => {
+  test("drops a member's former address when another member takes it", () => {
     const { address } = voter(2);
     const before = { ...voter(2), address: "new:1", readdressed: true, movedFrom: [address] } as const;
     const { movedFrom: _, ...moved } = before;
@@ -135,17 +135,17 @@ describe("a change", () => {
     expect(applyChange(of(voter(1), before), { kind: "addLearner", id: 5, name: "n5", address })).toEqual({
       configuration: of(voter(1), moved, { ...learner(5), name: "n5", address }),
     });
-    // A mistyped one changed again: its process is still where it was first.
+    // After a mistyped address is corrected, the process is still at its original address.
     expect(applyChange(of(voter(1), before), { kind: "readdress", id: 2, address: "newer:1" })).toEqual({
       configuration: of(voter(1), { ...before, address: "newer:1", movedFrom: ["new:1", address] }),
     });
-    // And back again, where it was itself.
+    // Change back to the member's own former address.
     expect(applyChange(of(voter(1), before), { kind: "readdress", id: 2, address })).toEqual({
       configuration: of(voter(1), { ...voter(2), readdressed: true, movedFrom: ["new:1"] }),
     });
   });
 
-  test("keeps so many former addresses, the newest first", () => {
+  test("keeps a bounded number of former addresses, newest first", () => {
     let configuration = of(voter(1));
     for (let n = 1; n <= 6; n++) {
       const changed = applyChange(configuration, { kind: "readdress", id: 1, address: `new:${n}` });
@@ -157,7 +157,7 @@ describe("a change", () => {
     });
   });
 
-  test("keeps a changed address when it is promoted", () => {
+  test("keeps a learner's changed address when it is promoted", () => {
     const moved = { ...learner(5), readdressed: true } as const;
     expect(applyChange(of(voter(1), moved), { kind: "promote", id: 5 })).toEqual({
       configuration: of(voter(1), { ...moved, role: "voter" }),
@@ -173,7 +173,7 @@ describe("a change", () => {
     ["an unknown member to be moved", { kind: "readdress", id: 9, address: "new:1" }, "unknownMember"],
     ["another's address", { kind: "readdress", id: 1, address: "host2:7401" }, "addressTaken"],
     ["an unknown member to be removed", { kind: "remove", id: 9 }, "unknownMember"],
-  ] as const)("of %s is refused", (_, change, reason) => {
+  ] as const)("rejects an invalid membership change: %s", (_, change, reason) => {
     expect(applyChange(three, change)).toEqual({ reason });
   });
 
@@ -190,7 +190,7 @@ describe("the configurations of a log", () => {
   const second = of(voter(1), learner(2));
   const third = of(voter(1), voter(2));
 
-  test("are known as of each index", () => {
+  test("returns the configuration in effect at each index", () => {
     const history = new ConfigurationHistory({ index: 0, configuration: initial }, 0, []);
     history.appended(entry(3, second));
     history.appended(entry(7, third));
@@ -198,7 +198,7 @@ describe("the configurations of a log", () => {
     expect([0, 2, 3, 6, 7, 9].map((index) => history.asOf(index).index)).toEqual([0, 0, 3, 3, 7, 7]);
   });
 
-  test("go back when entries are truncated", () => {
+  test("rolls back the configuration when entries are truncated", () => {
     const history = new ConfigurationHistory({ index: 0, configuration: initial }, 0, [
       entry(3, second),
       entry(7, third),
@@ -209,12 +209,12 @@ describe("the configurations of a log", () => {
     expect(history.newest).toEqual({ index: 0, configuration: initial });
   });
 
-  test("never go back behind the state", () => {
+  test("never rolls back the configuration past the applied state", () => {
     const history = new ConfigurationHistory({ index: 3, configuration: second }, 5, []);
     expect(() => history.truncatedFrom(2)).toThrow(InvariantViolation);
   });
 
-  test("are forgotten where the log is cut, but for the one in effect there", () => {
+  test("drops old configurations on log compaction, except the one in effect at the new start", () => {
     const history = new ConfigurationHistory({ index: 0, configuration: initial }, 0, [
       entry(3, second),
       entry(7, third),
@@ -224,7 +224,7 @@ describe("the configurations of a log", () => {
     expect(() => history.asOf(2)).toThrow(InvariantViolation);
   });
 
-  test("are one object as long as nothing changes", () => {
+  test("returns the same configuration object while nothing changes", () => {
     const history = new ConfigurationHistory({ index: 0, configuration: initial }, 0, []);
     history.appended(entry(2, of(voter(1))));
     expect(history.newest.index).toBe(2);
@@ -233,7 +233,7 @@ describe("the configurations of a log", () => {
     expect(history.newest.configuration).not.toBe(initial);
   });
 
-  test("must agree with the state: a newer one in the applied part of the log is a defect", () => {
+  test("throws if the applied log has a newer configuration than the state", () => {
     expect(
       () => new ConfigurationHistory({ index: 0, configuration: initial }, 5, [entry(3, second)]),
     ).toThrow(InvariantViolation);

@@ -3,7 +3,7 @@ import { decodeConfiguration } from "../index.js";
 import { encode, Network } from "../network.test-support.js";
 
 describe("the configuration that a driver follows", () => {
-  test("is the same object until it changes", () => {
+  test("Raft exposes the same configuration object until it changes", () => {
     const network = new Network(3);
     const { raft } = network.node(1);
     const { configuration } = raft;
@@ -17,7 +17,7 @@ describe("the configuration that a driver follows", () => {
     expect(raft.configuration).not.toBe(configuration);
   });
 
-  test("is known as of every index of the log, for snapshots", () => {
+  test("provides the configuration at every log index, for snapshots", () => {
     const network = new Network(3);
     network.elect(1);
     network.join(4);
@@ -29,7 +29,7 @@ describe("the configuration that a driver follows", () => {
     expect(raft.configurationAsOf(3)).toEqual({ index: 3, configuration: raft.configuration });
   });
 
-  test("is applied like every entry, as the bytes that the log holds", () => {
+  test("applies a configuration entry like any other, with the bytes from the log", () => {
     const network = new Network(3);
     network.elect(1);
     network.join(4);
@@ -40,7 +40,7 @@ describe("the configuration that a driver follows", () => {
     expect(decodeConfiguration(entry?.data ?? encode(""))).toEqual(network.node(1).raft.configuration);
   });
 
-  test("survives a restart at any applied index", () => {
+  test("restores the configuration after a restart at any applied index", () => {
     const network = new Network(3);
     network.elect(1);
     network.join(4);
@@ -57,8 +57,8 @@ describe("the configuration that a driver follows", () => {
   });
 });
 
-describe("what a leader knows of the others", () => {
-  test("is told: who is a voter, how far it is, and whether it answers", () => {
+describe("the leader's follower status", () => {
+  test("reports each follower's role, match index and activity", () => {
     const network = new Network(3);
     network.elect(1);
     network.join(4);
@@ -77,7 +77,7 @@ describe("what a leader knows of the others", () => {
 });
 
 describe("a read that waits for a voter who is removed", () => {
-  test("is confirmed by those that are left", () => {
+  test("the remaining voters confirm a pending read after a voter is removed", () => {
     const network = new Network(2);
     network.elect(1);
     network.crash(2);
@@ -91,7 +91,7 @@ describe("a read that waits for a voter who is removed", () => {
 });
 
 describe("a driver whose disk is slow", () => {
-  test("is handed no entry to apply twice when it takes a Ready before it applied the last one", () => {
+  test("does not hand out an entry twice when a Ready is taken before the previous one is applied", () => {
     const network = new Network(1);
     network.settle();
     const { raft } = network.node(1);
@@ -105,7 +105,7 @@ describe("a driver whose disk is slow", () => {
     expect(raft.ready(1_000).committed).toEqual([]);
   });
 
-  test("may report the last of several writes for all of them", () => {
+  test("reporting the last of several writes as persisted covers the earlier ones", () => {
     const network = new Network(1);
     network.settle();
     const { raft } = network.node(1);
@@ -117,7 +117,7 @@ describe("a driver whose disk is slow", () => {
     expect(raft.status().commitIndex).toBe(4);
   });
 
-  test("is not believed about entries that were replaced by ones like them", () => {
+  test("ignores a persisted report for entries that were truncated and appended again", () => {
     const network = new Network(3);
     const { raft } = network.node(1);
     const data = encode("x");
@@ -148,8 +148,8 @@ describe("a driver whose disk is slow", () => {
   });
 });
 
-describe("a leader that asked for a snapshot to be sent", () => {
-  test("does not ask any more when another leads: it would go out in the name of a term that is not its own", () => {
+describe("a leader with a pending snapshot request", () => {
+  test("drops a pending snapshot request after losing leadership", () => {
     const network = new Network(3);
     network.elect(1);
     network.isolate(3);
@@ -181,7 +181,7 @@ describe("a leader that asked for a snapshot to be sent", () => {
 });
 
 describe("a crash right after a snapshot was installed", () => {
-  test("leaves a log of a newer term than the hard state; the node starts in that term without a vote", () => {
+  test("a node whose log has a newer term than its hard state starts in that term without a vote", () => {
     const network = new Network(3);
     const node = network.node(1);
     node.storage.hard = { term: 2, vote: 3 };
@@ -194,7 +194,7 @@ describe("a crash right after a snapshot was installed", () => {
 });
 
 describe("a follower that lost its disk", () => {
-  test("is refused silently by nobody and fed by nobody: what it acknowledged stays believed, and it stays behind", () => {
+  test("the leader keeps the match index of a follower that lost its disk, and does not refill its log", () => {
     const network = new Network(3);
     network.elect(1);
     network.propose(1, "a");
@@ -213,7 +213,7 @@ describe("a follower that lost its disk", () => {
     network.propose(1, "b");
     network.tick([1], 10);
     expect(node.raft.status().lastIndex).toBe(0);
-    // A heartbeat and a message for each of its answers, not a loop.
+    // Expect only heartbeats and one message per response, not a retry loop.
     expect(sent.length).toBeLessThan(20);
   });
 });
