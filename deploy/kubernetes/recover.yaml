@@ -17,7 +17,7 @@ spec:
   containers:
     - name: recover
       # As in the StatefulSet.
-      image: quorate:0.1.0
+      image: quorate:0.2.0
       command: [sh, -ec]
       args:
         - |

@@ -17,7 +17,7 @@ export interface Probe {
 }
 
 const regression = { version: "c312833f", because: "it broke what worked in 019a62ce" };
-const documented = { version: "019a62ce", because: "docs/migration.md lists the change" };
+const documented = { version: "019a62ce", because: "docs/compatibility.md lists the change" };
 
 /** The code of the error that a call fails with, or "ok". */
 function outcome(call: () => Promise<unknown>): Promise<unknown> {

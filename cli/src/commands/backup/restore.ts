@@ -25,10 +25,13 @@ export const backupRestore = defineCommand({
   name: "backup restore",
   summary: "Restore a backup into a new cluster",
   details:
-    "The cluster must have no keys. With --force, the backup's keys overwrite those of the same name, and other keys are kept. The file is checked before anything is written. Users, roles, passwords and tokens are restored first and replace those of the cluster, and authentication is enabled if it was enabled at the time of the backup: credentials that were revoked or changed after the backup become valid again, and every user must run `quorate login` again. If authentication is on, only an administrator can restore. Leases are restored with their IDs, keys and remaining TTL; sessions and their keys are not. Keep clients disconnected until the restore has finished. The cluster gets a new history ID, and fencing tokens higher than all earlier ones. If the restore fails partway, run it again with --force, as an administrator from the backup.",
+    "The cluster must have no keys unless you pass --force, and clients must stay disconnected until the restore has finished. The backup's users and tokens replace the cluster's, so credentials that were revoked after the backup become valid again. If the restore fails partway, run it again with --force; docs/backup.md has the runbook.",
   positionals: { file: { describe: "The backup", required: true, completes: "file" } },
   options: {
-    force: { type: "boolean", describe: "Restore even if the cluster has keys or other users" },
+    force: {
+      type: "boolean",
+      describe: "Restore even if the cluster has keys or other users; keys that the backup lacks are kept",
+    },
     withoutUsers: {
       type: "boolean",
       describe:
