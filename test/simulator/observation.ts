@@ -11,7 +11,7 @@ export interface Membership {
 export interface NodeView {
   readonly id: number;
   readonly name: string;
-  /** Number of its current start, counted from 1. */
+  /** How many times the node has started, including the current start. */
   readonly boot: number;
   readonly role: Role;
   readonly term: number;
@@ -36,15 +36,18 @@ export interface NodeView {
 
 /** What a message from one node to another promises about the sender's disk. */
 export type NodePromise =
-  /** It has entered this term. */
+  /** The sender has entered this term. */
   | { readonly kind: "term"; readonly term: number }
   | { readonly kind: "vote"; readonly term: number; readonly candidate: number }
   /**
-   * It is a candidate or the leader in this term, and so has voted for itself. Says nothing about its
-   * entries.
+   * The sender is a candidate or the leader in this term, and so has voted for itself. Implies nothing about
+   * its entries.
    */
   | { readonly kind: "ownVote"; readonly term: number }
-  /** Its log holds every entry up to `index`; the last one has this term, undefined when no longer known. */
+  /**
+   * The sender's log holds every entry up to `index`. The term of that entry is undefined if it is no longer
+   * known.
+   */
   | {
       readonly kind: "append";
       readonly term: number;
@@ -111,9 +114,9 @@ export interface Observer {
   readConfirmed(leaderId: number, nodeId: number, context: number, index: number, trueMs: number): void;
   /** A node serves a read that was requested when `committedIndex` had this value. */
   readServed(node: NodeView, committedIndex: number, trueMs: number): void;
-  /** A node processed an answer, or a message from its leader, that contains `term`. */
+  /** A node processed a response, or a message from its leader, that contains `term`. */
   termTold(node: NodeView, term: number, trueMs: number): void;
-  /** An administrator was told that the node is no longer a member. */
+  /** The node's removal was acknowledged to an administrator. */
   removalTold(nodeId: number, trueMs: number): void;
   /** Something happened at a client. */
   clientEvent(event: ClientEvent): void;
@@ -318,7 +321,7 @@ export type ClientEvent =
       readonly path: string;
       readonly revision: number;
       readonly entries: readonly EntrySeen[];
-      /** The revision that its owner was told it has reached; 0 for none. */
+      /** The revision that the cache reported having reached; 0 for none. */
       readonly reached: number;
     })
   /** The documents of a configuration when its reader read them, by name. */
@@ -340,13 +343,13 @@ export type ClientEvent =
   /** A watch with progress marks was opened. It ends when no node has served it for `unservedMs`. */
   | (OfSentinel & { readonly kind: "sentinelOpened"; readonly unservedMs: number })
   | (OfSentinel & { readonly kind: "sentinelHeard" })
-  /** It ended, with an error of this code, or by the client if undefined. */
+  /** The sentinel watch failed with this error code, or was cancelled by the client if it is undefined. */
   | (OfSentinel & { readonly kind: "sentinelEnded"; readonly code: string | undefined })
   /** A lease was granted, or a session opened. `sentMs` is the true time of the request. */
   | (OfLease & { readonly kind: "leaseGranted"; readonly ttlMs: number; readonly sentMs: number })
   /**
-   * A keepalive of `leases` leases, sent at `sentMs` in true time, was answered; `ttlMs` is 0 when this lease
-   * is gone.
+   * A keepalive for `leases` leases, sent at `sentMs` in true time, got a response; `ttlMs` is 0 if this
+   * lease is gone.
    */
   | (OfLease & {
       readonly kind: "keepaliveAnswered";
@@ -389,7 +392,7 @@ export type ClientEvent =
       readonly token: number;
       readonly sentMs: number;
     })
-  /** The client was told that it still owns this, exclusively. */
+  /** The SDK confirmed that the client is still the exclusive owner. */
   | (AtClient & { readonly kind: "stillOwned"; readonly path: string; readonly token: number })
   /** A shared ownership was granted: the path of its queue, and its token. */
   | (AtClient & { readonly kind: "sharedGranted"; readonly path: string; readonly token: number })
@@ -413,7 +416,7 @@ export type ClientEvent =
   | (AtClient & { readonly kind: "workerLeft" })
   /** The job that was scheduled for this wall-clock time began. */
   | (AtClient & { readonly kind: "jobBegun"; readonly atMs: number })
-  /** The client was told that the message is in the queue. */
+  /** The send of a message was acknowledged. */
   | (AtClient & { readonly kind: "messageSent"; readonly text: string })
   /** A message was delivered. Its text is unique. */
   | (AtClient & {
@@ -424,11 +427,11 @@ export type ClientEvent =
     })
   /** Work on the message has succeeded, so the message may be deleted. */
   | (AtClient & { readonly kind: "messageWorkedOn"; readonly text: string })
-  /** The client was told that the message is gone for good. */
+  /** The permanent deletion of a message was acknowledged. */
   | (AtClient & { readonly kind: "messageDone"; readonly text: string })
-  /** A transaction that read first was committed, with its unique tag. */
+  /** A read-modify-write transaction with this unique tag was committed. */
   | (AtClient & { readonly kind: "transacted"; readonly tag: string })
-  /** The client was told that a transaction was certainly not applied. */
+  /** A transaction failed with an error that guarantees it was not applied. */
   | (AtClient & { readonly kind: "transactionRefused"; readonly tag: string })
   /** A transaction read the balances of all accounts. */
   | (AtClient & { readonly kind: "balancesRead"; readonly total: number })
@@ -447,9 +450,6 @@ export type ClientEvent =
       readonly session: number;
       readonly state: "connected" | "suspended" | "resumed" | "expired" | "closed";
     })
-  /**
-   * Every member that the client was started with is gone for good: it may know no others, and may never hear
-   * of anything again.
-   */
+  /** All of the client's initial endpoints are permanently gone, so it may never reach the cluster again. */
   | (AtClient & { readonly kind: "stranded" })
   | (AtClient & { readonly kind: "paused" | "resumed" | "killed" });

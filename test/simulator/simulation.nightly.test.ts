@@ -19,7 +19,7 @@ it(
 );
 
 it(
-  "a known bug is caught: votes are given whatever the candidate's log holds",
+  "the simulator catches an injected bug that grants votes regardless of the candidate's log",
   async () => {
     const caught = await simulated(
       (pool) => huntInSimulation(pool, 1, CANARY_SEEDS_MAX),

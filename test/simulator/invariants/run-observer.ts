@@ -51,8 +51,8 @@ export interface RunEnd {
   /** Since when there have been no faults, in true time. */
   readonly healedMs: number;
   /**
-   * Since when all of them have had a leader and the same log, in true time: after healing, elections take a
-   * while.
+   * Since when all healed nodes have had a leader and the same log, in true time. Elections continue for a
+   * while after healing.
    */
   readonly settledMs: number;
   readonly trueMs: number;
@@ -66,7 +66,7 @@ export interface RunSummary extends ClientSummary {
   readonly revision: number;
   readonly snapshotsInstalled: number;
   readonly readsConfirmed: number;
-  /** Number of calms, and of operations in them. */
+  /** Number of fault-free periods, and of operations in them. */
   readonly calms: number;
   readonly calmOperations: number;
   /** How often a client's progress, or the end of a watch, was required. */
@@ -75,8 +75,8 @@ export interface RunSummary extends ClientSummary {
   readonly leasesExpired: number;
   readonly leaseCheckpoints: number;
   /**
-   * Leases renewed by an entry, those of them that could have expired before it was applied, and those
-   * renewed together.
+   * Counts of leases renewed by a log entry, of those that were overdue when it was applied, and of leases
+   * renewed in batches.
    */
   readonly leasesRenewedInLog: number;
   readonly leasesRenewedOverdue: number;
@@ -102,7 +102,7 @@ export class RunObserver implements Observer {
   readonly #clients: ClientChecks;
   #violation: InvariantViolated | undefined;
   #violationMs = 0;
-  /** All users and their rights over time. */
+  /** All users and their permissions over time. */
   readonly rights: RightsBook;
   #boots = 0;
   #snapshotsInstalled = 0;
@@ -116,12 +116,12 @@ export class RunObserver implements Observer {
     this.#clients = new ClientChecks(this.#applied);
   }
 
-  /** The first violation. When it was thrown, the code under observation may have caught it. */
+  /** The first violation. It is stored because the code under test may catch the exception. */
   get violation(): InvariantViolated | undefined {
     return this.#violation;
   }
 
-  /** When it happened, in true time. */
+  /** When the first violation happened, in true time. */
   get violationMs(): number {
     return this.#violationMs;
   }
@@ -137,7 +137,7 @@ export class RunObserver implements Observer {
       this.#tracks.set(node.id, track);
       this.#durability.checkBoot(node, disk);
       checkBoot(node, disk);
-      // Only from a first look on is everything reported that becomes durable.
+      // Skip the first start: durable writes are reported only once the node has been observed.
       if (known !== undefined) checkLoaded(node, disk);
       this.#applied.equalState.seen(node.id, node.appliedIndex, hash);
       this.#moved(track, node, trueMs);
@@ -307,12 +307,12 @@ export class RunObserver implements Observer {
     });
   }
 
-  /** From now on there are no faults or after-effects of earlier ones, while the clients continue. */
+  /** Starts a period without faults or their after-effects, during which the clients keep running. */
   calmBegins(scope: CalmScope, trueMs: number): void {
     this.#guard(trueMs, () => this.#calm.begins(scope));
   }
 
-  /** Checks the running nodes during a calm. */
+  /** Checks the running nodes during a fault-free period. */
   calmLooked(nodes: readonly NodeView[], trueMs: number): void {
     this.#guard(trueMs, () => this.#calm.looked(nodes, this.committedIndex, trueMs));
   }

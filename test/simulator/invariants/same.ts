@@ -52,7 +52,7 @@ export function sameResult(left: Result, right: Result): boolean {
   return revisionOf(left) === revisionOf(right);
 }
 
-/** The revision in a result; undefined for a refusal or a result without one. */
+/** The revision in a result; undefined for an error or a result without one. */
 export function revisionOf(result: Result): number | undefined {
   switch (result.kind) {
     case "error":

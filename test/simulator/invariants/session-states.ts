@@ -20,7 +20,7 @@ export class SessionStates {
   readonly #states = new Map<number, State>();
   #expired = 0;
 
-  /** Number of sessions whose expiry a client was told of. */
+  /** Number of sessions whose expiry was reported to the client. */
   get expired(): number {
     return this.#expired;
   }

@@ -9,7 +9,7 @@ const readers = `${readWriteLockPath}/read`;
 const writers = `${readWriteLockPath}/write`;
 const holders = `${semaphorePath}/held`;
 
-/** For each queue, those in which all earlier entries must be gone before something is granted. */
+/** For each queue, the conflicting queues, whose earlier entries must all be gone before a grant. */
 const excludedBy: Readonly<Record<string, readonly string[]>> = {
   [readers]: [writers],
   [writers]: [readers, writers],

@@ -4,7 +4,7 @@ import { command, HandMadeRun, put, tripped } from "./hand-made-run.test-support
 
 const [a, b] = accounts;
 
-/** One transaction that puts these, and its tag. */
+/** Runs one transaction that writes these values and its tag. */
 function transact(run: HandMadeRun, tag: string, ...puts: (readonly [string, string])[]): () => unknown {
   const bodies = [...puts, [tagPath, tag] as const].map(([key, text]) => put(key, text));
   const then = bodies.filter((each) => each.kind === "put");
@@ -12,7 +12,7 @@ function transact(run: HandMadeRun, tag: string, ...puts: (readonly [string, str
 }
 
 describe("STM", () => {
-  it("is content with money that moves, and with a guard who is relieved", () => {
+  it("accepts a balanced transfer, and one of two guards going off duty", () => {
     const run = new HandMadeRun();
     expect(tripped(transact(run, "1", [a, "-5"], [b, "5"]))).toBeUndefined();
     expect(tripped(transact(run, "2", [guards[0], "off"]))).toBeUndefined();
@@ -21,19 +21,19 @@ describe("STM", () => {
     expect(run.observer.summary.transactions).toBe(2);
   });
 
-  it("trips when an update is lost", () => {
+  it("reports a lost update", () => {
     const run = new HandMadeRun();
     transact(run, "1", [a, "-5"], [b, "5"])();
     expect(tripped(transact(run, "2", [a, "-3"], [accounts[2], "3"]))).toBe("STM");
   });
 
-  it("trips when two go off duty who looked at each other", () => {
+  it("reports write skew: both guards go off duty after reading each other's key", () => {
     const run = new HandMadeRun();
     transact(run, "1", [guards[0], "off"])();
     expect(tripped(transact(run, "2", [guards[1], "off"]))).toBe("STM");
   });
 
-  it("trips when a transaction is applied twice, or not at all", () => {
+  it("reports a committed transaction that is applied twice or not at all", () => {
     const run = new HandMadeRun();
     transact(run, "1")();
     expect(tripped(transact(run, "1"))).toBe("STM");
@@ -41,7 +41,7 @@ describe("STM", () => {
     expect(tripped(() => told.client({ kind: "transacted", tag: "3" }))).toBe("STM");
   });
 
-  it("trips when a transaction is applied that was told to be refused", () => {
+  it("reports a rejected transaction that was applied", () => {
     const run = new HandMadeRun();
     run.client({ kind: "transactionRefused", tag: "1" });
     expect(tripped(transact(run, "1"))).toBe("STM");
@@ -50,7 +50,7 @@ describe("STM", () => {
     expect(tripped(() => late.client({ kind: "transactionRefused", tag: "1" }))).toBe("STM");
   });
 
-  it("trips when somebody reads what never was", () => {
+  it("reports a read of balances that never existed together", () => {
     expect(tripped(() => new HandMadeRun().client({ kind: "balancesRead", total: 4 }))).toBe("STM");
   });
 });

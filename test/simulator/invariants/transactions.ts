@@ -7,9 +7,9 @@ import { violated } from "./violation.js";
 type TransactionEvent = Extract<ClientEvent, { kind: "transacted" | "transactionRefused" | "balancesRead" }>;
 
 /**
- * STM: transactions that read first are serializable, and are applied once. So no update of the accounts is
- * lost or seen half-done, no two guards who checked on each other go off duty together, no tag occurs twice,
- * every tag reported to a client exists, and none that was reported as refused.
+ * STM: read-modify-write transactions are serializable, and are applied once. So no account update is lost or
+ * partly visible, and the two guards never go off duty together (write skew). No tag occurs twice, every
+ * committed transaction's tag exists, and no rejected transaction's tag does.
  */
 export class Transactions {
   readonly #live: ReadonlyMap<string, Entry>;

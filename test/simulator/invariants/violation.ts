@@ -8,9 +8,9 @@ export type InvariantName =
   | "LC"
   /** The same command at each applied index. */
   | "SMS"
-  /** Nothing decreases. */
+  /** Term, commit index and applied index never decrease. */
   | "MONO"
-  /** Only one process speaks for a member: the newest that a node has heard from. */
+  /** Only one process acts as a member: the newest incarnation that a node has seen. */
   | "ID"
   /** Whatever is acknowledged or committed survives. */
   | "DUR"
@@ -33,15 +33,15 @@ export type InvariantName =
   | "MUTEX"
   /** No outdated token is accepted. */
   | "FENCE"
-  /** Transactions that read first are serializable, and applied once. */
+  /** Read-modify-write transactions are serializable, and applied once. */
   | "STM"
   /** The parties of a barrier proceed together, in the right number. */
   | "BARRIER"
-  /** No number is given out twice. */
+  /** No ID is allocated twice. */
   | "IDS"
-  /** A session's states follow their order. */
+  /** A session's state transitions are valid. */
   | "SESSION"
-  /** An instance of a service can be found while its program runs, and hardly any longer. */
+  /** A service instance is registered while its process runs, and removed soon afterwards. */
   | "DISCOVERY"
   /** A partition has one worker, and is handed over only when its work has ended. */
   | "PARTITION"
@@ -49,15 +49,15 @@ export type InvariantName =
   | "QUEUE"
   /** A cluster job begins at most once for each scheduled time. */
   | "JOB"
-  /** A voter that nobody asked to remove is removed only after another has taken its place. */
+  /** A voter is removed automatically only after another has replaced it. */
   | "SPARE"
   /** Only a member that has lost its data is replaced, by its own node and under a new ID. */
   | "REPLACE"
-  /** What a node decides by itself follows from what it knew. */
+  /** A node's automatic decisions follow from the information it had. */
   | "DECISION"
-  /** Without faults the leader stays, and everybody is served in time. */
+  /** Without faults, the leader is stable and every client is served in time. */
   | "CALM"
-  /** During faults, clients that see a majority are served, and hopeless calls end. */
+  /** During faults, clients that can reach a majority are served, and calls that cannot succeed fail. */
   | "PROGRESS"
   /** A node that entries do not reach stops serving, and one that cannot replicate stops leading. */
   | "HEALTH"
@@ -65,9 +65,9 @@ export type InvariantName =
   | "FRAMES"
   /** Clients get documented errors only, and none that only a defect explains. */
   | "CODE"
-  /** Nothing from one history is continued in another. */
+  /** No read, watch or request resumes across a change of the cluster's history ID. */
   | "HISTORY"
-  /** Nobody does, sees or is told anything without the right to it. */
+  /** No user reads, writes or receives anything without permission. */
   | "AUTH";
 
 /** An invariant was violated. */

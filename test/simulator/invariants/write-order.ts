@@ -1,7 +1,7 @@
 import type { CommandEffect } from "./command-effect.js";
 import { violated } from "./violation.js";
 
-/** Begins the values of the workload `pipelines`. The number of the call follows. */
+/** Prefix of the values that the `pipelines` workload writes. The call's number follows it. */
 export const CALL_PREFIX = "call ";
 
 /**

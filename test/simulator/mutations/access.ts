@@ -15,12 +15,12 @@ const heldWhereApplied = {
   replace: "const refusal = undefined;",
 };
 
-/** Clients of the simulation who are users show it, while their rights, roles and tokens change. */
+/** A bug caught by simulated clients that authenticate while their permissions, roles and tokens change. */
 function shown(name: string, wrong: string, ...edits: readonly Edit[]): Mutation {
   return { name, wrong, trips: ["AUTH"], court: "simulator", theme: "rights", edits };
 }
 
-/** Users who do, see or are told what is not for them, or are refused what is. */
+/** Bugs that allow access without permission, or deny permitted access. */
 export const accessMutations: readonly Mutation[] = [
   shown("change-needs-no-right", "who is known may write and delete", heldWhereApplied),
   shown(
@@ -114,7 +114,7 @@ export const accessMutations: readonly Mutation[] = [
     find: "this.user = this.#caller.user;",
     replace: 'this.user = "";',
   }),
-  // A node of a version that does not know them stops at such commands.
+  // A node with an older version halts at commands that it cannot decode.
   {
     ...shown("names-kept-before-all-know", "who makes a change is kept before all members know how", {
       file: "server/src/codec/command-format.ts",

@@ -3,7 +3,7 @@ import type { Mutation } from "./mutation.js";
 const autopilot = "server/src/node/members/autopilot.ts";
 const preference = "server/src/node/members/leadership/leader-preference.ts";
 
-/** What a leader does wrong by itself: about who is to lead rather, and who is to vote. */
+/** Bugs in a leader's automatic leadership transfers and voter changes. */
 export const autopilotMutations: readonly Mutation[] = [
   {
     name: "preferred-node-never-leads",

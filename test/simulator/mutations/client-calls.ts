@@ -1,8 +1,8 @@
 import type { Mutation } from "./mutation.js";
 
 /**
- * Known bugs of what the SDK makes of its user's calls. No run asks for nonsense, nor judges how patient a
- * call is.
+ * Bugs in the SDK's handling of calls. The simulator neither passes invalid arguments nor checks call
+ * timeouts, so it cannot catch them.
  */
 export const clientCallMutations: readonly Mutation[] = [
   {

@@ -1,6 +1,6 @@
 import type { Mutation } from "./mutation.js";
 
-/** Mistakes about reused addresses, and about the conditions for replacing a member. */
+/** Bugs in handling reused addresses, and in the conditions for replacing a member. */
 export const containerMutations: readonly Mutation[] = [
   {
     name: "twin-is-believed",

@@ -1,6 +1,6 @@
 import type { Mutation } from "./mutation.js";
 
-/** Local copies of a subtree that are what it never was. */
+/** Bugs that make a local copy of a subtree show a state that never existed. */
 export const copyMutations: readonly Mutation[] = [
   {
     name: "cache-shows-half-a-transaction",

@@ -2,7 +2,7 @@ import type { Mutation } from "./mutation.js";
 
 const persistentKey = "sdk/src/recipes/discovery/persistent-key.ts";
 
-/** Instances of services that are found though they are gone, or not found though they live. */
+/** Bugs that list dead service instances, or omit live ones. */
 export const discoveryMutations: readonly Mutation[] = [
   {
     name: "registration-on-no-session",

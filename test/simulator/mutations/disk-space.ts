@@ -4,7 +4,7 @@ const node = "server/src/node/node.ts";
 const lowSpaceControl = "server/src/node/maintenance/low-space-control.ts";
 const tests = ["server/src/node/maintenance/low-space-control.test.ts"];
 
-/** What is done wrong about disks that are almost full. */
+/** Bugs in handling low disk space. */
 export const diskSpaceMutations: readonly Mutation[] = [
   {
     name: "low-node-skips-what-it-applies",

@@ -3,7 +3,7 @@ import type { Mutation } from "./mutation.js";
 const core = "server/src/raft/core.ts";
 const stateMachine = "server/src/state-machine/state-machine.ts";
 
-/** Data that are not, or not yet, where they should be. */
+/** Bugs that persist data too late or not at all. */
 export const durabilityMutations: readonly Mutation[] = [
   {
     name: "append-acknowledged-before-fsync",
@@ -176,7 +176,8 @@ export const durabilityMutations: readonly Mutation[] = [
         find: 'if (evidence === "different") {',
         replace: 'if (evidence === "different" && from === 0) {',
       },
-      // The second lock on that door: a directory that is new has none of the lives that its peers noted.
+      // Also disable the second safeguard: a new directory has none of the incarnations that its peers
+      // recorded.
       {
         file: "server/src/transport/life.ts",
         find: "if (number <= known.number) return number === known.number && nonce === known.nonce;",
@@ -209,7 +210,7 @@ export const durabilityMutations: readonly Mutation[] = [
     wrong:
       "a node that has started again, and does not know the members yet, heeds a copy beside a member's next life",
     trips: ["ID"],
-    // A copy must call within the moment in which the node learns who the members are.
+    // Too rare in the simulator: a copy must connect just as the node learns the membership.
     court: "unit tests",
     tests: ["server/src/node/members/member-list.test.ts"],
     edits: [
@@ -224,7 +225,7 @@ export const durabilityMutations: readonly Mutation[] = [
     name: "stranger-forgotten-at-a-restart",
     wrong: "a node that does not know a member yet heeds a copy beside it once it has started again",
     trips: ["ID"],
-    // Seed 30001033 of an earlier simulator showed it, once in ten thousand.
+    // The simulator catches this in only about one run in ten thousand.
     court: "unit tests",
     tests: ["server/src/node/members/member-list.test.ts"],
     edits: [

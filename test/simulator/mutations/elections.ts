@@ -6,7 +6,7 @@ const election = "server/src/raft/election.ts";
 const log = "server/src/raft/log.ts";
 const step = "server/src/raft/step.ts";
 
-/** Wrong votes and terms. */
+/** Bugs in voting and term handling. */
 export const electionMutations: readonly Mutation[] = [
   {
     name: "vote-sent-before-durable",

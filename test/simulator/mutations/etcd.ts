@@ -9,7 +9,7 @@ function wrongAnswer(name: string, wrong: string, tests: readonly string[], edit
   return { name: `etcd-${name}`, wrong, trips: ["ASSERT"], court: "unit tests", tests, edits: [edit] };
 }
 
-/** Clients of etcd who are told something else than etcd would tell them. */
+/** Bugs that make the etcd API respond differently from etcd. */
 export const etcdMutations: readonly Mutation[] = [
   wrongAnswer(
     "fragments-interleaved",

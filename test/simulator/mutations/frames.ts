@@ -5,7 +5,7 @@ const service = "server/src/transport/frames/framed-service.ts";
 const call = "server/src/transport/frames/framed-call.ts";
 const options = { peerFrames: ["on"], grpcOnlyProxy: false } as const;
 
-/** The framed transport between nodes. */
+/** Bugs in the framed transport between nodes. */
 export const frameMutations: readonly Mutation[] = [
   {
     name: "bytes-after-joined-frame-dropped",

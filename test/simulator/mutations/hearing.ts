@@ -3,7 +3,7 @@ import type { Mutation } from "./mutation.js";
 const hearing = "server/src/raft/hearing.ts";
 const leaseTimers = "server/src/node/leases/lease-timers.ts";
 
-/** Nodes that their leader does not hear, and leaders that do not listen to what they have heard. */
+/** Bugs in detecting whether a node's messages reach its leader. */
 export const hearingMutations: readonly Mutation[] = [
   {
     name: "unheard-follower-believes-itself-led",
@@ -39,8 +39,7 @@ export const hearingMutations: readonly Mutation[] = [
     wrong: "whatever the leader gives back shows that it hears the follower now",
     trips: ["WATCH"],
     court: "unit tests",
-    // The watches end all the same, one election timeout after another, unless heartbeats of before never
-    // cease to come.
+    // The watches still end, one election timeout later, unless stale heartbeats keep arriving.
     tests: ["server/src/raft/hearing.test.ts"],
     edits: [
       {

@@ -3,7 +3,7 @@ import type { Mutation } from "./mutation.js";
 const serverBinding = "server/src/api/native/history-binding.ts";
 const clientBinding = "sdk/src/endpoints/history-binding.ts";
 
-/** Wrong bindings of what is gone on from to its history, at the servers and at their clients. */
+/** Server and client bugs in checking the history ID when a client resumes. */
 export const historyMutations: readonly Mutation[] = [
   {
     name: "lagging-node-tells-of-lost-revisions",
@@ -258,7 +258,7 @@ export const historyMutations: readonly Mutation[] = [
     wrong:
       "a cluster made of a survivor goes on at its revision, though the lost members gave higher fencing tokens",
     trips: ["ASSERT"],
-    // No simulated operator makes a cluster of a survivor.
+    // The simulator never recovers a cluster from a surviving node.
     court: "unit tests",
     tests: ["server/src/repair/recovery.test.ts"],
     edits: [

@@ -33,17 +33,17 @@ function poolOf(violatedBy: (seed: number) => string | undefined): Pick<Pool, "r
 }
 
 describe("a mutation in the simulator", () => {
-  it("is caught by the first violated invariant, and not by an earlier crash", async () => {
+  it("a mutation is caught by the first violated invariant, not by an earlier crash", async () => {
     const pool = poolOf((seed) => [undefined, "UNEXPECTED", "LIN", "DUR"][seed - 1]);
     expect(await huntInSimulation(pool, 1, 10)).toEqual({ by: "LIN", seeds: 3 });
   });
 
-  it("is reported if it only crashes, without trying every seed", async () => {
+  it("a mutation that only crashes is reported without trying every seed", async () => {
     const pool = poolOf((seed) => (seed < 1_000 ? "UNEXPECTED" : "LIN"));
     await expect(huntInSimulation(pool, 1, 5_000)).rejects.toThrow("none violated an invariant; seed 1");
   });
 
-  it("is not caught if every run passes", async () => {
+  it("a mutation is not caught if every run passes", async () => {
     const pool = poolOf(() => undefined);
     expect(await huntInSimulation(pool, 1, 10)).toBeUndefined();
   });
@@ -58,12 +58,12 @@ describe("a mutation in unit tests", () => {
   });
   const crashed = failed("crashes", "TypeError: next is not a function");
 
-  it("is caught by a failed assertion", () => {
+  it("a mutation is caught by a failed test assertion", () => {
     const results = [passed, crashed, failed("compares", "AssertionError: expected 1 to be 2")];
     expect(judgeTests(results)?.by).toBe('test "compares"');
   });
 
-  it("is not caught by a crash, a timeout or an empty run", () => {
+  it("a mutation is not caught by a crash, a timeout or an empty test run", () => {
     expect(judgeTests([passed])).toBeUndefined();
     expect(() => judgeTests([passed, crashed])).toThrow("by no assertion: TypeError");
     expect(() => judgeTests([failed("hangs", "Error: Test timed out in 5000ms.")])).toThrow(

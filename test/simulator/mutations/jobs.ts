@@ -2,7 +2,7 @@ import type { Mutation } from "./mutation.js";
 
 const everyCron = "sdk/src/recipes/schedule/every-cron.ts";
 
-/** Jobs that are done twice, or not any more. */
+/** Bugs that run a scheduled job twice, or stop running it. */
 export const jobMutations: readonly Mutation[] = [
   {
     name: "job-noted-after-its-work",

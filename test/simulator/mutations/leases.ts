@@ -2,7 +2,7 @@ import type { Mutation } from "./mutation.js";
 
 const leaseTimers = "server/src/node/leases/lease-timers.ts";
 
-/** Leases that end too late or too early, where leaders change or renewals are entries. */
+/** Bugs that expire leases too early or too late, around leader changes and renewals through the log. */
 export const leaseMutations: readonly Mutation[] = [
   {
     name: "full-time-at-every-change",
@@ -63,8 +63,8 @@ export const leaseMutations: readonly Mutation[] = [
     wrong:
       "a new leader ends a lease whose keepalive it read before it had applied its predecessors' entries",
     trips: ["LEASE"],
-    // It shows where the log leaves the lease less time than the confirmation takes: in one of hundreds of
-    // runs.
+    // Visible only when the lease's checkpointed time is shorter than the confirmation takes: one run in
+    // hundreds.
     court: "unit tests",
     tests: ["server/src/node/leases/lease-timers.test.ts"],
     edits: [
@@ -79,7 +79,7 @@ export const leaseMutations: readonly Mutation[] = [
     name: "checkpoint-behind-renewal",
     wrong: "the log is told what a lease has left behind the entry that renews it, which is then answered",
     trips: ["LEASE"],
-    // It shows only when the next leader follows at once and the next keepalive does not come.
+    // Visible only if a new leader takes over immediately and the next keepalive never arrives.
     court: "unit tests",
     tests: ["server/src/node/leases/lease-timers.test.ts"],
     edits: [
@@ -94,7 +94,7 @@ export const leaseMutations: readonly Mutation[] = [
     name: "shared-renewal-in-log-of-the-first",
     wrong: "the entry that renews several leases takes back the checkpoint of the first alone",
     trips: ["LEASE"],
-    // It shows only when the next leader follows at once and the next keepalive does not come.
+    // Visible only if a new leader takes over immediately and the next keepalive never arrives.
     court: "unit tests",
     tests: ["server/src/node/leases/lessor.test.ts"],
     edits: [
@@ -109,7 +109,7 @@ export const leaseMutations: readonly Mutation[] = [
     name: "session-expires-while-gathered",
     wrong: "a keepalive that waits for others does not keep its session from expiring",
     trips: ["LEASE"],
-    // The client has given the session up by its own clock: only a late keepalive is lost.
+    // The client already considers the session expired by its own clock, so only a late keepalive is lost.
     court: "unit tests",
     tests: ["server/src/node/leases/lessor.test.ts"],
     edits: [
@@ -124,7 +124,7 @@ export const leaseMutations: readonly Mutation[] = [
     name: "lease-without-timer-is-gone",
     wrong: "a new leader says that a lease is gone as long as it has not started its timer",
     trips: ["LEASE"],
-    // A simulated leader starts the timers of all leases at once: there are too few of them for two turns.
+    // The simulator has too few leases for a leader to need two iterations to start their timers.
     court: "unit tests",
     tests: ["server/src/node/leases/lease-timers.test.ts"],
     edits: [

@@ -1,8 +1,8 @@
 import type { Mutation } from "./mutation.js";
 
 /**
- * The check before Raft's own is taken out of the way: it would refuse most of what the rule is there to
- * refuse. By itself this breaks no promise: Raft's rules are what those rest upon.
+ * Disables the check that precedes Raft's own, which would otherwise mask most of these bugs. This edit alone
+ * violates no invariant, since safety rests on Raft's rules.
  */
 const withoutAdministrativeChecks = [
   {
@@ -12,7 +12,7 @@ const withoutAdministrativeChecks = [
   },
 ] as const;
 
-/** Wrong changes of who belongs to the cluster, and of who counts in it. */
+/** Bugs in membership changes and quorum counting. */
 export const membershipMutations: readonly Mutation[] = [
   {
     name: "membership-change-before-term-commit",
@@ -94,8 +94,7 @@ export const membershipMutations: readonly Mutation[] = [
     name: "older-learner-gets-a-vote",
     wrong: "a learner is promoted that may not understand what the log holds already",
     trips: ["LIVE"],
-    // Few runs have a node of an older version join a cluster that is beyond it, and a promotion before it
-    // stops.
+    // Few runs have a node join with too old a version and get promoted before it halts.
     court: "unit tests",
     tests: ["server/src/node/members/administration.test.ts"],
     edits: [

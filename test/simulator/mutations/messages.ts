@@ -2,7 +2,7 @@ import type { Mutation } from "./mutation.js";
 
 const receive = "sdk/src/recipes/queues/receive.ts";
 
-/** Messages that are lost, never come, or come again in silence. */
+/** Bugs that lose queue messages, never deliver them, or redeliver them unmarked. */
 export const messageMutations: readonly Mutation[] = [
   {
     name: "failed-message-forgotten",

@@ -3,12 +3,12 @@ import type { Overrides } from "../run/options.js";
 import type { Theme } from "../run/themes.js";
 
 /**
- * The promises that a wrong behaviour may break: the observer's, that a healed cluster makes progress, and
- * what the code asserts of itself.
+ * The guarantees that a mutation may break: the observer's invariants, liveness of a healed cluster, and the
+ * code's own assertions.
  */
 export type Promised = InvariantName | "LIVE" | "ASSERT";
 
-/** A change of one place of the source. */
+/** One text replacement in a source file. */
 export interface Edit {
   /** Path from the root of the checkout. */
   readonly file: string;
@@ -17,30 +17,30 @@ export interface Edit {
   readonly replace: string;
 }
 
-/** A small wrong behaviour in the real code's place, which the simulator or a unit test must catch. */
+/** A small bug injected into the real code, which the simulator or a unit test must catch. */
 export interface Mutation {
   readonly name: string;
-  /** What is wrong, in a sentence. */
+  /** A one-sentence description of the bug. */
   readonly wrong: string;
-  /** Invariants of which one should trip; another one may trip before. */
+  /** The invariants expected to catch the bug. A different one may be violated first. */
   readonly trips: readonly Promised[];
   readonly edits: readonly Edit[];
   /**
-   * Where it is caught: what needs a real disk by the tests of the storage; what breaks no promise that a
-   * client sees, or in too few runs, by tests of the place.
+   * Which tests catch the bug: storage tests if it needs a real disk, unit tests if it is invisible to
+   * clients or too rare in simulation, and otherwise the simulator.
    */
   readonly court: "simulator" | "storage tests" | "unit tests";
-  /** What the simulated runs concentrate on, where the swarm at large shows it in one of hundreds only. */
+  /** The theme to simulate, for a bug that random runs expose only once in hundreds. */
   readonly theme?: Theme;
-  /** Options without which it cannot show, or hardly. */
+  /** Simulation options needed to expose the bug reliably. */
   readonly options?: Overrides;
   /**
-   * What hurts real servers so that it shows, where that does not follow from the promise: faults of
-   * `quorate-jepsen`.
+   * The `quorate-jepsen` faults that expose the bug on real servers, if the invariant's default faults do
+   * not.
    */
   readonly nemesis?: string;
-  /** The API through which `quorate-jepsen` must call real servers so that it shows; default native. */
+  /** The API that `quorate-jepsen` must use to expose the bug on real servers; default native. */
   readonly api?: "native" | "etcd" | "mixed";
-  /** Those tests. */
+  /** The test files that catch the bug, if the simulator does not. */
   readonly tests?: readonly string[];
 }

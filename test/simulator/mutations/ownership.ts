@@ -6,7 +6,7 @@ const semaphore = "sdk/src/recipes/locks/semaphore.ts";
 
 const runs = "sdk/src/recipes/ownership/run-while-owned.ts";
 
-/** Locks and elections that rely on entries which somebody else may break. */
+/** Bugs in locks and elections whose queue entries other clients delete or overwrite. */
 export const ownershipMutations: readonly Mutation[] = [
   {
     name: "lock-below-counts-in-fences",
@@ -167,7 +167,7 @@ export const ownershipMutations: readonly Mutation[] = [
     wrong: "who finds nobody right before it in a long queue takes itself for the first",
     trips: ["MUTEX"],
     court: "unit tests",
-    // Queues are not as long in the simulator.
+    // The simulator's queues are too short to expose this.
     tests: ["sdk/src/recipes/ownership/queue.test.ts"],
     edits: [
       {

@@ -2,7 +2,7 @@ import type { Mutation } from "./mutation.js";
 
 const runs = "sdk/src/recipes/partitions/partition-runs.ts";
 
-/** Partitions with two workers or none, or that never come to rest. */
+/** Bugs that leave a partition with two workers or none, or that rebalance forever. */
 export const partitionMutations: readonly Mutation[] = [
   {
     name: "partition-let-go-amid-its-work",

@@ -3,7 +3,7 @@ import type { Mutation } from "./mutation.js";
 const readIndex = "server/src/raft/read-index.ts";
 const reads = "server/src/node/requests/reads.ts";
 
-/** Reads that are confirmed by what was said before they began, or at less than was committed then. */
+/** Bugs that confirm a read with stale acknowledgements, or at too low an index. */
 export const readMutations: readonly Mutation[] = [
   {
     name: "read-only-txn-reads-the-present",

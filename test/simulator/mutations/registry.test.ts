@@ -5,20 +5,20 @@ import { applyEdits, root } from "../build/bundle.js";
 import { findMutation, mutations } from "./registry.js";
 
 describe("the registry of mutations", () => {
-  it("has a name for each, once", () => {
+  it("mutation names are unique", () => {
     const names = mutations.map(({ name }) => name);
     expect(new Set(names).size).toBe(names.length);
     expect(names.length).toBeGreaterThanOrEqual(55);
     expect(() => findMutation("no-such-mutation")).toThrow("no mutation");
   });
 
-  it("names only tests that exist", () => {
+  it("mutations refer only to test files that exist", () => {
     const paths = mutations.flatMap(({ tests }) => tests ?? []);
     expect(paths.filter((path) => !existsSync(join(root, path)))).toEqual([]);
   });
 
   it.each(mutations.map((mutation) => [mutation.name, mutation] as const))(
-    "%s fits the source",
+    "mutation %s still matches the source",
     (_, mutation) => {
       for (const file of new Set(mutation.edits.map((edit) => edit.file))) {
         const source = readFileSync(join(root, file), "utf8");

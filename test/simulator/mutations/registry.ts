@@ -35,7 +35,7 @@ import { storageMutations } from "./storage.js";
 import { transactionMutations } from "./transactions.js";
 import { watchMutations } from "./watches.js";
 
-/** Every known wrong behaviour. */
+/** All mutations. */
 export const mutations: readonly Mutation[] = [
   ...electionMutations,
   ...replicationMutations,

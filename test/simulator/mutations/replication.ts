@@ -5,7 +5,7 @@ const log = "server/src/raft/log.ts";
 const readIndex = "server/src/raft/read-index.ts";
 const replication = "server/src/raft/replication.ts";
 
-/** Wrong copies of the log, and wrong conclusions from them. */
+/** Bugs in log replication and commitment. */
 export const replicationMutations: readonly Mutation[] = [
   {
     name: "figure-8",
@@ -91,8 +91,8 @@ export const replicationMutations: readonly Mutation[] = [
         find: "  log.commitTo(Math.min(append.commitIndex, lastCovered));",
         replace: "  log.commitTo(Math.min(append.commitIndex, log.lastIndex));",
       },
-      // Allowed, and what leaders without hints do: only a message that ends before the logs part shows what
-      // is wrong.
+      // This edit alone is legal, and matches a leader without conflict hints. It is needed because only a
+      // message that ends before the logs diverge exposes the bug.
       {
         file: replication,
         find: "progress.rejected(result.index, agreement.index + 1)",
@@ -174,8 +174,7 @@ export const replicationMutations: readonly Mutation[] = [
     wrong:
       "a snapshot whose last entry the log holds replaces the log all the same, with the entries that follow",
     trips: ["DUR", "LC"],
-    // It takes a follower that is far ahead of what it knows to be committed, and a snapshot that was on its
-    // way before.
+    // Requires a delayed snapshot, and a follower whose log is far ahead of its commit index.
     court: "unit tests",
     tests: ["server/src/raft"],
     edits: [

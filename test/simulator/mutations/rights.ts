@@ -8,12 +8,12 @@ const secrets = "server/src/operations/session-secret.ts";
 const ofSecrets = ["server/src/operations/session-secret.test.ts"];
 const ofState = ["server/src/state-machine/auth/auth.test.ts"];
 
-/** What simulated users do not run into, or too seldom: tests of the place catch these. */
+/** A bug that simulated users rarely or never hit, so unit tests must catch it. */
 function wrongRight(name: string, wrong: string, edit: Edit, tests = ofState): Mutation {
   return { name, wrong, trips: ["ASSERT"], court: "unit tests", tests, edits: [edit] };
 }
 
-/** Users who may do what they have no right to. */
+/** Bugs that let users act without permission. */
 export const rightMutations: readonly Mutation[] = [
   wrongRight(
     "late-learner-takes-users-away",

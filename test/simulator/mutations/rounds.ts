@@ -2,7 +2,7 @@ import type { Mutation } from "./mutation.js";
 
 const barrier = "sdk/src/recipes/barriers/barrier.ts";
 
-/** Barriers that open for the wrong ones, and numbers that two get. */
+/** Bugs that open a barrier for the wrong parties, or allocate an ID twice. */
 export const roundMutations: readonly Mutation[] = [
   {
     name: "barrier-counts-too-many",
@@ -32,7 +32,7 @@ export const roundMutations: readonly Mutation[] = [
       "who waits first looks once whether enough are there, and nobody begins the round when they come later",
     trips: ["BARRIER"],
     court: "unit tests",
-    // Clients of the simulator do not wait for ever.
+    // Simulated clients always wait with a timeout.
     tests: ["sdk/src/recipes/barriers/barriers.test.ts"],
     edits: [{ file: barrier, find: "    this.#opening = false;\n", replace: "" }],
   },

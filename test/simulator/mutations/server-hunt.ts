@@ -8,16 +8,18 @@ import type { Caught } from "./hunt.js";
 import type { Mutation, Promised } from "./mutation.js";
 import { rightMutations } from "./rights.js";
 
-/** What is read of a run's results. */
+/** The fields used from a run's results file. */
 interface Results {
   readonly verdict: "ok" | "illegal" | "unknown";
   readonly reasons: readonly string[];
 }
 
-/** Faults that leave clients most of the time to see what comes of them. */
+/**
+ * The default faults, which leave the cluster available for long enough that clients observe their effects.
+ */
 const FAULTS = "kill,transfer,drop";
 
-/** Those that show best whether a promise is kept, where others do: few, so that each comes often. */
+/** Overrides of the default faults, by invariant. The lists are short, so that each fault occurs often. */
 const TELLING_FAULTS: Partial<Record<Promised, string>> = {
   DUR: "power-loss,slow-disk",
   ES: "kill,partition-leader",
@@ -30,7 +32,7 @@ const TELLING_FAULTS: Partial<Record<Promised, string>> = {
   SMS: "partition-leader",
 };
 
-/** What clients do that shows best whether a promise is kept; for any other, all of them do something. */
+/** The workloads that best test each invariant. For other invariants, all workloads run. */
 const TELLING: Partial<Record<Promised, string>> = {
   DUR: "register,append",
   ES: "register,append",
@@ -45,22 +47,22 @@ const TELLING: Partial<Record<Promised, string>> = {
   WATCH: "watch",
 };
 
-/** Whether servers can have it: clients of the suite are the installed ones. */
+/** Whether the mutation affects servers. The suite's clients are never mutated. */
 export function isOfServers({ edits }: Mutation): boolean {
   return edits.every(({ file }) => file.startsWith("server/"));
 }
 
 /**
- * Has real servers with the mutation judged by `quorate-jepsen`, after so many seconds of load and faults.
- * A cluster that does not recover after the faults counts as caught; a crash alone does not. Returns
- * undefined if nothing is found.
+ * Runs `quorate-jepsen` against real servers with the mutation for the given number of seconds. A cluster
+ * that does not recover after the faults counts as caught; a crash alone does not. Returns undefined if
+ * nothing is found.
  */
 export async function huntOnServers(mutation: Mutation, seconds: number): Promise<Caught | undefined> {
   const folder = await mkdtemp(join(root, "test", "dist", "bundle-"));
   const out = await mkdtemp(join(tmpdir(), "quorate-hunt-"));
   try {
     const { verdict, reasons } = await judge(await bundleServer(folder, mutation), [
-      // Few keys, so that clients are in each other's way.
+      // Few keys, to increase contention.
       ...["--workload", workloadsFor(mutation), "--nemesis", faultsFor(mutation), "--keys", "2"],
       ...["--api", mutation.api ?? "native"],
       ...(isOfRights(mutation) ? ["--secure"] : []),
@@ -77,7 +79,7 @@ export async function huntOnServers(mutation: Mutation, seconds: number): Promis
   }
 }
 
-/** Whether it shows only where servers ask who calls. */
+/** Whether the bug is visible only with authentication on. */
 function isOfRights(mutation: Mutation): boolean {
   return mutation.trips.includes("AUTH") || rightMutations.includes(mutation);
 }
@@ -94,7 +96,7 @@ function faultsFor({ trips, nemesis }: Mutation): string {
   return telling;
 }
 
-/** Runs that server under load, with these options. */
+/** Runs `quorate-jepsen` against the server program with these options. */
 async function judge(program: string, options: readonly string[]): Promise<Results> {
   const command = join(root, "jepsen-style", "dist", "main.js");
   const child = spawn(
@@ -106,6 +108,6 @@ async function judge(program: string, options: readonly string[]): Promise<Resul
   );
   const [results, told] = await Promise.all([text(child.stdout), text(child.stderr)]);
   if (results !== "") return JSON.parse(results) as Results;
-  // As when the cluster never got ready.
+  // For example, the cluster never became ready.
   return { verdict: "unknown", reasons: [told.trim().split("\n").at(-1) ?? ""] };
 }

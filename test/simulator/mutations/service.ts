@@ -3,7 +3,7 @@ import type { Edit, Mutation } from "./mutation.js";
 const raft = "server/src/raft/raft.ts";
 const replication = "server/src/raft/replication.ts";
 
-/** An append stands for a heartbeat: under load none is due. By itself that only saves messages. */
+/** Counts an append as a heartbeat, so that none is sent under load. This edit alone only saves messages. */
 const appendsForHeartbeats: readonly Edit[] = [
   {
     file: raft,
@@ -18,7 +18,7 @@ const appendsForHeartbeats: readonly Edit[] = [
   },
 ];
 
-/** What is not served, or not told, while nothing is wrong with those who could. */
+/** Bugs that leave requests unserved, or clients unnotified, although the nodes involved are healthy. */
 export const serviceMutations: readonly Mutation[] = [
   {
     name: "heartbeats-wait-behind-entries",

@@ -2,7 +2,7 @@ import type { Mutation } from "./mutation.js";
 
 const keepAlives = "sdk/src/lease/keep-alives.ts";
 
-/** Sessions and leases that end though their client lives and could reach a majority. */
+/** Bugs that expire sessions and leases although their client is running and can reach a majority. */
 export const sessionMutations: readonly Mutation[] = [
   {
     name: "keepalive-refused-for-load",

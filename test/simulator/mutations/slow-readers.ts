@@ -3,7 +3,7 @@ import type { Mutation } from "./mutation.js";
 const watch = "server/src/node/watches/watch.ts";
 const watchHub = "server/src/node/watches/watch-hub.ts";
 
-/** Wrong ways with watches whose clients take slowly what they are sent. */
+/** Bugs in serving watches to slow readers. */
 export const slowReaderMutations: readonly Mutation[] = [
   {
     name: "lagging-watch-marked",

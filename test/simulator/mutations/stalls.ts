@@ -2,7 +2,7 @@ import type { Mutation } from "./mutation.js";
 
 const raft = "server/src/raft/raft.ts";
 
-/** Links that pass heartbeats and no entries. */
+/** Bugs in handling links that deliver heartbeats but not entries. */
 export const stallMutations: readonly Mutation[] = [
   {
     name: "stalled-follower-not-told",

@@ -4,7 +4,7 @@ const applier = "server/src/state-machine/applier.ts";
 const leaseClock = "server/src/node/leases/lease-timers.ts";
 const leaseKeeper = "server/src/node/leases/lessor.ts";
 
-/** Wrong sessions, leases and locks. */
+/** Bugs in sessions, leases and locks. */
 export const stateMutations: readonly Mutation[] = [
   {
     name: "retried-mutation-applied-twice",
@@ -71,8 +71,8 @@ export const stateMutations: readonly Mutation[] = [
     name: "stalled-leader-expires",
     wrong: "a leader that stood still ends leases before it has read the keepalives that piled up meanwhile",
     trips: ["LEASE"],
-    // To their holders they were over: none of the keepalives had been answered, and nothing that was
-    // promised breaks.
+    // No guarantee breaks: no keepalive had been acknowledged, so the holders already considered the leases
+    // expired.
     court: "unit tests",
     tests: ["server/src/node/leases/lease-timers.test.ts"],
     edits: [{ file: leaseClock, find: "this.#readUpTo(tickMs);", replace: "tickMs;" }],

@@ -3,7 +3,7 @@ import type { Mutation } from "./mutation.js";
 const node = "server/src/node/node.ts";
 const lessor = "server/src/node/leases/lessor.ts";
 
-/** What goes wrong between the steps in which a large change is applied and written. */
+/** Bugs between the steps in which a large change is applied and written. */
 export const stepMutations: readonly Mutation[] = [
   {
     name: "reads-do-not-wait-for-the-end",

@@ -7,8 +7,8 @@ const sqlite = "server/src/storage/sqlite.ts";
 const tests = ["server/src/storage"];
 
 /**
- * Mistakes in the handling of files. The log is the real one in a simulation, too; what SQLite does there is
- * done by a stand-in, so the tests of the storage hold that.
+ * Bugs in file handling. The simulator runs the real log but only a model of SQLite, so the storage tests
+ * cover the SQLite code.
  */
 export const storageMutations: readonly Mutation[] = [
   {

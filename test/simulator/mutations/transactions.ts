@@ -3,7 +3,7 @@ import type { Mutation } from "./mutation.js";
 const loop = "sdk/src/recipes/stm/transact.ts";
 const transaction = "sdk/src/recipes/stm/transaction.ts";
 
-/** Transactions that read first, and rely on what may have changed. */
+/** Bugs that let read-modify-write transactions commit on stale reads. */
 export const transactionMutations: readonly Mutation[] = [
   {
     name: "read-set-unchecked",
@@ -25,7 +25,7 @@ export const transactionMutations: readonly Mutation[] = [
     wrong: "a transaction that was perhaps applied is done again",
     trips: ["STM"],
     court: "unit tests",
-    // In the simulator its time is over when nobody knows.
+    // In the simulator, a transaction with an unknown outcome has already timed out.
     tests: ["sdk/src/recipes/stm/transact.test.ts"],
     edits: [
       {

@@ -7,7 +7,7 @@ const relistingWatch = "sdk/src/watch/relisting-watch.ts";
 
 const client = "sdk/src/client/client.ts";
 
-/** Wrong watches, at the servers and at their clients, and other wrong clients. */
+/** Server and client bugs in watches, and other client bugs. */
 export const watchMutations: readonly Mutation[] = [
   {
     name: "plain-client-learns-no-members",
@@ -53,7 +53,7 @@ export const watchMutations: readonly Mutation[] = [
     name: "one-bad-operation-breaks-the-stream",
     wrong: "an operation that cannot be encoded breaks the stream that it would have gone by",
     trips: ["LIVE"],
-    // No workload sends what cannot be encoded: the SDK refuses it before.
+    // No workload sends an unencodable request: the SDK rejects it first.
     court: "unit tests",
     tests: ["sdk/src/client/users-process.test.ts"],
     edits: [
@@ -129,7 +129,7 @@ export const watchMutations: readonly Mutation[] = [
     name: "watch-replays-after-snapshot",
     wrong: "a watch begins again some revisions back after its node installed a snapshot",
     trips: ["WATCH"],
-    // The SDK drops events that it has had: only other clients would notice.
+    // The SDK drops duplicate events, so only third-party clients would notice.
     court: "unit tests",
     tests: ["server/src/node/watches/watch-hub.test.ts"],
     edits: [

@@ -17,9 +17,9 @@ interface Segment {
   readonly label: string;
   readonly deliver: () => void;
   readonly detail: (() => string) | undefined;
-  /** Milliseconds that its bytes take: later segments of the same side wait for as long. */
+  /** Transmission time in milliseconds, which delays later segments from the same side. */
   readonly bytesMs: number;
-  /** Its size, as far as a narrow link cares. */
+  /** The size that is compared with a link's write limit. */
   readonly bytes: number;
 }
 
@@ -52,7 +52,7 @@ export class Connection {
   readonly #there: readonly [Link, Link];
   readonly #back: readonly [Link, Link];
   #stallCheck = false;
-  /** No more bytes get through, though neither side is told. */
+  /** Whether the connection silently drops all bytes. */
   #forgotten = false;
 
   constructor(
@@ -91,7 +91,7 @@ export class Connection {
     }
   }
 
-  /** Whether at least one side has closed or lost it. */
+  /** Whether at least one side has closed or lost the connection. */
   get broken(): boolean {
     return !this.#client.open || !this.#server.open;
   }
@@ -147,8 +147,8 @@ export class Connection {
   }
 
   /**
-   * Sends a segment from `process`; `lossy` ones are subject to the network's message faults. Its bytes take
-   * `bytesMs`, in which nothing else gets through.
+   * Sends a segment from `process`. A `lossy` segment is subject to the network's message faults.
+   * Transmission takes `bytesMs`, and blocks later segments.
    */
   send(
     process: Process,
@@ -247,7 +247,7 @@ export class Connection {
     for (const link of [...this.#there, ...this.#back]) link.connections.delete(this);
   }
 
-  /** Something is blocked or a host is silent: after a while, the sides that are still running notice. */
+  /** Called when a link is blocked or a host is silent. Each running side detects this after a timeout. */
   stalled(): void {
     if (this.#stallCheck) return;
     this.#stallCheck = true;
@@ -279,8 +279,8 @@ export class Connection {
   }
 
   /**
-   * A link or lane of it works again: after a delay, held segments are sent, unless something else holds
-   * them.
+   * Called when a link or lane recovers. Held segments are retransmitted after a delay, unless another fault
+   * blocks them.
    */
   flowing(): void {
     for (const side of [this.#client, this.#server]) {
@@ -291,7 +291,7 @@ export class Connection {
     this.#forgetIfOver();
   }
 
-  /** Both sides learn that it is gone; everything held back is lost. */
+  /** Resets the connection at both ends, and discards held segments. */
   reset(): void {
     for (const side of [this.#client, this.#server]) {
       side.held = [];
@@ -300,9 +300,7 @@ export class Connection {
     }
   }
 
-  /**
-   * No more bytes get through, ever. Each side finds out through its own pings, or never, if it sends none.
-   */
+  /** Silently drops all further bytes. Each side detects this only through its own pings, if it sends any. */
   forgotten(): void {
     this.#forgotten = true;
     this.stalled();

@@ -9,7 +9,7 @@ const start = (): Network =>
   new Network(new World(), new Random(1), { baseMs: 1, jitterMs: 1, encoding: false });
 
 describe("links", () => {
-  it("stay blocked until everybody who blocked them has let go", () => {
+  it("a link stays blocked until every block on it is lifted", () => {
     const network = start();
     const there = network.link("a", "b");
     const back = network.link("b", "a");
@@ -25,7 +25,7 @@ describe("links", () => {
     expect([there.blocked, back.blocked]).toEqual([false, false]);
   });
 
-  it("are as slow as the slowest that somebody wants", () => {
+  it("a link uses the longest of its active delays", () => {
     const network = start();
     const link = network.link("a", "b");
     const first = network.slowDown([["a", "b", 300]]);
@@ -37,7 +37,7 @@ describe("links", () => {
     expect(link.extraMs).toBe(0);
   });
 
-  it("are free of everything once they are healed, and stay so", () => {
+  it("healing a link permanently clears its blocks and delays", () => {
     const network = start();
     const link = network.link("a", "b");
     const release = network.block([["a", "b"]]);
@@ -51,7 +51,7 @@ describe("links", () => {
     expect(link.blocked).toBe(false);
   });
 
-  it("fail by who has dialled, too, and leave what the other one dials alone", () => {
+  it("a fault on connections dialed by one host does not affect those dialed by the other", () => {
     const network = start();
     const release = network.blockLanes([["a", "b", "there"]]);
     const slow = network.slowLanesDown([["b", "a", "back", 300]]);
@@ -73,7 +73,7 @@ describe("links", () => {
 describe("connections", () => {
   const keepalive = { everyMs: 100, timeoutMs: 100 };
 
-  /** Host a has dialled b; what each side got, and why it lost the connection. */
+  /** Connects host a to b, and records what each side receives and why it loses the connection. */
   function connected() {
     const network = start();
     const { world } = network;
@@ -100,7 +100,7 @@ describe("connections", () => {
     return { network, world, client, server, got, lost, send, dial, connection: () => connection };
   }
 
-  it("hold what one side sends while their lane is blocked, and deliver it then", () => {
+  it("a connection buffers data while its direction is blocked, and delivers it afterwards", () => {
     const { network, world, client, server, got, send } = connected();
     const release = network.blockLanes([["a", "b", "there"]]);
     send(client);
@@ -112,7 +112,7 @@ describe("connections", () => {
     expect(got).toEqual(["from b", "from a"]);
   });
 
-  it("that were forgotten pass nothing, until each side finds out by its pings; new ones pass", () => {
+  it("a silently dropped connection delivers nothing and fails by ping timeout, while new connections work", () => {
     const { network, world, client, server, got, lost, send, dial, connection } = connected();
     const before = connection();
     expect(network.forget("a", "b")).toBe(1);
@@ -129,7 +129,7 @@ describe("connections", () => {
     expect(lost.toSorted()).toEqual(["a: keepalive timed out", "b: keepalive timed out"]);
   });
 
-  it("that are reset are lost at both ends at once", () => {
+  it("a connection reset is seen at both ends immediately", () => {
     const { network, world, lost } = connected();
     expect(network.reset("a", "b")).toBe(1);
     world.run(60, () => false);

@@ -41,9 +41,7 @@ export class Names {
     return `10.0.${this.#allocated >> 8}.${this.#allocated & 255}`;
   }
 
-  /**
-   * The address with the current owner in place of its IP address; the host "unassigned" if there is none.
-   */
+  /** Replaces the IP in an address with the host that currently owns it, or with "unassigned". */
   route(address: string): string {
     return address.replace(
       /^10\.[\d.]+/,

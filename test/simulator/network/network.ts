@@ -46,7 +46,7 @@ export interface Link {
 /** A directed link, by its hosts. */
 export type Pair = readonly [from: string, to: string];
 
-/** What the dialer sends, or what comes back. */
+/** "there" is from the dialer to the acceptor, and "back" is the reverse. */
 export type Direction = "there" | "back";
 
 /** One direction of all present and future connections that one host dials to another. */
@@ -63,16 +63,16 @@ export class Network {
   readonly #lanes = new Map<string, Link>();
   #narrow: readonly Link[] = [];
   readonly #acceptors = new Map<string, Acceptor>();
-  /** Hosts without power: they do not answer at all, not even with a refusal. */
+  /** Hosts without power. They do not respond at all, not even to refuse a connection. */
   readonly #dark = new Set<string>(["unassigned"]);
   readonly #baseMs: number;
   readonly #jitterMs: number;
   /**
-   * Whether requests are encoded and decoded in transit, as answers always are, instead of passed by
+   * Whether requests are encoded and decoded in transit, as responses always are, instead of passed by
    * reference.
    */
   readonly encoding: boolean;
-  /** Milliseconds that the bytes of a large log entry take on a connection between servers. */
+  /** Transmission time of a large log entry between servers, in milliseconds. */
   readonly largeEntryMs: number;
   /** Whether a proxy in front of every peer port passes only gRPC. */
   readonly grpcOnlyProxy: boolean;
@@ -94,7 +94,10 @@ export class Network {
   onTaken: (path: string, metadata: Metadata) => void = () => undefined;
   /** Faults of messages between servers, including those that join later. */
   messageFaults: MessageFaults = noFaults;
-  /** Only where servers are containers; otherwise they dial hosts directly, as clients always do. */
+  /**
+   * The simulated DNS, set only when servers are containers. Otherwise they dial hosts directly, as clients
+   * always do.
+   */
   readonly names: Names | undefined;
   readonly replays: Replays;
   readonly slowReaders = new SlowReaders();
@@ -223,7 +226,7 @@ export class Network {
     return this.#block(pairs.map(([from, to]) => this.link(from, to)));
   }
 
-  /** The same for connections dialed by one side only: those dialed by the other side go on. */
+  /** Like `block`, but only for connections dialed by one side. */
   blockLanes(lanes: readonly Lane[]): () => void {
     return this.#block(lanes.map((lane) => this.lane(...lane)));
   }
@@ -279,7 +282,7 @@ export class Network {
     return this.#slowDown(delays.map(([from, to, ms]) => [this.link(from, to), ms]));
   }
 
-  /** The same for connections dialed by one side only. */
+  /** Like `slowDown`, but only for connections dialed by one side. */
   slowLanesDown(delays: readonly (readonly [...Lane, ms: number])[]): () => void {
     return this.#slowDown(delays.map(([...lane]) => [this.lane(lane[0], lane[1], lane[2]), lane[3]]));
   }

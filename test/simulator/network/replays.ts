@@ -4,9 +4,7 @@ import type { Network } from "./network.js";
 /** Milliseconds after which a message is delivered again: in the same term or a few terms later. */
 const REPLAY_MIN_MS = 100;
 const REPLAY_MAX_MS = 5_000;
-/**
- * Maximum number of messages from one host to another that wait to be delivered again: the newest will do.
- */
+/** Maximum number of messages awaiting replay from one host to another. Only the newest are kept. */
 const WAITING_MAX = 16;
 
 /** Delivers a message over the call that it belongs to, if that still exists. */

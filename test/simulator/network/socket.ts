@@ -8,7 +8,7 @@ import type { Connection } from "./connection.js";
 export interface Passage {
   /** Whether the write as a whole may be lost, duplicated or reordered. */
   readonly lossy: boolean;
-  /** Milliseconds that its bytes take. */
+  /** Transmission time of the write, in milliseconds. */
   readonly bytesMs: number;
   /** Its size, for links that lose large writes; 0 to pass any link. */
   readonly bytes: number;
@@ -19,11 +19,11 @@ const plain: Passage = { lossy: false, bytesMs: 0, bytes: 0 };
 
 /** Share of reads that return only a part of the bytes that have arrived. */
 const PARTIAL_SHARE = 0.2;
-/** Half of those return at most this many bytes, and so end inside a header. */
+/** Half of the partial reads return at most this many bytes, and so end inside a header. */
 const SHORT_READ_BYTES = 5;
 /** Mean milliseconds until the next read after a partial one. Later writes may arrive meanwhile. */
 const NEXT_READ_MS = 0.05;
-/** Milliseconds between two pieces of a write whose bytes take long. */
+/** Milliseconds between two chunks of a write with a long transmission time. */
 const PIECE_MS = 250;
 
 const ends = new WeakMap<Connection, SimulatedSocket[]>();
@@ -121,7 +121,7 @@ export class SimulatedSocket extends Socket {
     this.emit("data", chunk);
   }
 
-  /** It is always flowing. */
+  /** Does nothing: the socket is always in flowing mode. */
   override resume(): this {
     return this;
   }

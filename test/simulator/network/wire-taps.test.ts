@@ -24,7 +24,7 @@ const events = (revision: bigint) => {
 };
 
 describe("WATCH, as servers deliver it", () => {
-  it("trips on an event of before a watch from now on was created", () => {
+  it("reports an event that predates the creation of a watch without a start revision", () => {
     for (const start of [created, initial]) {
       const deliveries = watching(0n);
       deliveries.delivered(stream, start(5n));
@@ -33,7 +33,7 @@ describe("WATCH, as servers deliver it", () => {
     }
   });
 
-  it("lets a watch from a past revision have it, and no earlier one", () => {
+  it("accepts events from a watch's past start revision, but no earlier ones", () => {
     const deliveries = watching(3n);
     deliveries.delivered(stream, created(5n));
     expect(tripped(() => deliveries.delivered(stream, events(2n)))).toBe("WATCH");
@@ -41,17 +41,17 @@ describe("WATCH, as servers deliver it", () => {
     expect(tripped(() => deliveries.delivered(stream, events(3n)))).toBe("WATCH");
   });
 
-  it("trips on a reply to a watch that was not asked for", () => {
+  it("reports a response for a watch that was never requested", () => {
     expect(tripped(() => new WatchDeliveries().delivered(stream, created(5n)))).toBe("WATCH");
   });
 });
 
-describe("promises on the wire", () => {
+describe("promisesIn", () => {
   const metadata = new Metadata();
   metadata.set("quorate-to", "2");
   const view = { term: 4, termAt: (index: number) => (index === 7 ? 3 : undefined) };
 
-  it("are votes, own votes, acknowledgements and the terms of responses, and no pre-votes", () => {
+  it("votes, own votes, acknowledgements and response terms require durability, but pre-votes do not", () => {
     const messages = [
       { case: "requestVote", value: { term: 4n, preVote: true } },
       { case: "requestVote", value: { term: 4n } },

@@ -36,7 +36,7 @@ export function promisesIn(
 
 /** One use of a watch id on a stream. */
 interface Use {
-  /** From now on, or with the initial state: the first replies tell where it starts. */
+  /** Whether the watch has no start revision, in which case its first responses determine the start. */
   readonly fromNow: boolean;
   /** Everything up to this revision was delivered, or not requested. */
   position: bigint;
@@ -86,9 +86,9 @@ export class WatchDeliveries {
         });
       }
     }
-    // A turn is about the whole queue, and is no progress notification. MUTEX checks it.
+    // A `turn` response describes a whole lock queue, and is not a progress notification. MUTEX checks it.
     if (reply.case === "turn") return;
-    // A watch created with a start in the past stands at that start, whatever the store's revision.
+    // A watch with a past start revision is positioned at that revision, regardless of the store's.
     if (reply.case === "created" && !use.fromNow) return;
     if (reply.value.revision > use.position) use.position = reply.value.revision;
   }

@@ -5,7 +5,7 @@ import { passResets } from "./reset-stretch.js";
 import type { RunParts } from "./run-parts.js";
 import { keepsLeases } from "./themes.js";
 
-/** Milliseconds for administrators to finish their tasks; otherwise the calm is not checked. */
+/** Milliseconds for administrators to finish their tasks; otherwise the fault-free period is not checked. */
 const ADMINISTRATORS_MAX_MS = 10_000;
 /**
  * Milliseconds until everything has settled: peers reconnect after a hung dial, a leader is elected despite

@@ -2,7 +2,7 @@ import type { Random } from "../world/random.js";
 
 /** A period without faults in the middle of a run. */
 export interface Calm {
-  /** Milliseconds with faults before it. */
+  /** Milliseconds of faults before the period starts. */
   readonly afterMs: number;
   /** Milliseconds, once everything has settled, for which service must be perfect. */
   readonly judgedMs: number;
@@ -10,12 +10,12 @@ export interface Calm {
 
 /** Salt for a fork of the options' random source; must be unique. */
 const CALMS_SALT = 5;
-/** Share of runs with a calm: it nearly doubles a run's length. */
+/** Share of runs with a fault-free period, which nearly doubles a run's length. */
 const CALMS_SHARE = 0.2;
 
 /**
- * Few runs have a calm; in a theme of its own, all do. Drawn from a separate source, so as not to shift other
- * draws.
+ * Draws the fault-free periods, which few runs have unless their theme requires one. Uses a separate random
+ * source, so that other draws are unaffected.
  */
 export function drawCalms(random: Random, safetyMs: number): readonly Calm[] {
   const own = random.fork(CALMS_SALT);

@@ -13,7 +13,7 @@ export interface DrawnClientBounds {
   readonly largeFleetSessions: number;
 }
 
-/** Small or as in production. */
+/** Draws each bound as either a small value or its production value. */
 export function drawClientBounds(random: Random): DrawnClientBounds {
   return {
     watchBufferEventsMax: random.pick([4, 30, productionBounds.watchBufferEventsMax]),

@@ -28,7 +28,7 @@ export interface ClientSurroundings {
 export class Clients {
   /** Ids for the clients' actions, unique in the run. */
   readonly ids: RunIds = { operation: 0, watch: 0, attempt: 0, value: 0 };
-  /** Whether they are to finish their current work and begin nothing new. */
+  /** Whether clients should finish their current work and start nothing new. */
   stopping = false;
   readonly #clients = new Map<Process, WorkloadClient>();
   readonly #startedWith = new WeakMap<Process, readonly string[]>();
@@ -46,7 +46,7 @@ export class Clients {
     return [...this.#clients.keys()];
   }
 
-  /** Starts the operator who changes users and their rights, if the run has one. */
+  /** Starts the operator that changes users and permissions, if the run has one. */
   startOperator(): void {
     const { world, options, random, endpoints, fail } = this.#surroundings;
     if (this.#credentials === undefined) return;
@@ -81,7 +81,7 @@ export class Clients {
           ids: this.ids,
           credentials: this.#credentials,
           tell: (event: ClientEvent) => {
-            // An event held back by a pause is late because of it.
+            // Record the resumption first, so that an event delayed by a pause does not count as late.
             const { client } = event;
             const trueMs = process.blockedUntilMs;
             if (event.kind === "leaseLost" && trueMs > 0) this.told({ kind: "resumed", client, trueMs });
@@ -118,9 +118,8 @@ export class Clients {
   }
 
   /**
-   * Clients whose initial nodes are all gone: they may have missed all news of the others. Under the `load`
-   * workload a client has one connection per node, and each knows only that node, so there a single missing
-   * node is enough.
+   * Clients whose initial nodes are all gone, and which may never have discovered the others. Under the
+   * `load` workload each connection knows only one node, so a single missing node is enough.
    */
   strandedFrom(members: readonly Pick<SimulatedNode, "name">[]): Process[] {
     const reachable = new Set(members.map(({ name }) => clientAddress(name)));
@@ -139,7 +138,7 @@ export class Clients {
     }
   }
 
-  /** Describes the clients that are still waiting for an answer. */
+  /** Describes the clients that are still waiting for a response. */
   get unfinished(): string[] {
     const waiting = [...this.#clients].flatMap(([process, client]) =>
       client.done ? [] : [`${process.host} waits for ${client.pending} operations`],

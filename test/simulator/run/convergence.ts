@@ -38,7 +38,7 @@ export class Convergence {
     this.#run = run;
   }
 
-  /** Heals everything: all nodes must agree, and everything pending must end. */
+  /** Heals all faults, and checks that all nodes converge and all pending operations complete. */
   run(): void {
     const { livenessMs } = this.#run.options;
     this.#run.nemesis.stop();
@@ -69,7 +69,8 @@ export class Convergence {
     this.#run.clients.stopping = true;
     this.#waitFor(() => this.#unsettled(), livenessMs);
     if (this.#run.failed) return;
-    // Nobody waits for watches, but by now each one must be served, and deliver what the closing calls write.
+    // Convergence does not wait for watches, but by now each must be served, and must deliver the writes of
+    // the closing calls.
     const foundMs = this.healedMs + DEAD_CONNECTIONS_FOUND_MS;
     this.settledMs = Math.max(this.#run.world.nowMs, foundMs - WATCHES_SETTLE_MS);
     this.#run.runUntil(this.settledMs + WATCHES_SETTLE_MS);
@@ -149,7 +150,7 @@ export class Convergence {
     }
   }
 
-  /** A client that was given a single member, and is then cut off from it. */
+  /** Checks failover for a client that is given a single member and is then cut off from it. */
   #plainClient(): void {
     const [given, ...others] = this.#run.cluster.liveMembers;
     if (this.#run.failed || given === undefined || others.length === 0) return;
@@ -196,8 +197,7 @@ export class Convergence {
     if (this.#run.administrator.busy)
       missing.push(`the administrator waits: ${this.#run.administrator.doing}`);
     for (const { name, process } of this.#run.cluster.live) {
-      // Even if it is not a member: clients waiting for its answers would not know that they should go
-      // elsewhere.
+      // This includes non-members: clients waiting for such a node's responses would not know to fail over.
       if ((process?.blockedUntilMs ?? 0) > this.#run.world.nowMs) missing.push(`${name} stands still`);
     }
     const { leader } = this.#run.cluster;

@@ -20,8 +20,8 @@ export function servesEtcd({ workloads }: Pick<SimulationOptions, "workloads">):
 }
 
 /**
- * Clients of etcd's API beside those of the SDK. There are no calms, since these clients abandon calls on
- * purpose and do not learn of new members.
+ * Runs etcd clients alongside SDK clients. There are no fault-free periods, since etcd clients abandon calls
+ * on purpose and do not discover new members.
  */
 export function etcdClients(random: Random): Partial<SimulationOptions> {
   const faults = {

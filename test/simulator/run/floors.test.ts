@@ -15,13 +15,13 @@ function summaryOf(paths: number, pathsUndecided: number): Summary {
 }
 
 describe("a run of many seeds", () => {
-  it("fails when linearizability was left undecided on too many paths, and says how many there were", () => {
+  it("fails, and reports the count, when linearizability is undecided for too many paths", () => {
     expect(tooLittle(summaryOf(1_000, 5))).toEqual([]);
     expect(tooLittle(summaryOf(1_000, 6))).toHaveLength(1);
     expect(summaryOf(1_000, 6).text()).toContain("undecided on 6 of 1,000 paths");
   });
 
-  it("fails when too little was done", () => {
+  it("fails when activity is below the coverage floors", () => {
     const summary = summaryOf(1_000, 0);
     summary.counts.set("elections", 99);
     expect(tooLittle(summary)).toHaveLength(1);

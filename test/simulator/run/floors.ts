@@ -21,7 +21,7 @@ const UNDECIDED_PART_MAX = 0.005;
 /** Minimum number of seeds for meaningful averages; with fewer, nothing is checked. */
 export const SEEDS_MIN = 50;
 
-/** Describes what the runs did too little of, or left undecided; empty when they did enough. */
+/** Lists the coverage floors that the runs missed, including too many undecided paths. */
 export function tooLittle(summary: Summary): string[] {
   if (summary.runs < SEEDS_MIN) return [];
   const done: Readonly<Record<string, number>> = {

@@ -6,7 +6,10 @@ import type { SeedResult } from "./result.js";
 import { Summary } from "./summary.js";
 import { ThemeFloors } from "./theme-floors.js";
 
-/** Bundles the simulation, with a known bug if one is named, and works with threads that run it. */
+/**
+ * Bundles the simulation, with the named mutation if any, and calls `work` with a pool of threads that run
+ * it.
+ */
 export function simulated<Result>(work: (pool: Pool) => Promise<Result>, mutation?: string): Promise<Result> {
   return withBundleFolder(async (folder) =>
     work(
@@ -15,15 +18,15 @@ export function simulated<Result>(work: (pool: Pool) => Promise<Result>, mutatio
   );
 }
 
-/** What became of many seeds. */
+/** The combined outcome of many seeds. */
 export interface Judgement {
-  /** What was violated, and how to run that seed again. After the first one, no more seeds are begun. */
+  /** Each violation, with the command that reproduces it. No new seeds start after the first. */
   readonly violations: readonly string[];
-  /** What happened too rarely for the runs to prove anything. */
+  /** The coverage floors that the runs missed. */
   readonly tooLittle: readonly string[];
   /** How many seeds were run. */
   readonly runs: number;
-  /** Hashes of what happened, by seed. */
+  /** Trace hashes, by seed. */
   readonly traces: ReadonlyMap<number, string>;
 }
 

@@ -28,11 +28,10 @@ export interface SimulationOptions {
   readonly latencyMs: number;
   readonly jitterMs: number;
   /**
-   * Milliseconds that the bytes of a large log entry take on a connection between servers, where all else
-   * waits; 0 if none is large.
+   * Milliseconds for which a large log entry occupies a connection between servers; 0 for no large entries.
    */
   readonly largeEntryMs: number;
-  /** The `--peer-frames` of the nodes, in turn. */
+  /** Values of `--peer-frames`, assigned to the nodes round-robin. */
   readonly peerFrames: readonly ("on" | "off")[];
   /** Whether connections for frames are refused, so that nodes fall back to gRPC. */
   readonly grpcOnlyProxy: boolean;
@@ -42,7 +41,7 @@ export interface SimulationOptions {
   readonly reorderingRate: number;
   /** Rate of messages that are delivered again, up to seconds later. */
   readonly replayRate: number;
-  /** Whether requests are encoded and decoded in transit, as answers always are. */
+  /** Whether requests are encoded and decoded in transit, as responses always are. */
   readonly encoding: boolean;
   /** Each node gets one of these: operators do not always configure nodes alike. */
   readonly logEntriesKept: readonly number[];
@@ -65,7 +64,7 @@ export interface SimulationOptions {
   readonly appendBytesMax: number;
   /** Bounds of the servers, small or as in production. */
   readonly bounds: DrawnBounds;
-  /** Bounds of the clients, likewise. */
+  /** Bounds of the clients, small or as in production. */
   readonly clientBounds: DrawnClientBounds;
   /** Maximum number of reads that may wait at a server. */
   readonly pendingReadsMax: number;
@@ -89,7 +88,7 @@ export interface SimulationOptions {
   readonly copyMs: number;
   /** Whether all nodes are restored at the end, or only a majority of the voters. */
   readonly healAll: boolean;
-  /** Whether all nodes lose power at the same time before that. */
+  /** Whether all nodes lose power simultaneously before the final healing. */
   readonly powerCycle: boolean;
   /** Milliseconds between changes of leader once everything is healed; 0 for none. */
   readonly leadershipMs: number;
@@ -99,9 +98,7 @@ export interface SimulationOptions {
   readonly losesDiskEarly: boolean;
   /** Mean milliseconds between two operations of a client. */
   readonly thinkMs: number;
-  /**
-   * Mean milliseconds between a client's acts of vandalism on the entries of locks and elections; 0 for none.
-   */
+  /** Mean milliseconds between a client's attempts to tamper with lock and election entries; 0 for none. */
   readonly vandalMs: number;
   /** Mean milliseconds between changes of users, roles and tokens; 0 turns authentication off. */
   readonly rightsMs: number;
@@ -119,9 +116,8 @@ export interface SimulationOptions {
 export type Overrides = Partial<SimulationOptions>;
 
 /**
- * Possible durations of a leadership when leaders rotate, in milliseconds: once a leader has led for two
- * seconds, it deducts at least half of its time in office from a lease's remaining time; and some are shorter
- * than the longest TTL.
+ * Possible intervals between leader rotations, in milliseconds. After two seconds, a leader deducts at least
+ * half of its tenure from a lease's remaining time. Some intervals are shorter than the longest TTL.
  */
 const leaderships = [0, 3_000, 5_000];
 
@@ -149,21 +145,21 @@ const NARROW_SALT = 22;
 const CONTAINERS_SALT = 30;
 const COPY_SALT = 13;
 
-/** Share of runs that concentrate on users and their rights, replacing the drawn theme. */
+/** Share of runs that focus on users and permissions, replacing the drawn theme. */
 const RIGHTS_SHARE = 0.05;
-/** The same for large values. */
+/** Share of runs that focus on large values. */
 const LARGE_SHARE = 0.03;
-/** The same for clients of etcd's API. */
+/** Share of runs that focus on etcd clients. */
 const ETCD_SHARE = 0.1;
-/** The same for links that lose large writes. */
+/** Share of runs with links that lose large writes. */
 const NARROW_THEME_SHARE = 0.03;
-/** The same for containers. */
+/** Share of runs that focus on containers. */
 const CONTAINERS_SHARE = 0.1;
 /** Share of runs, over all kinds of faults, in which disks are sometimes low on space. */
 const LOW_SPACE_SHARE = 0.3;
-/** The same for resets of connections between running servers. */
+/** Share of runs in which connections between running servers are reset. */
 const RESET_SHARE = 0.4;
-/** The same for links that lose large writes. */
+/** Share of runs with links that lose large writes. */
 const NARROW_SHARE = 0.25;
 /** Most clusters use frames, as in production; some nodes or clusters do not. */
 const framings = [["on"], ["on"], ["on"], ["on"], ["on", "on", "off"], ["off"]] as const;

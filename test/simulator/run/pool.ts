@@ -17,9 +17,9 @@ const RUNS_PER_WORKER = 500;
  */
 const resourceLimits = { maxYoungGenerationSizeMb: 64 };
 
-/** Who wants to know which code ran. */
+/** Options for collecting code coverage. */
 export interface Probe {
-  /** Whether each line is wanted, which makes threads slower, and not only each function. */
+  /** Whether to collect line coverage, which is slower than function coverage. */
   readonly detailed: boolean;
   /** Receives the code coverage of each thread. */
   readonly ran: (functions: RanFunctions) => void;

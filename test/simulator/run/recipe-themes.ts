@@ -25,8 +25,8 @@ export function contended(random: Random): Partial<SimulationOptions> {
 }
 
 /**
- * Locks and elections whose entries are deleted, rewritten and recreated; clients hear of it late or not at
- * all.
+ * Locks and elections whose entries are deleted, rewritten and recreated, while notifications are delayed or
+ * lost.
  */
 export function brokenQueues(random: Random): Partial<SimulationOptions> {
   return {

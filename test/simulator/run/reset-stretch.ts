@@ -4,10 +4,10 @@ import { violated } from "../invariants/violation.js";
 import type { Lane } from "../network/network.js";
 import type { RunParts } from "./run-parts.js";
 
-/** Number of resets after which the two nodes may reconnect at once, and milliseconds between them. */
+/** Number of resets that allow an immediate reconnect, and milliseconds between them. */
 const RESETS = 3;
 const RESET_INTERVAL_MS = 500;
-/** Milliseconds for which they cannot reconnect after the last one. */
+/** Milliseconds for which the two nodes cannot reconnect after the last reset. */
 const CUT_OFF_MS = 3_000;
 /** Maximum number of premature campaigns of a node per disconnection from its leader. */
 const EARLY_CAMPAIGNS = 2;
@@ -17,9 +17,9 @@ const RESET_STRETCH_SALT = 77;
 type LedNode = SimulatedNode & { readonly view: RaftView };
 
 /**
- * CALM, at the end of a calm: resets the connections between the leader and one follower while all nodes keep
- * running. The majority still hears the leader, so the term stays the same, no other node campaigns, and the
- * follower starts only a bounded number of pre-votes.
+ * CALM, at the end of a fault-free period: resets the connections between the leader and one follower while
+ * all nodes keep running. The majority is still in contact with the leader, so the term stays the same, no
+ * other node campaigns, and the follower starts only a bounded number of pre-votes.
  */
 export function passResets(parts: RunParts): void {
   const { cluster, network, options, random, pass } = parts;

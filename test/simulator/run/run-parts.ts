@@ -24,6 +24,6 @@ export interface RunParts {
   readonly fail: (error: unknown) => void;
   /** Runs until this moment, unless the run has failed. */
   readonly runUntil: (untilMs: number) => void;
-  /** Runs for a while, with periodic checks that everybody is served. */
+  /** Runs for `ms`, with periodic progress checks. */
   readonly pass: (ms: number) => void;
 }

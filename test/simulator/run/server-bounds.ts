@@ -75,7 +75,7 @@ export function drawBounds(random: Random): DrawnBounds {
     uncommittedBytesMax: random.pick([1_000, uncommittedBytesMax, uncommittedBytesMax]),
     snapshotCatchUpMs: random.pick([500, snapshotCatchUpMs]),
     snapshotVerifiedChangesMax: random.pick([1, snapshotVerifiedChangesMax]),
-    // Never as in production: each start of a node would fill that much memory.
+    // Never the production size, which every node start would have to allocate in memory.
     logSegmentBytes: random.fork(SEGMENT_SALT).pick([2_048, 8_192, 65_536]),
     ...(readers.chance(0.5) ? drawReaderBounds(readers) : {}),
   };

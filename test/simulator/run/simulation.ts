@@ -42,7 +42,7 @@ const TRACED_EVENTS = 4_000;
 const LEASE_LATE_MAX_MS = 30_000;
 /** Maximum number of candidates that the linearizability search examines for one path. */
 const LINEARIZABILITY_STEPS_MAX = 2_000_000;
-/** Milliseconds between two checks that everybody is served. */
+/** Milliseconds between two progress checks. */
 const LOOK_INTERVAL_MS = 250;
 
 /** One run: a cluster, its clients and its faults, all derived from one seed. */
@@ -192,7 +192,7 @@ export class Simulation {
     return this.#result(startedMs);
   }
 
-  /** The period with faults, interrupted by calms. */
+  /** Runs the fault phase, including its fault-free periods. */
   #disturb(): void {
     const { safetyMs, calms } = this.#options;
     let lastedMs = 0;
@@ -205,7 +205,7 @@ export class Simulation {
     this.#pass(safetyMs - lastedMs);
   }
 
-  /** Runs for a while, with periodic checks that everybody is served. */
+  /** Runs for `ms`, with periodic progress checks. */
   #pass(ms: number): void {
     const untilMs = this.#world.nowMs + ms;
     while (this.#world.nowMs < untilMs && !this.#failed) {

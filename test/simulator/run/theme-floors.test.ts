@@ -42,7 +42,7 @@ const enough = {
 const elections = drawOptions(1, { theme: "elections" });
 const watchers = drawOptions(2, { theme: "watchers" });
 
-it("names the theme in which too little happens", () => {
+it("reports a theme whose activity is below its floor", () => {
   const floors = new ThemeFloors();
   for (let seed = 0; seed < 20; seed++) {
     floors.add({ options: elections, counts: enough, faults: {} });
@@ -53,7 +53,7 @@ it("names the theme in which too little happens", () => {
   ]);
 });
 
-it("names the kinds of faults, and what else is rare, that never happened in many seeds", () => {
+it("reports fault kinds and rare events that never occurred in many seeds", () => {
   const floors = new ThemeFloors();
   const { diskStall: _, ...others } = everyFault;
   for (let seed = 0; seed < 299; seed++) floors.add({ options: elections, counts: enough, faults: others });
@@ -68,7 +68,7 @@ it("names the kinds of faults, and what else is rare, that never happened in man
   expect(floors.tooLittle()).toEqual([]);
 });
 
-it("demands what hardly ever happens of a thousand seeds alone", () => {
+it("requires the rarest events only after a thousand seeds", () => {
   const floors = new ThemeFloors();
   const { leasesRenewedOverdue: _, ...counts } = enough;
   for (let seed = 0; seed < 999; seed++) floors.add({ options: elections, counts, faults: everyFault });

@@ -8,8 +8,7 @@ import type { Theme } from "./themes.js";
  */
 const floorsPerSeed: Readonly<Record<"operationsOk" | "elections", number>> = {
   operationsOk: 20,
-  // In addition to the first election of every cluster. With some twenty seeds, the average is sometimes off
-  // by half.
+  // Excludes each cluster's first election. With about twenty seeds, the average is sometimes off by half.
   elections: 1.5,
 };
 
@@ -20,7 +19,7 @@ const THEME_SEEDS_MIN = 20;
  * the runs, upgrades in a twelfth.
  */
 const FAULT_SEEDS_MIN = 300;
-/** The same for the rarest counts. */
+/** Number of seeds after which even the rarest events must have occurred. */
 const RAREST_SEEDS_MIN = 1_000;
 
 /** Faults of messages, which are not among the injected kinds. */

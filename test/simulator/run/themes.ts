@@ -46,14 +46,14 @@ export function concentrate(theme: Theme, random: Random): Partial<SimulationOpt
 
 const settings: Readonly<Record<Theme, (random: Random) => Partial<SimulationOptions>>> = {
   everything: () => ({}),
-  /** Continual candidates, whose requests and answers arrive late, twice and in any order; diverging logs. */
+  /** Constant campaigns with delayed, duplicated and reordered messages, and diverging logs. */
   elections: (random) => ({
     electionTimeoutMs: 500,
     ...stormOfElections(random),
     ...(random.chance(0.25) ? lostElections : {}),
     workloads: ["registers"],
   }),
-  /** Deposed leaders that do not know it yet, with clients that keep asking them. */
+  /** Deposed leaders that have not noticed yet, and still receive client requests. */
   staleLeaders: (random) => ({
     clients: 4,
     electionTimeoutMs: 500,
@@ -238,7 +238,9 @@ const settings: Readonly<Record<Theme, (random: Random) => Partial<SimulationOpt
   leases: lateRenewals,
   queues: brokenQueues,
   coordination: contended,
-  /** Continuous puts, through faults and a calm: anything that waits for a pause would wait for ever. */
+  /**
+   * Continuous puts, during faults and a fault-free period, to starve any code that waits for an idle moment.
+   */
   load: (random) => ({
     clients: 1,
     electionTimeoutMs: 500,
@@ -253,12 +255,12 @@ const settings: Readonly<Record<Theme, (random: Random) => Partial<SimulationOpt
     faults: random.chance(0.5) ? { kill: 1_000 } : { pause: 1_000, slowLink: 1_500 },
     workloads: ["load"],
     calms: [{ afterMs: random.pick([2_000, 5_000]), judgedMs: 5_000 }],
-    // Clients refused because of this bound retry as often as necessary, so no time limit would fit.
+    // Clients rejected by this bound retry indefinitely, so no latency limit would hold.
     bounds: { ...drawBounds(random), uncommittedBytesMax: productionBounds.uncommittedBytesMax },
   }),
   /**
-   * A minority that is cut off for a long time, and no other faults: clients of the majority are served, and
-   * the others are told.
+   * A minority is cut off for a long time, with no other faults. Clients of the majority are served, and the
+   * others get errors.
    */
   minorities: (random) => ({
     nodes: random.chance(0.6) ? 3 : 5,
@@ -272,10 +274,7 @@ const settings: Readonly<Record<Theme, (random: Random) => Partial<SimulationOpt
     workloads: ["registers", "sentinels"],
     calms: [],
   }),
-  /**
-   * Entries so large that their bytes keep a connection busy for longer than an election timeout, and little
-   * else that is wrong.
-   */
+  /** Entries that occupy a connection for longer than an election timeout, with few other faults. */
   largeValues: (random) => ({
     clients: 2,
     electionTimeoutMs: 500,
@@ -404,7 +403,7 @@ const identities = (random: Random): Partial<SimulationOptions> => ({
   workloads: ["registers"],
 });
 
-/** All kinds of changes amid many faults. */
+/** All kinds of membership changes, combined with many faults. */
 function swarmOfChanges(random: Random): Pick<SimulationOptions, "nodes" | "faults"> {
   return {
     nodes: random.pick([3, 4, 5]),

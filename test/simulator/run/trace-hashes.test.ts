@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
 import { TraceHashes } from "./trace-hashes.js";
 
-it("hashes of traces are listed by seed, whatever order the runs ended in, and the first of a seed is kept", () => {
+it("trace hashes are listed in seed order, keeping the first hash of a repeated seed", () => {
   const hashes = new TraceHashes();
   expect(hashes.add({ seed: 10, traceHash: "aa" })).toBeUndefined();
   expect(hashes.add({ seed: 9, traceHash: "bb" })).toBeUndefined();

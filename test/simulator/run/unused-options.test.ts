@@ -2,7 +2,7 @@ import { expect, it } from "vitest";
 import { drawOptions } from "./options.js";
 import { UnusedOptions } from "./unused-options.js";
 
-it("names the options that never varied, and the kinds that never occurred", () => {
+it("reports options that never varied, and kinds that never occurred", () => {
   const unused = new UnusedOptions();
   const run = drawOptions(1, {
     theme: "elections",
@@ -23,7 +23,7 @@ it("names the options that never varied, and the kinds that never occurred", () 
   expect(rest).toEqual([]);
 });
 
-it("says nothing of a swarm in which everything occurs", () => {
+it("reports no unused options when the runs cover all of them", () => {
   const unused = new UnusedOptions();
   for (let seed = 1; seed <= 2_000; seed += 1) unused.add(drawOptions(seed));
   expect(unused.text()).toEqual([]);

@@ -7,7 +7,7 @@ import { allWorkloads } from "./workload-kinds.js";
 const constant: ReadonlySet<string> = new Set(["heartbeatMs", "livenessMs"]);
 
 /**
- * Which options the runs of a swarm had: one that never varied, or a kind that never occurred, tests nothing.
+ * Tracks the options used across runs, to report those that never varied and the kinds that never occurred.
  */
 export class UnusedOptions {
   readonly #values = new Map<string, Set<string>>();

@@ -48,7 +48,7 @@ export function mixed(
   // time again.
   const { move: _, ...others } = faults;
   return {
-    // Nodes do not ask for a vote either before all of them understand that.
+    // Automatic promotion also requires all nodes to be upgraded.
     promotion: "manual",
     faults: { ...(stayMixed ? others : faults), upgrade: upgradeMs },
     ...(stayMixed ? { leadershipMs: 0 } : {}),

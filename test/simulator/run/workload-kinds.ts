@@ -24,9 +24,9 @@ const themedWorkloads = [
 ] as const;
 
 /**
- * Bursts and load only occur in runs that concentrate on them: continuous puts by several clients are too
- * much for the slowest disks and processes of other runs, and would break the bounds of a calm. The same goes
- * for services: when the store is full, none can register.
+ * Bursts and load occur only in their own themes: continuous puts by several clients would overwhelm the
+ * slowest disks and processes of other runs, and exceed the fault-free latency bounds. Services are
+ * restricted too, because they cannot register when the store is full.
  */
 export type WorkloadKind =
   | (typeof workloadKinds)[number]

@@ -5,7 +5,7 @@ import { currentProcess } from "../world/world.js";
 /** A task for an administrator's program, which does one at a time. */
 export type Task =
   | { readonly kind: "transfer"; readonly to: string | undefined }
-  /** Adds a member, starts its node, and gives it a vote, or waits until the leader does. */
+  /** Adds a member, starts its node, and promotes it or waits for automatic promotion. */
   | {
       readonly kind: "add";
       readonly name: string;
@@ -28,7 +28,7 @@ export type Task =
 const PAUSE_MS = 300;
 const CALL_TIMEOUT_MS = 3_000;
 
-/** @throws MembershipRefused while the member has no vote. */
+/** @throws MembershipRefused while the member is not a voter. */
 async function seeVote(quorate: Quorate, name: string): Promise<void> {
   const member = (await quorate.members()).find((each) => each.name === name);
   if (member?.learner !== false) throw new MembershipRefused(`${name} has no vote yet`);
@@ -101,8 +101,7 @@ export class AdministrationProgram {
           try {
             await quorate.removeMember(task.name);
           } catch (error) {
-            // An earlier attempt may have succeeded without our learning of it; the leader's answer shows
-            // that.
+            // An earlier attempt may have succeeded with its response lost; the leader's error reveals that.
             if (!(error instanceof MembershipRefused) || !error.message.includes("there is no member"))
               throw error;
           }

@@ -1,11 +1,11 @@
 import type { ClientContext } from "./client.js";
 
-/** Reads and puts in one burst: more than the small bounds of a server allow to wait. */
+/** Reads and puts in one burst: enough to exceed a server's reduced queue limits. */
 const BURST_OPERATIONS = 12;
 
 /**
- * Bursts of operations, which may be refused or late, and are then retried: what matters is that the session
- * survives.
+ * Sends bursts of operations, which may be rejected or delayed and then retried. The session must survive
+ * them.
  */
 export async function runBursts(context: ClientContext): Promise<void> {
   const { quorate, recorder, random, thinkMs, stopping, sleep } = context;

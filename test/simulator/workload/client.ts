@@ -92,9 +92,9 @@ export interface ClientOptions {
   readonly workloads: readonly WorkloadKind[];
   readonly sessionTtlMs: number;
   readonly thinkMs: number;
-  /** Mean milliseconds between two acts of vandalism on queues; 0 for none. */
+  /** Mean milliseconds between attempts to tamper with lock queues; 0 for none. */
   readonly vandalMs: number;
-  /** Tokens of users, with authentication: the client is one of them in each session. */
+  /** User tokens, if authentication is on. Each session logs in as one of the users. */
   readonly credentials: Credentials | undefined;
   readonly ids: RunIds;
   readonly tell: (event: ClientEvent) => void;
@@ -113,7 +113,7 @@ export class WorkloadClient {
   readonly #recorders = new Set<Recorder>();
   done = false;
   sessions = 0;
-  /** Its names in the history, one per session. */
+  /** The client's names in the history, one per session. */
   readonly names: string[] = [];
 
   get pending(): number {
@@ -163,7 +163,7 @@ export class WorkloadClient {
     this.done = true;
   }
 
-  /** Runs a lasting workload until the process ends, on sessions of its own. */
+  /** Runs a workload that manages its own sessions until the process ends. */
   #serve(kind: LastingKind, options: ClientOptions): Promise<void> {
     const { name, ids, tell, endpoints, sessionTtlMs, stopping } = options;
     const recorder = new Recorder(`${name}.${kind}`, ids, tell);
@@ -184,8 +184,7 @@ export class WorkloadClient {
         sessionTtlMs: options.sessionTtlMs,
         requestTimeoutMs: 4_000,
         connectTimeoutMs: 4_000,
-        // Everything it creates depends on this one session; workloads that continue on the next are the
-        // lasting ones.
+        // These workloads depend on a single session. Those in `lasting` continue across sessions.
         reopenSession: false,
         onStateChange: (state) => {
           if (states.session === 0) early.push(state);
@@ -211,14 +210,14 @@ const runners = new WeakMap<object, OperationRunner>();
 let observing = false;
 
 /**
- * Runs the operations of the client's session, for those that the SDK starts by itself; undefined before the
+ * The runner for operations that the SDK starts internally on the client's session; undefined before the
  * first session.
  */
 export function sessionRunner(): OperationRunner | undefined {
   return runners.get(currentProcess());
 }
 
-/** The SDK sends keepalives by itself, so their answers are observed by wrapping its code. */
+/** The SDK sends keepalives internally, so their responses are observed by wrapping its code. */
 function observeKeepalives(): void {
   if (observing) return;
   observing = true;

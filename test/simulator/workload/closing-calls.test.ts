@@ -4,7 +4,7 @@ import type { ClientEvent } from "../observation.js";
 import { setCurrentWorld, World } from "../world/world.js";
 import { ClosingCalls, type ClosingClient } from "./closing-calls.js";
 
-describe("the closing calls at a member", () => {
+describe("the final liveness calls to a member", () => {
   beforeEach(() => setCurrentWorld(new World()));
   afterEach(() => setCurrentWorld(undefined));
 
@@ -34,7 +34,7 @@ describe("the closing calls at a member", () => {
     return calls.missing;
   }
 
-  it("lack nothing when all of them are answered", async () => {
+  it("reports nothing missing when every final liveness call succeeds", async () => {
     expect(await missing({})).toEqual([]);
   });
 
@@ -43,15 +43,15 @@ describe("the closing calls at a member", () => {
     ["put /r/a", { put: () => Promise.reject(new Unavailable("down")) }],
     ["get", { get: () => Promise.reject(new Unavailable("down")) }],
     ["lease", { lease: () => Promise.reject(new Unavailable("down")) }],
-  ] as const)("lack the one that fails: %s", async (step, client) => {
+  ] as const)("reports the final liveness call that fails: %s", async (step, client) => {
     expect(await missing(client)).toEqual([`n1 does not serve a fresh client: ${step} UNAVAILABLE`]);
   });
 
-  it("lack nothing when the space is used up, and a write is told so", async () => {
+  it("accepts an out-of-space error when the store has a size limit", async () => {
     expect(await missing({ put: () => Promise.reject(new SpaceExceeded("full")) })).toEqual([]);
   });
 
-  it("lack the write that is told so when nothing bounds the space", async () => {
+  it("reports an out-of-space error when the store has no size limit", async () => {
     const client = { put: () => Promise.reject(new SpaceExceeded("full")) };
     expect(await missing(client, false)).toEqual([
       "n1 does not serve a fresh client: put /r/a SPACE_EXCEEDED",

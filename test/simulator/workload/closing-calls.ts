@@ -26,7 +26,7 @@ type ClosingLease = Pick<Awaited<ReturnType<Quorate["lease"]>>, "id" | "ttlMs" |
  * since they have timeouts.
  */
 export class ClosingCalls {
-  // By member: the current step of its client, with the last refusal.
+  // The current step and last error of each member's client.
   readonly #waiting = new Map<string, string>();
   readonly #ids: RunIds;
   readonly #tell: (event: ClientEvent) => void;
@@ -41,7 +41,7 @@ export class ClosingCalls {
     this.#connect = connectTo;
   }
 
-  /** Describes the calls that were not answered yet, or were refused. */
+  /** Describes the calls that are still pending or were rejected. */
   get missing(): string[] {
     return [...this.#waiting].map(([member, step]) => `${member} does not serve a fresh client: ${step}`);
   }
@@ -108,7 +108,7 @@ export class ClosingCalls {
 const SESSION_TTL_MS = 10_000;
 const LEASE_TTL_MS = 5_000;
 
-/** A new client that stays with its member. */
+/** Creates a client that connects only to this endpoint. */
 function connectOnly(endpoint: string): Promise<ClosingClient> {
   return connect([endpoint], {
     // The default depends on how the simulator was started.

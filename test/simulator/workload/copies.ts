@@ -10,7 +10,10 @@ type Schema = Parameters<Quorate["config"]>[1][string];
 
 /** Mean milliseconds between reading a configuration and publishing another in its place. */
 const THOUGHT_MS = 100;
-/** Chance that the owner of a cache waits for everything that it knows of, and for how many milliseconds. */
+/**
+ * Chance that a client waits for its cache to reach the newest revision it has seen, and the timeout in
+ * milliseconds.
+ */
 const REACHES_CHANCE = 0.3;
 const REACH_MS = 8_000;
 
@@ -24,7 +27,7 @@ const number: Schema = {
 };
 const schemas = { left: number, right: number };
 
-/** Chance of a document being written by hand in a form that no reader accepts. */
+/** Chance of writing an invalid document directly, bypassing validation. */
 const INVALID_CHANCE = 0.1;
 /** Chance of publishing an earlier state again. */
 const ROLLBACK_CHANCE = 0.15;
@@ -58,7 +61,7 @@ async function keepCache(context: ClientContext, untilMs: number): Promise<void>
     recorder.tell({ ...seen, revision: cache.revision, entries: cache.entries(), reached });
   };
   tell(0);
-  // What listeners are told must lead from one state to the next.
+  // Applying the listener's events to the previous state must produce the next state.
   const told = new Map(cache.entries().map((entry) => [entry.path, entry]));
   cache.onChange(({ changes, revision }) => {
     for (const { path, entry } of changes) {
@@ -72,11 +75,11 @@ async function keepCache(context: ClientContext, untilMs: number): Promise<void>
     const revision = random.chance(REACHES_CHANCE) ? recorder.revisionSeen : 0;
     await cache.reach(revision, { timeoutMs: REACH_MS }).then(
       () => tell(revision),
-      // It is behind, and goes on: it must be closed like any other.
+      // A lagging cache keeps running, so it must still be closed.
       (error: unknown) => recorder.failed("reach", error),
     );
   }
-  // At the end of a run it stays open, and must have received everything.
+  // At the end of a run the cache stays open, and must have received every change.
   if (ending()) return;
   await cache.close();
   recorder.tell({ kind: "copyEnded", copy });
@@ -121,7 +124,7 @@ async function publish(
     const { revision } = await config.rollback(earlier);
     published(documents, revision);
   } else {
-    // Without the option, it replaces only what the configuration shows.
+    // Without the option, a publish replaces only the state that this client currently sees.
     const options = problem === undefined && random.chance(0.5) ? {} : { ifRevision };
     const documents = { left: next, right: next };
     if ("ifRevision" in options) await sleep(random.exponential(THOUGHT_MS));

@@ -5,7 +5,7 @@ import { onAbort } from "./abort-signal.js";
 import type { ClientContext } from "./client.js";
 import { fencedPut } from "./locks.js";
 
-/** Where candidates campaign. */
+/** The key of the election. */
 export const electionPath = "/e/a";
 
 /** Chance that a leader announces a new value. */
@@ -39,7 +39,7 @@ export async function runElections(context: ClientContext): Promise<void> {
   }
 }
 
-/** A failure does not affect the leadership. */
+/** Proclaims a new value. A failure does not end the leadership. */
 async function proclaim({ recorder }: ClientContext, leadership: Leadership, attempt: number): Promise<void> {
   const { token } = leadership;
   const sentMs = currentWorld().nowMs;

@@ -7,23 +7,23 @@ import type { Recorder } from "./recorder.js";
 export const jobPath = "/j/report";
 
 /**
- * Maximum milliseconds between two steps of a run, and the most steps: some runs take longer than the time to
- * the next.
+ * Maximum milliseconds between a job's steps, and maximum number of steps. Some runs overlap the next
+ * scheduled time.
  */
 const STEP_MAX_MS = 200;
 const STEPS_MAX = 8;
-/** Milliseconds between two looks whether the run is ending, and chance that the lock is broken then. */
+/** Milliseconds between checks for the end of the run, and the chance of breaking the lock at each check. */
 const LOOK_INTERVAL_MS = 250;
 const BREAKS_CHANCE = 0.1;
 
-/** A program that runs a job whenever it is due, unless another one does, until its process ends. */
+/** Schedules the shared job until the process ends. Only one client runs each occurrence. */
 export async function runJobs(surroundings: LastingSurroundings): Promise<void> {
   const { recorder, ending } = surroundings;
   const { random } = currentProcess();
   const quorate = await untilOpen(surroundings);
   if (quorate === undefined) return;
   const sleep = (ms: number): Promise<void> => new Promise((resolve) => setTimeout(resolve, ms));
-  // At the end of the run it continues, for the last checks.
+  // The job stays scheduled at the end of the run, for the final checks.
   quorate
     .everyCron(jobPath, "* * * * * *", async (signal, { key: path, token, at }) => {
       recorder.tell({ kind: "jobBegun", atMs: at.getTime() });

@@ -43,7 +43,7 @@ export async function openLasting({
   }
 }
 
-/** The same, with as many attempts as necessary; undefined when the run ends first. */
+/** Retries `openLasting` until it succeeds; undefined if the run ends first. */
 export async function untilOpen(surroundings: LastingSurroundings): Promise<Quorate | undefined> {
   while (!surroundings.ending()) {
     const quorate = await openLasting(surroundings);

@@ -6,7 +6,9 @@ import { SharedKeepalives } from "./shared-keepalives.js";
 
 /** Chance that several leases are renewed together, instead of one by the SDK. */
 const SHARED_CHANCE = 0.3;
-/** Chance that a key is detached from its lease and attached again, which makes it the last one. */
+/**
+ * Chance that a key is detached from its lease and reattached, which moves it to the end of the lease's keys.
+ */
 const LEAVES_CHANCE = 0.3;
 
 /** Leases with keys attached: kept alive for a while, then revoked or left to expire. */

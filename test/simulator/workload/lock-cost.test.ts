@@ -9,7 +9,7 @@ import { OrderedCursor } from "../../../server/src/state-machine/keys/ordered-ke
 let machine: StateMachine;
 let steps: MockInstance;
 
-/** The key of a lock, with 2,000 others below it that are no part of its queue. */
+/** Creates a lock key with 2,000 descendants that are not queue entries. */
 beforeEach(() => {
   machine = new StateMachine({ change: () => undefined });
   const flags = { sequential: false, returnPrevious: false, ignoreValue: false, ignoreLease: false };
@@ -28,13 +28,13 @@ function apply(body: CommandBody): Result | undefined {
   return machine.apply(machine.appliedIndex + 1, 1, [command]).results[0];
 }
 
-it("what every node does for a lock does not grow with what lies below its key", () => {
+it("the cost of applying a lock operation does not grow with the number of keys below the lock", () => {
   const entered = { then: [op.put("/app", "", { sequential: true }), frontOfQueue("/app", false)] };
   expect(apply(toTxn(txnRequest(entered, undefined, 0)))).toMatchObject({ kind: "txn", succeeded: true });
   expect(steps.mock.calls.length).toBeLessThan(100);
 });
 
-it("nor does what a node does for who waits, and looks whether it is its turn", async () => {
+it("the cost of a waiter's queue check does not grow with the number of keys below the lock", async () => {
   const list = vi.fn(async (path: string, options = {}) => {
     expect(machine.read(toList(listRequest(path, options)))).toMatchObject({ kind: "range" });
     return { revision: machine.revision, nodes: [], more: false };

@@ -22,7 +22,7 @@ export async function runMessages(surroundings: LastingSurroundings): Promise<vo
   const quorate = await untilOpen(surroundings);
   if (quorate === undefined) return;
   const queue = quorate.queue(queuePath, { attemptsMax: 1_000 });
-  // At the end of the run it continues, for the last checks.
+  // The consumer keeps running at the end of the run, for the final checks.
   queue
     .consume((_signal, message) => work(message, recorder), { concurrency: 2, retryDelayMs: 200 })
     .catch((error: unknown) => recorder.failed("consume", error));
@@ -39,7 +39,7 @@ export async function runMessages(surroundings: LastingSurroundings): Promise<vo
   }
 }
 
-/** Reports the outcome of each message by itself, and so learns of the answer. */
+/** Acknowledges or rejects each message explicitly, so that the response can be observed. */
 async function receiveOneByOne(queue: MessageQueue, recorder: Recorder): Promise<void> {
   for (;;) {
     try {
@@ -59,7 +59,7 @@ async function receiveOneByOne(queue: MessageQueue, recorder: Recorder): Promise
   }
 }
 
-/** The work on a message failed, as some does. */
+/** An intentional failure to process a message. */
 class WorkFailed extends Error {}
 
 async function work(message: Message, recorder: Recorder): Promise<void> {

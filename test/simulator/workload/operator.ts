@@ -37,8 +37,8 @@ export class Credentials {
 }
 
 /**
- * Turns authentication on, and keeps changing users and their rights until the run ends. Then it turns
- * authentication off for the last checks.
+ * Enables authentication, and keeps changing users and permissions until the run ends. Then disables
+ * authentication for the final checks.
  */
 export class Operator {
   readonly #credentials: Credentials;
@@ -71,7 +71,7 @@ export class Operator {
     this.done = true;
   }
 
-  /** An earlier attempt may have succeeded without an answer. */
+  /** Enables authentication. An earlier attempt may have succeeded with its response lost. */
   async #turnOn(quorate: Quorate): Promise<void> {
     await this.#until(async () => {
       if (!(await quorate.auth.whoAmI()).enabled) await quorate.auth.enable();
@@ -102,7 +102,7 @@ export class Operator {
     const { random } = currentProcess();
     const rules = Array.from({ length: random.integer(1, 3) }, (_, at): RoleRule => {
       const path = random.pick(places);
-      // Most roles get most rights, or little would happen.
+      // Most roles get most permissions; otherwise few operations would succeed.
       const deny = at > 0 && random.chance(0.4);
       const some = random.chance(deny ? 0.2 : 0.7) ? rights : rights.filter(() => random.chance(0.5));
       return {

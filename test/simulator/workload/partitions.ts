@@ -26,7 +26,7 @@ export async function runPartitions(surroundings: LastingSurroundings): Promise<
         recorder.tell({ kind: "partitionHeld", path, token });
         await sleep(random.between(0, 2 * WORK_INTERVAL_MS));
       }
-      // Finishes its current work first.
+      // Simulates finishing the current work before releasing the partition.
       await sleep(random.between(0, 2 * WORK_INTERVAL_MS));
       recorder.tell({ kind: "partitionLeft", path, token, code: lossOf(partition) });
     };
@@ -37,7 +37,7 @@ export async function runPartitions(surroundings: LastingSurroundings): Promise<
       if (worker === undefined) return;
       recorder.tell({ kind: "workerJoined" });
       await stay(worker, performance.now() + random.exponential(STAY_MS), ending);
-      // At the end of the run it stays in the group, for the last checks.
+      // The worker stays in the group at the end of the run, for the final checks.
       if (ending()) return;
       recorder.tell({ kind: "workerLeaves" });
       await worker.leave();
@@ -51,7 +51,7 @@ export async function runPartitions(surroundings: LastingSurroundings): Promise<
 
 /** Whether the work was told to stop. */
 function wasTold(signal: AbortSignal, partition: Partition): boolean {
-  // Looks at the clock, so that a process that was paused knows of a loss even before its timers run.
+  // Reading `signal` checks the clock, so a process that was paused detects a loss before its timers run.
   partition.signal;
   return signal.aborted;
 }

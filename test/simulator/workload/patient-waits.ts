@@ -8,8 +8,8 @@ import { lockPaths } from "./locks.js";
 const LOOK_MS = 200;
 
 /**
- * Waits for one lock at a time, without a timeout. At the end of a run nobody waits for these: a client still
- * in a queue must have its entry in the log.
+ * Waits for one lock at a time, without a timeout. These waits may still be pending at the end of a run, when
+ * each must still have its queue entry.
  */
 export async function runPatientWaits(context: ClientContext): Promise<void> {
   const { random, thinkMs, stopping, sleep } = context;

@@ -1,19 +1,16 @@
 import { connect, QuorateError } from "@quorate/sdk";
 
-/**
- * Milliseconds within which it has learned who the members are: it asks for them along with the first answer.
- */
+/** Milliseconds within which the client discovers the members, which it requests with its first call. */
 const LEARNED_MS = 2_000;
 /**
- * Milliseconds within which another member serves it: half of that is spent waiting for the one that is cut
- * off.
+ * Milliseconds within which another member serves the client. Half is spent waiting for the unreachable one.
  */
 export const PLAIN_CALL_MAX_MS = 10_000;
 
 /**
- * LIVE, for clients without a session: a client that was given a single member of a healed cluster, and was
- * served by it, is served by the others after it is cut off from that one. It can learn of them only through
- * the answers to its own calls.
+ * LIVE, for clients without a session: a client that is given a single member of a healed cluster, and is
+ * served by it, fails over to the others when that member becomes unreachable. It can discover them only from
+ * the responses to its own calls.
  */
 export class PlainClient {
   /** Describes what is still missing; undefined when nothing is. */

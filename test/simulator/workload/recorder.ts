@@ -23,7 +23,7 @@ export class Recorder {
   readonly #tell: (event: ClientEvent) => void;
   /** The highest revision that the client has seen. */
   revisionSeen = 0;
-  /** Number of operations waiting for an answer. */
+  /** Number of operations waiting for a response. */
   pending = 0;
   /** Asks for the outcome of a mutation; undefined before there is a session. */
   outcome: ((mutation: MutationId) => Promise<MutationOutcome>) | undefined;
@@ -85,8 +85,8 @@ export class Recorder {
   }
 
   /**
-   * Makes a call and records its outcome. Resolves with the answer, or undefined when it failed or is
-   * unknown.
+   * Makes a call and records its outcome. Resolves with the response, or undefined if it failed or its
+   * outcome is unknown.
    */
   async call(call: Call, make: () => Promise<Answer>): Promise<Answer | undefined> {
     const operation = ++this.#ids.operation;
@@ -120,7 +120,7 @@ function revisionIn(answer: Answer): number {
   return answer.revision;
 }
 
-/** The answer that a call would have returned; undefined where the result does not contain all of it. */
+/** The response that a call would have returned; undefined if the result is not enough to reconstruct it. */
 function returned({ f }: Call, result: MutationResult): Settled | undefined {
   const { kind } = result;
   if (kind === "put" && f === "put") {

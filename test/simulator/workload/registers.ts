@@ -7,8 +7,8 @@ export const registerPaths = ["/r/a", "/r/b", "/r/c"] as const;
 /** Chance that a list is read page by page. */
 const PAGES_CHANCE = 0.5;
 /**
- * Chance that a value fills several sectors of a disk, and what it is filled with: the write of its entry may
- * be torn.
+ * Chance that a value is padded to span several disk sectors, so that its log write may be torn; and the
+ * padding.
  */
 const LONG_CHANCE = 0.05;
 const filling = ".".repeat(1_500);

@@ -1,9 +1,9 @@
 import type { ClientContext } from "./client.js";
 
-/** The barrier, and how many clients proceed together: fewer than there are. */
+/** The barrier's key, and its number of parties, which is less than the number of clients. */
 export const barrierPath = "/p/a";
 export const PARTIES = 2;
-/** Where they get unique numbers. */
+/** The key of the ID allocator. */
 export const idsPath = "/i/a";
 
 /** Chance that a client waits until the others have left the round. */

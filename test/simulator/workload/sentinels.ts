@@ -3,7 +3,7 @@ import type { ClientContext } from "./client.js";
 
 /** Possible times, in milliseconds, after which a sentinel ends if no node serves it. */
 const UNSERVED_MS = [1_000, 3_000, 6_000] as const;
-/** Milliseconds between two checks whether the client goes on. */
+/** Milliseconds between checks whether the client is stopping. */
 const LOOK_INTERVAL_MS = 250;
 
 /**

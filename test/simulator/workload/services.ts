@@ -8,7 +8,7 @@ export const servicePath = "/d/orders";
 
 /** Mean milliseconds for which an instance stays registered. */
 const REGISTERED_MS = 10_000;
-/** Chance that its health check fails. */
+/** Chance that an instance's health check fails. */
 const UNHEALTHY_CHANCE = 0.1;
 /** Milliseconds between two checks whether the run is ending. */
 const LOOK_INTERVAL_MS = 250;

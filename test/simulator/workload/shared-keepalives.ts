@@ -49,7 +49,9 @@ export class SharedKeepalives {
     this.#clocks.set(id, new LeaseClock(sentAtMs, ttlMs, () => this.#lost(id)));
   }
 
-  /** After a failed keepalive the next one follows, unless the clock says that it is too late. */
+  /**
+   * Sends one keepalive. After a failure, renewals continue unless the lease has expired by the local clock.
+   */
   async #renew(timeoutMs: number): Promise<void> {
     const { recorder } = this.#context;
     const sentMs = currentWorld().nowMs;
@@ -71,7 +73,7 @@ export class SharedKeepalives {
       }
     } catch (error) {
       recorder.failed("shared keepalives", error);
-      // Their session has ended, and is not replaced here.
+      // The session has ended, and this workload does not reopen it.
       if (error instanceof Closed) for (const id of ids) this.#letGo(id);
     }
   }

@@ -10,10 +10,13 @@ export const PERMITS = 2;
 /** Chance that a client wants to write, and chance that it wants a permit instead of the lock. */
 const WRITES_CHANCE = 0.3;
 const PERMIT_CHANCE = 0.4;
-/** Chance that a client deletes somebody's turn to take a permit, as an operator does when one hangs. */
+/**
+ * Chance that a client deletes another's entry in the semaphore's queue, as an operator does when a client
+ * hangs.
+ */
 const BREAKS_CHANCE = 0.2;
 
-/** Ownerships that several clients may have at the same time, held for a while. */
+/** Acquires read-write locks and semaphore permits, and holds each for a while. */
 export async function runSharedLocks(context: ClientContext): Promise<void> {
   const { quorate, recorder, random, thinkMs, stopping, sleep } = context;
   const options = { timeoutMs: 3_000 };

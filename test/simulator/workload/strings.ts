@@ -2,7 +2,7 @@ import type { ClientContext } from "./client.js";
 
 export const stringPaths = ["/s/a", "/s/b"] as const;
 
-/** Strings that only grow: anything applied twice, or lost, shows at the end. */
+/** Appends to strings, so that a duplicated or lost write is visible in the final value. */
 export async function runStrings(context: ClientContext): Promise<void> {
   const { random, thinkMs, stopping, sleep } = context;
   while (!stopping()) {
@@ -14,7 +14,7 @@ export async function runStrings(context: ClientContext): Promise<void> {
   }
 }
 
-/** Each tag is used once, so its fate is that of one operation. */
+/** Each tag is used once, so it identifies a single operation. */
 async function append({ quorate, recorder }: ClientContext, path: string): Promise<void> {
   const tag = `${recorder.freshValue()};`;
   await recorder.call({ f: "append", path, tag }, async () => {

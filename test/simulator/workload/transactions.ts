@@ -1,7 +1,7 @@
 import { QuorateError, type Transaction } from "@quorate/sdk";
 import type { ClientContext } from "./client.js";
 
-/** Accounts between which clients move money, even if they do not have it: the total is always 0. */
+/** Accounts between which clients transfer money. Overdrafts are allowed, and the total is always 0. */
 export const accounts = ["/x/a", "/x/b", "/x/c"] as const;
 /** Two guards: either may go off duty, but never both. */
 export const guards = ["/g/a", "/g/b"] as const;
@@ -11,7 +11,7 @@ export const tagPath = "/x/tag";
 /** Chance that a client lets a guard go off duty instead of moving money. */
 const RELIEVES_CHANCE = 0.4;
 
-/** Transactions that read first, competing for the same keys. */
+/** Read-modify-write transactions that contend for the same keys. */
 export async function runTransactions(context: ClientContext): Promise<void> {
   const { quorate, recorder, random, thinkMs, stopping, sleep } = context;
   while (!stopping()) {

@@ -10,18 +10,18 @@ interface Found {
   readonly createRevision: number;
 }
 
-/** An act of vandalism on an entry; `queue` is the path of its lock or election. */
+/** One way to tamper with an entry; `queue` is the path of its lock or election. */
 type Act = (context: ClientContext, found: Found, queue: string) => Promise<void>;
 
 const queues = [...lockPaths, electionPath] as const;
 
-/** Chance that an entry created by hand is removed first: it holds everybody up. */
+/** Chance of first removing a manually created entry, which could block the queue. */
 const TIDIES_CHANCE = 0.7;
 
 const acts: readonly Act[] = [
   remove,
   remove,
-  // Detached from its contender's lease, or attached to the vandal's own: it no longer ends with its
+  // Detach the entry from its lease, or attach it to this client's, so that it no longer expires with its
   // contender.
   (context, { path }) => write(context, path, false),
   (context, { path }) => write(context, path, true),
@@ -29,7 +29,7 @@ const acts: readonly Act[] = [
     await remove(context, found);
     await write(context, found.path, context.random.chance(0.5));
   },
-  // Before all others, and right after this one, where the next contender waits for it.
+  // Insert an entry at the head of the queue, or between this entry and the next contender's.
   (context, _found, queue) => write(context, sequentialKey(queue, 0), true),
   (context, { path }) => write(context, `${path}/x`, true),
 ];

@@ -36,7 +36,7 @@ export async function runWatches(context: ClientContext): Promise<void> {
   while (!stopping()) {
     const start = next ?? (await someStart(context));
     next = await watchFor(context, start, random.exponential(random.pick([2_000, 6_000])));
-    // Before a watch is continued, it is away for long enough that history may lose what it missed.
+    // Before resuming a watch, wait long enough that the missed history may be compacted.
     await sleep(random.exponential(next === undefined ? 300 : AWAY_MS));
   }
 }

@@ -6,7 +6,7 @@ import { World } from "./world.js";
 
 const lanes = [undefined, {}, {}] as const;
 
-/** Nine events that waited, three of each lane, told apart by their numbers. */
+/** Nine numbered pending events, three per lane. */
 function backlog(): { readonly waiting: readonly Waiting[]; readonly numbers: Map<Waiting, number> } {
   const waiting = Array.from(
     { length: 9 },
@@ -15,8 +15,8 @@ function backlog(): { readonly waiting: readonly Waiting[]; readonly numbers: Ma
   return { waiting, numbers: new Map(waiting.map((each, i) => [each, i])) };
 }
 
-describe("what a process finds that stood still", () => {
-  it("comes in the order of each connection, and of its own timers, and is all there", () => {
+describe("the backlog of a paused process", () => {
+  it("the reordered backlog keeps every event, and the order within each connection and among timers", () => {
     for (let seed = 0; seed < 200; seed++) {
       const { waiting, numbers } = backlog();
       const order = interleaved(waiting, new Random(seed)).map((each) => numbers.get(each) ?? -1);
@@ -27,7 +27,7 @@ describe("what a process finds that stood still", () => {
     }
   });
 
-  it("comes in many orders across connections, that of arrival among them", () => {
+  it("the backlog interleaves connections in many orders, including arrival order", () => {
     const orders = new Set<string>();
     for (let seed = 0; seed < 200; seed++) {
       const { waiting, numbers } = backlog();
@@ -44,7 +44,7 @@ describe("what a process finds that stood still", () => {
     expect(orders).toContain("036258147");
   });
 
-  it("is put in such an order when a pause ends, once", () => {
+  it("the backlog is reordered once, when a pause ends", () => {
     const orders = new Set<string>();
     for (let seed = 0; seed < 50; seed++) {
       const world = new World();

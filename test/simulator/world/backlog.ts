@@ -1,18 +1,17 @@
 import type { Random } from "./random.js";
 
-/** Something that was due while a process stood still. */
+/** An event that became due while its process was blocked. */
 export interface Waiting {
-  /** The connection that it came over; undefined for the process's own timers and turns. */
+  /** The connection that delivered the event; undefined for the process's own timers and callbacks. */
   readonly lane: object | undefined;
   readonly run: () => void;
 }
 
 /**
- * The order in which a process that stood still handles its backlog. No kernel guarantees the order of
- * arrival: the process wakes up with many readable sockets and expired timers, and handles them one by one,
- * with each socket's bytes in order. Sometimes this keeps the order of arrival; sometimes it takes the timers
- * and then one connection after another, as an event loop does; sometimes any order that is right for each
- * connection.
+ * Orders the backlog of a process that was blocked. No kernel guarantees arrival order: the process wakes up
+ * with many readable sockets and expired timers, and only each socket's bytes stay in order. Picks one of:
+ * arrival order; timers and then each connection in turn, as an event loop does; or a random interleaving of
+ * the connections.
  */
 export function interleaved(waiting: readonly Waiting[], random: Random): readonly Waiting[] {
   const shape = random.next();

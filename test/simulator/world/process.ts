@@ -21,19 +21,19 @@ export class Process {
   /** True time until which its disk is slow, whether or not the process is also paused. */
   busyUntilMs = 0;
   /**
-   * Everything due while the process could not run, in order: handled when the disk has answered and the
-   * pause is over.
+   * Events that became due while the process was blocked, in order. They run once disk writes and pauses have
+   * ended.
    */
   readonly backlog: Waiting[] = [];
-  /** Whether it stood still for so long that its backlog is reordered. */
+  /** Whether the process was blocked for long enough that its backlog is reordered. */
   stoodStill = false;
-  /** Random source for that order. */
+  /** Random source for reordering the backlog. */
   readonly orders: Random;
   /** The scheduled end of the wait for the disk, if anything waits for it. */
   wake: { cancelled: boolean } | undefined;
   /** Mean true milliseconds between two turns of its event loop: 0 for an idle machine. */
   turnDelayMs = 0;
-  /** Earliest time of the next turn: turns run in the order requested. */
+  /** Earliest time of the next event-loop iteration. Iterations run in the order requested. */
   nextTurnMs = 0;
   /** Number of events run so far. */
   steps = 0;

@@ -3,7 +3,7 @@ import { Process } from "./process.js";
 import { Random } from "./random.js";
 import { World } from "./world.js";
 
-it("runs what waited for the disk before what came later, also when a pause came in between", () => {
+it("events delayed by the disk run before later events, even across a pause", () => {
   const world = new World();
   const process = new Process("n1", new Random(1), 0, (error) => {
     throw error;
@@ -24,7 +24,7 @@ it("runs what waited for the disk before what came later, also when a pause came
   expect(done).toEqual(["writes", "first", "second", "third"]);
 });
 
-it("goes on when the disk has answered early, and waits anew for the next write only as long as that takes", () => {
+it("a process resumes when a disk stall ends early, and the next write blocks only for its own latency", () => {
   const world = new World();
   const process = new Process("n1", new Random(1), 0, (error) => {
     throw error;
@@ -43,7 +43,7 @@ it("goes on when the disk has answered early, and waits anew for the next write 
   ]);
 });
 
-it("keeps the order when the disk has answered during a pause, and waits for no more than the next write", () => {
+it("a disk stall that ends during a pause keeps the event order, and does not delay the next write", () => {
   const world = new World();
   const process = new Process("n1", new Random(1), 0, (error) => {
     throw error;

@@ -9,7 +9,7 @@ interface WorldEvent extends Scheduled {
   readonly run: () => void;
   /** Details, only computed if they are shown. */
   readonly detail: (() => string) | undefined;
-  /** The connection that it comes over; undefined for the process's own events. */
+  /** The connection that delivers the event; undefined for the process's own events. */
   readonly lane: object | undefined;
   cancelled: boolean;
 }
@@ -146,14 +146,14 @@ export class World {
 
   #requeue(event: WorldEvent): void {
     if (event.cancelled) return;
-    // The same object, so that whoever scheduled it can still cancel it.
+    // Reuse the object, so that the caller's handle can still cancel it.
     this.#queue.push(Object.assign(event, { atMs: this.#nowMs, order: this.#order++ }));
   }
 
   /**
-   * Runs the backlog now, or when the disk has answered. It stays in one queue, whatever it waits for: a
-   * pause that begins and ends during a slow write must not let later events go first. After a standstill the
-   * queue is reordered once.
+   * Runs the backlog now, or when the disk write completes. Pauses and disk waits share one queue, so that a
+   * pause within a slow write cannot let later events go first. After a long block the queue is reordered
+   * once.
    */
   #runBacklog(process: Process): void {
     if (process.blockedUntilMs <= this.#nowMs) {
@@ -210,11 +210,11 @@ export class World {
     process.blockedUntilMs = Math.max(process.blockedUntilMs, process.busyUntilMs);
   }
 
-  /** The disk has answered everything that the process was waiting for. */
+  /** Ends the process's wait for its disk. */
   unblock(process: Process): void {
     process.busyUntilMs = Math.min(process.busyUntilMs, this.#nowMs);
     if (process.blockedUntilMs <= this.#nowMs) return;
-    // Also for a paused process: later events must not wait for a disk that has already answered.
+    // Do this for a paused process too: later events must not wait for a write that has already completed.
     if (process.wake !== undefined) process.wake.cancelled = true;
     process.wake = undefined;
     if (process.blockedUntilMs === Number.POSITIVE_INFINITY) return;

@@ -42,7 +42,7 @@ export class CallingSocket extends SimulatedSocket {
     return { lossy, bytesMs, bytes: bytes.length, detail: () => describe(request) };
   }
 
-  /** `message` may come from an earlier call, also one by gRPC. */
+  /** `message` may come from an earlier call, including a gRPC call. */
   #replay(message: unknown): void {
     const request = isEncoded(message) ? codec.decode(message.encoded) : message;
     if (this.destroyed || !isMessage(request, ExchangeRequestSchema)) return;

@@ -164,7 +164,7 @@ export class ClientCall extends EventEmitter {
     this.#send(`again to ${this.#path}`, (remote) => remote.message(message), false, what);
   }
 
-  /** Called while the receiver runs, so the sender's callbacks get a turn of their own. */
+  /** Runs in the receiver's process, so the sender's callback is scheduled as a separate event. */
   #taken(taken: ((error?: Error) => void) | undefined): void {
     currentWorld().after(0, this.#process, "taken", () => {
       if (this.#over) return;

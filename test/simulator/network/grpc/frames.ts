@@ -56,7 +56,7 @@ const raftKinds = new Set([
   "timeoutNow",
 ]);
 
-/** One log entry in so many is large. Which ones must be the same for all followers. */
+/** Every Nth log entry counts as large. The choice must be the same for all followers. */
 const LARGE_EVERY = 8;
 
 /** How many large log entries a message carries. */

@@ -13,7 +13,7 @@ import {
   type Protocol,
 } from "./etcd-protocols.js";
 
-/** Milliseconds for which one call waits for its turn. Many end while the contender is still in the queue. */
+/** Timeouts of a lock call, in milliseconds. Many expire while the contender is still queued. */
 const waitsMs = [20, 100, 300, 1_000, 3_000];
 /** Maximum number of calls that a client makes with one lease. */
 const CALLS_PER_LEASE_MAX = 8;

@@ -23,7 +23,7 @@ export interface Grant {
   readonly key: string;
   /** The create revision of the key; undefined where the response does not contain it. */
   readonly token: number | undefined;
-  /** Releases it. After a failure, the release may still take effect. */
+  /** Releases the lock or leadership. A failed release may still take effect. */
   readonly release: () => Promise<unknown>;
   /** Announces a new value, if it is a leadership. */
   readonly proclaim?: () => Promise<unknown>;

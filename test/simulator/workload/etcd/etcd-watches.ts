@@ -51,7 +51,7 @@ class ResumingWatch {
   readonly #etcd: EtcdClient;
   readonly #id: number;
   readonly #request;
-  /** The first revision that is still to be delivered; 0 until a watch from now on has been created. */
+  /** The next revision to deliver; 0 until a watch without a start revision has been created. */
   #next: number;
   #stream;
   #creationTimer: NodeJS.Timeout | undefined;
