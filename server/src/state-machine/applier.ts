@@ -55,7 +55,7 @@ export interface StateTables {
   readonly auth: Auth;
 }
 
-/** The result of a command, or the steps to it where the work grows with what is stored. */
+/** The result of a command, or the steps that compute it if the work grows with the stored data. */
 export type Outcome = Result | Steps<Result>;
 
 /** Applies commands to the state, or refuses them. */
@@ -70,7 +70,7 @@ export class Applier {
   readonly #spaceGuard: SpaceGuard;
   readonly #auth: Auth;
   readonly #writer: Writer;
-  // Of the entry being applied.
+  // The position of the entry being applied.
   #index = 0;
   #term = 0;
   #isAwaited = true;
@@ -78,9 +78,9 @@ export class Applier {
   readonly #budget: StepBudget;
   /** Ids of the leases granted by the current entry. */
   leasesGranted: LeaseId[] = [];
-  /** Ids of the leases ended by it. */
+  /** Ids of the leases ended by the current entry. */
   leasesEnded: LeaseId[] = [];
-  /** Whether it has imported keys. */
+  /** Whether the current entry has imported keys. */
   hasImported = false;
 
   /** `budget` divides the steps of commands. */
@@ -192,7 +192,7 @@ export class Applier {
 
   /** Keeps the result of a session's mutation, and returns it. */
   #keep(lease: Lease, session: Session, sequence: number, result: Result): Result {
-    // Unless the command ended the very session it came on.
+    // Do not keep the result if the command ended its own session.
     if (this.#leases.get(lease.id) === lease) this.#leases.keep(lease, session, sequence, result);
     return result;
   }
@@ -327,11 +327,11 @@ export class Applier {
   }
 
   *#expiring(expire: Expire): Steps<Result> {
-    // A leader that was replaced may have missed renewals: what it saw counts only in its own term.
+    // A deposed leader may have missed renewals, so its expiries are valid only in its own term.
     if (expire.term !== this.#term) return this.#done();
     for (const id of expire.leases) {
       const lease = this.#leases.get(id);
-      // A lease granted later under the same id is another one, with its own time ahead.
+      // A lease granted later with the same id is a different lease, with its own deadline.
       if (lease === undefined || lease.grantedIndex > expire.asOfIndex) continue;
       yield* endingLease(lease, this.#leases, this.#writer, this.#budget);
       this.leasesEnded.push(id);

@@ -153,7 +153,7 @@ export interface Txn {
    * member's version would not reject it. Counts only for the outermost transaction.
    */
   readonly limitsPastReads?: true | undefined;
-  /** The same for `TXN_COMPARED_BYTES_MAX` and `TXN_KEPT_BYTES_MAX`. */
+  /** Like the field above, for `TXN_COMPARED_BYTES_MAX` and `TXN_KEPT_BYTES_MAX`. */
   readonly limitsValueReads?: true | undefined;
 }
 

@@ -5,7 +5,7 @@ import { del, put, TestMachine, txn } from "./machine.test-support.js";
 
 const queued = (key: string, token: number): Fence => ({ key, token, owner: "firstQueued" });
 
-/** The tokens, of so many first revisions, that a fence accepts. */
+/** The tokens among the first revisions that the fence accepts. */
 function accepted(t: TestMachine, key: string, owner: OwnerRule): number[] {
   const tokens = Array.from({ length: t.machine.revision }, (_, at) => at + 1);
   const nothing = del("/nothing");
@@ -23,7 +23,7 @@ describe("fences", () => {
     return { t, first, second, tokens: [enter(first), enter(second)] as const };
   }
 
-  it("let the first in the queue write under its token, and nobody else", () => {
+  it("a fence accepts only the token of the first entry in the queue", () => {
     const { t, tokens } = locked();
     const [mine, theirs] = tokens;
     expect(t.run(put("/x", "1"), queued("/lock", mine))).toMatchObject({ kind: "put" });
@@ -33,7 +33,7 @@ describe("fences", () => {
     expect(t.text("/x")).toBe("1");
   });
 
-  it("let everybody in the queue write where the ownership is shared, and nobody else", () => {
+  it("a shared fence accepts the token of any queued entry, and no other", () => {
     const { t, first, tokens } = locked();
     const shared = (token: number): Fence => ({ key: "/lock", token, owner: "anyQueued" });
     for (const token of tokens) expect(t.run(put("/x", "1"), shared(token))).toMatchObject({ kind: "put" });
@@ -45,7 +45,7 @@ describe("fences", () => {
     expect(accepted(t, "/lock", "anyQueued")).toEqual([tokens[1]]);
   });
 
-  it("pass on, with a higher token, when the owner's session ends", () => {
+  it("ownership passes to a higher fencing token when the owner's session ends", () => {
     const { t, first, tokens } = locked();
     const [mine, theirs] = tokens;
     t.run({ kind: "expire", term: 1, leases: [first], asOfIndex: 1_000 });
@@ -54,7 +54,7 @@ describe("fences", () => {
     expect(theirs).toBeGreaterThan(mine);
   });
 
-  it("do not take neighbours of the lock for its owner", () => {
+  it("a fence does not mistake keys adjacent to the lock for its owner", () => {
     const t = new TestMachine();
     t.run(put("/lock"));
     t.run(put("/lock-x/1"));
@@ -64,7 +64,7 @@ describe("fences", () => {
     }
   });
 
-  it("guard every kind of mutation", () => {
+  it("fences apply to every kind of mutation", () => {
     const { t } = locked();
     const fence = queued("/lock", 999);
     const hash = t.machine.hash;
@@ -76,7 +76,7 @@ describe("fences", () => {
     expect(t.machine.hash).toBe(hash);
   });
 
-  it("come after exactly-once: a retry is answered even when the lock is lost by then", () => {
+  it("a retried fenced write returns its original result even after the lock is lost", () => {
     const { t, first, second, tokens } = locked();
     const fence = queued("/lock", tokens[0]);
     const result = t.on(second, 1, put("/x", "1"), 1, fence);
@@ -88,7 +88,7 @@ describe("fences", () => {
 });
 
 describe("the owner", () => {
-  it("of a lock is not found in a lock below it, nor the other way round", () => {
+  it("nested locks have independent owners", () => {
     const t = new TestMachine();
     t.run(put("/a/-", "", { sequential: true }));
     t.run(put("/a/b", "", { sequential: true }));
@@ -101,7 +101,7 @@ describe("the owner", () => {
     expect(accepted(t, sequentialKey("/a", 3), "firstQueued")).toEqual([4]);
   });
 
-  it("is no entry that was written by hand, or what lies below one, wherever it sorts", () => {
+  it("a manually written key or its descendant never owns a lock, wherever it sorts", () => {
     const t = new TestMachine();
     t.run(put(sequentialKey("/a", 0)));
     t.run(put(`${sequentialKey("/a", 0)}/x/y`));
@@ -113,7 +113,7 @@ describe("the owner", () => {
     expect(accepted(t, "/a", "firstQueued")).toEqual([revision + 1]);
   });
 
-  it("is not who was deleted and put there again", () => {
+  it("a queue entry that was deleted and put again does not own the lock", () => {
     const t = new TestMachine();
     for (let entries = 0; entries < 2; entries += 1) t.run(put("/a", "", { sequential: true }));
     t.run(del(sequentialKey("/a", 1)));
@@ -121,7 +121,7 @@ describe("the owner", () => {
     expect(accepted(t, "/a", "firstQueued")).toEqual([2]);
   });
 
-  it("is, to a fence of a format before, the first key below the lock", () => {
+  it("an old-format fence treats the first key below the lock as its owner", () => {
     const t = new TestMachine();
     t.run(put("/a/-/b"));
     t.run(put("/a", "", { sequential: true }));

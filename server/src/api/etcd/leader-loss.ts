@@ -54,7 +54,10 @@ export class LeaderLoss {
     }
   }
 
-  /** The method with these rules. Other calls than operations make several changes, and are not repeated. */
+  /**
+   * Wraps a method with this handling. Calls that are not single operations make several changes, so they are
+   * not retried.
+   */
   handling(method: UnaryMethod | StreamMethod): UnaryMethod | StreamMethod {
     if ("open" in method) return this.#endingStreams(method);
     if (!isOperation(method.call)) return method;

@@ -2,11 +2,11 @@ import { bounds } from "../../bounds.js";
 import type { MutationLimits } from "../../operations/limits/mutation-limits.js";
 import type { Client, Origin } from "../../operations/origin.js";
 
-/** Seconds: the longest TTL of etcd. */
+/** etcd's maximum TTL, in seconds. */
 export const TTL_MAX = bounds.etcdLeaseTtlMaxMs / 1_000;
 
 const limits: MutationLimits = {
-  // Counted as etcd does when a request is translated.
+  // Operations are counted by etcd's rules during translation instead.
   txnOperationsMax: Number.POSITIVE_INFINITY,
   leaseTtlMaxMs: bounds.etcdLeaseTtlMaxMs,
   readsWhole: true,

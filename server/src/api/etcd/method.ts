@@ -14,16 +14,16 @@ import type { Client } from "../../operations/origin.js";
 import type { LongAnswer } from "./answers/long-answer.js";
 import type { EtcdError } from "./errors.js";
 
-/** A call with one answer, whether it comes by gRPC or by the JSON gateway. */
+/** A unary method, served over gRPC or the JSON gateway. */
 export interface UnaryMethod {
   readonly desc: DescMethodUnary;
-  /** Who may make it. */
+  /** The method's access rules. */
   readonly call: Call;
   /** What this throws, or rejects with, is the call's error. */
   readonly serve: (request: Message, client: Client) => Promise<Written<Message> | LongAnswer>;
 }
 
-/** A call that only etcd's API has gets its name there. */
+/** A method that exists only in the etcd API keeps its etcd name. */
 export function callFor({ parent, name }: DescMethod, row: Call | Row): Call {
   return "method" in row ? row : { method: `${parent.typeName}/${name}`, ...row };
 }
@@ -39,13 +39,13 @@ export function unary<Input extends DescMessage, Output extends DescMessage>(
   return { desc, call: callFor(desc, call), serve: serve as unknown as UnaryMethod["serve"] };
 }
 
-/** One use of a streaming call. */
+/** An open streaming call. */
 export interface EtcdStream<Answer> {
   readonly client: Client;
   readonly caller: Caller;
   /** Whether the client sent `hasleader`: it wants the stream to end when the node has lost its leader. */
   readonly needsLeader?: boolean;
-  /** Calls `sent` when the client can have read the answer. */
+  /** Calls `sent` once the response is sent. */
   write(answer: Answer | LongAnswer, sent: () => void): void;
   /** Stops reading requests until `resume` is called. */
   pause(): void;
@@ -54,10 +54,10 @@ export interface EtcdStream<Answer> {
   end(error?: EtcdError): void;
 }
 
-/** What is told of a stream's client. */
+/** Handles the events of a stream's client side. */
 export interface StreamHandler<Request> {
   request(request: Request): void;
-  /** The client makes no more requests, but reads on. */
+  /** The client has half-closed the stream, and still reads responses. */
   finished(): void;
   /** The stream is over, however it ended. */
   closed(): void;
@@ -67,9 +67,7 @@ type StreamingDesc<Input extends DescMessage = DescMessage, Output extends DescM
   | DescMethodBiDiStreaming<Input, Output>
   | DescMethodServerStreaming<Input, Output>;
 
-/**
- * A call with several answers. Where the client makes only one request, it comes like the first of several.
- */
+/** A streaming method. A server-streaming call delivers its single request like the first of a stream. */
 export interface StreamMethod {
   readonly desc: StreamingDesc;
   readonly call: Call;

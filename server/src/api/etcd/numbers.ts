@@ -1,6 +1,6 @@
 /**
- * A 64-bit number as the state machine has them: exact below 2^53, beyond which no revision or version
- * lies, so that another large number means the same.
+ * Converts a 64-bit integer to a number. It is exact below 2^53. No revision or version is larger, so
+ * rounding does not change a comparison.
  */
 export function numberOf(value: bigint): number {
   const number = Number(value);

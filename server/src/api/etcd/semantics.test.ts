@@ -47,7 +47,7 @@ beforeEach(() => {
 
 type Unary = typeof KV.method & Omit<typeof Lease.method, "leaseKeepAlive">;
 
-/** Makes a call as its protocol does; an error is its text. */
+/** Calls a method as the transport would. Returns the message of an error. */
 async function ask<Name extends keyof Unary>(
   name: Name,
   request: MessageInitShape<Unary[Name]["input"]>,
@@ -73,13 +73,13 @@ describe("a range", () => {
     for (const key of ["/a/2", "/a/1", "/b", "foo", "foo"]) await put(key);
   });
 
-  it("ends before its end, or never, and is empty if that comes first", async () => {
+  it("a range excludes its end, may be unbounded, and is empty if the end precedes the key", async () => {
     expect((await range("/a/1", "/b")).keys).toEqual(["/a/1", "/a/2"]);
     expect((await range("/b", "\0")).keys).toEqual(["/b", "foo"]);
     expect((await range("/b", "/a")).keys).toEqual([]);
   });
 
-  it("is sorted and filtered before it is cut, and counts everything", async () => {
+  it("a range is sorted and filtered before the limit applies, and counts all keys", async () => {
     const newest = { sortOrder: Order.DESCEND, sortTarget: Target.MOD, limit: 1n };
     expect(await range("\0", "\0", newest)).toMatchObject({ keys: ["foo"], more: true, count: 4 });
     expect(await range("\0", "\0", { minModRevision: 3n, limit: 1n })).toMatchObject({
@@ -90,7 +90,7 @@ describe("a range", () => {
     expect(await range("\0", "\0", { limit: 4n })).toMatchObject({ more: false, count: 4 });
   });
 
-  it("is as of a revision, until that is compacted", async () => {
+  it("a range can read a past revision until it is compacted", async () => {
     expect((await range("/a/2", "", { revision: 4n })).kvs).toMatchObject([{ value: "1", version: 1 }]);
     await expect(range("foo", "", { revision: 9n })).rejects.toThrow(
       "etcdserver: mvcc: required revision is a future revision",
@@ -105,7 +105,7 @@ describe("a range", () => {
 describe("a transaction", () => {
   const putting = (key: string) => ({ request: { case: "requestPut" as const, value: { key: bytes(key) } } });
 
-  it("has all its changes at one revision, which its answers tell", async () => {
+  it("a transaction applies all changes at one revision, which its responses report", async () => {
     const { header, responses } = await ask("txn", { success: [putting("a"), putting("b")] });
     expect(header).toMatchObject({ revision: 1, clusterId: 1, memberId: 2, raftTerm: 3 });
     expect(responses).toMatchObject([
@@ -115,7 +115,7 @@ describe("a transaction", () => {
     expect((await range("a", "c")).kvs).toMatchObject([{ modRevision: 1 }, { modRevision: 1 }]);
   });
 
-  it("fails by what is compared with a key that is not there, unless that is a number", async () => {
+  it("a compare on a missing key fails for values, and treats numbers as 0", async () => {
     const compared = async (compare: object) =>
       (await ask("txn", { compare: [{ key: bytes("x"), ...compare }] })).succeeded;
     expect(await compared({ target: 3, result: 3, targetUnion: { case: "value", value: bytes("1") } })).toBe(
@@ -132,7 +132,7 @@ describe("a transaction", () => {
     expect(await compared(isAtTwo)).toBe(true);
   });
 
-  it("shares its room with those inside it", async () => {
+  it("nested transactions share the operation limit of the outer one", async () => {
     const many = Array.from({ length: 100 }, (_, at) => putting(`k${at}`));
     const inner = (success: typeof many) => ({
       request: { case: "requestTxn" as const, value: { success } },
@@ -145,7 +145,7 @@ describe("a transaction", () => {
 });
 
 describe("a lease", () => {
-  it("takes its keys with it, unless they were put without it since", async () => {
+  it("revoking a lease deletes its keys, except those since put without the lease", async () => {
     expect(await ask("leaseGrant", { ID: 7n, TTL: 1n })).toMatchObject({ ID: 7, TTL: 2 });
     await put("a", "1", { lease: 7n });
     await put("b", "1", { lease: 7n });
@@ -158,7 +158,7 @@ describe("a lease", () => {
     expect((await range("a", "c")).keys).toEqual(["b"]);
   });
 
-  it("that is not there has a TTL of -1, and holds no key", async () => {
+  it("a missing lease has a TTL of -1, and keys cannot be attached to it", async () => {
     expect(await ask("leaseTimeToLive", { ID: 9n })).toMatchObject({ TTL: -1, grantedTTL: 0 });
     await expect(put("a", "1", { lease: 9n })).rejects.toThrow("etcdserver: requested lease not found");
   });
@@ -173,14 +173,17 @@ describe("a write that returns more stored values than its log entry may load", 
     ["put", () => put("large", "new", { prevKv: true })],
     ["deleteRange", () => ask("deleteRange", { key, prevKv: true })],
     ["txn", () => ask("txn", { success: [write, read] })],
-  ])("is applied, and fails instead of returning empty values: %s", async (_, call) => {
-    await put("large", "v".repeat(5_000));
-    await call();
-    state.run(putCommand(keyFromEtcd(key), new Uint8Array(SESSIONLESS_LOADED_BYTES_MAX + 1)));
-    const { revision } = state.machine;
-    await expect(call().then(() => "a response")).rejects.toThrow(
-      "the request was applied, but its response is too large",
-    );
-    expect(state.machine.revision).toBe(revision + 1);
-  });
+  ])(
+    "a write with an oversized result is applied, and returns an error instead of empty values: %s",
+    async (_, call) => {
+      await put("large", "v".repeat(5_000));
+      await call();
+      state.run(putCommand(keyFromEtcd(key), new Uint8Array(SESSIONLESS_LOADED_BYTES_MAX + 1)));
+      const { revision } = state.machine;
+      await expect(call().then(() => "a response")).rejects.toThrow(
+        "the request was applied, but its response is too large",
+      );
+      expect(state.machine.revision).toBe(revision + 1);
+    },
+  );
 });

@@ -9,7 +9,7 @@ import { type Form, measuring, writing } from "./answers/long-writing.js";
 import { EtcdError, etcdError, etcdErrorOf } from "./errors.js";
 import type { FirstRevision } from "./first-revision.js";
 
-/** What must hold before a call is served, whatever protocol it comes by. */
+/** Checks the preconditions of a call, for both gRPC and the gateway. */
 export class Serving {
   readonly #node: Pick<NodeInfo, "leader">;
   readonly #firstRevision: FirstRevision;
@@ -26,8 +26,7 @@ export class Serving {
   }
 
   /**
-   * Calls `serve` once the store has begun. With `needsLeader`, the client wants no answer from a node that
-   * knows no leader.
+   * Calls `serve` once the store has its first revision. With `needsLeader`, fails if the node has no leader.
    * @throws EtcdError
    */
   async begin<Answer>(needsLeader: boolean, serve: () => Answer | Promise<Answer>): Promise<Answer> {
@@ -40,7 +39,7 @@ export class Serving {
     }
   }
 
-  /** The bytes of a long answer, made while other work has its turns. */
+  /** Encodes a long response, yielding to the event loop between slices. */
   async written(answer: LongAnswer, form: Form, client: Client): Promise<Buffer> {
     return await inTurns(writing(answer, form), this.#pace, client);
   }
@@ -78,7 +77,7 @@ function drained(output: Writable): Promise<void> {
   });
 }
 
-/** Whatever was thrown, as etcd's clients are told. */
+/** Converts any thrown value to an etcd error. */
 export function toEtcdError(thrown: unknown): EtcdError {
   return thrown instanceof EtcdError ? thrown : etcdErrorOf(problemOf(thrown));
 }

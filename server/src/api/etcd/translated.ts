@@ -5,8 +5,8 @@ import type { Client } from "../../operations/origin.js";
 import { EtcdError } from "./errors.js";
 
 /**
- * A request in the state machine's words. One that `translate` refuses counts, and is recorded, as any other
- * operation that fails.
+ * Translates a request for the state machine. A request that `translate` rejects is counted and audited like
+ * any failed operation.
  */
 export function translated<Request, Question>(
   operations: Pick<Operations, "refuse">,

@@ -3,10 +3,10 @@ import { metadataNames } from "@quorate/proto";
 import { bearerToken, type Credentials } from "../../operations/auth/credentials.js";
 import { type ShownSecret, shownSecret } from "../../operations/session-secret.js";
 
-/** The part of a gRPC call that shows who makes it. */
+/** The part of a gRPC call that carries credentials. */
 export type ShowingCall = Pick<ServerUnaryCall<unknown, unknown>, "metadata" | "getAuthContext">;
 
-/** What a gRPC call shows of who makes it. */
+/** Extracts the credentials of a gRPC call. */
 export function credentialsOf(call: ShowingCall): Credentials {
   return {
     token: bearerToken(call.metadata.get("authorization")[0]?.toString()),

@@ -9,7 +9,7 @@ const max = bounds.requestFieldsMax;
 it.each([
   ["empty list items", [0x0a, 0x00]],
   ["unknown fields", [0x78, 0x00]],
-])("counts %s", (_, field) => {
+])("the request field limit counts %s", (_, field) => {
   const times = (count: number) => Buffer.alloc(2 * count, Buffer.from(field));
   expect([max, max + 1].map((count) => hasTooManyFields(TxnRequestSchema, times(count)))).toEqual([
     false,

@@ -51,7 +51,7 @@ export function hasTooManyFields(type: DescMessage, bytes: Uint8Array): boolean 
   return bytes.length > bounds.requestFieldsMax && spend(type, bytes, bounds.requestFieldsMax, 1) < 0;
 }
 
-/** What the fields of a message leave of a budget; negative as soon as they exceed it. */
+/** Subtracts a message's field count from `budget`. Returns a negative number as soon as it is exceeded. */
 function spend(type: DescMessage, bytes: Uint8Array, budget: number, depth: number): number {
   if (depth > DEPTH_MAX) return -1;
   const reader = new BinaryReader(bytes);

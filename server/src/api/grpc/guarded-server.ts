@@ -34,8 +34,8 @@ const CALLER = Symbol("caller");
 const CLIENT = Symbol("client");
 
 /**
- * The metadata of a call, with who was admitted. Not in a WeakMap: a client refers to its call, so that the
- * collector would move every call to the old generation.
+ * Call metadata with the admitted caller attached. A WeakMap is avoided: the client references its call, so
+ * V8 would promote every call to the old generation.
  */
 interface Admitted extends Metadata {
   [CALLER]?: Caller;
@@ -60,15 +60,15 @@ function admitted(metadata: Admitted, caller: Caller, client?: Client): void {
   if (client !== undefined) metadata[CLIENT] = client;
 }
 
-/** What guarding the calls of a protocol takes. */
+/** The protocol-specific parts of call admission. */
 export interface GuardedProtocol {
-  /** What is to be known of each call, by its path. */
+  /** The access rules of each method, by gRPC path. */
   readonly calls: ReadonlyMap<string, Call>;
-  /** What a call shows of who makes it. */
+  /** Extracts a call's credentials. */
   readonly credentialsOf: (call: ShowingCall) => Credentials;
-  /** The problem as the protocol's clients know it. Its metadata has the code, as `quorate-error`. */
+  /** Converts a problem to the protocol's gRPC status. The `quorate-error` metadata holds the code. */
   readonly toError: (problem: Problem) => StatusObject;
-  /** The same for a stream that is not admitted, if it differs. */
+  /** Overrides `toError` for a stream that is not admitted. */
   readonly toStreamError?: (problem: Problem, call: { readonly metadata: Metadata }) => StatusObject;
 }
 
@@ -100,7 +100,7 @@ export function guardedServer(server: ServiceServer, guard: Guard, protocol: Gua
 /** A serialized answer. */
 interface WrittenAnswer {
   readonly bytes: Buffer;
-  /** Called when the answer begins to wait for its client; never if the client is gone. */
+  /** Called when the response is queued for the client; never if the client has disconnected. */
   readonly held: () => void;
 }
 
@@ -261,8 +261,8 @@ class GuardedCalls {
   }
 
   /**
-   * Ends a stream at a request with too many fields; its handler sees neither that one nor a later one.
-   * Returns false if the call's only request is such.
+   * Ends a stream at a request with too many fields. The handler sees neither that request nor later ones.
+   * Returns false if the call's only request exceeds the limit.
    */
   #limitFields(call: ServerDuplexStream<unknown, unknown>): boolean {
     const reject = (): boolean => {

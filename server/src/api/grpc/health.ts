@@ -14,23 +14,23 @@ import type { ServiceServer } from "./guarded-server.js";
 import { statusDetails } from "./status-details.js";
 
 /**
- * The service to ask about whether the process works, as `/livez` says it: a node that waits for its peers
- * must not be restarted.
+ * The service name for liveness checks, equivalent to `/livez`: a node that waits for its peers must not be
+ * restarted.
  */
 const liveness = "liveness";
 
 const answer = (said: Serving): HealthCheckResponse => create(HealthCheckResponseSchema, { status: said });
 
-/** What a node says of its health. */
+/** The inputs of the health service. */
 export interface HealthParts {
-  /** The names of its services, each of which is as the node is. */
+  /** The names of the services. Each reports the node's status. */
   readonly services: readonly string[];
   readonly isReady: () => boolean;
 }
 
 /**
- * Adds gRPC's health service, which answers everybody. Returns what tells those who follow it that the node
- * stops, and ends their streams.
+ * Adds gRPC's health service, without authentication. Returns a function that notifies watchers of the
+ * shutdown and ends their streams.
  */
 export function addHealthService(server: ServiceServer, { services, isReady }: HealthParts): () => void {
   const known = new Set(["", ...services]);
@@ -60,7 +60,7 @@ export function addHealthService(server: ServiceServer, { services, isReady }: H
     let told: Serving | undefined;
     const tell = (): void => {
       const said = statusOf(call.request.service);
-      // Who does not read is told the latest once there is room.
+      // A slow client gets only the latest status, once its stream drains.
       if (said === told || call.writableNeedDrain) return;
       told = said;
       call.write(answer(said));

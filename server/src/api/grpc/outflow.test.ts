@@ -21,7 +21,7 @@ class Stream implements ReplyStream<string> {
     this.paused = false;
   }
 
-  /** The client takes the oldest reply. */
+  /** Simulates the client reading the oldest reply. */
   taken(): void {
     this.#unsent.shift()?.();
   }
@@ -31,8 +31,8 @@ afterEach(() => {
   vi.useRealTimers();
 });
 
-describe("an outflow", () => {
-  it("gives a blocked client up once it took nothing for the whole of its patience, and not while it takes", () => {
+describe("stream flow control", () => {
+  it("times out a blocked client only after it has read nothing for the whole stall timeout", () => {
     vi.useFakeTimers();
     const stream = new Stream();
     let stalls = 0;
@@ -56,7 +56,7 @@ describe("an outflow", () => {
     expect(stalls).toBe(1);
   });
 
-  it("waits for nobody while it is not blocked, nor after its stream is over", () => {
+  it("the stall timeout does not fire on an unblocked or closed stream", () => {
     vi.useFakeTimers();
     const stream = new Stream();
     let stalls = 0;
@@ -74,7 +74,7 @@ describe("an outflow", () => {
     expect([stalls, vi.getTimerCount()]).toEqual([0, 0]);
   });
 
-  it("stops reading when too much waits for the client, and goes on at half of that", () => {
+  it("pauses reading requests at the limit of unsent bytes, and resumes at half of it", () => {
     const stream = new Stream();
     let drains = 0;
     const outflow = new Outflow(stream, () => drains++);
@@ -93,7 +93,7 @@ describe("an outflow", () => {
     expect([outflow.blocked, stream.paused, drains]).toEqual([false, false, 1]);
   });
 
-  it("counts what is reserved before it is written", () => {
+  it("reserved bytes count towards flow control before they are written", () => {
     const stream = new Stream();
     const outflow = new Outflow(stream, () => undefined);
     outflow.reserve(bounds.streamUnsentBytesMax);

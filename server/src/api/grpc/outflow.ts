@@ -39,7 +39,7 @@ export class Outflow<Reply> {
     this.#patience = patience;
   }
 
-  /** Whether the client has so much to read that it should get no more for now. */
+  /** Whether too many bytes are unsent for the client to be sent more. */
   get blocked(): boolean {
     return this.#isBlocked;
   }

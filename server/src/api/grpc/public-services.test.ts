@@ -38,7 +38,7 @@ afterAll(() => {
 const { check, watch } = grpcServiceDefinition(Health);
 const { serverReflectionInfo } = grpcServiceDefinition(ServerReflection);
 
-/** What the health service says of a service: its status, or the code of the refusal. */
+/** The health status of a service, or the error code of the check. */
 function healthOf(service: string): Promise<Serving | { readonly refused: status }> {
   return new Promise((resolve) => {
     const request = create(HealthCheckRequestSchema, { service });
@@ -49,7 +49,7 @@ function healthOf(service: string): Promise<Serving | { readonly refused: status
   });
 }
 
-it("says to probes whether the node is ready, and apart from that whether it lives", async () => {
+it("the health service reports readiness and liveness separately", async () => {
   expect(await healthOf("")).toBe(Serving.SERVING);
   isReady = false;
   const all = ["", KVService.typeName, "liveness", "other"].map(healthOf);
@@ -59,7 +59,7 @@ it("says to probes whether the node is ready, and apart from that whether it liv
   isReady = true;
 });
 
-it("describes its services with all files that this takes, and says what it does not have", async () => {
+it("reflection returns service descriptors with their dependencies, and reports unknown symbols", async () => {
   type Question = NonNullable<MessageInitShape<typeof ServerReflectionRequestSchema>["messageRequest"]>;
   const ask = async (path: string, messageRequest: Question) => {
     const { requestSerialize, responseDeserialize } = serverReflectionInfo;
@@ -89,7 +89,7 @@ it("describes its services with all files that this takes, and says what it does
   expect(none).toMatchObject({ case: "errorResponse", value: { errorCode: status.NOT_FOUND } });
 });
 
-it("tells those who follow it what changes, and last that it stops", async () => {
+it("a health watch receives each status change, and finally the shutdown", async () => {
   const { path, requestSerialize, responseDeserialize } = watch;
   const request = create(HealthCheckRequestSchema);
   const call = client.makeServerStreamRequest(path, requestSerialize, responseDeserialize, request);

@@ -21,10 +21,7 @@ import type { ServiceServer } from "./guarded-server.js";
 type Answer = NonNullable<MessageInitShape<typeof ServerReflectionResponseSchema>["messageResponse"]>;
 type Stream = ServerDuplexStream<ServerReflectionRequest, ServerReflectionResponse>;
 
-/**
- * Adds gRPC's service that describes the others. It answers everybody: it says what is public, and nothing of
- * the node.
- */
+/** Adds gRPC server reflection. It needs no authentication, because it returns only the public schema. */
 export function addReflectionService(server: ServiceServer, services: readonly DescService[]): void {
   const description = new Description([...services, ServerReflection]);
   const serverReflectionInfo = (call: Stream): void => {
@@ -32,7 +29,7 @@ export function addReflectionService(server: ServiceServer, services: readonly D
       const messageResponse = description.answer(request.messageRequest);
       const answer = { validHost: request.host, originalRequest: request, messageResponse };
       if (call.write(create(ServerReflectionResponseSchema, answer))) return;
-      // The next one once the client has room for its answer.
+      // Read the next request only after this response is written.
       call.pause();
       call.once("drain", () => call.resume());
     });
@@ -40,12 +37,12 @@ export function addReflectionService(server: ServiceServer, services: readonly D
   };
   const method = withThrowingFieldLimit(grpcServiceDefinition(ServerReflection).serverReflectionInfo);
   server.addService({ serverReflectionInfo: method }, { serverReflectionInfo });
-  // Older tools know the same service by its first name only.
+  // Older tools know this service only as v1alpha.
   const path = method.path.replace(".v1.", ".v1alpha.");
   server.addService({ serverReflectionInfo: { ...method, path } }, { serverReflectionInfo });
 }
 
-/** What is to be said of some services. */
+/** The reflection data of a set of services. */
 class Description {
   readonly #services: readonly DescService[];
   readonly #files: ReadonlyMap<string, DescFile>;
@@ -68,7 +65,7 @@ class Description {
       case "fileByFilename":
         return answerWith(this.#files.get(value), value);
       case "fileContainingSymbol":
-        // A method or a field is in the file of what it belongs to.
+        // A method or field is found through the file of its service or message.
         return answerWith(
           (this.#types.get(value) ?? this.#types.get(value.replace(/\.[^.]*$/, "")))?.file,
           value,

@@ -2,13 +2,13 @@ import { expect, it } from "vitest";
 import { operationCalls } from "../../operations/calls.js";
 import { calls } from "./calls.js";
 
-it("an operation is called as its row says", () => {
+it("each operation's gRPC method matches its row in the call table", () => {
   for (const operation of Object.values(operationCalls)) {
     expect(calls.get(`/${operation.method}`)).toMatchObject(operation);
   }
 });
 
-it("the audit log has whatever changes something or gives somebody a secret", () => {
+it("every call that changes state or returns a secret is audited", () => {
   const recorded = [...calls].filter(([, { changes }]) => changes).map(([path]) => path.split("/")[2]);
   expect(recorded.sort()).toEqual(
     [

@@ -69,7 +69,7 @@ const cluster: Calls<typeof ClusterService> = {
   import: changes("administrator"),
   // It contains hashes of secrets, so it is audited like a change.
   saveSnapshot: changes("administrator"),
-  // It contains paths.
+  // The report reveals paths.
   report: reads("administrator"),
   logLevel: changes("administrator"),
   timeline: reads("user"),
@@ -79,7 +79,7 @@ const cluster: Calls<typeof ClusterService> = {
 
 const auth: Calls<typeof AuthService> = {
   whoAmI: reads("open"),
-  // Nobody is an administrator yet. Once authentication is on, it is refused.
+  // No administrator exists yet. The call is rejected once authentication is enabled.
   enable: changes("open"),
   disable: changes("administrator"),
   setUser: changes("administrator"),

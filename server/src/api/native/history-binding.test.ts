@@ -52,7 +52,7 @@ interface Asked {
   readonly told: string | undefined;
 }
 
-/** Calls as a client does that goes on from `expected`. */
+/** Makes a call that expects the history `expected`. */
 function ask(expected: string | undefined): Promise<Asked> {
   const metadata = new Metadata();
   if (expected !== undefined) metadata.set(HISTORY_HEADER, expected);
@@ -81,12 +81,12 @@ function ask(expected: string | undefined): Promise<Asked> {
   });
 }
 
-it("tells the history with an answer, whether the request named it or none", async () => {
+it("a response includes the history id, whether or not the request had one", async () => {
   expect(await ask(undefined)).toEqual({ error: null, revision: 7n, told: "aa" });
   expect(await ask("aa")).toEqual({ error: null, revision: 7n, told: "aa" });
 });
 
-it("refuses a request that goes on from another history before anything is done", async () => {
+it("rejects a request for another history before executing it", async () => {
   const { error } = await ask("bb");
   expect(error?.code).toBe(status.FAILED_PRECONDITION);
   expect(error?.metadata.get("quorate-error")).toEqual(["HISTORY_CHANGED"]);
@@ -95,7 +95,7 @@ it("refuses a request that goes on from another history before anything is done"
   expect(served).toBe(0);
 });
 
-it("sends whoever names a history elsewhere while it knows none itself", async () => {
+it("a node without a history id rejects requests that name one, so that clients try another node", async () => {
   historyId = "";
   const { error } = await ask("aa");
   expect(error?.metadata.get("quorate-error")).toEqual(["UNAVAILABLE"]);
@@ -103,7 +103,7 @@ it("sends whoever names a history elsewhere while it knows none itself", async (
   expect(await ask(undefined)).toEqual({ error: null, revision: 7n, told: undefined });
 });
 
-it("lets every request through that names no history", () => {
+it("accepts every request without a history id", () => {
   expect(problemOfHistory({ historyId: "aa" }, "")).toBeUndefined();
   expect(problemOfHistory({ historyId: "" }, "")).toBeUndefined();
 });

@@ -10,7 +10,7 @@ import { OpenSessions } from "./open-sessions.js";
 type Parts = Parameters<typeof addLeaseService>;
 type List = (call: object, callback: (error: unknown, page: LeasesResponse) => void) => void;
 
-it("lists a caller's own leases, however many of others are between them", async () => {
+it("lists a caller's own leases, however many leases of other users lie between them", async () => {
   const t = new TestMachine();
   const between = bounds.searchedLeasesMax + 1;
   for (let id = 1; id <= 3 * between; id += 1) t.lease();

@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
 import { OpenSessions } from "./open-sessions.js";
 
-it("lets whoever waits go once the last session is closed, or after its patience", async () => {
+it("waiting for sessions ends when the last one closes or the timeout expires", async () => {
   const sessions = new OpenSessions();
   await sessions.gone(60_000);
   sessions.opened();
@@ -19,7 +19,7 @@ it("lets whoever waits go once the last session is closed, or after its patience
   await sessions.gone(1);
 });
 
-it("knows where the client of a session is, also when it came back before it was missed", () => {
+it("tracks a session's client address, even if it reconnects before the old stream closes", () => {
   const sessions = new OpenSessions();
   sessions.joined(7, "a:1");
   sessions.joined(7, "a:2");

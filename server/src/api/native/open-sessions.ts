@@ -1,8 +1,8 @@
 import { bounds } from "../../bounds.js";
 
 /**
- * A node's session streams: how many there are, so that a node that stops can wait for their clients to
- * leave, and who is at the other end.
+ * Tracks a node's session streams and their client addresses. A stopping node uses it to wait for its clients
+ * to leave.
  */
 export class OpenSessions {
   /** By session, the address of its client. */
@@ -25,12 +25,12 @@ export class OpenSessions {
     if (this.#streams === 0) this.#whenNone();
   }
 
-  /** The client at this address has its session here now. */
+  /** Records that the client at `address` attached its session to this node. */
   joined(session: number, address: string): void {
     this.#addresses.set(session, address);
   }
 
-  /** It has left, unless it came back by another connection before. */
+  /** Records a disconnect, unless the session has already reconnected from another address. */
   left(session: number, address: string): void {
     if (this.#addresses.get(session) === address) this.#addresses.delete(session);
   }

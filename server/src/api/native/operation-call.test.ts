@@ -44,7 +44,7 @@ function execute(
   );
 }
 
-/** Operations on a state that stands still until the test moves it on, on a clock that stands at 0. */
+/** Operations on a state that only the test advances, with a clock frozen at 0. */
 function standing(t = new TestMachine()) {
   const waits = new RevisionWaits({ state: t.machine });
   let stop = (): void => undefined;
@@ -81,7 +81,7 @@ function standing(t = new TestMachine()) {
   return { t, waits, operations, answers, get, stop: () => stop() };
 }
 
-it("grants no lease while all growth is stopped, tells again of those granted, and ends them", () => {
+it("with space exhausted, new lease grants are rejected, but retried grants and revocations succeed", () => {
   const { t, operations } = standing();
   const ask = (operation: Operation["operation"], sessionId = 0, sequence = 0): string => {
     const answers: Answer[] = [];
@@ -108,7 +108,7 @@ it("grants no lease while all growth is stopped, tells again of those granted, a
   expect([ask(grant), ask(grant, session, 4)]).toEqual(["grant", "grant"]);
 });
 
-describe("a user who has half of what there is for all", () => {
+describe("a user who has used half of a cluster-wide limit", () => {
   const ofAll = { countMax: 6, resultBytesMax: 4_000 };
   const rule = { deny: false, rights: ["read", "write"], key: "", recursive: true } as const;
 
@@ -133,7 +133,7 @@ describe("a user who has half of what there is for all", () => {
     return { t, ask, sessionOf };
   }
 
-  it("gets no further lease, however he asks, and is told again of those that he was granted", () => {
+  it("a user at the lease limit gets no new lease by any request, but retried grants succeed", () => {
     const { t, ask, sessionOf } = asked();
     const grant = { case: "grant", value: create(GrantRequestSchema, { ttlMs: 60_000n }) } as const;
     const sessionId = sessionOf("anna");
@@ -154,7 +154,7 @@ describe("a user who has half of what there is for all", () => {
     expect(t.machine.auth.refusalOfMore("anna", more, false)).toBeUndefined();
   });
 
-  it("changes nothing on a session until he acknowledges results", () => {
+  it("a user at the retained-result limit cannot write on a session until results are acknowledged", () => {
     const { t, ask, sessionOf } = asked();
     const value = { path: "/a", value: Buffer.alloc(3_000), returnPrevious: true };
     const large = { case: "put", value: create(PutRequestSchema, value) } as const;
@@ -171,7 +171,7 @@ describe("a user who has half of what there is for all", () => {
   });
 });
 
-it("transactions that go over many keys are few at a time, and others go on", () => {
+it("limits concurrent transactions that scan many keys, without blocking other transactions", () => {
   vi.spyOn(bounds, "txnKeysMax", "get").mockReturnValue(250);
   const { t, operations } = standing();
   t.run(
@@ -219,7 +219,7 @@ it("transactions that go over many keys are few at a time, and others go on", ()
 });
 
 describe("a serializable read with a minimal revision", () => {
-  it("is answered at once where that is reached, and else as soon as it is, not before", () => {
+  it("a read with a minimum revision completes as soon as the node reaches it, and not before", () => {
     const { t, waits, answers, get } = standing();
     t.run(put("/a", "1"));
     get(1n);
@@ -233,7 +233,7 @@ describe("a serializable read with a minimal revision", () => {
     expect(answers[1]).toMatchObject({ case: "get", value: { entry: { modRevision: 3 } } });
   });
 
-  it("of a revision that is not reached in its time fails with that, and says how far the node is", () => {
+  it("a read with a minimum revision times out with the node's current revision", () => {
     const { t, waits, answers, get } = standing();
     t.run(put("/a", "1"));
     get(2n);
@@ -248,7 +248,7 @@ describe("a serializable read with a minimal revision", () => {
     expect(answers).toHaveLength(1);
   });
 
-  it("is refused when too many wait", () => {
+  it("a read with a minimum revision is rejected when too many are waiting", () => {
     vi.spyOn(bounds, "pendingReadsMax", "get").mockReturnValue(1);
     const { answers, get } = standing();
     get(1n);
@@ -257,7 +257,7 @@ describe("a serializable read with a minimal revision", () => {
   });
 });
 
-it("answers a list with a page of at most so many nodes, and says that there are more", async () => {
+it("a list returns a bounded page, and reports that more nodes exist", async () => {
   vi.spyOn(bounds, "listNodesMax", "get").mockReturnValue(3);
   const { t, operations, answers } = standing();
   for (const name of ["a", "b", "c", "d"]) t.run(put(`/d/${name}`));
@@ -268,7 +268,7 @@ it("answers a list with a page of at most so many nodes, and says that there are
       unnumbered,
       (answer) => answers.push(answer),
     );
-  // The second time it is answered with what was kept.
+  // The second request is served from the cache.
   for (const [after, limit] of [
     ["", 0n],
     ["/d/c", 0n],
@@ -290,10 +290,10 @@ it("answers a list with a page of at most so many nodes, and says that there are
   ]);
 });
 
-it("reads nothing more once its node stops, and tells that whoever waits for his turn", () => {
+it("a stopping node fails queued reads without executing them", () => {
   const { t, operations, answers, stop } = standing();
   const read = vi.spyOn(t.machine, "read");
-  // Each list takes what a turn has for all of them.
+  // Each list uses the whole read budget of one iteration.
   vi.spyOn(performance, "now").mockImplementation(() => answers.length * bounds.readsTurnMs);
   const list = (): void =>
     execute(
@@ -311,7 +311,7 @@ it("reads nothing more once its node stops, and tells that whoever waits for his
   expect(read).toHaveBeenCalledTimes(1);
 });
 
-it("keeps at most so many leases alive in one call", () => {
+it("limits the number of leases in one keepalive", () => {
   vi.spyOn(bounds, "keepAliveLeasesMax", "get").mockReturnValue(2);
   const { operations, answers } = standing();
   const value = create(KeepAliveRequestSchema, { leaseIds: [1n, 2n, 3n] });
@@ -319,7 +319,7 @@ it("keeps at most so many leases alive in one call", () => {
   expect(answers).toMatchObject([{ case: "error", value: { code: ErrorCode.TOO_LARGE } }]);
 });
 
-it("answers a transaction that came under the number of another one with an error, and goes on", () => {
+it("a transaction that reuses another's sequence number fails without affecting later operations", () => {
   const { t, operations, answers } = standing();
   const kept = { kind: "txn", compares: [], then: [], otherwise: [] } as const;
   const session = t.run({ kind: "grant", ttlMs: 10_000, lease: 0, session: true });

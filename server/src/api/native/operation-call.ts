@@ -35,7 +35,7 @@ import {
   wholeNumber,
 } from "./requests.js";
 
-/** Called with an operation's answer, or with why there is none. */
+/** Called with an operation's response or error. */
 export type Reply = (answer: Answer | Problem) => void;
 
 /**

@@ -9,7 +9,7 @@ import { authKey, authValue, type Command } from "../../state-machine/index.js";
 import { del, put, range, TestMachine, txn } from "../../state-machine/machine.test-support.js";
 import { findOutcome, type OutcomeReply } from "./outcome-call.js";
 
-/** Asks as a client does, of a state machine that applies at once. */
+/** Queries an outcome from a state machine that applies commands immediately. */
 function ask(machine: TestMachine, sessionId: number, sequence: number, user = ""): OutcomeReply {
   const answers: OutcomeReply[] = [];
   const submit = (asked: Command, done: Done): void => done(machine.command(asked));
@@ -36,7 +36,7 @@ function told(machine: TestMachine, sessionId: number, sequence: number): Writte
 }
 
 describe("the outcome of a mutation", () => {
-  it("is its result, where it was applied, and asking again changes nothing", () => {
+  it("an outcome query returns the result of an applied mutation, and is idempotent", () => {
     const machine = new TestMachine();
     const session = machine.session();
     machine.on(session, 1, put("/a", "1"));
@@ -60,7 +60,7 @@ describe("the outcome of a mutation", () => {
     expect(machine.machine.hash).toBe(hash);
   });
 
-  it("is that it was not applied, and then a copy that comes late is not either", () => {
+  it('after an outcome query reports "not applied", a late copy of the mutation is not applied', () => {
     const machine = new TestMachine();
     const session = machine.session();
     const { verdict, refusal } = told(machine, session, 5);
@@ -70,7 +70,7 @@ describe("the outcome of a mutation", () => {
     expect(machine.machine.revision).toBe(0);
   });
 
-  it("names the refusal, where the mutation itself was refused", () => {
+  it("an outcome query returns the error of a rejected mutation", () => {
     const machine = new TestMachine();
     const session = machine.session();
     machine.on(session, 1, put("/a", "1", { lease: 999 }));
@@ -79,7 +79,7 @@ describe("the outcome of a mutation", () => {
     expect(refusal?.message).toMatch(/lease 999/);
   });
 
-  it("does not acknowledge what the client still waits for", () => {
+  it("an outcome query does not acknowledge results that the client still awaits", () => {
     const machine = new TestMachine();
     const session = machine.session();
     machine.on(session, 1, put("/a", "1"));
@@ -88,7 +88,7 @@ describe("the outcome of a mutation", () => {
     expect(machine.text("/a")).toBe("1");
   });
 
-  it("is forgotten once it was acknowledged, or the session ended", () => {
+  it("a mutation's outcome is unavailable after it is acknowledged or the session ends", () => {
     const machine = new TestMachine();
     const session = machine.session();
     machine.on(session, 1, put("/a", "1"));
@@ -98,7 +98,7 @@ describe("the outcome of a mutation", () => {
     expect(told(machine, session, 2).verdict).toBe(Verdict.FORGOTTEN);
   });
 
-  it("cannot be asked for so far ahead that no client can have come there", () => {
+  it("rejects an outcome query for a sequence number that is too far ahead", () => {
     const machine = new TestMachine();
     const session = machine.session();
     machine.on(session, 10, put("/a", "1"), 10);
@@ -114,7 +114,7 @@ describe("the outcome of a mutation", () => {
     expect(machine.machine.hash).toBe(hash);
   });
 
-  it("is not told to another user, who would take it for final that the session is over", () => {
+  it("another user's outcome query fails without reporting the session as ended", () => {
     const machine = new TestMachine().turnOn("root");
     for (const id of ["anna", "bert"]) {
       machine.by("root", put(authKey("user", id), authValue<"user">({ id, roles: [] })));
@@ -130,7 +130,7 @@ describe("the outcome of a mutation", () => {
     });
   });
 
-  it("cannot be told of no session or no sequence", () => {
+  it("rejects an outcome query without a session or sequence number", () => {
     const machine = new TestMachine();
     for (const [session, sequence] of [
       [0, 1],

@@ -29,7 +29,7 @@ export function outcomeCall(
   };
 }
 
-/** Asks the cluster. `done` is called once. */
+/** Queries the cluster for a mutation's outcome. `done` is called once. */
 export function findOutcome(
   operations: Pick<Operations, "queryOutcome">,
   { user, secret }: { readonly user: string; readonly secret: ShownSecret },

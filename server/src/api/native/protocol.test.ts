@@ -38,7 +38,7 @@ import { unary } from "./unary.js";
 
 const node = { machine: { auth: {} } } as unknown as IdentifyingNode;
 
-/** What a server that is guarded so hands these calls to. */
+/** The handlers that a guarded server registers for these calls. */
 function guarded(
   callers: Callers,
   methods: Parameters<Server["addService"]>[0],
@@ -55,7 +55,7 @@ function guarded(
   return handlers;
 }
 
-it("a stream whose client goes while the node finds out who he is is not begun: nobody would see him go", () => {
+it("does not start a stream whose client disconnects during authentication", () => {
   const known: ((caller: Caller) => void)[] = [];
   const callers = {
     identify: (_: unknown, done: (caller: Caller) => void) => {
@@ -77,7 +77,7 @@ it("a stream whose client goes while the node finds out who he is is not begun: 
   expect(begun).toEqual([calls[0]]);
 });
 
-it("who was refused as nobody, though he shows who he is, is told to make the call again", async () => {
+it("a call with credentials that was rejected as anonymous gets a retryable error", async () => {
   const refusal = {
     code: status.PERMISSION_DENIED,
     details: "this call requires credentials",
@@ -104,7 +104,7 @@ it("who was refused as nobody, though he shows who he is, is told to make the ca
 
 type Handler = (call: unknown, callback: sendUnaryData<unknown>) => void;
 
-it("records where a call came from, also when its client did not wait", () => {
+it("audits a call's source address even if the client has disconnected", () => {
   const records: AuditRecord[] = [];
   const audit = new Audit({ note: (record) => void records.push(record) }, () => "n1");
   const { login } = grpcServiceDefinition(AuthService);
@@ -119,7 +119,7 @@ it("records where a call came from, also when its client did not wait", () => {
   expect(records).toMatchObject([{ call: login.path, subjects: ["anna"], address: "10.0.0.1:5000" }]);
 });
 
-it("knows the address of whoever logs in, by which guesses are counted", () => {
+it("passes the client address to login, which counts failed attempts by address", () => {
   const { login } = grpcServiceDefinition(AuthService);
   const addresses: string[] = [];
   const noting: Handler = (call) =>
@@ -132,7 +132,7 @@ it("knows the address of whoever logs in, by which guesses are counted", () => {
 
 const ANSWER_BYTES = 100_000;
 
-/** A node that gives large answers, to whoever says that he is somebody. */
+/** A node that returns large responses, and accepts any claimed user name. */
 async function answeringNode() {
   const node = new TestMachine();
   const limiters = new Limiters({ userRequestsPerSecondMax: 0, userRequestsInFlightMax: 0 }, node);
@@ -172,7 +172,10 @@ async function answeringNode() {
   return { limiters, url: `http://127.0.0.1:${port}`, stop: () => server.forceShutdown() };
 }
 
-/** Makes a call. Its first headers say why it is refused, if it is; `taken` is when all of its answer was. */
+/**
+ * Starts a call. The initial headers carry any rejection, and `taken` resolves once the whole response is
+ * read.
+ */
 async function begin(client: ClientHttp2Session, user: string, name: string, path = "/a") {
   const headers = { ":method": "POST", ":path": `/quorate.v1.KVService/${name}` };
   const stream = client.request({
@@ -188,7 +191,7 @@ async function begin(client: ClientHttp2Session, user: string, name: string, pat
   return { refusal: first["quorate-error"], taken };
 }
 
-it("answers that a client does not take are bounded, and others are answered meanwhile", async () => {
+it("unread responses are limited per user, and other users are still served", async () => {
   vi.spyOn(bounds, "untakenBytesMax", "get").mockReturnValue(5 * ANSWER_BYTES);
   const { limiters, url, stop } = await answeringNode();
   const idler = connect(url, { settings: { initialWindowSize: 0 } });
@@ -197,7 +200,7 @@ it("answers that a client does not take are bounded, and others are answered mea
     const held = [await begin(idler, "idler", "Get"), await begin(idler, "idler", "Put")];
     expect(held.map(({ refusal }) => refusal)).toEqual([undefined, undefined]);
     const waiting = begin(idler, "idler", "Get");
-    // It was carried out by then.
+    // The write has already been executed at this point.
     expect((await begin(idler, "idler", "Put")).refusal).toBe("OUTCOME_UNKNOWN");
     expect(limiters.refused.get("answers")).toBe(1);
     for (let i = 0; i < 10; i += 1) {
@@ -206,7 +209,7 @@ it("answers that a client does not take are bounded, and others are answered mea
       await taken;
     }
 
-    // What is taken makes room, and so does who goes.
+    // Reading a response frees its memory, and so does disconnecting.
     idler.settings({ initialWindowSize: 2 * ANSWER_BYTES });
     await Promise.all([...held, await waiting].map(({ taken }) => taken));
     expect(limiters.of("idler", "").isIdle(Number.POSITIVE_INFINITY)).toBe(true);
@@ -222,7 +225,7 @@ it("answers that a client does not take are bounded, and others are answered mea
   }
 });
 
-it("a client that reads is given all that it asked for at once, however much", async () => {
+it("a client that keeps reading receives all its concurrent responses, whatever their total size", async () => {
   vi.spyOn(bounds, "untakenBytesMax", "get").mockReturnValue(5 * ANSWER_BYTES);
   const { url, stop } = await answeringNode();
   const reader = connect(url);

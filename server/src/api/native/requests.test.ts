@@ -21,7 +21,7 @@ function compareWith(target: Target, value: bigint): unknown {
   return toTxn(create(TxnRequestSchema, { compares: [compare] }));
 }
 
-/** Everything of a request that is a number and becomes part of a command or a read. */
+/** Every numeric request field that becomes part of a command or a read. */
 const numbers: Record<string, (value: bigint) => unknown> = {
   version: (value) => compareWith("version", value),
   createRevision: (value) => compareWith("createRevision", value),
@@ -34,11 +34,14 @@ const numbers: Record<string, (value: bigint) => unknown> = {
 };
 
 describe.each(Object.entries(numbers))("the %s of a request", (_, translate) => {
-  it.each([-1n, 2n ** 53n, 2n ** 63n - 1n, -(2n ** 63n)])("is refused when it is %d", (value) => {
-    expect(() => translate(value)).toThrow(expect.objectContaining({ code: "INVALID_ARGUMENT" }));
-  });
+  it.each([-1n, 2n ** 53n, 2n ** 63n - 1n, -(2n ** 63n)])(
+    "rejects the out-of-range value %d in a numeric request field",
+    (value) => {
+      expect(() => translate(value)).toThrow(expect.objectContaining({ code: "INVALID_ARGUMENT" }));
+    },
+  );
 
-  it("is accepted when it is a number like any other", () => {
+  it("accepts an ordinary value in a numeric request field", () => {
     expect(() => translate(2_000n)).not.toThrow();
   });
 });
@@ -60,15 +63,18 @@ describe("a compare of a subtree", () => {
     return toTxn(create(TxnRequestSchema, { compares: [compare] }));
   };
 
-  it.each(["/a-b", "/a.b", "/a b/c", "/a0", "/ab"])("of /a is none of %s", (sibling) => {
-    const t = new TestMachine();
-    t.run(put(sibling));
-    expect(t.run(missing("/a"))).toMatchObject({ succeeded: true });
-    expect(t.run(missing(sibling))).toMatchObject({ succeeded: false });
-    expect(t.run(missing("/"))).toMatchObject({ succeeded: false });
-  });
+  it.each(["/a-b", "/a.b", "/a b/c", "/a0", "/ab"])(
+    "a subtree compare of /a does not cover %s",
+    (sibling) => {
+      const t = new TestMachine();
+      t.run(put(sibling));
+      expect(t.run(missing("/a"))).toMatchObject({ succeeded: true });
+      expect(t.run(missing(sibling))).toMatchObject({ succeeded: false });
+      expect(t.run(missing("/"))).toMatchObject({ succeeded: false });
+    },
+  );
 
-  it.each(["/a", "/a/b", "/a/b/c"])("of /a is one of %s", (key) => {
+  it.each(["/a", "/a/b", "/a/b/c"])("a subtree compare of /a covers %s", (key) => {
     const t = new TestMachine();
     expect(t.run(missing("/"))).toMatchObject({ succeeded: true });
     t.run(put(key));
@@ -78,7 +84,7 @@ describe("a compare of a subtree", () => {
 
 describe("a path", () => {
   it.each(["\0", "\u001f", "\u007f", "\u0080", "\u0085", "\u009f"])(
-    "has no control character %j",
+    "rejects a path with the control character %j",
     (character) => {
       expect(() => toGet(create(GetRequestSchema, { path: `/a${character}b` }))).toThrow(
         "must not contain control characters",
@@ -86,7 +92,7 @@ describe("a path", () => {
     },
   );
 
-  it.each([" ", "~", "\u00a0", "é", "\u{1f511}"])("may have %j", (character) => {
+  it.each([" ", "~", "\u00a0", "é", "\u{1f511}"])("accepts a path containing %j", (character) => {
     expect(() => toGet(create(GetRequestSchema, { path: `/a${character}b` }))).not.toThrow();
   });
 });

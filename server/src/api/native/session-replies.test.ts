@@ -3,7 +3,7 @@ import { bounds } from "../../bounds.js";
 import { RequestError } from "../../operations/errors.js";
 import { SessionReplies } from "./session-replies.js";
 
-it("reads that waited for a slow client are made in several turns, though their answers are short", async () => {
+it("reads queued behind a slow client run over several event-loop iterations, even if their responses are short", async () => {
   const sent: (() => void)[] = [];
   const stream = {
     write: (_reply: unknown, written: () => void) => sent.push(written) > 0,

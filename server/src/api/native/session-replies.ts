@@ -42,7 +42,7 @@ export class SessionReplies {
     else read();
   }
 
-  /** The answer to an operation. */
+  /** Queues the response to an operation. */
   answer(sequence: bigint, answer: Answer | Problem): void {
     if (this.#isClosed) return;
     const result: Answer = "code" in answer ? { case: "error", value: toWireError(answer) } : answer;
@@ -55,7 +55,7 @@ export class SessionReplies {
     process.nextTick(() => this.flush());
   }
 
-  /** Sends the answers of this turn. */
+  /** Sends the responses queued in this iteration. */
   flush(): void {
     this.#isFlushScheduled = false;
     if (this.#isClosed || this.#results.length === 0) return;
@@ -74,7 +74,7 @@ export class SessionReplies {
     this.#sent();
   }
 
-  /** Sends a reply without answers. */
+  /** Sends a reply without operation results. */
   tell(
     about: Partial<
       Pick<Reply, "welcome" | "leaderEndpoint" | "endpoints" | "stopping" | "sessions" | "clusterSessions">
@@ -83,7 +83,7 @@ export class SessionReplies {
     this.#outflow.write({ ...this.#replyOf([]), ...about }, 0);
   }
 
-  /** The stream has ended. Reads that still wait find that nobody wants them. */
+  /** Called when the stream ends. Queued reads then see that their client is gone. */
   close(): void {
     this.#isClosed = true;
     this.#results = [];
@@ -100,8 +100,8 @@ export class SessionReplies {
   }
 
   /**
-   * The client has read answers: runs the reads that were waiting for that, for some milliseconds in each
-   * turn of the event loop, until the stream is blocked again. Lists may take long whose answers are short.
+   * Runs the reads that waited for the stream to drain, for a few milliseconds per event-loop iteration,
+   * until it is blocked again. The time limit is needed because a slow list can have a short response.
    */
   #readOn(): void {
     if (this.#isReadingOn) return;

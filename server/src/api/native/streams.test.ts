@@ -48,24 +48,24 @@ import { addWatchService } from "./watch-service.js";
 
 const MIB = 1_048_576;
 /**
- * Values of 1 MiB on their way to a client that takes nothing: the server's bound, and what gRPC buffers at
- * the client.
+ * Maximum 1 MiB values in flight to a client that does not read: the server's limit plus the client's gRPC
+ * buffer.
  */
 const UNREAD_MAX = bounds.streamUnsentBytesMax / MIB + 20;
 
-/** Milliseconds after which a watch stream is given up of which nothing is taken. */
+/** Milliseconds after which the server cancels a watch stream whose client does not read. */
 const STALLED_MS = 1_000;
 
-/** What the streams need of a node, over a state machine that is never written to by the way of a log. */
+/** A stub node for the streams. Tests write to its state machine directly, without a log. */
 class StubNode {
   readonly state = new TestMachine();
   readonly watches: WatchHub;
   readonly name = "n1";
   readonly leaderEndpoint = "";
   readonly memberEndpoints: readonly string[] = [];
-  /** Values read, in number. */
+  /** The number of values read. */
   valuesRead = 0;
-  /** Reads that wait, while the node has no quorum; else they are fresh at once. */
+  /** If set, reads queue here, as without a quorum. Otherwise they complete immediately. */
   waiting: Fresh[] | undefined;
   isHeard = false;
   readonly machine = this.state.machine;
@@ -103,9 +103,9 @@ class StubNode {
     read();
   }
 
-  /** What sessions asked for: to begin and to end. */
+  /** The submitted commands that open and close sessions. */
   readonly submitted: { readonly body: CommandBody; readonly done: Done }[] = [];
-  /** Whether they are answered at once. */
+  /** Whether submitted commands complete immediately. */
   grants = true;
 
   submit({ body }: Command, done: Done): void {
@@ -193,7 +193,7 @@ function pause(ms: number): Promise<void> {
   return new Promise((resolve) => setTimeout(resolve, ms));
 }
 
-/** Waits until `measure` has stopped to rise. */
+/** Waits until `measure` stops increasing. */
 async function settled(measure: () => number): Promise<number> {
   for (let before = measure(), quiet = 0; ; ) {
     await pause(20);
@@ -203,7 +203,7 @@ async function settled(measure: () => number): Promise<number> {
   }
 }
 
-it("watches are counted by the stream that has most, for as long as it is open", async () => {
+it("reports the largest watch count among the open streams", async () => {
   const [one, two] = [openWatches(), openWatches()];
   one.write(creation(1n, "/a"));
   for (const id of [1n, 2n, 3n]) two.write(creation(id, "/a"));
@@ -213,7 +213,7 @@ it("watches are counted by the stream that has most, for as long as it is open",
   one.end();
 });
 
-it("clients that are told something in one turn get each their own", async () => {
+it("replies sent to several clients in one iteration are not mixed up", async () => {
   const names = ["a", "b", "c"];
   const told = new Map<string, string>();
   let begun = 0;
@@ -241,7 +241,7 @@ it("clients that are told something in one turn get each their own", async () =>
 });
 
 describe("a watch stream", () => {
-  it("takes a create, its cancel and another create under the same id for what they are", async () => {
+  it("a watch id can be created, cancelled and created again in quick succession", async () => {
     node.waiting = [];
     const replies: WatchReply[] = [];
     const call = openWatches();
@@ -266,7 +266,7 @@ describe("a watch stream", () => {
     call.cancel();
   });
 
-  it("reads no more initial entries than its client takes, and then all of them", async () => {
+  it("a watch reads initial entries only as fast as its client consumes them, and delivers all", async () => {
     node.fill(20);
     const entries = new Map<bigint, number>();
     const whole = new Set<bigint>();
@@ -279,7 +279,7 @@ describe("a watch stream", () => {
     call.pause();
     for (const watchId of [1n, 2n, 3n]) call.write(creation(watchId, "/d", true));
     await until(() => node.valuesRead > 0);
-    // A page fetches 16 to use one.
+    // Each page fetches 16 values and uses one.
     expect((await settled(() => node.valuesRead)) / 16).toBeLessThanOrEqual(UNREAD_MAX);
     call.resume();
     await until(() => whole.size === 3);
@@ -287,7 +287,7 @@ describe("a watch stream", () => {
     call.cancel();
   });
 
-  it("gives way to everything else between the first entries of many watches that begin together", async () => {
+  it("yields to the event loop between the initial pages of many simultaneous watches", async () => {
     const STREAMS = 10;
     node.state.run(put("/d/a"));
     node.waiting = [];
@@ -298,7 +298,7 @@ describe("a watch stream", () => {
       call.write(creation(1n, "/d", true));
     }
     await until(() => node.waiting?.length === STREAMS);
-    // Each page takes half of what a turn has for reads.
+    // Each page uses half of one iteration's read budget.
     const realNow = performance.now.bind(performance);
     vi.spyOn(performance, "now").mockImplementation(
       () => realNow() + (node.valuesRead * bounds.readsTurnMs) / 2,
@@ -311,7 +311,7 @@ describe("a watch stream", () => {
     for (const call of calls) call.cancel();
   });
 
-  it("serves no watch that goes on from another history, nor from any before it knows its own", async () => {
+  it("rejects a watch that names another history, or any history before the node knows its own", async () => {
     node.state.run(put("/d/a"));
     const replies: WatchReply[] = [];
     const call = openWatches();
@@ -336,7 +336,7 @@ describe("a watch stream", () => {
     call.cancel();
   });
 
-  it("brings what several watches see alike in one reply, to those whose client takes it", async () => {
+  it("identical events of several watches share one reply if the client supports it", async () => {
     const replies: WatchReply[] = [];
     const call = openWatches();
     call.on("data", (reply: WatchReply) => replies.push(reply));
@@ -357,7 +357,7 @@ describe("a watch stream", () => {
     await until(() => replies.length >= watches.length + 3);
     const told = replies.slice(watches.length).map(({ watchId, alsoFor }) => [watchId, ...alsoFor]);
     expect(told).toEqual([[1n], [2n], [3n, 4n, 5n]]);
-    // A cancelled watch has its events before its end.
+    // A cancelled watch receives its pending events before the cancellation.
     node.state.run(put("/d/a"));
     finish(node.watches.changed(node.state.applied.changes));
     call.write(request({ case: "cancel", value: { watchId: 4n } }));
@@ -367,7 +367,7 @@ describe("a watch stream", () => {
     call.cancel();
   });
 
-  it("that goes on from a revision the node knows begins at once, if the leader hears the node", async () => {
+  it("a watch that resumes from a known revision starts immediately if the node is in contact with the leader", async () => {
     node.state.run({ kind: "historyId", id: "aa" });
     node.state.run(put("/d/a"));
     node.waiting = [];
@@ -379,7 +379,7 @@ describe("a watch stream", () => {
     call.write(from(1n, 1n));
     await until(() => node.waiting?.length === 1);
     node.isHeard = true;
-    // The last of them is of a revision that has not happened as far as this node knows, and another now.
+    // One watch starts at a revision that this node has not reached, and another at the current revision.
     for (const [watchId, start] of [
       [2n, 1n],
       [3n, 2n],
@@ -397,7 +397,7 @@ describe("a watch stream", () => {
     call.cancel();
   });
 
-  it("of an empty store begins with nothing, and has the first change once", async () => {
+  it("a watch of an empty store has no initial entries, and receives the first change once", async () => {
     node.waiting = [];
     const replies: WatchReply[] = [];
     const call = openWatches();
@@ -418,7 +418,7 @@ describe("a watch stream", () => {
     call.cancel();
   });
 
-  it("tells nothing that was changed after authentication was turned on to who is not known", async () => {
+  it("an anonymous watch receives no changes made after authentication is enabled", async () => {
     const replies: WatchReply[] = [];
     const call = openWatches();
     const ended = new Promise<StatusObject>((resolve) => call.once("status", resolve));
@@ -432,7 +432,7 @@ describe("a watch stream", () => {
     expect(replies.map(({ reply }) => reply.case)).toEqual(["created"]);
   });
 
-  it("holds its watches against the rights of its caller when those have changed, not at every look", async () => {
+  it("rechecks watch permissions only when the caller's permissions have changed", async () => {
     vi.spyOn(bounds, "authLookMs", "get").mockReturnValue(1);
     node.state.turnOn("root");
     const looks = vi.spyOn(callers, "problemOf").mockReturnValue(undefined);
@@ -457,7 +457,7 @@ describe("a watch stream", () => {
     call.cancel();
   });
 
-  it("refuses a watch without a right to it also while there is no quorum that could tell of a new one", async () => {
+  it("rejects an unauthorized watch even without a quorum to confirm the permissions", async () => {
     vi.spyOn(bounds, "authLookMs", "get").mockReturnValue(1);
     node.state.turnOn("root");
     const looks = vi.spyOn(callers, "problemOf").mockReturnValue(undefined);
@@ -466,7 +466,7 @@ describe("a watch stream", () => {
     call.on("data", (reply: WatchReply) => replies.push(reply));
     node.waiting = [];
     for (const id of [1n, 2n]) {
-      // The rights that it lacks have long been looked at.
+      // Wait until the periodic permission check has run several times.
       await until(() => looks.mock.calls.length > 5);
       looks.mockClear();
       call.write(creation(id, "/d"));
@@ -500,7 +500,7 @@ describe("a watch stream", () => {
   });
 });
 
-it("has a bounded number of watches on one stream, and room for another when one ends", async () => {
+it("limits the watches per stream, and accepts another when one ends", async () => {
   vi.spyOn(bounds, "watchesPerStreamMax", "get").mockReturnValue(2);
   const replies: [bigint, string | undefined, (ErrorCode | undefined)?][] = [];
   const call = openWatches();
@@ -522,7 +522,7 @@ it("has a bounded number of watches on one stream, and room for another when one
   call.cancel();
 });
 
-it("who may ask for little a second begins as few sessions and watches with what is there, and goes on with any number", async () => {
+it("the rate limit applies to new sessions and watches with initial entries, but not to resumed ones", async () => {
   limits.userRequestsPerSecondMax = 1;
   const COUNT = 20;
   const ends: bigint[] = [];
@@ -555,14 +555,14 @@ it("who may ask for little a second begins as few sessions and watches with what
   expect(node.submitted.length - opened).toBeLessThan(COUNT);
 });
 
-describe("a watch stream whose client takes nothing", () => {
-  it("is cancelled with a reason that its client finds when it reads again, and no other stream is hurt", async () => {
+describe("a watch stream whose client does not read", () => {
+  it("a stalled watch stream is cancelled with a reason, without affecting other streams", async () => {
     node.fill(20);
     const stalled = openWatches();
     const ended = new Promise<StatusObject>((resolve) => stalled.on("status", resolve));
     stalled.on("data", () => undefined);
     stalled.pause();
-    // One that is live, and those whose entries fill what there is for the client.
+    // One live watch, plus watches whose initial entries fill the client's buffer.
     stalled.write(creation(4n, "/e"));
     for (const watchId of [1n, 2n, 3n]) stalled.write(creation(watchId, "/d", true));
     await until(() => node.watches.count === 1);
@@ -599,7 +599,7 @@ async function openSession(): Promise<ClientDuplexStream<SessionRequest, Session
   return call;
 }
 
-/** Gets under the sequences from `from` on. */
+/** A request with `count` gets, with sequence numbers starting at `from`. */
 function gets(from: number, count: number): SessionRequest {
   return create(SessionRequestSchema, {
     operations: Array.from({ length: count }, (_, i) => ({
@@ -610,7 +610,7 @@ function gets(from: number, count: number): SessionRequest {
 }
 
 describe("a session stream", () => {
-  it("reads no more values than its client takes, and then all of them", async () => {
+  it("a session stream reads values only as fast as its client consumes them, and delivers all", async () => {
     node.fill(1);
     const answered = new Set<bigint>();
     const call = await openSession();
@@ -619,7 +619,7 @@ describe("a session stream", () => {
     });
     call.pause();
     const COUNT = 100;
-    // In one message and in others after it: the first by itself would ask for too much.
+    // Send one large message and several after it. The first alone exceeds the limit.
     call.write(gets(1, 50));
     for (let sequence = 51; sequence <= COUNT; sequence++) call.write(gets(sequence, 1));
     await until(() => node.valuesRead > 0);
@@ -629,7 +629,7 @@ describe("a session stream", () => {
     call.cancel();
   });
 
-  it("has a bounded number of operations in flight, and takes more when some are answered", async () => {
+  it("a session stream limits operations in flight, and accepts more as they complete", async () => {
     vi.spyOn(bounds, "sessionInFlightMax", "get").mockReturnValue(2);
     node.fill(1);
     const call = await openSession();
@@ -658,7 +658,7 @@ describe("a session stream", () => {
     call.cancel();
   });
 
-  it("counts towards its user's limit what was not answered, and no more once it is over", async () => {
+  it("a session stream's pending operations count towards the user's limit until the stream ends", async () => {
     node.fill(1);
     const unread = await openSession();
     unread.pause();
@@ -668,7 +668,7 @@ describe("a session stream", () => {
     const limiter = callers.limiters.of("", "127.0.0.1:1");
     await until(() => limiter.isIdle(Number.POSITIVE_INFINITY));
     expect(callers.limiters.refused.get("in flight")).toBeGreaterThan(0);
-    // Those that come to be read only after the end.
+    // These reads complete only after the stream has ended.
     node.waiting = [];
     const call = await openSession();
     call.write(gets(1, 50));
@@ -680,7 +680,7 @@ describe("a session stream", () => {
     expect(limiter.isIdle(Number.POSITIVE_INFINITY)).toBe(true);
   });
 
-  it("that ended before its session was made leaves none behind", async () => {
+  it("a stream that ends while its session is being created leaks no session", async () => {
     node.grants = false;
     const { path, requestSerialize, responseDeserialize } = grpcServiceDefinition(SessionService).connect;
     const call = client.makeBidiStreamRequest(path, requestSerialize, responseDeserialize);
@@ -688,7 +688,7 @@ describe("a session stream", () => {
     call.write(create(SessionRequestSchema, { hello: {} }));
     await until(() => node.submitted.length === 1);
     call.cancel();
-    // A call behind it on the same connection: the server has seen the end of the first.
+    // A later call on the same connection proves that the server has seen the first one end.
     node.grants = true;
     const other = await openSession();
     node.submitted[0]?.done({ kind: "grant", lease: 7, ttlMs: 10_000 });
@@ -696,7 +696,7 @@ describe("a session stream", () => {
     other.cancel();
   });
 
-  it("ends well only once its session has, also for a client that sends nothing after the goodbye", async () => {
+  it("a session stream ends with OK only after the session is closed, even if the client half-closes first", async () => {
     const call = await openSession();
     const ended = new Promise<StatusObject>((resolve) => call.on("status", resolve));
     call.on("data", () => undefined);
@@ -704,7 +704,7 @@ describe("a session stream", () => {
     call.end(create(SessionRequestSchema, { close: true }));
     await until(() => node.submitted.at(-1)?.body.kind === "revoke");
     const revoke = node.submitted.at(-1);
-    // A call behind it on the same connection: the server has seen that nothing more comes.
+    // A later call on the same connection proves that the server has seen the half-close.
     node.grants = true;
     const other = await openSession();
     revoke?.done(noQuorum);
@@ -715,7 +715,7 @@ describe("a session stream", () => {
   it.each([
     ["and is answered when there is one", 3, "SESSION_EXPIRED"],
     ["but not for ever", Number.POSITIVE_INFINITY, "NO_QUORUM"],
-  ])("waits without a leader to be resumed, %s", async (_, refusals, code) => {
+  ])("resuming a session waits for a leader, %s", async (_, refusals, code) => {
     vi.spyOn(bounds, "sessionLeaderWaitMs", "get").mockReturnValue(refusals === 3 ? 60_000 : 30);
     let asked = 0;
     vi.spyOn(node, "read").mockImplementation((fresh) => fresh(asked++ < refusals ? noQuorum : undefined));
@@ -729,7 +729,7 @@ describe("a session stream", () => {
     expect(asked).toBeGreaterThan(1);
   });
 
-  it("tells its history as soon as the node knows it, once", async () => {
+  it("a session stream sends the history id once, as soon as the node knows it", async () => {
     node.fill(1);
     const call = await openSession();
     const told: string[] = [];
@@ -743,7 +743,7 @@ describe("a session stream", () => {
     call.cancel();
   });
 
-  it("is refused to who goes on from another history, whatever session that names", async () => {
+  it("rejects a session stream from another history, regardless of its session id", async () => {
     node.state.run({ kind: "historyId", id: "aa" });
     const { path, requestSerialize, responseDeserialize } = grpcServiceDefinition(SessionService).connect;
     for (const sessionId of [0n, 1n]) {
@@ -760,7 +760,7 @@ describe("a session stream", () => {
     }
   });
 
-  it("is refused to who has seen more of its history than there is, and no session stays", async () => {
+  it("rejects a client that has seen a revision beyond the cluster's, and leaks no session", async () => {
     node.state.run({ kind: "historyId", id: "aa" });
     node.state.run(put("/a"));
     const { path, requestSerialize, responseDeserialize } = grpcServiceDefinition(SessionService).connect;
@@ -779,7 +779,7 @@ describe("a session stream", () => {
     expect(await answerTo(2n)).toBe("HISTORY_CHANGED");
     expect(node.submitted.map(({ body }) => body.kind)).toEqual(["grant", "grant", "revoke"]);
     expect(await answerTo(2n, 7n)).toBe("HISTORY_CHANGED");
-    // A node that lags compares only what it has once it caught up with the majority.
+    // A lagging node compares revisions only after it has caught up with the majority.
     node.waiting = [];
     const answer = answerTo(2n, 7n);
     await vi.waitFor(() => expect(node.waiting).toHaveLength(1));
@@ -788,7 +788,7 @@ describe("a session stream", () => {
     expect(await answer).toBe("SESSION_EXPIRED");
   });
 
-  it("ends at a message of more operations than one may carry", async () => {
+  it("a session stream ends at a message with too many operations", async () => {
     vi.spyOn(bounds, "sessionBatchOperationsMax", "get").mockReturnValue(2);
     const call = await openSession();
     const ended = new Promise<StatusObject>((resolve) => call.on("status", resolve));
@@ -810,7 +810,7 @@ describe("the end of a session stream", () => {
     return { call, replies };
   }
 
-  it("is announced by a stopping node, also to sessions that arrive later", async () => {
+  it("a stopping node announces its shutdown to open sessions and to those that connect later", async () => {
     const early = await welcomed();
     const gone = sessions.dismiss();
     const late = await welcomed();
@@ -821,7 +821,7 @@ describe("the end of a session stream", () => {
     await gone;
   });
 
-  it("is submitted once, however often the client requests it", async () => {
+  it("repeated close requests submit only one command", async () => {
     const { call, replies } = await welcomed();
     node.grants = false;
     for (let i = 0; i < 3; i++) call.write(create(SessionRequestSchema, { close: true }));

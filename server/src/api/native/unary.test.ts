@@ -45,7 +45,7 @@ function served() {
 }
 
 describe("a unary call about leases", () => {
-  it("that is sent again under its number does what it did the first time, and no more", () => {
+  it("a unary lease call retried with the same sequence number is applied once", () => {
     const { t, operations, call } = served();
     const sessionId = BigInt(t.session());
     const grant = create(GrantRequestSchema, {
@@ -66,7 +66,7 @@ describe("a unary call about leases", () => {
     expect(call(unary(operations, "revoke"), revoke)).toEqual(revoked);
   });
 
-  it("is refused when the ownership it depends on is not held", () => {
+  it("a unary lease call is rejected if its fence is not held", () => {
     const { t, operations, call } = served();
     const held = t.run(put("/lock", "me", { sequential: true }));
     const token = held.kind === "put" ? BigInt(held.revision) : 0n;
@@ -86,7 +86,7 @@ describe("a unary call about leases", () => {
   });
 });
 
-it("a list whose client gives up before its turn is not made, and the others are", async () => {
+it("a queued list is skipped if its client cancels, and the others still run", async () => {
   const busy = vi.spyOn(bounds, "readsTurnMs", "get").mockReturnValue(0);
   const { t, operations } = served();
   const read = vi.spyOn(t.machine, "read");

@@ -38,7 +38,7 @@ export function unary<Name extends Case>(
   };
 }
 
-/** The same as a method, for the console. */
+/** Like {@link unary}, but as a transport-independent method for the console. */
 export function operationMethod<Name extends Case>(
   operations: Operations,
   name: Name,

@@ -12,7 +12,7 @@ export function toSpec(request: WatchCreate): WatchSpec {
     progress: request.progress,
   };
   const { path, recursive } = request;
-  // The whole store, as a list has it.
+  // This path selects the whole store, as it does in a list.
   if (path === BYTE_KEYS && recursive) return { kind: "range", key: firstKey, end: undefined, ...delivery };
   return { kind: "path", key: recursive ? directoryKeyOf(path) : keyOf(path), recursive, ...delivery };
 }

@@ -31,7 +31,7 @@ it.each([1, 12, 13])("new clusters at level %i generate different lease ids, all
   expect(ids.filter((id) => Number.isSafeInteger(id) && id > LEASE_ID_MAX === level >= 13)).toEqual(ids);
 });
 
-it("with older members, sessions use the old format and restored leases are rejected", () => {
+it("with older members, sessions use the old format and restored leases are not proposed", () => {
   const session = proposed({ ...grant, session: true }, 12);
   expect(session?.body).toEqual({ ...grant, session: true });
   expect(session && formatOfCommand(session)).toBe(1);

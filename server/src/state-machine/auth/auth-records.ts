@@ -16,7 +16,7 @@ export const authRange = { key: prefix, end: `${noPath}auth0` } as const;
 /** Exists while authentication is on. */
 export const authOnKey: Key = `${prefix}on`;
 
-/** The key of an entry of the cluster's own that is no such record. */
+/** The key of an internal entry that is not an auth record. */
 export function keyOfCluster(name: string): Key {
   return `${noPath}${name}`;
 }
@@ -99,7 +99,7 @@ export interface TokenRecord {
   readonly user: string;
   /** The random number of that user. */
   readonly userId: string;
-  /** What it is for, in its creator's words. */
+  /** The token's purpose, as entered by its creator. */
   readonly note: string;
   /** Milliseconds since 1970; 0 for never. */
   readonly createdMs: number;

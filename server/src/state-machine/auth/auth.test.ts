@@ -22,7 +22,7 @@ function guarded(rules: readonly Rule[], record: Partial<RoleRecord> = {}): Test
   return machine;
 }
 
-/** As an administrator, who there always is. */
+/** Applies a command as the administrator, who exists in every test. */
 function change(machine: TestMachine, body: CommandBody): void {
   expect(as(machine, "root", body)).not.toBe("PERMISSION_DENIED");
 }
@@ -49,7 +49,7 @@ const listOf = (directory: string, keysOnly = true): Range =>
   range(`${directory}/`, { end: `${directory}0`, keysOnly });
 
 describe("a command", () => {
-  it("is held against the rights of its user, while anybody is asked", () => {
+  it("a command is checked against its user's permissions while authentication is enabled", () => {
     const machine = guarded([allow("/a")]);
     expect(as(machine, anna, put("/a"))).toBe("put");
     expect(as(machine, anna, put("/a/b/c"))).toBe("put");
@@ -58,18 +58,18 @@ describe("a command", () => {
     expect(as(machine, "", put("/a"))).toBe("PERMISSION_DENIED");
     expect(as(machine, "bert", put("/a"))).toBe("PERMISSION_DENIED");
     expect(as(machine, undefined, put("/a"))).toBe("PERMISSION_DENIED");
-    // As the cluster itself makes them.
+    // Internal commands have no user.
     expect(as(machine, undefined, { kind: "limits", spaceBytesMax: 0, sessionResultBytesMax: 0 })).toBe(
       "done",
     );
     expect(as(machine, undefined, { kind: "expire", term: 1, leases: [], asOfIndex: 1 })).toBe("done");
-    // It is asked for by a call, which came in before anybody was asked.
+    // This command comes from a client call that arrived before authentication was enabled.
     expect(as(machine, undefined, { kind: "raise", revision: 1_000 })).toBe("PERMISSION_DENIED");
     change(machine, del(authOnKey));
     expect(as(machine, "", put("/ab"))).toBe("put");
   });
 
-  it("needs the right to each of its operations, however deep and in whichever branch", () => {
+  it("a transaction needs permission for every operation, at any depth and in both branches", () => {
     const machine = guarded([allow("/a"), allow("/read", { rights: ["read"] })]);
     const nested = (operation: TxnOperation): CommandBody =>
       txn([], [put("/a/1"), txn([], [], [txn([], [operation], [])])], []);
@@ -86,7 +86,7 @@ describe("a command", () => {
     expect(machine.machine.read(range("/held/x"))).toMatchObject({ count: 1 });
   });
 
-  it("of a whole subtree is refused where any of it is denied", () => {
+  it("a subtree operation is rejected if any part of the subtree is denied", () => {
     const machine = guarded([allow(""), allow("/a/secret", { deny: true, rights: ["list", "delete"] })]);
     const subtree = (key: string): DeleteRange => ({ ...del(key), subtree: true });
     expect(as(machine, anna, subtree("/b"))).toBe("delete");
@@ -96,12 +96,12 @@ describe("a command", () => {
     expect(as(machine, anna, all)).toBe("PERMISSION_DENIED");
     const { auth } = machine.machine;
     expect(auth.refusalOf(anna, listOf("/a"))).toMatchObject({ code: "PERMISSION_DENIED" });
-    // Who may not see that it is there may not read it either.
+    // Denying list also denies read.
     expect(auth.refusalOf(anna, range("/a/secret"))).toMatchObject({ code: "PERMISSION_DENIED" });
     expect(auth.refusalOf(anna, listOf("/b", false))).toBeUndefined();
   });
 
-  it("of a range within a directory needs the right to the directory, and no denial of what is in the range", () => {
+  it("a range within a directory needs permission for the directory, and no denial inside the range", () => {
     const machine = guarded([
       allow("/app"),
       allow("/app/foo/secret", { deny: true }),
@@ -133,7 +133,7 @@ describe("a command", () => {
     }
   });
 
-  it("about a very long key is checked at once", () => {
+  it("the permission check of a very long key is fast", () => {
     const machine = guarded([allow("/app"), allow("/app/a", { deny: true })]);
     const long = "/".repeat(1_500_000);
     expect(as(machine, anna, put(`/app${long}`))).toBe("put");
@@ -141,7 +141,7 @@ describe("a command", () => {
     expect(as(machine, anna, put(`/b${long}`))).toBe("PERMISSION_DENIED");
   });
 
-  it("that asks for the entry before, or holds a fence, needs to read that", () => {
+  it("requesting the previous value or using a fence needs read permission", () => {
     const machine = guarded([allow("/a", { rights: ["write"] })]);
     expect(as(machine, anna, put("/a"))).toBe("put");
     expect(as(machine, anna, { ...put("/a"), returnPrevious: true })).toBe("PERMISSION_DENIED");
@@ -150,7 +150,7 @@ describe("a command", () => {
     expect(as(machine, anna, { ...put("/a"), sequential: true })).toBe("put");
   });
 
-  it("may not be one that only the cluster makes, nor touch users, roles and tokens, but for an administrator", () => {
+  it("only an administrator may submit internal commands or change users, roles and tokens", () => {
     const commands: CommandBody[] = [
       { kind: "compact", revision: 1 },
       { kind: "raise", revision: 1_000 },
@@ -165,7 +165,7 @@ describe("a command", () => {
     }
   });
 
-  it("has the rights of the moment at which it is applied", () => {
+  it("a command is checked against the permissions at the time it is applied", () => {
     const machine = guarded([allow("/a")]);
     expect(as(machine, anna, put("/a"))).toBe("put");
     setRole(machine, []);
@@ -178,14 +178,14 @@ describe("a command", () => {
   });
 });
 
-it.each(["read", "list"] as const)("who is denied to %s may not watch either", (right) => {
+it.each(["read", "list"] as const)("denying %s also denies watch", (right) => {
   const machine = guarded([allow(""), allow("/a/secret", { deny: true, rights: [right] })]);
   const mayWatch = (key: string): boolean =>
     machine.machine.auth.refusalOfScope(anna, "watch", { key, recursive: true }) === undefined;
   expect(["/b", "/a/b", "/a", "/a/secret", "/a/secret/x", ""].filter(mayWatch)).toEqual(["/b", "/a/b"]);
 });
 
-it("a shared lease is for users who may write all of its keys, also after a restart", () => {
+it("a shared lease requires write permission on all its keys, also after a restart", () => {
   const machine = guarded([allow("/a"), allow("/c"), allow("/c/secret", { deny: true })]);
   const lease = 7;
   change(machine, { kind: "grant", ttlMs: 10_000, lease, session: false, isShared: true });
@@ -202,7 +202,7 @@ it("a shared lease is for users who may write all of its keys, also after a rest
   expect(as(machine, anna, { kind: "revoke", lease })).toBe("done");
 });
 
-it("leases and sessions are those of who was granted them, also after a restart", () => {
+it("only their owner can use leases and sessions, also after a restart", () => {
   const machine = guarded([allow("")]);
   change(machine, put(authKey("user", "bert"), authValue<"user">({ id: "2", roles: ["some"] })));
   const granted = machine.command({
@@ -226,7 +226,7 @@ it("leases and sessions are those of who was granted them, also after a restart"
       body: put("/x"),
     });
   expect(onSession(anna)).toMatchObject({ kind: "put" });
-  // Not even what came of it is told to others.
+  // Other users cannot get the retained result either.
   expect(onSession("bert")).toMatchObject({ code: "SESSION_EXPIRED" });
   expect(as(machine, "bert", { ...put("/y"), lease })).toBe("PERMISSION_DENIED");
   expect(as(machine, "bert", txn([], [{ ...put("/y"), lease }], []))).toBe("PERMISSION_DENIED");
@@ -234,7 +234,7 @@ it("leases and sessions are those of who was granted them, also after a restart"
   expect(as(machine, anna, { kind: "revoke", lease })).toBe("done");
 });
 
-it("a session with a secret is ended on its own stream or by an administrator, not by whoever of its user knows its id", () => {
+it("a session with a secret can be ended only on its own stream or by an administrator", () => {
   const machine = guarded([allow("")]);
   const granted = machine.command({
     sessionId: 0,
@@ -260,7 +260,7 @@ it("a session with a secret is ended on its own stream or by an administrator, n
   expect(machine.command(onItself)).toMatchObject({ kind: "done" });
 });
 
-it("a token is nothing to a later user of the same name", () => {
+it("a token is invalid for a later user with the same name", () => {
   const machine = guarded([]);
   const token = { id: "t", user: anna, userId: "1", note: "", createdMs: 0, expiresMs: 0 };
   change(machine, put(authKey("token", "hash"), authValue<"token">(token)));

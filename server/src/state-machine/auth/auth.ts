@@ -78,7 +78,7 @@ export class Auth {
     const roles = user?.roles.flatMap((role) => this.#record("role", role) ?? []);
     const person =
       roles === undefined ? undefined : new UserPermissions(name, roles, user?.requestsPerSecondMax);
-    // Unknown names are not cached: there is no end to them.
+    // Unknown names are not cached, because their number is unbounded.
     if (person !== undefined) this.#people.set(name, person);
     return person;
   }
@@ -178,9 +178,9 @@ export class Auth {
   }
 
   /**
-   * Why a user must end leases or acknowledge results before asking for this. Otherwise a user without any
-   * rights could use up all leases or all room for results, and so keep everybody else from opening sessions
-   * or changing anything on them. Checked on arrival, not when applied, since older versions would apply it.
+   * Rejects a request until the user revokes leases or acknowledges results. Otherwise a user without
+   * permissions could exhaust the leases or the space for results, and block all other sessions. Checked on
+   * arrival rather than at apply time, because older versions would apply the command.
    */
   refusalOfMore(user: string, { kind }: CommandBody, isKept: boolean): ErrorResult | undefined {
     if (!this.isOn || kind === "revoke") return undefined;
@@ -199,7 +199,7 @@ export class Auth {
     );
   }
 
-  /** Why a user lacks a right to a scope. */
+  /** Returns an error if the user lacks `right` on the scope. */
   refusalOfScope(user: string, right: Right, scope: Scope): ErrorResult | undefined {
     if (!this.isOn) return undefined;
     const person = this.person(user);
@@ -207,7 +207,7 @@ export class Auth {
     return person.may(right, scope) ? undefined : denied(person, right, scope);
   }
 
-  /** Why a user may not do what only an administrator may. */
+  /** Returns an error unless the user may perform administrative operations. */
   refusalOfAdministration(user: string): ErrorResult | undefined {
     if (!this.isOn || this.person(user)?.isAdministrator === true) return undefined;
     return refuse("PERMISSION_DENIED", user === "" ? unknown(user) : `${user} is not an administrator`);

@@ -52,8 +52,8 @@ export function scopeBelow(key: Key): Scope {
 }
 
 /**
- * What a range touches: the deepest directory that has all of it and, if the range leaves out any of that,
- * the part. One that does not lie below one directory may include any key, so it needs range rules.
+ * The scope of a range: the deepest directory that contains it and, if it covers only part of that directory,
+ * the part. A range outside a single directory may include any key, so it needs range rules.
  */
 export function scopeOf({ key, end }: KeyRange, subtree: boolean): Scope {
   if (end === undefined) return { key, recursive: subtree };
@@ -69,8 +69,8 @@ export function scopeOf({ key, end }: KeyRange, subtree: boolean): Scope {
 }
 
 /**
- * The directory that a range has from its first key to the end of everything below it; undefined for another
- * range.
+ * The directory whose remaining keys the range covers, from its start to the directory's end; undefined for
+ * other ranges.
  */
 function restOfDirectory({ key, end = "" }: KeyRange): Key | undefined {
   const directory = end.slice(0, -1);
@@ -78,8 +78,8 @@ function restOfDirectory({ key, end = "" }: KeyRange): Key | undefined {
 }
 
 /**
- * Whether a command has a range that ends within a directory. Versions that only know whole directories let
- * nobody but administrators have it.
+ * Whether a command has a range that ends inside a directory. Versions that check only whole directories
+ * allow such ranges only for administrators.
  */
 export function hasPartialRange(body: CommandBody | Range): boolean {
   switch (body.kind) {

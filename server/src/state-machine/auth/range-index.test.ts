@@ -59,21 +59,21 @@ it("allows a range exactly if every key in it is allowed and none is denied", ()
   expect(outcomes.size).toBe(2);
 });
 
-it("never allows the cluster's own keys", () => {
+it("range rules never grant access to internal keys", () => {
   const person = withRules([reading("\x01\x01", ""), reading("", "")]);
   expect(reads(person, "\x01", "")).toBe(true);
   expect(reads(person, authKey("password", "root"))).toBe(false);
   expect(reads(person, "\0", "")).toBe(false);
 });
 
-it("allows the keys below a directory, but not its own key, for its prefix", () => {
+it("a prefix rule grants the keys below a directory, but not the directory's own key", () => {
   const person = withRules([reading("/app/", "/app0")]);
   expect(person.may("read", scopeBelow("/app"))).toBe(true);
   expect(person.may("read", { key: "/app", recursive: true })).toBe(false);
   expect(person.listed).toEqual({ subtrees: ["/app"], keys: [] });
 });
 
-it("puts any user name into a path as one segment", () => {
+it("substitutes any user name into a rule's path as a single segment", () => {
   const own: Rule = { deny: false, rights: ["read"], key: `/home/${"$"}{user}`, recursive: true };
   expect(reads(withRules([own], "ann/x"), "/home/ann/x")).toBe(false);
   expect(reads(withRules([own], "ann/x"), "/home/ann%2Fx")).toBe(true);

@@ -7,7 +7,7 @@ import type { Rule } from "./auth-records.js";
 export interface Scope {
   readonly key: Key;
   readonly recursive: boolean;
-  /** Of what is below the key, only this range, from `key` up to but not including `end`. */
+  /** Restricts the subtree to the range from `key` up to but not including `end`. */
   readonly part?: KeyRange & { readonly end: Key };
   /**
    * The exact keys, if the fields above describe more; an `end` of "" is no upper bound. Only `RangeIndex`
@@ -19,9 +19,8 @@ export interface Scope {
 const SLASH = 0x2f;
 
 /**
- * A user's rules about one right, by key, if none of them is a range. Each operation is checked, each of a
- * transaction and each of thousands of watches, so it looks only at the rules of the keys above its own,
- * however many others there are.
+ * A user's rules for one right, indexed by key; used when no rule is a range. Every operation and each of
+ * thousands of watches is checked, so a check reads only the rules of the key and its ancestors.
  */
 export class RuleIndex {
   readonly #rules = new Map<Key, Rule[]>();
@@ -69,7 +68,7 @@ export class RuleIndex {
   #deniesIn({ key, end }: NonNullable<Scope["part"]>, directory: Key): boolean {
     const first = this.#denied.ceiling(key);
     if (first !== undefined && first < end) return true;
-    // What is below an earlier key can lie in the range only if the range begins with that key.
+    // The subtree of an earlier key can overlap the range only if that key is a prefix of the range's start.
     for (let at = directory.length + 1; at < Math.min(key.length, this.#lengthMax + 1); at += 1) {
       if (key.charCodeAt(at) > SLASH) continue;
       const earlier = key.slice(0, at);

@@ -4,7 +4,7 @@ import { scopeOf } from "./needs.js";
 import type { Scope } from "./rule-index.js";
 import { UserPermissions } from "./user-permissions.js";
 
-it("may do what the rule that decides allows, whatever rules there are", () => {
+it("permission checks agree with the deciding rule for arbitrary rule sets", () => {
   let state = 7;
   const below = (count: number): number => {
     state = (Math.imul(state, 1_103_515_245) + 12_345) & 0x7fffffff;

@@ -26,8 +26,8 @@ import { answeringRange, toRange } from "./ranges.js";
 import { toDelete, toDeleteResponse, toPut, toPutResponse } from "./writes.js";
 
 /**
- * `limit`: the most operations in a list of a transaction, less those of the transactions around it.
- * @throws EtcdError for a transaction that etcd refuses.
+ * `limit` is the maximum number of operations per list, minus those of the enclosing transactions.
+ * @throws EtcdError for a transaction that etcd rejects.
  */
 export function toTxn(request: TxnRequest, limit: number = bounds.txnOperationsMax): Txn {
   const txn = toPart(request, limit);
@@ -64,7 +64,7 @@ function toOperation({ request }: RequestOp, operationsMax: number): TxnOperatio
 }
 
 /**
- * Makes the answer to a transaction, in steps if that is much. Those inside it have no header but the
+ * Builds a transaction's response, in steps if it is large. The headers of nested responses contain only the
  * revision.
  */
 export function* answeringTxn(

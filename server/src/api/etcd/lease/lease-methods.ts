@@ -47,7 +47,7 @@ import { translated } from "../translated.js";
 
 const secondsOf = (ms: number): number => Math.floor(ms / 1_000);
 
-/** The calls of etcd's Lease service with one answer. `ttlMin`: seconds, to which a shorter TTL is raised. */
+/** The unary methods of etcd's Lease service. Shorter TTLs are raised to `ttlMin` seconds. */
 export function leaseMethods(operations: Operations, headers: Headers, ttlMin: number): UnaryMethod[] {
   return [
     unary(
@@ -82,7 +82,7 @@ export function leaseMethods(operations: Operations, headers: Headers, ttlMin: n
       operationCalls.revoke,
       async (request, client): Promise<Written<LeaseRevokeResponse>> => {
         const revoke = translated(operations, "revoke", client, request, ({ ID }) => {
-          // To the state machine, 0 is no lease but a mutation that was withdrawn.
+          // The state machine interprets a revoke of lease 0 as a withdrawn mutation.
           if (ID === 0n) throw etcdError("leaseNotFound");
           return { kind: "revoke", lease: leaseIdOf(ID) } as const;
         });
@@ -150,7 +150,7 @@ export function leaseMethods(operations: Operations, headers: Headers, ttlMin: n
   ];
 }
 
-/** What is known of a lease, with all of its keys if they are wanted. */
+/** The state of a lease, with all its keys if requested. */
 async function stateOf(
   operations: Operations,
   client: Client,
@@ -171,7 +171,7 @@ async function stateOf(
   }
 }
 
-/** The call by which clients keep leases alive: each request is answered, in their order. */
+/** The LeaseKeepAlive stream. Each request gets a response, in request order. */
 export function keepAliveMethod(
   operations: Operations,
   headers: Headers,

@@ -14,12 +14,12 @@ import { toKeyValue } from "../kv/key-value.js";
 /** Stands for no watch, and for all watches of a stream. */
 export const NO_WATCH = -1n;
 
-/** What an answer to a watch says besides its header and id; all else is left out. */
+/** The fields of a watch response besides its header and id. */
 export type Said = Partial<
   Pick<Written<WatchResponse>, "created" | "canceled" | "compactRevision" | "cancelReason" | "fragment">
 >;
 
-/** An answer with changes, of which a revision may have a million. */
+/** A response with events. One revision may have a million. */
 export function toEvents(
   watchId: bigint,
   header: Written<ResponseHeader>,

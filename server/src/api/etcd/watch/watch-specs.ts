@@ -2,7 +2,7 @@ import { WatchCreateRequest_FilterType as Filter, type WatchCreateRequest } from
 import type { WatchSpec } from "../../../node/watches/watch.js";
 import { endFromEtcd, keyFromEtcd } from "../keys.js";
 
-/** What a watch without a key is of, or begins with. */
+/** The key, or range start, of a watch whose key is empty. */
 const SMALLEST = Uint8Array.of(0);
 
 /** What a request asks to watch; undefined for a range without keys. */

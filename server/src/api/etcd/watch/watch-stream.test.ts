@@ -13,7 +13,7 @@ import { EtcdWatchStream } from "./watch-stream.js";
 
 const megabyte = "x".repeat(1_048_576);
 
-/** A stream with one watch, what its client was sent, and where its changes go. */
+/** Opens a stream with one watch. Returns the sent responses and the watch's sink. */
 async function watching(request: object = {}) {
   const sent: (Written<WatchResponse> | LongAnswer)[] = [];
   let sink: WatchSink | undefined;
@@ -72,7 +72,7 @@ function change(value: string): Change {
   return { key: "/a", revision: 6, entry, previous: undefined } as unknown as Change;
 }
 
-it("a watch gets what it asks for, and the entry before only then", async () => {
+it("a watch honours its request options, and gets previous values only on request", async () => {
   const noPuts = await watching({ filters: [0] });
   expect(noPuts.watched).toMatchObject({ puts: false, deletes: true, previous: false });
   const deleted = { ...change("1"), entry: undefined, previous: change("1").entry };
@@ -100,7 +100,7 @@ it("a request for progress is answered once no watch of the stream lags", async 
   stream.closed();
 });
 
-it("a watch is told a revision whole, however many parts it comes in", async () => {
+it("a watch receives a revision in one response, even if the hub delivers it in parts", async () => {
   const { sink, sent } = await watching();
   for (let part = 0; part < 3; part += 1) sink.events([change(megabyte)], 5, true);
   expect(sent).toHaveLength(1);
@@ -111,7 +111,7 @@ it("a watch is told a revision whole, however many parts it comes in", async () 
   expect([...whole.slices].flat()).toHaveLength(4);
 });
 
-it("a watch that meets a revision too large for one answer ends with the reason", async () => {
+it("a watch is cancelled with a reason if a revision is too large for one response", async () => {
   const { sink, sent } = await watching();
   for (let part = 0; part < 65; part += 1) sink.events([change(megabyte)], 5, true);
   const cancelReason =

@@ -24,9 +24,9 @@ import { toSpec } from "./watch-specs.js";
 
 /** Bytes that an answer takes besides its events. */
 const ANSWER_BYTES = 64;
-/** Milliseconds after which a request for progress looks again whether all watches have caught up. */
+/** Milliseconds between checks of whether all watches have caught up, while a progress request waits. */
 const PROGRESS_LOOK_MS = 50;
-/** Bytes of one revision that a watch can have if it did not ask for parts. */
+/** Maximum size of one revision for a watch that did not request fragments. */
 const REVISION_BYTES_MAX = 64 * 1024 * 1024;
 
 /** Requests that may wait on one stream while a watch is created. */
@@ -42,10 +42,9 @@ export interface WatchStreamParts {
 /**
  * One stream of etcd's Watch service.
  *
- * Invariants: the first answer about a watch says that it was created; requests are served one after the
- * other, so that these answers come in their order; a revision comes whole, unless the client takes parts.
- * Nothing comes between those fragments: clientv3 has one reassembly buffer for the stream, and drops events
- * otherwise.
+ * Invariants: a watch's first response reports its creation. Requests are served sequentially, so these
+ * responses are in request order. A revision is sent in one response, unless the client accepts fragments.
+ * Nothing is sent between fragments: clientv3 has one reassembly buffer per stream, and would drop events.
  */
 export class EtcdWatchStream implements StreamHandler<WatchRequest>, WatchStream {
   /** As in etcd. `LeaderLoss` ends the streams whose clients require a leader. */
@@ -115,8 +114,8 @@ export class EtcdWatchStream implements StreamHandler<WatchRequest>, WatchStream
       this.closed();
       this.#stream.end(etcdErrorOf(problem));
     };
-    // Clients log in again when they hear this about a watch, but not when it ends their stream.
-    // After `enabledMeanwhile` they open a new stream, and resume the watches that were not cancelled.
+    // Clients log in again when this error cancels a watch, but not when it ends their stream. After
+    // `enabledMeanwhile` they open a new stream, and resume the watches that were not cancelled.
     if (problem.code === "UNAUTHENTICATED" && problem !== enabledMeanwhile)
       this.#watches.endAll(problem, end);
     else end();
@@ -138,7 +137,7 @@ export class EtcdWatchStream implements StreamHandler<WatchRequest>, WatchStream
   /** The next request can be served. */
   #created(): void {
     this.#isCreating = false;
-    // Not within the call that creates the watch.
+    // Deferred, so that it does not run inside the call that creates the watch.
     process.nextTick(() => this.#serve());
   }
 
@@ -174,8 +173,8 @@ export class EtcdWatchStream implements StreamHandler<WatchRequest>, WatchStream
   }
 
   /**
-   * Answers when every watch has been sent all changes that there are: then, and only then, no event of an
-   * earlier revision follows.
+   * Responds once every watch has been sent all existing changes, so that no event of an earlier revision can
+   * follow.
    */
   #progress(): void {
     if (this.#progressTimer !== undefined || this.#byId.size === 0) return;
@@ -196,7 +195,7 @@ export class EtcdWatchStream implements StreamHandler<WatchRequest>, WatchStream
     );
   }
 
-  /** Says something that is no event. `revision`: everything up to it was delivered. */
+  /** Sends a response without events. All events up to `revision` have been delivered. */
   say(id: bigint, said: Said, revision?: number): void {
     const { headers } = this.#parts;
     const header = revision === undefined ? headers.now() : headers.at(revision);
@@ -208,7 +207,7 @@ export class EtcdWatchStream implements StreamHandler<WatchRequest>, WatchStream
     }
   }
 
-  /** Tells a watch changes of this many bytes, which end with `revision`. */
+  /** Sends a watch a batch of changes that ends at `revision`. */
   tell(id: bigint, { changes, revision, more, bytes }: EventBatch, withPrevious: boolean): void {
     this.#write(toEvents(id, this.#parts.headers.at(revision), more, changes, withPrevious), bytes);
     if (more) this.#fragmented = id;
@@ -230,11 +229,11 @@ export class EtcdWatchStream implements StreamHandler<WatchRequest>, WatchStream
   }
 }
 
-/** Changes that a watch is told at once. */
+/** The changes of one watch response. */
 interface EventBatch {
   readonly changes: readonly Change[];
   readonly revision: number;
-  /** Whether the revision has more. */
+  /** Whether more fragments of the revision follow. */
   readonly more: boolean;
   readonly bytes: number;
 }
@@ -253,10 +252,10 @@ class EtcdWatch implements ClientWatchSink {
   readonly #id: bigint;
   readonly #withPrevious: boolean;
   readonly #takesParts: boolean;
-  /** Called when it was created, and when it is over. */
+  /** Called when the watch is created, and when it ends. */
   readonly #told: (isOver: boolean) => void;
   #isCreated = false;
-  /** The parts so far of a revision that the client wants whole. */
+  /** The buffered parts of a revision, for a client that does not accept fragments. */
   #begun: Change[] = [];
   #begunBytes = 0;
 
@@ -284,12 +283,12 @@ class EtcdWatch implements ClientWatchSink {
     this.#told(false);
   }
 
-  /** Not asked for: etcd's watches begin with changes. */
+  /** Never called: etcd watches have no initial listing. */
   initial(): void {}
 
   events(changes: readonly Change[], revision: number, more: boolean): void {
     const bytes = changes.reduce((sum, change) => sum + bytesOfChange(change, this.#withPrevious), 0);
-    // Of a part, `revision` is the one before.
+    // For a fragment, `revision` is the previous, complete revision.
     if (this.#takesParts) this.#tell({ changes, revision: more ? revision + 1 : revision, more, bytes });
     else if (!more && this.#begun.length === 0) this.#tell({ changes, revision, more, bytes });
     else this.#collect({ changes, revision, more, bytes });
@@ -323,7 +322,7 @@ class EtcdWatch implements ClientWatchSink {
       if (!this.#isCreated) this.#stream.say(this.#id, { created: true });
       this.#stream.say(this.#id, { canceled: true, compactRevision: problem.revision ?? 0 });
     } else if (problem.code === "UNAVAILABLE" || problem.code === "NO_QUORUM") {
-      // Its client watches again at another node.
+      // End the stream, so that the client resumes on another node.
       this.#stream.fail(problem);
     } else if (this.#isCreated)
       this.#stream.say(this.#id, { canceled: true, cancelReason: reasonOf(problem) });
@@ -336,7 +335,8 @@ function tooMuch(revision: number): string {
 }
 
 /**
- * Why a watch ended, in the words by which etcd's clients know whether to log in again; "" if they ended it.
+ * The cancel reason of a watch, in the wording that tells etcd clients whether to log in again; "" if the
+ * client cancelled it.
  */
 function reasonOf(problem: Problem): string {
   if (problem.code === "CANCELLED") return "";

@@ -7,7 +7,7 @@ import { toListAnswer } from "./list-answer.js";
 
 const wire = codecOf(ListResponseSchema);
 
-it("a list that is kept is written as any other, each time as of its own revision", () => {
+it("a cached list encodes like an uncached one, with each response's own revision", () => {
   const test = new TestMachine();
   for (const name of ["a", "b/c", "ü"]) test.run(put(`/d/${name}`, `value of ${name}`));
   const read = test.machine.read(listRange({ directory: "/d", limit: 2 }));
@@ -20,7 +20,7 @@ it("a list that is kept is written as any other, each time as of its own revisio
   }
 });
 
-it("an empty list that is kept is written, too", () => {
+it("an empty cached list is encoded correctly", () => {
   const read = new TestMachine().machine.read(listRange({ directory: "/none", limit: 2 }));
   if (read.kind === "error") throw new Error(read.message);
   const answer = toListAnswer({ ...read, isKept: true });

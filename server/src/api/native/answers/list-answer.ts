@@ -3,7 +3,7 @@ import { AnswerRoom } from "../../../operations/reads/answer-room.js";
 import type { RangeResult } from "../../../state-machine/index.js";
 import { toListResponse } from "./responses.js";
 
-/** A message that has only nodes, as it is written. */
+/** The encoded nodes of a list response. */
 interface WrittenNodes {
   readonly bytes: Buffer;
   /** Whether there are more than fit. */
@@ -11,16 +11,16 @@ interface WrittenNodes {
 }
 
 const lists = codecOf(ListResponseSchema);
-/** By the entries of an answer that is kept. */
+/** Encoded nodes, keyed by the entries of a cached list. */
 const written = new WeakMap<RangeResult["entries"], WrittenNodes>();
 
-/** The nodes' field in a list: its number, and the type of what has a length. */
+/** The field number of a list's nodes, and the length-delimited wire type. */
 const NODES = 2;
 const LENGTH_DELIMITED = 2;
 
 /**
- * The answer to a list. One that is kept is written once, which takes most of the time of a list: later
- * answers have its nodes as bytes, in the form of a field that is not known.
+ * The response to a list. Encoding takes most of a list's time, so a cached list is encoded once. Later
+ * responses carry its encoded nodes as an unknown field.
  */
 export function toListAnswer(result: RangeResult): Written<ListResponse> {
   if (result.isKept !== true) return toListResponse(result, new AnswerRoom());
@@ -47,7 +47,7 @@ function writtenNodes(result: RangeResult): WrittenNodes {
   return made;
 }
 
-/** How many bytes of a list are written already. */
+/** The size of a list response's pre-encoded nodes, in bytes. */
 export function keptBytes({ $unknown: kept = [] }: Written<ListResponse>): number {
   return kept.reduce((sum, { data }) => sum + data.length, 0);
 }

@@ -23,8 +23,8 @@ function answerTo(test: TestMachine, ...then: TxnOperation[]): ReturnType<typeof
   return toTxnResponse(asked, result, new AnswerRoom());
 }
 
-describe("an answer", () => {
-  it("to a recursive delete has as many of the deleted as fit, and says how many there were", () => {
+describe("responses", () => {
+  it("a recursive delete returns as many deleted entries as fit, and the total count", () => {
     const test = machineOf(9);
     const result = test.run(del("/d", { subtree: true, returnPrevious: true }));
     if (result.kind !== "delete") throw new Error(`not a delete's result: ${result.kind}`);
@@ -37,7 +37,7 @@ describe("an answer", () => {
     ]);
   });
 
-  it("to a transaction leaves values out once it is full, and says so", () => {
+  it("a transaction response omits values beyond the size limit, and flags the omission", () => {
     const test = machineOf(8);
     const answer = answerTo(
       test,
@@ -69,7 +69,7 @@ describe("an answer", () => {
     expect(wire.encode(answer).length).toBeLessThan(bounds.answerBytesMax + 65_536);
   });
 
-  it("is weighed as about what it has on the wire", () => {
+  it("the estimated size of a response is close to its encoded size", () => {
     const test = machineOf(3);
     const answer = answerTo(test, range("/d/0"), range("/d/", { end: "/d0", limit: 100 }));
     const wireBytes = wire.encode(answer).length;

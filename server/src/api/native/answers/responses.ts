@@ -78,8 +78,8 @@ function entryBytes(entry: Entry): number {
 }
 
 /**
- * What the client of a mutation is answered. Where only the result is left of it, as for one that its client
- * had given up, `mutation` is missing, and gets of a transaction cannot be told from lists.
+ * The response to a mutation. `mutation` is missing when only the result remains, as for an abandoned write.
+ * A transaction's gets then cannot be distinguished from its lists.
  */
 export function toAnswer(result: Exclude<Result, ErrorResult>, mutation?: Mutation): Answer {
   const room = new AnswerRoom();
@@ -148,7 +148,7 @@ export function toListResponse(result: RangeResult, room: AnswerRoom): Written<L
   for (const found of result.entries) {
     if (room.take(bytesOf(found))) nodes.push(toNode(found, found.entry && toEntry(found.entry)));
     else {
-      // Without any, the client would have no path to continue after.
+      // Return at least one node, or the client would have no cursor for the next page.
       if (nodes.length === 0) nodes.push(toNode(found, found.entry && toEntryWithin(room, found.entry)));
       break;
     }

@@ -28,7 +28,7 @@ export class WatchOutflow {
     this.#outflow = new Outflow(stream, drained, patience);
   }
 
-  /** Whether the client has so much to read that it should get no more for now. */
+  /** Whether too many bytes are unsent for the client to be sent more. */
   get blocked(): boolean {
     return this.#outflow.blocked;
   }

@@ -109,7 +109,7 @@ export function addAuthService(
 
 type Call = UnaryCall<unknown>;
 
-/** For calls whose answers say nothing but that they succeeded. */
+/** For calls with an empty response. */
 async function done(change: Promise<void>): Promise<Record<never, never>> {
   await change;
   return {};
@@ -124,7 +124,7 @@ async function unlessOutdated(change: Promise<boolean>): Promise<{ outdated?: tr
   return (await change) ? {} : { outdated: true };
 }
 
-/** A call whose answer is made of what a function returns. */
+/** A method that builds its response from a function's result. */
 function answering<Input extends DescMessage, Output extends DescMessage>(
   { output }: { readonly input: Input; readonly output: Output },
   answer: (request: MessageShape<Input>, call: Call) => Promise<MessageInitShape<Output>>,

@@ -4,7 +4,7 @@ import { busySubtrees } from "./busy-subtrees.js";
 const times = (count: number, keyOf: (i: number) => string): string[] =>
   Array.from({ length: count }, (_, i) => keyOf(i));
 
-it("names the busiest subtrees, as deep as nearly all of their changes are together", () => {
+it("reports the busiest subtrees, narrowed to the deepest path with nearly all their changes", () => {
   const keys = [
     ...times(40, (i) => `/shop/orders/${i}`),
     ...times(2, () => "/shop/limits"),

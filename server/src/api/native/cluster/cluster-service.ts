@@ -50,7 +50,7 @@ export function addClusterService(
   callers: Callers,
   backups: Pick<PhysicalBackups, "send">,
 ): MethodList {
-  /** Whoever knows all keys and values but one could use the hash to find that one by trying. */
+  /** A caller who knows all keys and values but one could brute-force that one from the hash. */
   const mayHaveHash = async (call: UnaryCall<unknown>): Promise<boolean> => {
     if (!state.auth.isOn) return true;
     const { user } = await callers.recognize(call.credentials);

@@ -27,7 +27,7 @@ export interface Reported {
   };
   /** Session streams that are open. */
   readonly sessions: () => number;
-  /** Watches of the stream with the most. */
+  /** The largest number of watches on one stream. */
   readonly streamWatches: () => number;
   /** When the certificates in use expire, in milliseconds since 1970, by port. */
   readonly certificateExpiries: () => ReadonlyMap<string, number>;
