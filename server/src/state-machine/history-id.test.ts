@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
 import { put, TestMachine } from "./machine.test-support.js";
 
-it("has the id of the first command that gave one, whatever others follow", () => {
+it("the first command that sets the history id wins", () => {
   const t = new TestMachine();
   expect(t.machine.historyId).toBe("");
   t.run({ kind: "historyId", id: "aa" });
@@ -11,7 +11,7 @@ it("has the id of the first command that gave one, whatever others follow", () =
   expect(t.machine.hash).toBe(hash);
 });
 
-it("is part of the state's hash: two histories of equal keys differ", () => {
+it("the history id is part of the state hash", () => {
   const machines = ["aa", "bb"].map((id) => {
     const t = new TestMachine();
     t.run(put("/a", "1"));
@@ -23,7 +23,7 @@ it("is part of the state's hash: two histories of equal keys differ", () => {
   expect(machines[0]).not.toBe(machines[1]);
 });
 
-it("is in what goes to the disk once, and in what comes from there", () => {
+it("the history id is written in one delta, and restored from disk", () => {
   const t = new TestMachine();
   t.run({ kind: "historyId", id: "aa" });
   expect(t.machine.takeDelta().historyId).toBe("aa");
@@ -37,7 +37,7 @@ it("is in what goes to the disk once, and in what comes from there", () => {
   expect(other.machine.historyId).toBe("aa");
 });
 
-it("can be another one for a state without a log, which is then that of any other history's with this id", () => {
+it("a state with a renewed history id equals one that always had that id", () => {
   const [renewed, begun] = ["aa", "bb"].map((id) => {
     const t = new TestMachine();
     t.run(put("/a", "1"));

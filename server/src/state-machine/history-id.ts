@@ -39,7 +39,7 @@ export class HistoryId {
     this.begin(id);
   }
 
-  /** The id if it was given since the last call. */
+  /** Returns the id if it was set since the last call. */
   takeChanged(): string | undefined {
     if (!this.#changed) return undefined;
     this.#changed = false;

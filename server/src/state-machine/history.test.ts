@@ -25,7 +25,7 @@ const all = [
   [5, "3"],
 ];
 
-it("tells the versions of a key, deletes among them, oldest first", () => {
+it("a key's history lists its versions and deletes, oldest first", () => {
   const t = written();
   expect(history(t)).toEqual(all);
   expect(history(t, 3, 4)).toEqual(all.slice(1, 3));
@@ -35,7 +35,7 @@ it("tells the versions of a key, deletes among them, oldest first", () => {
   expect(history(t, 0, 0, "/none")).toEqual([]);
 });
 
-it("reads what is no longer in memory, and survives a restart", () => {
+it("a key's history includes versions evicted from memory, and survives a restart", () => {
   const t = written();
   t.flush();
   t.restart();
@@ -46,7 +46,7 @@ it("reads what is no longer in memory, and survives a restart", () => {
   expect(history(t, 1, 5)).toEqual(all);
 });
 
-it("says that a beginning below the compacted revision is gone, and else begins with what is left", () => {
+it("a history read below the compacted revision fails, and by default starts at the oldest retained version", () => {
   const t = written();
   t.run({ kind: "compact", revision: 4 });
   expect(history(t, 3)).toBe("COMPACTED");
@@ -57,7 +57,7 @@ it("says that a beginning below the compacted revision is gone, and else begins 
   expect(history(t)).toEqual(all.slice(3));
 });
 
-it("refuses an end in the future", () => {
+it("rejects a history read that ends at a future revision", () => {
   const t = written();
   expect(history(t, 0, 7)).toBe("FUTURE_REVISION");
   expect(history(t, -1)).toBe("INVALID_ARGUMENT");

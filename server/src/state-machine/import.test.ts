@@ -34,7 +34,7 @@ function batch(
 
 const entryOf = (t: TestMachine, key: string) => t.range(key).entries[0]?.entry;
 
-/** A store at revision 4, with history, as the cluster's own keys leave it. */
+/** A store at revision 4 with some history, as after writes of internal keys. */
 function used(): TestMachine {
   const t = new TestMachine();
   for (const command of [put("/own", "1"), put("/own", "2"), put("/gone"), del("/gone")]) t.run(command);
@@ -42,7 +42,7 @@ function used(): TestMachine {
 }
 
 describe("an import", () => {
-  it("keeps revisions and versions, in any order and below the store's revision", () => {
+  it("an import preserves revisions and versions, even out of order or below the store's revision", () => {
     const t = used();
     const changes = [imported("/a", 90, { createRevision: 3, version: 5 }), imported("/gone", 2)];
     expect(t.run(batch(90, changes))).toEqual({ kind: "done", revision: 91 });
@@ -53,7 +53,7 @@ describe("an import", () => {
     expect(t.text("/a", 91)).toBe("/a");
   });
 
-  it("leaves no history that lacks its changes", () => {
+  it("an import compacts all history that would lack its changes", () => {
     const t = used();
     t.run(batch(5, [imported("/a", 2), deleted("/own", 3)]));
     expect(t.applied).toMatchObject({ changes: [], hasImported: true });
@@ -67,13 +67,13 @@ describe("an import", () => {
     expect(t.machine.changeLog.from(6, 10).map(({ key }) => key)).toEqual(["/b"]);
   });
 
-  it("invalidates cached lists", () => {
+  it("an import invalidates cached lists", () => {
     const t = used();
     t.run(batch(5, [imported("/a", 2)]));
     expect(t.machine.isUnchangedSince(4, "/a", undefined)).toBe(false);
   });
 
-  it("is rejected when it comes again after a later batch", () => {
+  it("rejects a duplicate import batch that arrives after a later batch", () => {
     const t = new TestMachine();
     const first = batch(10, [imported("/a", 7)]);
     t.run(first);
@@ -83,7 +83,7 @@ describe("an import", () => {
     expect(t.text("/a")).toBeUndefined();
   });
 
-  it("may be repeated at a higher revision", () => {
+  it("an import batch can be repeated at a higher revision", () => {
     const t = new TestMachine();
     for (const revision of [10, 12]) expect(t.run(batch(revision, [imported("/a", 7)])).kind).toBe("done");
     expect(entryOf(t, "/a")).toMatchObject({ modRevision: 7, version: 1 });
@@ -99,7 +99,7 @@ describe("an import", () => {
     ["repeats a key", imported("/first", 4)],
     ["names a missing lease", imported("/b", 3, { lease: 99 })],
     ["writes a user", imported(authKey("user", "x"), 3)],
-  ])("changes nothing, and names the key, if a change %s", (_, change) => {
+  ])("an import is rejected atomically, naming the key, if a change %s", (_, change) => {
     const t = new TestMachine();
     t.run(batch(10, [imported("/held", 8, { createRevision: 5 })]));
     const { hash } = t.machine;
@@ -110,7 +110,7 @@ describe("an import", () => {
     expect(t.machine.hash).toBe(hash);
   });
 
-  it("is only for administrators", () => {
+  it("an import requires an administrator", () => {
     const t = new TestMachine().turnOn("root");
     const rules = [{ key: "", recursive: true, deny: false, rights: ["read", "write", "delete"] as const }];
     t.by("root", put(authKey("role", "rw"), authValue<"role">({ administrator: false, rules })));
@@ -121,14 +121,14 @@ describe("an import", () => {
     expect(t.by("root", command)).toMatchObject({ kind: "done" });
   });
 
-  it("counts against quotas", () => {
+  it("an import counts against quotas", () => {
     const t = new TestMachine();
     t.run({ kind: "quota", key: "/q", keysMax: 1, bytesMax: 0 });
     t.run(batch(5, [imported("/q/a", 2)]));
     expect(t.run(batch(7, [imported("/q/b", 3)]))).toMatchObject({ code: "QUOTA_EXCEEDED" });
   });
 
-  it("gives an existing lease new times, keeps its keys, and voids its pending expiry", () => {
+  it("importing an existing lease updates its TTL, keeps its keys, and voids its pending expiry", () => {
     const t = new TestMachine();
     t.run(
       batch(5, [imported("/lock", 2, { lease: LEASE })], [{ id: LEASE, ttlMs: 3_600_000, remainingMs: 0 }]),
@@ -142,7 +142,7 @@ describe("an import", () => {
     expect(t.text("/lock")).toBeUndefined();
   });
 
-  it("replaces no session, and stays within the number of leases", () => {
+  it("an import cannot replace a session or exceed the lease limit", () => {
     const t = new TestMachine({ countMax: 2 });
     const leases = (...ids: readonly ImportedLease["id"][]) =>
       ids.map((id) => ({ id, ttlMs: 5_000, remainingMs: 0 }));
@@ -150,7 +150,7 @@ describe("an import", () => {
     expect(t.run(batch(5, [], leases(70, 71)))).toMatchObject({ code: "LEASES_EXCEEDED" });
   });
 
-  it.each([true, false])("is the same after a restart (flushed between batches: %s)", (flushes) => {
+  it.each([true, false])("imported state survives a restart (flushed between batches: %s)", (flushes) => {
     const t = used();
     const lease = { id: LEASE, ttlMs: 9_000, remainingMs: 4_000 } as const;
     for (const command of [

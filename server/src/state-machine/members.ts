@@ -44,12 +44,12 @@ export class MemberTable {
     this.#changed = true;
   }
 
-  /** All of them, in the order of their ids. */
+  /** All member records, in id order. */
   all(): SetMember[] {
     return [...this.#members.values()].sort((left, right) => left.memberId - right.memberId);
   }
 
-  /** All of them if any changed since the last call. */
+  /** All member records, if any changed since the last call. */
   takeChanged(): SetMember[] | undefined {
     if (!this.#changed) return undefined;
     this.#changed = false;

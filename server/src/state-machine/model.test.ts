@@ -10,7 +10,7 @@ interface ModelEntry {
   version: number;
 }
 
-/** The store as plainly as it can be said: a whole map for each revision. */
+/** A naive model of the store: one complete map per revision. */
 class Model {
   revisions: Map<string, ModelEntry>[] = [new Map()];
   compacted = 0;
@@ -141,42 +141,45 @@ class Commands {
 }
 
 describe("the store against a naive model", () => {
-  it.each([1, 2, 3, 4, 5, 6])("agrees at every readable revision, across restarts (seed %i)", (seed) => {
-    const random = seeded(seed);
-    const model = new Model();
-    const commands = new Commands(random, model);
-    const t = new TestMachine();
-    // A twin that never restarts: equal entries must make equal hashes.
-    const twin = new TestMachine();
-    let restarts = 0;
-    let compactions = 0;
-    for (let step = 0; step < 1_500; step += 1) {
-      const body = commands.next();
-      if (body.kind === "compact") compactions += 1;
-      const result = t.run(body);
-      expect(result.kind, JSON.stringify(result)).not.toBe("error");
-      expect(twin.run(body)).toEqual(result);
-      model.apply(body);
-      expect(t.machine.revision).toBe(model.revision);
-      expect(t.machine.compactedRevision).toBe(model.compacted);
-      expect(t.machine.keyCount).toBe(model.current.size);
-      expect(t.machine.hash).toBe(twin.machine.hash);
-      if (step % 25 === 0) expect(stateAt(t, 0)).toBe(model.at(model.revision));
-      if (random() < 0.1) t.flush();
-      if (random() < 0.02) {
-        t.flush();
-        t.restart();
-        restarts += 1;
+  it.each([1, 2, 3, 4, 5, 6])(
+    "the store matches a naive model at every readable revision, across restarts (seed %i)",
+    (seed) => {
+      const random = seeded(seed);
+      const model = new Model();
+      const commands = new Commands(random, model);
+      const t = new TestMachine();
+      // A twin that never restarts: equal entries must make equal hashes.
+      const twin = new TestMachine();
+      let restarts = 0;
+      let compactions = 0;
+      for (let step = 0; step < 1_500; step += 1) {
+        const body = commands.next();
+        if (body.kind === "compact") compactions += 1;
+        const result = t.run(body);
+        expect(result.kind, JSON.stringify(result)).not.toBe("error");
+        expect(twin.run(body)).toEqual(result);
+        model.apply(body);
+        expect(t.machine.revision).toBe(model.revision);
+        expect(t.machine.compactedRevision).toBe(model.compacted);
+        expect(t.machine.keyCount).toBe(model.current.size);
+        expect(t.machine.hash).toBe(twin.machine.hash);
+        if (step % 25 === 0) expect(stateAt(t, 0)).toBe(model.at(model.revision));
+        if (random() < 0.1) t.flush();
+        if (random() < 0.02) {
+          t.flush();
+          t.restart();
+          restarts += 1;
+        }
       }
-    }
-    t.flush();
-    twin.flush();
-    expect(t.disk.changeCount).toBe(twin.disk.changeCount);
-    for (let revision = Math.max(1, model.compacted); revision <= model.revision; revision += 1) {
-      expect(stateAt(t, revision)).toBe(model.at(revision));
-    }
-    expect(Math.min(restarts, compactions)).toBeGreaterThan(5);
-  });
+      t.flush();
+      twin.flush();
+      expect(t.disk.changeCount).toBe(twin.disk.changeCount);
+      for (let revision = Math.max(1, model.compacted); revision <= model.revision; revision += 1) {
+        expect(stateAt(t, revision)).toBe(model.at(revision));
+      }
+      expect(Math.min(restarts, compactions)).toBeGreaterThan(5);
+    },
+  );
 
   it("keeps on disk no more than the retained history", () => {
     const random = seeded(42);

@@ -2,12 +2,12 @@ import { expect, it } from "vitest";
 import { put, TestMachine } from "./machine.test-support.js";
 import { isWithdrawn, withdrawal } from "./mutation-withdrawal.js";
 
-it("a withdrawal takes the place of a mutation that was not applied, in words that never change", () => {
+it("a withdrawal replaces an unapplied mutation with a fixed error message", () => {
   const machine = new TestMachine();
   const session = machine.session();
   machine.on(session, 1, withdrawal);
   const found = machine.on(session, 1, put("/a", "1"));
-  // Frozen: states of other versions hold it.
+  // This text must not change: the states of other versions contain it.
   expect(found).toEqual({
     kind: "error",
     code: "LEASE_NOT_FOUND",
@@ -18,7 +18,7 @@ it("a withdrawal takes the place of a mutation that was not applied, in words th
   expect(machine.text("/a")).toBeUndefined();
 });
 
-it("no other refusal passes for one", () => {
+it("no other error is mistaken for a withdrawal", () => {
   const machine = new TestMachine();
   expect(isWithdrawn(machine.run({ kind: "revoke", lease: 7 }))).toBe(false);
   expect(isWithdrawn(machine.run(put("/a", "1")))).toBe(false);

@@ -10,7 +10,7 @@ function written(): TestMachine {
   return t;
 }
 
-it("compacts every revision that anybody knows, and keeps what is there", () => {
+it("raising the revision compacts all earlier revisions and keeps the current keys", () => {
   const t = written();
   expect(t.run({ kind: "raise", revision: RAISED })).toEqual({ kind: "done", revision: RAISED });
   for (const revision of [1, 4, 5, RAISED - 1]) {
@@ -23,7 +23,7 @@ it("compacts every revision that anybody knows, and keeps what is there", () => 
   expect(t.run(put("/lock", "", { sequential: true }))).toMatchObject({ revision: RAISED + 1 });
 });
 
-it("changes nothing in a store that is there already, so that it may be asked for again", () => {
+it("raising the revision is idempotent", () => {
   const t = written();
   t.run({ kind: "raise", revision: RAISED });
   t.run(put("/a", "3"));
@@ -33,7 +33,7 @@ it("changes nothing in a store that is there already, so that it may be asked fo
   expect(t.text("/a", RAISED)).toBe("2");
 });
 
-it("leaves room for changes", () => {
+it("rejects raising the revision so high that too few revisions remain", () => {
   const t = written();
   for (const revision of [-1, 2 ** 52 + 1]) {
     expect(t.run({ kind: "raise", revision })).toMatchObject({ code: "INVALID_ARGUMENT" });
@@ -41,7 +41,7 @@ it("leaves room for changes", () => {
   expect(t.machine.revision).toBe(4);
 });
 
-it("is the same after a restart", () => {
+it("a raised revision survives a restart", () => {
   const t = written();
   t.flush();
   t.run({ kind: "raise", revision: RAISED });

@@ -30,7 +30,7 @@ function queue() {
 }
 
 describe("the queue that both APIs share", () => {
-  it("is owned in the order of arrival, whatever the entries are named", () => {
+  it("native and etcd lock entries gain ownership in arrival order, regardless of their names", () => {
     const { t, native, etcd, owners } = queue();
     const tokens = [etcd("/l", 0xff00), native("/l"), etcd("/l", 0xa00), etcd("/l", 0x900)];
     const keys = ["/l/ff00", `/l/${String(tokens[1]).padStart(16, "0")}`, "/l/a00", "/l/900"];
@@ -44,7 +44,7 @@ describe("the queue that both APIs share", () => {
     expect(owners("/l")).toEqual([]);
   });
 
-  it("does not include data, locks below it, or, below level 14, entries that left their lease", () => {
+  it("a lock queue excludes data keys, nested locks and, below level 14, entries that changed their lease", () => {
     const { t, native, etcd, owners } = queue();
     t.run(put("/l/abc"));
     const inner = etcd("/l/inner", 0xb00);
@@ -55,7 +55,7 @@ describe("the queue that both APIs share", () => {
     expect([owners("/l"), owners("/l/inner")]).toEqual([[token], [inner]]);
   });
 
-  it("rejects a client that would overtake an etcd client, until that has left", () => {
+  it("rejects a lock entry that would overtake an etcd client until that client leaves", () => {
     const { t, etcd, unaware } = queue();
     etcd("/l", 0xa00);
     for (const key of ["/l", "/l/read", "/l/write"]) {

@@ -5,7 +5,7 @@ import type { Result } from "./results/result.js";
 import type { Limits } from "./space/agreed-limits.js";
 import type { Quota } from "./space/quota.js";
 
-/** The single values of a state. */
+/** The scalar fields of a state. */
 export interface StateMeta {
   /** Index and term of the last applied log entry. */
   readonly appliedIndex: number;
@@ -23,7 +23,7 @@ export interface StateMeta {
   readonly hash: string;
 }
 
-/** A lease and, if it is a session, what it remembers. */
+/** A saved lease, with its retained results if it is a session. */
 export interface LeaseImage {
   readonly id: LeaseId;
   readonly ttlMs: number;

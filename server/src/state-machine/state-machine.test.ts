@@ -15,7 +15,7 @@ const member = (memberId: number, peerAddress: string): SetMember => ({
 });
 
 describe("applying", () => {
-  it("takes entries one after the other, and no-ops among them", () => {
+  it("applies consecutive entries, including no-ops", () => {
     const t = new TestMachine();
     expect(t.machine.apply(1, 3, [])).toEqual({
       results: [],
@@ -55,7 +55,7 @@ describe("applying", () => {
 });
 
 describe("a member", () => {
-  it("is one data directory: the first incarnation claims it, and another one is refused", () => {
+  it("the first incarnation claims a member, and any other is rejected", () => {
     const t = new TestMachine();
     t.run(member(1, "a"));
     const { hash } = t.machine;
@@ -70,7 +70,7 @@ describe("a member", () => {
     expect(t.machine.member(2)).toBeUndefined();
   });
 
-  it("has its placement in the state's hash, which without one is what it always was", () => {
+  it("a member's placement is part of the state hash, which is unchanged without one", () => {
     const t = new TestMachine();
     t.run(member(1, "a"));
     const { hash } = t.machine;
@@ -90,7 +90,7 @@ describe("a member", () => {
 });
 
 describe("the configuration", () => {
-  it("is kept as applied, with its index, over a restart", () => {
+  it("the applied configuration and its index survive a restart", () => {
     const t = new TestMachine();
     expect([t.machine.configurationIndex, t.machine.configuration.length]).toEqual([0, 0]);
     t.machine.apply(1, 1, []);
@@ -109,7 +109,7 @@ describe("the configuration", () => {
     expect(t.machine.hash).toBe(hash);
   });
 
-  it("is part of the hash, with its index", () => {
+  it("the configuration and its index are part of the state hash", () => {
     const hashes = [undefined, Uint8Array.of(1), Uint8Array.of(2)].map((configuration) => {
       const t = new TestMachine();
       t.machine.apply(1, 1, [], configuration);
@@ -119,7 +119,7 @@ describe("the configuration", () => {
     later.machine.apply(1, 1, []);
     later.machine.apply(2, 1, [], Uint8Array.of(1));
     expect(new Set([...hashes, later.machine.hash]).size).toBe(4);
-    // What a configuration replaced leaves no trace.
+    // A replaced configuration leaves no trace in the hash.
     const replaced = new TestMachine();
     replaced.machine.apply(1, 1, [], Uint8Array.of(7));
     replaced.machine.apply(2, 1, [], Uint8Array.of(1));
@@ -128,7 +128,7 @@ describe("the configuration", () => {
 });
 
 describe("the state hash", () => {
-  it("is 16 hexadecimal digits and depends on everything replicated", () => {
+  it("the state hash has 16 hexadecimal digits and covers all replicated state", () => {
     const t = new TestMachine();
     const seen = new Set([t.machine.hash]);
     const session = t.session();
@@ -153,7 +153,7 @@ describe("the state hash", () => {
     expect(seen.size).toBe(steps.length + 2);
   });
 
-  it("does not depend on what is not replicated: index, term and change log", () => {
+  it("the state hash does not depend on the index, term or change log", () => {
     const t = new TestMachine();
     t.run(put("/a", "1"));
     const { hash } = t.machine;
@@ -163,7 +163,7 @@ describe("the state hash", () => {
     expect(t.machine.hash).toBe(hash);
   });
 
-  it("tells values apart that differ in one bit anywhere, or in where a field ends", () => {
+  it("the state hash detects any single-bit difference or shifted field boundary", () => {
     const hashes = new Set<string>();
     const values = ["", "\0", "\0\0", "\0\0\0\0", "a", "b", "abcd", "abce", "bbcd", "abcde", "abcdf"];
     for (const value of values) {
@@ -178,7 +178,7 @@ describe("the state hash", () => {
 });
 
 describe("deltas", () => {
-  it("hold what changed since the last one, once", () => {
+  it("a delta contains each change since the previous delta once", () => {
     const t = new TestMachine();
     const session = t.session();
     t.run(put("/a"));
@@ -217,7 +217,7 @@ describe("deltas", () => {
     });
   });
 
-  it("name a lease that ended and began anew in both lists", () => {
+  it("a delta lists a revoked and regranted lease as both removed and changed", () => {
     const t = new TestMachine();
     t.lease({ lease: 5 });
     t.run({ kind: "revoke", lease: 5 });

@@ -7,7 +7,7 @@ function guarded(): TestMachine {
   return new TestMachine().turnOn("anna", "bert", "carl");
 }
 
-/** As proposed while some member keeps no names. */
+/** Applies a command without attribution, as when a member does not support it. */
 function withoutName(machine: TestMachine, body: CommandBody): void {
   machine.command({ sessionId: 0, sequence: 0, lowestPending: 0, fence: undefined, user: "anna", body });
 }
@@ -19,7 +19,7 @@ function whoChanged(machine: TestMachine, key: string): (string | undefined)[] {
 }
 
 describe("a version of a key", () => {
-  it("tells who made it, a delete too, after a restart as before", () => {
+  it("puts and deletes record their user, also across a restart", () => {
     const t = guarded();
     t.by("anna", put("/a"));
     t.by("bert", put("/a"));
@@ -40,7 +40,7 @@ describe("a version of a key", () => {
     expect(whoChanged(t, "/b")).toEqual(["bert", "bert"]);
   });
 
-  it("is another one by another user: nodes that keep different names do not pass for equal", () => {
+  it("a version's user is part of the state hash", () => {
     const hashes = ["anna", "bert"].map((user) => {
       const t = guarded();
       t.by(user, put("/a"));
@@ -49,10 +49,10 @@ describe("a version of a key", () => {
     expect(new Set(hashes).size).toBe(2);
   });
 
-  it("has no room for a name when it is nobody's", () => {
+  it("an anonymous version has no user property", () => {
     const t = new TestMachine();
     t.run(put("/a"));
-    // Nobody was asked, and so nobody says whose it is.
+    // Authentication is off, so no user is recorded.
     t.by("anna", put("/b"));
     t.turnOn("anna");
     withoutName(t, put("/c"));
@@ -62,7 +62,7 @@ describe("a version of a key", () => {
     }
   });
 
-  it("does not tell its user to those who may only list", () => {
+  it("a keys-only read does not reveal a version's user", () => {
     const t = guarded();
     t.by("anna", put("/a"));
     expect(t.range("/a").entries[0]?.entry?.user).toBe("anna");
@@ -72,7 +72,7 @@ describe("a version of a key", () => {
     expect(t.range("/", children).entries[0]?.entry?.user).toBeUndefined();
   });
 
-  it("is deleted by who ends its lease, and by nobody when its time is up", () => {
+  it("a lease's key deletions are attributed to the revoking user, and to no user on expiry", () => {
     const t = guarded();
     const [ended, expired] = [t.lease(), t.lease()];
     t.by("anna", put("/ended", "", { lease: ended }));
@@ -83,7 +83,7 @@ describe("a version of a key", () => {
     expect(whoChanged(t, "/expired")).toEqual(["anna", undefined]);
   });
 
-  it("comes with its user in the result that a session keeps", () => {
+  it("a session's retained result includes the user of each version", () => {
     const t = guarded();
     t.by("anna", put("/a"));
     const body = put("/a", "2", { returnPrevious: true });

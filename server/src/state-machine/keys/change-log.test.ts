@@ -21,14 +21,14 @@ function logOf(revisions: number[], countMax: number): ChangeLog {
 const seqs = (changes: Change[]) => changes.map(({ seq }) => seq);
 
 describe("change log", () => {
-  it("finds a change by its number", () => {
+  it("the change log finds a change by its seq", () => {
     const log = logOf([1, 2, 2, 3], 10);
     expect(log.bySeq(3)?.revision).toBe(2);
     expect(log.bySeq(0)).toBeUndefined();
     expect(log.bySeq(5)).toBeUndefined();
   });
 
-  it("gives as many changes as are asked for, and goes on within a revision", () => {
+  it("the change log returns up to the limit, and resumes within a revision", () => {
     const log = logOf([1, 2, 2, 2, 3], 10);
     expect(seqs(log.from(1, 1))).toEqual([1]);
     expect(seqs(log.from(1, 2))).toEqual([1, 2]);
@@ -38,7 +38,7 @@ describe("change log", () => {
     expect(log.from(4, 100)).toEqual([]);
   });
 
-  it("keeps what is not on disk, past its bounds", () => {
+  it("the change log keeps unflushed changes beyond its limits", () => {
     const log = logOf([1, 2, 3, 4, 5], 2);
     expect(log.length).toBe(5);
     log.trim(2);
@@ -47,14 +47,14 @@ describe("change log", () => {
     expect([log.length, log.firstRevision]).toEqual([2, 4]);
   });
 
-  it("keeps its bounds by itself once later changes are known to be on disk", () => {
+  it("the change log trims itself on append once changes are known to be flushed", () => {
     const log = logOf([1, 2, 3], 2);
     log.trim(3);
     log.push(change(4, 4));
     expect(seqs(log.since(1))).toEqual([3, 4]);
   });
 
-  it("claims no revision that it holds only in part", () => {
+  it("the change log's first revision excludes a partly dropped revision", () => {
     const log = logOf([1, 2, 2, 2], 2);
     log.trim(4);
     expect(log.length).toBe(2);
@@ -63,14 +63,14 @@ describe("change log", () => {
     expect(log.bySeq(4)?.revision).toBe(2);
   });
 
-  it("is bounded by bytes too", () => {
+  it("the change log is also limited in bytes", () => {
     const log = new ChangeLog(1_000, 10_000);
     for (let seq = 1; seq <= 20; seq += 1) log.push(change(seq, seq, 1_000));
     log.trim(20);
     expect(log.length).toBe(8);
   });
 
-  it("survives thousands of drops", () => {
+  it("the change log stays correct after thousands of evictions", () => {
     const log = new ChangeLog(100);
     for (let seq = 1; seq <= 5_000; seq += 1) {
       log.push(change(seq, seq));
@@ -79,7 +79,7 @@ describe("change log", () => {
     expect([log.length, log.firstRevision, log.bySeq(4_950)?.seq]).toEqual([100, 4_901, 4_950]);
   });
 
-  it("refuses a hole", () => {
+  it("the change log rejects a gap in seqs", () => {
     const log = logOf([1], 10);
     expect(() => log.push(change(3, 2))).toThrow("follows");
   });

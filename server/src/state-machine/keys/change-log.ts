@@ -15,7 +15,7 @@ export class ChangeLog {
   readonly #bytesMax: number;
   // Changes of consecutive seqs; those before #head are dropped and wait for the array to be cut.
   #changes: Change[] = [];
-  /** The bytes of each: to drop a million of them then looks at none. */
+  /** The size of each change, so that dropping a million changes reads none of them. */
   #sizes: number[] = [];
   #head = 0;
   #bytes = 0;

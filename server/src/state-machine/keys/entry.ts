@@ -19,7 +19,7 @@ export interface Entry {
   readonly queued?: true;
 }
 
-/** The part of an entry for those who may list it, but not read it. */
+/** The fields of an entry that a user with list permission but no read permission may see. */
 export function listed({ key, createRevision, modRevision, version, lease }: Entry): Entry {
   return { key, value: "", createRevision, modRevision, version, lease };
 }
@@ -68,7 +68,7 @@ export interface ImageChange extends Change {
 export interface HistoryReader {
   /** The change of that number; undefined when it was compacted. */
   change(seq: number): Change | undefined;
-  /** The same without reading a large value, if the storage keeps those apart. */
+  /** Like `change`, but does not read a large value if the storage keeps those separately. */
   summarized?(seq: number): ImageChange | undefined;
   /** Current values above this many bytes are read from here as well; by default, none are. */
   readonly inlineValueBytesMax?: number | undefined;

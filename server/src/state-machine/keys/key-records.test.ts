@@ -16,7 +16,7 @@ function entryOf(key: string, revision: number, user?: string): Entry {
 
 const noStorage = { value: () => expect.unreachable() };
 
-it("keeps the records of many keys apart, and gives nothing of a removed one to the key that takes its place", () => {
+it("key records are independent, and a reused slot retains nothing of the removed record", () => {
   const records = new KeyRecords();
   const expected = new Map<string, Entry>();
   for (let at = 1; at <= 3_000; at += 1) {

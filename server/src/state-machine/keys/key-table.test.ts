@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
 import { KeyTable } from "./key-table.js";
 
-it("holds what a map would, for keys that are short, alike or equal at their ends", () => {
+it("the key table behaves like a Map for short keys, similar keys and keys with equal suffixes", () => {
   const table = new KeyTable<number>();
   const map = new Map<string, number>();
   const keys = ["", "/", "/a", "/b", "/a/b", "/b/b", "/\xff\xff\xff\xff"];

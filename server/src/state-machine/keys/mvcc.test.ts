@@ -35,7 +35,7 @@ describe("revisions and versions", () => {
     ]);
   });
 
-  it("starts a key over when it is created again", () => {
+  it("a recreated key gets a new create revision and version 1", () => {
     const t = new TestMachine();
     t.run(put("/a", "1"));
     t.run(put("/a", "2"));
@@ -44,7 +44,7 @@ describe("revisions and versions", () => {
     expect(t.range("/a").entries[0]?.entry).toMatchObject({ createRevision: 4, modRevision: 4, version: 1 });
   });
 
-  it("tells of each change what was there before", () => {
+  it("each change includes the previous entry", () => {
     const t = new TestMachine();
     t.run(put("/a", "1"));
     expect(t.applied.changes[0]?.previous).toBeUndefined();
@@ -65,7 +65,7 @@ describe("revisions and versions", () => {
     });
   });
 
-  it("keeps the value or the lease on request, of a key that exists", () => {
+  it("a put can keep the value or lease of an existing key", () => {
     const t = new TestMachine();
     const lease = t.lease();
     t.run(put("/a", "1", { lease }));
@@ -76,7 +76,7 @@ describe("revisions and versions", () => {
     expect(t.range("/a").entries[0]?.entry?.lease).toBe(0);
     expect(t.run(put("/b", "", { ignoreValue: true }))).toMatchObject({ code: "KEY_NOT_FOUND" });
     expect(t.run(put("/b", "1", { ignoreLease: true }))).toMatchObject({ code: "KEY_NOT_FOUND" });
-    // The key before the lease: that it is missing too is beside the point.
+    // The missing key is reported before the missing lease.
     expect(t.run(put("/b", "", { ignoreValue: true, lease: 99 }))).toMatchObject({ code: "KEY_NOT_FOUND" });
     expect(t.run(put("/a", "", { ignoreValue: true, lease: 99 }))).toMatchObject({ code: "LEASE_NOT_FOUND" });
     const sequential = put("/a", "", { ignoreValue: true, sequential: true });
@@ -90,14 +90,14 @@ describe("revisions and versions", () => {
     expect(t.range("/queue/0000000000000002").entries[0]?.entry?.createRevision).toBe(2);
   });
 
-  it("refuses a sequential put whose name somebody took, so that name and token never differ", () => {
+  it("rejects a sequential put whose key already exists, so that name and token always match", () => {
     const t = new TestMachine();
     t.run(put("/queue/0000000000000002"));
     expect(t.run(put("/queue", "x", { sequential: true }))).toMatchObject({ code: "INVALID_ARGUMENT" });
     expect(t.machine.revision).toBe(1);
   });
 
-  it("deletes a key with its subtree and nothing beside it", () => {
+  it("a recursive delete removes a key and its subtree, but no siblings", () => {
     const t = new TestMachine();
     for (const key of ["/a", "/a-b", "/a/x", "/a/x/y", "/a0", "/b"]) t.run(put(key));
     expect(t.run(del("/a", { subtree: true }))).toMatchObject({ deleted: 3 });
@@ -112,14 +112,14 @@ describe("ranges", () => {
     return t;
   }
 
-  it("takes its first key and leaves its end", () => {
+  it("a range includes its start key and excludes its end", () => {
     const t = filled();
     expect(t.range("/b", { end: "/d" }).entries.map(({ key }) => key)).toEqual(["/b", "/c"]);
     expect(t.range("/b", noEnd).count).toBe(3);
     expect(t.range("/c", { end: "/b" })).toMatchObject({ entries: [], count: 0, more: false });
   });
 
-  it("counts past the limit and says that there is more", () => {
+  it("a range counts keys beyond its limit and sets `more`", () => {
     const t = filled();
     expect(t.range("/a", { ...noEnd, limit: 2 })).toMatchObject({ count: 4, more: true });
     expect(t.range("/a", { ...noEnd, limit: 4 })).toMatchObject({ count: 4, more: false });
@@ -195,7 +195,7 @@ describe("compaction", () => {
     expect(t.text("/b")).toBe("7");
   });
 
-  it("refuses revisions that were compacted, have not happened or make no sense", () => {
+  it("rejects compacting at a compacted, future or invalid revision", () => {
     const t = history();
     t.run({ kind: "compact", revision: 3 });
     expect(t.run({ kind: "compact", revision: 3 })).toMatchObject({ code: "COMPACTED", revision: 3 });
@@ -203,7 +203,7 @@ describe("compaction", () => {
     expect(t.run({ kind: "compact", revision: -1 })).toMatchObject({ code: "INVALID_ARGUMENT" });
   });
 
-  it("forgets the rows of versions and deletes that no read and no watch can reach", () => {
+  it("compaction deletes the versions and tombstones that no read or watch can reach", () => {
     const t = history();
     t.run({ kind: "compact", revision: 3 });
     expect(t.machine.takeDelta().forgotten).toEqual([1]);
@@ -222,7 +222,7 @@ describe("compaction", () => {
     ]);
   });
 
-  it("forgets a key that was deleted and created again only up to its new life", () => {
+  it("compacting a recreated key drops only the versions before its recreation", () => {
     const t = history();
     t.run(put("/a", "again"));
     t.run({ kind: "compact", revision: 8 });

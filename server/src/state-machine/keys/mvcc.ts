@@ -105,7 +105,7 @@ export class Mvcc {
     return this.#liveBytes + this.#historyBytes;
   }
 
-  /** How much of them a compaction at the current revision could free at most. */
+  /** The most bytes that a compaction at the current revision could free. */
   get historyBytes(): number {
     return this.#historyBytes;
   }
@@ -286,7 +286,7 @@ export class Mvcc {
     yield* this.compacting(revision, budget);
   }
 
-  /** The seqs forgotten since the last call. */
+  /** The seqs of the changes compacted since the last call. */
   takeForgotten(): number[] {
     const forgotten = this.#forgotten;
     this.#forgotten = [];

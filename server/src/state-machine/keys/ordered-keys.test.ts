@@ -14,7 +14,7 @@ function keysFrom(keys: OrderedKeys, from: string): string[] {
 }
 
 describe("ordered keys", () => {
-  it("is empty at first", () => {
+  it("a new ordered key set is empty", () => {
     const keys = new OrderedKeys();
     expect(keysFrom(keys, "")).toEqual([]);
     expect(keys.ceiling("a")).toBeUndefined();
@@ -22,7 +22,7 @@ describe("ordered keys", () => {
     expect(keys.delete("a")).toBe(false);
   });
 
-  it("tells whether a key was new, and whether it was there", () => {
+  it("add and delete report whether they changed the key set", () => {
     const keys = new OrderedKeys();
     expect([keys.add("a"), keys.add("a"), keys.size]).toEqual([true, false, 1]);
     expect([keys.delete("a"), keys.delete("a"), keys.size]).toEqual([true, false, 0]);
@@ -63,7 +63,7 @@ describe("ordered keys", () => {
     }
   });
 
-  it.each([0, 1, 500, 20_000])("is filled with %i keys in any order as if each had been added", (count) => {
+  it.each([0, 1, 500, 20_000])("bulk-filling %i unordered keys equals adding them one by one", (count) => {
     const random = seeded(9);
     const added = new Set(Array.from({ length: count }, () => `k${Math.floor(random() * 1e9)}`));
     const keys = new OrderedKeys();
@@ -84,7 +84,7 @@ describe("ordered keys", () => {
     expect(keys.size).toBe(0);
   });
 
-  it("takes rising keys at one end while they are removed at the other", () => {
+  it("the ordered key set supports appending at one end while removing at the other", () => {
     const keys = new OrderedKeys();
     for (let i = 0; i < 5_000; i += 1) {
       keys.add(String(i).padStart(8, "0"));

@@ -3,8 +3,8 @@ import type { StepBudget } from "../step-budget.js";
 import type { Key } from "./key.js";
 
 /**
- * One in so many keys is sampled to divide them into parts: a prime, since keys often repeat a pattern of
- * some round length.
+ * The sampling interval for dividing keys into parts. It is prime, since key patterns often repeat with a
+ * round period.
  */
 const SAMPLE_STRIDE = 61;
 /** Samples per part: a part has some 8,000 keys, which are sorted within some milliseconds. */

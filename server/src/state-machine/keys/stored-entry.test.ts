@@ -46,7 +46,7 @@ it.each([1, 2, 3])("results and the hash do not depend on which values are in me
   for (const [ofCold, ofWarm] of results) expect(ofCold).toStrictEqual(ofWarm);
 });
 
-it("a session's result is cut in the same place if its values are stored", () => {
+it("a session's result is truncated identically whether values are in memory or on disk", () => {
   const [warm, cold] = [new TestMachine(), coldMachine()].map((t) => {
     for (let at = 0; at < 6; at += 1) t.run(put(`/d/${at}`, new Uint8Array(1_000_000)));
     t.flush();

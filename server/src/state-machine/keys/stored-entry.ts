@@ -44,7 +44,7 @@ export class StoredEntry implements Entry {
   }
 }
 
-/** Whether a value stays in the storage. Permissions are checked on every request, so theirs never do. */
+/** Whether a value is kept only in the storage. Auth records never are, because every request reads them. */
 export function staysInStorage(key: Key, length: number, inlineBytesMax: number): boolean {
   return length > inlineBytesMax && !isAuthKey(key);
 }

@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
 import { UserNames } from "./user-names.js";
 
-it("each name is one string for all who ask, and names without end are forgotten", () => {
+it("interns user names in a bounded cache", () => {
   const names = new UserNames();
   const seen = new Map<string, string>();
   for (let at = 0; at < 25_000; at += 1) seen.set(`user ${at}`, names.shared(`user ${at}`));

@@ -5,7 +5,7 @@ import type { Change, Entry, HistoryReader, ImageChange } from "./entry.js";
 import { StoredEntry, type ValueSource } from "./stored-entry.js";
 import type { Value } from "./value.js";
 
-/** What a read from the storage counts towards a step: it may have to wait for the disk. */
+/** The step budget cost of a storage read, which may wait for the disk. */
 const STORAGE_READ_UNITS = 32;
 
 /** Finds retained changes by their seq: in the change log, or else in the storage. */

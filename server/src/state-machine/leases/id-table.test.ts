@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
 import { IdTable } from "./id-table.js";
 
-it("holds what a map would, for ids in a row and the largest there are", () => {
+it("the id table behaves like a Map for consecutive and very large ids", () => {
   const table = new IdTable<number>();
   const map = new Map<number, number>();
   for (let at = 0; at < 5_000; at += 1) {

@@ -6,11 +6,11 @@ import type { LeaseId } from "./lease-id.js";
  */
 const PARTS = 64;
 /**
- * So many consecutive ids share a part. Leases that were granted together are renewed together, and are then
- * neighbours in memory.
+ * The number of consecutive ids that share a part. Leases granted together are renewed together, so this
+ * keeps them close in memory.
  */
 const RUN_IDS = 256;
-/** Of an id that is not a number, so many digits decide its part. */
+/** The number of trailing digits that select the part of a string id. */
 const LAST_DIGITS = 15;
 
 /**

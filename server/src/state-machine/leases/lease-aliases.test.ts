@@ -4,7 +4,7 @@ import { leaseAliasOf } from "./lease-aliases.js";
 
 const ids = ["7587869753155676939", "7587869753155676940", "-5"] as const;
 
-it("gives an id the same alias in every version", () => {
+it("lease aliases are stable across versions", () => {
   expect(ids.map(leaseAliasOf)).toMatchInlineSnapshot(`
     [
       3404555550314314,

@@ -4,7 +4,7 @@ import { OrderedKeys } from "../keys/ordered-keys.js";
 import { put, TestMachine } from "../machine.test-support.js";
 import { Lease } from "./lease.js";
 
-/** A set of keys that counts what is done with it; a walk over the keys counts each. */
+/** A key set that counts its operations. An iteration counts once per key. */
 class CountingKeys extends OrderedKeys {
   steps = 0;
 
@@ -26,10 +26,7 @@ class CountingKeys extends OrderedKeys {
   }
 }
 
-/**
- * The steps that a put onto a lease costs, and another one that moves the key off it, with so many keys on
- * it.
- */
+/** The cost of attaching a key to a lease with `keyCount` keys, and of detaching it again. */
 function stepsWith(keyCount: number): { steps: number; records: number } {
   const machine = new TestMachine();
   const id = machine.lease();
@@ -49,7 +46,7 @@ function stepsWith(keyCount: number): { steps: number; records: number } {
 }
 
 describe("a put on a lease", () => {
-  it("costs the same whether the lease has one key or ten thousand", () => {
+  it("a put on a lease costs the same with one attached key or ten thousand", () => {
     const few = stepsWith(1);
     expect(few.steps).toBeGreaterThan(0);
     expect(stepsWith(10_000)).toEqual(few);

@@ -4,8 +4,9 @@ import type { Writer } from "../writer.js";
 import type { Lease, LeaseTable } from "./lease.js";
 
 /**
- * Ends a lease, in steps, and deletes its keys, in key order, since every node must make the same changes.
- * The lease goes first: who keeps leases alive is answered between the steps, too, and this one has ended.
+ * Ends a lease and deletes its keys, in steps. Keys are deleted in order, since every node must make the same
+ * changes. The lease is removed first, because keepalives are served between the steps and must see it as
+ * ended.
  */
 export function* endingLease(
   lease: Lease,
@@ -15,7 +16,7 @@ export function* endingLease(
 ): Steps<void> {
   if (budget.ends(1 + (lease.session?.results.size ?? 0))) yield;
   leases.remove(lease);
-  // No longer detached one by one, so the keys stay as they are while they are walked.
+  // The lease is already removed, so deletes do not modify its key set during this iteration.
   for (const key of lease.keys()) {
     if (budget.ends(1)) yield;
     writer.deleteKey(key);

@@ -14,7 +14,7 @@ describe("granting", () => {
     expect(t.lease()).toBe(43);
   });
 
-  it("counts up from the first random start, whatever ids callers choose", () => {
+  it("generated lease ids count up from the first random start, regardless of chosen ids", () => {
     const t = new TestMachine();
     const firstId = FIRST_LEASE_ID_MIN + 5;
     expect([t.lease({ lease: LEASE_ID_MAX }), t.lease()]).toEqual([LEASE_ID_MAX, LEASE_ID_MAX + 1]);
@@ -36,7 +36,7 @@ describe("granting", () => {
     expect(t.run(taken)).toMatchObject({ code: "LEASE_EXISTS" });
   });
 
-  it("reports what it granted", () => {
+  it("a grant reports the granted lease", () => {
     const t = new TestMachine();
     t.lease({ ttlMs: 5_000, session: true });
     expect(t.applied.leasesGranted).toEqual([1]);
@@ -44,7 +44,7 @@ describe("granting", () => {
     expect([...t.machine.allLeases()]).toHaveLength(1);
   });
 
-  it("refuses an id in use, an id out of bounds, a chosen session id and a TTL of nothing", () => {
+  it("rejects a grant with a used or out-of-range id, a chosen session id, or a zero TTL", () => {
     const t = new TestMachine();
     const grant = { kind: "grant", ttlMs: 1_000, lease: 0, session: false } as const;
     t.lease({ lease: 7 });
@@ -60,7 +60,7 @@ describe("granting", () => {
 describe("the number of leases and sessions", () => {
   const grant = { kind: "grant", ttlMs: 1_000, lease: 0, session: false } as const;
 
-  it("is bounded, and those that end make room", () => {
+  it("the number of leases is limited, and ending one frees a slot", () => {
     const t = new TestMachine({ countMax: 3 });
     const first = t.lease();
     t.session();
@@ -78,7 +78,7 @@ describe("the number of leases and sessions", () => {
     expect([t.run(grant), t.run(grant)]).toMatchObject([{ kind: "grant" }, { kind: "grant" }]);
   });
 
-  it("is the same after a restart", () => {
+  it("the lease count limit still applies after a restart", () => {
     const t = new TestMachine({ countMax: 2 });
     t.lease();
     t.session();
@@ -89,7 +89,7 @@ describe("the number of leases and sessions", () => {
 });
 
 describe("keys on leases", () => {
-  it("move with the last put, and leave with a put without a lease or a delete", () => {
+  it("a key follows the lease of its last put, and is detached by a delete or a put without a lease", () => {
     const t = new TestMachine();
     const [one, two] = [t.lease(), t.lease()];
     t.run(put("/a", "", { lease: one }));
@@ -103,7 +103,7 @@ describe("keys on leases", () => {
     expect(t.range("/a").count).toBe(1);
   });
 
-  it("need a lease that exists", () => {
+  it("a put on a missing lease is rejected", () => {
     const t = new TestMachine();
     expect(t.run(put("/a", "", { lease: 3 }))).toMatchObject({ code: "LEASE_NOT_FOUND" });
     expect(t.run({ kind: "revoke", lease: 3 })).toMatchObject({ code: "LEASE_NOT_FOUND" });
@@ -112,7 +112,7 @@ describe("keys on leases", () => {
 });
 
 describe("the end of a lease", () => {
-  it("deletes its keys at one revision, in key order", () => {
+  it("ending a lease deletes its keys at one revision, in key order", () => {
     const t = new TestMachine();
     const lease = t.lease();
     for (const key of ["/c", "/a", "/b"]) t.run(put(key, "", { lease }));
@@ -128,14 +128,14 @@ describe("the end of a lease", () => {
     expect(t.machine.keyCount).toBe(1);
   });
 
-  it("does not raise the revision when it had no keys", () => {
+  it("ending a lease without keys does not raise the revision", () => {
     const t = new TestMachine();
     t.run(put("/a"));
     const lease = t.lease();
     expect(t.run({ kind: "revoke", lease })).toEqual({ kind: "done", revision: 1 });
   });
 
-  it("by expiry ends all that exist of the leases named, at one revision", () => {
+  it("an expiry ends all listed leases that exist, at one revision", () => {
     const t = new TestMachine();
     const [one, two] = [t.lease(), t.session()];
     t.run(put("/a", "", { lease: two }));
@@ -149,7 +149,7 @@ describe("the end of a lease", () => {
     expect(t.machine.leaseCount).toBe(0);
   });
 
-  it("by expiry is void in any term but the one of the leader that saw it", () => {
+  it("an expiry has no effect outside the term in which it was proposed", () => {
     const t = new TestMachine();
     const lease = t.lease();
     const hash = t.machine.hash;
@@ -165,8 +165,8 @@ describe("the end of a lease", () => {
   });
 });
 
-describe("an expiry on its way", () => {
-  it("does not end a lease granted since under the same id", () => {
+describe("a pending expiry", () => {
+  it("a pending expiry does not end a newer lease with the same id", () => {
     const t = new TestMachine();
     t.run({ kind: "grant", ttlMs: 1_000, lease: 77, session: false });
     const asOfIndex = t.machine.appliedIndex;
@@ -190,7 +190,7 @@ describe("checkpoints", () => {
     });
   const remaining = (t: TestMachine, id: number) => t.machine.leaseInfo(id)?.remainingMs;
 
-  it("say what a lease has left, until they are taken back, and are part of the state", () => {
+  it("a checkpoint stores a lease's remaining time in the state until it is cleared", () => {
     const t = new TestMachine();
     const lease = t.lease({ ttlMs: 5_000 });
     const whole = t.machine.hash;
@@ -207,7 +207,7 @@ describe("checkpoints", () => {
     expect(t.machine.hash).toBe(whole);
   });
 
-  it("count in their own term only, and for the lease that the leader saw", () => {
+  it("a checkpoint has no effect in another term, or on a newer lease with the same id", () => {
     const t = new TestMachine();
     const lease = t.lease({ ttlMs: 5_000 });
     checkpoint(t, lease, 3_000, { term: 2 });

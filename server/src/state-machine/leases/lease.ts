@@ -38,11 +38,14 @@ export interface LeaseInfo {
   /** For a session: the lowest sequence whose result it keeps. */
   readonly session: { readonly lowestPending: number } | undefined;
   readonly keyCount: number;
-  /** The keys attached to it from `from` on, in order, until any is attached or detached. */
+  /**
+   * Iterates over the attached keys in order, starting at `from`. Attaching or detaching a key invalidates
+   * the iterator.
+   */
   keys(from?: Key): Iterable<Key>;
 }
 
-/** The part of a lease that is the same whatever happens to its keys. */
+/** The fields of a lease that do not depend on its keys. */
 export type KeylessLease = Omit<LeaseInfo, "keyCount" | "keys">;
 
 /** A lease. Its time is not tracked here: the leader tracks it, and proposes the expiry. */
@@ -378,7 +381,7 @@ export class LeaseTable {
 
   #generatedId({ firstId }: Grant): number {
     let id = this.#nextId < FIRST_LEASE_ID_MIN ? (firstId ?? this.#nextId) : this.#nextId;
-    // Only a lease from another history, or with a chosen id, can be in the way.
+    // Only a lease from another history, or one with a chosen id, can collide.
     while (this.#leases.get(id) !== undefined) id += 1;
     return id;
   }

@@ -1,4 +1,4 @@
-/** What a user takes of the limits that all users share. */
+/** A user's usage of the cluster-wide limits. */
 interface OwnerShare {
   /** Leases, sessions among them. */
   leases: number;

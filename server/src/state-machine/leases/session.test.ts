@@ -5,7 +5,7 @@ import { StateMachine } from "../state-machine.js";
 import { Session } from "./session.js";
 
 describe("exactly-once", () => {
-  it("answers a retry with the very result of the first time, and applies nothing", () => {
+  it("a retry returns the original result and applies nothing", () => {
     const t = new TestMachine();
     const session = t.session();
     const first = t.on(session, 1, put("/a", "1"));
@@ -17,7 +17,7 @@ describe("exactly-once", () => {
     expect(t.machine.hash).toBe(hash);
   });
 
-  it("keeps refusals too, so that a retry does not succeed where the first try failed", () => {
+  it("a session retains errors too, so that a retry of a failed mutation also fails", () => {
     const t = new TestMachine();
     const session = t.session();
     const doomed = put("/a", "", { lease: 2 });
@@ -27,7 +27,7 @@ describe("exactly-once", () => {
     expect(t.on(session, 2, doomed)).toMatchObject({ kind: "put" });
   });
 
-  it("tells by the hash that a retry would be answered otherwise", () => {
+  it("retained session results are part of the state hash", () => {
     const t = new TestMachine();
     const session = t.session();
     t.on(session, 1, txn([], [put("/a", "1")]));
@@ -43,7 +43,7 @@ describe("exactly-once", () => {
     expect(StateMachine.restore(t.disk.image(), t.disk).hash).toBe(t.machine.hash);
   });
 
-  it("keeps what a transaction read", () => {
+  it("a session retains the read results of a transaction", () => {
     const t = new TestMachine();
     const session = t.session();
     const body = txn([], [put("/a", "1")]);
@@ -64,23 +64,23 @@ describe("exactly-once", () => {
       const { revision } = t.machine;
       expect(t.on(session, 5, large)).toMatchObject(full);
       expect(t.machine.revision).toBe(revision);
-      // What was kept is told all the same.
+      // Retained results are still returned.
       expect(t.on(session, 1, large)).toMatchObject({ kind: "put" });
     }
     t.flush();
     t.restart();
     expect(t.on(second, 5, large)).toMatchObject(full);
-    // Acknowledging makes room in one session for all, and it is no refusal that is kept.
+    // An acknowledgement in one session frees space for all, and the earlier rejection was not retained.
     expect(t.on(first, 3, large, 3)).toMatchObject({ kind: "put" });
     expect(t.on(second, 5, large)).toMatchObject({ kind: "put" });
     expect(t.on(second, 6, large)).toMatchObject(full);
-    // So does the end of a session, which can always be asked for on itself.
+    // Ending a session also frees space, and a session can always end itself.
     expect(t.on(first, 9, { kind: "revoke", lease: second }, 3)).toMatchObject(full);
     expect(t.on(second, 9, { kind: "revoke", lease: second })).toMatchObject({ kind: "done" });
     expect(t.on(first, 10, large)).toMatchObject({ kind: "put" });
   });
 
-  it("takes sequences in any order", () => {
+  it("a session accepts sequence numbers in any order", () => {
     const t = new TestMachine();
     const session = t.session();
     t.on(session, 9, put("/a", "9"));
@@ -99,7 +99,7 @@ describe("exactly-once", () => {
     expect(t.text("/a")).toBe("3");
   });
 
-  it("bounds the bytes of the results that a client can make every node keep, once the log says so", () => {
+  it("limits the bytes of a session's retained results once the limit is replicated", () => {
     const t = new TestMachine();
     const session = t.session();
     const large = put("/a", "x".repeat(1_000), { returnPrevious: true });
@@ -109,8 +109,8 @@ describe("exactly-once", () => {
       code: "SESSION_FULL",
       message: expect.stringContaining("10000 bytes of results"),
     });
-    // It is refused, not kept: what is there can still be asked for, and acknowledging makes room, in a
-    // restored state too.
+    // The rejection is not retained. Existing results stay readable, and acknowledging frees space, also
+    // after a restore.
     expect(t.on(session, 20, large)).toMatchObject({ kind: "put" });
     t.flush();
     t.restart();
@@ -126,14 +126,14 @@ describe("exactly-once", () => {
     expect(t.on(session, 4, put("/a", "4"), 1)).toMatchObject({ code: "SEQUENCE_FORGOTTEN" });
   });
 
-  it("never forgets the result of the mutation that is being asked for", () => {
+  it("a mutation cannot acknowledge its own result", () => {
     const t = new TestMachine();
     const session = t.session();
     const first = t.on(session, 1, put("/a", "1"), 100);
     expect(t.on(session, 1, put("/a", "1"), 100)).toBe(first);
   });
 
-  it("refuses a session that does not exist, has ended, or is a mere lease", () => {
+  it("rejects a mutation whose session is unknown, has ended, or is a plain lease", () => {
     const t = new TestMachine();
     const session = t.session();
     const lease = t.lease();
@@ -159,7 +159,7 @@ describe("exactly-once", () => {
     expect(t.on(session, 2, { kind: "revoke", lease: session })).toMatchObject({ code: "SESSION_EXPIRED" });
   });
 
-  it("bounds the results a client can make every node keep", () => {
+  it("limits the number of a session's retained results", () => {
     const t = new TestMachine();
     const session = t.session();
     const body = put("/a", "", { lease: 99 });
@@ -173,7 +173,7 @@ describe("exactly-once", () => {
 describe("acknowledging results", () => {
   const done = { kind: "done", revision: 1 } as const;
 
-  it("costs no more steps than there are results, however far the client jumps", () => {
+  it("acknowledging takes at most one step per retained result, however large the sequence jump", () => {
     const session = new Session();
     for (const sequence of [3, 1, 2, 2 ** 50]) session.results.set(sequence, done);
     const forgotten: number[] = [];

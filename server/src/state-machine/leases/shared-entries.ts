@@ -4,13 +4,13 @@ import { StoredEntry } from "../keys/stored-entry.js";
 import type { RangeEntry, Result } from "../results/result.js";
 
 /**
- * Makes restored results share what they hold with the store and with each other, as they did when the
- * sessions got them: read back from disk, each would have a copy of its own, and a state that filled the
- * memory of a node could not be loaded again.
+ * Deduplicates the entries of restored session results against the store and each other, as they were before
+ * the restart. Otherwise each result would have its own copy, and a state that filled a node's memory could
+ * not be loaded again.
  */
 export class SharedEntries {
   readonly #current: (key: Key) => Entry | undefined;
-  /** The version of each key that a result had last. */
+  /** The last version of each key seen in a result. */
   readonly #seen = new Map<Key, Entry>();
 
   /** `current` returns the present version of a key. */
@@ -18,7 +18,7 @@ export class SharedEntries {
     this.#current = current;
   }
 
-  /** The same result, without copies. */
+  /** Returns an equal result that uses shared entries. */
   shared(result: Result): Result {
     switch (result.kind) {
       case "put":
@@ -54,7 +54,7 @@ export class SharedEntries {
 }
 
 /**
- * Whether two versions of one key are the same, and hold as much of it: a result may lack the value, or the
+ * Whether two entries of a key are the same version with the same fields. A result may lack the value or the
  * user.
  */
 function areSame(one: Entry, other: Entry): boolean {

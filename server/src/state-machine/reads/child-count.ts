@@ -2,7 +2,7 @@ import { type Key, subtreeEnd, subtreeStart } from "../keys/key.js";
 import { cursorAt } from "../keys/key-cursor.js";
 import type { Mvcc } from "../keys/mvcc.js";
 
-/** A part of the children of a key. */
+/** The result of counting one batch of a key's children. */
 export interface ChildCount {
   /** How many direct children the part has. */
   readonly children: number;

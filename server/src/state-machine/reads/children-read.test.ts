@@ -23,7 +23,7 @@ const listed = (t: TestMachine, path: string, options: Partial<Range> & { after?
   ]);
 
 describe("children of a directory", () => {
-  it("are its keys and directories, each once, with the number of their own children", () => {
+  it("a child listing returns each key and directory once, with its child count", () => {
     const t = machineWith(["/a", "/a/x", "/a/x/deep", "/a/y", "/b/one/two", "/c"]);
     expect(listed(t, "/")).toEqual([
       ["/a", true, 2],
@@ -37,7 +37,7 @@ describe("children of a directory", () => {
     expect(listed(t, "/b/one/two")).toEqual([]);
   });
 
-  it("include a directory with the empty name, also behind a sibling that sorts before the slash", () => {
+  it('a child listing includes a directory with an empty name, even after a sibling that sorts before "/"', () => {
     const t = machineWith(["/c/-x", "/c//d", "/c/e"]);
     const keys = (after?: string) =>
       listed(t, "/c", after === undefined ? {} : { after }).map(([key]) => key);
@@ -45,7 +45,7 @@ describe("children of a directory", () => {
     expect(keys("/c/")).toEqual(["/c/-x", "/c/e"]);
   });
 
-  it("come in the order of their names, where keys would put a subtree behind its siblings", () => {
+  it("children are listed in name order, even where key order differs", () => {
     const t = machineWith(["/d/a", "/d/a-b", "/d/a/c", "/d/p-q", "/d/p/r", "/d/p.s"]);
     expect(listed(t, "/d")).toEqual([
       ["/d/a", true, 1],
@@ -57,7 +57,7 @@ describe("children of a directory", () => {
     expect(listed(t, "/")).toEqual([["/d", false, 5]]);
   });
 
-  it("are known for leaves where nothing is counted, whatever is in their names", () => {
+  it("an uncounted listing identifies leaves, whatever their names contain", () => {
     const t = machineWith([
       "/d/a",
       "/d/a-b",
@@ -78,7 +78,7 @@ describe("children of a directory", () => {
     ]);
   });
 
-  it("come in pages", () => {
+  it("children can be listed in pages", () => {
     const t = machineWith(["/d/a", "/d/a-b", "/d/a/c", "/d/p-q", "/d/p/r"]);
     const first = children(t, "/d", { limit: 2 });
     expect([first.entries.map(({ key }) => key), first.more, first.count]).toEqual([
@@ -91,13 +91,13 @@ describe("children of a directory", () => {
     expect(children(t, "/d", { limit: 2, after: "/d/p-q" }).entries).toEqual([]);
   });
 
-  it("are counted, or come without values, on request", () => {
+  it("a child listing supports count-only and keys-only reads", () => {
     const t = machineWith(["/d/a", "/d/b/c"]);
     expect(children(t, "/d", { countOnly: true })).toMatchObject({ entries: [], count: 2, more: false });
     expect(children(t, "/d", { keysOnly: true }).entries[0]?.entry?.value).toHaveLength(0);
   });
 
-  it("can be read as of an earlier revision", () => {
+  it("children can be listed at an earlier revision", () => {
     const t = machineWith(["/d/a", "/d/b/c"]);
     t.run(del("/d/b/c"));
     t.run(put("/d/e"));
@@ -111,7 +111,7 @@ describe("children of a directory", () => {
     ]);
   });
 
-  it("agree with a naive listing of random trees, in pages of any size", () => {
+  it("child listings match a naive model on random trees, for any page size", () => {
     const random = seeded(11);
     const names = ["a", "a-", "a-b", "a.", "b", "b!x", "ab", "a0"];
     for (let round = 0; round < 60; round += 1) {

@@ -105,7 +105,7 @@ export function keysIn(mvcc: Mvcc, range: KeyRange, max: number): Key[] {
   return keys;
 }
 
-/** The same without a limit, one by one. Any change of the keys ends the walk. */
+/** Like `keysIn`, but lazy and without a limit. Any change of the keys invalidates the iterator. */
 export function* walkKeys(mvcc: Mvcc, { key: from, end }: KeyRange): Generator<Key, void, undefined> {
   if (end === undefined) {
     if (mvcc.get(from) !== undefined) yield from;

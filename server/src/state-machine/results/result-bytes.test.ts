@@ -16,13 +16,13 @@ function results(): { readonly deleted: Result; readonly read: Result } {
   return { deleted, read };
 }
 
-it("leaves alone what one answer has room for", () => {
+it("does not truncate a result that fits in one response", () => {
   const { deleted, read } = results();
   expect(boundedResult(deleted)).toBe(deleted);
   expect(boundedResult(read)).toBe(read);
 });
 
-it("cuts what a delete returns, and still tells how many there were", () => {
+it("truncates a delete's previous entries, but keeps the total count", () => {
   const { deleted } = results();
   const cut = boundedResult(deleted, 2_500);
   expect(cut).toMatchObject({ deleted: 3, previous: [{ key: "/a/1" }, { key: "/a/2" }] });
@@ -32,7 +32,7 @@ it("cuts what a delete returns, and still tells how many there were", () => {
   });
 });
 
-it("lets the reads of a transaction share the room, in order, with one entry at least", () => {
+it("a transaction's reads share the size limit in order, and each returns at least one entry", () => {
   const { read } = results();
   const cut = boundedResult(read, 2_500);
   expect(cut).toMatchObject({

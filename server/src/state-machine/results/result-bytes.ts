@@ -5,14 +5,14 @@ import type { DeleteResult, RangeEntry, Result } from "./result.js";
 
 /** What a result takes besides keys, values and texts, in bytes: its numbers and the objects that hold it. */
 const OVERHEAD_BYTES = 64;
-/** What a refusal takes, text included. */
+/** The size charged for an error result, including its message. */
 const ERROR_BYTES = 256;
 
 /** Approximate bytes that a result takes in a session. Replicated: the same on every node, for ever. */
 export function resultBytes(result: Result): number {
   switch (result.kind) {
     case "error":
-      // Not by its text: the wording may differ between versions, and every node must count alike.
+      // A fixed size: the message may differ between versions, and all nodes must count the same.
       return ERROR_BYTES;
     case "put":
       return OVERHEAD_BYTES + result.key.length + entryBytes(result.previous);

@@ -54,12 +54,12 @@ describe("the digest of a kept result", () => {
     ["the revision of anything else", done, { ...done, revision: 8 }],
   ];
 
-  it.each(different)("says %s", (_, left, right) => {
+  it.each(different)("the digest of a retained result covers %s", (_, left, right) => {
     expect(digestOf(left)).toEqual(digestOf({ ...left }));
     expect(digestOf(left)).not.toEqual(digestOf(right));
   });
 
-  it("does not depend on the words of a refusal", () => {
+  it("the digest of a retained result ignores error messages", () => {
     expect(digestOf(refusal)).toEqual(digestOf({ ...refusal, message: "in other words" }));
   });
 });

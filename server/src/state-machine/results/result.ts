@@ -72,14 +72,14 @@ export interface RangeResult {
   /** The store's revision at which the read was made. */
   readonly revision: number;
   readonly entries: readonly RangeEntry[];
-  /** Whether the limit cut the answer. */
+  /** Whether the limit truncated the result. */
   readonly more: boolean;
   /**
    * How many entries the range has, whatever the limit. For children and `uncounted` ranges: how many were
    * returned.
    */
   readonly count: number;
-  /** Whether the same `entries` were, and may be again, the answer to others. */
+  /** Whether `entries` is cached and shared with other responses. */
   readonly isKept?: true;
 }
 

@@ -20,7 +20,7 @@ function withQuota(key: string, keysMax: number, bytesMax = 0): TestMachine {
 const exceeded = { kind: "error", code: "QUOTA_EXCEEDED" };
 
 describe("quotas of subtrees", () => {
-  it("refuse the put that would be one key too many, and name path and limit", () => {
+  it("a key quota rejects the put that exceeds it, and names the path and limit", () => {
     const t = withQuota("/app", 2);
     t.run(put("/app/a"));
     t.run(put("/app/b/c"));
@@ -37,7 +37,7 @@ describe("quotas of subtrees", () => {
     expect(t.run(put("/app/d"))).toMatchObject({ kind: "put" });
   });
 
-  it("count the key at their root, and for the root of all every key", () => {
+  it("a quota counts its root key, and the root quota counts every key", () => {
     const t = withQuota("/app", 1);
     t.run(put("/app"));
     expect(t.run(put("/app/a"))).toMatchObject(exceeded);
@@ -46,7 +46,7 @@ describe("quotas of subtrees", () => {
     expect(all.run(put("/b"))).toMatchObject({ message: expect.stringContaining("quota of / is 1 keys") });
   });
 
-  it("count bytes of keys and values, and let pass what shrinks", () => {
+  it("a byte quota counts keys and values, and allows writes that reduce usage", () => {
     const t = withQuota("/a", 0, 10);
     expect(t.run(put("/a/b", "123456"))).toMatchObject({ kind: "put" });
     expect(t.run(put("/a/b", "1234567"))).toMatchObject(exceeded);
@@ -59,7 +59,7 @@ describe("quotas of subtrees", () => {
     expect(t.machine.quota("/a")).toMatchObject({ keys: 1, bytes: 9 });
   });
 
-  it("name a path as people write it", () => {
+  it("a quota error shows the decoded path", () => {
     const t = withQuota("/caf\xc3\xa9 100%", 1);
     t.run(put("/caf\xc3\xa9 100%/a"));
     expect(t.run(put("/caf\xc3\xa9 100%/b"))).toMatchObject({
@@ -67,7 +67,7 @@ describe("quotas of subtrees", () => {
     });
   });
 
-  it("hold for every enclosing subtree", () => {
+  it("the quotas of all enclosing subtrees apply", () => {
     const t = withQuota("/a", 3);
     t.run({ kind: "quota", key: "/a/b/c", keysMax: 1, bytesMax: 0 });
     t.run(put("/a/b/c/1"));
@@ -77,7 +77,7 @@ describe("quotas of subtrees", () => {
     expect(t.run(put("/a/3"))).toMatchObject({ message: expect.stringContaining("/a is 3 keys") });
   });
 
-  it("decide a transaction by what it comes to, before anything of it is applied", () => {
+  it("a quota checks a transaction's net effect before applying any of it", () => {
     const t = withQuota("/a", 2);
     t.run(put("/a/1"));
     t.run(put("/a/2"));
@@ -95,13 +95,13 @@ describe("quotas of subtrees", () => {
     expect(t.run(txn([], [txn([], [put("/a/9")])]))).toMatchObject(exceeded);
   });
 
-  it("refuse a sequential put where it would be", () => {
+  it("a quota applies to the generated key of a sequential put", () => {
     const t = withQuota("/locks/a", 1);
     expect(t.run(put("/locks/a", "", { sequential: true }))).toMatchObject({ kind: "put" });
     expect(t.run(put("/locks/a", "", { sequential: true }))).toMatchObject(exceeded);
   });
 
-  it("let leases end whatever is exceeded", () => {
+  it("leases can end while a quota is exceeded", () => {
     const t = new TestMachine();
     const lease = t.lease();
     for (const name of ["1", "2", "3"]) t.run(put(`/a/${name}`, "value", { lease }));
@@ -111,7 +111,7 @@ describe("quotas of subtrees", () => {
     expect(t.machine.quota("/a")).toMatchObject({ keys: 0, bytes: 0 });
   });
 
-  it("are set, replaced and removed, and bounded in number", () => {
+  it("quotas can be set, replaced and removed, and their number is limited", () => {
     const t = withQuota("/b", 1);
     t.run({ kind: "quota", key: "/a", keysMax: 0, bytesMax: 5 });
     t.run({ kind: "quota", key: "/b", keysMax: 7, bytesMax: 0 });
@@ -129,7 +129,7 @@ describe("quotas of subtrees", () => {
     expect(t.run(one)).toMatchObject({ message: expect.stringContaining(String(QUOTAS_MAX)) });
   });
 
-  it("count into the hash what their subtrees hold, each for itself", () => {
+  it("the state hash covers each quota's usage separately", () => {
     const hash = new StateHash();
     const quotas = new QuotaTable(hash);
     const lanes = () => [hash.a, hash.b];
@@ -152,7 +152,7 @@ describe("quotas of subtrees", () => {
       expect(lanes()).toEqual(empty);
     }
     expect(seen.size).toBe(5);
-    // Counted at once or as it comes, and whatever the maxima were meanwhile.
+    // The hash is the same for measured and incrementally counted usage, regardless of earlier limits.
     quotas.changed("/a/x", 2, 70);
     const counted = lanes();
     finish(quotas.setting({ key: "/a", keysMax: 0, bytesMax: 0 }, () => usageOf({ keys: 0, bytes: 0 })));
@@ -160,7 +160,7 @@ describe("quotas of subtrees", () => {
     expect(lanes()).toEqual(counted);
   });
 
-  it("are part of the hash, and leave it as it was when they are removed", () => {
+  it("quotas are part of the state hash, and removing them restores it", () => {
     const t = new TestMachine();
     const { hash } = t.machine;
     t.run({ kind: "quota", key: "/a", keysMax: 1, bytesMax: 0 });
@@ -173,7 +173,7 @@ describe("quotas of subtrees", () => {
   });
 
   it.each([1, 2, 3, 4])(
-    "count what a walk counts, and are never exceeded, across restarts (seed %i)",
+    "quota usage matches a full scan and stays within the limit, across restarts (seed %i)",
     (seed) => {
       const random = seeded(seed);
       const below = (count: number) => Math.floor(random() * count);
@@ -222,7 +222,7 @@ describe("quotas of subtrees", () => {
 });
 
 describe("measuring a subtree", () => {
-  it("goes on where it ended, and still sees its revision", () => {
+  it("measuring a subtree resumes from its cursor at the same revision", () => {
     const t = new TestMachine();
     for (const name of ["a", "a/1", "a/2", "a/3", "ab"]) t.run(put(`/${name}`, "12"));
     const { revision } = t.machine;
@@ -242,7 +242,7 @@ describe("measuring a subtree", () => {
 describe("the reserve beyond a quota", () => {
   const reserving = (...then: TxnOperation[]) => ({ ...txn([], then, []), usesReserve: true }) as const;
 
-  it("takes empty keys of transactions that ask for it, until it is used up", () => {
+  it("the quota reserve accepts empty values from transactions that request it, until it is exhausted", () => {
     const t = withQuota("/app", 1);
     t.run(put("/app/a", "message"));
     expect(t.run(txn([], [put("/app/claim", "")], []))).toMatchObject(exceeded);
@@ -252,21 +252,21 @@ describe("the reserve beyond a quota", () => {
     expect(t.run(reserving(put("/app/one-more", "")))).toMatchObject(exceeded);
   });
 
-  it("has so many bytes, and no more", () => {
+  it("the quota reserve has a byte limit", () => {
     const t = withQuota("/app", 0, 10);
     const keyOf = (bytes: number): string => "/app/".padEnd(bytes, "k");
     expect(t.run(reserving(put(keyOf(RESERVE.bytes + 11), "")))).toMatchObject(exceeded);
     expect(t.run(reserving(put(keyOf(RESERVE.bytes + 10), "")))).toMatchObject({ kind: "txn" });
   });
 
-  it("takes no values, and is not for a nested transaction to ask for", () => {
+  it("the quota reserve is unavailable to non-empty values and nested transactions", () => {
     const t = withQuota("/app", 1);
     t.run(put("/app/a", "message"));
     expect(t.run(reserving(put("/app/claim", ""), put("/app/b", "v")))).toMatchObject(exceeded);
     expect(t.run(txn([], [reserving(put("/app/claim", ""))], []))).toMatchObject(exceeded);
   });
 
-  it("is there for a full store, too, but not while growth is stopped", () => {
+  it("the reserve also applies to a full store, but not while nodes are low on space", () => {
     const t = new TestMachine();
     t.run(put("/a", "x".repeat(1_000)));
     t.run({ kind: "limits", spaceBytesMax: 1_000, sessionResultBytesMax: 0 });

@@ -84,7 +84,7 @@ export class QuotaTable {
     return this.#quotas.get(key);
   }
 
-  /** All of them, in key order. */
+  /** All quotas, in key order. */
   all(): QuotaUsage[] {
     return [...this.#quotas.values()].sort((left, right) => (left.key < right.key ? -1 : 1));
   }
@@ -137,7 +137,7 @@ export class QuotaTable {
     }
   }
 
-  /** All of them if any was set or removed since the last call. */
+  /** All quotas, if any was set or removed since the last call. */
   takeChanged(): Quota[] | undefined {
     if (!this.#changed) return undefined;
     this.#changed = false;

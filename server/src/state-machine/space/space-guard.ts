@@ -49,7 +49,7 @@ export class SpaceGuard {
     return this.#curableRefusalRevision;
   }
 
-  /** Why there is no room for a put. */
+  /** Returns an error if the put would exceed a quota or the space limit. */
   checkPut(put: Put): ErrorResult | undefined {
     if (!this.#quotas.isEmpty) {
       const { key, keys, bytes } = this.#effectOf(put);
@@ -62,8 +62,8 @@ export class SpaceGuard {
   }
 
   /**
-   * Why there is no room for these writes together. No two of them change the same key, except that deletes
-   * may overlap.
+   * Returns an error if these writes together would exceed a quota or the space limit. They change distinct
+   * keys, except that deletes may overlap.
    */
   *checkingAll(
     writes: readonly (Put | DeleteRange)[],

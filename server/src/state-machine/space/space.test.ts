@@ -3,7 +3,7 @@ import { VERSION_OVERHEAD_BYTES as overhead } from "../limits.js";
 import { del, put, seeded, TestMachine, txn } from "../machine.test-support.js";
 import { StateMachine } from "../state-machine.js";
 
-/** "/k" with so many bytes of value. */
+/** The space used by "/k" with a value of this size. */
 const bytesOf = (value: number) => 2 + value + overhead;
 
 function limited(spaceBytesMax: number): TestMachine {
@@ -15,7 +15,7 @@ function limited(spaceBytesMax: number): TestMachine {
 const exceeded = { kind: "error", code: "SPACE_EXCEEDED" };
 
 describe("the space of the store", () => {
-  it("counts every retained version, and deletes", () => {
+  it("space usage counts every retained version and tombstone", () => {
     const t = new TestMachine();
     t.run(put("/k", "12345"));
     expect([t.machine.spaceBytes, t.machine.historyBytes]).toEqual([bytesOf(5), 0]);
@@ -29,7 +29,7 @@ describe("the space of the store", () => {
     expect(t.machine.spaceBytes).toBe(6 + overhead);
   });
 
-  it("refuses puts and transactions with one beyond its limit, before anything is applied", () => {
+  it("the space limit rejects puts, and transactions with puts, before applying anything", () => {
     const t = limited(3 * bytesOf(0));
     t.run(put("/a"));
     t.run(put("/b"));
@@ -43,7 +43,7 @@ describe("the space of the store", () => {
     expect(t.run(put("/c"))).toMatchObject({ kind: "put" });
   });
 
-  it("lets deletes, leases, compaction and members go on, and clears by itself", () => {
+  it("a full store still accepts deletes, leases, compaction and member records, and recovers automatically", () => {
     const t = limited(0);
     const lease = t.lease();
     for (const key of ["/a", "/b", "/c", "/d"]) t.run(put(key, "1234", { lease: key === "/b" ? lease : 0 }));
@@ -58,7 +58,7 @@ describe("the space of the store", () => {
     expect(t.run(put("/a"))).toMatchObject({ kind: "put" });
   });
 
-  it("does not keep every change out because the last one deleted too much to be compacted alone", () => {
+  it("history from a large delete that cannot be compacted yet does not block the next write", () => {
     const t = limited(5 * bytesOf(100));
     for (const key of ["/a", "/b", "/c", "/d", "/e"]) t.run(put(key, "x".repeat(100)));
     expect(t.run(put("/f"))).toMatchObject(exceeded);
@@ -75,7 +75,7 @@ describe("the space of the store", () => {
     expect(t.machine.spaceBytes).toBe(bytesOf(0));
   });
 
-  it("knows at which revision it last refused what compaction would cure", () => {
+  it("records the revision of the last rejection that compaction could have prevented", () => {
     const t = limited(1_000);
     t.run(put("/a", "v".repeat(400)));
     t.run(put("/b", "v".repeat(300)));
@@ -96,7 +96,7 @@ describe("the space of the store", () => {
     expect(t.machine.curableRefusalRevision).toBe(0);
   });
 
-  it("is part of the hash: nodes that keep another history would refuse otherwise", () => {
+  it("space usage is part of the state hash", () => {
     const t = new TestMachine();
     t.run(put("/a", "1"));
     t.run(put("/a", "2"));
@@ -115,7 +115,7 @@ describe("the space of the store", () => {
     expect(StateMachine.restore(image, t.disk).hash).toBe(t.machine.hash);
   });
 
-  it("keeps its limit, in the hash too, across a restart", () => {
+  it("the space limit is part of the state hash and survives a restart", () => {
     const t = limited(1_000);
     const without = new TestMachine();
     without.run({ kind: "compact", revision: -1 });
@@ -127,30 +127,33 @@ describe("the space of the store", () => {
     expect(t.machine.hash).toBe(without.machine.hash);
   });
 
-  it.each([1, 2, 3])("is what the retained changes add up to, on disk too (seed %i)", (seed) => {
-    const random = seeded(seed);
-    const below = (count: number) => Math.floor(random() * count);
-    const t = new TestMachine();
-    for (let step = 0; step < 2_000; step += 1) {
-      const key = `/k${below(9)}`;
-      if (random() < 0.6) t.run(put(key, "v".repeat(below(20))));
-      else if (random() < 0.9) t.run(del(key));
-      else t.run({ kind: "compact", revision: Math.max(0, t.machine.revision - below(20)) });
-      if (random() > 0.05) continue;
-      t.flush();
-      const changes = [...t.disk.image().changes];
-      const bytes = changes.reduce(
-        (sum, each) => sum + each.key.length + (each.entry?.value.length ?? 0) + overhead,
-        0,
-      );
-      expect(t.machine.spaceBytes).toBe(bytes);
-      const { historyBytes } = t.machine;
-      if (random() < 0.3) t.restart();
-      expect([t.machine.spaceBytes, t.machine.historyBytes]).toEqual([bytes, historyBytes]);
-    }
-    t.run({ kind: "compact", revision: t.machine.revision });
-    t.run(put("/last"));
-    t.run({ kind: "compact", revision: t.machine.revision });
-    expect(t.machine.historyBytes).toBe(0);
-  });
+  it.each([1, 2, 3])(
+    "space usage equals the total size of the retained changes, also on disk (seed %i)",
+    (seed) => {
+      const random = seeded(seed);
+      const below = (count: number) => Math.floor(random() * count);
+      const t = new TestMachine();
+      for (let step = 0; step < 2_000; step += 1) {
+        const key = `/k${below(9)}`;
+        if (random() < 0.6) t.run(put(key, "v".repeat(below(20))));
+        else if (random() < 0.9) t.run(del(key));
+        else t.run({ kind: "compact", revision: Math.max(0, t.machine.revision - below(20)) });
+        if (random() > 0.05) continue;
+        t.flush();
+        const changes = [...t.disk.image().changes];
+        const bytes = changes.reduce(
+          (sum, each) => sum + each.key.length + (each.entry?.value.length ?? 0) + overhead,
+          0,
+        );
+        expect(t.machine.spaceBytes).toBe(bytes);
+        const { historyBytes } = t.machine;
+        if (random() < 0.3) t.restart();
+        expect([t.machine.spaceBytes, t.machine.historyBytes]).toEqual([bytes, historyBytes]);
+      }
+      t.run({ kind: "compact", revision: t.machine.revision });
+      t.run(put("/last"));
+      t.run({ kind: "compact", revision: t.machine.revision });
+      expect(t.machine.historyBytes).toBe(0);
+    },
+  );
 });

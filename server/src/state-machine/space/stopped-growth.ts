@@ -4,7 +4,7 @@ import { refuse } from "../results/refusal.js";
 import type { ErrorResult } from "../results/result.js";
 import type { Limits } from "./agreed-limits.js";
 
-/** The refusal of what would take more room while too many nodes have almost none. */
+/** The error for a write that needs space while too many nodes are low on it. */
 export function growthStopped(): ErrorResult {
   return refuse(
     "SPACE_EXCEEDED",
