@@ -1,10 +1,10 @@
-// Workers that find each other, one of which leads, by a configuration that can be changed while they run:
+// Workers that discover each other, elect a leader, and follow a configuration that can change at runtime:
 //
 //   npm start                                  # a local cluster
 //   node sdk/examples/workers.mjs              # in as many terminals as you like
 //   npx quorate put /config/workers/pace '{ "everyMs": 200 }'
 //
-// End any of them, the leader too, by Ctrl-C or harder: the others go on.
+// Stop or kill any worker, including the leader, and the others continue.
 import { setTimeout as pause } from "node:timers/promises";
 import { connect } from "@quorate/sdk";
 import * as v from "valibot";
@@ -16,19 +16,19 @@ const quorate = await connect(endpoints);
 const stop = new AbortController();
 for (const signal of ["SIGINT", "SIGTERM"]) process.once(signal, () => stop.abort());
 
-// What can be changed while it runs. A change that the schema refuses is not taken over.
+// Settings that can change at runtime. Changes that fail schema validation are ignored.
 const config = await quorate.config("/config/workers", {
   pace: v.optional(v.object({ everyMs: v.pipe(v.number(), v.minValue(10)) }), { everyMs: 1_000 }),
 });
 config.onChange(({ documents }) => console.log(`${name}: every ${documents.pace.everyMs} ms from now on`));
 
-// Who is there, and who I am to the others.
+// Discover the other workers, and register this one.
 const workers = await quorate.discover("/services/workers");
 const registration = await quorate.register("/services/workers", name);
 const orders = quorate.ids("/ids/orders");
 
-// One of them hands out the work. Its writes carry the fence: one that was paused and overtaken changes
-// nothing any more.
+// The leader assigns the work. Its writes are fenced, so a leader that was paused and replaced cannot change
+// anything.
 const leading = quorate.runWhileLeading(
   "/leader/workers",
   name,
@@ -44,7 +44,7 @@ const leading = quorate.runWhileLeading(
   { signal: stop.signal },
 );
 
-// And each does what it was given.
+// Each worker processes its assigned work.
 try {
   const lasting = { signal: stop.signal, unservedTimeoutMs: Number.POSITIVE_INFINITY };
   for await (const { entry } of quorate.watch(`/orders/${name}`, lasting)) {

@@ -1,43 +1,42 @@
 const values = {
-  /**
-   * Operations waiting for an answer, per client: beyond, calls fail with OVERLOADED instead of eating
-   * memory.
-   */
+  /** Maximum pending operations per client. Further calls fail with OVERLOADED, to bound memory use. */
   pendingOperationsMax: 65_536,
   /**
-   * Operations a client may issue while the result of a mutation it gave up is still kept for `outcome`:
-   * until then the servers keep the results of all of them, too. Half of what may be pending, so that no
-   * operation is refused because of it.
+   * How many further operations a client may issue while the result of an abandoned mutation is retained for
+   * `outcome`. The servers retain all later results too. This is half the pending limit, so that it never
+   * causes a rejection.
    */
   doubtSpanMax: 32_768,
-  /** Writes in flight, at most: a few times what a node proposes at once. */
+  /** Maximum writes in flight: a few times the size of a node's proposal batch. */
   writeWindowMax: 8_192,
-  /** The same after a rejection, and the least under overload. */
+  /** The write window after a rejection, and its minimum under overload. */
   writeWindowMin: 32,
-  /** Slower writes shrink that window: well below the default timeout. */
+  /** Writes slower than this shrink the write window. Well below the default timeout. */
   writeLatencyTargetMs: 1_000,
-  /** Operations in one message: larger ones gain nothing and delay the first answer. */
+  /** Maximum operations per message. Larger batches gain nothing and delay the first response. */
   batchOperationsMax: 512,
-  /** Bytes in one message, about: stays far below gRPC's limit whatever the last operation adds. */
+  /**
+   * Approximate maximum bytes per message. It stays far below gRPC's limit even with a large last operation.
+   */
   batchBytesMax: 1024 * 1024,
-  /** Bytes of one operation, about: a server could not receive more. */
+  /** Approximate maximum bytes per operation. A server could not receive more. */
   operationBytesMax: 12 * 1024 * 1024,
   /** Changes, and leases, in one batch of an import: the limit of the servers. */
   importItemsMax: 1_024,
   /**
-   * UTF-16 units of a path, name or address, far less than would burst a message: clients of etcd may give a
-   * key any 2 MiB, of which each byte can take three units in its name here.
+   * Maximum UTF-16 units in a path, name or address, well within the message limit. An etcd key can have 2
+   * MiB, and each byte can take three units when escaped.
    */
   textUnitsMax: 6_291_456,
   /** Operations and compares of a transaction, nested ones counted: more than any server takes. */
   txnPartsMax: 65_536,
-  /** Depth of nested transactions: likewise. */
+  /** Maximum nesting depth of transactions, above any server's limit. */
   txnDepthMax: 32,
   /** Resolution of operation deadlines and retries: one coarse timer instead of one per operation. */
   tickMs: 20,
   /**
-   * How long at most a keepalive waits for one node before it tries another as well; with a short TTL, a
-   * sixth of that. A sixth, so that if three of four nodes hang, the fourth is still asked in time.
+   * The longest time that a keepalive waits for one node before also trying another. With a short TTL it is a
+   * sixth of the TTL, so that the fourth node is still tried in time if three hang.
    */
   keepAlivePatienceMaxMs: 2_000,
   /** How long to wait for a connection to one endpoint before trying the next. */
@@ -49,9 +48,8 @@ const values = {
   /** Host names whose addresses a process remembers: far more than its clusters have. */
   knownHostsMax: 1_024,
   /**
-   * The largest factor by which a session that found no node lengthens its wait for each: it doubles after
-   * every round. An overloaded machine answers late, and clients that give up just before its answer would
-   * only add to its load.
+   * The maximum multiplier of the dial timeouts, which double after each failed round. An overloaded node
+   * responds late, and clients that time out just before its response only add to its load.
    */
   dialTimeoutFactorMax: 4,
   /**
@@ -68,7 +66,7 @@ const values = {
   dialHeadStartMinMs: 200,
   /** Responses of another cluster after which a client with fewer endpoints considers its own replaced. */
   foreignResponsesMin: 3,
-  /** Mean interval at which such a client checks whether its own cluster has returned. */
+  /** Mean interval at which a client whose cluster was replaced checks whether the original has returned. */
   historyRecheckMs: 2_000,
   /**
    * How long a dial shared by several calls may last. Each call waits no longer than for a dial of its own.
@@ -86,24 +84,26 @@ const values = {
    */
   moveRetryMs: 30_000,
   /**
-   * How long a node that owes answers may be silent before the session asks another one for a new leader: far
-   * longer than a write takes, and short enough that the other is asked once it is elected. Doubles each time
-   * there is none, up to the second bound, so that a merely slow cluster is not asked over and over.
+   * How long a node with pending requests may be silent before the session checks another node for a new
+   * leader. It is far longer than a write, but short enough to find a new leader promptly. It doubles each
+   * time the leader is unchanged, up to the maximum, so that a slow cluster is not probed repeatedly.
    */
   silenceTimeoutMs: 500,
   silenceTimeoutMaxMs: 8_000,
   /** Sessions of a silent node that may turn to another one per second: see `FleetPacing`. */
   suspectingPerSecond: 20,
   /**
-   * Sessions of a stopped node that move to another one per second: as many as the new one can welcome before
-   * the waiting ones give up, dial again, and slow it down further.
+   * How many sessions per second migrate from a stopped node. At a higher rate, dials would time out and be
+   * retried, which slows the new node further.
    */
   reconnectingPerSecond: 500,
   /** Time within which all sessions begin to leave a stopping node: it does not wait much longer. */
   leaveMaxMs: 2_500,
   /** How long operations may fail with NO_QUORUM before the session looks for a node that has one. */
   noQuorumTimeoutMs: 300,
-  /** How long a replaced stream may still deliver answers before they are asked for again on the new one. */
+  /**
+   * How long a replaced stream may still deliver responses before its requests are resent on the new stream.
+   */
   drainTimeoutMs: 1_000,
   /** Minimum pause between the last attempts of a call whose time is running out. */
   lastTriesMs: 50,
@@ -114,21 +114,21 @@ const values = {
   /** Pause after a failed login for the next token, made before the current one expires. */
   loginRetryMs: 60_000,
   /**
-   * How often a client without a session asks for the members while it is in use: rarely enough to be no
-   * load, often enough that members that move one after another do not all move in between.
+   * How often an active client without a session refreshes the member list: rarely enough to add no load, and
+   * often enough to follow a rolling replacement of all members.
    */
   membersRefreshMs: 5_000,
-  /** How long that request may take: a node answers it from what it knows. */
+  /** The timeout for refreshing the member list, which a node serves from local state. */
   membersAskMs: 1_000,
   /** How long a client goes by its own clock before it asks a node for the time again. */
   clockRefreshMs: 60_000,
-  /** Most milliseconds between two looks at a clock that somebody may set. */
+  /** Maximum interval between checks of the wall clock, which may be adjusted at any time. */
   clockLookMs: 30_000,
   /** Watches on one connection: as many as a server takes. Further ones go on another. */
   connectionWatchesMax: 10_000,
   /** Events a watch buffers for a slow consumer; beyond, it is paused at the server and resumed later. */
   watchBufferEventsMax: 10_000,
-  /** Bytes of the same buffer. */
+  /** Maximum bytes that a watch buffers for a slow consumer. */
   watchBufferBytesMax: 16 * 1024 * 1024,
   /** Bytes of the entries a watch's initial snapshot may hold before the watch fails with TOO_LARGE. */
   watchInitialBytesMax: 256 * 1024 * 1024,
@@ -152,9 +152,12 @@ const values = {
   watchRelistAttemptsMax: 10,
   /** Keys that a cache holds by default: far more than a directory that a program reads as a whole. */
   cacheEntriesMax: 100_000,
-  /** Bytes of their paths and values, about. While a cache reads everything again, it takes twice as much. */
+  /**
+   * The default limit on a cache's paths and values, in approximate bytes. A cache uses twice as much while
+   * it reloads.
+   */
   cacheBytesMax: 64 * 1024 * 1024,
-  /** Metadata texts of a service instance: they are sent to all of its callers. */
+  /** Maximum metadata entries of a service instance. They are sent to all of its clients. */
   instanceMetadataMax: 64,
   /** UTF-16 units of the reason for which an instance is unhealthy: it is sent to all of its callers. */
   instanceReasonUnitsMax: 256,
@@ -163,26 +166,26 @@ const values = {
   /** Greatest weight of a worker relative to another. */
   partitionWeightMax: 1_000,
   /**
-   * How often a transaction's function is called before it fails because what it reads changed each time:
-   * even fifty clients that all want one key hardly ever need that many.
+   * Maximum attempts of an optimistic transaction. Even fifty clients contending for one key rarely need that
+   * many.
    */
   transactTriesMax: 300,
-  /** Messages that a queue takes by default, about: hours of work, and far less than a store holds. */
+  /** The default approximate limit on a queue's length: hours of work, but far below the store's capacity. */
   queueLengthMax: 100_000,
   /** Messages that one call of `consume` works on at a time. */
   queueConcurrencyMax: 1_000,
-  /** Locks acquired together: it is done one after another, so more would take long. */
+  /** Maximum keys in `lockAll`. They are acquired sequentially, so more would be slow. */
   lockedKeysMax: 100,
   /**
-   * Parties of a barrier: they come in by one transaction, which has that many operations at most, and some
-   * to spare.
+   * Maximum parties of a barrier. One transaction admits them all, so this is somewhat below the limit on its
+   * operations.
    */
   barrierPartiesMax: 100,
   /** Nodes asked for in one page where the SDK itself walks a list. */
   listPageNodes: 1_000,
   /** Lower bound of timeouts and TTLs given by the application. */
   durationMinMs: 1,
-  /** Upper bound of the same: a day. */
+  /** Upper bound of timeouts and TTLs given by the application: a day. */
   durationMaxMs: 24 * 60 * 60 * 1000,
 };
 

@@ -7,7 +7,7 @@ const LETTERS_PER_EDIT = 2.5;
 
 /** The name that was probably meant; undefined when none is near. */
 export function nearest(name: string, known: readonly string[]): string | undefined {
-  // Nobody mistypes so long a name, and comparing takes quadratic time.
+  // Skip very long names: they are not typos, and the comparison takes quadratic time.
   if (name.length > 64) return undefined;
   const lower = name.toLowerCase();
   let best: { readonly name: string; readonly distance: number } | undefined;

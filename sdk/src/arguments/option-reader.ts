@@ -12,9 +12,9 @@ export interface OptionReader<Options> extends Reader<Options> {
 }
 
 /**
- * Validates an object of options; undefined means none. Warns of unknown names and ignores them. Refuses what
- * holds no option at all, such as an AbortSignal, and a `Lock`, whose signal would count while its fence did
- * not.
+ * Validates an options object; undefined means no options. Warns about unknown names and ignores them.
+ * Rejects objects that are not options, such as an AbortSignal, or a `Lock`, whose signal would be used while
+ * its fence was ignored.
  */
 export function optionsOf<Options extends object>(readers: OptionReaders<Options>): OptionReader<Options>;
 export function optionsOf(readers: Readonly<Record<string, Reader<unknown>>>): OptionReader<object> {
@@ -73,7 +73,7 @@ function isPlainObject(value: unknown): value is Readonly<Record<string, unknown
   return prototype === null || Object.getPrototypeOf(prototype) === null;
 }
 
-/** The options that an object of a class holds, also in its prototypes. */
+/** Reads the options from a class instance, including inherited properties. */
 function inherited(value: unknown, known: ReadonlyMap<string, unknown>): [name: string, value: unknown][] {
   if (typeof value === "object" && value !== null && !Array.isArray(value) && !(value instanceof Handle)) {
     const names = [...known.keys()].filter((name) => name in value);

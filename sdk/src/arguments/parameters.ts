@@ -4,7 +4,7 @@ import { optionsOf } from "./option-reader.js";
 import { abortSignal, absolutePath, bytesOrText, callable, type Reader, timeout } from "./readers.js";
 import { Refusal } from "./refusal.js";
 
-// What calls of several folders take. All else is in `arguments.ts` of the folder that it belongs to.
+// Parameters shared by several modules. Each module defines its other parameters in its own `arguments.ts`.
 
 /** Options of every call that waits. */
 export const callOptions = optionsOf<CallOptions>({ timeoutMs: timeout, signal: abortSignal });

@@ -8,7 +8,7 @@ import { Handle } from "../process/handle.js";
 
 const { put, get, list, txn, lock, until, watch, leaseStatus } = clientCalls;
 
-/** As a `Lock` is: its signal would be taken, and its fence not. */
+/** Mimics a `Lock` passed as options: its signal would be used, but its fence ignored. */
 class Handled extends Handle {
   readonly signal = new AbortController().signal;
   toJSON(): Readonly<Record<string, unknown>> {
@@ -17,7 +17,7 @@ class Handled extends Handle {
 }
 const held = new Handled();
 
-describe("an argument", () => {
+describe("argument validation", () => {
   it.each([
     [
       "a number as a value",
@@ -100,12 +100,12 @@ describe("an argument", () => {
       () => txn({ then: [{ kind: "put", path: "/a", value: 5 }] }),
       "txn: spec.then[0].value: expected",
     ],
-  ])("is refused, by name: %s", (_, make, message) => {
+  ])("rejects an invalid argument and names it: %s", (_, make, message) => {
     expect(make).toThrow(expect.objectContaining({ code: "INVALID_ARGUMENT" }));
     expect(make).toThrow(message);
   });
 
-  it("is refused that never ends: a transaction in itself, one of too many parts, paths without number", () => {
+  it("rejects unbounded input: a cyclic transaction, too many operations or too many paths", () => {
     const spec: { then: unknown[] } = { then: [] };
     spec.then.push({ kind: "txn", spec });
     expect(() => txn(spec)).toThrow("more than 32 levels deep");
@@ -120,7 +120,7 @@ describe("an argument", () => {
     expect(() => watch("/a", options)).toThrow(expect.objectContaining({ code: "TOO_LARGE" }));
   });
 
-  it("is taken that makes sense, in all its forms", () => {
+  it("accepts every valid form of an argument", () => {
     const other: unknown = runInNewContext("({ value: new Uint8Array([1, 2]), options: { timeoutMs: 5 } })");
     const { value, options } = Object(other);
     expect(put("/a", value, options)).toEqual(["/a", new Uint8Array([1, 2]), { timeoutMs: 5 }]);
@@ -147,7 +147,7 @@ describe("an argument", () => {
     expect(txn(spec)).toEqual([spec, {}]);
   });
 
-  it("is taken as programs of earlier versions give it", () => {
+  it("accepts the argument forms of earlier versions", () => {
     class Patience {
       readonly timeoutMs = 5;
     }
@@ -163,7 +163,7 @@ describe("an argument", () => {
     expect(connectCall("a:1", { session: false, sessionTtlMs: 5_000 })[1]).toMatchObject({ session: false });
   });
 
-  it("is taken in a transaction's specification or behind it, which counts more", () => {
+  it("accepts txn options in the spec or in the second argument, which takes precedence", () => {
     const fence = { key: "/l", token: 7 };
     expect(txn({ then: [], fence, timeoutMs: 5 })).toEqual([{ then: [] }, { fence, timeoutMs: 5 }]);
     expect(txn({ fence, timeoutMs: 5 }, { timeoutMs: 6 })).toEqual([{}, { fence, timeoutMs: 6 }]);
@@ -171,7 +171,7 @@ describe("an argument", () => {
     expect(txn({ fence }, { fence: { key: "/m", token: 8 } })[1]).toEqual({ fence: { key: "/m", token: 8 } });
   });
 
-  it("that no call knows is ignored, with one warning that names the likely one", () => {
+  it("ignores an unknown option, and warns once with the closest known name", () => {
     const warn = vi.spyOn(process, "emitWarning").mockImplementation(() => undefined);
     const warnings = (): string[] => warn.mock.calls.map(([message]) => String(message));
     try {
@@ -202,7 +202,7 @@ describe("an argument", () => {
     [["a:1", 5], "connect: endpoints[1]: expected a string"],
     [{ host: "a" }, "connect: endpoints: expected"],
     ["a:70000", "expected host:port"],
-  ])("to connect with is refused by name: %j", async (endpoints, message) => {
+  ])("rejects an invalid connect argument and names it: %j", async (endpoints, message) => {
     const connecting: Promise<unknown> = Reflect.apply(connect, undefined, [endpoints, { session: false }]);
     await expect(connecting).rejects.toMatchObject({
       code: "INVALID_ARGUMENT",

@@ -28,10 +28,7 @@ export function text(value: unknown): string {
   return value;
 }
 
-/**
- * An absolute path, or the name of a key of etcd's clients that is none. The servers check everything else
- * about it.
- */
+/** An absolute path, or the name of a non-path etcd key. The server does all further validation. */
 export function absolutePath(value: unknown): string {
   const given = text(value);
   if (given.startsWith("etcd:")) return given;
@@ -75,7 +72,7 @@ export function bytesOrText(value: unknown): string | Uint8Array {
   if (!types.isUint8Array(value)) throw unexpected("a string or a Uint8Array", value);
   if (value.byteLength > bounds.operationBytesMax) throw tooLong(value.byteLength, "bytes");
   try {
-    // From the pool of Node.js: memory of its own costs several times as much as to copy a small value.
+    // Use the Buffer pool: a separate allocation costs several times as much as copying a small value.
     const { buffer, byteOffset, length } = Buffer.allocUnsafe(value.byteLength);
     const copy = new Uint8Array(buffer, byteOffset, length);
     copy.set(value);
@@ -116,13 +113,13 @@ export function sessionProof(value: unknown): string {
   return value;
 }
 
-/** A revision, a version, a count. */
+/** Validates a non-negative integer, such as a revision, version or count. */
 export function wholeNumber(value: unknown): number {
   if (!isWholeFrom(value, 0)) throw unexpected("a whole number from 0 to 2^53 - 1", value);
   return value;
 }
 
-/** An id or a token. */
+/** Validates a positive integer, such as an ID or a fencing token. */
 export function positiveNumber(value: unknown): number {
   if (!isWholeFrom(value, 1)) throw unexpected("a whole number from 1 to 2^53 - 1", value);
   return value;
@@ -136,9 +133,7 @@ export function upTo(max: number): Reader<number> {
   };
 }
 
-/**
- * How long to wait for something. 0 or less is what is left of a time that has passed; NaN is no time at all.
- */
+/** Validates a timeout. Zero or less means that the deadline has already passed; NaN is rejected. */
 export function timeout(value: unknown): number | undefined {
   if (typeof value !== "number") {
     throw unexpected("a number of milliseconds, or Infinity for no limit", value);
@@ -170,7 +165,7 @@ export function oneOf<const Word extends string>(...words: readonly Word[]): Rea
   };
 }
 
-/** A weight or a load. */
+/** Validates a non-negative number, such as a weight or a load. */
 export function fromZero(value: unknown): number {
   if (typeof value !== "number" || !(value >= 0 && value < Number.POSITIVE_INFINITY)) {
     throw unexpected("a finite, non-negative number", value);
@@ -188,8 +183,8 @@ export function callable<Given extends (...given: never[]) => unknown>(value: un
 }
 
 /**
- * A function whose result is used at once. Not an async one: its promise would count as true, or as a key
- * that nobody looks up.
+ * Validates a synchronous callback. Async functions are rejected, because the promise would be mistaken for a
+ * truthy result or a key.
  */
 export function callableAtOnce<Given extends (...given: never[]) => unknown>(value: unknown): Given {
   const given = callable<Given>(value);
@@ -220,7 +215,7 @@ export function listener<Told>(value: unknown): (told: Told) => void {
   };
 }
 
-/** An object of texts by name, at most `textsMax`. */
+/** Validates a record of at most `textsMax` strings. */
 export function textsByName(textsMax: number): Reader<Record<string, string>> {
   return (value) => {
     if (typeof value !== "object" || value === null || Array.isArray(value)) {
@@ -272,7 +267,7 @@ export function readAt<T>(reader: Reader<T>, value: unknown, place: string): T {
   }
 }
 
-/** Has an explicit undefined reach the call, which then can tell it from an option that was left out. */
+/** Preserves an explicit undefined, so that the call can distinguish it from an omitted option. */
 export function seenUndefined<T>(reader: Reader<T>): Reader<T | undefined> {
   return Object.assign(optional(reader), { isSeenUndefined: true } as const);
 }

@@ -1,12 +1,14 @@
 import { InvalidArgument, QuorateError, TooLarge } from "../errors/quorate-error.js";
 import { shown } from "./shown.js";
 
-/** Longest place that a message shows in full: inside nested transactions it can be long. */
+/**
+ * The longest argument location that a message shows in full. Locations in nested transactions can be long.
+ */
 const PLACE_UNITS_MAX = 120;
 
 /**
- * What is wrong with an argument. Its place is added while the error propagates, so that valid arguments do
- * not pay for building it.
+ * An argument validation error. Its location is added while it propagates, so that valid arguments do not pay
+ * for building it.
  */
 export class Refusal extends Error {
   override readonly name = "Refusal";
@@ -22,7 +24,7 @@ export class Refusal extends Error {
     this.tooLarge = tooLarge;
   }
 
-  /** A copy, with `place` put before its own place. */
+  /** Returns a copy with `place` prepended to its location. */
   at(place: string): Refusal {
     const { problem, tooLarge, cause } = this;
     return new Refusal(problem, { place: `${place}${this.place}`, tooLarge, cause });
@@ -44,7 +46,7 @@ interface RefusalOptions {
   readonly cause?: unknown;
 }
 
-/** Says what was expected, and what came. */
+/** Creates a validation error that states the expected and the actual value. */
 export function unexpected(expected: string, value: unknown): Refusal {
   return new Refusal(`expected ${expected}, got ${shown(value)}`);
 }

@@ -1,12 +1,14 @@
 import { nearest } from "./nearest.js";
 
-/** Most names that are warned of: a program that makes names up must not fill the memory, nor its log. */
+/**
+ * The maximum number of distinct warnings, so that generated option names cannot fill the memory or the log.
+ */
 const WARNINGS_MAX = 100;
 const warned = new Set<string>();
 /** The call whose arguments are being read. Reading is synchronous, and readers do not know their call. */
 let reading = "";
 
-/** The options that are read from now on are those of this call. */
+/** Sets the call name that subsequent warnings refer to. */
 export function readingFor(call: string): void {
   reading = call;
 }

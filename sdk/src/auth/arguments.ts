@@ -36,10 +36,10 @@ export const token: Reader<string> = (given) => {
   throw new Refusal("expected a token of ASCII characters without spaces or line breaks");
 };
 
-/** Characters of a token that a program makes itself: shorter ones could be guessed. */
+/** The minimum length of a caller-generated token. Shorter ones could be guessed. */
 const OWN_TOKEN_MIN = 40;
 
-/** A token that a program has made for somebody. */
+/** Validates a caller-generated token. */
 const ownToken: Reader<string> = (given) => {
   const content = token(given);
   if (content.length >= OWN_TOKEN_MIN) return content;
@@ -88,7 +88,7 @@ const name = argument("name", nonEmptyText);
 const user = argument("user", nonEmptyText);
 const tokenId = argument("id", nonEmptyText);
 
-/** Calls of `client.auth`. */
+/** Argument validators for `client.auth`. */
 export const authCalls = {
   whoAmI: call("auth.whoAmI", options(callOptions)),
   enable: call("auth.enable", argument("user", optional(nonEmptyText)), options(enableOptions)),

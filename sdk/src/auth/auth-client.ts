@@ -27,7 +27,7 @@ const toWire: Readonly<Record<Right, WireRight>> = {
   quota: WireRight.QUOTA,
 };
 
-/** The client behind {@link Auth}: single requests, to whichever node answers. */
+/** Implements {@link Auth} with unary requests to any available node. */
 export class AuthClient implements Auth {
   readonly #unary: UnaryRunner;
 
@@ -47,7 +47,7 @@ export class AuthClient implements Auth {
     const tokenHash = token === undefined ? "" : createHash("sha256").update(token).digest("hex");
     const request = { $typeName: "quorate.v1.EnableRequest", user, tokenHash } as const;
     const answer = await this.#change(service.enable, request, options);
-    // A server of an older version makes a token all the same, and knows no other.
+    // An older server ignores the supplied token and generates its own.
     return { user: answer.user, token: answer.token || (token ?? "") };
   }
 

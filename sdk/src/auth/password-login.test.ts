@@ -8,7 +8,7 @@ let asked: { resolve: (given: GivenToken) => void; reject: (error: Error) => voi
 let login: PasswordLogin;
 
 beforeEach(() => {
-  // Only the clock: files share a process, and timers of what ran in it earlier must not come here.
+  // Fake only Date: test files share a process, and timers left by earlier files must not be captured.
   vi.useFakeTimers({ toFake: ["Date"] });
   asked = [];
   login = new PasswordLogin(
@@ -29,7 +29,7 @@ async function first(): Promise<void> {
   expect(await Promise.all(tokens)).toEqual(["a", "a"]);
 }
 
-it("the next token is asked for in time, while calls go on with the last one", async () => {
+it("refreshes the token before it expires, while calls keep using the current one", async () => {
   await first();
   vi.advanceTimersByTime(899_999);
   expect(login.token()).toBe("a");
@@ -42,7 +42,7 @@ it("the next token is asked for in time, while calls go on with the last one", a
   expect(login.token()).toBe("b");
 });
 
-it("what fails is tried again after a pause, and calls wait only where the last token has ended", async () => {
+it("retries a failed login after a delay, and blocks calls only once the token has expired", async () => {
   await first();
   vi.advanceTimersByTime(900_000);
   expect(login.token()).toBe("a");
@@ -57,7 +57,7 @@ it("what fails is tried again after a pause, and calls wait only where the last 
   await expect(waits).rejects.toThrow(Unavailable);
 });
 
-it("a token that a server does not take is not used again, and none is needed where nobody asks", async () => {
+it("discards a token that the server rejects, and needs none while authentication is off", async () => {
   await first();
   login.refused("of before");
   expect(login.token()).toBe("a");

@@ -21,8 +21,8 @@ interface Known extends GivenToken {
 }
 
 /**
- * Exchanges a password for one token after another. It requests the next one when half of the present one's
- * lifetime has passed, while calls go on with the present one.
+ * Obtains and refreshes tokens with a password. It requests a new token halfway through the current one's
+ * lifetime, while calls keep using the current one.
  */
 export class PasswordLogin implements TokenSource {
   readonly #ask: (last: string) => Promise<GivenToken>;

@@ -6,8 +6,8 @@ type TraceSource = () => TraceContext | undefined;
 let source: TraceSource | undefined;
 
 /**
- * Makes calls name their span to the servers from now on. Only `instrument` uses this: nothing else knows of
- * OpenTelemetry.
+ * Enables propagation of the caller's span to the servers. Only `instrument` calls this, so the rest of the
+ * SDK does not depend on OpenTelemetry.
  */
 export function traceCalls(told: TraceSource): void {
   source = told;

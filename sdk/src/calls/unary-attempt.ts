@@ -14,7 +14,7 @@ export type UnaryAttempt<Response> =
   | {
       readonly kind: "answered";
       readonly response: Response;
-      /** The history that the node named; "" for none. */
+      /** The history ID in the response; "" for none. */
       readonly history: string;
     }
   | FailedAttempt;
@@ -34,7 +34,7 @@ export interface UnaryRequest<Request extends Message, Response extends Message>
   readonly bytes: Buffer;
   readonly timeoutMs: number;
   readonly signal: AbortSignal | undefined;
-  /** The history that the call continues from; "" for any. */
+  /** The history ID that the call expects; "" for any. */
   readonly history: string;
   /** Secret of the session that the call is about; absent for none. */
   readonly sessionSecret?: string | undefined;

@@ -38,14 +38,14 @@ import { type FailedAttempt, sendUnary, type UnaryAttempt } from "./unary-attemp
 const kv = grpcServiceDefinition(KVService);
 const lease = grpcServiceDefinition(LeaseService);
 
-/** One unary call: what to ask, and whether asking twice could do harm. */
+/** A unary call: its request, and whether it is safe to retry. */
 export interface UnaryCall<Request extends Message, Response extends Message> {
   readonly method: GrpcMethod<Request, Response>;
   readonly request: Request;
   readonly mutation: boolean;
   /** Secret of the session that the call is about. */
   readonly sessionSecret?: string | undefined;
-  /** Whether an answer of any history will do. */
+  /** Whether a response with any history ID is accepted. */
   readonly unbound?: boolean;
   /**
    * Whether it is expensive for a node: the first node asked gets all the time left before another one is
@@ -56,7 +56,7 @@ export interface UnaryCall<Request extends Message, Response extends Message> {
   readonly send?: typeof sendUnary<Request, Response>;
 }
 
-/** Options of a call that may continue from a history. */
+/** Options of a call that may require a specific history ID. */
 export interface BoundCallOptions extends CallOptions {
   readonly history?: string | undefined;
 }
@@ -76,7 +76,7 @@ export class UnaryRunner implements OperationRunner {
   /** The endpoint that answered last, tried first. */
   #preferred: string | undefined;
 
-  /** `served` is told which endpoint answered. */
+  /** `served` is called with the endpoint that responded. */
   constructor(
     pool: EndpointPool,
     channels: ChannelCache,
@@ -230,7 +230,7 @@ export class UnaryRunner implements OperationRunner {
       order: () => ({ preferred: this.#preferred, every: hurried }),
       ask: async (candidate, { left }) => {
         const remainingMs = deadline.leftMs;
-        // A mutation is never cut short to ask elsewhere: that would only make its outcome unknown.
+        // A mutation is never timed out early to try another node, since that would make its outcome unknown.
         const shareMs =
           call.mutation || call.laborious === true
             ? remainingMs
@@ -250,8 +250,8 @@ export class UnaryRunner implements OperationRunner {
           if (call.mutation) throw doneElsewhere(name, strange);
           error = strange;
         } else {
-          // If this attempt had all the time that was left, its timeout is the result, unless an earlier
-          // attempt learned more.
+          // If this attempt had all the remaining time, report its timeout, unless an earlier attempt gave a
+          // more informative error.
           const passable = timeoutMs < remainingMs || troubles.telling !== undefined;
           error = this.#retryable(call, attempt, passable);
         }

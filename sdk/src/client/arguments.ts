@@ -65,10 +65,10 @@ const mutationId = fieldsOf<MutationId>({
   proof: optional(sessionProof),
 });
 
-/** `connect` itself. */
+/** The arguments of `connect`. */
 export const connectCall = call("connect", argument("endpoints", endpoints), options(connectOptions));
 
-/** Calls of a client, by name. */
+/** Argument validators for the client's methods, by name. */
 export const clientCalls = {
   get: call("get", path, options(getOptions)),
   list: call("list", path, options(listOptions)),

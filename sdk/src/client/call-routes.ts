@@ -22,7 +22,7 @@ import type { Session } from "../session/session.js";
 import type { SessionSuccession } from "../session/session-succession.js";
 import { BoundClient } from "./bound-client.js";
 
-/** What the routes use. */
+/** The dependencies of {@link CallRoutes}. */
 interface RouteParts {
   readonly pool: EndpointPool;
   readonly options: ClientOptions;
@@ -36,7 +36,7 @@ interface RouteParts {
   readonly closed: AbortSignal;
 }
 
-/** Makes a call in the time it has left. */
+/** Starts a call with its remaining timeout. */
 type Begin<By, Options, Result> = (by: By, options: Options) => Promise<Result>;
 
 /**
@@ -50,7 +50,7 @@ export class CallRoutes implements SessionSource, TransactionClient {
   /** Runs calls without a session. */
   readonly #plain: KvClient;
   #bound: BoundClient | undefined;
-  /** Whether `tryLock` was called: then an undefined fence may be a lock that was not got. */
+  /** Whether `tryLock` has been called, in which case an undefined fence may come from a failed attempt. */
   #triesLocks = false;
 
   constructor(parts: RouteParts) {
@@ -120,7 +120,7 @@ export class CallRoutes implements SessionSource, TransactionClient {
     return this.#orElsewhere(read, options, (left) => begin(this.#plain, left));
   }
 
-  /** If a node hangs, any other can answer the read: after a while, one is asked as well. */
+  /** Hedges a read: if the node does not respond soon, the read is also sent to another node. */
   #orElsewhere<Options extends CallOptions, Result>(
     read: Promise<Result>,
     options: Options,
@@ -133,7 +133,7 @@ export class CallRoutes implements SessionSource, TransactionClient {
       let last = read;
       const timer = setTimeout(() => {
         last = elsewhere({ ...options, timeoutMs: timeoutMs - patienceMs });
-        // Where neither is answered, the session's own error tells more.
+        // If both reads fail, report the session's error, which is more informative.
         last.then(resolve, () => read.catch(reject));
       }, patienceMs);
       read.then(
@@ -153,7 +153,7 @@ export class CallRoutes implements SessionSource, TransactionClient {
     return this.toRead("get", options, (kv, left) => kv.read(path, left));
   }
 
-  /** Reads and watches that go on over any number of sessions. */
+  /** Reads and watches that continue across sessions. */
   readonly lasting: ConditionClient & Pick<QueueClient, "list"> = {
     read: (path, options) => this.#overSessions(() => this.read(path, options)),
     list: (path, options = {}) =>
@@ -179,7 +179,7 @@ export class CallRoutes implements SessionSource, TransactionClient {
     return this.onKeys("transact", options, (kv, left) => kv.txn(spec, left));
   }
 
-  /** Begins to acquire an ownership, which ends with its session. */
+  /** Starts acquiring a lock, permit or leadership that is tied to the session. */
   toOwn<Options extends CallOptions, Result>(
     action: string,
     options: Options,

@@ -16,7 +16,7 @@ async function all<T>(items: AsyncIterable<T>): Promise<T[]> {
   return taken;
 }
 
-/** How many keepalives named the lease first, by whichever way they came. */
+/** Counts the keepalives, unary or streamed, whose first lease is this one. */
 function keepAlives(node: FakeNode, lease: number): number {
   const onStreams = node.operations.flatMap(({ operation }) =>
     operation.case === "keepAlive" ? [operation.value] : [],
@@ -25,7 +25,7 @@ function keepAlives(node: FakeNode, lease: number): number {
 }
 
 describe("keys", () => {
-  it("are written and read with plain numbers", async () => {
+  it("puts and gets keys, with revisions as plain numbers", async () => {
     const client = await open((await startNode()).endpoint);
     const put = await client.put("/a", JSON.stringify({ port: 80 }));
     expect(put).toEqual({ path: "/a", revision: 1, previous: undefined });
@@ -36,12 +36,12 @@ describe("keys", () => {
     expect(await client.delete("/a")).toMatchObject({ deleted: 1 });
   });
 
-  it("get a server-assigned name when put sequentially", async () => {
+  it("a sequential put gets a server-assigned name", async () => {
     const client = await open((await startNode()).endpoint);
     expect((await client.put("/q", "x", { sequential: true })).path).toBe("/q/0000000000000001");
   });
 
-  it("are put and deleted only at the expected mod revision", async () => {
+  it("a conditional put or delete applies only at the expected mod revision", async () => {
     const client = await open((await startNode()).endpoint);
     await client.put("/a", "1", { ifModRevision: 0 });
     await expect(client.put("/a", "2", { ifModRevision: 0 })).rejects.toMatchObject({
@@ -54,7 +54,7 @@ describe("keys", () => {
     expect(await client.delete("/a", { ifModRevision: 2 })).toMatchObject({ deleted: 1 });
   });
 
-  it("change together in a transaction", async () => {
+  it("a transaction changes several keys together", async () => {
     const client = await open((await startNode()).endpoint);
     await client.put("/a", "1");
     const spec = {
@@ -68,7 +68,7 @@ describe("keys", () => {
     expect((await client.txn(spec)).succeeded).toBe(false);
   });
 
-  it("change under a fence in a transaction as in a put, whether it stands in the specification or behind it", async () => {
+  it("a transaction honours a fence given in its spec or in its options", async () => {
     const node = await startNode();
     const client = await open(node.endpoint);
     const fence = { key: "/lock", token: 7 };
@@ -82,7 +82,7 @@ describe("keys", () => {
     expect(node.operations.slice(before)).toHaveLength(2);
   });
 
-  it("change without a fence that is undefined, unless it may be a lock that tryLock did not get", async () => {
+  it("an undefined fence is ignored, unless it may come from a failed tryLock", async () => {
     const [client, other] = await Promise.all([
       open((await startNode()).endpoint),
       open((await startNode()).endpoint),
@@ -101,13 +101,13 @@ describe("keys", () => {
     await other.put("/a", "2", { fence: undefined });
   });
 
-  it("are compared with all below them where that is asked for", () => {
+  it("a recursive compare covers the whole subtree", () => {
     const recursive = { recursive: true };
     expect(compare.missing("/a", recursive)).toEqual(compare.version("/a", recursive).equals(0));
     expect(compare.exists("/a", recursive)).toEqual(compare.version("/a", recursive).notEquals(0));
   });
 
-  it("refuse what cannot be sent, before sending it", async () => {
+  it("rejects invalid requests before sending them", async () => {
     const node = await startNode();
     const client = await open(node.endpoint);
     const before = node.requests.length;
@@ -119,7 +119,7 @@ describe("keys", () => {
     expect(node.requests).toHaveLength(before);
   });
 
-  it("live on a lease until it is revoked", async () => {
+  it("keys attached to a lease exist until it is revoked", async () => {
     const client = await open((await startNode()).endpoint);
     const lease = await client.lease(60_000);
     await client.put("/a", "1", { lease });
@@ -131,7 +131,7 @@ describe("keys", () => {
     await lease.revoke();
   });
 
-  it("live on when the revoke of their lease was refused, and the lease is kept alive", async () => {
+  it("keeps renewing a lease after its revoke is rejected", async () => {
     const node = await startNode();
     const client = await open(node.endpoint);
     const lease = await client.lease(600);
@@ -151,7 +151,7 @@ describe("keys", () => {
     expect(await client.get("/a")).toBeUndefined();
   });
 
-  it("may be gone after a revoke of unknown outcome, which ends the keeping alive, and may be repeated", async () => {
+  it("stops renewing a lease after a revoke with unknown outcome, and allows a retry", async () => {
     const node = await startNode();
     const client = await open(node.endpoint);
     const [lease, other] = [await client.lease(600), await client.lease(600)];
@@ -159,8 +159,7 @@ describe("keys", () => {
       operation.case === "revoke" ? { kind: "ignore" } : { kind: "serve" };
     await expect(lease.revoke({ timeoutMs: 100 })).rejects.toMatchObject({ code: "OUTCOME_UNKNOWN" });
     expect(lease.signal.aborted).toBe(true);
-    // Those that were on their way are told from those that would follow by the other lease's, which come as
-    // often.
+    // The other lease is renewed at the same rate, so its count separates in-flight keepalives from new ones.
     const [before, others] = [keepAlives(node, lease.id), keepAlives(node, other.id)];
     await until(() => keepAlives(node, other.id) >= others + 4);
     expect(keepAlives(node, lease.id) - before).toBeLessThanOrEqual(1);
@@ -170,7 +169,7 @@ describe("keys", () => {
     expect(node.store.leases.has(BigInt(lease.id))).toBe(false);
   });
 
-  it("are not kept any more once their lease may have expired, though it lives on", async () => {
+  it("stops renewing a lease that may have expired, even if it still exists", async () => {
     const node = await startNode();
     const client = await open(node.endpoint);
     const lease = await client.lease(100);
@@ -187,7 +186,7 @@ describe("keys", () => {
     expect(await client.get("/a")).toBeUndefined();
   });
 
-  it("are let go with a lease that goes out of scope, though its revoke was refused", async () => {
+  it("stops renewing a disposed lease even if its revoke is rejected", async () => {
     const node = await startNode();
     const client = await open(node.endpoint, { requestTimeoutMs: 100 });
     const [lease, other] = [await client.lease(600), await client.lease(600)];
@@ -200,7 +199,7 @@ describe("keys", () => {
     expect(keepAlives(node, lease.id) - before).toBeLessThanOrEqual(1);
   });
 
-  it("live on a lease that its id alone keeps, looks at and ends", async () => {
+  it("renews, inspects and revokes a lease by its ID", async () => {
     const client = await open((await startNode()).endpoint);
     const { id, ttlMs } = await client.grantLease(60_000);
     const paths = Array.from(
@@ -228,7 +227,7 @@ describe("keys", () => {
     await expect(client.leaseStatus(0)).rejects.toMatchObject({ code: "INVALID_ARGUMENT" });
   });
 
-  it("lose their lease's signal when a server says that the lease is gone", async () => {
+  it("aborts a lease's signal when the server reports that the lease is gone", async () => {
     const node = await startNode();
     const client = await open(node.endpoint);
     const lease = await client.lease(100);
@@ -237,19 +236,19 @@ describe("keys", () => {
     expect(lease.signal.reason).toMatchObject({ code: "LEASE_NOT_FOUND" });
   });
 
-  it("are read serializably from another node while that of the session hangs", async () => {
+  it("a serializable read uses another node while the session's node hangs", async () => {
     const store = new FakeStore();
     const nodes = [await startNode(store), await startNode(store)];
     const client = await open(nodes.map(({ endpoint }) => endpoint));
     await client.put("/a", "1");
-    // Unary calls have no number in a session.
+    // Unary calls have no sequence number.
     for (const node of nodes) {
       node.onOperation = ({ sequence }) => ({ kind: sequence === 0n ? "serve" : "ignore" });
     }
     expect((await client.get("/a", { consistency: "serializable" }))?.text()).toBe("1");
   });
 
-  it("are read serializably from any node while the session has no stream", async () => {
+  it("a serializable read uses any node while the session is disconnected", async () => {
     const store = new FakeStore();
     const [first, second] = [await startNode(store), await startNode(store)];
     const client = await open([first.endpoint, second.endpoint]);
@@ -264,7 +263,7 @@ describe("keys", () => {
 });
 
 describe("a client without a session", () => {
-  it("fails a call that it is closed with, and leaves nothing behind that ends the process", async () => {
+  it("closing the client fails a pending call, and leaves no timer that throws later", async () => {
     const node = await startNode();
     const client = await open(node.endpoint, { session: false });
     await client.put("/a", "1");
@@ -276,7 +275,7 @@ describe("a client without a session", () => {
     expect(node.store.entries.has("/a")).toBe(true);
   });
 
-  it("asks the next endpoint when one is dead, and reports nodes", async () => {
+  it("fails over from a dead endpoint, and returns node status", async () => {
     const dead = await startNode();
     dead.stop();
     const live = await startNode();
@@ -294,7 +293,7 @@ describe("a client without a session", () => {
     expect(live.requests).toEqual([]);
   });
 
-  it("is answered by a node that comes back before its time is over", async () => {
+  it("a call succeeds if a node restarts before its timeout", async () => {
     const node = await startNode();
     const client = await open(node.endpoint, { session: false });
     node.stop();
@@ -309,7 +308,7 @@ describe("a client without a session", () => {
     expect(performance.now() - beganMs).toBeGreaterThanOrEqual(499);
   });
 
-  it("says what was in the way when only the last, short try of many had no answer", async () => {
+  it("reports the earlier error when only the last, shortened attempt times out", async () => {
     const node = await startNode();
     const client = await open(node.endpoint, { session: false });
     let answers = 2;
@@ -322,7 +321,7 @@ describe("a client without a session", () => {
     await expect(client.get("/a", { timeoutMs: 100 })).rejects.toMatchObject({ code: "DEADLINE_EXCEEDED" });
   });
 
-  it("learns of members that were not there when it was started, by its calls", async () => {
+  it("a client without a session discovers new members through its calls", async () => {
     const store = new FakeStore();
     const [given, added] = [await startNode(store), await startNode(store)];
     given.memberEndpoints = [given.endpoint, added.endpoint];
@@ -335,7 +334,7 @@ describe("a client without a session", () => {
     expect(given.membersAsked).toBe(1);
   });
 
-  it("learns of them by its watches, which go on there", async () => {
+  it("a client without a session discovers new members through its watches, which fail over to them", async () => {
     const store = new FakeStore();
     const [given, added] = [await startNode(store), await startNode(store)];
     given.memberEndpoints = [given.endpoint, added.endpoint];
@@ -350,7 +349,7 @@ describe("a client without a session", () => {
     await watch.return();
   });
 
-  it("learns of none when it is not to follow, nor does it ask", async () => {
+  it("does not request or learn members when following is disabled", async () => {
     const [given, other] = [await startNode(), await startNode()];
     given.memberEndpoints = [given.endpoint, other.endpoint];
     const client = await open(given.endpoint, { session: false, followLeader: false });
@@ -361,7 +360,7 @@ describe("a client without a session", () => {
     await expect(client.get("/a", { timeoutMs: 300 })).rejects.toMatchObject({ code: "UNAVAILABLE" });
   });
 
-  it("repeats a mutation only while a server vouches that it did not happen", async () => {
+  it("retries a mutation without a session only if the server confirms that it was not applied", async () => {
     const node = await startNode();
     const client = await open(node.endpoint, { session: false });
     let refusals = 2;

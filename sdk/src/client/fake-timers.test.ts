@@ -7,7 +7,7 @@ afterEach(() => {
   vi.useRealTimers();
 });
 
-it("a client serves tests that have a clock of their own", async () => {
+it("the client works when the application's tests use fake timers", async () => {
   const client = await open(await startNode());
   vi.useFakeTimers();
   await client.put("/a", "1");

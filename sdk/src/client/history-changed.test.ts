@@ -34,7 +34,7 @@ async function open(options: ConnectOptions = {}, served: readonly FakeNode[] = 
   return client;
 }
 
-/** All nodes lose their data and are formed anew, at the same endpoints. */
+/** Wipes all nodes and forms a new cluster at the same endpoints. */
 async function formAnew(history = b): Promise<void> {
   for (const node of nodes) node.stop();
   const store = new FakeStore();
@@ -56,7 +56,7 @@ function only(): FakeNode {
 const isPut = ({ operation }: Operation): boolean => operation.case === "put";
 
 describe("a client without a session", () => {
-  it("goes on in the history of its first answer, and does nothing in another", async () => {
+  it("binds to the history ID of its first response, and fails calls after the ID changes", async () => {
     const client = await open({ session: false });
     expect(client.historyId).toBeUndefined();
     await client.put("/a", "1");
@@ -70,14 +70,14 @@ describe("a client without a session", () => {
     expect(client.historyId).toBe(a);
   });
 
-  it("is served by the nodes of its history where one of another is among the endpoints", async () => {
+  it("skips an endpoint that has a different history ID", async () => {
     const client = await open({ session: false });
     await client.put("/a", "1");
     only().historyId = b;
     for (let i = 0; i < 6; i += 1) expect((await client.get("/a"))?.text()).toBe("1");
   });
 
-  it("goes on from the history that it is given, or not at all", async () => {
+  it("a client configured with a history ID rejects a cluster with another one", async () => {
     const same = await open({ session: false, history: a });
     expect(await same.get("/a")).toBeUndefined();
     const other = await open({ session: false, history: b });
@@ -87,25 +87,25 @@ describe("a client without a session", () => {
     });
   });
 
-  it("reads as of a revision of the history that it names, or not at all", async () => {
+  it("a read at a revision fails unless the given history ID matches", async () => {
     const first = await open({ session: false });
     await expect(first.get("/a", { revision: 1, history: b })).rejects.toBeInstanceOf(HistoryChanged);
-    // What a call named and no node is of binds nobody.
+    // A history ID that one call passed and no node has does not bind the client.
     await first.put("/a", "1");
     expect((await first.get("/a", { history: a }))?.text()).toBe("1");
     await expect(first.get("/a", { history: b })).rejects.toBeInstanceOf(HistoryChanged);
   });
 
-  it("takes no answer of nodes that tell none any more", async () => {
+  it("rejects responses from nodes that no longer report a history ID", async () => {
     const client = await open({ session: false });
     await client.put("/a", "1");
     await formAnew("");
     await expect(client.get("/a")).rejects.toBeInstanceOf(HistoryChanged);
-    // They do not look at what is named, so that it may have happened there.
+    // These nodes ignore the requested history ID, so the write may have been applied.
     await expect(client.put("/a", "2")).rejects.toBeInstanceOf(OutcomeUnknown);
   });
 
-  it("still sees the status of a node of another history", async () => {
+  it("still returns the status of a node with a different history ID", async () => {
     const client = await open({ session: false });
     await client.put("/a", "1");
     only().historyId = b;
@@ -114,7 +114,7 @@ describe("a client without a session", () => {
 });
 
 describe("a session", () => {
-  it("says that the history changed, not that the session expired", async () => {
+  it("reports HistoryChanged rather than SessionExpired when the cluster is replaced", async () => {
     const states: StateChange[] = [];
     const client = await open({ onStateChange: (state) => states.push(state) });
     expect(client.historyId).toBe(a);
@@ -124,7 +124,7 @@ describe("a session", () => {
     const sent = client.put("/a", "1").catch((error: unknown) => error);
     await until(() => nodes.some(({ operations }) => operations.some(isPut)));
     await formAnew();
-    // Under its id another session lives there, which it must not take for its own.
+    // The new cluster has another session with the same ID, which the client must not resume.
     const { store } = only();
     while (!store.sessions.has(BigInt(client.sessionId))) store.createSession(10_000n);
     const unknown = await sent;
@@ -139,7 +139,7 @@ describe("a session", () => {
     expect(store.applied).toEqual([]);
   });
 
-  it("is resumed where one node of its history is left", async () => {
+  it("resumes the session on the one remaining node with its history ID", async () => {
     const client = await open();
     const { sessionId } = client;
     for (const node of nodes.slice(1)) node.historyId = b;
@@ -148,7 +148,7 @@ describe("a session", () => {
     expect([client.sessionId, client.state]).toEqual([sessionId, "connected"]);
   });
 
-  it("ends, once its TTL is over, where the nodes that are left are of another history", async () => {
+  it("ends the session after its TTL if all remaining nodes have another history ID", async () => {
     const client = await open({ sessionTtlMs: 300 });
     const [down, ...others] = nodes;
     down?.stop();
@@ -160,7 +160,7 @@ describe("a session", () => {
     await expect(client.get("/a", { timeoutMs: 60_000 })).rejects.toBeInstanceOf(HistoryChanged);
   });
 
-  it("is not renewed in another history while its own node is silent, nor ended by what is said there", async () => {
+  it("another cluster neither renews nor ends a session while its own node is silent", async () => {
     const client = await open({ sessionTtlMs: 1_500 });
     const own = nodes.find(({ sessionStreams }) => sessionStreams > 0);
     if (own === undefined) throw new Error("no node has the session");
@@ -171,7 +171,7 @@ describe("a session", () => {
     own.onOperation = () => ({ kind: "ignore" });
     await until(() => client.sessionSignal.aborted);
     expect(strangers.flatMap(({ keepAlives }) => keepAlives)).toHaveLength(before);
-    // That it may have expired is all that is known: its own node is there.
+    // Its own node still exists, so the client knows only that the session may have expired.
     expect(client.sessionSignal.reason).toMatchObject({
       message: expect.stringContaining("may have expired"),
     });
@@ -180,7 +180,7 @@ describe("a session", () => {
     expect(client.state).toBe("connected");
   });
 
-  it("is followed by a new session when the client's own cluster returns", async () => {
+  it("opens a new session when the client's own cluster returns", async () => {
     const client = await open({ onStateChange: () => undefined });
     await formAnew();
     await until(() => client.state === "expired");
@@ -190,7 +190,7 @@ describe("a session", () => {
     expect(await client.get("/a")).toBeUndefined();
   });
 
-  it("takes its leases with it", async () => {
+  it("a history change ends the client's leases along with its session", async () => {
     const client = await open();
     const lease = await client.lease(3_000);
     await formAnew();
@@ -200,7 +200,7 @@ describe("a session", () => {
     expect(nodes.flatMap(({ keepAlives }) => keepAlives)).toEqual([]);
   });
 
-  it("is not opened where the history is not the one to go on from", async () => {
+  it("does not open a session on a cluster with an unexpected history ID", async () => {
     await expect(open({ history: b })).rejects.toBeInstanceOf(HistoryChanged);
   });
 });
@@ -217,7 +217,7 @@ describe("a watch", () => {
   }
 
   for (const onCompacted of ["fail", "relist"] as const) {
-    it(`ends where the history changed, and gets nothing of the new one (${onCompacted})`, async () => {
+    it(`a watch ends on a history change without delivering events of the new history (${onCompacted})`, async () => {
       const client = await open({ session: false });
       await client.put("/a/1", "old");
       const seen: WatchEvent[] = [];
@@ -234,7 +234,7 @@ describe("a watch", () => {
     });
   }
 
-  it("goes on at the node of its history that is left", async () => {
+  it("a watch resumes on the remaining node with its history ID", async () => {
     const client = await open({ session: false });
     await client.put("/a", "1");
     const watch = client.watch("/a", { fromRevision: 1 });
@@ -247,7 +247,7 @@ describe("a watch", () => {
     await watch.return();
   });
 
-  it("that waits for its nodes however long ends where for half a minute only one of another history is left", async () => {
+  it("a watch without a timeout ends after 30 seconds of reaching only a node with another history ID", async () => {
     const client = await open({ session: false });
     await client.put("/a", "1");
     const watch = client.watch("/a", { fromRevision: 1, unservedTimeoutMs: Number.POSITIVE_INFINITY });
@@ -256,7 +256,7 @@ describe("a watch", () => {
     const end = endOf(watch).finally(() => {
       ended = true;
     });
-    // Time passes as usual, and faster where it is told to.
+    // The fake clock advances in real time, and the test can also skip ahead.
     vi.useFakeTimers({ toFake: ["setTimeout", "clearTimeout", "performance"], shouldAdvanceTime: true });
     try {
       for (const node of nodes) node.stop();
@@ -277,9 +277,9 @@ describe("a watch", () => {
     }
   });
 
-  it("is not begun from a bookmark of another history, whatever else the client does", async () => {
+  it("a watch never starts from a bookmark with another history ID", async () => {
     const client = await open({ session: false });
-    // First where the client knows no history yet, then where it does.
+    // Once before the client knows its history ID, and once after.
     for (let i = 0; i < 2; i += 1) {
       const end = await endOf(client.watch("/a", { fromRevision: 1, history: b }));
       expect(end).toBeInstanceOf(HistoryChanged);
@@ -291,7 +291,7 @@ describe("a watch", () => {
   });
 });
 
-it("asks about no mutation of another history, under whose number another one may be kept", async () => {
+it("does not query the outcome of a mutation from another history, whose ID may be reused", async () => {
   const first = await open({ requestTimeoutMs: 200 });
   for (const node of nodes) node.onOperation = () => ({ kind: "apply-silently" });
   const unknown = await first.put("/a", "1").catch((error: unknown) => error);

@@ -5,7 +5,7 @@ import { connect } from "./connect.js";
 import type { Quorate } from "./quorate.js";
 
 const [own, other] = ["aaaaaaaaaaaaaaaa", "bbbbbbbbbbbbbbbb"];
-/** One of another cluster, one that is down, and the only one that works. */
+/** A node of another cluster, a stopped node, and a working node. */
 let nodes: FakeNode[];
 let clients: Quorate[];
 let leaseId: number;
@@ -36,12 +36,15 @@ const uses: readonly [string, boolean, (client: Quorate) => Promise<unknown>][] 
   ["a keepalive", false, (client) => client.keepLeaseAlive(leaseId)],
 ];
 
-it.each(uses)("%s finds the one node that works, whichever is asked first", async (_, session, use) => {
-  const endpoints = nodes.map(({ endpoint }) => endpoint);
-  for (let i = 0; i < 6; i += 1) {
-    const client = await connect(endpoints, { session, history: own, followLeader: false });
-    clients.push(client);
-    await use(client);
-  }
-  expect(nodes[0]?.store.applied).toEqual([]);
-});
+it.each(uses)(
+  "%s finds the only working node, whichever endpoint is tried first",
+  async (_, session, use) => {
+    const endpoints = nodes.map(({ endpoint }) => endpoint);
+    for (let i = 0; i < 6; i += 1) {
+      const client = await connect(endpoints, { session, history: own, followLeader: false });
+      clients.push(client);
+      await use(client);
+    }
+    expect(nodes[0]?.store.applied).toEqual([]);
+  },
+);

@@ -41,17 +41,17 @@ const anySchema = v.unknown();
 
 type Method = (...given: readonly unknown[]) => unknown;
 
-/** One public call, and what it takes. */
+/** A public method and its parameters. */
 interface PublicCall {
   readonly name: string;
   readonly parameters: readonly Argument<unknown>[];
   readonly method: Method;
 }
 
-/** Takes an error of the client's own making. */
+/** An internal method, which takes an error that the client created. */
 const innerOfLease = ["end"];
 
-/** Of those who commit it. */
+/** Internal methods, used by the code that commits the transaction. */
 const innerOfTransaction = ["end", "spec"];
 
 const node = new FakeNode();
@@ -111,7 +111,7 @@ function callsOf(prefix: string, object: object, table: Table): PublicCall[] {
   });
 }
 
-/** Something that a call can do something with. */
+/** Builds valid arguments for a call. */
 function sense(name: string, parameters: readonly Argument<unknown>[]): unknown[] {
   used += 1;
   const values: Readonly<Record<string, unknown>> = {
@@ -150,7 +150,7 @@ function sense(name: string, parameters: readonly Argument<unknown>[]): unknown[
     instance: { id: "1", address: "n1:80" },
     condition: () => true,
     partitions: 1,
-    // In 2020 only: it is not due any more.
+    // Matches only in 2020, so the job never runs.
     pattern: "0 0 0 1 1 * 2020",
     number: 5,
     spec: { then: [op.get("/a")] },
@@ -165,7 +165,7 @@ function sense(name: string, parameters: readonly Argument<unknown>[]): unknown[
   });
 }
 
-/** Ends whatever a call returned. */
+/** Releases or closes whatever a call returned. */
 async function letGo(returned: unknown): Promise<void> {
   if (isMethod(returned)) returned();
   if (typeof returned !== "object" || returned === null) return;
@@ -187,13 +187,13 @@ const isRefusedBy = ({ reader }: Place, value: unknown): boolean => {
   }
 };
 
-/** The number of the last request that asked the node for more than a keepalive. */
+/** The number of the last request that was not a keepalive. */
 const asked = (): number =>
   node.requests.findLastIndex(({ operations }) =>
     operations.some(({ operation }) => operation.case !== "keepAlive"),
   );
 
-/** Makes a call with something at one place of its arguments. */
+/** Makes a call with `value` substituted at one position in its arguments. */
 async function attempt(call: PublicCall, place: Place, value: unknown): Promise<void> {
   const given = sense(call.name, call.parameters);
   if (place.fields[0] === "fence") {
@@ -201,7 +201,7 @@ async function attempt(call: PublicCall, place: Place, value: unknown): Promise<
   }
   given[place.argument] = replacedAt(given[place.argument], place.fields, value);
   const refused = value !== undefined && isRefusedBy(place, value);
-  // An object of strange names is as none: the call would wait for as long as it does by default.
+  // An object with only unknown options counts as empty, so the call would wait for its default timeout.
   if (place.name === "options" && !refused) return;
   const before = asked();
   try {
@@ -217,7 +217,7 @@ async function attempt(call: PublicCall, place: Place, value: unknown): Promise<
   }
 }
 
-/** Whether the client is as if nothing had happened. */
+/** Asserts that the client still works normally. */
 async function expectWhole(): Promise<void> {
   await client.put("/whole", "yes");
   expect((await client.get("/whole"))?.text()).toBe("yes");
@@ -238,8 +238,8 @@ beforeAll(async () => {
   lease = await client.lease(60_000);
   lock = await client.lock("/lock");
   leadership = await client.campaign("/leader", "me");
-  // Where nothing changes: a listener that is a class, say, is the application's fault, and an uncaught
-  // exception.
+  // Use a path that never changes: an invalid listener, such as a class, would cause an uncaught exception
+  // when called.
   cache = await client.cache("/unchanged");
   discovered = await client.discover("/unchanged");
   registration = await client.register("/registered", "n1:80");
@@ -299,8 +299,8 @@ async function inTime(attempted: Promise<void>): Promise<void> {
   await Promise.race([attempted, late]).finally(() => clearTimeout(timer));
 }
 
-describe("the calls that take their arguments in at the door", () => {
-  it("are all there are", () => {
+describe("argument validation of public calls", () => {
+  it("every public method validates its arguments", () => {
     expect(methodsOf(client)).toEqual(Object.keys(clientCalls).sort());
     expect(methodsOf(client.quota)).toEqual(Object.keys(quotaCalls).sort());
     expect(methodsOf(client.auth)).toEqual(Object.keys(authCalls).sort());
@@ -325,7 +325,7 @@ describe("the calls that take their arguments in at the door", () => {
     }
   });
 
-  it("take what makes sense", async () => {
+  it("every public call accepts valid arguments", async () => {
     for (const { name, parameters, method } of calls) {
       const given = sense(name, parameters);
       const returned = Promise.resolve(method(...given)).then(letGo, (error) => error);
@@ -335,10 +335,10 @@ describe("the calls that take their arguments in at the door", () => {
     await expectWhole();
   }, 60_000);
 
-  it("refuse every nonsense at every place, name it, send nothing, and go on serving", async () => {
+  it("every call rejects each invalid argument by name, sends nothing, and leaves the client usable", async () => {
     for (const call of calls) {
       for (const place of placesOf(call.parameters)) {
-        // Whatever the readers think of the rest.
+        // Every validator must reject at least a symbol.
         expect(isRefusedBy(place, Symbol("s")), `${call.name}: ${place.name}`).toBe(true);
         for (const value of nonsense()) await attempt(call, place, value);
         // Refusals end within one turn of the event loop, and the session needs its keepalives.
@@ -348,7 +348,7 @@ describe("the calls that take their arguments in at the door", () => {
     await expectWhole();
   }, 120_000);
 
-  it("refuse whatever they do not take, with its place and the names of its fields, and send nothing", async () => {
+  it("every call rejects a surplus argument, reports its position and fields, and sends nothing", async () => {
     for (const { name, parameters, method } of calls) {
       const given = [...sense(name, parameters), { fence: lock, recursive: true }];
       const before = asked();
@@ -360,7 +360,7 @@ describe("the calls that take their arguments in at the door", () => {
         ),
       });
       expect(asked(), `${name} was sent`).toBe(before);
-      // Passed on by a wrapper that has parameters for all that there could be.
+      // A wrapper may pass undefined for surplus parameters.
       await Promise.resolve(method(...sense(name, parameters), undefined)).then(letGo, (error) => {
         if (!(error instanceof QuorateError) || error.code === "INVALID_ARGUMENT") throw error;
       });
@@ -368,7 +368,7 @@ describe("the calls that take their arguments in at the door", () => {
     await expectWhole();
   }, 60_000);
 
-  it("bear whatever comes to a random generator's mind", async () => {
+  it("every call tolerates randomly generated arguments", async () => {
     const places = calls.flatMap((call) => placesOf(call.parameters).map((place) => ({ call, place })));
     const anything = fc.anything({
       withBigInt: true,
@@ -390,7 +390,7 @@ describe("the calls that take their arguments in at the door", () => {
     await expectWhole();
   }, 120_000);
 
-  it("throw at once where they return no promise", () => {
+  it("calls that return no promise throw synchronously on invalid arguments", () => {
     const lazy = ["walk", "history", "watch", "leases", "leaseKeys", "observe", "ids", "saveSnapshot"];
     const sync = [
       "fenceGate.",
@@ -415,7 +415,7 @@ describe("the calls that take their arguments in at the door", () => {
     }
   });
 
-  it("refuse nonsense to connect with", async () => {
+  it("connect rejects invalid arguments", async () => {
     const call: PublicCall = {
       name: "connect",
       parameters: connectCall.parameters,
@@ -423,14 +423,14 @@ describe("the calls that take their arguments in at the door", () => {
     };
     for (const place of placesOf(call.parameters)) {
       for (const value of nonsense()) {
-        // As a time to wait, or an end of it, they make sense, and the waiting would end in another way.
+        // Some values are valid timeouts or signals, with which the call would fail differently.
         if (isRefusedBy(place, value)) await attempt(call, place, value);
       }
     }
     expect(unhandled).toEqual([]);
   }, 60_000);
 
-  it("refuse nonsense in every field of a condition and of an operation", async () => {
+  it("rejects invalid values in every field of a compare and of an operation", async () => {
     const conditions = [compare.value("/a").equals("1"), compare.lease("/a").lessThan(5)];
     const operations = [
       op.get("/a", { revision: 1 }),

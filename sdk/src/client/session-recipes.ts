@@ -21,7 +21,7 @@ import type { Quorate } from "./quorate.js";
 export abstract class SessionRecipes extends Handle implements CachedClient {
   /** The routes that the calls take. */
   protected abstract get routes(): CallRoutes;
-  // What calls that keep a copy of a subtree need.
+  // Required by the recipes that cache a subtree.
   abstract watch(path: string, options: ProgressWatchOptions): Watch<WatchEvent | WatchProgress>;
   abstract get successor(): CachedClient;
   abstract get requestTimeoutMs(): number;

@@ -12,7 +12,7 @@ afterEach(() => {
   vi.restoreAllMocks();
 });
 
-/** Refuses every write of the session from now on. Returns what the process has warned of that. */
+/** Rejects all further writes of the session. Returns a getter for the resulting process warnings. */
 function useUpQuota(node: FakeNode): () => string[] {
   const warn = vi.spyOn(process, "emitWarning").mockImplementation(() => undefined);
   node.onOperation = ({ operation }) => {
@@ -29,8 +29,8 @@ function useUpQuota(node: FakeNode): () => string[] {
       .sort();
 }
 
-describe("a recipe that waits for room", () => {
-  it("has the process warn when it cannot begin again on its next session, and goes on later", async () => {
+describe("a recipe blocked by a quota", () => {
+  it("warns when a quota keeps a recipe from restarting on a new session, and recovers later", async () => {
     const node = await startNode();
     const client = await open(node);
     const stop = new AbortController();
@@ -67,7 +67,7 @@ describe("a recipe that waits for room", () => {
     ]);
   });
 
-  it("has it warn when a run of a job cannot be recorded", async () => {
+  it("warns when a quota keeps a job's run from being recorded", async () => {
     const node = await startNode();
     const client = await open(node);
     const stop = new AbortController();
@@ -90,7 +90,7 @@ describe("a recipe that waits for room", () => {
     ["assigned", "partitions /work/workers"],
     ["taken", "partitions /work"],
   ])(
-    "has it warn when partitions cannot be %s, and gives that as why its worker is idle",
+    "warns when partitions cannot be %s, and reports that as the worker's idle reason",
     async (step, who) => {
       const node = await startNode();
       const client = await open(node);
@@ -107,7 +107,7 @@ describe("a recipe that waits for room", () => {
 });
 
 describe("a recipe that begins in an outage", () => {
-  it("says what is in the way when it gives up", async () => {
+  it("a recipe that times out during an outage reports the underlying error", async () => {
     const node = await startNode();
     const client = await open(node);
     node.onOperation = () => ({ kind: "answer", code: ErrorCode.NO_QUORUM });
@@ -119,7 +119,7 @@ describe("a recipe that begins in an outage", () => {
     }
   });
 
-  it("says so too if its watch ends between two attempts to reach a node", async () => {
+  it("a recipe reports the underlying error even if its watch ends between connection attempts", async () => {
     const node = await startNode();
     const client = await open(node, { session: false });
     node.stop();

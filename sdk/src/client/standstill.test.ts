@@ -5,7 +5,7 @@ import { standStill } from "../../test-support/standstill.js";
 import { connect } from "./connect.js";
 import type { Quorate } from "./quorate.js";
 
-// The process of a user stands still for longer than its calls may take.
+// These tests pause the application's process for longer than its call timeouts.
 
 const node = new FakeNode();
 
@@ -18,7 +18,7 @@ afterEach(() => {
   vi.restoreAllMocks();
 });
 
-/** Once an operation was answered, and before anybody reads the answer. */
+/** Pauses the process after the server has responded, but before the client reads the response. */
 function standStillOnceAnswered(kind: string): void {
   node.onOperation = ({ operation }) => {
     if (operation.case === kind) setImmediate(() => standStill(400));
@@ -27,7 +27,7 @@ function standStillOnceAnswered(kind: string): void {
 }
 
 it.each([true, false])(
-  "what was answered meanwhile is told as it was, with a session: %s",
+  "delivers a response that arrived during a process pause instead of timing out (session: %s)",
   async (session) => {
     const client = await connect(node.endpoint, { session });
     await client.put("/warm", "1");
@@ -37,13 +37,13 @@ it.each([true, false])(
   },
 );
 
-it("a client that could not even dial yet connects after all", async () => {
+it("connects even if the process pauses before the first dial", async () => {
   const connecting = connect(node.endpoint, { connectTimeoutMs: 200 });
   standStill(600);
   await (await connecting).close();
 });
 
-it("what nobody answers is still given up", async () => {
+it("a request without a response still times out after a process pause", async () => {
   const client = await connect(node.endpoint);
   node.onOperation = ({ operation }) => ({ kind: operation.case === "get" ? "ignore" : "serve" });
   const reading = client.get("/a", { timeoutMs: 100 });
@@ -55,8 +55,8 @@ it("what nobody answers is still given up", async () => {
   await client.close();
 });
 
-describe("after a standstill beyond the session's TTL", () => {
-  /** Passes `ms` on the clock of this process, in which it does nothing. */
+describe("after a process pause longer than the session's TTL", () => {
+  /** Simulates a pause by advancing the process's clock by `ms`. */
   const standStillFor = (ms: number): void => {
     const real = performance.now.bind(performance);
     vi.spyOn(performance, "now").mockImplementation(() => real() + ms);
@@ -71,7 +71,7 @@ describe("after a standstill beyond the session's TTL", () => {
     ["runWhileLocked", (client) => client.runWhileLocked("/l", () => 1)],
     ["send", (client) => client.queue("/q").send("a")],
     ["lease", (client) => client.lease(5_000)],
-  ])("%s as the first call is served, on the next session", async (_, call) => {
+  ])("%s succeeds on a new session as the first call after a long pause", async (_, call) => {
     const client = await connect(node.endpoint);
     const { sessionId } = client;
     node.store.endLease(BigInt(sessionId));
@@ -81,7 +81,7 @@ describe("after a standstill beyond the session's TTL", () => {
     await client.close();
   });
 
-  it("calls go on in the same session if the servers still have it", async () => {
+  it("calls continue on the same session after a pause if it has not expired", async () => {
     const client = await connect(node.endpoint);
     const { sessionId } = client;
     standStillFor(11_000);
@@ -90,7 +90,7 @@ describe("after a standstill beyond the session's TTL", () => {
     await client.close();
   });
 
-  it("calls are given up in time, with the reason, while no node says whether the session lives", async () => {
+  it("calls time out with the reason while no node can confirm the session", async () => {
     const client = await connect(node.endpoint);
     node.onOperation = ({ operation }) =>
       operation.case === "keepAlive" ? { kind: "answer", code: ErrorCode.NO_QUORUM } : { kind: "serve" };

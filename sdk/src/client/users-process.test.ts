@@ -26,7 +26,7 @@ afterEach(async () => {
   node.onOperation = () => ({ kind: "serve" });
   node.stop();
   process.off("warning", note);
-  // A warning is told a turn later.
+  // Warnings are emitted asynchronously.
   await new Promise((resolve) => setImmediate(resolve));
   expect(warnings.splice(0)).toEqual([]);
 });
@@ -37,7 +37,7 @@ async function open(options: Parameters<typeof connect>[1] = {}): Promise<Quorat
   return client;
 }
 
-it("hears of no leak, however many calls and watches wait on one signal, a lock's own included", async () => {
+it("emits no listener leak warning when many calls and watches share a signal, including a lock's", async () => {
   const client = await open();
   const plain = await open({ session: false });
   const lock = await client.lock("/lock");
@@ -56,7 +56,7 @@ it("hears of no leak, however many calls and watches wait on one signal, a lock'
   expect(getEventListeners(lock.signal, "abort")).toHaveLength(0);
 });
 
-it("may wait for longer than a timer can", async () => {
+it("accepts timeouts beyond the maximum timer delay", async () => {
   const [client, other, plain] = [await open(), await open(), await open({ session: false })];
   const lock = await client.lock("/lock");
   const waiting = other.lock("/lock", { timeoutMs: 30 * DAY_MS });
@@ -67,7 +67,7 @@ it("may wait for longer than a timer can", async () => {
   await (await waiting).release();
 });
 
-it("may use a buffer again as soon as it has passed it", async () => {
+it("the caller may reuse a buffer immediately after passing it", async () => {
   const client = await open();
   const buffer = Buffer.from("first");
   const putting = client.put("/a", buffer);
@@ -76,7 +76,7 @@ it("may use a buffer again as soon as it has passed it", async () => {
   expect((await client.get("/a"))?.text()).toBe("first");
 });
 
-it("may change its options as soon as it has passed them", async () => {
+it("the caller may modify an options object immediately after passing it", async () => {
   const client = await open();
   const options = { returnPrevious: true, timeoutMs: 5_000 };
   const putting = client.put("/a", "1", options);
@@ -85,7 +85,7 @@ it("may change its options as soon as it has passed them", async () => {
   expect((await putting).revision).toBeGreaterThan(0);
 });
 
-it("is told what its callback throws, and the session goes on", async () => {
+it("surfaces an exception from a user callback without ending the session", async () => {
   const thrown: unknown[] = [];
   const changes: StateChange[] = [];
   const others = process.listeners("uncaughtException");
@@ -119,7 +119,7 @@ it.each<[string, () => string | Promise<string>]>([
   ["gives the line of a file with its end", () => "secret\n"],
   ["promises such a line", async () => "secret\n"],
   ["gives nothing", () => JSON.parse("null")],
-])("goes on after what gives its tokens %s for a while", async (_, failing) => {
+])("recovers after the token provider temporarily %s", async (_, failing) => {
   let token: () => string | Promise<string> = () => "secret";
   const [client, plain] = [
     await open({ token: () => token() }),
@@ -142,7 +142,7 @@ it.each<[string, () => string | Promise<string>]>([
   expect(await Promise.all(events)).toMatchObject([{ done: false }, { done: false }]);
 });
 
-it("has one operation fail alone that cannot be encoded, on a stream that goes on", async () => {
+it("an operation that cannot be encoded fails without breaking the stream", async () => {
   const pool = new EndpointPool([node.endpoint], breakerOptions, Math.random);
   const session = await Session.open(pool, resolveOptions({}), undefined);
   const put = (value: Uint8Array): Promise<string> =>

@@ -11,19 +11,22 @@ it.each<[string, Begin]>([
   ["everyCron", (client, work) => client.everyCron("/cron", "* * * * * *", work)],
   ["partitions", (client, work) => client.partitions("/work", 1, work, { settleMs: 1 })],
   ["consume", (client, work) => client.queue("/queue").consume(work)],
-])("the work of %s sees a loss at its first look after it has computed for long", async (_, begin) => {
-  const client = await open(await startNode());
-  await client.queue("/queue").send("1");
-  const seen: boolean[] = [];
-  const begun = begin(client, (signal) => {
-    if (seen.length > 0) return;
-    seen.push(signal.aborted);
-    const clock = vi.spyOn(performance, "now").mockReturnValue(performance.now() + 11_000);
-    seen.push(signal.aborted);
-    clock.mockRestore();
-  });
-  // It ends with its client.
-  begun.catch(() => undefined);
-  await until(() => seen.length > 0);
-  expect(seen).toEqual([false, true]);
-});
+])(
+  "the work of %s sees an aborted signal immediately after blocking the event loop for too long",
+  async (_, begin) => {
+    const client = await open(await startNode());
+    await client.queue("/queue").send("1");
+    const seen: boolean[] = [];
+    const begun = begin(client, (signal) => {
+      if (seen.length > 0) return;
+      seen.push(signal.aborted);
+      const clock = vi.spyOn(performance, "now").mockReturnValue(performance.now() + 11_000);
+      seen.push(signal.aborted);
+      clock.mockRestore();
+    });
+    // The recipe rejects when the client is closed.
+    begun.catch(() => undefined);
+    await until(() => seen.length > 0);
+    expect(seen).toEqual([false, true]);
+  },
+);

@@ -36,7 +36,7 @@ beforeEach(async () => {
   server = new Server();
   const answers = <Request, Response>(answer: () => Response): handleUnaryCall<Request, Response> => {
     return ({ request }, callback) => {
-      // The client asks who the members are by itself, too.
+      // Ignore the client's automatic member list requests.
       if (!isMessage(request, MembersRequestSchema)) asked.push(request);
       try {
         callback(null, answer());
@@ -82,7 +82,7 @@ afterEach(async () => {
   server.forceShutdown();
 });
 
-it("gives a member another address, by name", async () => {
+it("changes a member's address by name", async () => {
   const member = await client.updateMember("n4", "10.0.0.9:7401");
   expect(member).toEqual({ ...learner, memberId: "000000000000000f" });
   expect(asked).toMatchObject([{ member: "n4", peerAddress: "10.0.0.9:7401" }]);
@@ -94,7 +94,7 @@ it("adds and removes members, by name", async () => {
   expect(asked).toMatchObject([{ name: "n4", peerAddress: "10.0.0.4:7401" }, { member: "n4" }]);
 });
 
-it("tells a refusal by its type, and asks nobody else", async () => {
+it("reports a rejected membership change as a typed error without trying another node", async () => {
   const refused = client.promoteMember("n4");
   await expect(refused).rejects.toThrow(MembershipRefused);
   await expect(refused).rejects.toMatchObject({

@@ -13,10 +13,7 @@ import { type NodeStatus, nodeStatus } from "./node-status.js";
 
 const service = grpcServiceDefinition(ClusterService);
 
-/**
- * The client behind {@link Cluster}: single requests, to whichever node answers. Their arguments are already
- * validated.
- */
+/** Implements {@link Cluster} with unary requests to any available node. Arguments are already validated. */
 export class ClusterClient implements Cluster {
   readonly #unary: UnaryRunner;
   readonly #pool: EndpointPool;
@@ -184,7 +181,7 @@ export class ClusterClient implements Cluster {
       {
         method: service.raiseRevision,
         request: { $typeName: "quorate.v1.RaiseRevisionRequest", revision: BigInt(revision) },
-        // Repeating it changes nothing.
+        // The call is idempotent.
         mutation: false,
       },
       options,

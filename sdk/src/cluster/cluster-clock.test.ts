@@ -3,7 +3,7 @@ import { bounds } from "../bounds.js";
 import { ClusterClock } from "./cluster-clock.js";
 
 const HOUR_MS = 3_600_000;
-/** What the nodes' clocks show, and how often they were asked; undefined while none answers. */
+/** The nodes' time (undefined while none responds), and the number of requests for it. */
 let clusterMs: number | undefined;
 let asked = 0;
 let clock: ClusterClock;
@@ -22,7 +22,7 @@ afterEach(() => {
   vi.useRealTimers();
 });
 
-it("shows the time of the cluster, and asks for it once in a while", async () => {
+it("returns the cluster's time and refreshes it periodically", async () => {
   const beganMs = Date.now() - HOUR_MS;
   expect(await Promise.all([clock.now(), clock.now()])).toEqual([beganMs, beganMs]);
   vi.advanceTimersByTime(bounds.clockRefreshMs - 1);
@@ -33,7 +33,7 @@ it("shows the time of the cluster, and asks for it once in a while", async () =>
   expect(asked).toBe(2);
 });
 
-it("goes on whatever the clock of the machine is set to, and asks again", async () => {
+it("cluster time is unaffected by a local clock change, which triggers a refresh", async () => {
   const beganMs = await clock.now();
   vi.setSystemTime(Date.now() + HOUR_MS);
   expect(clock.nowMs).toBe(beganMs);
@@ -42,7 +42,7 @@ it("goes on whatever the clock of the machine is set to, and asks again", async 
   expect(asked).toBe(2);
 });
 
-it("shows the time of the machine where no node tells another", async () => {
+it("falls back to local time when no node reports its time", async () => {
   clusterMs = undefined;
   expect(await clock.now()).toBe(Date.now());
   clusterMs = 0;

@@ -1,6 +1,6 @@
 import { bounds } from "../bounds.js";
 
-/** A moment, by the clock of a node and by both clocks of this machine. */
+/** One instant on a node's clock, the local wall clock and the local monotonic clock. */
 interface Measurement {
   readonly clusterMs: number;
   readonly wallMs: number;
@@ -8,36 +8,36 @@ interface Measurement {
 }
 
 /**
- * How far the clock on the wall may move from the running one before somebody must have set it, in
+ * A larger drift between the wall clock and the monotonic clock means that the wall clock was set, in
  * milliseconds.
  */
 const DRIFT_MAX_MS = 1_000;
 
 /**
- * The time by the clocks of the servers, in milliseconds since 1970.
+ * The servers' time, in Unix milliseconds.
  *
- * Invariant: two clients agree on it as far as the servers' clocks do, whatever their own machines show, and
- * however those are set meanwhile. While no node tells it, it is the time of this machine.
+ * Invariant: clients agree on it as closely as the servers' clocks do, regardless of their local clocks or
+ * changes to them. Until a node reports its time, local time is used.
  */
 export class ClusterClock {
   readonly #ask: () => Promise<number>;
   #last: Measurement | undefined;
   #measuring: Promise<void> | undefined;
 
-  /** `ask` returns the time of a node; 0 if its version does not tell. */
+  /** `ask` requests a node's time; 0 if the server is too old to report it. */
   constructor(ask: () => Promise<number>) {
     this.#ask = ask;
   }
 
-  /** The present time, as far as is known without asking. */
+  /** The current estimate of the time, without a request. */
   get nowMs(): number {
     if (this.#last === undefined) return Date.now();
     return this.#last.clusterMs + performance.now() - this.#last.runningMs;
   }
 
   /**
-   * The present time. Asks a node if none has told it for a while, or the clock of this machine was set
-   * since. Never rejects.
+   * The current time. Queries a node if the last measurement is old, or the local clock has been set since.
+   * Never rejects.
    */
   async now(): Promise<number> {
     if (!this.#isFresh()) {
@@ -57,7 +57,7 @@ export class ClusterClock {
   }
 
   async #measure(): Promise<void> {
-    // Whoever cannot be asked now is asked by the next call.
+    // If the request fails, the next call retries it.
     const toldMs = await this.#ask().catch(() => undefined);
     if (toldMs === undefined) return;
     const wallMs = Date.now();

@@ -2,7 +2,7 @@ import { expect, it } from "vitest";
 import { bounds } from "../bounds.js";
 import { MemberRefresh } from "./member-refresh.js";
 
-it("asks the node that served, not while it asks already, and not again before it is time", async () => {
+it("refreshes the members from the node that responded, one request at a time and once per interval", async () => {
   const asked: string[] = [];
   let answer: (() => void) | undefined;
   const refresh = new MemberRefresh((endpoint) => {
@@ -22,7 +22,7 @@ it("asks the node that served, not while it asks already, and not again before i
   expect(asked).toEqual(["a:1", "b:1"]);
 });
 
-it("does not ask for a while after the application did", () => {
+it("postpones the refresh after the application lists the members", () => {
   const asked: string[] = [];
   const refresh = new MemberRefresh(async (endpoint) => asked.push(endpoint));
   refresh.learned(100);

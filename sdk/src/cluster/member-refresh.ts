@@ -1,10 +1,9 @@
 import { bounds } from "../bounds.js";
 
 /**
- * Decides when a client lists the members by itself. A session's stream reports every change of them, but
- * unary calls and watches do not: a client that knows only old endpoints would be lost once those nodes are
- * gone. Now and then it asks the node that has just served it, so only while it is in use, and without a
- * timer.
+ * Schedules automatic refreshes of the member list. A session's stream reports membership changes, but unary
+ * calls and watches do not, so a client could be left with only stale endpoints. The refresh periodically
+ * queries the node that has just responded, so it needs no timer and runs only while the client is in use.
  */
 export class MemberRefresh {
   readonly #ask: (endpoint: string) => Promise<unknown>;
@@ -16,12 +15,12 @@ export class MemberRefresh {
     this.#ask = ask;
   }
 
-  /** The members were listed, whoever asked. */
+  /** Records that the members were listed, automatically or by the application. */
   learned(nowMs: number): void {
     this.#dueAtMs = nowMs + bounds.membersRefreshMs;
   }
 
-  /** The node at `endpoint` has answered a call, or told something new on a watch. */
+  /** Called when the node at `endpoint` has responded to a call or delivered a watch message. */
   served(endpoint: string, nowMs: number): void {
     if (this.#asking || nowMs < this.#dueAtMs) return;
     this.#asking = true;

@@ -22,7 +22,7 @@ export interface Member {
   readonly leaderPriority: number | undefined;
 }
 
-/** An id as the SDK shows it. */
+/** Formats an ID in hexadecimal. */
 export function hexId(id: bigint): string {
   return id.toString(16).padStart(16, "0");
 }

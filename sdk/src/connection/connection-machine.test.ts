@@ -151,7 +151,7 @@ it("bounds the dials in flight and their rate, after any events", () => {
   fc.assert(property, RUNS);
 });
 
-it("cancels every dial at its end, and does nothing afterwards", () => {
+it("cancels every dial when the connection ends, and emits no actions afterwards", () => {
   const property = fc.property(setups, scripts, scripts, scripts, (setup, open, closing, ended) => {
     const world = new World(setup);
     play(world, open);

@@ -4,7 +4,7 @@ import { type BackoffOptions, backoffMs } from "../process/backoff.js";
 import type { DialPlan } from "./dial-loop.js";
 import { isUrgent, type MigrationReason } from "./migration-triggers.js";
 
-/** What plans are made from. */
+/** The inputs of a dial plan. */
 export interface PlanInputs {
   readonly pool: EndpointPool;
   readonly backoff: BackoffOptions;
@@ -19,7 +19,7 @@ const MIGRATION_BACKOFF_SHARE = 1 / 16;
 /** Doublings of that backoff that are skipped without a quorum, when dials would only slow an election. */
 const NO_QUORUM_STEPS = 4;
 
-/** For a session without a stream. `broken` is the endpoint of its last one. */
+/** The dial plan for a session without a stream. `broken` is the endpoint of its last stream. */
 export function connectPlan(inputs: PlanInputs, broken: string | undefined): DialPlan {
   const { pool, backoff, random, rejections } = inputs;
   return {
@@ -33,7 +33,7 @@ export function connectPlan(inputs: PlanInputs, broken: string | undefined): Dia
   };
 }
 
-/** For a session that leaves the endpoint `current`. */
+/** The dial plan for a session that migrates away from the endpoint `current`. */
 export function migrationPlan(inputs: PlanInputs, current: string, reason: MigrationReason): DialPlan {
   const { pool, random, rejections, leader } = inputs;
   return {

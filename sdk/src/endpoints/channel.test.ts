@@ -5,7 +5,7 @@ import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
 import { ChannelCache } from "./channel.js";
 import { channelSecurity } from "./channel-security.js";
 
-/** A gRPC server behind a network that swallows what comes on the first connections. */
+/** A gRPC server behind a proxy that holds back all data on the first connections. */
 class Behind {
   swallowed = 0;
   readonly #grpc = new Server();
@@ -27,7 +27,7 @@ class Behind {
     return `127.0.0.1:${typeof bound === "object" && bound !== null ? bound.port : 0}`;
   }
 
-  /** What was swallowed arrives after all. */
+  /** Delivers the data that was held back. */
   release(): void {
     for (const socket of this.#held.splice(0)) this.#pass(socket);
   }
@@ -65,7 +65,7 @@ describe("a channel for unary calls", () => {
     behind.end();
   });
 
-  it("is dialled anew when nobody answered for too long", async () => {
+  it("redials a channel whose connection attempt has hung for too long", async () => {
     const endpoint = await behind.start(1);
     cache = new ChannelCache(channelSecurity(undefined), 100);
     await expect(cache.connected(endpoint, 200)).rejects.toMatchObject({ code: "UNAVAILABLE" });
@@ -74,7 +74,7 @@ describe("a channel for unary calls", () => {
     expect(await cache.connected(endpoint, 10_000)).toBe(channel);
   });
 
-  it("leads to its endpoint itself, whatever proxies the environment names", async () => {
+  it("connects directly, ignoring proxy environment variables", async () => {
     const proxy = new Behind();
     try {
       const url = `http://${await proxy.start(1)}`;
@@ -89,7 +89,7 @@ describe("a channel for unary calls", () => {
     }
   });
 
-  it("is given up for all that wait for it", async () => {
+  it("an abandoned dial fails all calls that wait for it", async () => {
     const endpoint = await behind.start(1);
     cache = new ChannelCache(channelSecurity(undefined), 100);
     const patient = cache.connected(endpoint, 60_000);
@@ -98,7 +98,7 @@ describe("a channel for unary calls", () => {
     await cache.connected(endpoint, 10_000);
   });
 
-  it("is left to those who have more time than one that gave up", async () => {
+  it("a shared dial continues for other calls after one call times out", async () => {
     const endpoint = await behind.start(1);
     cache = new ChannelCache(channelSecurity(undefined), 60_000);
     const patient = cache.connected(endpoint, 10_000);

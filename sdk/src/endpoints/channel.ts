@@ -10,15 +10,14 @@ import { isUnresolved, targetOf } from "./name-resolver.js";
 /** Largest message either way, in bytes: twice the server's own limit. */
 const MESSAGE_BYTES_MAX = 32 * 1024 * 1024;
 /**
- * Bytes that a server may send before it hears that they were read, so per round trip. By default it is 64
- * KiB, and a long list would take dozens of round trips. A server may have to keep as much for each client
- * that does not read.
+ * The HTTP/2 flow control window, in bytes. With the default of 64 KiB, a long list would take dozens of
+ * round trips. A server may have to buffer this much for each client that does not read.
  */
 const WINDOW_BYTES = 1024 * 1024;
 /** HTTP/2 pings find a peer that vanished without closing its connection. */
 const PING_INTERVAL_MS = 5_000;
 const PING_TIMEOUT_MS = 8_000;
-/** How long a channel that failed may take to say why: it knows already. */
+/** The timeout for retrieving a failed channel's error, which is already known locally. */
 const FAILURE_TOLD_MS = 100;
 
 /**
@@ -86,8 +85,8 @@ export function channelReady(client: Client, endpoint: string, timeoutMs: number
 }
 
 /**
- * Finds out why a channel could not connect. Only calls are told, so this makes one, which fails before
- * anything is sent.
+ * Finds out why a channel could not connect. grpc-js reports the reason only to calls, so this makes one,
+ * which fails before anything is sent.
  */
 function failureOf(client: Client): Promise<string> {
   return new Promise((resolve) => {

@@ -1,22 +1,22 @@
 import { type BackoffOptions, backoffMs } from "../process/backoff.js";
 
-/** What a breaker lets through now. */
+/** The state of a circuit breaker. */
 export type BreakerState = "closed" | "open" | "half-open";
 
 /** Bounds of a {@link CircuitBreaker}. */
 export interface BreakerOptions {
-  /** Failures in a row that open it. */
+  /** The number of consecutive failures that opens the breaker. */
   readonly failuresMax: number;
-  /** How long it stays open: at least half of the backoff's bound, so that it never opens for nothing. */
+  /** The backoff for the open state. The breaker stays open for at least half of the current ceiling. */
   readonly open: BackoffOptions;
 }
 
-/** When a failing endpoint is left alone: soon, and at most for as long as a failover takes. */
+/** The breaker opens quickly, and stays open no longer than a failover takes. */
 export const breakerOptions: BreakerOptions = { failuresMax: 3, open: { baseMs: 250, maxMs: 2_000 } };
 
 /**
- * Keeps a dead endpoint from being dialled at every turn. Closed: attempts pass. Open: none pass until its
- * pause is over. Half-open: one attempt passes, and decides.
+ * Prevents repeated dials to a dead endpoint. Closed: attempts are allowed. Open: none is allowed until the
+ * backoff has elapsed. Half-open: one probe is allowed, and its result closes or reopens the breaker.
  */
 export class CircuitBreaker {
   readonly #options: BreakerOptions;

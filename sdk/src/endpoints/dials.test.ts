@@ -8,8 +8,8 @@ import { expect, it } from "vitest";
 import { channelReady, openChannel } from "./channel.js";
 
 /**
- * A thread that listens and then stands still: once its queue is full, the kernel drops what else would
- * connect.
+ * A thread that listens and then blocks. Once its backlog is full, the kernel drops further connection
+ * attempts.
  */
 const DEAF = `
   const server = require("node:net").createServer();
@@ -36,7 +36,7 @@ it("closing a channel ends its connection attempts, and leaves those of other gR
     const note = (message: unknown): void => void dialled.push((message as { socket: Socket }).socket);
     subscribe("net.client.socket", note);
     const own = (): Socket[] => dialled.filter((socket) => socket.connecting);
-    // The kernel may still take one, since it reckons with some that give up.
+    // The kernel may accept slightly more connections than the backlog.
     while (own().length === 0) {
       channels.push(
         openChannel(endpoint, () => ({ credentials: credentials.createInsecure(), options: {} })),
@@ -45,7 +45,7 @@ it("closing a channel ends its connection attempts, and leaves those of other gR
       await expect(ready).rejects.toMatchObject({ code: "UNAVAILABLE" });
     }
     const ours = own();
-    // A client of the program that is not the SDK's, to the same address.
+    // A gRPC client outside the SDK that dials the same address.
     const foreign = new Client(endpoint, credentials.createInsecure(), { "grpc.enable_http_proxy": 0 });
     foreign.getChannel().getConnectivityState(true);
     while (own().length === ours.length) await setImmediate();

@@ -6,18 +6,21 @@ import { EndpointPool, parseEndpoints } from "./endpoint-pool.js";
 const breaker = { failuresMax: 2, open: { baseMs: 100, maxMs: 400 } };
 
 describe("endpoints", () => {
-  it("are read from lists and from comma-separated text, without duplicates", () => {
+  it("parses endpoints from arrays and comma-separated strings, and removes duplicates", () => {
     expect(parseEndpoints(" a:1, b:2,a:1 ")).toEqual(["a:1", "b:2"]);
     expect(parseEndpoints(["[::1]:7400", "b:2,c:3"])).toEqual(["[::1]:7400", "b:2", "c:3"]);
   });
 
-  it.each(["", "host", "host:0", "host:70000", "http://host:1", "host:x"])("refuse %j", (text) => {
-    expect(() => parseEndpoints(text)).toThrow(expect.objectContaining({ code: "INVALID_ARGUMENT" }));
-  });
+  it.each(["", "host", "host:0", "host:70000", "http://host:1", "host:x"])(
+    "rejects the endpoints %j",
+    (text) => {
+      expect(() => parseEndpoints(text)).toThrow(expect.objectContaining({ code: "INVALID_ARGUMENT" }));
+    },
+  );
 });
 
 describe("a circuit breaker", () => {
-  it("opens after failures in a row, lets one probe through, and closes on success", () => {
+  it("the breaker opens after consecutive failures, allows one probe, and closes on success", () => {
     const circuit = new CircuitBreaker(breaker, () => 1);
     circuit.failed(0);
     expect(circuit.state(0)).toBe("closed");
@@ -59,7 +62,7 @@ describe("an endpoint pool", () => {
 });
 
 describe("the members that a server lists", () => {
-  it("are learned, and forgotten once they are none any more; those that were given stay", () => {
+  it("learns members' endpoints and drops those of removed members, but keeps configured endpoints", () => {
     const pool = new EndpointPool(["a:1", "b:1"], breaker, () => 0);
     pool.learnMembers(["b:1", "c:1"]);
     expect(pool.endpoints).toEqual(["a:1", "b:1", "c:1"]);
@@ -71,7 +74,7 @@ describe("the members that a server lists", () => {
 });
 
 describe("backoff", () => {
-  it("doubles its ceiling up to the maximum", () => {
+  it("the backoff ceiling doubles up to its maximum", () => {
     const bounds = { baseMs: 10, maxMs: 50 };
     expect([0, 1, 2, 3, 100].map((attempt) => backoffMs(attempt, bounds, () => 1))).toEqual([
       10, 20, 40, 50, 50,

@@ -40,14 +40,14 @@ export type SessionPlace =
  */
 export class EndpointPool {
   readonly history: HistoryBinding;
-  /** How connections to any of them are secured. */
+  /** The TLS and authentication settings for all endpoints. */
   readonly security: ChannelSecurity;
   /** Paces the connections of the session, the keepalives and the watches. */
   readonly pacing = new FleetPacing();
   readonly #breakers = new Map<string, CircuitBreaker>();
   readonly #breakerOptions: BreakerOptions;
   readonly #random: () => number;
-  /** Those that the application gave: they are never forgotten. */
+  /** The endpoints that the application configured. They are never removed. */
   readonly given: readonly string[];
   /** The endpoints that the members advertise; empty until a server has listed them. */
   #members: readonly string[] = [];
@@ -157,7 +157,7 @@ export class EndpointPool {
     return [...closed, ...probes].sort((a, b) => rank(a) - rank(b));
   }
 
-  /** The same, followed by the endpoints whose breaker is open: for calls that cannot wait. */
+  /** The usual candidates, followed by the endpoints whose breaker is open. For urgent calls. */
   everyCandidate(
     nowMs: number,
     preferred?: string,
@@ -185,8 +185,8 @@ export class EndpointPool {
   }
 
   /**
-   * Reports a node that owes answers and is silent while others carry on without it, so that everything else
-   * that waits for it can leave too.
+   * Reports that a node has stopped responding while the rest of the cluster works, so that the client's
+   * other connections can leave it too.
    */
   hangs(endpoint: string): void {
     for (const listener of [...this.#onHang]) listener(endpoint);

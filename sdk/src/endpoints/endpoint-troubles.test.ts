@@ -2,7 +2,7 @@ import { expect, it } from "vitest";
 import { NoQuorum, Unavailable } from "../errors/quorate-error.js";
 import { EndpointTroubles } from "./endpoint-troubles.js";
 
-it("tells each endpoint with its last reason, and one reason once", () => {
+it("lists each endpoint with its last error, and merges identical errors", () => {
   const troubles = new EndpointTroubles();
   troubles.add("a:1", new Unavailable("a:1: slow"));
   troubles.add("a:1", new Unavailable("a:1: connection refused"));
@@ -16,7 +16,7 @@ it("tells each endpoint with its last reason, and one reason once", () => {
   });
 });
 
-it("has nothing to add where nobody refused", () => {
+it("adds no details when no endpoint has failed", () => {
   expect(new EndpointTroubles().gaveUp("get: gave up")).toMatchObject({
     code: "DEADLINE_EXCEEDED",
     message: "get: gave up",

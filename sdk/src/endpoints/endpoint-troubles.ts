@@ -3,14 +3,14 @@ import { mostInformativeError } from "../errors/most-informative-error.js";
 import { DeadlineExceeded, type QuorateError } from "../errors/quorate-error.js";
 
 /**
- * The last known reason why each endpoint that was tried failed. A real answer is not hidden by a later
- * attempt that had no time left to get one.
+ * The last error of each endpoint that was tried. An informative error is not overwritten by a later attempt
+ * that merely ran out of time.
  */
 export class EndpointTroubles {
   readonly #troubles = new Map<string, QuorateError>();
   #telling: QuorateError | undefined;
 
-  /** `wasCutShort`: the attempt ended with the time of its call. */
+  /** `wasCutShort`: the attempt was ended by the call's deadline. */
   add(endpoint: string, error: QuorateError, wasCutShort = false): void {
     // The attempt found out nothing: the earlier reason says more.
     if (wasCutShort && error.code === "UNAVAILABLE" && this.#troubles.has(endpoint)) return;

@@ -8,7 +8,7 @@ function suspicionMs(sessions: number, place: number): number {
   return pacing.suspicionMs;
 }
 
-it("lets as many sessions of a node suspect it in a second as the bound says, and one alone at once", () => {
+it("limits how many sessions per second suspect a silent node, without delaying a single session", () => {
   const sessions = 5 * bounds.suspectingPerSecond;
   const waits = Array.from({ length: sessions }, (_, i) => suspicionMs(sessions, i / sessions));
   for (const second of [0, 1, 2, 3]) {
@@ -20,7 +20,7 @@ it("lets as many sessions of a node suspect it in a second as the bound says, an
   expect(suspicionMs(0, 0.999)).toBe(0);
 });
 
-it.each([3_000, 10_000])("lets every session pass over a frozen node within a TTL of %i ms", (ttlMs) => {
+it.each([3_000, 10_000])("lets every session fail over from a frozen node within a TTL of %i ms", (ttlMs) => {
   const fleet = { nodeSessions: 100_000, clusterSessions: 300_000, ttlMs };
   const [first, last] = [new FleetPacing(), new FleetPacing()];
   first.joined(fleet, ttlMs, 0);

@@ -74,7 +74,10 @@ export class FleetPacing {
     return delayMs > bounds.tickMs ? delayMs : 0;
   }
 
-  /** The same for a watch stream. Watches lose nothing by waiting, so they follow all sessions. */
+  /**
+   * The reconnect delay of a watch stream. Watches lose nothing by waiting, so they reconnect after all
+   * sessions.
+   */
   get watchReconnectMs(): number {
     return this.scaled(0, (1 + this.#place) * this.#reconnectWindowMs);
   }

@@ -5,33 +5,33 @@ import { HistoryBinding } from "./history-binding.js";
 const [a, b] = ["aaaaaaaaaaaaaaaa", "bbbbbbbbbbbbbbbb"];
 
 describe("a client's binding to a history", () => {
-  it("is to that of the first answer that tells one", () => {
+  it("binds to the history ID of the first response that has one", () => {
     const binding = new HistoryBinding();
     expect(binding.strange("", "", "n1")).toBeUndefined();
     expect(binding.id).toBe("");
     expect(binding.strange(a, "", "n1")).toBeUndefined();
     expect([binding.id, binding.named(undefined)]).toEqual([a, a]);
     expect(binding.strange(b, a, "n2")).toBeInstanceOf(HistoryChanged);
-    // Asked before anything was known, and answered after: no less of another history.
+    // A request sent before the binding is still rejected if its response has another history ID.
     expect(binding.strange(b, "", "n2")).toBeInstanceOf(HistoryChanged);
     expect(binding.id).toBe(a);
   });
 
-  it("is to the one that the application named, before any answer", () => {
+  it("binds to the application's history ID before any response", () => {
     const binding = new HistoryBinding(a);
     expect(binding.named(undefined)).toBe(a);
     expect(binding.strange(b, a, "n1")).toBeInstanceOf(HistoryChanged);
     expect(binding.strange(a, a, "n1")).toBeUndefined();
   });
 
-  it("takes no answer without a history for a request that named one: its node knows of none", () => {
+  it("rejects a response without a history ID if the request specified one", () => {
     const binding = new HistoryBinding(a);
     expect(binding.strange("", a, "n1")).toBeInstanceOf(HistoryChanged);
     // Sent before the history was known, to a node that had not applied its id yet.
     expect(binding.strange("", "", "n1")).toBeUndefined();
   });
 
-  it("goes on from no other history in any call, and is not bound by one that a call merely names", () => {
+  it("rejects a call for another history ID, and does not bind to an ID that only a call specifies", () => {
     const binding = new HistoryBinding();
     expect(binding.named(b)).toBe(b);
     expect(binding.id).toBe("");

@@ -1,15 +1,14 @@
 import { metadataNames } from "@quorate/proto";
 import { HistoryChanged } from "../errors/quorate-error.js";
 
-/** Metadata of unary calls: the history that a request continues from, or that an answer belongs to. */
+/** The metadata key for the history ID that a unary request expects, or that a response belongs to. */
 export const historyHeader = metadataNames.history;
 
 /**
- * The history that a client works in: the one that its application named, or else the first one named by an
- * answer.
+ * The history ID that a client is bound to: the configured one, or else the first one in a response.
  *
- * Invariant: once that is known, every request names it, and no answer of another history is used. Revisions,
- * sessions, leases and tokens of different histories are never compared.
+ * Invariant: once it is known, every request carries it, and responses with another ID are discarded.
+ * Revisions, sessions, leases and tokens of different histories are never compared.
  */
 export class HistoryBinding {
   #id: string;
@@ -30,14 +29,14 @@ export class HistoryBinding {
     return this.#seenRevision;
   }
 
-  /** An answer of this history told a revision. */
+  /** Records a revision from a response of this history. */
   saw(revision: bigint): void {
     if (revision > this.#seenRevision) this.#seenRevision = revision;
   }
 
   /**
-   * The history that a call names if its caller continues from `wanted`; "" for none. Throws HistoryChanged
-   * when the client works in another one.
+   * The history ID to send for a call that expects `wanted`; "" for none. Throws HistoryChanged if the client
+   * is bound to another ID.
    */
   named(wanted: string | undefined): string {
     if (wanted === undefined) return this.#id;
@@ -48,8 +47,8 @@ export class HistoryBinding {
   }
 
   /**
-   * Checks an answer of `endpoint` that named the history `told`, to a request that named `named`; both are
-   * "" for none. Returns why the answer must not be used; undefined when it may be.
+   * Checks a response's history ID (`told`) against the request's (`named`); "" means none. Returns an error
+   * if the response must be discarded.
    */
   strange(told: string, named: string, endpoint: string): HistoryChanged | undefined {
     // A node that supports histories refuses requests that name another one than its own.

@@ -6,12 +6,12 @@ import { NodeSearch, type Order, type Seeker } from "./node-search.js";
 const backoff = { baseMs: 10, maxMs: 1_000 };
 const changed = new HistoryChanged("another cluster");
 
-/** A pool whose breakers open at the second failure, for the bound of their pause. */
+/** A pool whose breakers open on the second failure, for the maximum backoff. */
 function poolOf(...endpoints: string[]): EndpointPool {
   return new EndpointPool(endpoints, { failuresMax: 2, open: { baseMs: 60_000, maxMs: 60_000 } }, () => 0);
 }
 
-/** Looks through `rounds` rounds, and tells whom it asked in each, and how long it paused. */
+/** Runs `rounds` search rounds, and returns the endpoints tried in each and the pauses between them. */
 async function asked(
   search: NodeSearch,
   rounds: number,
@@ -35,7 +35,7 @@ async function asked(
 }
 
 describe("a search for a node", () => {
-  it("asks each endpoint once a round, the preferred one first and avoided ones last, until one works", async () => {
+  it("tries each endpoint once per round, preferred first and avoided last, until one succeeds", async () => {
     const search = new NodeSearch(poolOf("a", "b", "c"), backoff);
     const order = { preferred: "c", isAvoided: (endpoint: string) => endpoint === "a" };
     const { found, endpoints } = await asked(search, 9, {
@@ -50,7 +50,7 @@ describe("a search for a node", () => {
     ]);
   });
 
-  it("pauses until an endpoint may be asked again that failed too often, but not for what cannot wait", async () => {
+  it("waits for an open circuit breaker, except in an urgent search", async () => {
     const pool = poolOf("a");
     const fail = async (endpoint: string): Promise<undefined> => {
       pool.failed(endpoint, performance.now());
@@ -64,7 +64,7 @@ describe("a search for a node", () => {
     expect(Math.max(...urgent.pausesMs)).toBeLessThanOrEqual(20);
   });
 
-  it("asks nodes of another history last, and knows when there are no others, until one serves", async () => {
+  it("tries nodes with another history ID last, detects when all have one, and resets after a success", async () => {
     const pool = poolOf("a", "b", "c");
     const search = new NodeSearch(pool, backoff);
     expect(search.isRefusedEverywhere("a", changed)).toBe(false);
@@ -78,7 +78,7 @@ describe("a search for a node", () => {
     expect(search.isRefusedEverywhere("d:1", changed)).toBe(false);
   });
 
-  it("keeps to a single endpoint where it is to ask no other", async () => {
+  it("tries only the given endpoint when restricted to one", async () => {
     const search = new NodeSearch(poolOf("a", "b"), backoff, "b");
     expect((await asked(search, 2)).endpoints).toEqual([["b"], ["b"]]);
     expect([1, 2, 3].map(() => search.isRefusedEverywhere("b", changed))).toEqual([false, false, true]);

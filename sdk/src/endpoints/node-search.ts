@@ -3,46 +3,46 @@ import { type BackoffOptions, backoffMs } from "../process/backoff.js";
 import type { EndpointPool } from "./endpoint-pool.js";
 import { Rejections } from "./rejections.js";
 
-/** Whom to ask first and last in a round. */
+/** The order in which a round tries the endpoints. */
 export interface Order {
-  /** Asked first, if it is not left alone for a while. */
+  /** The endpoint to try first, unless its circuit breaker is open. */
   readonly preferred?: string | undefined;
-  /** Those asked last. */
+  /** Selects the endpoints to try last. */
   readonly isAvoided?: (endpoint: string) => boolean;
-  /** Whether endpoints that failed too often are asked as well, after the others: for what cannot wait. */
+  /** Whether to also try endpoints with an open circuit breaker, after the others. For urgent requests. */
   readonly every?: boolean;
 }
 
-/** Where a search is when it asks an endpoint. */
+/** The position of an attempt within a search. */
 export interface Turn {
-  /** How many rounds have been in vain. */
+  /** The number of failed rounds so far. */
   readonly round: number;
   /** How many endpoints this round has left, this one included. */
   readonly left: number;
 }
 
-/** What is looked for, and for how long. */
+/** The callbacks that drive a search. */
 export interface Seeker<Found> {
-  /** Called before each round and each endpoint: what it returns, or throws, ends the search. */
+  /** Called before each round and each attempt. Returning a value or throwing ends the search. */
   readonly ended: () => Found | undefined;
   readonly order: (round: number) => Order;
-  /** Asks one endpoint. Without a result the next one follows; what it throws ends the search. */
+  /** Tries one endpoint. If it returns no result, the next is tried; an exception ends the search. */
   readonly ask: (endpoint: string, turn: Turn) => Promise<Found | undefined>;
-  /** Waits before the next round, for at least `ms` unless the seeker cannot. */
+  /** Waits before the next round, for at least `ms` unless the caller's deadline is nearer. */
   readonly pause: (ms: number) => Promise<void>;
 }
 
 /**
- * The search for a node that works: calls, watches and keepalives use it.
+ * Finds a working node for calls, watches and keepalives.
  *
- * Invariant: a round asks each endpoint once that is not left alone for its failures, best first, and after
- * each round in vain there is a pause: longer each time, and until some endpoint may be asked again, except
- * for what cannot wait. So a node that comes back is found within the longest pause, and nobody floods a
- * cluster that is down.
+ * Invariant: each round tries every endpoint whose circuit breaker allows it once, best first. A failed round
+ * is followed by a growing backoff, which also lasts until some breaker allows an attempt, unless the search
+ * is urgent. So a recovered node is found within the maximum backoff, and clients do not flood a cluster that
+ * is down.
  *
- * A node may refuse for what it is and not for how it is now: it has another history, or belongs to others
- * who do not know the caller. It may be a wrong endpoint, so it is asked after all others, and the search
- * goes on; once every endpoint that is known refuses like that, no node is left that could serve.
+ * Some rejections are permanent: the node has another history ID, or belongs to a cluster that does not know
+ * the caller. The endpoint may be misconfigured, so it is tried last and the search continues. Once all known
+ * endpoints reject in this way, no node can serve the request.
  */
 export class NodeSearch {
   readonly #pool: EndpointPool;
@@ -51,7 +51,7 @@ export class NodeSearch {
   readonly #rejections: Rejections;
   #round = 0;
 
-  /** `only` is the single endpoint to ask; without one, all that the pool has. */
+  /** `only` restricts the search to one endpoint. By default it uses the whole pool. */
   constructor(pool: EndpointPool, backoff: BackoffOptions, only?: string) {
     this.#pool = pool;
     this.#backoff = backoff;
@@ -59,9 +59,7 @@ export class NodeSearch {
     this.#rejections = new Rejections(only === undefined ? pool : { endpoints: [only], given: [only] });
   }
 
-  /**
-   * Asks one endpoint after another, round after round, until one has what is sought or the seeker ends it.
-   */
+  /** Tries the endpoints in rounds until one returns a result or the caller ends the search. */
   async find<Found>(seeker: Seeker<Found>): Promise<Found> {
     for (;;) {
       const ended = seeker.ended();
@@ -88,8 +86,8 @@ export class NodeSearch {
   }
 
   /**
-   * Counts a round, or a node that was found and did not serve. Returns how long to pause, in milliseconds;
-   * if it is urgent, without waiting for endpoints that are left alone.
+   * Records a failed round, or a node that connected but did not serve. Returns the backoff in milliseconds.
+   * An urgent search does not wait for open circuit breakers.
    */
   nextBackoffMs(isUrgent = false): number {
     const pauseMs = backoffMs(this.#round, this.#backoff, Math.random);
@@ -98,13 +96,13 @@ export class NodeSearch {
     return Math.max(pauseMs, this.#pool.waitMs(performance.now()));
   }
 
-  /** Notes that a node refuses for what it is. Returns whether every endpoint does, with the same code. */
+  /** Records a permanent rejection. Returns whether all endpoints have rejected with the same code. */
   isRefusedEverywhere(endpoint: string, error: QuorateError): boolean {
     this.#rejections.add(endpoint, error);
     return this.#rejections.isUnanimous(error.code);
   }
 
-  /** The node that was found does serve: the next search begins anew. */
+  /** Records a success, which resets the search. */
   served(): void {
     this.#rejections.clear();
     this.#round = 0;

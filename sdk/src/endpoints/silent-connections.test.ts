@@ -9,7 +9,7 @@ it.each([
   ["plain", () => credentials.createInsecure()],
   ["with TLS", () => credentials.createSsl()],
 ] as const)("a closed channel leaves no connection to a process that hangs, %s", async (_, make) => {
-  // Takes connections, as the system does for a process that hangs, and says nothing.
+  // Accepts connections but sends nothing, as the kernel does for a hung process.
   const taken: Socket[] = [];
   const server = createServer((socket) => taken.push(socket.on("error", () => undefined).resume()));
   await once(server.listen(0, "127.0.0.1"), "listening");
@@ -19,7 +19,7 @@ it.each([
     await expect(channelReady(channel, endpoint, 100)).rejects.toMatchObject({ code: "UNAVAILABLE" });
     expect(taken).toHaveLength(1);
     channel.close();
-    // It is dialled once more only by the next channel.
+    // The closed channel must not redial.
     await once(taken[0] as Socket, "close");
   } finally {
     for (const socket of taken) socket.destroy();

@@ -9,7 +9,7 @@ export function started<T>(start: () => Promise<T>): Promise<T> {
   }
 }
 
-/** The same for a call by the application: errors then show where it was made. */
+/** Like {@link started}, for application calls: also adds the call site to an error's stack. */
 export function attempt<T>(start: () => Promise<T>): Promise<T> {
   return started(start).catch((error: unknown) => {
     throw withCallers(error);

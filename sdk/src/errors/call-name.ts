@@ -1,6 +1,6 @@
 import { AuthService } from "@quorate/proto";
 
-/** Calls of the wire that users know by another name. */
+/** Maps protocol operation names to their names in the public API. */
 const names: Readonly<Record<string, string>> = {
   grant: "lease",
   keepAlive: "keepLeaseAlive",

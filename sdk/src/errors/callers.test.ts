@@ -5,7 +5,7 @@ import { connect } from "../client/connect.js";
 
 const { startNode, open } = fakeCluster();
 
-/** What an error's stack says, from the functions of this file. */
+/** The frames of an error's stack that belong to this file. */
 async function toldOf(call: () => Promise<unknown>): Promise<string[]> {
   const error = await call().then(
     () => new Error("it did not fail"),
@@ -17,7 +17,7 @@ async function toldOf(call: () => Promise<unknown>): Promise<string[]> {
     .map((line) => /at (?:async )?(\w+)/.exec(line)?.[1] ?? "");
 }
 
-it("an error says which call failed, whenever it was made", async () => {
+it("an error's stack shows the failed call, regardless of when the error was created", async () => {
   const node = await startNode();
   const client = await open(node, { requestTimeoutMs: 100 });
   async function orders(): Promise<void> {
@@ -42,7 +42,7 @@ it("an error says which call failed, whenever it was made", async () => {
   expect((await toldOf(people))[0]).toBe("people");
 });
 
-it("an error that ends several calls names none of them", async () => {
+it("an error shared by several calls shows none of them in its stack", async () => {
   const node = await startNode();
   const client = await open(node);
   node.onOperation = () => ({ kind: "ignore" });

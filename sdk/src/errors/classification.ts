@@ -17,10 +17,7 @@ export function askedPauseMs(error: QuorateError | undefined): number {
   return error instanceof Overloaded ? error.retryAfterMs : 0;
 }
 
-/**
- * Whether a call failed for a temporary reason, and did nothing. Whoever waits for longer than one call takes
- * repeats the call.
- */
+/** Whether a call failed temporarily and had no effect, so that long-running callers can retry it. */
 export function isPassing(error: unknown): error is QuorateError {
   return (
     error instanceof QuorateError &&
@@ -37,18 +34,18 @@ const final: ReadonlySet<string> = new Set([
   "CLOSED",
 ]);
 
-/** The caller is not let in, or lacks a right. */
+/** Authentication and permission errors. */
 const refusalsOfRights: ReadonlySet<string> = new Set(["UNAUTHENTICATED", "PERMISSION_DENIED"]);
 
-/** Errors that somebody has to do something about. */
+/** Errors that require operator action. */
 const refusals: ReadonlySet<string> = new Set([...refusalsOfRights, "QUOTA_EXCEEDED", "SPACE_EXCEEDED"]);
 
-/** Whether a call failed for lack of a right or of room. */
+/** Whether a call failed because of missing permissions or an exhausted quota or limit. */
 export function isRefusal(error: unknown): error is QuorateError {
   return error instanceof QuorateError && refusals.has(error.code);
 }
 
-/** Whether a call failed because the caller is not let in, or lacks a right. */
+/** Whether a call failed because the caller is unauthenticated or lacks permission. */
 export function lacksRight(error: unknown): boolean {
   return error instanceof QuorateError && refusalsOfRights.has(error.code);
 }
@@ -62,16 +59,18 @@ export function isRollback({ code, message }: QuorateError): boolean {
 }
 
 /**
- * Whether a call failed for a reason that no waiting, new session or operator can remove. Whatever must last
- * as long as its program tries again after any other error. `isFirst`: it has never worked yet. Then a
- * refusal is final too, since that is how a mistake in the setup shows; later it waits until somebody has
- * done something about it.
+ * Whether an error is permanent: neither waiting, a new session nor an operator can fix it. Long-running
+ * recipes retry after any other error. `isFirst` means that the recipe has never succeeded. Permission and
+ * quota errors are then final too, since they indicate a misconfiguration; later they are retried until an
+ * operator fixes them.
  */
 export function isFinal(error: unknown, isFirst = false): boolean {
   return !(error instanceof QuorateError) || final.has(error.code) || (isFirst && refusals.has(error.code));
 }
 
-/** Errors of a call that relied on what is lost by now, or on room that deletes and compaction make again. */
+/**
+ * Errors caused by a lost lease, session or lock, or by a lack of space that deletes and compaction can free.
+ */
 const losses: ReadonlySet<string> = new Set([
   "SESSION_EXPIRED",
   "FENCED",
@@ -80,8 +79,8 @@ const losses: ReadonlySet<string> = new Set([
 ]);
 
 /**
- * Whether work that failed with this error can succeed when it begins again: something has passed, or will,
- * and the work itself need not be wrong. What its own signal cancelled is its own affair.
+ * Whether work that failed with this error may succeed if restarted, because the cause is temporary and not a
+ * bug in the work. Cancellation by the work's own signal does not count.
  */
 export function isOvercome(error: unknown): error is QuorateError {
   if (error instanceof OutcomeUnknown) return !(error.cause instanceof Cancelled);
@@ -89,8 +88,8 @@ export function isOvercome(error: unknown): error is QuorateError {
 }
 
 /**
- * Whether an answer leaves open what became of its mutation: a defect of the server may come before or after
- * the change, and a forgotten result did exist.
+ * Whether an error leaves the mutation's outcome unknown: an internal error may occur before or after the
+ * change, and a discarded result may have been a success.
  */
 export function leavesOpen(error: QuorateError): boolean {
   return definitionOf(error).mutation === "unknown";

@@ -30,15 +30,16 @@ export class QuorateError extends Error {
 }
 
 /**
- * The error as the `cause` of an unknown outcome: a copy that does not claim that nothing happened. The error
- * itself may belong to other calls as well, of which that is true.
+ * Copies an error for use as the `cause` of an OutcomeUnknown, with its outcome set to unknown. The original
+ * may be shared with other calls that certainly had no effect.
  */
 export function leftOpen(cause: unknown): unknown {
   if (!(cause instanceof QuorateError)) return cause;
   const { stack } = cause;
   const copy: unknown = Object.create(Object.getPrototypeOf(cause), {
     ...Object.getOwnPropertyDescriptors(cause),
-    // Read from the original: some versions of Node.js find it only on what was constructed as an error.
+    // Read the stack from the original: some Node.js versions expose it only on objects constructed as
+    // errors.
     stack: { value: stack, writable: true, configurable: true },
     outcome: { value: "unknown" satisfies Outcome, enumerable: true, writable: true, configurable: true },
   });

@@ -3,13 +3,13 @@ import { isPassing } from "./classification.js";
 import { DeadlineExceeded, type QuorateError } from "./quorate-error.js";
 import { errorOfCode } from "./wire-error.js";
 
-/** Errors that do not pass by themselves, and say more than that time ran out. */
+/** Persistent errors, which are more informative than a timeout. */
 const telling: ReadonlySet<string> = new Set(["HISTORY_CHANGED", "UNAUTHENTICATED"]);
 
 /**
- * The error of giving up at a deadline: it says what was last known to be in the way, since "no quorum" helps
- * more than "too late". `message` says who gave up, and when; `reason` what was in the way, where that is
- * more than the trouble.
+ * Builds the error for an expired deadline. It reports the last known failure, since "no quorum" is more
+ * useful than "timed out". `message` names the call and its timeout; `reason` optionally describes the
+ * failure in more detail.
  */
 export function gaveUp(
   message: string,

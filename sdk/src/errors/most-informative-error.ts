@@ -1,8 +1,8 @@
 import type { QuorateError } from "./quorate-error.js";
 
 /**
- * Chooses which of two errors to report: that a node answered, and has no quorum or another history, says
- * more than that others could not be reached, whichever came last.
+ * Chooses which of two errors to report. A response such as no quorum or a changed history is preferred to a
+ * connection failure, regardless of their order.
  */
 export function mostInformativeError(before: QuorateError | undefined, latest: QuorateError): QuorateError {
   return before !== undefined && isTelling(before) && !isTelling(latest) ? before : latest;

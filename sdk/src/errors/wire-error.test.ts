@@ -12,7 +12,7 @@ function wireError(code: number, revision = 0n) {
 }
 
 describe("an unknown outcome", () => {
-  it("has a cause that leaves open what happened, too, though the same error may be that of a call which did not", () => {
+  it("the cause of OutcomeUnknown has an unknown outcome, without changing the shared original error", () => {
     const late = new sdk.Overloaded("no answer", { retryAfterMs: 5 });
     const { cause } = new sdk.OutcomeUnknown("put: sent", { cause: late });
     expect(cause).toBeInstanceOf(sdk.Overloaded);
@@ -28,15 +28,15 @@ describe("an unknown outcome", () => {
   });
 });
 
-describe("errors of the wire", () => {
-  it("have a definition for every number", () => {
+describe("wire errors", () => {
+  it("every wire error code has a definition", () => {
     const numbers = Object.values(ErrorCode).filter((each) => typeof each === "number");
     expect(codes.map((code) => ErrorCode[code]).sort((a, b) => a - b)).toEqual(
       numbers.filter((each) => each !== ErrorCode.UNSPECIFIED),
     );
   });
 
-  it.each(codes)("are of the public class of %s, from a message and from a status", (code) => {
+  it.each(codes)("maps %s to its public error class, from a message and from a gRPC status", (code) => {
     const metadata = new Metadata();
     metadata.set("quorate-error", code);
     const ended = failureOfStatus({ code: status.UNKNOWN, details: "why", metadata }, "q1:7400");
@@ -50,19 +50,19 @@ describe("errors of the wire", () => {
     }
   });
 
-  it("say the revision where they have one", () => {
+  it("preserves the revision of errors that carry one", () => {
     expect(errorOfWire(wireError(ErrorCode.COMPACTED, 7n))).toMatchObject({ revision: 7 });
     expect(errorOfWire(wireError(ErrorCode.FUTURE_REVISION, 8n))).toMatchObject({ revision: 8 });
   });
 
-  it("are defects when this version does not know their code", () => {
+  it("maps an unknown error code to Internal", () => {
     expect(errorOfWire(wireError(9_999))).toMatchObject({
       code: "INTERNAL",
       message: "error code 9999: why",
     });
   });
 
-  it("cannot be relied on when gRPC itself reports them", () => {
+  it("does not treat an error from gRPC itself as proof that the call had no effect", () => {
     const broken = { code: status.UNAVAILABLE, details: "broken", metadata: new Metadata() };
     expect(failureOfStatus(broken, "q1:7400")).toMatchObject({
       error: { code: "UNAVAILABLE", message: "q1:7400: broken" },

@@ -42,7 +42,7 @@ export function flagStorage(): MemoryStorage {
   return new MemoryStorage(quiet, { disableDynamicCodeGeneration: true });
 }
 
-/** What the document must be; without one there are no flags. */
+/** The schema of the flags document. A missing document means no flags. */
 const definitions: StandardSchemaV1<FlagDefinitions | undefined, FlagDefinitions> = {
   "~standard": {
     version: 1,

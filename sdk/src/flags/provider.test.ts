@@ -22,7 +22,7 @@ afterEach(async () => {
   node.stop();
 });
 
-/** On for so many of a hundred subjects, and for who belongs to the house. */
+/** A flag that is on for `percent` percent of subjects, and for internal users. */
 function rollout(percent: number): FlagDefinition {
   return {
     state: "ENABLED",
@@ -48,7 +48,7 @@ function next(event: ProviderEvents): Promise<unknown> {
 }
 
 describe("feature flags", () => {
-  it("are rolled out to a share of subjects, who keep what they have when it grows", async () => {
+  it("rolls a flag out to a percentage of subjects, who keep it when the percentage grows", async () => {
     const config = await quorate.config("/flags", flagSchemas);
     await config.publish({ flags: { flags: { dark: rollout(20) } } });
     await OpenFeature.setProviderAndWait(new QuorateProvider(quorate, "/flags"));
@@ -75,7 +75,7 @@ describe("feature flags", () => {
     );
   });
 
-  it("have variants of every type, and the caller's default where there is no such flag", async () => {
+  it("evaluates variants of every type, and returns the default for an unknown flag", async () => {
     const config = await quorate.config("/flags", flagSchemas);
     const always = (value: string | number | { readonly rows: number }): FlagDefinition => ({
       state: "ENABLED",
@@ -95,7 +95,7 @@ describe("feature flags", () => {
     });
   });
 
-  it("stay as they are when somebody writes invalid ones, and the provider says that they are old", async () => {
+  it("keeps the last valid flags and reports stale when invalid flags are written", async () => {
     const config = await quorate.config("/flags", flagSchemas);
     await OpenFeature.setProviderAndWait(new QuorateProvider(quorate, "/flags"));
     const client = OpenFeature.getClient();
@@ -119,7 +119,7 @@ describe("feature flags", () => {
     expect(client.providerStatus).toBe("READY");
   });
 
-  it("are old from the beginning where those that are there are invalid", async () => {
+  it("the provider starts as stale if the stored flags are invalid", async () => {
     const config = await quorate.config("/flags", flagSchemas);
     await config.publish({ flags: { flags: { dark: rollout(100) } } });
     await quorate.put("/flags/flags", '{ "flags": { "dark": { "state": "PERHAPS" } } }');
@@ -131,7 +131,7 @@ describe("feature flags", () => {
     expect([client.providerStatus, value]).toEqual(["STALE", true]);
   });
 
-  it("come as soon as the cluster is there, for a program that began without it", async () => {
+  it("loads the flags once the cluster is available if it was down at startup", async () => {
     const admin = await quorate.config("/flags", flagSchemas);
     await admin.publish({ flags: { flags: { dark: rollout(100) } } });
     let tries = 0;
@@ -151,7 +151,7 @@ describe("feature flags", () => {
     expect([client.providerStatus, value]).toEqual(["READY", true]);
   });
 
-  it("are stale while no node confirms them, and then ready again", async () => {
+  it("the provider is stale while no node confirms the flags, and then becomes ready again", async () => {
     const admin = await quorate.config("/flags", flagSchemas);
     await admin.publish({ flags: { flags: { dark: rollout(100) } } });
     await OpenFeature.setProviderAndWait(new QuorateProvider(quorate, "/flags"));
@@ -165,12 +165,12 @@ describe("feature flags", () => {
     while (client.providerStatus !== "READY") await new Promise((resolve) => setTimeout(resolve, 20));
   });
 
-  it("come from a client and a path, and nothing else", () => {
+  it("the provider rejects arguments other than a client and a path", () => {
     expect(() => Reflect.construct(QuorateProvider, [{}, "/flags"])).toThrow(InvalidArgument);
     expect(() => Reflect.construct(QuorateProvider, [quorate])).toThrow(/path: expected a string/);
   });
 
-  it("are followed no more by a provider that is closed while it begins", async () => {
+  it("a provider closed during initialization stops watching the flags", async () => {
     const provider = new QuorateProvider(quorate, "/flags");
     const begins = provider.initialize();
     await provider.onClose();

@@ -23,7 +23,7 @@ import { flagSchemas, flagStorage } from "./flag-definitions.js";
  * every five seconds.
  */
 const SILENT_MAX_MS = 15_000;
-/** How often to look whether that is so, in milliseconds. */
+/** The interval between staleness checks, in milliseconds. */
 const LOOK_INTERVAL_MS = 1_000;
 
 const providerCall = call("QuorateProvider", argument("quorate", client), argument("path", text));
@@ -107,8 +107,8 @@ export class QuorateProvider implements Provider {
   }
 
   /**
-   * Follows the flags until the provider is closed. Calls `began` or `failed` after the first try, and tells
-   * OpenFeature of all others.
+   * Watches the flags until the provider is closed. Calls `began` or `failed` after the first attempt, and
+   * reports later attempts to OpenFeature.
    */
   async #follow(signal: AbortSignal, began: () => void, failed: (reason: unknown) => void): Promise<void> {
     const refusal = new RefusalPause();
@@ -130,8 +130,8 @@ export class QuorateProvider implements Provider {
   }
 
   /**
-   * Tells OpenFeature whether the flags are up to date, for as long as they are followed. Rejects with why
-   * they are not any more.
+   * Reports to OpenFeature whether the flags are up to date while they are watched. Rejects with the error
+   * that ends the watch.
    */
   async #tellOf(config: Config<typeof flagSchemas>): Promise<never> {
     let told: string | undefined;
@@ -149,7 +149,7 @@ export class QuorateProvider implements Provider {
     config.onProblem(look);
     const looking = setInterval(look, LOOK_INTERVAL_MS);
     looking.unref();
-    // Only now, since OpenFeature marks the provider as ready when `initialize` resolves.
+    // Deferred, because OpenFeature marks the provider as ready when `initialize` resolves.
     immediately(look);
     await abortOf(config.signal);
     clearInterval(looking);

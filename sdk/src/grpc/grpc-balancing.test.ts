@@ -3,7 +3,7 @@ import { serviceConfigFor } from "./grpc-balancing.js";
 
 const text = JSON.stringify;
 
-it("keeps what a channel's own config says of its methods, and adds how to balance", () => {
+it("keeps a channel's method config and adds the load balancing config", () => {
   const name = [{ service: "orders.Orders" }];
   const retryThrottling = { maxTokens: 10, tokenRatio: 0.1 };
   const methodConfig = [{ name, timeout: "1.5s" }, { name: [], timeout: { seconds: 2, nanos: 0 } }, { name }];
@@ -20,6 +20,6 @@ it("keeps what a channel's own config says of its methods, and adds how to balan
   expect(serviceConfigFor(text({ loadBalancingConfig: [] }))).toEqual(serviceConfigFor(undefined));
 });
 
-it("leaves balancing to a config that has it", () => {
+it("does not override a channel's own load balancing config", () => {
   expect(serviceConfigFor(text({ loadBalancingConfig: [{ pick_first: {} }] }))).toBeUndefined();
 });

@@ -7,8 +7,8 @@ interface ServiceConfig {
 const inTurn = { round_robin: {} };
 
 /**
- * All instances in turn, without those that answer almost nothing but errors: gRPC itself leaves out only
- * those that it cannot connect to. At most half of them are left out, for ten seconds at first.
+ * Round-robin with outlier detection, since gRPC by itself skips only unreachable instances. Instances that
+ * almost always fail are ejected: at most half of them, initially for ten seconds.
  */
 const balancing: readonly object[] = [
   {
@@ -26,8 +26,8 @@ const balancing: readonly object[] = [
 ];
 
 /**
- * The service config for a channel, given its own as JSON, which gRPC has checked. Undefined if that says
- * itself how to balance: any other would have the channel use a single instance.
+ * Adds load balancing to a channel's service config, given as JSON that gRPC has validated. Without it, the
+ * channel would use a single instance. Undefined if the config already specifies load balancing.
  */
 export function serviceConfigFor(own: unknown): ServiceConfig | undefined {
   const config: unknown = typeof own === "string" ? JSON.parse(own) : {};

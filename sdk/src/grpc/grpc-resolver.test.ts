@@ -78,7 +78,7 @@ function channelTo(target: string, serviceConfig?: object): Client {
   return client;
 }
 
-/** Asks until so many different ones have answered one after the other, and nobody else. */
+/** Sends requests until consecutive responses come from exactly these servers. */
 async function untilServedBy(client: Client, names: readonly string[]): Promise<void> {
   for (;;) {
     const turns: (string | undefined)[] = [];
@@ -87,11 +87,11 @@ async function untilServedBy(client: Client, names: readonly string[]): Promise<
   }
 }
 
-it("leads a gRPC channel to the instances that are up, in turn, and follows them", async () => {
+it("balances a gRPC channel round-robin over the instances that are up, and follows changes", async () => {
   const quorate = await open();
   registerResolver(experimental, quorate);
   const client = channelTo("quorate:///orders");
-  // Nobody serves it yet: it says so, and does not hang.
+  // With no instance yet, the call fails instead of hanging.
   await expect(ask(client)).rejects.toMatchObject({ code: status.UNAVAILABLE });
   const one = await serve(quorate, "one");
   await untilServedBy(client, ["one"]);
@@ -100,12 +100,12 @@ it("leads a gRPC channel to the instances that are up, in turn, and follows them
   await untilServedBy(client, ["one", "three", "two"]);
   await one.registration.leave();
   await untilServedBy(client, ["three", "two"]);
-  // It dies, and its registration is still there: gRPC itself takes the others.
+  // The server dies while still registered, and gRPC itself fails over to the others.
   three.server.forceShutdown();
   await untilServedBy(client, ["two"]);
 });
 
-it("is asked again by a channel that was idle, and has a root of its own", async () => {
+it("resolves again after a channel was idle, and supports a custom root", async () => {
   const quorate = await open();
   registerResolver(experimental, quorate, { root: "/" });
   await serve(quorate, "one");
@@ -116,7 +116,7 @@ it("is asked again by a channel that was idle, and has a root of its own", async
   }
 });
 
-it("uses all instances, too, where the channel has a config that says nothing of balancing", async () => {
+it("uses all instances when the channel's service config has no load balancing", async () => {
   const quorate = await open();
   registerResolver(experimental, quorate);
   for (const name of ["one", "two"]) await serve(quorate, name);
@@ -128,7 +128,7 @@ it("uses all instances, too, where the channel has a config that says nothing of
   expect(answered.size).toBe(1);
 });
 
-it("leaves out an instance that answers nothing but errors", async () => {
+it("ejects an instance that returns only errors", async () => {
   const quorate = await open();
   registerResolver(experimental, quorate);
   await serve(quorate, "one");
@@ -137,7 +137,7 @@ it("leaves out an instance that answers nothing but errors", async () => {
   await untilServedBy(channelTo("quorate:///orders"), ["one", "two"]);
 });
 
-it("refuses what is no gRPC and no client", async () => {
+it("registerResolver rejects an invalid gRPC module or client", async () => {
   const quorate = await open();
   const calls = [
     () => Reflect.apply(registerResolver, undefined, [{ registerResolver: () => undefined }, quorate]),

@@ -123,9 +123,9 @@ export function registerResolver(
 }
 
 /**
- * Tells a channel where the instances of a service are. Invariant: the channel is told of every change, so
- * that there is nothing to add when it asks again, as it does whenever a connection fails. It is never told
- * within its own call, nor after `destroy`.
+ * Reports a service's instances to a channel. Invariant: every change is pushed, so the channel's
+ * re-resolution after a connection failure needs no action. The listener is never called synchronously from
+ * the channel's call, or after `destroy`.
  */
 class ServiceResolver implements Resolver {
   readonly #grpc: GrpcExperimental;

@@ -13,7 +13,7 @@ const compared = (name: string) => ({
   number: call(`compare.${name}`, argument("number", wholeNumber)),
 });
 
-/** Calls of `compare`. */
+/** Argument validators for `compare`. */
 export const compareCalls = {
   value: call("compare.value", path, options(compareOptions)),
   version: call("compare.version", path, options(compareOptions)),
@@ -24,7 +24,7 @@ export const compareCalls = {
   missing: call("compare.missing", path, options(compareOptions)),
 };
 
-/** Calls that complete a condition. */
+/** Argument validators for the methods that complete a condition. */
 export const relationCalls = {
   equals: compared("equals"),
   notEquals: compared("notEquals"),
@@ -32,7 +32,7 @@ export const relationCalls = {
   greaterThan: compared("greaterThan"),
 };
 
-/** Calls of `op`. */
+/** Argument validators for `op`. */
 export const opCalls = {
   get: call("op.get", path, options(txnGetOptions)),
   list: call("op.list", path, options(txnListOptions)),

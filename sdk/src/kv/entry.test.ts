@@ -10,7 +10,7 @@ function received(value: Uint8Array, messageBytes: number): Entry {
   return new Entry(create(EntrySchema, { path: "/a", value: message.subarray(100, 100 + value.length) }));
 }
 
-it("a value that is kept does not keep the message that it came in", () => {
+it("a retained value does not keep its whole message in memory", () => {
   for (const text of ["", "x", "a longer one"]) {
     const entry = received(Buffer.from(text), 4 * 1024 * 1024);
     expect(entry.text()).toBe(text);
@@ -24,13 +24,13 @@ it("a value that is most of its message is not copied", () => {
   expect(received(value, 1024 * 1024 + 200).value.buffer.byteLength).toBe(1024 * 1024 + 200);
 });
 
-it("text is told as it was put, a byte order mark at its beginning included", () => {
+it("text() returns the value as written, including a leading byte order mark", () => {
   const text = "\ufeffa,b\r\n";
   expect(received(new TextEncoder().encode(text), 200).text()).toBe(text);
   expect(received(new TextEncoder().encode('\ufeff{"a":1}'), 200).json()).toEqual({ a: 1 });
 });
 
-it("a value that shares its message cannot be taken away with it", () => {
+it("transferring a value cannot detach the message buffer that it shares", () => {
   const message = Buffer.allocUnsafeSlow(20_000).fill(7);
   const halves = [message.subarray(0, 10_000), message.subarray(10_000)];
   const [first, second] = halves.map((value) => new Entry(create(EntrySchema, { path: "/a", value })));

@@ -55,7 +55,7 @@ function consistencyOf(choice: ReadOptions["consistency"]): Consistency {
   }
 }
 
-/** A fence as the wire has it. */
+/** Converts a fence to its wire form. */
 export function fenceOf(fence: Ownership | undefined): Fence | undefined {
   if (fence === undefined) return undefined;
   return {

@@ -150,15 +150,12 @@ function txnReader<Spec extends TxnBranches>(
 
 const specAndOptions = call("txn", argument("spec", txnSpec), options(mutationOptions));
 
-/**
- * The options of `txn` may stand in its specification or behind it; those behind it count where both have
- * one.
- */
+/** The options of `txn` may be given in its spec or as a second argument, which takes precedence. */
 export const txnCall: Call<[spec: TxnBranches, options: MutationOptions]> = Object.assign(
   (...given: readonly unknown[]): [TxnBranches, MutationOptions] => {
     const [{ compares, then, otherwise, ...inside }, behind] = specAndOptions(...given);
     const taken = { ...inside, ...behind };
-    // An undefined behind must not take the fence away.
+    // An undefined fence in the second argument must not override the spec's fence.
     if (inside.fence !== undefined) taken.fence = behind.fence ?? inside.fence;
     return [{ compares, then, otherwise }, taken];
   },

@@ -5,7 +5,7 @@ import type { ListOptions, ReadOptions } from "./options.js";
 import type { Listing } from "./outcome.js";
 import { type WalkedClient, walkSubtree } from "./walk.js";
 
-/** Pages of two, and a history that can be cut. */
+/** A stub with two entries per page, and a history that can be compacted. */
 class Pages implements WalkedClient {
   readonly revision = 7;
   readonly asked: (number | undefined)[] = [];
@@ -46,7 +46,7 @@ function entry(path: string): Entry {
 }
 
 describe("a walk", () => {
-  it("reads a key and all below it, every page as of the revision of the first", async () => {
+  it("walks a key and its subtree, reading every page at the first page's revision", async () => {
     const client = new Pages(["/a", "/a/1", "/a/2", "/a/3", "/a/4", "/a/5"]);
     const walk = walkSubtree(client, "/a", {});
     expect(walk.revision).toBeUndefined();
@@ -57,7 +57,7 @@ describe("a walk", () => {
     expect(client.asked).toEqual([undefined, 7, 7, 7]);
   });
 
-  it("of the past stays there: the key and every page are read as of the revision asked for", async () => {
+  it("a walk at a past revision reads the root key and every page at that revision", async () => {
     const client = new Pages(["/a", "/a/1", "/a/2", "/a/3"]);
     const walk = walkSubtree(client, "/a", { revision: 5 });
     const paths: string[] = [];
@@ -67,7 +67,7 @@ describe("a walk", () => {
     expect(client.asked).toEqual([5, 5, 5]);
   });
 
-  it("reads no page before it is asked for", async () => {
+  it("a walk fetches pages lazily", async () => {
     const client = new Pages(["/1", "/2", "/3", "/4"]);
     const walk = walkSubtree(client, "/", { revision: 5 });
     expect(client.asked).toEqual([]);
@@ -80,7 +80,7 @@ describe("a walk", () => {
     expect(client.asked).toEqual([5, 5]);
   });
 
-  it("says where it was when its revision is compacted", async () => {
+  it("a walk reports its position when its revision is compacted", async () => {
     const client = new Pages(["/a/1", "/a/2", "/a/3"]);
     const walk = walkSubtree(client, "/a", {});
     await walk.next();

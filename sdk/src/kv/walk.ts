@@ -83,8 +83,8 @@ class SubtreeWalk extends Handle implements Walk {
   }
 
   /**
-   * The key itself, which a list of everything below it does not contain. Neither the root directory is a
-   * key, nor all of the store.
+   * Reads the root key, which a recursive list does not include. The root directory and the whole store are
+   * not keys.
    */
   async #root(revision: number): Promise<Entry | undefined> {
     // At revision 0 nothing had been written yet, and a request for it would read the current revision.

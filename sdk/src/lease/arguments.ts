@@ -15,5 +15,5 @@ export const savedLease = fieldsOf<SavedLease>({
   user: text,
 });
 
-/** Calls of a `Lease`. */
+/** Argument validators for the methods of `Lease`. */
 export const leaseCalls = { revoke: call("revoke", options(mutationOptions)) };

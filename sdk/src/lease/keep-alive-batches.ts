@@ -6,7 +6,7 @@ const GATHER_MS = 10;
 /** Most leases that one call renews; servers accept several times as many. */
 const LEASES_MAX = 10_000;
 
-/** How long a call may take, and how patient to be with its connection, in milliseconds. */
+/** The timeouts of a call and of its connection, in milliseconds. */
 export interface BatchLimits {
   readonly timeoutMs: number;
   readonly patienceMs: number;

@@ -15,7 +15,7 @@ export type KeepAliveAnswer =
       readonly kind: "answered";
       /** TTL of each lease, in order; 0 for one that does not exist. */
       readonly ttlsMs: readonly number[];
-      /** The history that the node named; "" for none. */
+      /** The history ID in the response; "" for none. */
       readonly history: string;
     }
   | { readonly kind: "failed"; readonly failure: CallFailure };
@@ -26,9 +26,9 @@ export type StreamAnswer = readonly number[] | CallFailure;
 /** Sends a keepalive on the session's stream. Never rejects; if no answer comes, it ends with the stream. */
 export type SendOnStream = (leaseIds: readonly bigint[]) => Promise<StreamAnswer>;
 
-/** What keepalives use of the client's session. */
+/** The parts of the client's session that keepalives use. */
 export interface RenewedSession {
-  /** The session's stream, if it goes to that endpoint and owes few answers. */
+  /** The session's stream, if it is connected to that endpoint and has few pending requests. */
   readonly idleStream: (endpoint: string) => SendOnStream | undefined;
   readonly secret: string;
 }
@@ -48,7 +48,7 @@ interface Call {
 class KeepAliveConnection {
   readonly channel: Client;
   readonly calls = new Set<Call>();
-  /** When something was last heard on it. */
+  /** When the connection last received a response. */
   heardAtMs = Number.NEGATIVE_INFINITY;
   usedAtMs = 0;
   /** Takes no further calls. */
@@ -58,7 +58,7 @@ class KeepAliveConnection {
     this.channel = openChannel(endpoint, security);
   }
 
-  /** When the oldest unanswered call began after which nothing was heard; undefined if there is none. */
+  /** The start time of the oldest pending call since the last response; undefined if there is none. */
   get silentSinceMs(): number | undefined {
     for (const { startedAtMs } of this.calls) if (startedAtMs >= this.heardAtMs) return startedAtMs;
     return undefined;
@@ -66,18 +66,18 @@ class KeepAliveConnection {
 }
 
 /**
- * Carries keepalives so that none waits behind the client's other traffic. They use the session's stream
- * while it owes few answers, which costs a fraction of a call and no connection. Otherwise they use
- * connections of their own: one to each endpoint asked, and another if a call on the first stays unanswered
- * for long, since the connection may be dead and the node alive. An unanswered call runs until its timeout: a
- * late answer still counts, and the lack of one says something about the node.
+ * Carries keepalives so that they never queue behind other traffic. They use the session's stream while it
+ * has few pending requests, which is much cheaper than a call and needs no connection. Otherwise they use a
+ * dedicated connection per endpoint, and open another if a call gets no response for long, since the
+ * connection may be dead while the node is alive. A pending call runs until its timeout: a late response
+ * still counts, and a missing one marks the node as silent.
  */
 export class KeepAliveConnections {
   /** By endpoint, the newest last. */
   readonly #connections = new Map<string, KeepAliveConnection[]>();
-  /** When an endpoint last gave a sign of life, on any connection or stream. */
+  /** When each endpoint last responded, on any connection or stream. */
   readonly #heardAtMs = new Map<string, number>();
-  /** By endpoint, since when the session's stream owes the answer to a keepalive. */
+  /** For each endpoint, since when a keepalive has been pending on the session's stream. */
   readonly #streamOwes = new Map<string, { readonly sinceMs: number }>();
   readonly #security: ChannelSecurity;
   readonly #session: Partial<RenewedSession>;
@@ -88,7 +88,7 @@ export class KeepAliveConnections {
     this.#session = session;
   }
 
-  /** How long, in milliseconds, the endpoint has owed an answer without a sign of life. */
+  /** How long the endpoint has been silent with a request pending, in milliseconds. */
   silentMs(endpoint: string, nowMs: number): number {
     const heardAtMs = this.#heardAtMs.get(endpoint) ?? Number.NEGATIVE_INFINITY;
     const connections = this.#connections.get(endpoint) ?? [];
@@ -164,7 +164,7 @@ export class KeepAliveConnections {
     this.#tidy(endpoint);
   }
 
-  /** Closes the connections to all other endpoints that owe no answer. */
+  /** Closes idle connections to all other endpoints. */
   keepOnly(endpoints: readonly (string | undefined)[]): void {
     for (const [other, connections] of [...this.#connections]) {
       if (endpoints.includes(other) || connections.some(({ calls }) => calls.size > 0)) continue;

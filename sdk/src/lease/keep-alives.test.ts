@@ -43,7 +43,7 @@ function keepAlives(endpoints: string[], preferred?: string, history?: string): 
 const isKeepAlive = (name: string | undefined): boolean => name === "keepAlive";
 
 describe("a keepalive", () => {
-  it("goes by another node while the preferred one is silent, which then comes last", async () => {
+  it("a keepalive fails over from a silent preferred node, which is then tried last", async () => {
     const store = new FakeStore();
     const [hung, other] = [await startNode(store), await startNode(store)];
     hung.onOperation = ({ operation }) => ({ kind: isKeepAlive(operation.case) ? "ignore" : "serve" });
@@ -52,7 +52,7 @@ describe("a keepalive", () => {
     const startedAtMs = performance.now();
     const renewal = await sent.renew(id, { timeoutMs: 60_000, patienceMs: 500 });
     expect(renewal.ttlMs).toBe(9_000);
-    // Of the call that was answered: it counts from there, and not before.
+    // The TTL counts from when the successful call was sent, not from the first attempt.
     expect(renewal.sentAtMs - startedAtMs).toBeGreaterThan(450);
     expect(hung.keepAlives).toHaveLength(1);
     expect(sent.silentMs(hung.endpoint)).toBeGreaterThan(450);
@@ -63,7 +63,7 @@ describe("a keepalive", () => {
   });
 
   it.each([0, 1])(
-    "goes to another node after its stay at one that is silent after %i rejections",
+    "a keepalive eventually leaves a preferred node that goes silent after %i rejections",
     async (count) => {
       const own = await startNode();
       const other = await startNode(own.store);
@@ -76,7 +76,7 @@ describe("a keepalive", () => {
     },
   );
 
-  it("goes together with others of the same time: one call for a thousand leases", async () => {
+  it("batches concurrent keepalives: one call for a thousand leases", async () => {
     const node = await startNode(new FakeStore());
     const ids = Array.from({ length: 1_000 }, () => Number(node.store.createSession(9_000n)));
     const sent = keepAlives([node.endpoint], node.endpoint);
@@ -86,7 +86,7 @@ describe("a keepalive", () => {
     expect(node.keepAlives.length).toBeLessThanOrEqual(3);
   });
 
-  it("finds the one node that answers among those that hang, refuse or are not there", async () => {
+  it("a keepalive finds the only working node among hung, rejecting and unreachable ones", async () => {
     const store = new FakeStore();
     const [refusing, serving, gone] = [
       await startNode(store),
@@ -102,7 +102,7 @@ describe("a keepalive", () => {
     expect(serving.keepAlives).toHaveLength(1);
   });
 
-  it("dials a node that hangs once in two patiences, and gives up in time", async () => {
+  it("a keepalive dials a hung node once per two attempt timeouts, and fails at its deadline", async () => {
     const hung = await silent();
     const sent = keepAlives([hung.endpoint]);
     await expect(sent.renew(7, { timeoutMs: 1_000, patienceMs: 100 })).rejects.toMatchObject({
@@ -112,7 +112,7 @@ describe("a keepalive", () => {
     expect(hung.connections()).toBeLessThanOrEqual(6);
   });
 
-  it("is answered on a new connection when the first one is dead", async () => {
+  it("a keepalive succeeds on a new connection when the first one is dead", async () => {
     const store = new FakeStore();
     const node = await startNode(store);
     node.onOperation = () => ({ kind: node.keepAlives.length < 3 ? "ignore" : "serve" });
@@ -121,7 +121,7 @@ describe("a keepalive", () => {
     expect((await sent.renew(id, { timeoutMs: 60_000, patienceMs: 100 })).ttlMs).toBe(9_000);
   });
 
-  it("fails at once where it is somebody else's lease, and where no node knows whose it is", async () => {
+  it("a keepalive fails immediately for another user's lease, or when no node authenticates the caller", async () => {
     const nodes = [await startNode(), await startNode()];
     const sent = keepAlives(nodes.map(({ endpoint }) => endpoint));
     const patiently = { timeoutMs: 60_000, patienceMs: 60_000 };
@@ -137,13 +137,13 @@ describe("a keepalive", () => {
       expect(nodes.flatMap(({ keepAlives }) => keepAlives)).toHaveLength(asked);
     }
     nodes[1]?.stop();
-    // One that cannot be asked may know.
+    // An unreachable node might still accept the caller.
     await expect(sent.renew(5, { timeoutMs: 300, patienceMs: 50 })).rejects.toMatchObject({
       message: expect.stringContaining("gave up"),
     });
   });
 
-  it("says that the lease is gone, and stops when it is aborted", async () => {
+  it("a keepalive reports a missing lease, and stops when aborted", async () => {
     const node = await startNode();
     const sent = keepAlives([node.endpoint]);
     expect((await sent.renew(5, { timeoutMs: 60_000, patienceMs: 60_000 })).ttlMs).toBe(0);
@@ -156,13 +156,12 @@ describe("a keepalive", () => {
   });
 });
 
-describe("a keepalive of a lease of one history", () => {
+describe("keepalives and history IDs", () => {
   const [a, b] = ["aaaaaaaaaaaaaaaa", "bbbbbbbbbbbbbbbb"];
   const patiently = { timeoutMs: 60_000, patienceMs: 60_000 };
 
   /**
-   * A node of a history, where the first lease lives for as long as given; `""` for one that knows of no
-   * histories.
+   * Starts a node with this history ID ("" for a version without IDs), whose first lease has the given TTL.
    */
   async function nodeOf(history: string, ttlMs: bigint): Promise<{ node: FakeNode; id: number }> {
     const store = new FakeStore();
@@ -171,7 +170,7 @@ describe("a keepalive of a lease of one history", () => {
     return { node, id: Number(store.createSession(ttlMs)) };
   }
 
-  it("renews nothing at a node of another one, and goes by the next", async () => {
+  it("a keepalive skips a node with another history ID without renewing anything there", async () => {
     const [stranger, own] = [await nodeOf(b, 1_000n), await nodeOf(a, 9_000n)];
     expect(stranger.id).toBe(own.id);
     const { endpoint } = stranger.node;
@@ -180,7 +179,7 @@ describe("a keepalive of a lease of one history", () => {
     expect([stranger.node.keepAlives.length, own.node.keepAlives.length]).toEqual([0, 1]);
   });
 
-  it("takes no answer of a node that knows of no histories", async () => {
+  it("a keepalive ignores responses from a node without history IDs", async () => {
     const [unknowing, own] = [await nodeOf("", 1_000n), await nodeOf(a, 9_000n)];
     const { endpoint } = unknowing.node;
     const sent = keepAlives([endpoint, own.node.endpoint], endpoint, a);
@@ -188,7 +187,7 @@ describe("a keepalive of a lease of one history", () => {
     expect(unknowing.node.keepAlives).toHaveLength(1);
   });
 
-  it("binds a client that knew none to the history that answers it", async () => {
+  it("a keepalive response binds an unbound client to its history ID", async () => {
     const own = await nodeOf(a, 9_000n);
     const sent = keepAlives([own.node.endpoint]);
     await sent.renew(own.id, patiently);
@@ -197,7 +196,7 @@ describe("a keepalive of a lease of one history", () => {
     expect(own.node.keepAlives).toHaveLength(1);
   });
 
-  it("ends its lease, and says why, where all nodes are of another one", async () => {
+  it("a lease ends with HistoryChanged when all nodes have another history ID", async () => {
     const strangers = [await nodeOf(b, 9_000n), await nodeOf(b, 9_000n), await nodeOf("", 9_000n)];
     const sent = keepAlives(
       strangers.map(({ node }) => node.endpoint),
@@ -219,7 +218,7 @@ describe("a keepalive of a lease of one history", () => {
     expect(changed).toBeInstanceOf(HistoryChanged);
   });
 
-  it("goes on where a node was not reached that may be of its own, and says at the end what answered", async () => {
+  it("a keepalive retries while an unreachable node may have its history ID, then reports the mismatch", async () => {
     const [stranger, down] = [await nodeOf(b, 9_000n), await nodeOf(a, 9_000n)];
     down.node.stop();
     const sent = keepAlives([stranger.node.endpoint, down.node.endpoint], undefined, a);
@@ -241,9 +240,9 @@ describe("a keepalive of a lease of one history", () => {
 });
 
 describe("a session", () => {
-  it("lives though its stream carries nothing any more, and no operation is before a keepalive", async () => {
+  it("a session survives a stalled stream, because keepalives never queue behind operations", async () => {
     const node = await startNode();
-    // Whatever comes by the stream is lost in it.
+    // Drop everything that is sent on the stream.
     node.onOperation = ({ operation }) => ({ kind: isKeepAlive(operation.case) ? "serve" : "ignore" });
     const client = await open(node.endpoint, { sessionTtlMs: 4_000 });
     const waiting = Promise.allSettled(
@@ -256,7 +255,7 @@ describe("a session", () => {
     await waiting;
   });
 
-  it("leaves a node that hangs for another, long before its connection is known to be dead", async () => {
+  it("a session leaves a hung node long before its connection is detected as dead", async () => {
     const store = new FakeStore();
     const [hung, other] = [await startNode(store), await startNode(store)];
     const client = await open([hung.endpoint, other.endpoint], { sessionTtlMs: 1_500, followLeader: false });
@@ -270,7 +269,7 @@ describe("a session", () => {
     expect(client.sessionSignal.aborted).toBe(false);
   });
 
-  it("is over at the first answer that says so", async () => {
+  it("a session ends at the first response that reports its expiry", async () => {
     const node = await startNode();
     const client = await open(node.endpoint, { sessionTtlMs: 60_000 });
     node.store.endLease(BigInt(client.sessionId));

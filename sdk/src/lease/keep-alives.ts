@@ -15,25 +15,24 @@ import { KeepAliveConnections, type RenewedSession } from "./keep-alive-connecti
 import { leaseId } from "./lease-calls.js";
 import type { Renewal, Renewer, RenewOptions } from "./renewer.js";
 
-/** A connection that was silent for this many times its patience gets no further keepalive. */
+/** A connection that has been silent for this many attempt timeouts gets no further keepalives. */
 const FRESH_CONNECTION_PATIENCE = 2;
 /** How often a keepalive is sent to a node that rejects it, at most, within its timeout. */
 const STAY_ATTEMPTS = 20;
 
 /**
- * Sends keepalives ahead of all other traffic of the client: to the preferred node and, while no answer
- * comes, to one more node after another. Any node will do, since each forwards them to the leader.
+ * Sends keepalives ahead of all other client traffic: first to the preferred node and, while there is no
+ * response, to additional nodes one at a time. Any node can forward them to the leader.
  *
  * Invariant: a keepalive never queues behind the client's operations, and is sent to the n-th best endpoint
- * no later than n - 1 times its patience after it began, plus its `stayMs`. A node that failed to answer
- * comes last until it shows a sign of life, so a hung node delays one keepalive, not every one.
+ * within n - 1 attempt timeouts plus its `stayMs`. A node that failed to respond is tried last until it
+ * responds again, so a hung node delays only one keepalive.
  *
- * A keepalive names the client's history. What a node with another history answers says nothing about the
- * lease: there, its id may belong to somebody else's lease or to none. Such a node is passed over; if all are
- * like that, the lease is gone with its history.
+ * A keepalive carries the client's history ID. Nodes with another ID are skipped, since the lease ID means
+ * nothing there. If all nodes have another ID, the lease is gone.
  *
- * Cost while nobody answers: at most one call per patience, and one connection per endpoint in twice that
- * time. After all nodes refused, it pauses longer each time.
+ * While no node responds, the cost is at most one call per attempt timeout, and one connection per endpoint
+ * in twice that time. After all nodes have rejected it, a keepalive backs off.
  */
 export class KeepAlives implements Renewer {
   readonly #pool: EndpointPool;
@@ -93,7 +92,7 @@ export class KeepAlives implements Renewer {
     for (const renewing of this.#underWay) renewing.resume();
   }
 
-  /** How long, in milliseconds, the endpoint has owed the answer to a keepalive without a sign of life. */
+  /** How long the endpoint has been silent with a keepalive pending, in milliseconds. */
   silentMs(endpoint: string): number {
     return this.#connections.silentMs(endpoint, performance.now());
   }
@@ -140,7 +139,7 @@ export class KeepAlives implements Renewer {
   }
 }
 
-/** Errors with which every node of the lease's history would refuse. */
+/** Errors that every node of the lease's cluster would return. */
 const final: ReadonlySet<string> = new Set(["INVALID_ARGUMENT", "TOO_LARGE", "PERMISSION_DENIED"]);
 /** Errors that a node keeps returning though others may not, since it may belong to another cluster. */
 const lasting: ReadonlySet<string> = new Set(["HISTORY_CHANGED", "UNAUTHENTICATED"]);
@@ -151,7 +150,7 @@ interface RenewingOptions {
   readonly order: (avoided: string | undefined) => Order;
   readonly preferred: () => string | undefined;
   readonly ask: (endpoint: string, timeoutMs: number) => Promise<Renewal | QuorateError>;
-  /** Called once, when it is over. */
+  /** Called once, when the renewal succeeds or fails. */
   readonly settled: (settle: () => void) => void;
 }
 
@@ -168,9 +167,9 @@ class Renewing {
     this.fail(new Cancelled("keepLeaseAlive: aborted", { cause: this.#limits.signal?.reason }));
   readonly #turn = new InterruptiblePause();
   #isStaying = false;
-  /** Whether the preferred node has changed during the last attempt of the stay. */
+  /** Whether the preferred node changed during the last attempt at the preferred node. */
   #isResumed = false;
-  /** Whether the endpoint asked last, or one before it, has refused since. */
+  /** Whether any endpoint has rejected the keepalive since the last attempt started. */
   #isRefused = false;
   #trouble: QuorateError | undefined;
   /** Stops listening to the caller's signal. */
@@ -246,7 +245,7 @@ class Renewing {
       ended: () => (this.#over ? "over" : undefined),
       order: (round) => order(round === 0 ? tried : undefined),
       ask: (endpoint) => this.#ask(endpoint),
-      // Who waited for a silent node has paused.
+      // Waiting for a silent node already counts as the backoff.
       pause: (ms) => (this.#isRefused ? this.#turn.wait(Math.min(this.#limits.patienceMs, ms)) : nothing),
     });
   }
@@ -265,7 +264,8 @@ class Renewing {
   }
 
   /**
-   * Asks one endpoint, and resolves when the next one is to be asked: those asked before may still answer.
+   * Sends to one endpoint, and resolves when the next one should be tried. Earlier attempts may still
+   * succeed.
    */
   async #ask(endpoint: string, patienceMs = this.#limits.patienceMs): Promise<undefined> {
     this.#isRefused = false;
@@ -293,7 +293,7 @@ class Renewing {
       } else this.fail(answer);
       return;
     }
-    // A refusal is an answer: do not wait for the patience to run out.
+    // After a rejection, move on without waiting for the attempt timeout.
     if (this.#isRefused) return;
     this.#isRefused = true;
     this.#turn.wake();

@@ -18,7 +18,7 @@ describe("a lease clock", () => {
     vi.advanceTimersByTime(ms);
   };
 
-  it("lapses a TTL after the last answered keepalive was sent", () => {
+  it("a lease lapses one TTL after the last acknowledged keepalive was sent", () => {
     const lease = clock();
     pass(90);
     lease.renew(50, 100);
@@ -30,7 +30,7 @@ describe("a lease clock", () => {
     lease.stop();
   });
 
-  it("goes by what others know who renew the lease, and tells them", () => {
+  it("shares the lease's deadline with other threads that renew it", () => {
     const shared = { validUntilMs: 0, extend: vi.fn() };
     const lease = new LeaseClock(0, 100, lapses, () => nowMs, shared);
     lease.renew(20, 100);
@@ -40,13 +40,13 @@ describe("a lease clock", () => {
     expect(lease.lapsed).toBe(false);
     pass(1);
     expect(lapses).toHaveBeenCalledTimes(1);
-    // What they learn too late does not hide the time in between.
+    // A late renewal by another thread does not hide the lapse before it.
     shared.validUntilMs = 300;
     expect(lease.lapsed).toBe(true);
     lease.stop();
   });
 
-  it("notices a lapse when asked, before its timer ran", () => {
+  it("detects a lease lapse on access, before the timer fires", () => {
     const lease = clock();
     nowMs = 100;
     expect(lease.lapsed).toBe(true);
@@ -55,7 +55,7 @@ describe("a lease clock", () => {
     expect(lapses).toHaveBeenCalledTimes(1);
   });
 
-  it("tells of the gap even when a late answer closes it", () => {
+  it("reports a lapse even if a late response renews the lease", () => {
     const lease = clock();
     nowMs = 120;
     lease.renew(90, 100);
@@ -65,7 +65,7 @@ describe("a lease clock", () => {
     expect(lapses).toHaveBeenCalledTimes(2);
   });
 
-  it("does not go back for an answer to an older keepalive", () => {
+  it("a response to an older keepalive does not move the deadline back", () => {
     const lease = clock();
     lease.renew(50, 100);
     lease.renew(20, 100);
@@ -74,7 +74,7 @@ describe("a lease clock", () => {
     lease.stop();
   });
 
-  it("counts the time that the machine was suspended, of which the monotonic clock knows nothing", () => {
+  it("counts system suspend time against the lease, although the monotonic clock does not", () => {
     let sleptMs = 0;
     const look = (): number => {
       const ms = sleptMs;
@@ -89,10 +89,10 @@ describe("a lease clock", () => {
     pass(3_000);
     sleptMs = 2_000;
     shared.validUntilMs = 20_000;
-    // Told within a second, though nobody asks.
+    // The lapse is reported within a second, without being polled.
     pass(1_000);
     expect(lapses).toHaveBeenCalledTimes(1);
-    // What was sent before says nothing of the time since.
+    // A keepalive sent before the suspend does not count.
     lease.renew(3_900, 10_000);
     expect(lease.lapsed).toBe(true);
     lease.renew(5_000, 10_000);

@@ -1,12 +1,12 @@
 import { SleepMeter } from "../process/sleep-meter.js";
 
 /**
- * Pause between two looks at the clocks, in milliseconds: so soon after a suspend its listeners hear of a
- * lapse. Looks of all leases at the same moments save no processor time, even with 600 in a process.
+ * The interval between clock checks in milliseconds, which bounds how late a lapse is reported after a
+ * suspend. Aligning the checks of all leases saves no CPU time, even with 600 in a process.
  */
 const LOOK_INTERVAL_MS = 1_000;
 
-/** Until when a lease is sure to live, shared with others that renew it as well. */
+/** The time until which a lease is guaranteed valid, shared between the threads that renew it. */
 export interface SharedValidity {
   readonly validUntilMs: number;
   extend(validUntilMs: number): void;
@@ -23,11 +23,9 @@ export class LeaseClock {
   readonly #onLapse: () => void;
   readonly #shared: SharedValidity | undefined;
   readonly #sleep: Pick<SleepMeter, "look">;
-  /**
-   * When it was noticed that the machine had been suspended: what was sent before may be too old to count.
-   */
+  /** When a system suspend was detected. Keepalives sent before then may be too old to count. */
   #wokenAtMs = Number.NEGATIVE_INFINITY;
-  /** What others knew then: it was too long by the time of the suspend. */
+  /** The shared deadline at that time, which is too late by the length of the suspend. */
   #outdatedMs = Number.NEGATIVE_INFINITY;
   #validUntilMs: number;
   #timer: NodeJS.Timeout | undefined;
@@ -82,7 +80,7 @@ export class LeaseClock {
     if (validUntilMs <= this.#validUntilMs || validUntilMs <= this.#now()) return;
     // A late answer must not hide that the lease may have expired in between.
     if (!this.#lapsed && this.#isOver) this.#lapse();
-    // `onLapse` may have let the lease go.
+    // `onLapse` may have stopped this clock.
     if (this.#stopped) return;
     this.#validUntilMs = validUntilMs;
     this.#shared?.extend(validUntilMs);

@@ -9,10 +9,7 @@ const KEEP_ALIVES_PER_TTL = 3;
 /** Nodes that a keepalive can try within a TTL, one after another, if none answers. */
 const NODES_PER_TTL = 6;
 
-/**
- * How long a keepalive of a lease with that TTL waits for one node before it asks another as well, in
- * milliseconds.
- */
+/** How long a keepalive waits for one node before also trying another, in milliseconds. */
 export function patienceMsOf(ttlMs: number): number {
   return Math.min(ttlMs / NODES_PER_TTL, bounds.keepAlivePatienceMaxMs);
 }
@@ -74,7 +71,7 @@ export class LeaseKeeper {
     return this.#clock.lapsed;
   }
 
-  /** Why no keepalive has been answered since the last one that was, if that is known. */
+  /** Why keepalives have failed since the last successful one, if known. */
   get trouble(): QuorateError | undefined {
     return this.#trouble;
   }
@@ -122,7 +119,7 @@ export class LeaseKeeper {
     if (this.#stopped) return;
     this.#stopped = true;
     clearInterval(this.#timer);
-    // Nothing that is still under way may renew it once more.
+    // Cancel in-flight keepalives, so that they cannot renew the lease again.
     this.#letGo.abort();
     this.#clock.stop();
   }
