@@ -4,8 +4,8 @@ const values = {
   /** Segments of a path: a change looks up watchers of every ancestor. */
   pathDepthMax: 64,
   /**
-   * Bytes of a value: coordination data, not blobs. By every protocol as much as by etcd's, on which
-   * Kubernetes relies, so that whatever is in the store can be restored, imported and copied.
+   * Bytes of a value: coordination data, not blobs. Every API has etcd's limit, on which Kubernetes relies,
+   * so that any stored value can be restored, imported and copied.
    */
   valueBytesMax: 1_572_864,
   /** Bytes of one request: a value with its overhead, or a transaction of small ones. */
@@ -30,7 +30,8 @@ const values = {
    */
   answerBytesMax: 4_194_304,
   /**
-   * The same for a transaction in a protocol without pages. A read of a range reserves as much at first.
+   * The response limit of a transaction in a protocol without paging. A range read initially reserves this
+   * much.
    */
   wholeAnswerBytesMax: 67_108_864,
   /**
@@ -46,15 +47,15 @@ const values = {
   /** Keys in one chunk of a RangeStream: some milliseconds to write. */
   rangeChunkKeysMax: 2_048,
   /**
-   * Bytes of lists that are kept to be answered again, and about as many of them as they were sent: some
-   * dozens of large directories.
+   * Bytes of cached list results: a few dozen large directories. Their encoded form takes about as much
+   * again.
    */
   keptListsBytesMax: 33_554_432,
   /** Entries in one answer, which a transaction with many lists could exceed: some 20 ms to write. */
   answerItemsMax: 16_384,
   /** Leases in one answer: some milliseconds to write. */
   listLeasesMax: 10_000,
-  /** Leases among which a caller's own are looked for before other work gets a turn: some milliseconds. */
+  /** Leases scanned for a caller's own before yielding to the event loop: a few milliseconds. */
   searchedLeasesMax: 4_096,
   /**
    * Leases that one call may keep alive, and how many of them are renewed before other work gets a turn: some
@@ -62,12 +63,15 @@ const values = {
    */
   keepAliveLeasesMax: 65_536,
   keepAlivePartMax: 4_096,
-  /** From this many leases on, a session's keepalive waits for others, at most so many milliseconds. */
+  /**
+   * The lease count from which session keepalives are batched, and the maximum batching delay in
+   * milliseconds.
+   */
   keepAlivesGatheredLeasesMin: 1_000,
   keepAlivesGatheredMs: 25,
   /** Bytes of one gRPC message in either direction, above every other bound. */
   grpcMessageBytesMax: 16_777_216,
-  /** The same for a response to a client: a watch event may have the largest value twice. */
+  /** Bytes of one gRPC response to a client. A watch event may contain the largest value twice. */
   grpcReplyBytesMax: 33_554_432,
   /**
    * Bytes of the text of a gRPC status. Percent-encoded, it still fits in the 8 KiB of headers that gRPC's C
@@ -80,8 +84,9 @@ const values = {
    */
   requestFieldsMax: 400_000,
   /**
-   * Bytes that may be on their way on one connection to a port, so per round trip. A client's is the largest
-   * value, since thousands of them may send while this node is busy; a peer's fills 160 Mbit/s over 200 ms.
+   * The flow control window of one connection, in bytes per round trip. A client's is about the largest
+   * value, since thousands of clients may send while this node is busy. A peer's sustains 160 Mbit/s at 200
+   * ms.
    */
   windowBytes: { client: 1_048_576, peer: 4_194_304 },
 
@@ -147,7 +152,7 @@ const values = {
    */
   untakenBytesMax: 268_435_456,
   untakenSmallBytes: 1_024,
-  /** Clients that follow a node's health by gRPC, each with a timer that looks whether it changed. */
+  /** Concurrent gRPC health watches. Each has a timer that polls for changes. */
   healthWatchesMax: 1_024,
   healthIntervalMs: 500,
   /** Operations in one message of a session stream. */
@@ -166,7 +171,10 @@ const values = {
    * further requests of its connection are rejected on arrival, which costs far less.
    */
   queuedMsMax: 2_000,
-  /** The same behind writes that read many stored values: enough to move a full store to another lease. */
+  /**
+   * The queueing timeout behind writes that read many stored values: enough to move a full store to another
+   * lease.
+   */
   queuedBehindValuesMsMax: 30_000,
   /** Bytes of the requests that wait to start, and what each counts besides its keys and values. */
   queuedBytesMax: 268_435_456,
@@ -183,7 +191,7 @@ const values = {
    * limits. Together with `peerBatchBytesMax`, it fits in one message between peers.
    */
   entryBytesMax: 12_582_912,
-  // With 128, 0.9 of the throughput at 100 puts in flight.
+  // A limit of 128 lowers throughput by 10% with 100 puts in flight.
   batchCommandsMax: 512,
   /** Commands waiting at one node to be applied; beyond that, callers get OVERLOADED. */
   pendingCommandsMax: 200_000,

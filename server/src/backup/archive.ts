@@ -19,7 +19,7 @@ import {
   type Value,
 } from "../state-machine/index.js";
 
-/** What a backup is made of. */
+/** The inputs of a backup. */
 export interface ArchiveSource {
   /** Its `machine` is read anew after every wait: an installed snapshot replaces that object. */
   readonly node: Pick<Node, "machine" | "renewLeases">;
@@ -36,7 +36,7 @@ export interface ArchiveSource {
   readonly goOn: () => Promise<void>;
 }
 
-/** How much was saved. Complete once the text is. */
+/** Counts of the saved items. They are final once all text is generated. */
 export interface ArchiveCount {
   keys: number;
 }
@@ -118,13 +118,13 @@ const ofClients = { key: firstKey, end: "" } as const;
 
 interface Piece {
   readonly text: string;
-  /** Those of clients only. */
+  /** The number of client keys, excluding internal ones. */
   readonly keys: number;
   /** Where the next one begins; undefined after the last. */
   readonly next: Key | undefined;
 }
 
-/** About a millisecond's worth, or one long value. */
+/** Reads the next piece of a backup: about a millisecond of work, or one large value. */
 function pieceOf(machine: StateMachine, revision: number, { key, end }: KeyRange): Piece {
   let text = "";
   let keys = 0;

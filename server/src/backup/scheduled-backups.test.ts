@@ -65,7 +65,7 @@ function names(): string[] {
     .sort();
 }
 
-/** It looks only once a second. */
+/** Waits for an assertion. The scheduler checks only once a second. */
 async function soon(holds: () => void): Promise<void> {
   await vi.waitFor(holds, { timeout: 5_000, interval: 1 });
 }
@@ -77,7 +77,7 @@ function linesOf(name: string): string[] {
     .split("\n");
 }
 
-/** One of so long ago. */
+/** Creates a backup that is `ms` old. */
 function older(ms: number, history = HISTORY): string {
   const time = new Date(Date.now() - ms).toISOString().replace(/[-:]|\.\d+/g, "");
   const name = `quorate-${history}-${time}.quorate`;
@@ -85,7 +85,7 @@ function older(ms: number, history = HISTORY): string {
   return name;
 }
 
-it("saves all as of one revision, whatever is written meanwhile", async () => {
+it("a scheduled backup is consistent at one revision despite concurrent writes", async () => {
   for (let i = 0; i < 3_000; i++) t.run(put(`/a/${i}`, "x".repeat(50)));
   t.run(put("/caf\xc3\xa9", "caf\xc3\xa9"));
   t.run(put("/zero", "\0\xff"));
@@ -107,14 +107,14 @@ it("saves all as of one revision, whatever is written meanwhile", async () => {
   await soon(() => expect(held).toEqual([]));
 });
 
-it("makes one when the newest in the folder is too old, and keeps so many", async () => {
+it("makes a backup when the newest is too old, and keeps the configured number", async () => {
   const made = start("n1", { everyMs: HOUR });
   await soon(() => expect(names()).toHaveLength(1));
   made.stop();
   rmSync(join(folder, "made", names()[0] ?? ""));
   const [a, b, c] = [older(5 * HOUR), older(4 * HOUR), older(3 * HOUR)];
   const stranger = older(9 * HOUR, "f".repeat(16));
-  // Another leader, to which the same folder is there.
+  // Another leader that shares the folder.
   const next = start("n2", { everyMs: HOUR });
   await soon(() => expect(names()).not.toContain(a));
   expect(names()).toEqual(expect.arrayContaining([b, c, stranger]));
@@ -125,7 +125,7 @@ it("makes one when the newest in the folder is too old, and keeps so many", asyn
   expect(names()).toHaveLength(4);
 }, 10_000);
 
-it("keeps what it makes, though a clock that was wrong dated all others in the future", async () => {
+it("keeps a new backup even if a wrong clock dated all others in the future", async () => {
   mkdirSync(join(folder, "made"));
   const future = [older(-50 * HOUR), older(-51 * HOUR), older(-52 * HOUR)];
   const made = start("n1", { everyMs: HOUR });
@@ -135,7 +135,7 @@ it("keeps what it makes, though a clock that was wrong dated all others in the f
   expect(made.report.ageMs).toBeLessThan(10_000);
 });
 
-it("makes none while it does not lead, and gives up one when it leads no more", async () => {
+it("only the leader makes scheduled backups, and losing leadership aborts one", async () => {
   role = "follower";
   for (let i = 0; i < 20_000; i++) t.run(put(`/a/${i}`, "x".repeat(100)));
   const made = start("n1");
@@ -149,7 +149,7 @@ it("makes none while it does not lead, and gives up one when it leads no more", 
   expect(made.report).toMatchObject({ failures: 0, isFailing: false });
 });
 
-it("tells of a failure, leaves nothing behind, and tries again", async () => {
+it("a failed backup is reported, cleaned up and retried", async () => {
   writeFileSync(join(folder, "file"), "");
   const nowhere = start("n1", { directory: join(folder, "file", "below") });
   const full = start("n2", { spareBytes: Number.MAX_SAFE_INTEGER });
@@ -159,7 +159,7 @@ it("tells of a failure, leaves nothing behind, and tries again", async () => {
   expect(readdirSync(join(folder, "made"))).toEqual([]);
 });
 
-it("reads the state only in turns in which it has waited for the end of an entry", async () => {
+it("a backup never reads the state while an entry is partly applied", async () => {
   t.run(put("/a", "1"));
   let isWhole = false;
   whole = async () => {

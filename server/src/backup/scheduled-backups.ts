@@ -15,7 +15,7 @@ export interface ScheduledBackupsParts {
   readonly directory: string;
   /** Milliseconds from one backup to the next. */
   readonly everyMs: number;
-  /** How many there are at most. */
+  /** The maximum number of backups to keep. */
   readonly kept: number;
   /** Bytes that are to stay free on the disk. */
   readonly spareBytes: number;
@@ -26,7 +26,7 @@ export interface ScheduledBackupsParts {
 interface Leading {
   readonly sinceMs: number;
   newestMs: number | undefined;
-  /** When it is time to look again. */
+  /** When to check next whether a backup is due. */
   dueMs: number;
 }
 
@@ -138,7 +138,7 @@ export class ScheduledBackups {
       const made = await folder.add(historyId, beganMs, node.name, (draft) =>
         pipeline(
           Readable.from(archiveOf({ node, revision, created, goOn, withUsers: true }, count)),
-          // The node needs the processor more.
+          // Use the fastest compression, to leave CPU time for serving requests.
           createGzip({ level: constants.Z_BEST_SPEED }),
           createWriteStream(draft, { mode: 0o600, flush: true }),
           { signal: this.#stopping.signal },

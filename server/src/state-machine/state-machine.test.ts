@@ -229,7 +229,7 @@ describe("deltas", () => {
 });
 
 describe("restoring", () => {
-  it("brings back keys, history, leases, sessions, members and hash", () => {
+  it("a restore recovers keys, history, leases, sessions, members and hash", () => {
     const t = new TestMachine();
     const session = t.session();
     t.run(put("/a", "1"));
@@ -247,14 +247,14 @@ describe("restoring", () => {
     expect(t.machine.members()).toHaveLength(1);
   });
 
-  it("fills the change log with no more than it holds, whole revisions as before", () => {
+  it("a restore refills the change log up to its limit, starting at a whole revision", () => {
     const t = new TestMachine();
     const both = [put("/a"), put("/b")];
     for (let i = 0; i < CHANGE_LOG_COUNT_MAX / 2 + 10; i += 1) t.run(txn([], both));
     t.run(put("/a"));
     t.flush();
     const { firstRevision, length } = t.machine.changeLog;
-    // The first revision of which the log has a part begins before the window.
+    // The oldest revision in the change log is only partly inside the window.
     expect(t.machine.lastSeq - CHANGE_LOG_COUNT_MAX).toBeGreaterThan(2);
     t.restart();
     expect(t.machine.changeLog.length).toBe(length);
@@ -267,7 +267,7 @@ describe("restoring", () => {
     });
   });
 
-  it("fills the change log again, with what was there before each change", () => {
+  it("a restore refills the change log with each change's previous entry", () => {
     const t = new TestMachine();
     t.run(put("/a", "1"));
     t.run(put("/a", "2"));
@@ -277,7 +277,7 @@ describe("restoring", () => {
     expect(t.machine.takeDelta().changes).toEqual([]);
   });
 
-  it("goes in steps through leases, changes, keys on leases and quotas, none of them much longer than asked for", () => {
+  it("restores leases, changes, leased keys and quotas in bounded steps", () => {
     const t = new TestMachine();
     t.run({ kind: "quota", key: "", keysMax: 100, bytesMax: 0 });
     for (let i = 0; i < 40; i += 1) t.run(put(`/${i}`, "", { lease: t.lease() }));
@@ -294,7 +294,7 @@ describe("restoring", () => {
     expect([1, 10, 40, 160].map(steps)).toEqual([160, 16, 4, 1]);
   });
 
-  it("goes in steps through the results that sessions keep", () => {
+  it("restores retained session results in steps", () => {
     const t = new TestMachine();
     const sessions = Array.from({ length: 4 }, () => t.session());
     for (let sequence = 1; sequence <= 9; sequence += 1) {

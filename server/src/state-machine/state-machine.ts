@@ -37,8 +37,8 @@ import { type StoredCost, storedCostOf } from "./stored-cost.js";
 import { reachOf } from "./txn/txn-reach.js";
 
 /**
- * What a command counts towards a step besides the keys that it goes through: so little that no turn's worth
- * of ordinary puts is divided.
+ * The step budget cost of a command, besides the keys that it visits. It is small, so that one iteration's
+ * ordinary puts fit in one step.
  */
 const COMMAND_UNITS = 1 / 8;
 
@@ -209,7 +209,10 @@ export class StateMachine {
     return this.#whole(this.#leases).size;
   }
 
-  /** The same between the steps of an entry, too, which may have granted or ended only some of its leases. */
+  /**
+   * Like `leaseCount`, but also readable during an entry, which may have granted or ended only some of its
+   * leases.
+   */
   get roughLeaseCount(): number {
     return this.#leases.size;
   }
@@ -286,7 +289,7 @@ export class StateMachine {
     this.#budget.restart(units);
   }
 
-  /** Whether no entry is applied in part. */
+  /** False while an entry is partly applied. */
   get isWhole(): boolean {
     return this.#underWay === undefined;
   }
@@ -478,8 +481,8 @@ export class StateMachine {
   }
 
   /**
-   * The same without its keys. Between the steps of an entry, too: a lease begins and ends in one step each,
-   * and keepalives must not wait.
+   * A lease without its keys. It can be read during an entry: a lease begins and ends in one step each, and
+   * keepalives must not wait.
    */
   leaseWithoutKeys(id: LeaseId): KeylessLease | undefined {
     return this.#leases.get(id);
@@ -566,7 +569,7 @@ export class StateMachine {
     };
   }
 
-  /** A table of the state for a reader: see the invariant above. */
+  /** Returns `table` after finishing any partly applied entry: see the invariant above. */
   #whole<Table>(table: Table): Table {
     this.#underWay?.finish();
     return table;

@@ -12,7 +12,7 @@ export interface StateStorage extends HistoryReader {
   /** The size that a copy would have, if that is known. */
   readonly copyBytes?: number;
 
-  /** The numbers of the state; undefined when nothing was written yet. */
+  /** The state's metadata; undefined if nothing was written yet. */
   meta(): StateMeta | undefined;
 
   /**
@@ -54,7 +54,7 @@ export interface StateStorage extends HistoryReader {
   changesFrom(revision: number, limit: number, seq?: number, needsValue?: (key: Key) => boolean): Change[];
 
   /**
-   * Copies the state into a new file, in the background, and resolves with the numbers of the copy. It
+   * Copies the state into a new file in the background, and resolves with the copy's metadata. The copy
    * includes at least what was written before the call. It fails as soon as less than `reserveBytes` would
    * stay free on the disk.
    */

@@ -38,29 +38,32 @@ const whole: Record<string, (lease: number, revision: number) => CommandBody[]> 
 };
 
 describe("an entry that is applied in steps", () => {
-  it.each(Object.entries(whole))("has the effects that it has at once: %s", (_, bodiesOf) => {
-    const once = filled();
-    const stepped = filled();
-    const { machine } = stepped.t;
-    const commands = bodiesOf(once.lease, machine.revision).map(plain);
-    const index = machine.appliedIndex + 1;
-    const expected = once.t.machine.apply(index, 1, commands);
-    machine.beginStep(3);
-    const entry = machine.begin(index, 1, commands);
-    let steps = 1;
-    let applied = entry.step();
-    for (; applied === undefined; steps += 1) {
-      expect(machine.isWhole).toBe(false);
-      applied = entry.step();
-    }
-    expect(steps).toBeGreaterThan(3);
-    expect(machine.isWhole).toBe(true);
-    expect(applied).toEqual(expected);
-    expect(machine.hash).toBe(once.t.machine.hash);
-    expect(machine.takeDelta()).toEqual(once.t.machine.takeDelta());
-  });
+  it.each(Object.entries(whole))(
+    "applying an entry in steps has the same effects as applying it at once: %s",
+    (_, bodiesOf) => {
+      const once = filled();
+      const stepped = filled();
+      const { machine } = stepped.t;
+      const commands = bodiesOf(once.lease, machine.revision).map(plain);
+      const index = machine.appliedIndex + 1;
+      const expected = once.t.machine.apply(index, 1, commands);
+      machine.beginStep(3);
+      const entry = machine.begin(index, 1, commands);
+      let steps = 1;
+      let applied = entry.step();
+      for (; applied === undefined; steps += 1) {
+        expect(machine.isWhole).toBe(false);
+        applied = entry.step();
+      }
+      expect(steps).toBeGreaterThan(3);
+      expect(machine.isWhole).toBe(true);
+      expect(applied).toEqual(expected);
+      expect(machine.hash).toBe(once.t.machine.hash);
+      expect(machine.takeDelta()).toEqual(once.t.machine.takeDelta());
+    },
+  );
 
-  it("shows nobody a part of itself, whatever is read between any two of its steps", () => {
+  it("no read between two steps observes a partly applied entry", () => {
     const reads: ((t: TestMachine, lease: number) => unknown)[] = [
       ({ machine }) => [machine.revision, machine.compactedRevision, machine.lastSeq, machine.hash],
       ({ machine }) => [machine.keyCount, machine.leaseCount, machine.spaceBytes, machine.historyBytes],
@@ -91,7 +94,7 @@ describe("an entry that is applied in steps", () => {
     }
   });
 
-  it("says of a lease that it has ended from the first step on, and of others that they live", () => {
+  it("a revoked lease is gone from the entry's first step, and other leases stay visible", () => {
     const { t, lease } = filled();
     const other = t.lease();
     t.machine.beginStep(3);
@@ -102,7 +105,7 @@ describe("an entry that is applied in steps", () => {
     expect(t.machine.isWhole).toBe(false);
   });
 
-  it("lets no other entry begin before its end", () => {
+  it("no entry can begin while another is partly applied", () => {
     const { t } = filled();
     t.machine.beginStep(3);
     const index = t.machine.appliedIndex + 1;

@@ -13,7 +13,7 @@ const SAMPLED_KEYS_MIN = 4;
 export interface StoredCost {
   /** For compares, and for puts that keep the value. */
   readonly usedBytes: number;
-  /** For its result. */
+  /** Bytes read for the command's result. */
   readonly returnedBytes: number;
 }
 
@@ -61,7 +61,7 @@ class Estimate implements StoredCost {
     return this.#mvcc.isStored(key) ? valueLength(this.#mvcc.get(key)) : 0;
   }
 
-  /** A `limit` of 0 is none. */
+  /** A `limit` of 0 means unlimited. */
   #bytesIn({ key: from, end }: KeyRange, limit: number, costOf = (length: number) => length): number {
     if (end === undefined) return costOf(this.#lengthOf(from));
     const { live } = this.#mvcc;

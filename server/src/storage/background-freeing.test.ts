@@ -31,16 +31,19 @@ function openFiles(): string[] {
     .filter((file) => file.startsWith(folder));
 }
 
-it.runIf(existsSync(DESCRIPTORS))("a file outlives its name, and is closed afterwards", async () => {
-  const file = join(folder, "large");
-  writeFileSync(file, "x");
-  freeingInBackground([file, join(folder, "missing")], () => {
-    rmSync(file);
-    expect(openFiles()).toEqual([`${file} (deleted)`]);
-  });
-  expect(existsSync(file)).toBe(false);
-  await expect.poll(openFiles, { timeout: 10_000 }).toEqual([]);
-});
+it.runIf(existsSync(DESCRIPTORS))(
+  "an unlinked file stays open, and is closed in the background",
+  async () => {
+    const file = join(folder, "large");
+    writeFileSync(file, "x");
+    freeingInBackground([file, join(folder, "missing")], () => {
+      rmSync(file);
+      expect(openFiles()).toEqual([`${file} (deleted)`]);
+    });
+    expect(existsSync(file)).toBe(false);
+    await expect.poll(openFiles, { timeout: 10_000 }).toEqual([]);
+  },
+);
 
 it.runIf(existsSync(DESCRIPTORS))("a file that cannot be removed is closed, too", async () => {
   const file = join(folder, "kept");

@@ -8,27 +8,27 @@ export interface DiskBlocks {
 }
 
 /**
- * The largest block that disks have. Shared folders give as `bsize` what they like to transfer, often a
- * megabyte, and count free blocks in a unit that only `frsize` tells.
+ * The largest real block size. Shared folders report their preferred transfer size as `bsize`, often a
+ * megabyte, but count free blocks in units of `frsize`.
  */
 const DISK_BLOCK_BYTES_MAX = 65_536;
 
-/** What the program `stat` said, by directory. */
+/** Cached results of the `stat` command, by directory. */
 const asked = new Map<string, number>();
 
-/** How long `stat` may take on a folder that another machine has. */
+/** The timeout of `stat`, which may hang on a network folder. */
 const limits = { timeout: 1000, killSignal: "SIGKILL", encoding: "utf8" } as const;
 
 /**
- * The bytes of a block in which `statfs` counts what is free. Once for each shared folder this waits for a
- * program.
+ * The block size in which `statfs` counts free space. For each shared folder, the first call blocks on the
+ * `stat` command.
  */
 export function blockBytesOf(directory: string, disk: DiskBlocks): number {
   const known = toldBytes(directory, disk);
   return known ?? remembered(directory, spawnSync("stat", wordsFor(directory), limits).stdout, disk);
 }
 
-/** The same without blocking this process, for a folder that may hang. */
+/** Like {@link blockBytesOf}, but asynchronous, for a folder that may hang. */
 export async function blockBytesLater(directory: string, disk: DiskBlocks): Promise<number> {
   const known = toldBytes(directory, disk);
   if (known !== undefined) return known;
@@ -46,7 +46,7 @@ function wordsFor(directory: string): string[] {
   return ["-f", "-c", "%S", "--", directory];
 }
 
-/** Where there is no such program, `bsize` is all there is to go by. */
+/** Falls back to `bsize` if the `stat` command is unavailable. */
 function remembered(directory: string, answer: string | null | undefined, { bsize }: DiskBlocks): number {
   const bytes = Number(answer) || bsize;
   asked.set(directory, bytes);

@@ -2,7 +2,7 @@ import { crc32 } from "node:zlib";
 import { expect, it } from "vitest";
 import { checksumOf } from "./checksum.js";
 
-/** The sum as it is defined, in one piece. */
+/** A reference implementation that checksums one contiguous buffer. */
 function reference(numbers: readonly number[], ...parts: readonly Uint8Array[]): number {
   const header = Buffer.alloc(8 * numbers.length);
   numbers.forEach((number, at) => {
@@ -14,7 +14,7 @@ function reference(numbers: readonly number[], ...parts: readonly Uint8Array[]):
 const bytes = (length: number, seed: number): Uint8Array =>
   Uint8Array.from({ length }, (_, at) => (at * 31 + seed) & 0xff);
 
-it("is the CRC-32 of the numbers and the parts one after the other, however long each is", () => {
+it("the checksum is the CRC-32 of the concatenated numbers and parts, for parts of any length", () => {
   const lengths = [0, 1, 63, 8_175, 8_176, 8_177, 20_000];
   for (const first of lengths) {
     for (const second of lengths) {
@@ -25,7 +25,7 @@ it("is the CRC-32 of the numbers and the parts one after the other, however long
   expect(checksumOf([-0.5])).toBe(reference([-0.5]));
 });
 
-it("tells apart what differs in a number, a byte or an order", () => {
+it("the checksum detects a changed number, byte or order", () => {
   const sums = [
     checksumOf([1, 2], bytes(4, 1)),
     checksumOf([2, 1], bytes(4, 1)),

@@ -3,7 +3,7 @@ import type { NodeStorage } from "./node-storage.js";
 import { rebuildIfOld } from "./state/state-rebuild.js";
 import { ThreadedState } from "./state/threaded-state.js";
 
-/** What servers use: a log of segments, and the state in SQLite. */
+/** The production storage: a segmented log, and the state in SQLite. */
 export const diskStorage: NodeStorage = {
   openLog,
   openState: (file) => ThreadedState.open(file),

@@ -1,6 +1,6 @@
 import { CorruptData, UnusableDataDirectory } from "./errors.js";
 
-/** Kinds of refusals by the operating system, by what is to be done about them. */
+/** Categories of operating system errors, grouped by remedy. */
 export type RefusalKind =
   | "full"
   | "quota"

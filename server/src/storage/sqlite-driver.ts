@@ -4,10 +4,9 @@ import { SqliteMissing } from "./errors.js";
 let isLoaded = false;
 
 /**
- * Every connection must run this. A write larger than SQLite's cache would else need a temporary file
- * outside the data directory, which a container with a read-only root has no place for: the node would end,
- * and again at each start. And on macOS a sync would leave data in the cache of the drive; Node.js itself
- * syncs files to the end there.
+ * Settings for every connection. Without them, a write larger than SQLite's cache needs a temporary file
+ * outside the data directory, which fails in a container with a read-only root and stops the node at every
+ * start. And on macOS a sync would not flush the drive's cache, as Node.js's own syncs do.
  */
 const EVERY_CONNECTION = "PRAGMA temp_store = MEMORY; PRAGMA fullfsync = ON";
 

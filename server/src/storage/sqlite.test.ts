@@ -13,7 +13,7 @@ describe("openDatabase", () => {
 
   afterEach(() => rmSync(folder, { recursive: true, force: true }));
 
-  it("keeps its files from other users", () => {
+  it("database files are accessible only to their owner", () => {
     const db = openDatabase(join(folder, "private.db"));
     db.exec("CREATE TABLE t (n INTEGER) STRICT");
     for (const suffix of ["", "-wal", "-shm"]) {
@@ -22,13 +22,13 @@ describe("openDatabase", () => {
     db.close();
   });
 
-  it("syncs to the end, also where a drive keeps data in its cache", () => {
+  it("SQLite is configured to flush the drive's cache on sync", () => {
     const db = openDatabase(join(folder, "synced.db"));
     expect(["synchronous", "fullfsync"].map((name) => db.pragma(name, { simple: true }))).toEqual([2, 1]);
     db.close();
   });
 
-  it("makes durable what a process that was killed left in the write-ahead log", () => {
+  it("opening a database syncs the write-ahead log left by a killed process", () => {
     const killed = openDatabase(join(folder, "killed.db"));
     killed.exec("CREATE TABLE t (n INTEGER) STRICT; INSERT INTO t VALUES (7)");
     // The files as the process leaves them when it is killed now.

@@ -11,7 +11,7 @@ function coded(code: string, message = "as the system says it"): Error {
   return Object.assign(new Error(message), { code });
 }
 
-describe("what the operating system refuses", () => {
+describe("operating system errors", () => {
   it.each([
     ["ENOSPC", "full"],
     ["SQLITE_FULL", "full"],
@@ -31,7 +31,7 @@ describe("what the operating system refuses", () => {
     ["SQLITE_IOERR_GETTEMPPATH", "temporary"],
     ["EIO", "device"],
     ["SQLITE_IOERR_FSYNC", "device"],
-  ] as const)("%s is told as %s, however often it was wrapped", (code, kind) => {
+  ] as const)("classifies %s as %s, however deeply it is wrapped", (code, kind) => {
     const wrapped = new Error("the log failed before", {
       cause: new Error("once more", { cause: coded(code) }),
     });
@@ -45,18 +45,18 @@ describe("what the operating system refuses", () => {
     "SQLITE_IOERR_DATA",
     "ENOENT",
     "ECONNRESET",
-  ])("is not %s", (code) => {
+  ])("does not classify %s as an operating system error", (code) => {
     expect(refusalBehind(coded(code))).toBeUndefined();
   });
 
-  it("is not what says itself what is wrong, such as a directory that another process uses", () => {
+  it("does not reclassify a self-explanatory error, such as a directory in use", () => {
     const cause = coded("EACCES");
     for (const Plain of [UnusableDataDirectory, CorruptData]) {
       expect(refusalBehind(new Plain("it is so", { cause }))).toBeUndefined();
     }
   });
 
-  it("is told with the directory, the member, what happened and what helps, and that nothing is damaged", () => {
+  it("a system error message names the directory, member, cause and remedy, and says that the data is intact", () => {
     const refusal = SystemRefusal.of(coded("SQLITE_FULL", "database or disk is full"), "/data/n1", "n1");
     expect(refusal?.message).toBe(
       '/data/n1, the data directory of member "n1": its disk is full (SQLITE_FULL: database or disk is full). It is not damaged: free some space (`df -h /data/n1` shows the usage), then start the node on it again',
@@ -66,10 +66,10 @@ describe("what the operating system refuses", () => {
   });
 });
 
-it("tells a directory that is not there from one that may not be looked for", () => {
+it("distinguishes a missing directory from an inaccessible one", () => {
   const dir = mkdtempSync(join(tmpdir(), "quorate-refusal-"));
   const said = (): string | undefined => SystemRefusal.of(coded("EACCES"), join(dir, "in/n1"), "n1")?.message;
-  // The administrator may enter everything.
+  // Root can enter any directory.
   const isRoot = process.geteuid?.() === 0;
   try {
     expect(said()).toContain("it does not exist");
@@ -94,7 +94,7 @@ describe("a file that cannot be written", () => {
     rmSync(dir, { recursive: true, force: true });
   });
 
-  it("leaves nothing of it behind, and what was there as it was", () => {
+  it("a failed file write leaves no temporary file, and keeps the old content", () => {
     writeDurably(join(dir, "file"), "before");
     expect(() => writeDurably(join(dir, "none", "file"), "after")).toThrow("ENOENT");
     expect(readdirSync(dir)).toEqual(["file"]);

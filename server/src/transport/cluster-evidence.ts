@@ -9,7 +9,7 @@ import type { Metadata } from "@grpc/grpc-js";
  */
 export interface ClusterEvidence {
   readonly historyId: string;
-  /** Of the called node's data directory. */
+  /** The incarnation of the called node's data directory. */
   readonly incarnation: string;
 }
 

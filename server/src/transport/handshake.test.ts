@@ -50,7 +50,7 @@ const plainCall = (handshake: Handshake): IncomingCall => ({
 const check = (changed: Partial<Handshake>, admitting: Partial<Admission> = {}) =>
   checkHandshake(plainCall({ ...right, ...changed }), { ...admission, ...admitting });
 
-it("lets a peer in that is who it was", () => {
+it("the handshake admits a peer with its recorded incarnation", () => {
   expect(check({})).toEqual({
     id: 2,
     isVerified: true,
@@ -61,7 +61,7 @@ it("lets a peer in that is who it was", () => {
   expect(check({ readdressed: true })).toMatchObject({ address: "h:1", readdressed: true });
 });
 
-it("notices a peer with other timing, and takes one that does not tell it for the same", () => {
+it("detects a peer with different timing, and assumes equal timing if the peer sends none", () => {
   const said = (timing?: Timing): Timing | undefined => {
     const caller = check(timing === undefined ? {} : { timing });
     if ("code" in caller) throw new Error(caller.details);
@@ -73,7 +73,7 @@ it("notices a peer with other timing, and takes one that does not tell it for th
   }
 });
 
-it("lets in one it never heard of: it may be a member by an entry that this node lacks", () => {
+it("admits an unknown peer, which may have been added by an entry that this node lacks", () => {
   expect(check({ from: 3, incarnation: "0f" })).toMatchObject({ id: 3, incarnation: "0f", address: "h:1" });
 });
 
@@ -88,19 +88,19 @@ const refused = (changed: Partial<Handshake>, admitting: Partial<Admission> = {}
   return Object.assign(new Error(), refusal);
 };
 
-it("heeds the newest life of a member, and tells a caller of an older one that it must stop for good", () => {
+it("accepts a member's newest start lineage, and permanently rejects an older one", () => {
   expect(check({ life })).toMatchObject({ id: 2, life });
   const older = { number: 6, nonce: "66", before: [] };
   const refusal = refused({ life: older });
   expect(refusal).toMatchObject({ details: expect.stringMatching(/\(start 7 .* the caller is start 6\)/) });
   expect(isEstrangement(refusal, { ...right, life: older })).toBe(true);
-  // Its next start has another life: nobody told that one.
+  // The rejection does not apply to the peer's next start, which has another lineage.
   expect(isEstrangement(refusal, { ...right, life })).toBe(false);
   expect(isEstrangement(refusal, right)).toBe(false);
   expect(isRemoval(refusal, right)).toBe(false);
 });
 
-it("takes a peer that does not tell its life as before, and no text for one that is none", () => {
+it("admits a peer that sends no start lineage, but rejects a malformed one", () => {
   expect(check({})).toMatchObject({ id: 2, life: undefined });
   for (const nonce of ["", "xyz", "1".repeat(40)]) {
     expect(check({ life: { number: 8, nonce, before: [] } })).toMatchObject({
@@ -109,11 +109,11 @@ it("takes a peer that does not tell its life as before, and no text for one that
   }
 });
 
-it("tells a caller that came back with another data directory that it must stop for good", () => {
+it("permanently stops a peer that returns with another data directory", () => {
   expect(isEstrangement(refused({ incarnation: "bb" }), { ...right, incarnation: "bb" })).toBe(true);
 });
 
-it("has a caller try again that it cannot note: that says nothing of the caller", () => {
+it("returns a retryable error if a peer's start lineage cannot be recorded", () => {
   const full = (): never => {
     throw new Error("ENOSPC");
   };
@@ -122,11 +122,11 @@ it("has a caller try again that it cannot note: that says nothing of the caller"
   expect(isEstrangement(Object.assign(new Error(), refusal), { ...right, life })).toBe(false);
 });
 
-it("refuses a member that was removed, with the code that means just that", () => {
+it("rejects a removed member with the dedicated removal status", () => {
   const refusal = check({ from: 4 });
   const error = Object.assign(new Error("refused"), refusal);
   expect(isRemoval(error, { clusterId: 9, from: 4 })).toBe(true);
-  // The words are meant for that member of that cluster.
+  // The rejection applies only to that member of that cluster.
   expect(isRemoval(error, { clusterId: 9, from: 2 })).toBe(false);
   expect(isRemoval(error, { clusterId: 8, from: 4 })).toBe(false);
   // A proxy's answer to HTTP 403 has the same code, and says nothing of a removal.
@@ -141,7 +141,7 @@ it("refuses a member that was removed, with the code that means just that", () =
   }
 });
 
-it("names members and clusters as logs and `quorate member list` do, to whoever looks for what is wrong", () => {
+it("handshake errors name members and clusters as logs and `quorate member list` do", () => {
   const toldTo = (changed: Partial<Handshake>): unknown => {
     const refusal = check(changed);
     return "code" in refusal && refusal.details;
@@ -155,7 +155,7 @@ it("names members and clusters as logs and `quorate member list` do, to whoever 
   expect(toldTo({ from: 4 })).toBe("member 0000000000000004 was removed from this cluster");
 });
 
-it("takes no part before it may, but answers who makes itself known", () => {
+it("a node that does not participate yet rejects Raft traffic, but accepts introductions", () => {
   expect(check({}, { absence: "waiting for n3" })).toEqual({
     code: status.UNAVAILABLE,
     details: "waiting for n3",
@@ -164,12 +164,12 @@ it("takes no part before it may, but answers who makes itself known", () => {
   expect(identify(plainCall({ ...right, incarnation: "bb" }), forming)).toMatchObject({ id: 2 });
 });
 
-it("refuses an incarnation that is none", () => {
+it("rejects a malformed incarnation", () => {
   expect(check({ incarnation: "" })).toMatchObject({ code: status.FAILED_PRECONDITION });
   expect(check({ incarnation: "no hex" })).toMatchObject({ code: status.FAILED_PRECONDITION });
 });
 
-it("holds a certificate that was let in for want of a list against the list, once there is one", () => {
+it("rechecks a provisionally accepted certificate once the member list is known", () => {
   const certificate = (fingerprint256: string, subjectaltname: string) =>
     ({ subject: {}, subjectaltname, fingerprint256 }) as PeerCertificate;
   const callBy = (sslPeerCertificate: PeerCertificate): IncomingCall => ({

@@ -10,8 +10,8 @@ import { hasStatus, trailerOf } from "./peer-channel.js";
 export const PEER_PROTOCOL = 1;
 
 /**
- * How often a leader is heard, and after what silence it is replaced: the same on all nodes, or the most
- * impatient one calls elections.
+ * The heartbeat interval and election timeout. They should match on all nodes, or the node with the shortest
+ * timeout starts elections.
  */
 export interface Timing {
   readonly heartbeatMs: number;
@@ -31,7 +31,7 @@ export interface Handshake {
   readonly readdressed: boolean;
   /** Which run of a process on that directory the caller is. Some versions do not send it. */
   readonly life?: StartLineage;
-  /** The caller's. Some versions do not send it. */
+  /** The caller's timing settings. Some versions do not send them. */
   readonly timing?: Timing;
   /** What the caller knows about the called node at the time of a call. */
   readonly evidence?: () => ClusterEvidence;
@@ -81,8 +81,8 @@ export interface Admission extends KnownNames, ClusterEvidence {
   /** Another incarnation than this one under which the member is known; undefined if there is none. */
   otherIncarnationOf(id: number, incarnation: string): string | undefined;
   /**
-   * Notes this life as the newest of a member: durably, except for unknown callers beyond a limit. If the
-   * life is no longer accepted, returns the one that is. Throws if it cannot be noted.
+   * Records a member's newest start lineage: durably, except for unknown callers beyond a limit. If this
+   * lineage is superseded, returns the accepted one. Throws if it cannot be recorded.
    */
   meet(id: number, life: StartLineage): StartLineage | undefined;
   /** Whether a committed entry removed the member from the cluster. */
@@ -123,7 +123,9 @@ export function isRemoval(error: unknown, caller: Pick<Handshake, "clusterId" | 
   return isFromOwnCluster(error) && reportsRemoval(error, caller);
 }
 
-/** The same from any node. This is enough only for a caller that has no data to lose. */
+/**
+ * Like `isRemoval`, but trusts a node of any cluster. That is safe only for a caller with no data to lose.
+ */
 export function reportsRemoval(
   error: unknown,
   { clusterId, from }: Pick<Handshake, "clusterId" | "from">,
@@ -141,8 +143,8 @@ function isFromOwnCluster(error: unknown): boolean {
 const ESTRANGED_KEY = "quorate-estranged";
 
 /**
- * The refusal that ends this very process and its data directory for good: the cluster knows the member as
- * another directory, or has heard a newer copy of it.
+ * The rejection that permanently disables the caller's process and data directory: the cluster has bound the
+ * member to another directory, or has seen a newer copy of it.
  */
 export function estrangement(clusterId: number, caller: Caller, details: string): Refusal {
   if (!caller.isVerified) return refuse(`${details}. ${UNVERIFIED}`);
@@ -152,7 +154,7 @@ export function estrangement(clusterId: number, caller: Caller, details: string)
   return { code: status.FAILED_PRECONDITION, details, metadata };
 }
 
-/** The refusal of a life that is no longer accepted, for people at both ends. */
+/** The rejection of a superseded start lineage, with a message for the operators of both nodes. */
 export function overtaken(clusterId: number, caller: Caller, newest: StartLineage): Refusal {
   const number = caller.life?.number ?? 0;
   return estrangement(
@@ -162,7 +164,7 @@ export function overtaken(clusterId: number, caller: Caller, newest: StartLineag
   );
 }
 
-/** Whether a call failed with such a refusal of this very process. */
+/** Whether a call failed with the rejection that permanently disables this process's data directory. */
 export function isEstrangement(
   error: unknown,
   { clusterId, from, incarnation, life }: Pick<Handshake, "clusterId" | "from" | "incarnation" | "life">,
@@ -220,7 +222,10 @@ export function checkHandshake(call: IncomingCall, admission: Admission): Caller
   return life === undefined ? caller : (heed(admission, caller, life) ?? caller);
 }
 
-/** Notes the life of an identified caller. Returns why the caller is refused; undefined if it is accepted. */
+/**
+ * Records the start lineage of an identified caller. Returns a rejection, or undefined if the caller is
+ * accepted.
+ */
 export function heed(admission: Admission, caller: Caller, life: StartLineage): Refusal | undefined {
   let newest: StartLineage | undefined;
   try {

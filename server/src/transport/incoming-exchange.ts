@@ -8,7 +8,7 @@ export interface IncomingExchange extends IncomingCall {
   finish(refusal: Refusal | null): void;
 }
 
-/** Such a call, once it is accepted. */
+/** An accepted Exchange call. */
 export interface Exchange {
   receive(request: ExchangeRequest): void;
   /** The caller has ended it, or is gone. */

@@ -7,7 +7,7 @@ import { askToJoin } from "./join-call.js";
 
 const request = { name: "n4", incarnation: "", clientEndpoint: "127.0.0.1:4", level: 14 };
 
-it("says that an address is that of another port, such as the one for peers", async () => {
+it("a join reports an address that is not a client port, such as the peer port", async () => {
   const server = new Server();
   const port = await new Promise<number>((resolve, reject) => {
     server.bindAsync("127.0.0.1:0", ServerCredentials.createInsecure(), (error, bound) =>
@@ -19,7 +19,7 @@ it("says that an address is that of another port, such as the one for peers", as
   expect(answer).toMatchObject({ kind: "failed", reason: expect.stringContaining("client endpoints") });
 });
 
-it("says in words why nobody is reached", async () => {
+it("a join reports a readable reason for a connection failure", async () => {
   const taken = createServer().listen(0, "127.0.0.1");
   await once(taken, "listening");
   const { port } = taken.address() as AddressInfo;

@@ -20,7 +20,7 @@ export type JoinAnswer =
   | { readonly kind: "answered"; readonly response: JoinResponse }
   /** The cluster answered, and its answer is final. */
   | { readonly kind: "refused"; readonly reason: string }
-  /** Nobody was reached, or nobody who could tell: another call may succeed. */
+  /** No node was reached, or none that could decide. A retry may succeed. */
   | { readonly kind: "failed"; readonly reason: string };
 
 /** Asks one member, at its client endpoint, which member this node is, or claims it. */

@@ -7,17 +7,17 @@ const life = (number: number, ...nonces: string[]): StartLineage => ({
   before: nonces.slice(1),
 });
 
-it("is heeded when it is the known one or descends from it", () => {
+it("accepts a start lineage that equals or descends from the recorded one", () => {
   const known = life(4, "d", "c");
   expect(isHeeded(life(4, "d", "c"), known)).toBe(true);
   expect(isHeeded(life(5, "e", "d", "c"), known)).toBe(true);
   expect(isHeeded(life(7, "1", "f", "e", "d"), known)).toBe(true);
-  // What it keeps does not reach back to the known one: the peer was away for long, or it kept nothing
-  // before.
+  // Its nonces do not reach back to the recorded start: the peer was away for long, or earlier starts kept
+  // none.
   expect(isHeeded(life(7, "1", "f", "e"), known)).toBe(true);
 });
 
-it("is not heeded when it is older, or of a copy, however often that was started", () => {
+it("rejects an older start lineage, and that of a copied directory however often it was started", () => {
   const known = life(4, "d", "c");
   expect(isHeeded(life(3, "c", "b"), known)).toBe(false);
   expect(isHeeded(life(4, "x", "c"), known)).toBe(false);
@@ -25,7 +25,7 @@ it("is not heeded when it is older, or of a copy, however often that was started
   expect(isHeeded(life(7, "1", "z", "y", "x", "c"), known)).toBe(false);
 });
 
-it("survives its way, and is no other text", () => {
+it("a start lineage round-trips through text, and malformed text is rejected", () => {
   const sent = life(7, "1a", "2b", "3c");
   expect(parseLife(lineageText(sent))).toEqual(sent);
   expect(parseLife(lifeText(sent))).toEqual(life(7, "1a"));

@@ -1,29 +1,25 @@
 /**
- * One run of a process on a data directory.
+ * Identifies one start of a process on a data directory, and the starts before it.
  *
- * Invariant, on which Raft depends: a member never forgets what it promised under its id, be it a vote in a
- * term or an entry that it acknowledged. The incarnation keeps out a new data directory. But a copy of a
- * directory has the same incarnation as the original, and lacks what the original promised since. So:
+ * Invariant, on which Raft depends: a member never forgets a vote or an entry that it acknowledged. The
+ * incarnation keeps out a new data directory. But a copy of a directory has the original's incarnation, and
+ * lacks what the original has promised since. So:
  *
- * - each start increments a number in the directory and adds a random nonce, durably before it calls any
+ * - each start durably increments a number in the directory and adds a random nonce, before it calls any
  *   peer;
- * - a peer durably notes the newest life of a member that it heard of, before it accepts a message from that
- *   life;
- * - from then on it accepts only that life and its descendants: lives with a higher number whose earlier
+ * - a peer durably records a member's newest start before it accepts a message from that process;
+ * - from then on it accepts only that start and its descendants: starts with a higher number whose earlier
  *   nonces include its nonce.
  *
- * In the history of one directory each start has a higher number than all before it, whatever crashes lie
- * between, and keeps their nonces: so a restarted node is always accepted. A refused life is therefore that
- * of a copy, however often the copy was started, or one that has ended: it must stop for good. A copy that
- * was made while the node ran, and started after it stopped, cannot be told from the node's own next start.
+ * Within one directory, each start has a higher number than all earlier ones, despite crashes, and keeps
+ * their nonces. So a restarted node is always accepted. A rejected start therefore belongs to a copy, however
+ * often that was started, or to a superseded process, and must stop permanently. A copy that was made while
+ * the node ran, and started after it stopped, cannot be distinguished from the node's own next start.
  */
 export interface StartLineage {
   /** The number of this start of the directory. */
   readonly number: number;
-  /**
-   * Random hexadecimal digits: they distinguish lives with the same number, which started from copies of one
-   * directory.
-   */
+  /** Random hexadecimal digits. They distinguish starts with the same number on copies of one directory. */
   readonly nonce: string;
   /** The nonces of earlier starts, the latest first, as far back as NONCES_MAX. */
   readonly before: readonly string[];
@@ -36,8 +32,8 @@ export interface StartLineage {
 export const NONCES_MAX = 64;
 
 /**
- * Whether a peer that knows the life `known` of a member accepts another one. If `known` is so old that the
- * other life no longer keeps its nonce, the other life is accepted: the peer was away for that long.
+ * Whether a peer that has recorded the start `known` of a member accepts another start. It also does if
+ * `known` is too old for its nonce to be in the other lineage, because the peer was away for that long.
  */
 export function isHeeded(
   { number, nonce, before }: StartLineage,
@@ -48,12 +44,12 @@ export function isHeeded(
   return kept === undefined || kept === known.nonce;
 }
 
-/** A life as it is noted: without earlier nonces, which its descendants send. */
+/** The stored form of a start. It omits the earlier nonces, which later starts send. */
 export function lifeText({ number, nonce }: Pick<StartLineage, "number" | "nonce">): string {
   return `${number}-${nonce}`;
 }
 
-/** A life with its earlier nonces, as it is sent. */
+/** The wire form of a start, with its earlier nonces. */
 export function lineageText(life: StartLineage): string {
   return [lifeText(life), ...life.before].join(".");
 }

@@ -15,13 +15,13 @@ const certificate = (subjectaltname?: string, CN = "n2"): PeerCertificate =>
 const judge = (claim: typeof n2, names: string | undefined, known = led) =>
   judgeCertificate(claim, certificate(names), known);
 
-describe("the certificate of a caller that says it is a member", () => {
+describe("the certificate of a peer that claims to be a member", () => {
   it.each([
     ["its name", "DNS:n2"],
     ["its address", "IP Address:10.0.0.2"],
     ["the host name at which it is dialled", "DNS:other, DNS:n2.example.com"],
     ["all hosts of a domain", "DNS:*.example.com"],
-  ])("is its own when it is for %s", (_, names) => {
+  ])("accepts a member certificate issued for %s", (_, names) => {
     expect(judge(n2, names)).toBe("its own");
   });
 
@@ -31,30 +31,30 @@ describe("the certificate of a caller that says it is a member", () => {
     ["a domain that it is not in", "DNS:*.example.org"],
     ["nobody, whatever its common name", undefined],
     ["an address, whatever its common name", "IP Address:10.0.0.3"],
-  ])("is refused when it is for %s", (_, names) => {
+  ])("rejects a member certificate issued for %s", (_, names) => {
     for (const known of [led, leaderless]) {
       expect(judge(n2, names, known)).toEqual({ problem: expect.stringContaining("n2 or 10.0.0.2") });
     }
   });
 });
 
-describe("a caller that this node knows no member of, or elsewhere", () => {
+describe("a peer that is unknown, or known at another address", () => {
   const added = { id: 4, address: "10.0.0.4:7401", readdressed: false };
   const moved = { id: 2, address: "[fd00::2]:7401", readdressed: true };
 
-  it("is let in for the time being while no known member leads: it may lead itself", () => {
+  it("provisionally admits an unknown peer while no known member is leader", () => {
     expect(judge(added, "IP Address:10.0.0.4", leaderless)).toBe("unsettled");
     expect(judge(moved, "IP Address:fd00::2", leaderless)).toBe("unsettled");
   });
 
-  it("is refused while one does, which tells who belongs to the cluster", () => {
+  it("rejects an unknown peer while a known member is leader", () => {
     expect(judge(added, "IP Address:10.0.0.4")).toEqual({
       problem: expect.stringContaining("no record of member"),
     });
     expect(judge(moved, "IP Address:fd00::2")).toEqual({ problem: expect.any(String) });
   });
 
-  it("goes on when it leads itself, though nobody gets in by saying so", () => {
+  it("a provisionally admitted peer stays admitted as leader, but claiming the leader's id admits no new peer", () => {
     const itself: KnownNames = { ...led, knownLeader: 2 };
     const own = certificate("IP Address:fd00::2");
     expect(judgeCertificate(moved, own, itself, true)).toBe("unsettled");
@@ -62,7 +62,7 @@ describe("a caller that this node knows no member of, or elsewhere", () => {
     expect(judgeCertificate(moved, own, led, true)).toEqual({ problem: expect.any(String) });
   });
 
-  it("is refused with a certificate for another address than it gives", () => {
+  it("rejects an unknown peer whose certificate does not match its claimed address", () => {
     expect(judge(added, "IP Address:10.0.0.9", leaderless)).toEqual({ problem: expect.any(String) });
     expect(judge({ ...added, address: "" }, "DNS:x", leaderless)).toEqual({ problem: expect.any(String) });
   });

@@ -102,8 +102,9 @@ export function callProblem(error: unknown): string {
 }
 
 /**
- * The same for a call to a member. A container network may accept and close the connections to a stopped
- * container, as a port that requires TLS does. TLS is not suspected if the member `wasReached` without it.
+ * Like {@link callProblem}, for a call to a member. A container network may accept and close connections to a
+ * stopped container, as a port that requires TLS does. TLS is not suspected if the member `wasReached`
+ * without it.
  */
 export function peerProblem(error: unknown, wasReached: boolean): string {
   if (!String(error).includes(unansweredWithoutTls)) return callProblem(error);

@@ -9,7 +9,7 @@ const answer: Message = { kind: "heartbeatResult", term: 3, readRound: 2, tick: 
 it.each([
   { diskLow: true, unwatched: false, heldRevision: 42 },
   { diskLow: false, unwatched: true, heldRevision: Number.POSITIVE_INFINITY },
-])("tells with an answer to a heartbeat how the disk is, and what is being read: %o", (told) => {
+])("a heartbeat response carries the disk status and held revision: %o", (told) => {
   const { message } = fromBinary(PeerMessageSchema, toBinary(PeerMessageSchema, toPeerMessage(answer, told)));
   const { diskLow, unwatched, heldRevision } = told;
   expect(message).toMatchObject({

@@ -22,24 +22,21 @@ function caseOf({ message }: PeerMessage): PeerMessage["message"]["case"] {
   return message.case;
 }
 
-/**
- * A peer that takes calls, and says when. It leaves the streams for urgent messages unanswered, unless it
- * `takesUrgent`.
- */
+/** A fake peer that accepts and records calls. It ignores urgent streams unless `takesUrgent` is set. */
 class Peer {
   readonly #server = new Server();
   readonly #takesUrgent: boolean;
-  /** Without those for urgent messages. */
+  /** The number of calls, excluding urgent streams. */
   calls = 0;
-  /** What came over those. */
+  /** The messages received on urgent streams. */
   readonly urgent: PeerMessage["message"]["case"][] = [];
-  /** Ends the last of them. */
+  /** Ends the latest urgent stream. */
   endUrgent: () => void = () => undefined;
-  /** Ends the last call that it took. */
+  /** Ends the latest accepted call. */
   endCall: () => void = () => undefined;
-  /** What it was sent, in order, once it reads. */
+  /** The messages received after `read` is called, in order. */
   readonly received: PeerMessage["message"]["case"][] = [];
-  /** Takes what is sent from now on. */
+  /** Starts reading messages. */
   read: () => void = () => undefined;
   #onCall: () => void = () => undefined;
   readonly called = new Promise<void>((resolve) => {
@@ -84,7 +81,7 @@ class Peer {
   }
 }
 
-/** Takes connections and never says a word, as a machine does that is gone behind a firewall. */
+/** Accepts connections and never responds, like a dead machine behind a firewall. */
 async function silent(): Promise<{ address: string; connected: Promise<unknown>; end: () => void }> {
   const sockets: Socket[] = [];
   const server = createServer((socket) => sockets.push(socket));
@@ -108,16 +105,16 @@ const unheard = {
   onRemoved: () => undefined,
   onEstranged: () => undefined,
 };
-/** Longer than a test may take: who waits for it fails. */
+/** Longer than the test timeout, so a test that waits for it fails. */
 const patient = { dialTimeoutMs: 60_000 };
 
-it("does not wait for an address where nobody answers when its peer lives", async () => {
+it("a link skips an unresponsive address when the peer is known to be alive", async () => {
   const [peer, gone] = [new Peer(), await silent()];
   const there = `127.0.0.1:${await peer.listen(0)}`;
   const link = new PeerLink([gone.address, there], handshake, pino({ level: "silent" }), unheard, patient);
   try {
     await gone.connected;
-    // More than once, as it may call again and again.
+    // Wake the link several times, as repeated calls from the peer would.
     for (let n = 0; n < 3; n++) link.wake();
     await vi.waitUntil(() => link.isConnected, { timeout: 10_000 });
     expect(link.reachedAt).toBe(there);
@@ -128,7 +125,7 @@ it("does not wait for an address where nobody answers when its peer lives", asyn
   }
 });
 
-it("dials its peer itself, whatever proxies the environment names", async () => {
+it("a link ignores proxy environment variables", async () => {
   const [peer, proxy] = [new Peer(), await silent()];
   let proxied = 0;
   void proxy.connected.then(() => (proxied += 1));
@@ -147,7 +144,7 @@ it("dials its peer itself, whatever proxies the environment names", async () => 
   }
 });
 
-it("knows whether its peer ended the call, until the peer takes another one", async () => {
+it("a link reports that the peer ended its call, until the peer accepts another", async () => {
   const peer = new Peer();
   const address = `127.0.0.1:${await peer.listen(0)}`;
   const ends: boolean[] = [];
@@ -166,7 +163,7 @@ it("knows whether its peer ended the call, until the peer takes another one", as
   expect(ends).toHaveLength(1);
 });
 
-it("looks for its peer where it was a moment ago before it looks elsewhere", async () => {
+it("a link redials the peer's last address before trying others", async () => {
   const [peer, gone] = [new Peer(), await silent()];
   const there = `127.0.0.1:${await peer.listen(0)}`;
   const link = new PeerLink([there, gone.address], handshake, pino({ level: "silent" }), unheard, patient);
@@ -182,7 +179,7 @@ it("looks for its peer where it was a moment ago before it looks elsewhere", asy
   }
 });
 
-it("goes on where its peer takes its call, and looks for it elsewhere and there when the call breaks", async () => {
+it("a link keeps an accepted call when addresses change, and tries old and new addresses after it breaks", async () => {
   const [first, second, third] = [new Peer(), new Peer(), new Peer()];
   const port = await first.listen(0);
   const elsewhere = await second.listen(0);
@@ -196,7 +193,7 @@ it("goes on where its peer takes its call, and looks for it elsewhere and there 
     await second.called;
     await vi.waitUntil(() => link.isConnected);
     expect([link.address, link.reachedAt]).toEqual([moved, moved]);
-    // Where nobody is: it is still looked for where it was reached last.
+    // Nothing listens at the new address, so the last working one must still be tried.
     link.mayBeAt(["127.0.0.1:1"]);
     second.end();
     await third.listen(elsewhere);
@@ -209,7 +206,7 @@ it("goes on where its peer takes its call, and looks for it elsewhere and there 
   }
 });
 
-it("leaves an address where it was not reached at once when the peer is elsewhere", () => {
+it("a link immediately abandons an unreachable address when the peer's address changes", () => {
   const link = new PeerLink(["127.0.0.1:1"], handshake, pino({ level: "silent" }), unheard);
   try {
     link.mayBeAt(["127.0.0.1:2", "127.0.0.1:1"]);
@@ -221,7 +218,7 @@ it("leaves an address where it was not reached at once when the peer is elsewher
   }
 });
 
-it("dials anew, over another connection, when nobody takes its call", async () => {
+it("a link redials on a new connection when its call is not accepted in time", async () => {
   const sockets: Socket[] = [];
   const server = createServer((socket) => sockets.push(socket.on("error", () => undefined)));
   server.listen(0, "127.0.0.1");
@@ -246,7 +243,7 @@ it("dials anew, over another connection, when nobody takes its call", async () =
   }
 });
 
-it("dials at once, whatever pause it is in, when its peer gives a sign of life", async () => {
+it("a link skips its backoff and redials when the peer makes contact", async () => {
   // A port where nobody listens yet.
   const server = createServer();
   server.listen(0, "127.0.0.1");
@@ -255,7 +252,7 @@ it("dials at once, whatever pause it is in, when its peer gives a sign of life",
   if (address === null || typeof address === "string") throw new Error("no port");
   server.close();
   await once(server, "close");
-  // No pause ends by itself, neither the link's nor its connection's.
+  // Freeze the backoff timers of both the link and its connection.
   vi.useFakeTimers({ toFake: ["setTimeout", "clearTimeout"] });
   const sockets: Socket[] = [];
   let lost: () => void = () => undefined;
@@ -272,7 +269,7 @@ it("dials at once, whatever pause it is in, when its peer gives a sign of life",
     const called = once(server, "connection");
     link.wake();
     await called;
-    // It dials now: a second sign changes nothing.
+    // The link is already dialling, so a second wake has no effect.
     const { client } = link;
     link.wake();
     expect(link.client).toBe(client);
@@ -284,7 +281,7 @@ it("dials at once, whatever pause it is in, when its peer gives a sign of life",
   }
 });
 
-it("lets heartbeats and keepalives overtake what waits for the socket, and drops neither with the rest", async () => {
+it("heartbeats and keepalives overtake queued messages, and are not dropped with them", async () => {
   vi.spyOn(bounds, "peerQueueBytesMax", "get").mockReturnValue(16 * 1_048_576);
   const peer = new Peer();
   const address = `127.0.0.1:${await peer.listen(0)}`;
@@ -293,7 +290,7 @@ it("lets heartbeats and keepalives overtake what waits for the socket, and drops
   const link = new PeerLink([address], handshake, pino({ level: "silent" }), listener, patient);
   try {
     await vi.waitUntil(() => link.isConnected, { timeout: 10_000 });
-    // The peer reads nothing: what its window does not take waits.
+    // The peer does not read, so data beyond its flow control window is queued.
     const batches = [new Uint8Array(1_048_576)];
     for (let n = 0; n < 20; n++) link.send([messageOf({ case: "propose", value: { batches } })]);
     const dropped = lost;
@@ -313,7 +310,7 @@ it("lets heartbeats and keepalives overtake what waits for the socket, and drops
   }
 });
 
-it("sends what must not wait over a connection of its own, past megabytes that its peer does not read", async () => {
+it("urgent messages use a separate connection, bypassing megabytes of unread data", async () => {
   const peer = new Peer({ takesUrgent: true });
   const address = `127.0.0.1:${await peer.listen(0)}`;
   const link = new PeerLink([address], handshake, pino({ level: "silent" }), unheard, patient);
@@ -341,7 +338,7 @@ it("sends what must not wait over a connection of its own, past megabytes that i
     link.send([...urgent, messageOf({ case: "appendEntries", value: { term: 1n } })]);
     await expect.poll(() => peer.urgent, { timeout: 10_000 }).toContain("renewLeases");
     expect(peer.urgent.filter((each) => each !== "renewLeasesResult")).toEqual(urgent.map(caseOf));
-    // Without that connection they take the other one.
+    // Without the urgent connection, these messages use the main one.
     peer.endUrgent();
     peer.read();
     await vi.waitUntil(
@@ -358,7 +355,7 @@ it("sends what must not wait over a connection of its own, past megabytes that i
   }
 });
 
-it("sends on all that it is given in a turn, however long its process takes for one", async () => {
+it("a link sends all messages queued in an event-loop iteration, however slow the iterations are", async () => {
   const peer = new Peer();
   const address = `127.0.0.1:${await peer.listen(0)}`;
   const link = new PeerLink([address], handshake, pino({ level: "silent" }), unheard, patient);
@@ -447,7 +444,7 @@ it("does not suspect TLS when the port of a stopped container accepts and closes
   }
 });
 
-/** A turn of the event loop in which the process has much else to do. */
+/** Simulates a slow event-loop iteration. */
 async function busyTurn(): Promise<void> {
   for (const untilMs = performance.now() + 3; performance.now() < untilMs; );
   await new Promise((resolve) => setImmediate(resolve));

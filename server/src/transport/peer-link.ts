@@ -32,8 +32,8 @@ const REDIAL_MAX_MS = 1_000;
  */
 const DIAL_TIMEOUT_MS = 3_000;
 /**
- * The same for a peer that is known to be alive and has several possible addresses: a dial to a dead one must
- * not hold up the others.
+ * The dial timeout for a peer that is known to be alive and has several possible addresses, so that a dead
+ * address does not delay the others.
  */
 const AWAKE_DIAL_TIMEOUT_MS = 500;
 
@@ -89,7 +89,7 @@ export class PeerLink {
   readonly #dialTimeoutMs: number;
   readonly #dialling: Dialling;
   #addresses: Addresses;
-  /** The one of them that is currently dialled. */
+  /** The address that is currently dialled. */
   #dialled: string;
   /** Where the peer last accepted a call. */
   #reached: string | undefined;
@@ -106,13 +106,13 @@ export class PeerLink {
   /** The messages for that call. */
   #queue: SendQueue | undefined;
   /**
-   * Once the peer has accepted that call: one for the small messages on which leaderships, reads and leases
-   * depend. Behind megabytes of entries or a snapshot, they would wait for longer than an election timeout
-   * where the way is long. Entries and the answers to them never go here: out of order, a follower
-   * refuses them.
+   * A stream for the small messages that leadership, reads and leases depend on, opened once the peer accepts
+   * the main call. On a slow link they could wait behind entries or a snapshot for longer than an election
+   * timeout. Entries and their acknowledgements never use it, because a follower rejects entries out of
+   * order.
    */
   #urgent: SideStream | undefined;
-  /** And one for all other messages, if the peer takes frames. */
+  /** A stream for all other messages, if the peer accepts frames. */
   #framed: SideStream | undefined;
   readonly #urgentMessages: UrgentMessages;
   #redialTimer: NodeJS.Timeout | undefined;

@@ -4,7 +4,7 @@ import { plainDialling } from "./dialling.js";
 import { PeerLink } from "./peer-link.js";
 import { Peers } from "./peers.js";
 
-/** Links are dialled to a port where nobody listens: which links there are is what matters here. */
+/** Nothing listens at these addresses. The tests check only which links exist. */
 const nowhere = (id: number): string => `127.0.0.1:${id}`;
 const member = (id: number, address = nowhere(id)) => ({ id, name: `n${id}`, address });
 
@@ -30,7 +30,7 @@ afterEach(() => peers.close());
 
 const addresses = (...ids: number[]) => ids.map((id) => peers.link(id)?.address);
 
-it("links to the members, to new ones, at new addresses, and no longer to those that left", () => {
+it("opens, readdresses and closes peer links as the membership changes", () => {
   peers.update([member(2), member(3)], "h:1");
   const kept = peers.link(2);
   peers.update([member(2), member(3, nowhere(33)), member(4)], "h:1");
@@ -40,7 +40,7 @@ it("links to the members, to new ones, at new addresses, and no longer to those 
   expect(addresses(2, 3, 4)).toEqual([undefined, undefined, nowhere(4)]);
 });
 
-it("answers a caller that it does not know for as long as it calls", () => {
+it("keeps a link to an unknown peer while its incoming stream is open", () => {
   peers.update([member(2)], "h:1");
   peers.greeted(5, nowhere(5));
   expect(addresses(5)).toEqual([nowhere(5)]);
@@ -66,18 +66,18 @@ it("keeps the link to a caller that becomes a member, and to a member that was r
   expect(peers.link(5)).toBeUndefined();
 });
 
-it("dials members where it was told to, whatever they say of themselves", () => {
+it("dials members at their configured addresses, not those in their handshakes", () => {
   peers.update([member(2)], "h:1");
   peers.greeted(2, nowhere(22));
   expect(addresses(2)).toEqual([nowhere(2)]);
 });
 
-it("looks for a member also where a change has put it, when the member says so", () => {
+it("also dials the address that a member reports as set by a configuration change", () => {
   peers.update([member(2)], "h:1");
   const offered = vi.spyOn(peers.link(2) ?? expect.fail(), "mayBeAt");
   peers.greeted(2, nowhere(22), true);
   expect(offered.mock.lastCall).toEqual([[nowhere(2), nowhere(22)]]);
-  // What it said holds for as long as it calls, whatever else changes.
+  // The reported address stays in use while the peer's stream is open.
   peers.update([member(2), member(3)], "h:1");
   expect(offered.mock.lastCall).toEqual([[nowhere(2), nowhere(22)]]);
   peers.left(2);
@@ -85,7 +85,7 @@ it("looks for a member also where a change has put it, when the member says so",
   expect(offered.mock.lastCall).toEqual([[nowhere(2)]]);
 });
 
-it("looks for a member where it was as long as the change of its address may be taken back", () => {
+it("also dials a member's old address while the address change can be rolled back", () => {
   peers.update([member(2)], "h:1");
   const offered = vi.spyOn(peers.link(2) ?? expect.fail(), "mayBeAt");
   peers.update([{ ...member(2, nowhere(22)), before: [nowhere(2)] }], "h:1");
@@ -95,14 +95,14 @@ it("looks for a member where it was as long as the change of its address may be 
   expect(addresses(2)).toEqual([nowhere(22)]);
 });
 
-it("calls everybody again when a change has put it elsewhere, and says so", () => {
+it("redials all peers with the new address after this node's address changes", () => {
   peers.update([member(2)], "h:1");
   expect(peers.link(2)?.handshake).toMatchObject({ address: "h:1", readdressed: false });
   peers.update([member(2)], "h:9", true);
   expect(peers.link(2)?.handshake).toMatchObject({ address: "h:9", readdressed: true });
 });
 
-it("wakes the link to a caller, wherever it may be dialled", () => {
+it("an incoming call wakes the link to that peer, whatever its address", () => {
   peers.update([member(2), member(3)], "h:1");
   const woken = [2, 3].map((id) => vi.spyOn(peers.link(id) ?? expect.fail(), "wake"));
   peers.greeted(2, nowhere(2));
@@ -116,7 +116,7 @@ it("keeps a bounded number of links to callers that it does not know", () => {
   expect(ids.filter((id) => peers.link(id) !== undefined)).toEqual(ids.slice(4));
 });
 
-it("calls everybody again once it knows under which address they can answer", () => {
+it("redials all peers once this node learns its own address", () => {
   peers.update([member(2)], "");
   peers.greeted(5, nowhere(5));
   const before = [peers.link(2), peers.link(5)];
@@ -128,10 +128,11 @@ it("calls everybody again once it knows under which address they can answer", ()
   expect(peers.link(2)?.handshake.address).toBe("h:1");
 });
 
-it("looks for a member where it was reached, through changes of another's and of its own address", async () => {
+it("remembers a member's last working address across address changes of either node", async () => {
   peers.update([member(2)], "h:1");
   const reached = vi.spyOn(peers.link(2) ?? expect.fail(), "reachedAt", "get").mockReturnValue(nowhere(2));
-  // It was given an address where it is not yet, then this node one of its own: appended, and then applied.
+  // The peer gets an address that it has not moved to yet. Then this node's own address change is appended
+  // and applied.
   peers.update([{ ...member(2, nowhere(22)), before: [nowhere(2)] }], "h:1");
   peers.update([member(2, nowhere(22))], "h:1");
   peers.update([member(2, nowhere(22))], "h:11", true);
@@ -144,7 +145,7 @@ it("looks for a member where it was reached, through changes of another's and of
   await vi.waitUntil(() => link.address === nowhere(2), { timeout: 10_000 });
 });
 
-it("tells of what a link may have lost when another one takes its place", () => {
+it("reports possible message loss when a link is replaced", () => {
   const lost: number[] = [];
   peers.close();
   peers = new Peers({
@@ -165,7 +166,7 @@ it("tells of what a link may have lost when another one takes its place", () => 
   expect(lost).toEqual([2, 3]);
 });
 
-it("tells that a peer is disconnected when neither of the two connections is left, and not before", () => {
+it("reports a peer as disconnected only when both connections have ended", () => {
   const ended = vi.spyOn(PeerLink.prototype, "hasEnded", "get").mockReturnValue(false);
   peers.update([member(2)], "h:1");
   peers.greeted(2, nowhere(2));

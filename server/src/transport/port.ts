@@ -7,7 +7,7 @@ import type { Dialling } from "./dialling.js";
 export type ExtraProtocol =
   /** For clients that do not speak HTTP/2. */
   | { readonly http: HttpServer }
-  /** For peers that send frames. It gets their connections paused, and nothing read. */
+  /** Receives the connections of peers that send frames, paused and unread. */
   | { readonly frames: (socket: Socket) => void };
 
 /** How a port is served, and how others of its kind are dialled. */

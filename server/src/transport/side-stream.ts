@@ -11,7 +11,7 @@ export const SIDE_KEY = "quorate-urgent";
 /** Makes a call, over a connection of its own, to where the peer was reached. */
 export type Way = (listener: CallListener) => OutgoingCall;
 
-/** What such a stream needs. */
+/** Dependencies of {@link SideStream}. */
 export interface SideStreamParts {
   /** The best first. After a call that the peer did not accept, the next way is tried. */
   readonly ways: readonly Way[];
@@ -22,9 +22,9 @@ export interface SideStreamParts {
 }
 
 /**
- * A further stream of a link. To the peer it is one more call of a caller that it knows, so every version
- * takes it. It exists only while the first stream does, which alone looks for the peer and learns why it
- * refuses, and which takes the messages while this one is down.
+ * An additional stream of a link. The peer sees one more call from a known caller, so every version accepts
+ * it. It exists only while the main stream does. The main stream locates the peer, receives rejections, and
+ * carries the messages while this one is down.
  */
 export class SideStream {
   readonly #parts: SideStreamParts;

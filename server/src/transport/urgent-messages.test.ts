@@ -17,16 +17,19 @@ function sort(sorter: UrgentMessages, kinds: readonly Kind[], nowMs: number): un
 it.each([
   ["appendEntries", "heartbeat"],
   ["appendEntriesResult", "heartbeatResult"],
-] as const)("under a steady load of %s, sends a %s apart twice in each interval", (entries, heartbeat) => {
-  const sorter = new UrgentMessages(HEARTBEAT_MS);
-  const apartAtMs: number[] = [];
-  for (let nowMs = 0; nowMs < 2 * HEARTBEAT_MS; nowMs += 5) {
-    const [urgent = [], others = []] = sort(sorter, [entries, heartbeat], nowMs);
-    expect([...others, ...urgent]).toEqual([entries, heartbeat]);
-    if (urgent.length > 0) apartAtMs.push(nowMs);
-  }
-  expect(apartAtMs).toEqual([0, 50, 100, 150]);
-});
+] as const)(
+  "under a steady load of %s, sends a %s on the urgent stream twice per interval",
+  (entries, heartbeat) => {
+    const sorter = new UrgentMessages(HEARTBEAT_MS);
+    const apartAtMs: number[] = [];
+    for (let nowMs = 0; nowMs < 2 * HEARTBEAT_MS; nowMs += 5) {
+      const [urgent = [], others = []] = sort(sorter, [entries, heartbeat], nowMs);
+      expect([...others, ...urgent]).toEqual([entries, heartbeat]);
+      if (urgent.length > 0) apartAtMs.push(nowMs);
+    }
+    expect(apartAtMs).toEqual([0, 50, 100, 150]);
+  },
+);
 
 it("sends a heartbeat without entries by the urgent stream, however soon after another", () => {
   const sorter = new UrgentMessages(HEARTBEAT_MS);
@@ -35,7 +38,7 @@ it("sends a heartbeat without entries by the urgent stream, however soon after a
   expect(sort(sorter, ["propose", "heartbeatResult"], 2)).toEqual([["heartbeatResult"], ["propose"]]);
 });
 
-it("leaves no other urgent message with entries, since no later one would stand in for it", () => {
+it("urgent messages other than heartbeats always use the urgent stream", () => {
   const sorter = new UrgentMessages(HEARTBEAT_MS);
   sort(sorter, ["heartbeat"], 0);
   const single = ["requestVote", "timeoutNow", "readIndex", "readIndexResult", "renewLeases"] as const;

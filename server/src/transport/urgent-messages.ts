@@ -1,7 +1,7 @@
 import type { PeerMessage } from "@quorate/proto";
 import { isUrgent } from "./send-queue.js";
 
-/** What a turn has for one peer, by the stream that takes it. */
+/** One iteration's messages for a peer, grouped by stream. */
 export interface Sorted {
   readonly urgent: readonly PeerMessage[];
   readonly others: readonly PeerMessage[];

@@ -186,9 +186,9 @@ export class StateKeeper implements HistoryReader {
   }
 
   /**
-   * Copies the state into a file without free pages, in the background, and resolves with the numbers of the
-   * copy. It may include changes made after the call.
-   * @throws NotEnoughSpace when the copy would use the disk reserve.
+   * Copies the state into a file without free pages, in the background, and resolves with the copy's
+   * metadata. It may include changes made after the call.
+   * @throws NotEnoughSpace if the copy would use the disk reserve.
    */
   async copyTo(file: string): Promise<StateMeta> {
     removeDatabase(file);

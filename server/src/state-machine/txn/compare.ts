@@ -12,11 +12,11 @@ import type { StepBudget } from "../step-budget.js";
 import type { Steps } from "../steps.js";
 
 /**
- * Whether a compare holds now, for several keys found out in steps: for every key it covers, or for a missing
- * key when none of them exists.
+ * Evaluates a compare against the current state, in steps if it covers several keys. It must hold for every
+ * covered key, or for a missing key if none exists.
  *
- * The subtree of a key is the key itself and all keys that begin with it and a slash. This is not a single
- * range: siblings such as "/a-b" and "/a.b" sort between "/a" and "/a/".
+ * A key's subtree is the key itself and all keys that begin with it and a slash. This is not a single range:
+ * siblings such as "/a-b" and "/a.b" sort between "/a" and "/a/".
  */
 export function holds(
   mvcc: Mvcc,

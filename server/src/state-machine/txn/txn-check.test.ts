@@ -27,7 +27,7 @@ describe("check of a transaction", () => {
     expect(defect(put("/z"), del("/z", { end: "/a" }))).toBeUndefined();
   });
 
-  it("knows what a subtree delete covers", () => {
+  it("the duplicate key check accounts for the keys that a subtree delete covers", () => {
     expect(defect(put("/a"), del("/a", { subtree: true }))).toBe("duplicateKey");
     expect(defect(put("/a/b/c"), del("/a", { subtree: true }))).toBe("duplicateKey");
     expect(defect(put("/a-b"), del("/a", { subtree: true }))).toBeUndefined();
@@ -38,7 +38,7 @@ describe("check of a transaction", () => {
     expect(defect(txn([], [put("/a")], [put("/a"), del("/b")]))).toBeUndefined();
   });
 
-  it("refuses a nested change of what is changed around or beside it", () => {
+  it("rejects a nested transaction that changes a key also changed by its parent or a sibling", () => {
     expect(defect(put("/a"), txn([], [put("/a")]))).toBe("duplicateKey");
     expect(defect(txn([], [], [put("/a")]), put("/a"))).toBe("duplicateKey");
     expect(defect(txn([], [put("/a")]), txn([], [put("/a")]))).toBe("duplicateKey");
@@ -59,7 +59,7 @@ describe("check of a transaction", () => {
     expect(defect(sequential, del("/q"))).toBeUndefined();
   });
 
-  it("holds a transaction to its budget of operations, which nested ones share", () => {
+  it("enforces a transaction's operation limit across nested transactions", () => {
     const puts = (count: number) => times(count, (at) => put(`/${at}`));
     expect(checkTxn(txn([], puts(128)))).toBeUndefined();
     expect(checkTxn(txn([], puts(129)))).toEqual({ kind: "tooManyOperations", operationsMax: 128 });

@@ -20,11 +20,11 @@ it.each<[string, ReturnType<typeof txn>, number]>([
   ["children, with what lies below each", txn([], [children("/a")], []), 5],
   ["few children", txn([], [children("/a", 1)], []), 2],
   ["both branches, however deep", txn([], [txn([], [], [txn([all("/a")], [], [])])], [children("/a")]), 10],
-])("a transaction of %s goes over so many keys", (_, given, keys) => {
+])("estimates the keys visited by a transaction of %s", (_, given, keys) => {
   expect(t.machine.reachOf(given, 1_000)).toBe(keys);
 });
 
-it("a transaction that goes over too many is not looked at to its end", () => {
+it("estimating a transaction's visited keys stops at the limit", () => {
   const lists: TxnOperation[] = Array.from({ length: 100 }, () => children("/a"));
   expect(t.machine.reachOf(txn([], lists, []), 12)).toBeLessThan(20);
 });

@@ -16,7 +16,7 @@ describe("compares", () => {
     return result.kind === "txn" ? result.succeeded : result;
   };
 
-  it("see a missing key as zero in every number", () => {
+  it("compares treat every numeric field of a missing key as zero", () => {
     const t = new TestMachine();
     for (const kind of ["version", "createRevision", "modRevision", "lease"] as const) {
       expect(succeeded(t, compare("/none", kind, "equal", 0))).toBe(true);
@@ -25,14 +25,14 @@ describe("compares", () => {
     }
   });
 
-  it("on the value of a missing key are false, whatever the relation", () => {
+  it("a value compare on a missing key is false for every operator", () => {
     const t = new TestMachine();
     for (const relation of ["equal", "notEqual", "less", "greater"] as const) {
       expect(succeeded(t, compareValue("/none", relation, ""))).toBe(false);
     }
   });
 
-  it("compare values by bytes", () => {
+  it("values are compared bytewise", () => {
     const t = new TestMachine();
     t.run(put("/a", "b"));
     expect(succeeded(t, compareValue("/a", "equal", "b"))).toBe(true);
@@ -42,7 +42,7 @@ describe("compares", () => {
     expect(succeeded(t, compareValue("/a", "less", "b"))).toBe(false);
   });
 
-  it("hold for a range when they hold for every key of it", () => {
+  it("a range compare succeeds if it holds for every key in the range", () => {
     const t = new TestMachine();
     t.run(put("/a", "x"));
     t.run(put("/b", "x"));
@@ -53,7 +53,7 @@ describe("compares", () => {
     expect(succeeded(t, compare("/a", "version", "greater", 0, ""))).toBe(true);
   });
 
-  it("of a subtree cover the key and what is below it, and no sibling that sorts between", () => {
+  it("a subtree compare covers the key and its descendants, but no sibling that sorts between them", () => {
     const t = new TestMachine();
     const missing = subtreeOf(compare("/a", "version", "equal", 0));
     const exists = subtreeOf(compare("/a", "version", "greater", 0));
@@ -83,7 +83,7 @@ describe("compares", () => {
     expect(succeeded(t, missing)).toBe(true);
   });
 
-  it("must all hold", () => {
+  it("a transaction succeeds only if all its compares hold", () => {
     const t = new TestMachine();
     t.run(put("/a"));
     const exists = compare("/a", "version", "equal", 1);
@@ -93,7 +93,7 @@ describe("compares", () => {
 });
 
 describe("transactions", () => {
-  it("apply one branch, and return a result for each operation", () => {
+  it("a transaction applies one branch, and returns a result for each operation", () => {
     const t = new TestMachine();
     const create = txn(
       [compare("/a", "version", "equal", 0)],
@@ -111,7 +111,7 @@ describe("transactions", () => {
     });
   });
 
-  it("let each operation see the ones before it, and report the transaction's revision", () => {
+  it("each operation of a transaction sees the earlier ones, and reports the transaction's revision", () => {
     const t = new TestMachine();
     t.run(put("/a", "old"));
     expect(
@@ -122,14 +122,14 @@ describe("transactions", () => {
     });
   });
 
-  it("read as of before themselves when a revision says so", () => {
+  it("a read at an explicit revision does not see its own transaction's writes", () => {
     const t = new TestMachine();
     t.run(put("/a", "old"));
     const result = t.run(txn([], [put("/a", "new"), range("/a", { revision: 1 })]));
     expect(result).toMatchObject({ results: [{}, { entries: [{ entry: { modRevision: 1, version: 1 } }] }] });
   });
 
-  it("decide nested compares on the state before the transaction", () => {
+  it("nested compares are evaluated on the state before the transaction", () => {
     const t = new TestMachine();
     const nested = txn(
       [compare("/a", "version", "equal", 0)],
@@ -140,7 +140,7 @@ describe("transactions", () => {
     expect(t.text("/b")).toBe("was missing");
   });
 
-  it("change nothing when anything on their path fails", () => {
+  it("a transaction changes nothing if any operation in its chosen branch fails", () => {
     const t = new TestMachine();
     const hash = t.machine.hash;
     const bad = [
@@ -159,12 +159,12 @@ describe("transactions", () => {
     expect(t.machine.lastSeq).toBe(0);
   });
 
-  it("do not fail for what is only on the path not taken", () => {
+  it("an invalid operation in the branch not taken does not fail a transaction", () => {
     const t = new TestMachine();
     expect(t.run(txn([], [put("/a")], [put("/b", "", { lease: 99 })]))).toMatchObject({ succeeded: true });
   });
 
-  it("never change a key twice, even when the API let them through", () => {
+  it("the state machine rejects a transaction that changes a key twice, even if the API did not", () => {
     const t = new TestMachine();
     expect(t.run(txn([], [put("/a", "1"), put("/a", "2")]))).toMatchObject({ code: "INVALID_ARGUMENT" });
     expect(t.run(txn([], [put("/a"), del("/", { end: "" })]))).toMatchObject({ code: "INVALID_ARGUMENT" });

@@ -8,7 +8,7 @@ const FORMAT = 1;
 /** A claim that a user is to be an administrator, left by somebody with access to a node's machine. */
 export interface AdministratorClaim {
   readonly user: string;
-  /** Of the token that was handed out: its id, its SHA-256 hash, and when it was made, in ms since 1970. */
+  /** The issued token's id, SHA-256 hash, and creation time in ms since 1970. */
   readonly id: string;
   readonly hash: string;
   readonly createdMs: number;

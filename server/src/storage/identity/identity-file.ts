@@ -14,9 +14,9 @@ export const DATA_FORMAT = 3;
 const DATA_FORMAT_MIN = 2;
 
 /**
- * How far the member has come. `fresh`: it has promised nothing to anybody yet, and must not before its
- * cluster knows it. `formed`: it takes part. With the others it never will again: `removed` from the cluster;
- * `diverged`, its state was found to be wrong; `disowned`, the cluster knows another copy of it.
+ * The member's lifecycle stage. `fresh`: it has not voted or acknowledged anything, and must not until the
+ * cluster has recorded it. `formed`: it participates. The others are final: `removed` from the cluster;
+ * `diverged`, its state was found to be wrong; `disowned`, the cluster knows another copy of its directory.
  */
 export type MemberState = "fresh" | "formed" | "removed" | "diverged" | "disowned";
 

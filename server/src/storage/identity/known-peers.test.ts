@@ -13,7 +13,7 @@ beforeEach(() => {
 });
 afterEach(() => rmSync(dir, { recursive: true, force: true }));
 
-it("keeps the first incarnation of a peer for ever, also over a restart", () => {
+it("keeps a peer's first incarnation permanently, across restarts", () => {
   const notes = new KnownPeers(file);
   expect(notes.incarnationOf(7)).toBeUndefined();
   expect(notes.note(7, "aa")).toBe("aa");
@@ -24,7 +24,7 @@ it("keeps the first incarnation of a peer for ever, also over a restart", () => 
   expect(again.incarnationOf(8)).toBe("cc");
 });
 
-it("keeps the newest life of each member beside, over a restart, until nobody needs it", () => {
+it("keeps each member's newest start lineage across restarts, until it is no longer needed", () => {
   const notes = new KnownPeers(file);
   notes.note(7, "aa");
   notes.noteLife(7, "3-ab", () => true);
@@ -32,13 +32,13 @@ it("keeps the newest life of each member beside, over a restart, until nobody ne
   const again = new KnownPeers(file);
   expect([again.incarnationOf(7), again.lifeOf(7), again.lifeOf(8)]).toEqual(["aa", "3-ab", "1-cd"]);
   again.noteLife(7, "4-ef", (id) => id !== 8);
-  // What another note writes leaves them as they are.
+  // Recording another incarnation must preserve the lineages.
   again.note(9, "bb");
   const last = new KnownPeers(file);
   expect([last.lifeOf(7), last.lifeOf(8), last.incarnationOf(9)]).toEqual(["4-ef", undefined, "bb"]);
 });
 
-it("is on disk before the answer leaves", () => {
+it("a peer's incarnation is on disk before the call returns", () => {
   new KnownPeers(file).note(7, "aa");
   expect(JSON.parse(readFileSync(file, "utf8"))).toEqual({ format: 1, peers: { 7: "aa" } });
 });
@@ -51,7 +51,7 @@ it.each([
   '{"format":2,"peers":{}}',
   '{"format":1,"peers":{"x":1}}',
   '{"format":1,"peers":{},"lives":{"7":1}}',
-])("is not forgotten because it cannot be read: %s", (text) => {
+])("an unreadable peers file is an error, not an empty record: %s", (text) => {
   writeFileSync(file, text);
   expect(() => new KnownPeers(file)).toThrow(UnusableDataDirectory);
 });

@@ -6,10 +6,12 @@ import { refusalBehind } from "../refusal-kind.js";
 const FORMAT = 1;
 
 /**
- * The file `peers.json`: the incarnation (data directory) with which each other member of a new cluster first
- * made itself known, and the newest life heard of each member, as its transport writes it. Invariant: a
- * member takes part in Raft only after every other first member has stored its incarnation durably. So if it
- * loses its disk and asks again with another incarnation, somebody knows that it has voted before.
+ * The file `peers.json`: the incarnation (data directory) with which each other initial member first
+ * registered, and each member's newest start lineage, in the transport's encoding.
+ *
+ * Invariant: a member participates in Raft only after every other initial member has durably stored its
+ * incarnation. So if it loses its disk and returns with another incarnation, its peers know that it may have
+ * voted.
  */
 export class KnownPeers {
   readonly #file: string;
@@ -50,19 +52,17 @@ export class KnownPeers {
     return incarnation;
   }
 
-  /** The newest recorded life of a member. */
+  /** The newest recorded start lineage of a member. */
   lifeOf(id: number): string | undefined {
     return this.#lives.get(id);
   }
 
-  /** Number of members with a recorded life. */
+  /** The number of members with a recorded start lineage. */
   get lifeCount(): number {
     return this.#lives.size;
   }
 
-  /**
-   * Durably records a member's newest life, and drops those of members for whom nobody needs them any more.
-   */
+  /** Durably records a member's newest start lineage, and drops the lineages that are no longer needed. */
   noteLife(id: number, life: string, isNeeded: (id: number) => boolean): void {
     const lives = new Map([...this.#lives].filter(([other]) => isNeeded(other)).concat([[id, life]]));
     this.#write(this.#incarnations, lives);
@@ -89,7 +89,7 @@ export class KnownPeers {
 
   #write(incarnations: ReadonlyMap<number, string>, lives: ReadonlyMap<number, string>): void {
     const peers = Object.fromEntries(incarnations);
-    // Older versions do not know lives and addresses, and drop them when they write.
+    // Older versions do not know lineages and addresses, and drop them when they write.
     const value = {
       format: FORMAT,
       peers,

@@ -1,4 +1,4 @@
-/** A call that waits for the disk, in its two forms. */
+/** A disk operation, in a blocking and an asynchronous form. */
 export interface DiskWait {
   block(): void;
   /** Runs on another thread, and calls `done` with the error, or with null. */

@@ -12,7 +12,7 @@ const commit = (log: LogStore, change: LogChange): Promise<unknown> =>
 const termsOf = (log: LogStore): number[] =>
   log.entries(log.start().index + 1, log.lastIndex(), Number.POSITIVE_INFINITY).map(({ term }) => term);
 
-it("shows the log as it was, and takes no other change, until a commit is durable", async () => {
+it("until a commit is durable, reads see the old log and other changes are rejected", async () => {
   await using folder = new TemporaryFolder();
   const log = folder.open();
   log.write({ term: 1, vote: 0 }, [entry(1), entry(2), entry(3)]);
@@ -29,7 +29,7 @@ it("shows the log as it was, and takes no other change, until a commit is durabl
   expect([again.hardState(), termsOf(again)]).toEqual([hardState, [2]]);
 });
 
-it("begins and removes segments without a sync on this thread", async () => {
+it("creates and removes log segments without syncing on the main thread", async () => {
   await using folder = new TemporaryFolder();
   const log = folder.open();
   expect(fdatasyncSync).toHaveBeenCalled();
@@ -47,7 +47,7 @@ it("begins and removes segments without a sync on this thread", async () => {
   expect(termsOf(folder.open())).toEqual([6, 7, 8, 9, 10, 11, 12]);
 });
 
-it.each(["write", "sync"])("reports a failed %s, and is not used afterwards", async (call) => {
+it.each(["write", "sync"])("the log reports a failed %s, and rejects further use", async (call) => {
   await using folder = new TemporaryFolder();
   const log = folder.open();
   const full = new Error("ENOSPC: no space left on device");

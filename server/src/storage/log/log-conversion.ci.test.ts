@@ -38,7 +38,7 @@ describe("a data directory of format 2", () => {
   const format = (): unknown =>
     (JSON.parse(readFileSync(join(path, "identity.json"), "utf8")) as { format: unknown }).format;
 
-  /** Opens the log as a node does, and says that it holds what the old one held. */
+  /** Opens the log as a node does, and asserts that it has the old log's content. */
   function expectConverted(): void {
     const log = openLog(openDataDirectory(path));
     log.belongTo(INCARNATION, true);
@@ -54,21 +54,21 @@ describe("a data directory of format 2", () => {
     expect(format()).toBe(3);
   }
 
-  it("is brought to the present one, once, with all that its log held", () => {
+  it("converts a format 2 directory once, preserving its whole log", () => {
     expectConverted();
     expectConverted();
   });
 
-  it("is so whatever an earlier attempt left when it was killed", () => {
+  it("log conversion recovers from an interrupted earlier attempt", () => {
     mkdirSync(join(path, "log.new"));
     writeFileSync(join(path, "log.new", "000000000001.log"), "half of");
     expectConverted();
-    // The new log had its name, and the old one had not been removed.
+    // The crash came after the new log was renamed, but before the old one was removed.
     writeOldLog(join(path, "log.db"), [entry(4, 2)]);
     expectConverted();
   });
 
-  it("is marked before its log is changed, so that an older version refuses it", () => {
+  it("raises the directory's format before converting the log, so that older versions reject it", () => {
     const database = new Database(join(path, "log.db"));
     database.exec("UPDATE hard_state SET vote = 3");
     database.close();
@@ -89,7 +89,7 @@ describe("a data directory of format 2", () => {
     ["a hole", "DELETE FROM entry WHERE idx = 5", "has only 3 of them"],
     ["another start", "UPDATE log_start SET idx = 4", "log_start of the log does not match"],
     ["no owner", "DELETE FROM owner", "was emptied"],
-  ])("is refused with %s in its log, which stays as it is", (_what, sql, message) => {
+  ])("rejects a format 2 log with %s, and leaves it unchanged", (_what, sql, message) => {
     const database = new Database(join(path, "log.db"));
     database.exec(sql);
     database.close();
@@ -101,7 +101,7 @@ describe("a data directory of format 2", () => {
     expect(existsSync(join(path, "log"))).toBe(false);
   });
 
-  it("is refused while a process of the older version uses it", () => {
+  it("does not convert a log that an older version's process is using", () => {
     const database = new Database(join(path, "log.db"));
     database.pragma("locking_mode = EXCLUSIVE");
     database.exec("BEGIN EXCLUSIVE");
@@ -112,7 +112,7 @@ describe("a data directory of format 2", () => {
 });
 
 describe("a data directory", () => {
-  it("belongs to one process at a time", () => {
+  it("only one process at a time can open a data directory", () => {
     const path = mkdtempSync(join(tmpdir(), "quorate-conversion-"));
     const directory = openDataDirectory(path);
     const log = openLog(directory);
@@ -123,7 +123,7 @@ describe("a data directory", () => {
   });
 });
 
-/** What the version before wrote. */
+/** Writes a log in data format 2. */
 function writeOldLog(file: string, kept: readonly LogEntry[] = entries): void {
   const database = new Database(file);
   database.pragma("journal_mode = WAL");

@@ -12,7 +12,7 @@ import {
   TemporaryFolder,
 } from "./log.test-support.js";
 
-// Thousands of damages are tried one after the other.
+// These tests try thousands of corruptions.
 vi.setConfig({ testTimeout: 120_000 });
 
 /**
@@ -66,7 +66,7 @@ describe.each(["killed", "closed"] as const)("a log that was %s", async (end) =>
   const whole = contentOf(files);
   const newest = Math.max(...files.keys());
 
-  it("has several segments, and all that was written to it", () => {
+  it("a log scan recovers all writes from several segments", () => {
     expect(files.size).toBeGreaterThanOrEqual(3);
     expect(plain(whole)).toMatchObject({
       hardState: { term: 4, vote: 3 },
@@ -78,7 +78,7 @@ describe.each(["killed", "closed"] as const)("a log that was %s", async (end) =>
     expect(whole.scanned.dirtyTo).toBe(whole.scanned.offset);
   });
 
-  it("with any bit turned is refused, or loses nothing: where nothing was written, it does no harm", () => {
+  it("any bit flip in the log is either detected or harmless", () => {
     const { segment, offset } = whole.scanned;
     for (const [number, bytes] of files) {
       for (let at = 0; at < bytes.length; at += 1) {
@@ -96,7 +96,7 @@ describe.each(["killed", "closed"] as const)("a log that was %s", async (end) =>
     }
   });
 
-  it("is refused when one of its files is shorter by any length, longer, or missing", () => {
+  it("rejects a log with a truncated, extended or missing segment", () => {
     for (const [number, bytes] of files) {
       for (let length = 0; length < bytes.length; length += 1) {
         const found = foundIn(new Map([...files, [number, bytes.subarray(0, length)]]));
@@ -110,7 +110,7 @@ describe.each(["killed", "closed"] as const)("a log that was %s", async (end) =>
     }
   });
 
-  it("with a whole sector made zero is refused, unless it is one of the last group's", () => {
+  it("rejects a log with a zeroed sector, unless the sector is in the last group", () => {
     const last = whole.scanned.lastGroup;
     for (const [number, bytes] of files) {
       for (let at = 0; at < bytes.length; at += SECTOR_BYTES) {
@@ -122,7 +122,7 @@ describe.each(["killed", "closed"] as const)("a log that was %s", async (end) =>
     }
   });
 
-  it("is refused with two of its files exchanged, or with one of another log", async () => {
+  it("rejects a log with swapped segments, or a segment of another log", async () => {
     const other = await filesOf(end);
     for (const number of files.keys()) {
       const next = files.get(number + 1);
@@ -134,7 +134,7 @@ describe.each(["killed", "closed"] as const)("a log that was %s", async (end) =>
   });
 });
 
-it("after a loss of power in its last write has all of that write or nothing, whichever sectors reached the disk", async () => {
+it("the last log write is atomic under power loss, whichever sectors reached the disk", async () => {
   const files = await filesOf("killed");
   const whole = contentOf(files);
   const { segment, offset, bytes } = whole.scanned.lastGroup;
@@ -159,7 +159,7 @@ it("after a loss of power in its last write has all of that write or nothing, wh
   }
 });
 
-it("tells a last write that is damaged from one that is torn, as long as none of its sectors is all zero", async () => {
+it("distinguishes a corrupt last write from a torn one, if none of its sectors is all zero", async () => {
   const files = await filesOf("killed");
   const { segment, offset, bytes } = contentOf(files).scanned.lastGroup;
   for (let at = offset; at < offset + bytes.length; at += 1) {

@@ -26,7 +26,7 @@ export interface StoredGroup {
 export interface Scanned {
   readonly image: LogImage;
   readonly salt: string;
-  /** Of the last group. */
+  /** The sequence number of the last group. */
   readonly sequence: number;
   /** May never have been synced: the process that wrote it may have died before. */
   readonly lastGroup: StoredGroup;

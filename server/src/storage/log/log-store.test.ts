@@ -36,7 +36,7 @@ describe("the log on disk", () => {
     read.close();
   });
 
-  it("tells the configuration entries that it holds, and no others, also after a part of them was replaced", () => {
+  it("the log returns exactly its configuration entries, also after some were overwritten", () => {
     const data = Uint8Array.of(1);
     const log = open();
     log.write(undefined, [
@@ -57,7 +57,7 @@ describe("the log on disk", () => {
     log.close();
   });
 
-  /** Entries from `first` on, of so many bytes each. */
+  /** Entries from index `first` on, with the given sizes. */
   const entriesOf = (first: number, sizes: readonly number[]) =>
     sizes.map((size, i) => ({
       index: first + i,
@@ -66,7 +66,7 @@ describe("the log on disk", () => {
       data: new Uint8Array(size).fill(i),
     }));
 
-  it("accounts for the bytes of its entries through writes, replaced tails, cuts, resets and when it is opened", () => {
+  it("the log tracks its size through writes, overwrites, trims, resets and reopening", () => {
     const log = open();
     log.write(undefined, entriesOf(1, [10, 20, 30, 40]));
     expect(log.bytes).toBe(100);
@@ -83,7 +83,7 @@ describe("the log on disk", () => {
     reopened.close();
   });
 
-  it("tells where to cut for at most so many bytes to stay", () => {
+  it("finds the index at which to trim the log to a byte limit", () => {
     const log = open();
     log.write(undefined, entriesOf(1, [10, 20, 30, 40]));
     expect(log.startKeeping(100)).toBe(0);
@@ -96,7 +96,7 @@ describe("the log on disk", () => {
     log.close();
   });
 
-  it("goes on in further segments, and removes those that it needs no more", () => {
+  it("the log rolls over to new segments, and removes obsolete ones", () => {
     const log = open();
     const numbers = (): number[] =>
       readdirSync(join(dir, "log"))
@@ -121,7 +121,7 @@ describe("the log on disk", () => {
     again.close();
   });
 
-  it("has the next segment ready before it is needed, where that is possible", async () => {
+  it("preallocates the next log segment when possible", async () => {
     const log = open();
     for (let index = 1; index <= 4; index += 1) log.write(undefined, [entry(index, 1, 400)]);
     await vi.waitFor(() => expect(readdirSync(join(dir, "log"))).toContain("000000000002.log"));
@@ -132,7 +132,7 @@ describe("the log on disk", () => {
     again.close();
   });
 
-  it("gives a write that is larger than a segment one of its own, and keeps values of zeros", () => {
+  it("a write larger than a segment gets its own segment, and all-zero values are preserved", () => {
     const log = open();
     const zeros = { ...entry(2), data: new Uint8Array(20_000) };
     log.write(undefined, [entry(1, 1, 10_000)]);
@@ -144,7 +144,7 @@ describe("the log on disk", () => {
     again.close();
   });
 
-  it("refuses entries that would leave a hole, or that it has forgotten, and writes nothing of them", () => {
+  it("the log rejects entries that leave a gap or precede its start, and writes none of them", () => {
     const log = open();
     log.write(undefined, [entry(1), entry(2)]);
     log.cutTo(1);
@@ -157,7 +157,7 @@ describe("the log on disk", () => {
     again.close();
   });
 
-  it("keeps its files from other users", () => {
+  it("log files are accessible only to their owner", () => {
     open().close();
     for (const name of readdirSync(join(dir, "log"))) {
       expect(statSync(join(dir, "log", name)).mode & 0o077).toBe(0);
@@ -177,7 +177,7 @@ describe("the log on disk", () => {
     closeSync(descriptor);
   };
 
-  it("is refused, file and place named, when an entry was altered; and while it is open nothing altered is read", () => {
+  it("a corrupt entry is never returned, and opening the log fails with the file and offset", () => {
     const log = open();
     log.write(undefined, [entry(1), entry(2, 1, 100)]);
     log.write(undefined, [entry(3)]);
@@ -190,7 +190,7 @@ describe("the log on disk", () => {
     expect(open).toThrow(/000000000001\.log at offset 512 holds a damaged group/);
   });
 
-  it("is refused when entries are missing though all its groups are sound", () => {
+  it("rejects a log with missing entries even if all its groups are valid", () => {
     const log = open();
     log.write(undefined, [entry(1)]);
     log.close();
@@ -203,7 +203,7 @@ describe("the log on disk", () => {
     expect(open).toThrow("log entry 2 is missing");
   });
 
-  it("goes on in another segment than what a torn write left, so that it is never taken for a part of the next one", () => {
+  it("after a torn write, the log continues in a new segment", () => {
     const log = open();
     log.write(undefined, [entry(1)]);
     log.close();
@@ -220,7 +220,7 @@ describe("the log on disk", () => {
     third.close();
   });
 
-  it("is refused when it was emptied, or is another directory's", () => {
+  it("rejects a log that was emptied or belongs to another directory", () => {
     const log = open();
     log.belongTo("aa", false);
     log.close();
@@ -234,7 +234,7 @@ describe("the log on disk", () => {
     emptied.close();
   });
 
-  it("remembers the snapshot that is about to take its place, until it has", () => {
+  it("the log remembers an announced snapshot until it is reset to it", () => {
     const before = open();
     expect(before.announcedInstall()).toBeUndefined();
     before.announceInstall({ index: 4, term: 2 });

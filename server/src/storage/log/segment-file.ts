@@ -110,8 +110,8 @@ export class SegmentFolder {
   }
 
   /**
-   * The same in the background. If the segment is no longer needed before the file is renamed, the file is
-   * removed instead.
+   * Like `make`, but in the background. If the segment is no longer needed before the file is renamed, the
+   * file is removed instead.
    */
   async makeLater(number: number, bytes: number, unique: string, need: () => Need): Promise<void> {
     const temporary = this.temporaryFile(number, unique);
@@ -143,7 +143,7 @@ async function fillLater(file: string, bytes: number, need: () => Need): Promise
       const { bytesWritten } = await handle.write(zeros, 0, length, at);
       if (bytesWritten !== length)
         throw new Error(`short write to ${file}: ${bytesWritten} of ${length} bytes`);
-      // Each by itself: one large sync would delay those that somebody waits for.
+      // Sync each piece separately: one large sync would delay the syncs of commits.
       if (need() === "later") await handle.datasync();
     }
     await handle.sync();

@@ -8,7 +8,7 @@ function* taking(supply: SegmentSupply, number: number): DiskWork {
   expect(yield* supply.taking(number, 0)).toBe(SMALL_SEGMENT_BYTES);
 }
 
-it("tries once to have a segment ready, and makes it when it is needed", async () => {
+it("a failed segment preallocation is retried only when the segment is needed", async () => {
   await using temporary = new TemporaryFolder();
   const folder = new SegmentFolder(temporary.path);
   const full = Object.assign(new Error("ENOSPC: no space left on device, write"), { code: "ENOSPC" });
@@ -25,7 +25,7 @@ it("tries once to have a segment ready, and makes it when it is needed", async (
   expect(tried).toHaveBeenCalledTimes(2);
 });
 
-it("waits in the background for the segment that is being made, and makes no second one", async () => {
+it("a background write waits for the segment being preallocated, instead of creating another", async () => {
   await using temporary = new TemporaryFolder();
   const folder = new SegmentFolder(temporary.path);
   const made = vi.spyOn(folder, "temporaryFile");

@@ -82,7 +82,7 @@ export class ChangeTable {
     this.#insert.finish();
   }
 
-  /** Deletes the changes of these numbers, in any order: those that follow each other by one statement. */
+  /** Deletes the changes with these seqs, given in any order. Consecutive seqs share one statement. */
   delete(seqs: readonly number[]): void {
     const sorted = Float64Array.from(seqs).sort();
     for (let at = 0; at < sorted.length; ) {
@@ -103,7 +103,7 @@ export class ChangeTable {
     return row === undefined ? undefined : this.#changeOf(row);
   }
 
-  /** The same with a summary in place of a large value. */
+  /** Like `get`, but with a summary in place of a large value. */
   summarized(seq: number): ImageChange | undefined {
     const row = this.#select.get(seq);
     if (row === undefined) return undefined;
@@ -131,7 +131,8 @@ export class ChangeTable {
     needsValue: (key: Key) => boolean,
   ): Change[] {
     const first = this.#firstSeqOf(revision, lastSeq);
-    // The search trusts what it reads. That this row is sound shows that it ended in the right place.
+    // The binary search does not verify checksums. Verifying this row proves that it ended in the right
+    // place.
     const before = this.#selectBefore.get(first);
     if (before !== undefined) this.#checkRow(before);
     const changes: Change[] = [];

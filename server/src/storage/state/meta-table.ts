@@ -5,7 +5,7 @@ import { CorruptData } from "../errors.js";
 
 type MetaRow = StateMeta & { readonly checksum: number };
 
-/** The single values of the state, in one row. */
+/** The state's metadata, stored in one row. */
 export class MetaTable {
   readonly #file: string;
   readonly #select: Statement<[], MetaRow>;

@@ -76,14 +76,14 @@ const n1: SetMember = {
 };
 
 describe("state store", () => {
-  it("has nothing at first", () => {
+  it("a new state file is empty", () => {
     expect(store.load()).toBeUndefined();
     expect(store.meta()).toBeUndefined();
     expect(store.change(1)).toBeUndefined();
     expect(store.changesFrom(1, 10)).toEqual([]);
   });
 
-  it("keeps every change of the compacted revision with what was before it, across restarts and copies", () => {
+  it("keeps the compacted revision's changes and previous entries across restarts and copies", () => {
     const t = new TestMachine();
     t.run(put("/changed", "1"));
     t.run(put("/deleted", "1"));
@@ -112,7 +112,7 @@ describe("state store", () => {
         .from(4, 3)
         .map((made) => [made.key, text(made.entry?.value), text(made.previous?.value)]);
       expect(logged).toEqual(expected);
-      // What is read from disk does not say what was before: that is found by the key.
+      // Changes read from disk lack the previous entry, which is looked up by key.
       const read = disk
         .changesFrom(4, 3)
         .map(({ key, entry }) => [key, text(entry?.value), text(machine.previousOf(key, 4)?.value)]);
@@ -124,7 +124,7 @@ describe("state store", () => {
     copy.close();
   });
 
-  it("brings a whole state back, equal in hash and in every read", () => {
+  it("a state loaded from disk has the same hash and read results", () => {
     const t = new TestMachine();
     const session = t.session();
     const key = "/\xc3\xa4\xff\0";
@@ -146,10 +146,10 @@ describe("state store", () => {
     expect(store.meta()).toMatchObject({ appliedIndex: 7, appliedTerm: 1, revision: 4, lastSeq: 4 });
   });
 
-  it("brings back more changes than are read at once, large values and deletes among them", () => {
+  it("loads several pages of changes, including large values and deletes", () => {
     const t = new TestMachine();
     for (let i = 0; i < 700; i += 1) {
-      // Of every size around the one above which a value is read by itself.
+      // Use sizes around the threshold above which a value is read separately.
       t.run(put(`/k/\xe9${i % 300}`, "\xff\0v".repeat(i % 7 === 0 ? 1_300 + (i % 140) : i % 11)));
       if (i % 13 === 0) t.run(del(`/k/\xe9${(i * 7) % 300}`));
     }
@@ -162,7 +162,7 @@ describe("state store", () => {
     }
   });
 
-  it("keeps every kind of result that a session may ask for again", () => {
+  it("persists every kind of retained session result", () => {
     const t = new TestMachine();
     const session = t.session();
     t.run(put("/d/a/x", "1"));
@@ -204,7 +204,7 @@ describe("state store", () => {
     expect(again).toEqual(results);
   });
 
-  it("keeps quotas and limits", () => {
+  it("persists quotas and limits", () => {
     const t = new TestMachine();
     t.run(put("/a/b", "value"));
     store.write(t.machine.takeDelta());
@@ -221,7 +221,7 @@ describe("state store", () => {
     expect(restored.hash).toBe(t.machine.hash);
   });
 
-  it("keeps the history's id, and has the format that older versions refuse from then on", () => {
+  it("persists the history id, and raises the file format when it is set", () => {
     const t = new TestMachine();
     t.run(put("/a", "1"));
     store.write(t.machine.takeDelta());
@@ -235,7 +235,7 @@ describe("state store", () => {
     expect(formatOfFile()).toBe(HISTORY_ID_STATE_FORMAT);
   });
 
-  it("keeps whose changes were made, and has the format that older versions refuse from the first such change on", () => {
+  it("persists the user of each change, and raises the file format at the first attributed change", () => {
     const t = new TestMachine();
     t.run(put("/a", "1"));
     t.run(del("/a"));
@@ -279,7 +279,7 @@ describe("state store", () => {
     expect(formatOfFile()).toBe(USERS_STATE_FORMAT);
   });
 
-  it("loads results that share the values that they have in common", () => {
+  it("loaded session results share equal values in memory", () => {
     const t = new TestMachine();
     const read = txn([], [range("/", { end: "0" }), range("/a")]);
     // Long enough to be an object, whose identity can be seen.
@@ -309,7 +309,7 @@ describe("state store", () => {
     }
   });
 
-  it("is for older versions to refuse once it has the secret of a session, which they would not count", () => {
+  it("storing a session secret raises the file format, so that older versions reject the file", () => {
     const t = new TestMachine();
     t.session();
     store.write(t.machine.takeDelta());
@@ -324,7 +324,7 @@ describe("state store", () => {
     expect(reopen().hash).toBe(t.machine.hash);
   });
 
-  it("finds another name in the place of who made a change", () => {
+  it("detects a corrupted user name in a stored change", () => {
     const t = new TestMachine().turnOn("anna");
     t.by("anna", put("/a"));
     const { lastSeq } = t.machine;
@@ -340,7 +340,7 @@ describe("state store", () => {
     expect(() => [...(store.load()?.changes ?? [])]).toThrow(damage);
   });
 
-  it("removes leases that ended, and keeps one that began anew", () => {
+  it("deletes ended leases from disk, and keeps one granted again with the same id", () => {
     const t = new TestMachine();
     t.lease({ lease: 5 });
     t.lease({ lease: 6 });
@@ -353,7 +353,7 @@ describe("state store", () => {
     expect([...restored.allLeases()].map(({ id, ttlMs }) => [id, ttlMs])).toEqual([[6, 77]]);
   });
 
-  it("forgets what compaction forgot, also when it was never written", () => {
+  it("deletes compacted changes, including those compacted before they were written", () => {
     const t = new TestMachine();
     t.run(put("/a", "1"));
     store.write(t.machine.takeDelta());
@@ -394,7 +394,7 @@ describe("state store", () => {
     );
   });
 
-  it("serves old versions to a state machine whose change log has moved on", () => {
+  it("reads versions from disk after the change log has evicted them", () => {
     const machine = new StateMachine(store);
     let index = 0;
     const apply = (key: string, value: string) => {
@@ -423,7 +423,7 @@ describe("state store", () => {
     }
   });
 
-  describe("when what is on disk is altered", () => {
+  describe("corruption on disk", () => {
     /**
      * Changes of one key, of which only the last is current, a delete among them, and one too large for a
      * page.
@@ -457,12 +457,12 @@ describe("state store", () => {
       [1, "version = 2"],
       [1, "lease = 1"],
       [1, "checksum = checksum + 1"],
-      // A character of the key goes over to the value, and the bytes after one another are the same.
+      // Move one byte from the key to the value, so that their concatenation is unchanged.
       [1, "key = x'2f', value = x'616669727374'"],
       [2, "value = zeroblob(10000)"],
       [3, "key = x'2f62'"],
       [4, "value = x'00'"],
-    ])("finds in change %d that %s, at the start and where it is read", (seq, what) => {
+    ])("detects corruption of change %d (%s) at startup and on read", (seq, what) => {
       write();
       store.close();
       alter(`UPDATE change SET ${what} WHERE seq = ${seq}`);
@@ -471,7 +471,7 @@ describe("state store", () => {
       expect(() => store.changesFrom(1, 10)).toThrow(ofChange(seq));
     });
 
-    it("serves no older version that was altered after the start", () => {
+    it("does not return an old version that was corrupted after startup", () => {
       write();
       const restored = reopen();
       alter("UPDATE change SET value = x'6669727375' WHERE seq = 1");
@@ -482,7 +482,7 @@ describe("state store", () => {
       expect(restored.read(range("/a", { revision: 2 }))).toMatchObject({ entries: [{ key: "/a" }] });
     });
 
-    it("finds what is altered in the numbers of the state and in the results of a session", () => {
+    it("detects corruption in the state's metadata and in session results", () => {
       write();
       store.close();
       alter("UPDATE meta SET applied_index = applied_index - 1");
@@ -503,7 +503,7 @@ describe("state store", () => {
     expect(() => StateFile.open(file)).toThrow("state format 3");
   });
 
-  it("refuses a file that is no database", () => {
+  it("rejects a state file that is not a database", () => {
     const other = join(directory, "text.db");
     writeFileSync(other, "this is not a database, but it is long enough to look like a header ".repeat(20));
     expect(() => StateFile.open(other)).toThrow("not a database");

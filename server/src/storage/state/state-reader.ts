@@ -51,8 +51,8 @@ export class StateReader implements HistoryReader {
   }
 
   /**
-   * The numbers of the state; undefined when nothing was written yet.
-   * @throws CorruptData when they are not those that were written.
+   * The state's metadata; undefined if nothing was written yet.
+   * @throws CorruptData if it fails its checksum.
    */
   meta(): StateMeta | undefined {
     return this.reading(() => this.#meta.read());
@@ -81,7 +81,7 @@ export class StateReader implements HistoryReader {
     return this.reading(() => this.#changes.get(seq));
   }
 
-  /** The same with a summary in place of a large value. */
+  /** Like `change`, but with a summary in place of a large value. */
   summarized(seq: number): ImageChange | undefined {
     return this.reading(() => this.#changes.summarized(seq));
   }

@@ -8,7 +8,7 @@ import { addUsers, formatOf, prepareTables, USERS_STATE_FORMAT } from "./state-t
 const folder = mkdtempSync(join(tmpdir(), "quorate-state-tables-"));
 afterAll(() => rmSync(folder, { recursive: true }));
 
-it("adds the column for users as SQLite would, and keeps what is there", () => {
+it("adds the user column as ALTER TABLE would, and preserves existing rows", () => {
   const definitions = ["added", "altered"].map((name) => {
     const db = openDatabase(join(folder, name));
     prepareTables(db, name);

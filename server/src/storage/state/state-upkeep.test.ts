@@ -39,7 +39,7 @@ describe("the scrub", () => {
     "UPDATE large_value SET bytes = (SELECT bytes FROM large_value WHERE seq = 7) WHERE seq = 8",
     "DELETE FROM large_value WHERE seq = 8",
     "UPDATE change SET value = zeroblob(16) WHERE seq = 8",
-  ])("finds damage in the round that reaches it: %s", (damage) => {
+  ])("the scrub detects corruption in the round that reaches it: %s", (damage) => {
     createSeparated(file);
     save(withLargeValues(10), file);
     sql(file, damage);
@@ -48,7 +48,7 @@ describe("the scrub", () => {
     expect(() => upkeep.round(0)).toThrow("change 8 does not match its checksum");
   });
 
-  it("begins another pass after its interval", () => {
+  it("the scrub starts another pass after its interval", () => {
     save(withLargeValues(3), file);
     const { upkeep } = open();
     upkeep.round(0);
@@ -59,7 +59,7 @@ describe("the scrub", () => {
 });
 
 describe("the migration to format 9", () => {
-  it("keeps the state after every round, and continues after a restart", () => {
+  it("the format 9 migration preserves the state after every round, and resumes after a restart", () => {
     const t = withLargeValues(12);
     const lease = leaseIdOf(2n ** 60n + 1n);
     t.lease({ lease, allowsAnyId: true });
@@ -91,7 +91,7 @@ describe("the migration to format 9", () => {
   });
 });
 
-it("returns the space of compacted values in bounded rounds, unless it is little", () => {
+it("the vacuum frees the space of compacted values in bounded rounds, unless the amount is small", () => {
   const t = withLargeValues(200);
   createSeparated(file);
   save(t, file);

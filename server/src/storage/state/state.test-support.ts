@@ -64,7 +64,7 @@ export function contentOf(machine: StateMachine): unknown {
   return { hash: machine.hash, spaceBytes: machine.spaceBytes, entries };
 }
 
-/** The same for the state in a file. */
+/** Like {@link contentOf}, for the state in a file. */
 export function contentIn(file: string): unknown {
   const store = StateFile.open(file);
   try {

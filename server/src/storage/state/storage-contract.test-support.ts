@@ -35,7 +35,7 @@ export function testStorageContract({ directory, open, hasFile }: StorageUnderTe
 
   afterEach(() => store.close());
 
-  it("is empty before the first delta", () => {
+  it("the storage is empty before the first delta", () => {
     expect([store.meta(), store.load(), store.change(1), store.changesFrom(1, 9)]).toEqual([
       undefined,
       undefined,
@@ -44,7 +44,7 @@ export function testStorageContract({ directory, open, hasFile }: StorageUnderTe
     ]);
   });
 
-  it("holds the state after each delta, and while its values are separated", async () => {
+  it("the storage returns the correct state after each delta, and while large values are migrated", async () => {
     await write();
     expect(stored()).toEqual(contentOf(t.machine));
     await store.separateValues();
@@ -85,14 +85,14 @@ export function testStorageContract({ directory, open, hasFile }: StorageUnderTe
     expect((first?.summary ?? store.change(1)?.entry?.value)?.length).toBe(largeValue(1).length);
   });
 
-  it("finishes its deltas when it stops writing, and can still be read", async () => {
+  it("the storage finishes pending deltas when it stops writing, and stays readable", async () => {
     void write();
     await store.stopWriting();
     expect(stored()).toEqual(contentOf(t.machine));
   });
 
   if (!hasFile) {
-    it("rejects being copied or replaced", async () => {
+    it("a storage without a file cannot be copied or replaced", async () => {
       await expect(store.backup(files.outgoingFile)).rejects.toThrow("in memory");
       expect(() => store.replaceWith(files.incomingFile)).toThrow("in memory");
     });
@@ -105,7 +105,7 @@ export function testStorageContract({ directory, open, hasFile }: StorageUnderTe
     expect(stored()).toEqual(contentOf(t.machine));
   });
 
-  it("is replaced with a copy, and keeps nothing of the later deltas", async () => {
+  it("replacing the storage with a copy discards all later deltas", async () => {
     await write();
     const copied = contentOf(t.machine);
     expect(await store.backup(files.incomingFile)).toEqual(store.meta());

@@ -29,7 +29,7 @@ afterEach(() => store.close());
 
 const write = ({ machine }: TestMachine): Promise<void> => finish(store.writing(machine.takeDelta()));
 
-it("reads the tables and columns that its thread has added", async () => {
+it("the reader sees tables and columns that the writer thread has added", async () => {
   const t = withLargeValues(2);
   await store.separateValues();
   t.turnOn("anna").by("anna", put("/a", largeValue(0)));
@@ -37,7 +37,7 @@ it("reads the tables and columns that its thread has added", async () => {
   expect(store.changesFrom(1, 100)).toEqual(t.machine.changeLog.from(1, 100));
 });
 
-it("is copied as of one delta while it is written, in the format that older members read", async () => {
+it("a copy made during writes is consistent, and in the format that older members read", async () => {
   const t = withLargeValues(20);
   await write(t);
   const before = contentOf(t.machine);
@@ -50,7 +50,7 @@ it("is copied as of one delta while it is written, in the format that older memb
   expect(sql(copy, "SELECT min(length(value)) FROM change WHERE seq <= 20")).toBe(10_000);
 });
 
-it("is copied without its free pages", async () => {
+it("a state copy omits free pages", async () => {
   const t = withLargeValues(200);
   await store.separateValues();
   await write(t);
@@ -65,7 +65,7 @@ it("is copied without its free pages", async () => {
   expect(contentIn(copy)).toEqual(contentOf(t.machine));
 });
 
-it("is not durable while a reader holds an older version, and reuses its write-ahead log afterwards", async () => {
+it("a sync is incomplete while a reader holds an old version, and the write-ahead log is reused afterwards", async () => {
   const t = withLargeValues(0);
   const other = connect(file);
   try {
@@ -110,7 +110,7 @@ it("aborts a copy when the disk reaches its reserve after the copy has begun", a
   expect(await store.sync()).toBe(true);
 });
 
-it("closes without blocking while its thread waits", async () => {
+it("closing the state does not block while the writer thread is waiting", async () => {
   const other = connect(file).exec("BEGIN IMMEDIATE");
   const written = write(withLargeValues(1));
   const closed = store.close();
@@ -119,7 +119,7 @@ it("closes without blocking while its thread waits", async () => {
   expect(sql(file, "SELECT revision FROM meta")).toBe(1);
 });
 
-it("has a writer whose checkpoints sync", () => {
+it("the state writer's checkpoints sync to disk", () => {
   const db = connectWriter(file);
   expect(db.pragma("synchronous", { simple: true })).toBeGreaterThan(0);
   db.close();

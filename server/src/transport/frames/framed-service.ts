@@ -9,7 +9,10 @@ import { FrameReader, HEARD, PREFACE } from "./frames.js";
 
 const codec = codecOf(ExchangeRequestSchema);
 const ANSWER = Buffer.of(HEARD);
-/** Milliseconds between two answers while bytes arrive: on a slow link, a ping may be far behind them. */
+/**
+ * Milliseconds between acknowledgements while data arrives. On a slow link, a ping may be queued far behind
+ * that data.
+ */
 const ANSWER_MS = 1_000;
 
 /** Serves calls in frames, by the same rules as those of gRPC. */
@@ -76,7 +79,7 @@ export class FramedService {
       }
     });
     this.#sockets.add(socket);
-    // "close" follows.
+    // Errors are handled by the "close" event that follows.
     socket.on("error", () => undefined);
     socket.once("end", () => socket.destroy());
     socket.once("close", () => {

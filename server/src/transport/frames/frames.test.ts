@@ -2,7 +2,7 @@ import fc from "fast-check";
 import { expect, it } from "vitest";
 import { FrameReader, frameOf } from "./frames.js";
 
-it("finds the same frames however the bytes are cut", () => {
+it("parses the same frames however the input is split into chunks", () => {
   const payloads = fc.array(fc.uint8Array({ maxLength: 40 }));
   const sizes = fc.array(fc.integer({ min: 1, max: 60 }), { minLength: 1 });
   const property = fc.property(payloads, sizes, (sent, cuts) => {
@@ -21,7 +21,7 @@ it("finds the same frames however the bytes are cut", () => {
   fc.assert(property, { seed: 1 });
 });
 
-it("refuses a frame that is too long before its bytes have come", () => {
+it("rejects an oversized frame before its payload arrives", () => {
   const reader = new FrameReader();
   reader.add(frameOf(new Uint8Array(41)).subarray(0, 4));
   expect(() => reader.next(40)).toThrow("a frame of 41 bytes exceeds the limit of 40");

@@ -12,7 +12,7 @@ export const PREFACE = Buffer.from("QUORATE FRAMES 1\n");
 /** The only byte that a called node sends. No answer of HTTP begins with it. */
 export const HEARD = 1;
 
-/** In the metadata with which a node accepts a gRPC call: it takes frames too. */
+/** The response metadata key by which a node announces that it also accepts frames. */
 export const FRAMES_KEY = "quorate-frames";
 
 const LENGTH_BYTES = 4;
@@ -52,7 +52,7 @@ export class FrameReader {
     return payload;
   }
 
-  /** The next bytes; undefined until so many have come. They are copied only if they span chunks. */
+  /** The next `count` bytes; undefined until they have arrived. They are copied only if they span chunks. */
   take(count: number): Buffer | undefined {
     if (this.#bytes < count) return undefined;
     const [first] = this.#chunks;
