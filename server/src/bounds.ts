@@ -482,10 +482,12 @@ const values = {
   sessionResultBytesMax: 16_777_216,
 
   /**
-   * Revisions compacted by one command, unless space is short: some 60 ms, in steps, on every node. Twice a
+   * Revisions that one automatic compaction removes, unless space is low. Twice a
    * second, that is more than a cluster writes.
    */
   historyForgottenMax: 20_000,
+  /** Versions that one log entry of an automatic compaction removes. Reads wait while it is applied. */
+  compactionEntryVersions: 25_000,
   /** Versions of a key in one answer of its history. */
   historyVersionsMax: 1_000,
   /**

@@ -182,6 +182,11 @@ export class StateMachine {
     return this.#whole(this.#mvcc).compactedRevision;
   }
 
+  /** See {@link Mvcc.revisionCompacting}. */
+  revisionCompacting(versions: number): number {
+    return this.#whole(this.#mvcc).revisionCompacting(versions);
+  }
+
   /** Whether any user, role, password or token exists, or was deleted and is still in the history. */
   get retainsAuthRecords(): boolean {
     const { live, deleted } = this.#whole(this.#mvcc);

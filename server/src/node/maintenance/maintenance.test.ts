@@ -199,3 +199,18 @@ it("queues a log trim once, and notifies the snapshot sender before the trim is 
   expect(cut.mock.calls).toEqual([[{ index: 4_000, term: 1 }]]);
   expect(logStartsAt.mock.calls).toEqual([[4_000], [4_000]]);
 });
+
+it("divides a large compaction into entries, and proposes each as soon as the previous one is applied", () => {
+  vi.spyOn(bounds, "compactionEntryVersions", "get").mockReturnValue(2);
+  for (let count = 0; count < 7; count++) t.run(put("/a"));
+  const memory = { isLow: true };
+  const maintenance = leader({ memory });
+  maintenance.tick(0);
+  memory.isLow = false;
+  for (const { body, ended } of submitted) {
+    t.run(body);
+    ended();
+    maintenance.makeRoomIfDue(1);
+  }
+  expect(proposed()).toEqual([4, 6, 7].map((revision) => ({ kind: "compact", revision })));
+});

@@ -59,6 +59,8 @@ export class Maintenance implements Part {
   #compactionProposed = false;
   /** The revision of the last proposed compaction. The state stays below it if that proposal failed. */
   #compactionTarget = 0;
+  /** The revision at which the current compaction ends. A large compaction takes several proposals. */
+  #compactionGoal = 0;
 
   constructor(parts: MaintenanceParts) {
     this.#parts = parts;
@@ -98,12 +100,17 @@ export class Maintenance implements Part {
     }
   }
 
-  /** Compacts early if history takes much of the space and a few more puts could use up the rest. */
+  /** Continues a large compaction, or starts one early if a few more puts could use up the space. */
   makeRoomIfDue(nowMs: number): void {
-    if (this.#compactionProposed || this.#growthStopped) return;
+    if (this.#compactionProposed) return;
     const { machine } = this.#parts.state;
     // A failed compaction is retried with the next interval, not in every turn.
     if (machine.compactedRevision < this.#compactionTarget) return;
+    if (machine.compactedRevision < this.#compactionGoal && this.#parts.raft.leadsUpToDate) {
+      this.#compact(nowMs);
+      return;
+    }
+    if (this.#growthStopped) return;
     const { spaceBytes, historyBytes, limits } = machine;
     const { spaceBytesMax } = limits;
     const isTight = spaceBytesMax > 0 && spaceBytes >= bounds.spaceTightRatio * spaceBytesMax;
@@ -117,6 +124,7 @@ export class Maintenance implements Part {
   /** Leader or term changed: proposals may be lost. */
   leaderChanged(): void {
     this.#compactionProposed = false;
+    this.#compactionGoal = 0;
     this.#compaction.leaderChanged();
     this.#limits.leaderChanged();
     this.#historyId.leaderChanged();
@@ -167,11 +175,18 @@ export class Maintenance implements Part {
       isMemoryLow: this.#parts.memory.isLow,
       heldRevision: this.#parts.heldHistory.oldest(nowMs),
     });
-    if (due === undefined) return;
+    const goal = Math.max(due ?? 0, this.#compactionGoal);
+    if (goal <= compactedRevision) return;
+    // The retry of a rejected put needs the space at once.
+    const isUrgent = curableRefusalRevision > compactedRevision;
+    const target = isUrgent
+      ? goal
+      : Math.min(goal, machine.revisionCompacting(bounds.compactionEntryVersions));
+    this.#compactionGoal = target < goal ? goal : 0;
     this.#compactionProposed = true;
-    this.#compactionTarget = due;
+    this.#compactionTarget = target;
     // A proposal can fail while another entry is partly applied, so the callback must not read the state.
-    this.#parts.submit({ kind: "compact", revision: due }, () => {
+    this.#parts.submit({ kind: "compact", revision: target }, () => {
       this.#compactionProposed = false;
     });
   }

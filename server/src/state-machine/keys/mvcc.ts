@@ -85,6 +85,11 @@ export class Mvcc {
     return this.#compactedRevision;
   }
 
+  /** The lowest revision whose compaction removes at least `versions` versions; Infinity if there are fewer. */
+  revisionCompacting(versions: number): number {
+    return (this.#superseded.revisionAt(versions - 1) ?? Number.POSITIVE_INFINITY) + 1;
+  }
+
   /** Number of the last change. */
   get lastSeq(): number {
     return this.#lastSeq;

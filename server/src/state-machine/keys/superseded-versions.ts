@@ -41,6 +41,12 @@ export class SupersededVersions {
     this.size += 1;
   }
 
+  /** The revision that superseded the version at this position of the queue; undefined past its end. */
+  revisionAt(position: number): number | undefined {
+    const at = this.#head + position;
+    return this.#blocks[Math.floor(at / BLOCK_VERSIONS)]?.revisions[at % BLOCK_VERSIONS];
+  }
+
   /** Takes the oldest one if its revision is below `revision`, and returns the number of its record. */
   takeBelow(revision: number): number | undefined {
     const block = this.#blocks[0];
