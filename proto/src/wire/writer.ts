@@ -121,11 +121,12 @@ export class WireWriter {
   #ascii(value: string, tag: number): boolean {
     const { length } = value;
     this.#reserve(length);
+    const bytes = this.#bytes;
     const start = this.#at - length;
     for (let i = 0; i < length; i += 1) {
       const code = value.charCodeAt(i);
       if (code > 127) return false;
-      this.#bytes[start + i] = code;
+      bytes[start + i] = code;
     }
     this.#at = start;
     this.#number(length, tag);
@@ -171,8 +172,9 @@ export class WireWriter {
     for (let bound = 16_384; value >= bound; bound *= 128) start -= 1;
     let at = start;
     let rest = value;
-    for (; rest >= 128; rest = Math.floor(rest / 128)) {
-      bytes[at] = (rest % 128) | 128;
+    // Shifts are faster than divisions, but work only on 32 bits.
+    for (; rest >= 128; rest = rest > 0x7fff_ffff ? Math.floor(rest / 128) : rest >> 7) {
+      bytes[at] = (rest & 127) | 128;
       at += 1;
     }
     bytes[at] = rest;

@@ -76,6 +76,19 @@ it("the longest unused lists make room for others", () => {
   expect([has("/a"), has("/b"), has("/c")]).toEqual([true, false, true]);
 });
 
+it("a large list is cached only on its second request", () => {
+  const { machine, run } = machineWith();
+  for (let key = 0; key < 200; key++) run(put(`/a/${key}`, "1"));
+  const lists = new KeptLists();
+  const range = listRange({ directory: "/a", limit: 200 });
+  const read = machine.read(range);
+  if (read.kind === "error") throw new Error(read.message);
+  lists.keep(machine, range, BYTES, read);
+  expect(lists.find(machine, range, BYTES)).toBeUndefined();
+  lists.keep(machine, range, BYTES, read);
+  expect(lists.find(machine, range, BYTES)?.entries).toBe(read.entries);
+});
+
 function machineWith(): { machine: TestMachine["machine"]; run: TestMachine["run"] } {
   const test = new TestMachine();
   return { machine: test.machine, run: (command) => test.run(command) };

@@ -5,8 +5,15 @@ import { bytesOf } from "./bounded-read.js";
 /** What a list takes besides its key in the cache and its entries, in bytes. */
 const OVERHEAD_BYTES = 1_024;
 
+/**
+ * A list with more entries is cached only on its second request. The pages of a scan are read once, and
+ * caching them would evict other lists and burden the garbage collector.
+ */
+const FIRST_READ_ENTRIES_MAX = 100;
+
 interface KeptList {
-  readonly result: RangeResult;
+  /** Undefined for a large list that was requested only once since it last changed. */
+  readonly result: RangeResult | undefined;
   readonly bytes: number;
   /** Nothing in the range has changed up to this revision. */
   revision: number;
@@ -38,7 +45,7 @@ export class KeptLists {
     if (range.revision !== 0 || machine !== this.#machine?.deref()) return undefined;
     const question = questionOf(range, answerBytesMax);
     const list = this.#lists.get(question);
-    if (list === undefined) return undefined;
+    if (list?.result === undefined) return undefined;
     this.#lists.delete(question);
     const { revision } = machine;
     if (!machine.isUnchangedSince(list.revision, range.childrenOf ?? range.key, range.end)) {
@@ -59,11 +66,13 @@ export class KeptLists {
       this.#machine = new WeakRef(machine);
     }
     const question = questionOf(range, answerBytesMax);
+    const cached =
+      result.entries.length <= FIRST_READ_ENTRIES_MAX || this.#lists.has(question) ? result : undefined;
     this.#drop(question);
     const ownBytes = OVERHEAD_BYTES + question.length;
-    const bytes = result.entries.reduce((sum, entry) => sum + bytesOf(entry), ownBytes);
+    const bytes = cached?.entries.reduce((sum, entry) => sum + bytesOf(entry), ownBytes) ?? ownBytes;
     if (bytes > this.#bytesMax) return;
-    this.#lists.set(question, { result, bytes, revision: result.revision });
+    this.#lists.set(question, { result: cached, bytes, revision: result.revision });
     this.#bytes += bytes;
     for (const longestUnused of this.#lists.keys()) {
       if (this.#bytes <= this.#bytesMax) break;

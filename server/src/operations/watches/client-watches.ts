@@ -343,6 +343,9 @@ export class ClientWatches {
   }
 }
 
+/** Shared, because every lock release cancels a watch, and capturing a stack is slow. */
+const cancelledByClient = new RequestError("CANCELLED", "cancelled by the client");
+
 /** One watch of a stream, from its request to its end. */
 export class ClientWatch implements WatchSink {
   spec: WatchSpec;
@@ -384,6 +387,6 @@ export class ClientWatch implements WatchSink {
 
   /** Ends it for its client. */
   cancel(): void {
-    this.#watches.end(this, new RequestError("CANCELLED", "cancelled by the client"));
+    this.#watches.end(this, cancelledByClient);
   }
 }
