@@ -196,8 +196,7 @@ const values = {
   /** Commands waiting at one node to be applied; beyond that, callers get OVERLOADED. */
   pendingCommandsMax: 200_000,
   /**
-   * Callers that are told in one turn of the event loop that their leader is gone: some ten milliseconds for
-   * single calls.
+   * Pending requests failed per event-loop iteration after the leader is lost: about 10 ms for unary calls.
    */
   failedAtOnceMax: 512,
   /** Reads waiting at one node for a read index. */
@@ -219,7 +218,10 @@ const values = {
    * without a pause, since this node still serves them meanwhile.
    */
   sessionsFollowMs: 500,
-  /** Milliseconds that it waits longer for each session, and for all: a large fleet moves at this pace. */
+  /**
+   * The additional wait per session, and its overall maximum, in milliseconds: a large fleet moves at this
+   * pace.
+   */
   sessionLeaveMs: 2,
   sessionsLeaveMsMax: 2_500,
 
@@ -241,7 +243,7 @@ const values = {
   authTokensMax: 100_000,
   /** Users, roles, passwords and tokens that are restored in one step: a millisecond or two to apply. */
   authRestoredMax: 256,
-  /** The same, read at once for a backup: some milliseconds. */
+  /** Auth records read at once for a backup: a few milliseconds. */
   authSavedMax: 1_000,
   /** Lifetime in milliseconds of the token with which a backup is restored: longer than a restore takes. */
   restoringTokenTtlMs: 86_400_000,
@@ -270,8 +272,8 @@ const values = {
   loginFailuresMax: 10,
   loginFailuresMs: 600_000,
   /**
-   * The same for one user from all addresses, and for one address and all users: many people may share an
-   * address.
+   * The failure limit for one user from all addresses, and for one address across all users. Many people may
+   * share an address.
    */
   loginFailuresManyMax: 100,
   /**
@@ -376,7 +378,7 @@ const values = {
    */
   snapshotPieceTimeoutMs: 10_000,
   /**
-   * The same for the last piece, per GiB of the snapshot: before it responds, the follower syncs the file
+   * The timeout of the last piece, per GiB of the snapshot: before it responds, the follower syncs the file
    * and verifies the state in it.
    */
   snapshotInstallTimeoutMs: 60_000,
@@ -523,8 +525,8 @@ const values = {
   /** Watches of one stream. */
   watchesPerStreamMax: 10_000,
   /**
-   * The same through the etcd API, whose clients put all watches of a process on one stream: some 200 MB, and
-   * a tenth of a second to close.
+   * Watches of one etcd stream. etcd clients put all watches of a process on one stream. This many take about
+   * 200 MB, and a tenth of a second to close.
    */
   etcdWatchesPerStreamMax: 250_000,
   /** Milliseconds between attempts to begin an etcd watch that waits for a leader. */
@@ -599,10 +601,7 @@ const values = {
 
   /** Bytes of log output that are kept while they cannot be written. */
   logWaitingBytesMax: 1_048_576,
-  /**
-   * Slow requests, and those that met a defect, logged per second: everything else waits for each of these
-   * writes.
-   */
+  /** Slow requests and internal errors logged per second. Each log write blocks the event loop. */
   requestsLoggedMax: 10,
 
   /**
@@ -650,9 +649,9 @@ const values = {
   reportedSubtreesMax: 8,
 
   /**
-   * Milliseconds of processor time that a turn of the event loop may take: everybody who asks the node waits
-   * as long, other nodes as well. And for how long the longest turn is remembered, at least: an operator who
-   * hears of a standstill still finds its cause.
+   * The CPU time in milliseconds above which an event-loop iteration counts as too long, since all clients
+   * and peers wait for it. Also the minimum time for which the longest iteration is remembered, so that an
+   * operator can still find the cause of a stall.
    */
   turnMsMax: 50,
   longestTurnKeptMs: 600_000,

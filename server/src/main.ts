@@ -14,11 +14,11 @@ try {
   process.exit(problem.exitCode);
 }
 
-/** Why the program cannot be loaded, if that is no defect of it. */
+/** Explains a load failure caused by the installation rather than by a bug. */
 function problemOf(error: unknown): { readonly message: string; readonly exitCode: number } | undefined {
   if (!(error instanceof Error)) return undefined;
-  // The package `quorate` is installed without it where it can be neither downloaded nor compiled, since
-  // clients do not need it.
+  // better-sqlite3 is optional, since clients do not need it. It is missing where it can be neither
+  // downloaded nor compiled.
   if (error.message.includes("'better-sqlite3'")) {
     return {
       exitCode: 2,

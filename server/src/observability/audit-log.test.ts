@@ -22,7 +22,7 @@ function linesOf(file: string): unknown[] {
     .map((line) => JSON.parse(line) as unknown);
 }
 
-it("begins a new file when one is full, and keeps so many of the old", async () => {
+it("the audit log rotates a full file, and keeps a limited number of old ones", async () => {
   const file = join(dir, "audit.log");
   const log = new AuditLog(file, pino({ level: "silent" }), limits);
   for (let i = 1; i <= 5; i++) {
@@ -34,7 +34,7 @@ it("begins a new file when one is full, and keeps so many of the old", async () 
   expect(existsSync(`${file}.3`)).toBe(false);
 });
 
-it("counts what it cannot write or has no room for, and says so as soon as it can", async () => {
+it("the audit log counts dropped records, and reports the count once it can write again", async () => {
   const folder = join(dir, "later");
   const file = join(folder, "audit.log");
   const log = new AuditLog(file, pino({ level: "silent" }), { ...limits, fileBytesMax: 10_000 });
@@ -50,7 +50,7 @@ it("counts what it cannot write or has no room for, and says so as soon as it ca
   expect(linesOf(file)).toMatchObject([{ lost: 3 }, { i: 3 }, { i: 4 }]);
 });
 
-it("removes a line that an earlier process was cut off in, and counts it", async () => {
+it("the audit log removes a torn last line, and counts it as lost", async () => {
   const file = join(dir, "audit.log");
   writeFileSync(file, '{"i":1}\n{"i":2,"us');
   const log = new AuditLog(file, pino({ level: "silent" }), { ...limits, fileBytesMax: 10_000 });
@@ -61,7 +61,7 @@ it("removes a line that an earlier process was cut off in, and counts it", async
   expect(linesOf(file)).toMatchObject([{ i: 1 }, { i: 3 }, { lost: 1 }, { i: 4 }]);
 });
 
-/** What the process writes to, as its reader leaves it. */
+/** A fake stdout whose reader can disconnect or hang. */
 class Stdout extends EventEmitter {
   text = "";
   reader: "there" | "gone" | "hangs" = "there";
@@ -76,7 +76,7 @@ class Stdout extends EventEmitter {
   }
 }
 
-it("goes on without whoever reads stdout, and tells the next one how many records are lost", async () => {
+it("the audit log survives a closed stdout, and reports the lost records to the next reader", async () => {
   const stdout = new Stdout();
   const log = new AuditLog("-", pino({ level: "silent" }), limits, stdout);
   for (const reader of ["there", "gone", "gone", "there"] as const) {
@@ -92,7 +92,7 @@ it("goes on without whoever reads stdout, and tells the next one how many record
   ]);
 });
 
-it("keeps no more for a reader of stdout that hangs than it may, and does not wait for it at the end", async () => {
+it("the audit log bounds its buffer when stdout hangs, and does not block shutdown", async () => {
   vi.spyOn(bounds, "auditFlushMs", "get").mockReturnValue(1);
   const stdout = new Stdout();
   stdout.reader = "hangs";

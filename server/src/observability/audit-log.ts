@@ -7,11 +7,11 @@ import { nextTurn } from "../node/next-turn.js";
 const END_BYTES = 1_048_576;
 const NEWLINE = 0x0a;
 
-/** How much is kept. */
+/** The size limits of the audit log. */
 export interface AuditLogBounds {
   /** Bytes of a file beyond which the next one is begun. */
   readonly fileBytesMax: number;
-  /** Files kept beside the newest: the oldest goes. */
+  /** The number of rotated files to keep. */
   readonly filesKept: number;
   /** Bytes that may wait to be written. */
   readonly waitingBytesMax: number;
@@ -82,7 +82,7 @@ export class AuditLog {
     while (this.#writing !== undefined) await this.#writing;
   }
 
-  /** The same, for a process that ends: within a bounded time, as a disk or whoever reads stdout may hang. */
+  /** Like `written`, but with a timeout for shutdown, since the disk or the reader of stdout may hang. */
   async close(): Promise<void> {
     const late = new Promise((resolve) => setTimeout(resolve, bounds.auditFlushMs));
     await Promise.race([this.written(), late]);

@@ -2,7 +2,7 @@ import { expect, it } from "vitest";
 import { etcdMetricDefinitions } from "./etcd-metrics.js";
 import type { Measured } from "./metrics.js";
 
-/** What is said to have been handled, by its status. */
+/** The reported counts of handled requests, by status. */
 function handled(operations: Partial<Measured["operations"]>): Record<string, unknown> {
   const samples = etcdMetricDefinitions.grpc_server_handled_total?.read({
     operations,
@@ -11,7 +11,7 @@ function handled(operations: Partial<Measured["operations"]>): Record<string, un
   return Object.fromEntries(samples.map(([{ grpc_code }, count]) => [grpc_code, count]));
 }
 
-it("nothing is handled before it was answered: what fails in the end would count as done until then, and be taken back", () => {
+it("the etcd metrics count a request as handled only after it completes", () => {
   const counts = new Map([["put", 3]]);
   expect(handled({ counts, succeeded: 0, failures: new Map() })).toEqual({ OK: 0 });
   const failures = new Map([["NO_QUORUM", 1] as const, ["UNAVAILABLE", 1] as const]);

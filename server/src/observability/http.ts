@@ -16,12 +16,12 @@ const REQUEST_MAX_MS = 300_000;
 /** Node.js checks these timeouts only every 30 s by default, and would keep a silent client that long. */
 const options: ServerOptions = { connectionsCheckingInterval: 2_000 };
 
-/** What the HTTP port reports. */
+/** The data sources of the HTTP port. */
 export interface HttpSources {
   readonly readiness: () => { readonly ready: boolean; readonly reason: string };
   /** All metrics, as Prometheus reads them; undefined where there are none yet. */
   readonly metrics: () => Promise<string | undefined>;
-  /** Answers all other requests; undefined where there is no console, or not yet. */
+  /** Handles all other requests; undefined if the console is disabled or not started yet. */
   readonly console?: () => ((request: IncomingMessage, response: ServerResponse) => void) | undefined;
 }
 

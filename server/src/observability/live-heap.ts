@@ -86,7 +86,7 @@ export class LiveHeap {
 export function collectGarbage(): void {
   setFlagsFromString("--expose-gc");
   const collect: unknown = runInNewContext("gc");
-  // Under other flags V8 refuses the compiled code that Node.js has of its modules: a thread starts slower.
+  // Restore the flag. With changed flags, V8 rejects Node.js's code cache, and threads start more slowly.
   setFlagsFromString("--no-expose-gc");
   if (typeof collect === "function") collect();
 }

@@ -3,7 +3,7 @@ import { LogLevels } from "./log-levels.js";
 import { createLogger } from "./logger.js";
 import { MemberNames } from "./member-names.js";
 
-it("changes for a logger and for those that were made of it, before and after", () => {
+it("a log level change applies to a logger and to its existing and future children", () => {
   const lines: string[] = [];
   const levels = new LogLevels("info");
   const sink = { write: (line: string) => void lines.push(JSON.parse(line).msg) };
@@ -20,7 +20,7 @@ it("changes for a logger and for those that were made of it, before and after", 
   expect(lines).toEqual(["meanwhile", "meanwhile", "meanwhile"]);
 });
 
-it("goes to debug and back at a signal", () => {
+it("a signal toggles the log level between debug and the configured level", () => {
   const levels = new LogLevels("warn");
   const told = [1, 2, 3].map(() => {
     levels.toggle();

@@ -20,7 +20,7 @@ export class LogLevels {
     return this.#level;
   }
 
-  /** Tracks a new logger, for as long as somebody else holds it. */
+  /** Tracks a new logger by a weak reference. */
   follow(logger: Logger): void {
     for (const each of this.#loggers) if (each.deref() === undefined) this.#loggers.delete(each);
     this.#loggers.add(new WeakRef(logger));

@@ -4,7 +4,7 @@ import type { LogFormat } from "../options/server-options.js";
 import { createLogger, logStream } from "./logger.js";
 import { MemberNames } from "./member-names.js";
 
-/** What a logger writes when `say` talks to it. */
+/** The output of a logger after `say` has used it. */
 function written(
   format: LogFormat,
   say: (logger: ReturnType<typeof createLogger>) => void,
@@ -24,7 +24,7 @@ function written(
 }
 
 describe("the log", () => {
-  it("has the time in ISO 8601, the level by name, and members by name and id as `member list` has them", () => {
+  it("log lines have ISO 8601 times, level names, and members formatted as in `member list`", () => {
     const line = written("json", (logger) => logger.warn({ peer: 255, clusterId: 4096 }, "lost"));
     expect(JSON.parse(line)).toEqual({
       level: "warn",
@@ -36,12 +36,12 @@ describe("the log", () => {
     });
   });
 
-  it("names a member in the lines of a child as well, and has the id alone of one that nobody knows", () => {
+  it("child loggers also name members, and an unknown member is logged by id alone", () => {
     const line = written("json", (logger) => logger.child({ peer: 255 }).info({ from: 16 }, "heard"));
     expect(JSON.parse(line)).toMatchObject({ peer: "n2 (00000000000000ff)", from: "0000000000000010" });
   });
 
-  it("has the term in every line for a collector, unless that speaks of another one", () => {
+  it("every JSON log line has the current term, unless it specifies another", () => {
     const lines = written(
       "json",
       (logger) => {
@@ -54,8 +54,8 @@ describe("the log", () => {
     expect(terms).toEqual([7, 6]);
   });
 
-  it("is lost where it is written to what takes nothing, and nobody is disturbed by that", () => {
-    // Open for reading alone, it refuses what a full disk refuses.
+  it("logging to an unwritable destination does not throw", () => {
+    // A read-only descriptor fails writes, like a full disk.
     const fd = openSync(new URL(import.meta.url), "r");
     try {
       const logger = createLogger(
@@ -69,7 +69,7 @@ describe("the log", () => {
     }
   });
 
-  it("is one line of text for people on request", () => {
+  it("the text log format writes one readable line per message", () => {
     const line = written("text", (logger) => logger.info({ peer: 255, term: 7 }, "connected"));
     expect(line).toMatch(
       /^\[\d{4}-\d\d-\d\dT[\d:.]+Z\] INFO: n1: connected \{"peer":"n2 \(00000000000000ff\)","term":7\}\n$/,

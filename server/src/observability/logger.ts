@@ -43,7 +43,7 @@ export function createLogger(
       level,
       onChild: (child) => levels.follow(child),
       base: { node },
-      // For people, messages name the term where it matters.
+      // The text format omits the term, because messages name it where it matters.
       mixin: () => (format === "json" && names.term() > 0 ? { term: names.term() } : {}),
       timestamp: pino.stdTimeFunctions.isoTime,
       formatters: { level: (label) => ({ level: label }) },

@@ -21,9 +21,9 @@ interface OperationCounts {
   readonly stages: ReadonlyMap<string, Durations>;
 }
 
-/** What is measured. */
+/** The sources of the metrics. */
 export interface Measured {
-  /** Of Quorate. */
+  /** Quorate's version. */
   readonly version: string;
   readonly node: Node;
   readonly operations: OperationCounts;
@@ -55,7 +55,7 @@ type Sample = readonly [labels: Readonly<Record<string, string>>, value: number 
 /** A metric, read on request. */
 export interface MetricDefinition {
   readonly type: "gauge" | "counter" | "histogram";
-  /** What it is, with its unit. */
+  /** The metric's description, including its unit. */
   readonly help: string;
   readonly read: (measured: Measured) => number | readonly Sample[];
 }
@@ -339,7 +339,7 @@ export async function renderMetrics(
       ),
     ];
   });
-  // prom-client calls three gauges like counters, for which Prometheus has checks. Without a type they pass,
+  // prom-client names three gauges like counters, which Prometheus's linter rejects. Left untyped, they pass
   // and keep their names.
   const ofProcess = (await registry.metrics()).replace(/^(# TYPE \S+_total) gauge$/gm, "$1 untyped");
   return `${lines.join("\n")}\n${ofProcess}`;

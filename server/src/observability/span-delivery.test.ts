@@ -3,7 +3,7 @@ import { BasicTracerProvider, type ReadableSpan } from "@opentelemetry/sdk-trace
 import { expect, it } from "vitest";
 import { SpanDelivery } from "./span-delivery.js";
 
-it("keeps so many spans for an exporter that hangs, counts what it drops, and says once that it fails", async () => {
+it("bounds the span queue for a hung exporter, counts dropped spans, and reports the failure once", async () => {
   const batches: { spans: ReadableSpan[]; done: (result: ExportResult) => void }[] = [];
   const problems: string[] = [];
   const delivery = new SpanDelivery(
@@ -15,7 +15,7 @@ it("keeps so many spans for an exporter that hangs, counts what it drops, and sa
   const end = (count: number): void => {
     for (let i = 0; i < count; i++) tracer.startSpan("s").end();
   };
-  /** Has what waits sent, and answers it. */
+  /** Flushes the queued spans, and completes the export with `result`. */
   const send = async (result: ExportResult): Promise<number> => {
     const sent = delivery.forceFlush().catch(() => undefined);
     const batch = batches.shift();

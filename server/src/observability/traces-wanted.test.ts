@@ -21,7 +21,7 @@ it.each([
     { OTEL_EXPORTER_OTLP_ENDPOINT: "http://c:4318", OTEL_SDK_DISABLED: "TRUE" },
     "no",
   ],
-])("traces are sent or not where the environment names %s", (_what, environment, wanted) => {
+])("decides whether to export traces when the environment names %s", (_what, environment, wanted) => {
   expect(tracesWanted(environment)).toBe(wanted);
 });
 
@@ -31,6 +31,6 @@ it.each([
     { OTEL_TRACES_EXPORTER: "otlp", OTEL_EXPORTER_OTLP_PROTOCOL: "grpc" },
     "OTEL_EXPORTER_OTLP_PROTOCOL is grpc: set it to http/protobuf, and the endpoint to the collector's HTTP port, usually 4318",
   ],
-])("what cannot be done is told with what to do instead: %j", (environment, problem) => {
+])("an unsupported tracing setting is reported with a remedy: %j", (environment, problem) => {
   expect(tracesWanted(environment)).toEqual({ problem });
 });

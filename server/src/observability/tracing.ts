@@ -137,7 +137,7 @@ class Spans {
   }
 }
 
-/** The parent context of a span that somebody else asked for. */
+/** The OpenTelemetry context of a remote parent span. */
 function contextOf(parent: TraceParent | undefined): Context {
   return parent === undefined ? ROOT_CONTEXT : propagator.extract(ROOT_CONTEXT, parent, defaultTextMapGetter);
 }

@@ -3,7 +3,7 @@ import { bounds } from "../bounds.js";
 import { during } from "../node/turn-shares.js";
 import { TurnMeter } from "./turn-meter.js";
 
-/** A meter that looks every 10 ms, unless a turn takes longer. */
+/** A meter that samples every 10 ms, or after each longer iteration. */
 function measuring() {
   const warnings: object[] = [];
   const meter = new TurnMeter({
@@ -26,8 +26,8 @@ function measuring() {
   return { meter, warnings, turn, idle, now: () => nowMs };
 }
 
-describe("the meter of turns", () => {
-  it("counts processor time, whatever else the machine did meanwhile", () => {
+describe("the event-loop meter", () => {
+  it("measures event-loop iterations in CPU time, not wall-clock time", () => {
     const { meter, warnings, turn, idle } = measuring();
     turn(400, 30);
     turn(80, 70);
@@ -36,7 +36,7 @@ describe("the meter of turns", () => {
     expect(warnings).toEqual([{ cause: "other", cpuMs: 70 }]);
   });
 
-  it("tells the collector's pauses from the turn that they were in", () => {
+  it("separates garbage collection pauses from the iteration that contains them", () => {
     const { meter, turn, idle, now } = measuring();
     turn(10, 1);
     const beganMs = now();
@@ -47,7 +47,7 @@ describe("the meter of turns", () => {
     expect(Object.fromEntries(meter.longest)).toEqual({ other: 50, collector: 50 });
   });
 
-  it("does not take the waiting before a turn for a part of it", () => {
+  it("does not count idle time as part of the next iteration", () => {
     const { meter, turn, idle, now } = measuring();
     const beganMs = now() + 900;
     turn(100, 100, 900);
@@ -56,7 +56,7 @@ describe("the meter of turns", () => {
     expect(Object.fromEntries(meter.longest)).toEqual({ other: 20, collector: 80 });
   });
 
-  it("names what took most of a turn", () => {
+  it("attributes an iteration to the task that took longest", () => {
     const { meter, turn, idle } = measuring();
     const until = performance.now() + 5;
     during("state", () => {
@@ -67,7 +67,7 @@ describe("the meter of turns", () => {
     expect([...meter.longest.keys()]).toContain("state");
   });
 
-  it("sees a turn of the real event loop, once it is started", async () => {
+  it("a started meter measures iterations of the real event loop", async () => {
     const meter = new TurnMeter({ debug: () => undefined, warn: () => undefined });
     using _ = meter.start();
     await vi.waitFor(
@@ -80,7 +80,7 @@ describe("the meter of turns", () => {
     );
   });
 
-  it("forgets a turn after a while", () => {
+  it("the longest iteration is forgotten after the retention period", () => {
     const { meter, turn, idle } = measuring();
     turn(60, 60);
     idle();

@@ -4,12 +4,12 @@ import type { Logger } from "pino";
 import { bounds } from "../bounds.js";
 import { type TurnTask, takeLargestShare } from "../node/turn-shares.js";
 
-/** Least milliseconds between two looks at the clocks: a turn is measured as up to so much longer. */
+/** Minimum milliseconds between two samples. An iteration may be overestimated by up to this much. */
 const LOOK_MS = 10;
-/** Garbage collections are reported some turns later. So a turn is judged this many looks after its end. */
+/** Garbage collections are reported late, so an iteration is evaluated this many samples after its end. */
 const LOOKS_LATE = 2;
 
-/** What took most of a turn; `collector` is the collection of garbage, whose time counts for itself. */
+/** The task that dominated an iteration. `collector` is garbage collection, which is counted separately. */
 export type TurnCause = TurnTask | "other" | "collector";
 
 interface TurnSample {
@@ -22,9 +22,9 @@ interface TurnSample {
 }
 
 /**
- * How long the turns of the event loop are, in processor time, so that a busy machine does not count. It
- * looks at the end of the first turn after {@link LOOK_MS}, so what the thread has used between two looks is
- * that turn's, but for the first {@link LOOK_MS}.
+ * Measures event-loop iterations in CPU time, so that other load on the machine does not count. It samples at
+ * the end of the first iteration after {@link LOOK_MS}, so the CPU time between two samples belongs to that
+ * iteration, except for up to {@link LOOK_MS}.
  */
 export class TurnMeter {
   readonly #logger: Pick<Logger, "debug" | "warn">;
@@ -78,7 +78,7 @@ export class TurnMeter {
     this.#pauses.push({ startMs, ms });
   }
 
-  /** It is `nowMs`, the thread has used `cpuMs` of processor time, and its loop has waited for `idleMs`. */
+  /** Takes a sample from the current time, the thread's CPU time, and the event loop's idle time. */
   look(nowMs: number, cpuMs: number, idleMs: number): void {
     const share = takeLargestShare();
     if (this.#last !== undefined) {
@@ -101,8 +101,8 @@ export class TurnMeter {
     let pausedMs = 0;
     for (const { startMs, ms } of this.#pauses) if (startMs >= fromMs && startMs < toMs) pausedMs += ms;
     if (this.#pauses.length > 0) this.#pauses = this.#pauses.filter(({ startMs }) => startMs >= toMs);
-    // Pauses are known by the clock on the wall: the collector had the same share of the processor as the
-    // rest of the turn.
+    // Pauses are measured in wall-clock time. Assume that the collector had the same CPU share as the rest of
+    // the iteration.
     const collectorMs = cpuMs * Math.min(1, pausedMs / Math.max(1, toMs - fromMs - idleMs));
     if (cpuMs >= LOOK_MS) {
       const about = { cause, cpuMs: Math.round(cpuMs - collectorMs), collectorMs: Math.round(collectorMs) };
@@ -115,7 +115,7 @@ export class TurnMeter {
   #note(cause: TurnCause, ms: number): void {
     if (ms <= (this.#recent.get(cause) ?? 0)) return;
     this.#recent.set(cause, ms);
-    // Only if it is longer than those before it, since an overloaded node would log nothing else.
+    // Log only a new maximum, or an overloaded node would flood its log.
     if (ms > bounds.turnMsMax) {
       this.#logger.warn(
         { cause, cpuMs: Math.round(ms) },
@@ -136,7 +136,7 @@ function threadClock(): () => number {
   );
 }
 
-/** Where Linux tells it, in nanoseconds; elsewhere the whole process counts, other threads included. */
+/** Linux reports per-thread CPU time, in nanoseconds. Elsewhere the whole process is measured. */
 function linuxThreadClock(): (() => number) | undefined {
   let file: number;
   try {

@@ -33,7 +33,7 @@ export async function readFlags(
   });
   const { _: words, help, version, ...given } = argv;
   const wantsHelp = help === true || words.at(-1) === "help";
-  // To load the rest of yargs takes a fifth of a start.
+  // Load the rest of yargs only when needed: it takes a fifth of the startup time.
   if (wantsHelp || version === true) {
     (await import("./help.js")).printAndExit(wantsHelp ? "--help" : "--version", options);
   }

@@ -4,9 +4,8 @@ export class ConfigurationError extends Error {
 }
 
 /**
- * What the options name is not there yet, and may be in a moment, as just after a machine has started: an
- * address, a name, a port that another process still holds, a certificate that an agent writes. A supervisor
- * should try again.
+ * A configured resource is temporarily unavailable, as just after boot: an address, a DNS name, a port that
+ * another process still holds, or a certificate that an agent has yet to write. A supervisor should retry.
  */
 export class NotThereYet extends ConfigurationError {
   override readonly name = "NotThereYet";

@@ -64,7 +64,7 @@ function parsed(path: string, known: readonly string[]): unknown {
   }
 }
 
-/** The usual slips of those who do not write YAML every day, as a further sentence; "" for none. */
+/** A hint about common YAML mistakes in the text; "" if there are none. */
 function slips(text: string, known: readonly string[]): string {
   if (/\r[^\n]/.test(text)) return ". It has CR-only line endings: save it with LF or CRLF line endings";
   if (/^\s*```/.test(text)) return ". It begins with a Markdown code fence: delete the lines with ```";

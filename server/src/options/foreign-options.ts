@@ -1,4 +1,4 @@
-/** Options of etcd and others that people bring along, and what takes their place. */
+/** Options of etcd and similar systems, with their Quorate equivalents. */
 export const foreignOptions: ReadonlyMap<string, string> = new Map([
   ["config-file", "config"],
   ["listen-client-urls", "client-listen"],

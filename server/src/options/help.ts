@@ -4,7 +4,7 @@ import type { Option } from "./option.js";
 
 const addresses = "--client-listen 0.0.0.0:7400 --peer-listen 0.0.0.0:7401 --client-advertise 10.0.0.1:7400";
 
-/** Not as examples of yargs, which puts their descriptions between the lines of a command. */
+/** Not declared as yargs examples, because yargs interleaves their descriptions with multi-line commands. */
 const examples = `Examples:
 # The first of three nodes
 $0 --name n1 --initial-cluster n1=10.0.0.1:7401,n2=10.0.0.2:7401,n3=10.0.0.3:7401 \\

@@ -2,7 +2,7 @@ import { ConfigurationError } from "./configuration-error.js";
 import { type Option, optionName } from "./option.js";
 import { type OperatorOptions, optionDefinitions } from "./server-options.js";
 
-/** What was given for an option. */
+/** The raw value of an option, and its source. */
 export interface Given {
   readonly text: string;
   /** Where it was given, unless on the command line. */

@@ -11,9 +11,9 @@ export interface DerivedDefault {
   readonly derive: (textOf: (name: string) => string) => string;
 }
 
-/** What describes every option. */
+/** The fields common to all option definitions. */
 interface Description {
-  /** What it is, in a line of the help. Without a final period. */
+  /** A one-line description for the help, without a final period. */
   readonly help: string;
   /**
    * What to know when choosing it, and why its default and bounds are what they are. For the documentation.
@@ -28,7 +28,7 @@ interface Description {
  * its line of the help and its row in `docs/configuration.md` follow from this.
  */
 export interface Option<Value> extends Description {
-  /** What may be given, in words; undefined where any text will do. */
+  /** A description of the allowed values; undefined if any text is allowed. */
   readonly allowed: string | undefined;
   /**
    * Parses what was given.
@@ -56,8 +56,8 @@ export function text(description: Description): Option<string> {
 }
 
 /**
- * An option that names a file or a folder. `~/` is the home folder, also where no shell has seen it.
- * `wordsForNone` mean that there is none. Whatever exists under the very name is meant, though.
+ * An option that names a file or folder. `~/` expands to the home folder even without a shell, and
+ * `wordsForNone` mean no path. An existing file with the literal name takes precedence.
  */
 export function path(description: Description, wordsForNone: readonly string[] = []): Option<string> {
   const read = (given: string): string => {
@@ -68,7 +68,7 @@ export function path(description: Description, wordsForNone: readonly string[] =
   return { ...description, allowed: undefined, read };
 }
 
-/** A {@link path} that the node makes, if one is given: not under a name that is "none" in YAML and JSON. */
+/** An optional {@link path} that the node creates. Words that mean "none" in YAML or JSON disable it. */
 export function optionalOutput(description: Description): Option<string> {
   return path(description, ["~", "null", "false"]);
 }

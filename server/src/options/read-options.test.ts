@@ -20,7 +20,7 @@ function fileOf(text: string): string {
 }
 
 describe("the options of a server", () => {
-  it("have defaults, of which some follow from others", async () => {
+  it("options have defaults, some derived from other options", async () => {
     expect(await readOptions(["--name", "n1", "--client-listen", "127.0.0.1:1"], {})).toMatchObject({
       name: "n1",
       dataDir: "./n1.quorate",
@@ -35,7 +35,7 @@ describe("the options of a server", () => {
   });
 
   it.each(["a", "a b", "'a'", '"a"', "007", "true", "a=b", "help", "-1"])(
-    "are the same with a blank and with = before the value %s",
+    'a flag accepts the value %s after either a space or "="',
     async (value) => {
       const flags = ["--name", "n1", "--data-dir", "overridden"];
       expect(await readOptions([...flags, "--data-dir", value], {})).toEqual(
@@ -44,7 +44,7 @@ describe("the options of a server", () => {
     },
   );
 
-  it("are taken from the command line, then the environment, then the file", async () => {
+  it("flags override environment variables, which override the configuration file", async () => {
     const path = fileOf("name: n1\nheartbeat-ms: 11\nelection-timeout-ms: 1001\nlog-entries-kept: 101\n");
     const env = { QUORATE_CONFIG: path, QUORATE_HEARTBEAT_MS: "12", QUORATE_ELECTION_TIMEOUT_MS: "1002" };
     expect(await readOptions(["--heartbeat-ms=13"], env)).toMatchObject({
@@ -55,7 +55,7 @@ describe("the options of a server", () => {
     });
   });
 
-  it("are what was meant, where a file of variables was passed on with quotes, blanks and Windows line ends", async () => {
+  it("strips quotes, spaces and Windows line endings from environment values", async () => {
     const env = {
       QUORATE_NAME: "'n1'\r",
       QUORATE_DATA_DIR: '"/var/lib/quorate"',
@@ -66,13 +66,13 @@ describe("the options of a server", () => {
       dataDir: "/var/lib/quorate",
       heartbeatMs: 90,
     });
-    // A store that was made under such a name stays in use.
+    // An existing data directory with the literal quoted name stays in use.
     const quoted = join(folder, '"data"');
     mkdirSync(quoted);
     expect(await readOptions(["--name", "n1", "--data-dir", quoted], {})).toMatchObject({ dataDir: quoted });
   });
 
-  it("take times and sizes with their units, and IPv6 addresses with or without brackets", async () => {
+  it("options accept durations and sizes with units, and IPv6 addresses with or without brackets", async () => {
     const flags = {
       "history-kept-ms": "1h30m",
       "space-bytes-max": "512MiB",
@@ -90,12 +90,12 @@ describe("the options of a server", () => {
     await expect(readOptions(["--name", "n1", "--space-bytes-max", "512M"], {})).rejects.toThrow("got 512M");
   });
 
-  it("accept the durations that the CLI accepts", async () => {
+  it("server options accept the same durations as the CLI", async () => {
     const options = await readOptions(["--name", "n1", "--election-timeout-ms", "2 sec"], {});
     expect(options).toMatchObject({ electionTimeoutMs: 2_000 });
   });
 
-  it("are read from JSON, lists included", async () => {
+  it("reads options, including lists, from a JSON file", async () => {
     const given = { name: "n1", "initial-cluster": ["n1=a:1", "n2=b:2"], "space-bytes-max": 0 };
     const path = fileOf(JSON.stringify(given, undefined, "\t"));
     expect(await readOptions(["--config", path], {})).toMatchObject({
@@ -107,19 +107,19 @@ describe("the options of a server", () => {
     });
   });
 
-  it("take a word in any case", async () => {
+  it("keyword option values are case-insensitive", async () => {
     expect(await readOptions(["--name", "n1", "--log-level", "INFO"], {})).toMatchObject({
       logLevel: "info",
     });
   });
 
-  it("stay the text that was written", async () => {
+  it("values in a configuration file keep their literal text", async () => {
     const path = fileOf("name: 007\ncluster-token: 0x10\n");
     expect(await readOptions(["--config", path], {})).toMatchObject({ name: "007", clusterToken: "0x10" });
     expect(await readOptions(["--name", "007"], {})).toMatchObject({ name: "007" });
   });
 
-  it("say where a wrong one was given", async () => {
+  it("an invalid option's error names its source", async () => {
     const path = fileOf("name: n1\nheartbeat-ms: 9\n");
     const says = "--heartbeat-ms must be between 10 and 10000; got 9";
     await expect(readOptions(["--name", "n1", "--heartbeat-ms", "9"], {})).rejects.toThrow(says);
@@ -129,7 +129,7 @@ describe("the options of a server", () => {
     await expect(readOptions(["--config", path], {})).rejects.toThrow(`${says} (from ${path})`);
   });
 
-  it("are told apart from variables that are nearly theirs, whoever else has some", () => {
+  it("warns about misspelled environment variables, but not about those of other programs", () => {
     const wrong = ["QUORATE_CLUSTER_TOKN", "QUORATE_PEER_TLS_CERTT", "QUORATE_DATADIR"];
     const ofOthers = [
       ...["QUORATE_ENDPOINTS", "QUORATE_TOKEN", "QUORATE_TIMEOUT", "QUORATE_OUTPUT", "QUORATE_COLOR"],
@@ -162,7 +162,7 @@ describe("the options of a server", () => {
     ],
     ["name: n1\nspace-bytes-max: 8 Megs", /with a unit as in 8MiB or 2GB\); got 8 Megs/],
     ["name: n1\nheartbeat-ms: soon", /with a unit as in 90s or 1m30s\); got soon/],
-  ])("refuse the file %j", async (text, says) => {
+  ])("rejects the configuration file %j", async (text, says) => {
     await expect(readOptions(["--config", fileOf(text)], {})).rejects.toThrow(says);
   });
 
@@ -187,13 +187,13 @@ describe("the options of a server", () => {
       ["--name", "n1", "--history-kept-ms", "999"],
       /must be 0 for no limit, or a whole number of at least 1000/,
     ],
-  ])("refuse the arguments %j", async (args, says) => {
+  ])("rejects the arguments %j", async (args, says) => {
     await expect(readOptions(args, {})).rejects.toThrow(says);
   });
 });
 
 describe("files and folders in a configuration", () => {
-  it("are in the home folder where they begin with a tilde", async () => {
+  it("a leading tilde in a path option expands to the home folder", async () => {
     const path = fileOf("name: n1\ndata-dir: ~/quorate-none/n1\ncluster-token: ~/a\n");
     expect(await readOptions(["--config", path], { QUORATE_BACKUP_DIR: "~/quorate-none/b" })).toMatchObject({
       dataDir: `${homedir()}/quorate-none/n1`,
@@ -202,21 +202,21 @@ describe("files and folders in a configuration", () => {
     });
   });
 
-  it("are none where YAML or JSON says so", async () => {
+  it('a YAML or JSON word for "none" disables an optional path', async () => {
     const path = fileOf(
       "name: n1\naudit-log: false\nbackup-dir: ~\nclient-tls-ca: null\ncluster-token: null\n",
     );
     expect(await readOptions(["--config", path], {})).toMatchObject({
       auditLog: "",
       backupDir: "",
-      // Refused as a missing file: a gap in a template must not let everybody in.
+      // Rejected as a missing file: an unfilled template must not disable client verification.
       clientTlsCa: "null",
       clusterToken: "null",
     });
   });
 });
 
-it("options of other services are answered with those that take their place", async () => {
+it("an option of another system is rejected with its Quorate equivalent", async () => {
   for (const [theirs, ours] of foreignOptions) {
     await expect(readOptions([`--${theirs}=x`], {})).rejects.toThrow(`did you mean "${ours}"?`);
   }
@@ -231,29 +231,29 @@ it.each([
   ["```yaml\nname: n1\n```\n", "Markdown code fence"],
   ['// n1\n{"name":"n1"}\n', "a comment that starts with a slash"],
   ["# n1\nQUORATE_NAME=n1\nQUORATE_ZONE=a\n", "an environment file"],
-])("a configuration of %j is refused for its cause: %s", async (text, cause) => {
+])("rejects the configuration %j with a specific hint: %s", async (text, cause) => {
   await expect(readOptions(["--config", fileOf(text)], {})).rejects.toThrow(cause);
 });
 
 it.each(["--_", "-_", "--_=1", "--constructor", "--toString=1", "--__proto__"])(
-  "%s, a name that the parser or every object has, is no option",
+  "rejects the reserved or inherited name %s as an unknown option",
   async (flag) => await expect(readOptions([flag], {})).rejects.toThrow("there is no option"),
 );
 
-describe("values that are valid, but hardly meant", () => {
+describe("valid but probably unintended values", () => {
   async function slipsOf(args: readonly string[], env: NodeJS.ProcessEnv = {}): Promise<string[]> {
     const slips: string[] = [];
     await readOptions(["--name", "n1", "--data-dir", folder, ...args], env, (slip) => slips.push(slip));
     return slips;
   }
 
-  it("an empty TLS option is warned of, with what its port lacks", async () =>
+  it("warns about an empty TLS option, and names the missing protection", async () =>
     expect(await slipsOf(["--client-tls-cert", ""], { QUORATE_PEER_TLS_CA: "" })).toEqual([
       "--client-tls-cert is empty: that port is not encrypted",
       "--peer-tls-ca is empty (from QUORATE_PEER_TLS_CA): that port does not request client certificates",
     ]));
 
-  it("a switch in place of a path is warned of, with the file that it names", async () => {
+  it("warns about a boolean given for a path option, and names the resulting file", async () => {
     const file = fileOf("audit-log: true\n");
     expect(await slipsOf(["--config", file])).toEqual([
       `--audit-log is "true" (from ${file}): that is a path, not a switch, so the node writes to ${resolve("true")}`,
@@ -265,7 +265,7 @@ describe("values that are valid, but hardly meant", () => {
     ["--backup-dir=", "--backup-dir is empty: the node makes no backups"],
     ["--data-dir=$HOME/q", `variables in it are not expanded, so the node writes to ${resolve("$HOME/q")}`],
     ["--etcd-advertise=a:1", "without --etcd-listen, etcd's API is not served"],
-  ])("%s is warned of", async (flag, words) =>
+  ])("warns about the suspicious value %s", async (flag, words) =>
     expect(await slipsOf([flag])).toEqual([expect.stringContaining(words)]),
   );
 

@@ -7,9 +7,8 @@ import { checkTogether, type ServerOptions } from "./server-options.js";
 import { misspeltVariables, unlikelyValues } from "./warnings.js";
 
 /**
- * The value that was meant. Files of variables are often passed on as they are, with quotes, blanks and
- * Windows line ends as parts of the values: a data directory would be a new, empty one. A file that exists
- * under that very name is meant, though.
+ * Strips the quotes, spaces and Windows line endings that environment files often leave in values. Otherwise
+ * a node would start on a new, empty data directory. An existing file with the literal name takes precedence.
  */
 function meant(text: string): string {
   const trimmed = text.trim();

@@ -22,11 +22,11 @@ export function misspeltVariables(env: NodeJS.ProcessEnv): string[] {
   });
 }
 
-/** Options that name what the node makes, and words that people give them as if they were switches. */
+/** Options that name an output path, and the boolean words that users give them by mistake. */
 const outputs = ["audit-log", "backup-dir"];
 const switchWord = /^(?:true|yes|on|no|off|none|0|1|stdout|stderr)$/i;
 
-/** Warnings about values that are valid, but hardly meant. `given` has what was given for an option. */
+/** Warnings about values that are valid but probably unintended. `given` returns an option's raw value. */
 export function unlikelyValues(given: (name: string) => Given | undefined): string[] {
   return [...optionsByName.keys()].flatMap((name) => {
     const value = given(name);

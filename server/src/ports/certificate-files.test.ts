@@ -6,7 +6,7 @@ import { expect, it, onTestFinished } from "vitest";
 import { CertificateFiles } from "./certificate-files.js";
 import { between, one } from "./revoked.test-support.js";
 
-it("warns of the revocation list of another authority, at the start and when it is put there", async () => {
+it("warns about another CA's revocation list, at startup and on reload", async () => {
   const folder = mkdtempSync(join(tmpdir(), "quorate-certificate-files-"));
   onTestFinished(() => rmSync(folder, { recursive: true }));
   const file = (name: string, content: string): string => {

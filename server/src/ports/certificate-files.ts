@@ -40,7 +40,7 @@ export interface FilesCondition {
   readonly filesProblem?: string;
 }
 
-/** After this many failed looks in a row, the log says that the new files do not fit together. */
+/** Consecutive failed reloads after which the mismatch of the files is logged. */
 const MISFITS_TOLD = 4;
 
 const DAY_MS = 86_400_000;
@@ -63,9 +63,9 @@ export class CertificateFiles {
   #read: Certificates;
   /** Which versions of the files were read last; undefined if they must be read again. */
   #seen: string | undefined;
-  /** Failed looks in a row. */
+  /** The number of consecutive failed reloads. */
   #misfits = 0;
-  /** Why the last of them failed. */
+  /** Why the last reload failed. */
   #misfit = "";
   #warnedMs = 0;
   #toldExpired = false;
@@ -97,7 +97,7 @@ export class CertificateFiles {
     return new CertificateFiles(paths, flags, minVersion, logger, await textsOf(paths, flags));
   }
 
-  /** The contents when the files last fitted together. */
+  /** The last consistent contents of the files. */
   get current(): Certificates {
     return this.#read;
   }
@@ -165,7 +165,7 @@ export class CertificateFiles {
       this.#logger.error({ file, until }, "a certificate has expired: connections fail until it is replaced");
   }
 
-  /** No refusal: the lists may be those of intermediate authorities, which only callers know. */
+  /** Only a warning: the lists may belong to intermediate CAs that only clients send. */
   #warnOfForeignLists(): void {
     if (!this.#read.revocations.areForeign) return;
     const { crl, ca } = this.#paths;

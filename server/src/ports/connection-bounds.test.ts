@@ -6,7 +6,7 @@ import { ConnectionBounds } from "./connection-bounds.js";
 
 const logger = pino({ level: "silent" });
 
-/** How many connections from these addresses a port takes, of a process that may have so many files open. */
+/** How many connections from these addresses a port accepts under the given open-file limit. */
 function taken(addresses: readonly string[], filesMax = 200): number {
   const server = createServer();
   new ConnectionBounds(logger, filesMax).guard("peer", server);
@@ -23,7 +23,7 @@ const most = bounds.connectionsMin * bounds.connectionsOfAddressShare;
 const many = (addressOf: (i: number) => string): string[] =>
   Array.from({ length: 100 }, (_, i) => addressOf(i));
 
-it("one address gets most of a port's connections, and so does one network of IPv6, whose owner has all of it", () => {
+it("one address or IPv6 network may use most, but not all, of a port's connections", () => {
   expect(taken(many(() => "10.0.0.1"))).toBe(most);
   expect(taken(many((i) => `10.0.0.${i}`))).toBe(bounds.connectionsMin);
   expect(taken(many((i) => `::ffff:10.0.0.${i}`))).toBe(bounds.connectionsMin);
@@ -31,7 +31,7 @@ it("one address gets most of a port's connections, and so does one network of IP
   expect(taken(many((i) => `2001:db8:0:${i + 1}::1`))).toBe(bounds.connectionsMin);
 });
 
-it("leaves the node's own files, however few there may be", () => {
+it("connection limits reserve file descriptors for the node, even under a low open-file limit", () => {
   for (const filesMax of [64, 100, 128, 256, 1_024]) {
     const all = (["client", "peer", "http"] as const).map((port) => {
       const server = createServer();

@@ -6,7 +6,7 @@ import { networkOf } from "../options/addresses.js";
 
 /** The ports of a node. */
 export type PortName = keyof typeof bounds.connectionsShares;
-/** Those that speak gRPC. */
+/** The ports that serve gRPC. */
 export type GrpcPortName = Exclude<PortName, "http">;
 
 interface Counts {

@@ -8,7 +8,7 @@ const TOLD_MAX = 1_000;
 
 /** The incoming and outgoing connections of a port. They are ended when their certificates are revoked. */
 export class Connections {
-  /** With the certificates that they first showed: Node.js reports the issuers only once. */
+  /** Open connections, with the certificates first presented: Node.js reports the issuers only once. */
   readonly #open = new Map<TLSSocket, X509Certificate>();
   /** Serial numbers logged since the lists changed: a rejected client may try again many times. */
   readonly #told = new Set<string>();

@@ -49,7 +49,7 @@ function frame(type: number, flags: number, stream: number, content = Buffer.all
 const request = (stream: number, path: string, ...more: Buffer[]): Buffer =>
   frame(1, 0x5, stream, Buffer.concat([Buffer.from([0x83, 0x86, 0x04]), text(path), ...more]));
 const text = (value: string): Buffer => Buffer.concat([Buffer.from([value.length]), Buffer.from(value)]);
-/** An authority that both sides put into their tables, and the first entry there. */
+/** An authority field that is added to HPACK's dynamic table, and a reference to that entry. */
 const authority = (value: Buffer): Buffer => Buffer.concat([Buffer.from([0x41]), value]);
 const sameAuthority = Buffer.from([0xbe]);
 const settings = frame(frameTypes.settings, 0, 0);
@@ -65,7 +65,7 @@ async function framesOf(type: number, count: number): Promise<void> {
   throw new Error("the server ended the connection");
 }
 
-/** By HPACK's Huffman code, with its length. */
+/** An HPACK Huffman string, with its length prefix. */
 const coded = (hex: string): Buffer => Buffer.from(hex, "hex");
 
 it.each([
@@ -74,7 +74,7 @@ it.each([
   ["http://a:1", text("http://a:1")],
   ["http://a:1, coded", coded("889d29aee30c0ee07f")],
   ["https://a:1, coded", coded("889d29ad1718607703")],
-])("serves clients of etcd whose authority is none: %s", async (_how, value) => {
+])("serves etcd clients that send an invalid :authority: %s", async (_how, value) => {
   socket.write(Buffer.concat([PREFACE, settings]));
   await framesOf(frameTypes.settings, 1);
   socket.write(Buffer.concat([accepted, request(1, "/a", authority(value)).subarray(0, 20)]));
@@ -103,11 +103,11 @@ it("leaves the requests of other clients as they are, whether they wait for sett
   session.close();
 });
 
-it("answers whoever speaks HTTP/1.1", async () => {
+it("the shared port serves HTTP/1.1 clients", async () => {
   expect(await (await fetch(`http://127.0.0.1:${port()}`)).text()).toBe("by HTTP/1.1");
 });
 
-it("ends connections that have asked nothing yet, when it closes", async () => {
+it("closing the port ends connections that have sent no request", async () => {
   socket.write(Buffer.concat([PREFACE, settings]));
   await framesOf(frameTypes.settings, 1);
   mixed.close();

@@ -13,7 +13,7 @@ import { PREFACE } from "./authority/frames.js";
 export class MixedConnections {
   readonly #grpc: (connection: Duplex) => void;
   readonly #http: HttpServer;
-  /** Those that nobody else knows yet. */
+  /** Connections that have not been dispatched yet. */
   readonly #waiting = new Set<Socket>();
 
   constructor(grpc: (connection: Duplex) => void, http: HttpServer) {

@@ -85,7 +85,7 @@ async function peerPort(proxy?: (frames: Socket) => void) {
   return { seen, link, dial: () => connect(at, "127.0.0.1").on("error", () => undefined) };
 }
 
-it("has a link send urgent messages and others in frames, on a connection each", async () => {
+it("a link sends urgent and other messages as frames, on separate connections", async () => {
   const peer = await peerPort();
   const { link } = peer.link();
   await vi.waitUntil(() => peer.seen.calls === 3, patience);
@@ -102,7 +102,7 @@ it.each<[string, (frames: Socket) => void]>([
   ["hangs up", (frames) => frames.destroy()],
   ["answers in HTTP/1.1", (frames) => frames.end("HTTP/1.1 400 Bad Request\r\n\r\n")],
   ["greets in HTTP/2", (frames) => frames.end(Buffer.of(0, 0, 0, 4, 0, 0, 0, 0, 0))],
-])("has a link speak gRPC on all its streams where a proxy %s at frames", async (_, proxy) => {
+])("a link falls back to gRPC on all streams if a proxy %s on framed connections", async (_, proxy) => {
   const peer = await peerPort(proxy);
   const { link, listener } = peer.link();
   await vi.waitUntil(() => peer.seen.calls === 3, patience);
@@ -112,7 +112,7 @@ it.each<[string, (frames: Socket) => void]>([
   expect(peer.seen.framed).toHaveLength(2);
 });
 
-it("tells a member that sends frames that it was removed, and takes nothing more from it", async () => {
+it("a removed member that sends frames is notified, and its messages are ignored", async () => {
   const peer = await peerPort();
   const { link, listener } = peer.link();
   await vi.waitUntil(() => peer.seen.calls === 3, patience);
@@ -136,7 +136,7 @@ it.each([
   ["the handshake of another cluster", [PREFACE, hello({ clusterId: 8 }), frameOf(Buffer.of(10, 0))]],
   ["a frame that is too long", [PREFACE, hello(), lengthOf(bounds.grpcMessageBytesMax + 1)]],
   ["a frame that is no request", [PREFACE, hello(), frameOf(Buffer.of(10, 99))]],
-])("hangs up on %s", async (_, parts) => {
+])("the peer port closes the connection on %s", async (_, parts) => {
   const peer = await peerPort();
   const socket = peer.dial();
   socket.resume().write(Buffer.concat(parts));
@@ -145,7 +145,7 @@ it.each([
   expect(peer.seen.received).toEqual([]);
 });
 
-it("keeps a call in frames while its pings are answered, and no longer", async () => {
+it("a framed call stays open only while its pings are acknowledged", async () => {
   const peer = await peerPort();
   vi.useFakeTimers({ toFake: ["setInterval", "clearInterval"] });
   const socket = peer.dial();

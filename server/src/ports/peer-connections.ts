@@ -9,7 +9,7 @@ import { PREFACE } from "../transport/frames/frames.js";
 export class PeerConnections {
   readonly #grpc: (socket: Socket) => void;
   readonly #frames: (socket: Socket) => void;
-  /** Those that nobody else knows yet. */
+  /** Connections that have not been dispatched yet. */
   readonly #waiting = new Set<Socket>();
 
   constructor(grpc: (socket: Socket) => void, frames: (socket: Socket) => void) {
@@ -24,7 +24,7 @@ export class PeerConnections {
       this.#waiting.delete(socket);
     };
     this.#waiting.add(socket);
-    // "close" follows.
+    // Errors are handled by the "close" event that follows.
     socket.on("error", () => undefined);
     socket.once("close", forget);
     socket.once("data", (bytes: Buffer) => {

@@ -33,7 +33,7 @@ it("certificates and lists in DER are read as those in PEM", () => {
   expect(der(pemOf(der(one.list), "revocation list"))).toEqual(der(one.list));
 });
 
-it("a file without what it is for is refused, rather than taken for no restriction", () => {
+it("a TLS file without the expected content is rejected, not treated as unrestricted", () => {
   const cut = one.ann.slice(0, 200);
   const refused = [
     ["", "certificate", "the file is empty"],
@@ -53,7 +53,7 @@ it("a file without what it is for is refused, rather than taken for no restricti
   );
 });
 
-it("every certificate of a file counts, however they were put together", () => {
+it("reads every certificate in a file, however they were concatenated", () => {
   const both = `${one.ann}${two.ann}`;
   for (const text of [
     `${one.ann.trimEnd()}${two.ann}`,
@@ -65,13 +65,13 @@ it("every certificate of a file counts, however they were put together", () => {
   }
 });
 
-it.each(["pkcs8", "sec1"] as const)("a key with a passphrase is called that, in %s", (type) => {
+it.each(["pkcs8", "sec1"] as const)("reports a passphrase-protected key as such, in %s", (type) => {
   const key = generateKeyPairSync("ec", { namedCurve: "P-256" }).privateKey;
   const locked = key.export({ type, format: "pem", cipher: "aes-128-cbc", passphrase: "secret" });
   expect(() => pemOf(Buffer.from(locked), "private key")).toThrow("the key is protected by a passphrase");
 });
 
-it("a certificate that is commented out stays so", () => {
+it("a commented-out certificate is ignored", () => {
   const text = `${one.ann}# ${two.ann}`;
   expect(pemOf(Buffer.from(text), "certificate")).toBe(text);
 });

@@ -12,11 +12,11 @@ import { widenWindows } from "./windows.js";
 /** Takes the connections of a port, after TLS if it has that. */
 export interface PortConnections {
   add(socket: Socket): void;
-  /** Ends those that were not passed on yet. */
+  /** Closes the connections that have not been dispatched yet. */
   close(): void;
 }
 
-/** Passes connections on to a gRPC server, or to what is served besides. */
+/** Dispatches connections to a gRPC server, or to the port's other protocol. */
 export function portConnections(name: GrpcPortName, server: Server, extra?: ExtraProtocol): PortConnections {
   const { injectConnection } = server.createConnectionInjector(ServerCredentials.createInsecure());
   widenWindows(server, bounds.windowBytes[name]);

@@ -6,7 +6,7 @@ import { between, namesakes, one, two } from "./revoked.test-support.js";
 
 const certificate = (pem: string): X509Certificate => new X509Certificate(pem);
 
-it("knows a certificate by its authority and its number there", () => {
+it("revocation matches a certificate by issuer and serial number", () => {
   const lists = new RevocationLists(one.list, []);
   expect(lists.revokes(certificate(one.ann))).toBe(true);
   expect(lists.revokes(certificate(one.bob))).toBe(false);
@@ -19,13 +19,13 @@ it("reads the lists of several authorities in one file", () => {
   expect(revoked).toEqual([true, false, false, true]);
 });
 
-it("takes a certificate for revoked when one that signed it is", () => {
+it("a certificate is revoked if its issuer is", () => {
   const authorities = [between.authority, between.signer].map(certificate);
   expect(new RevocationLists(between.list, authorities).revokes(certificate(between.cay))).toBe(true);
   expect(new RevocationLists(one.list, authorities).revokes(certificate(between.cay))).toBe(false);
 });
 
-it("takes a certificate for good when one of those that may have signed it is", () => {
+it("a certificate is valid if any of its possible issuers is not revoked", () => {
   // As an authority that was renewed with the same key.
   const renewed = new Proxy(certificate(between.signer), {
     get: (target, key) => (key === "raw" ? certificate(two.ann).raw : Reflect.get(target, key, target)),
@@ -36,11 +36,11 @@ it("takes a certificate for good when one of those that may have signed it is", 
   expect(new RevocationLists(between.list, authorities).revokes(ann)).toBe(false);
 });
 
-it("has nothing revoked without a list", () => {
+it("no certificate is revoked without a revocation list", () => {
   expect(new RevocationLists("", []).revokes(certificate(one.ann))).toBe(false);
 });
 
-it("refuses what is no list, rather than to let everybody in", () => {
+it("rejects a malformed revocation list instead of ignoring it", () => {
   const [begin = "", ...rest] = one.list.split("\n");
   const cut = one.list.slice(0, one.list.length / 2);
   const damaged = [begin, `AAAA${rest[0]}`, ...rest.slice(1)].join("\n");
@@ -52,7 +52,7 @@ it("refuses what is no list, rather than to let everybody in", () => {
   );
 });
 
-it("tells lists of other authorities from those of the trusted ones", () => {
+it("distinguishes the revocation lists of foreign CAs from those of trusted CAs", () => {
   const trusted = [certificate(between.authority)];
   const files = [between.list, one.list + between.list, "", one.list];
   expect(files.map((pem) => new RevocationLists(pem, trusted).areForeign)).toEqual([
@@ -63,7 +63,7 @@ it("tells lists of other authorities from those of the trusted ones", () => {
   ]);
 });
 
-it("tells the list of another cluster, whose authority has the same name", () => {
+it("detects the revocation list of another cluster whose CA has the same name", () => {
   const trusted = [certificate(namesakes.authority)];
   expect(new RevocationLists(namesakes.list, trusted).areForeign).toBe(false);
   expect(new RevocationLists(namesakes.otherList, trusted).areForeign).toBe(true);

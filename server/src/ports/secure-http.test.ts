@@ -11,7 +11,7 @@ import { CertificateFiles } from "./certificate-files.js";
 import { between } from "./revoked.test-support.js";
 import { SecureHttp } from "./secure-http.js";
 
-it("does not trust who was signed by a revoked authority, however often it asks and connects", async () => {
+it("never trusts a client certificate from a revoked CA, across repeated requests and connections", async () => {
   const folder = mkdtempSync(join(tmpdir(), "quorate-http-"));
   const file = (name: string, content: string): string => {
     writeFileSync(join(folder, name), content);
@@ -31,7 +31,7 @@ it("does not trust who was signed by a revoked authority, however often it asks 
     response.end(`${socket.authorized} ${secure.trusts(socket)} ${socket.isSessionReused()}`);
   });
   await new Promise<void>((resolve) => server.listen(0, "127.0.0.1", resolve));
-  // Takes up sessions again where it can.
+  // This agent resumes TLS sessions when possible.
   const agent = new Agent({ keepAlive: true, maxCachedSessions: 10 });
   const ask = (closes: boolean): Promise<string> =>
     new Promise((resolve, reject) => {

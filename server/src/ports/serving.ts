@@ -6,7 +6,7 @@ import type { ListenAddress } from "../options/addresses.js";
 import { type ConfigurationError, NotThereYet } from "../options/configuration-error.js";
 import type { ExtraProtocol, Port } from "../transport/port.js";
 
-/** @throws NotThereYet when it cannot; `flag` names the option that says where. */
+/** @throws NotThereYet if it cannot listen. `flag` names the option that sets the address. */
 export async function listenGrpc(
   server: GrpcServer,
   port: Port,
@@ -21,7 +21,7 @@ export async function listenGrpc(
   }
 }
 
-/** @throws NotThereYet when it cannot. */
+/** @throws NotThereYet if it cannot listen. */
 export async function listenHttp(server: HttpServer, { host, port }: ListenAddress): Promise<void> {
   server.listen(port, host);
   try {

@@ -22,7 +22,7 @@ it.each([
   ["client", 1_048_576],
   ["peer", 4_194_304],
 ] as const)(
-  "lets a %s send %i bytes a round trip, on the connection and on each call",
+  "gives a %s a flow control window of %i bytes, per connection and per stream",
   async (name, bytes) => {
     const port = new PlainPort(name, new ConnectionBounds(pino({ level: "silent" })));
     const at = await freePort();
@@ -30,7 +30,7 @@ it.each([
     const session = connect(`http://127.0.0.1:${at}`);
     try {
       while (session.remoteSettings.initialWindowSize !== bytes) await once(session, "remoteSettings");
-      // What comes after the settings has arrived, too, when a ping is answered.
+      // The ping response proves that the frames after SETTINGS have arrived too.
       await new Promise((resolve) => session.ping(resolve));
       expect(session.state.remoteWindowSize).toBe(bytes);
     } finally {

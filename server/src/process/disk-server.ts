@@ -1,5 +1,5 @@
 import { diskStorage } from "../storage/disk-storage.js";
 import { runServer } from "./server-process.js";
 
-// The server that keeps its data.
+// The server with persistent storage.
 runServer(diskStorage);

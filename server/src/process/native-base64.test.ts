@@ -10,7 +10,7 @@ interface Base64 {
 /** Newer versions of Node.js have these methods, and their types. */
 const methods = (bytes: Uint8Array): Base64 => bytes as unknown as Base64;
 
-it("writes and reads base64 as the standard has it", () => {
+it("encodes and decodes standard base64", () => {
   const bytes = Uint8Array.from([0, 250, 255, 7]);
   const url = { alphabet: "base64url" };
   const texts = [{}, { omitPadding: true }, url, { ...url, omitPadding: true }].map((options) =>

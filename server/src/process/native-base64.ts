@@ -1,6 +1,6 @@
-// JSON has values as base64. The library for protocol buffers uses what newer versions of Node.js have for
-// that, and otherwise works byte by byte: a value of a megabyte would hold the node for a fifth of a second.
-// So this is loaded before that library.
+// JSON encodes values as base64. protobuf-es uses the native methods of newer Node.js versions, and otherwise
+// works byte by byte, which blocks the node for 200 ms per megabyte. This polyfill must be loaded before
+// protobuf-es.
 
 interface Encoding {
   readonly alphabet?: "base64" | "base64url";
@@ -19,8 +19,8 @@ const methods = {
     return isPadded || omitPadding ? text : text.padEnd(Math.ceil(text.length / 4) * 4, "=");
   },
   /**
-   * Reads nothing of a text that is no plain base64 of as many bytes as these: its caller then looks at it
-   * closely.
+   * Reads nothing unless the text is plain base64 of exactly this array's length. The caller then falls back
+   * to its own decoder.
    */
   setFromBase64(this: Uint8Array, text: string): { read: number; written: number } {
     const written = viewOf(this).write(text, "base64");

@@ -128,9 +128,9 @@ async function serve(
       return renderMetrics(measured, etcdMetricDefinitions);
     },
   });
-  // Not before: nobody waits yet for a node that loads its state.
+  // Start only now: long iterations delay no client while the state loads.
   turns.start();
-  // Only now: the objects of the state do live long.
+  // Only after loading, because the state's objects are long-lived and benefit from pretenuring.
   disablePretenuring();
 }
 
@@ -192,7 +192,7 @@ function end(error: unknown): never {
   process.exit(exitCodeOf(error));
 }
 
-/** Runs the server of this process, by its command line, on data that are kept so. */
+/** Runs this process's server with its command-line options and the given storage. */
 export function runServer(storage: NodeStorage): void {
   main(storage).catch(end);
 }
@@ -204,7 +204,8 @@ export function runServer(storage: NodeStorage): void {
 function openAuditLog({ auditLog: file, dataDir }: ServerOptions, logger: Logger): AuditLog | undefined {
   if (file === "") return undefined;
   try {
-    // At the first start it is not there yet. Any other missing folder may be a volume that is not mounted.
+    // The data directory does not exist at the first start. Any other missing folder may be an unmounted
+    // volume.
     if (dirname(resolve(file)) === resolve(dataDir)) makeDirectory(dataDir);
     if (file !== "-") closeSync(openSync(file, "a", 0o600));
   } catch (cause) {

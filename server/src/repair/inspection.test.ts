@@ -19,7 +19,7 @@ async function survivorOf(segmentBytes?: number): Promise<Survivor> {
   return await Survivor.make(puts.slice(0, 10), puts.slice(10), segmentBytes);
 }
 
-/** Looks at a directory, and sees that nothing in it changed by that. */
+/** Inspects a directory, and asserts that the inspection changed nothing. */
 function inspected(survivor: Survivor): Inspection {
   const before = survivor.content();
   const inspection = inspect(survivor.path);
@@ -41,7 +41,7 @@ function flipBitOf(file: string, text: string): void {
   });
 }
 
-it("tells whose a directory is, how far its log and state go, and that a node can start on it", async () => {
+it("inspection reports a directory's member, its log and state positions, and that a node can start on it", async () => {
   using survivor = await survivorOf();
   const { log, state, members, ...rest } = inspected(survivor);
   expect(rest).toMatchObject({ inUse: false, problems: [], recovered: null });
@@ -58,11 +58,11 @@ it("tells whose a directory is, how far its log and state go, and that a node ca
   ]);
 });
 
-it("tells a write that was cut short from damage: a node starts on the one, and not on the other", async () => {
+it("inspection distinguishes a torn write, which allows a start, from corruption, which does not", async () => {
   using survivor = await survivorOf(65_536);
   const file = survivor.file(FIRST);
   const last = readFileSync(file).indexOf("value 19 ");
-  // The mark of a log that was closed in peace follows; a node that was killed leaves none.
+  // The clean-shutdown marker follows. A killed node leaves none.
   const from = Math.floor(last / 512) * 512 + 512;
   change(file, (bytes) => bytes.fill(0, from));
   const torn = inspected(survivor);
@@ -80,7 +80,7 @@ it("tells a write that was cut short from damage: a node starts on the one, and 
   expect(damaged.log?.segments[0]).toMatchObject({ file, condition: "damaged" });
 });
 
-it("names the file of the log that is damaged or missing, and which are behind it", async () => {
+it("inspection names the corrupt or missing log segment, and the segments after it", async () => {
   using survivor = await survivorOf(8_192);
   const conditions = (): string[] =>
     inspected(survivor).log?.segments.map(({ condition }) => condition) ?? [];
@@ -92,12 +92,12 @@ it("names the file of the log that is damaged or missing, and which are behind i
   expect(conditions()).toEqual(["sound", "damaged", ...rest.map(() => "unread")]);
   writeFileSync(survivor.file(SECOND), readFileSync(survivor.file("kept")).subarray(0, 4_096));
   expect(conditions()).toEqual(["sound", "damaged", ...rest.map(() => "unread")]);
-  // Without any before it, nothing tells that it was needed but the log's own beginning.
+  // With no earlier segment left, only the log's start position shows that this one is missing.
   rmSync(survivor.file(SECOND));
   expect(inspected(survivor).problems).toEqual([expect.stringMatching(/the log should begin after entry 0/)]);
 });
 
-it("says what is wrong with a state, and what the log holds all the same", async () => {
+it("inspection reports a corrupt state, and still describes the log", async () => {
   using survivor = await survivorOf();
   const db = new Database(survivor.file("state.db"));
   db.exec("UPDATE change SET value = x'00' WHERE seq = 3");
@@ -108,7 +108,7 @@ it("says what is wrong with a state, and what the log holds all the same", async
   expect(log?.lastIndex).toBe(22);
 });
 
-it("reads what only the write-ahead log of a killed node's state holds", async () => {
+it("inspection includes data that is only in a killed node's write-ahead log", async () => {
   using survivor = await survivorOf();
   const db = new Database(survivor.file("state.db"));
   db.pragma("wal_autocheckpoint = 0");
@@ -122,7 +122,7 @@ it("reads what only the write-ahead log of a killed node's state holds", async (
   expect(inspected(survivor).problems).toEqual([expect.stringMatching(/change 3 does not match/)]);
 });
 
-it("finds what does not belong together", async () => {
+it("inspection detects files that do not belong together", async () => {
   using survivor = await survivorOf();
   const file = survivor.file("identity.json");
   const problemsWith = (changed: object): readonly string[] => {
@@ -141,7 +141,7 @@ it("finds what does not belong together", async () => {
   expect(log?.lastIndex).toBe(22);
 });
 
-it("says of a directory that is in use whose it is, and nothing that changes meanwhile", async () => {
+it("inspection of a directory in use reports only its identity", async () => {
   using survivor = await survivorOf();
   const lock = lockDirectory(survivor.file("lock"));
   const used = inspected(survivor);
@@ -151,12 +151,12 @@ it("says of a directory that is in use whose it is, and nothing that changes mea
   expect(inspected(survivor).inUse).toBe(false);
 });
 
-it("refuses what is no directory, and one that holds nothing of a node", () => {
+it("inspection rejects a path that is not a directory or has no node data", () => {
   expect(() => inspect(tmpdir())).toThrow("is not a data directory: pass the node's --data-dir");
   expect(() => inspect("/nowhere/at/all")).toThrow("is not a directory: pass the node's --data-dir");
 });
 
-it("says what to do where no copy of the state can be made", async () => {
+it("inspection suggests a remedy if the state cannot be copied", async () => {
   using survivor = await survivorOf();
   const before = process.env.TMPDIR;
   process.env.TMPDIR = survivor.file("missing");

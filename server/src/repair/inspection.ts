@@ -20,8 +20,8 @@ export const RECOVERY_FILE = "recovered.json";
 export function inspect(path: string): Inspection {
   using lock = lockForReading(path);
   const found = inspectLocked(path, lock.inUse);
-  // A node could start afresh there, but whoever gave the parent of the right folder must not take that for
-  // the answer.
+  // A node could start there, but reporting that would mislead a user who gave the data directory's parent by
+  // mistake.
   if (
     !found.inUse &&
     found.identity === null &&
@@ -34,7 +34,7 @@ export function inspect(path: string): Inspection {
   return found;
 }
 
-/** The same, for a caller that has the lock, or was refused it. */
+/** Inspects a directory for a caller that holds its lock, or failed to get it. */
 export function inspectLocked(path: string, inUse: boolean): Inspection {
   const identity = identityOf(path);
   const told = {
@@ -130,7 +130,7 @@ function recordIn(path: string): RecoveryRecord | null {
     const record: RecoveryRecord = JSON.parse(readFileSync(file, "utf8"));
     return record;
   } catch {
-    // Nothing depends on it.
+    // This file is only informational.
     return null;
   }
 }

@@ -10,7 +10,7 @@ import type { LogReport, SegmentReport } from "./report.js";
 /** What was found in the folder of a log. */
 export interface InspectedLog {
   readonly report: LogReport;
-  /** What the log says; of a damaged one, what is before the damage. */
+  /** The log's content, up to the first corruption. */
   readonly image: LogImage;
   /** The newest configuration in it, encoded; undefined when it holds none. */
   readonly configuration: { readonly index: number; readonly encoded: Uint8Array } | undefined;
@@ -18,7 +18,7 @@ export interface InspectedLog {
   readonly damage: string | undefined;
 }
 
-/** Reads a log as a start would, and writes nothing: what a start would tidy up stays. */
+/** Reads a log as a starting node would, but writes nothing and does no cleanup. */
 export function inspectLog(path: string): InspectedLog {
   const folder = new SegmentFolder(path);
   const walk = new LogWalk(folder.segments);

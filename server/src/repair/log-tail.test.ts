@@ -4,7 +4,7 @@ import { expect, it } from "vitest";
 import { entry, TemporaryFolder } from "../storage/log/log.test-support.js";
 import { entriesAfter } from "./log-tail.js";
 
-it("goes on from a state with what the log holds in the end, and with nothing that a snapshot replaced", async () => {
+it("the log tail has the final entries after the state, and none that a snapshot replaced", async () => {
   await using folder = new TemporaryFolder();
   const path = join(folder.path, "log");
   const indexesAfter = (index: number, term: number): string[] =>
@@ -22,7 +22,7 @@ it("goes on from a state with what the log holds in the end, and with nothing th
   expect(indexesAfter(4, 2)).toEqual([]);
   expect(indexesAfter(9, 2)).toEqual([]);
 
-  // It followed, and was killed before the old segment was removed.
+  // The log was reset, and the process was killed before the old segment was removed.
   const first = join(path, "000000000001.log");
   copyFileSync(first, join(folder.path, "kept"));
   log.reset({ index: 4, term: 2 });

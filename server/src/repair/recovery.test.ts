@@ -35,10 +35,10 @@ const everything = [
   put("/a", "second"),
 ] as const;
 
-it("keeps all that a survivor has, what it had not heard to be committed included, in a history of its own", async () => {
+it("recovery keeps all of a survivor's data, including uncommitted entries, under a new history id", async () => {
   using survivor = await Survivor.make(everything, [
     ...[put("/a", "third"), put("/late", "value")],
-    // From here on nothing is done for nobody.
+    // From here on, commands need a user.
     put(authOnKey, "{}"),
   ]);
   const before = survivor.content();

@@ -2,27 +2,27 @@ import { type Frame, frameTypes } from "./frames.js";
 
 const PADDED = 0x8;
 const WITH_PRIORITY = 0x20;
-/** The place of `:authority` among the names that HPACK knows. */
+/** The index of `:authority` in HPACK's static table. */
 const AUTHORITY = 1;
-/** How texts begin that are no authorities, as they are and in the bits of HPACK's Huffman code. */
+/** The prefixes of invalid authorities, as text and as HPACK Huffman bits. */
 const NO_AUTHORITIES: readonly (readonly [begin: string, coded: string])[] = [
   ["#", "111111111010"],
   ["http:/", "10011101001010011010111011100011000"],
   ["https:/", "1001110100101001101011010001011100011000"],
 ];
-/** As many bytes as the longest of these begins takes. */
+/** The length of the longest of these prefixes, in bytes. */
 const BEGIN_BYTES = 7;
 
 /**
- * Replaces what this frame spells out as the authority, if it is a URL or begins with "#". Returns whether it
- * did. The length remains, and with it the place of everything else, there and in the tables of both sides.
+ * Replaces the frame's literal authority if it is a URL or begins with "#". Returns whether it did. The
+ * length is unchanged, which preserves all offsets in the frame and in both sides' HPACK tables.
  */
 export function repairAuthority(bytes: Buffer, frame: Frame): boolean {
   if (frame.type !== frameTypes.headers) return false;
   let at = frame.content + (frame.flags & PADDED ? 1 : 0) + (frame.flags & WITH_PRIORITY ? 5 : 0);
   while (at < frame.to) {
     const first = bytes.readUInt8(at);
-    // A field of the tables, or their new size.
+    // An indexed field, or a dynamic table size update.
     const isWhole = first >= 0x80 || (first & 0xe0) === 0x20;
     const name = numberAt(bytes, at, first >= 0x80 ? 7 : first >= 0x40 ? 6 : isWhole ? 5 : 4);
     at = name.next;
@@ -48,16 +48,13 @@ function replace(bytes: Buffer, at: number, end: number): boolean {
   return true;
 }
 
-/** Where the text ends that begins at `at`. */
+/** The end of the HPACK string that begins at `at`. */
 function textEnd(bytes: Buffer, at: number): number {
   const length = numberAt(bytes, at, 7);
   return length.next + length.value;
 }
 
-/**
- * A number in the last `bits` of a byte, and in the following ones where it is larger. Beyond the end there
- * are zeros.
- */
+/** Decodes an HPACK integer with a prefix of `bits` bits. Bytes beyond the end read as zero. */
 function numberAt(
   bytes: Buffer,
   at: number,

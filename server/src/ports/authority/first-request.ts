@@ -4,19 +4,19 @@ import { repairAuthority } from "./authority.js";
 import { ACKNOWLEDGED, type Frame, framesIn, frameTypes, PREFACE } from "./frames.js";
 import { repairedConnection } from "./repaired-connection.js";
 
-/** Settings that change nothing. Many clients send no request before they have got some. */
+/** An empty SETTINGS frame. Many clients send no request until they receive one. */
 const SETTINGS = Buffer.from([0, 0, 0, frameTypes.settings, 0, 0, 0, 0, 0]);
-/** Milliseconds after which the system asks whether a silent client is still there. */
+/** Idle milliseconds before TCP keepalive probes start. */
 const ALIVE_MS = 60_000;
 /** Bytes that a client may send before it accepts the settings. */
 const BYTES_MAX = 131_072;
 
 /**
- * Passes a connection of HTTP/2 on once its first request has come. `read` is what was read of it before.
+ * Hands an HTTP/2 connection on once its first request has arrived. `read` holds the bytes already read.
  *
- * Some versions of etcd's library send no authority in its place: 3.5.0 all endpoints,
- * `#initially=[http://…]`, and 3.4 a URL where it looks at one node. Node.js refuses such a request before
- * anybody sees it, so their connections, and no others, are repaired on the way.
+ * Some versions of etcd's client send an invalid `:authority`: 3.5.0 sends all endpoints, as
+ * `#initially=[http://…]`, and 3.4 sends a URL when it queries one node. Node.js rejects such requests before
+ * any handler runs, so only these connections are rewritten.
  */
 export function awaitRequest(socket: Socket, read: Buffer, pass: (connection: Duplex) => void): void {
   let bytes = read;
@@ -36,7 +36,7 @@ export function awaitRequest(socket: Socket, read: Buffer, pass: (connection: Du
     if (isGreeted && accepted === undefined && request !== "nonsense" && bytes.length < BYTES_MAX) return;
     socket.off("readable", look);
     const isOld = request !== "nonsense" && repairAuthority(bytes, request);
-    // Node.js did not send those settings, and would not understand why they were accepted.
+    // Remove the acknowledgement: Node.js did not send those settings, and does not expect it.
     if (accepted !== undefined)
       bytes = Buffer.concat([bytes.subarray(0, accepted.from), bytes.subarray(accepted.to)]);
     if (isOld) pass(repairedConnection(socket, bytes));
@@ -49,17 +49,17 @@ export function awaitRequest(socket: Socket, read: Buffer, pass: (connection: Du
   look();
 }
 
-/** What the first frames of a client say. Each is looked at once, in however many pieces they come. */
+/** Parses a client's first frames. Each is parsed once, however it is fragmented. */
 class Begin {
   /** Whether the client has sent its own settings. */
   hasSettings = false;
-  /** The frame by which it accepts settings. */
+  /** The client's SETTINGS acknowledgement. */
   accepted: Frame | undefined;
   /** The first frame that calls for an answer. */
   request: Frame | "nonsense" | undefined;
   #at = PREFACE.length;
 
-  /** Takes all that came so far. */
+  /** `bytes` holds everything received so far. */
   read(bytes: Buffer): void {
     for (const frame of framesIn(bytes, this.#at)) {
       if (frame === undefined) {

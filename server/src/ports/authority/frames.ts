@@ -1,11 +1,11 @@
-/** How every connection begins that speaks HTTP/2. */
+/** The HTTP/2 connection preface. */
 export const PREFACE = Buffer.from("PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n");
-/** Bytes of a frame's content, since no server here allows more. */
+/** The maximum frame payload that these servers allow, in bytes. */
 const CONTENT_BYTES_MAX = 16_384;
 const HEAD_BYTES = 9;
 
 export const frameTypes = { headers: 1, settings: 4, windowUpdate: 8 } as const;
-/** The flag of settings that were accepted. */
+/** The ACK flag of a SETTINGS frame. */
 export const ACKNOWLEDGED = 1;
 
 /** A frame of HTTP/2, by its place in the bytes that hold it. */
@@ -17,7 +17,7 @@ export interface Frame {
   readonly to: number;
 }
 
-/** The frames that `bytes` have from `at` on, as far as they are whole. Undefined where no frame can be. */
+/** Yields the complete frames in `bytes` from `at` on, and undefined for invalid data. */
 export function* framesIn(bytes: Buffer, at: number): Generator<Frame | undefined> {
   for (let from = at; bytes.length >= from + HEAD_BYTES; ) {
     const length = bytes.readUIntBE(from, 3);

@@ -23,7 +23,7 @@ class Repair extends Transform {
   }
 }
 
-/** The connection, with what was `read` of it, as HTTP/2 wants it. */
+/** Wraps a connection, including the bytes already `read`, so that its requests have valid authorities. */
 export function repairedConnection(socket: Socket, read: Buffer): Duplex {
   const repair = new Repair();
   repair.write(read);
